@@ -30,8 +30,8 @@ mod late_writes;
 mod lease;
 pub mod naive;
 mod owner_claims;
+pub mod paxos;
 pub mod presets;
-pub mod quorum;
 pub mod raft;
 pub mod redis;
 pub mod redis_failover;
@@ -59,7 +59,7 @@ pub fn catalogue() -> Catalogue {
         .with("redis", redis::shipped())
         .with("redlock", redlock::shipped())
         .with("naive-quorum", naive::Naive)
-        .with("quorum", quorum::shipped())
+        .with("paxos", paxos::shipped())
         .with("raft", raft::shipped())
         .with("etcd", etcd::shipped())
         .with("zookeeper", zookeeper::shipped())

@@ -114,7 +114,7 @@ bounded-pause (assumption)
   the lease the owner has to stop. If owners have no deadline, the whole pause
   counts.
 
-  assumed     by redis, redlock, quorum, raft, etcd, zookeeper, consul,
+  assumed     by redis, redlock, paxos, raft, etcd, zookeeper, consul,
               redis-failover, with default settings
   broken      by garbage collection, a frozen container, the migration of a
               virtual machine, or a debugger

@@ -75,7 +75,7 @@ const BLAMED: &[(&str, &[&str], &[Assumption])] = &[
     ("redlock-owner-paused/plain", &[BELIEF, EFFECT, UPDATE], STOPPED),
     ("redlock-owner-paused/compare-version", &[BELIEF, EFFECT], STOPPED),
     ("redlock-slow-nodes/no-margin", &[BELIEF, EFFECT, UPDATE], &[BoundedDrift]),
-    ("quorum-clock-rates/no-allowance", &[GRANT, BELIEF, EFFECT, UPDATE], &[BoundedDrift]),
+    ("paxos-clock-rates/no-allowance", &[GRANT, BELIEF, EFFECT, UPDATE], &[BoundedDrift]),
     ("split-brain/sentinel", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::TRUTHFUL], REPLACED),
     ("split-brain/managed", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::TRUTHFUL], REPLACED),
     ("split-brain/fenced", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::FENCING, property_name::TRUTHFUL], REPLACED),

@@ -2,7 +2,7 @@
 //! elected within 1.5 s.
 
 use crate::support::{Run, ScriptedClient, ScriptedRun};
-use fencepost_catalogue::{etcd, quorum};
+use fencepost_catalogue::{etcd, paxos};
 use fencepost_model::{EventKind, Instant, LogChange, Span, StoreEvent, TenureEvent, property_name};
 
 /// One client that takes the lock once, after a leader has been elected.
@@ -209,7 +209,7 @@ fn a_member_restarts_right_after_it_was_sent_a_snapshot() {
 fn a_cancelled_acquire_is_undone() {
     let locks: [fn() -> ScriptedRun; 3] = [
         || ScriptedRun::with_raft("ttl = '8s'"),
-        || ScriptedRun::with(quorum::shipped()).with_settings("ttl = '8s'"),
+        || ScriptedRun::with(paxos::shipped()).with_settings("ttl = '8s'"),
         || ScriptedRun::with(etcd::shipped()).with_settings("ttl = '8s'"),
     ];
     for lock in locks {

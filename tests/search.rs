@@ -88,7 +88,7 @@ fn found_breaks(progress: &SearchProgress) -> Vec<(&'static str, u64, u64)> {
 #[test]
 fn two_owners_inside_the_claims_are_exhausted() {
     let (catalogue, two_owners) = (fencepost::catalogue(), scenario("two-owners"));
-    for variant in ["redis", "redis-fenced", "redis-renewed", "redlock", "quorum"] {
+    for variant in ["redis", "redis-fenced", "redis-renewed", "redlock", "paxos"] {
         let field = field(&catalogue, &two_owners, variant);
         let options = SystematicOptions { deviations: 1, ..SystematicOptions::default() };
         let (end, progress) = run(&field, &systematic(&field, options), SearchOptions::default());
@@ -121,7 +121,7 @@ fn merging_loses_no_behaviour() {
 #[test]
 fn a_branch_is_the_run_of_its_plan() {
     let (catalogue, two_owners) = (fencepost::catalogue(), scenario("two-owners"));
-    for variant in ["redis", "redis-renewed", "redlock", "quorum"] {
+    for variant in ["redis", "redis-renewed", "redlock", "paxos"] {
         let field = field(&catalogue, &two_owners, variant);
         let trunk = Arc::new(field.fault_free_plan(0));
         let (topology, mut buffers) = (field.topology(&trunk), RunBuffers::default());

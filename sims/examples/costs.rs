@@ -41,10 +41,10 @@ settings = { persistence = "aof-always", nodes = 5 }
 [variant.naive-quorum-3]
 lock = "naive-quorum"
 settings = { persistence = "aof-always" }
-[variant.quorum-3]
-lock = "quorum"
-[variant.quorum-5]
-lock = "quorum"
+[variant.paxos-3]
+lock = "paxos"
+[variant.paxos-5]
+lock = "paxos"
 settings = { nodes = 5 }
 [variant.raft-3]
 lock = "raft"
@@ -63,7 +63,7 @@ KIND = { who = "TARGET", restart-after = "8s" }
 /// The role that dies, for each lock: the most important server, or any of several equal ones.
 const DYING: [(&str, &[&str]); 3] = [
     ("store", &["redis", "redis-failover"]),
-    ("node", &["redlock", "naive-quorum", "quorum"]),
+    ("node", &["redlock", "naive-quorum", "paxos"]),
     ("leader", &["raft"]),
 ];
 

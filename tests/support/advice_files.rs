@@ -165,7 +165,7 @@ const OWN: &[&str] = &[
     "lock = 'redis-failover'\nsettings = { ttl = '10s', wait = 1 }",
     "lock = 'redlock'\nsettings = { ttl = '10s', persistence = 'aof-always' }",
     "lock = 'redlock'\nsettings = { ttl = '5s', nodes = 5 }",
-    "lock = 'quorum'\nsettings = { ttl = '5s' }",
+    "lock = 'paxos'\nsettings = { ttl = '5s' }",
     "lock = 'raft'\nsettings = { ttl = '5s' }",
 ];
 

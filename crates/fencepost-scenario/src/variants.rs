@@ -108,6 +108,9 @@ fn lock<'v>(
             word.text
         );
         mistakes.add("preset-as-lock", word.span.clone(), message, "no lock", help);
+    } else if system.is_none() && word.text == "quorum" {
+        let message = "the lock `quorum` is now called `paxos`";
+        mistakes.add("unknown-lock", word.span.clone(), message, "the old name", "write `paxos` instead");
     } else if system.is_none() {
         let valid: Vec<&str> = vocabulary.systems.iter().map(|system| system.name).collect();
         mistakes.add_unknown("unknown-lock", word.span.clone(), word.text, &valid, "the locks are");

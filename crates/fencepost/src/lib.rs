@@ -31,7 +31,7 @@
 //!
 //! A lock implements [`lock::Lock`]. It uses its environment ([`lock::Env`]) and a port to its
 //! store, such as [`stores::kv::KeyValue`]. It runs on the built-in servers: [`redis::system`],
-//! [`redlock::system`], [`redis_failover::system`], [`quorum::system`] or [`raft::system`]. Servers
+//! [`redlock::system`], [`redis_failover::system`], [`paxos::system`] or [`raft::system`]. Servers
 //! of your own implement [`sim::SimSystem`] and [`sim::Server`]. The simulated Redis runs your
 //! commands and Lua scripts: see [`stores::kv::Command`]. Clients of `raft` can only use the built-in
 //! lock table.
@@ -73,7 +73,7 @@ mod trial;
 mod typed_command;
 
 pub use fencepost_catalogue::{
-    catalogue, naive, quorum, raft, redis, redis_failover, redlock, stores, workloads,
+    catalogue, naive, paxos, raft, redis, redis_failover, redlock, stores, workloads,
 };
 pub use fencepost_explore::store;
 pub use fencepost_explore::{

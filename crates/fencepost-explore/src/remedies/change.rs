@@ -49,7 +49,7 @@ impl RemedyChange {
 pub(super) const NO_LOCK: &str = "none";
 
 /// The locks to suggest instead. None of them depends on a single server.
-const OTHERS: [&str; 3] = ["redlock", "quorum", "raft"];
+const OTHERS: [&str; 3] = ["redlock", "paxos", "raft"];
 
 /// The checks that a resource can make without fencing tokens.
 const WITHOUT_TOKENS: [Gate; 2] = [Gate::OncePerKey, Gate::IfVersion];

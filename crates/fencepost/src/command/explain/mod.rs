@@ -16,7 +16,8 @@ use fencepost_report::width::{TEXT, wrapped};
 use page::{Family, Page};
 
 /// Terms that people know from elsewhere, and the names of their pages.
-const SYNONYMS: [(&str, &str); 2] = [("fencing-token", "token"), ("idempotency-key", "once-per-key")];
+const SYNONYMS: [(&str, &str); 3] =
+    [("quorum", "paxos"), ("fencing-token", "token"), ("idempotency-key", "once-per-key")];
 
 pub(crate) fn explain(catalogue: &Catalogue, args: &ExplainArgs) -> Exit {
     let text = shelf(catalogue).and_then(|shelf| {

@@ -1,6 +1,6 @@
-//! The settings of the quorum lock.
+//! The settings of the Paxos lock.
 
-use super::QuorumDefect;
+use super::PaxosDefect;
 use crate::declare::{LEASE, PART_OF_LEASE, SERVERS, TIMEOUT, number};
 use fencepost_model::Span;
 
@@ -19,7 +19,7 @@ words! {
 
 settings! {
     /// The settings as scenario files name them.
-    pub struct QuorumSettings with QuorumDefect {
+    pub struct PaxosSettings with PaxosDefect {
         /// number of servers; a majority of them has to be up
         nodes: usize = 3, SERVERS;
         /// length of the lease after an acquire or an extension
@@ -37,12 +37,12 @@ settings! {
         /// longest such pause; it doubles up to three times while attempts collide
         retry_max: Span = Span::from_millis(60), TIMEOUT;
     }
-    adjust QuorumSettings::with_ordered_pauses
+    adjust PaxosSettings::with_ordered_pauses
 }
 
-impl QuorumSettings {
-    fn with_ordered_pauses(self) -> QuorumSettings {
-        QuorumSettings { retry_max: self.retry_max.max(self.retry_min), ..self }
+impl PaxosSettings {
+    fn with_ordered_pauses(self) -> PaxosSettings {
+        PaxosSettings { retry_max: self.retry_max.max(self.retry_min), ..self }
     }
 
     /// Number of nodes that are a majority of all nodes, reachable or not.

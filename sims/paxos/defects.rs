@@ -2,7 +2,7 @@
 
 defects! {
     /// The README names the code that implements each defect.
-    pub enum QuorumDefect {
+    pub enum PaxosDefect {
         /// a server acknowledges an accepted value before it is on disk
         AcceptedNotDurable = "accepted-not-durable",
         /// a server accepts a value under an older ballot than it has promised

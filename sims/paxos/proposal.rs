@@ -1,6 +1,6 @@
 //! The two phases of a proposal: ask for promises under a ballot, then write once under it.
 
-use super::QuorumLock;
+use super::PaxosLock;
 use super::round::{Failure, RetryMode, Seen};
 use crate::stores::Purpose;
 use crate::stores::register::{Ballot, RegisterRequest, Registers, Version};
@@ -53,7 +53,7 @@ pub(super) enum GiveUpResult {
     NotHeld,
 }
 
-impl<E: Env, P: Registers> QuorumLock<E, P> {
+impl<E: Env, P: Registers> PaxosLock<E, P> {
     /// Remembers the number of a ballot, so that our next ballot is larger.
     pub(super) fn heard_of(&self, ballot: Ballot) {
         self.largest_number.set(self.largest_number.get().max(ballot.number));

@@ -1,6 +1,6 @@
 //! A round of requests: every node is asked the same, and answers from a majority are enough.
 
-use super::QuorumLock;
+use super::PaxosLock;
 use crate::stores::Purpose;
 use crate::stores::register::{AcceptedVersion, RegisterAnswer, RegisterRequest, Registers, Version};
 use fencepost_lock::{Env, Receiver, Reply, channel};
@@ -63,7 +63,7 @@ pub(super) enum RetryMode {
     UntilAnswered(Rc<Cell<bool>>),
 }
 
-impl<E: Env, P: Registers> QuorumLock<E, P> {
+impl<E: Env, P: Registers> PaxosLock<E, P> {
     /// Asks every node. Answers come in the order of their arrival. Requests go on even if nobody
     /// waits for them any more: a cancelled request costs a connection, and a slow node would never
     /// catch up.

@@ -1,10 +1,10 @@
-//! Acquire, extend, release and status of the quorum lock.
+//! Acquire, extend, release and status of the Paxos lock.
 
 use super::clean_up::CleanUp;
 use super::observed_versions::{LeaseJudgement, ObservedVersions};
 use super::proposal::{GiveUpResult, Promised, ProposalHistory};
 use super::round::{Failure, NOTHING, RetryMode, Seen};
-use super::{QuorumDefect, QuorumSettings};
+use super::{PaxosDefect, PaxosSettings};
 use crate::stores::Purpose;
 use crate::stores::register::{RegisterRequest, Registers, Version};
 use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Status};
@@ -18,18 +18,18 @@ use std::sync::Arc;
 /// Source of the two phases: CASPaxos (D. Rystsov, 2018, arXiv 1802.07000). Each change of
 /// the register is a proposal of its own, and clients are the proposers. The version's number
 /// is the fencing token.
-pub struct QuorumLock<E, P> {
+pub struct PaxosLock<E, P> {
     pub(super) env: E,
     pub(super) nodes: Rc<[P]>,
-    pub(super) settings: Rc<QuorumSettings>,
+    pub(super) settings: Rc<PaxosSettings>,
     /// The largest ballot number that this process has heard of.
     pub(super) largest_number: Rc<Cell<u64>>,
     pub(super) sights: Rc<RefCell<ObservedVersions>>,
 }
 
-impl<E: Clone, P> Clone for QuorumLock<E, P> {
+impl<E: Clone, P> Clone for PaxosLock<E, P> {
     fn clone(&self) -> Self {
-        QuorumLock {
+        PaxosLock {
             env: self.env.clone(),
             nodes: self.nodes.clone(),
             settings: self.settings.clone(),
@@ -40,7 +40,7 @@ impl<E: Clone, P> Clone for QuorumLock<E, P> {
 }
 
 /// The data that a client needs to extend and release a tenure.
-pub struct QuorumProof {
+pub struct PaxosProof {
     claim: Rc<ProposalHistory>,
     content: StoreValue,
 }
@@ -75,16 +75,16 @@ const fn held(certain: bool) -> Refusal {
     if certain { Refusal::Held } else { Refusal::TimedOut }
 }
 
-impl QuorumProof {
+impl PaxosProof {
     /// Whether this content of a register belongs to the tenure.
     pub(super) fn is_of(&self, content: Option<StoreValue>) -> bool {
         content == Some(self.content)
     }
 }
 
-impl<E: Env, P: Registers> QuorumLock<E, P> {
-    pub fn new(env: E, nodes: Vec<P>, settings: QuorumSettings) -> QuorumLock<E, P> {
-        QuorumLock {
+impl<E: Env, P: Registers> PaxosLock<E, P> {
+    pub fn new(env: E, nodes: Vec<P>, settings: PaxosSettings) -> PaxosLock<E, P> {
+        PaxosLock {
             env,
             nodes: nodes.into(),
             settings: Rc::new(settings),
@@ -99,7 +99,7 @@ impl<E: Env, P: Registers> QuorumLock<E, P> {
         &self,
         claim: &Rc<ProposalHistory>,
         clean_up: &mut Option<CleanUp<E, P>>,
-    ) -> AttemptResult<QuorumProof> {
+    ) -> AttemptResult<PaxosProof> {
         let promised = match self.prepare(Purpose::Acquire, &claim.key, |_| true).await {
             Ok(promised) => promised,
             Err(failure) => return AttemptResult::Failed(failure),
@@ -126,7 +126,7 @@ impl<E: Env, P: Registers> QuorumLock<E, P> {
         clean_up: &mut Option<CleanUp<E, P>>,
         promised: &Promised,
         newest: Version,
-    ) -> AttemptResult<QuorumProof> {
+    ) -> AttemptResult<PaxosProof> {
         let content = match newest.content {
             Some(content) if claim.is_mine(newest.content) => content,
             _ => self.fresh_content(claim),
@@ -141,7 +141,7 @@ impl<E: Env, P: Registers> QuorumLock<E, P> {
         if self.env.mono() >= until {
             return AttemptResult::Late;
         }
-        let proof = QuorumProof { claim: claim.clone(), content };
+        let proof = PaxosProof { claim: claim.clone(), content };
         let token = Some(Token(version.number));
         AttemptResult::Granted(Grant { proof, lease: Lease::until(Some(until)), token, slot: Slot(0) })
     }
@@ -198,7 +198,7 @@ impl<E: Env, P: Registers> QuorumLock<E, P> {
     }
 
     /// Extends the lease by proposing another version with the same content.
-    async fn renew(&self, proof: &QuorumProof) -> Result<Extended, Failure> {
+    async fn renew(&self, proof: &PaxosProof) -> Result<Extended, Failure> {
         let key = &proof.claim.key;
         let Promised { ballot, seen } = self.prepare(Purpose::Extend, key, |_| true).await?;
         let newest = seen.version();
@@ -215,14 +215,14 @@ impl<E: Env, P: Registers> QuorumLock<E, P> {
     }
 }
 
-impl<E: Env, P: Registers> Lock for QuorumLock<E, P> {
-    type Proof = QuorumProof;
+impl<E: Env, P: Registers> Lock for PaxosLock<E, P> {
+    type Proof = PaxosProof;
 
-    async fn acquire(&self, ask: AcquireRequest) -> Acquired<QuorumProof> {
+    async fn acquire(&self, ask: AcquireRequest) -> Acquired<PaxosProof> {
         let claim = ProposalHistory::of(ask.name.clone());
         let (mut clean_up, mut failures) = (None, 0);
         loop {
-            let tried = if self.settings.has(QuorumDefect::AdoptsNothing) {
+            let tried = if self.settings.has(PaxosDefect::AdoptsNothing) {
                 self.try_without_adopting(&claim, &mut clean_up).await
             } else {
                 self.try_acquire(&claim, &mut clean_up).await
@@ -244,7 +244,7 @@ impl<E: Env, P: Registers> Lock for QuorumLock<E, P> {
         }
     }
 
-    async fn extend(&self, proof: &QuorumProof) -> Extended {
+    async fn extend(&self, proof: &PaxosProof) -> Extended {
         let give_up = self.env.mono() + self.settings.command_timeout;
         for failures in 1.. {
             match self.renew(proof).await {
@@ -257,7 +257,7 @@ impl<E: Env, P: Registers> Lock for QuorumLock<E, P> {
         Extended::Unknown
     }
 
-    async fn release(&self, proof: &QuorumProof) -> Released {
+    async fn release(&self, proof: &PaxosProof) -> Released {
         let clean_up = CleanUp::of(self, &proof.claim);
         let give_up = self.env.mono() + self.settings.command_timeout;
         for failures in 1.. {
@@ -281,8 +281,8 @@ impl<E: Env, P: Registers> Lock for QuorumLock<E, P> {
         Released::Unknown
     }
 
-    async fn status(&self, name: Arc<str>, proof: Option<&QuorumProof>) -> Status {
-        if self.settings.has(QuorumDefect::OwnershipReadOneNode) {
+    async fn status(&self, name: Arc<str>, proof: Option<&PaxosProof>) -> Status {
+        if self.settings.has(PaxosDefect::OwnershipReadOneNode) {
             return self.status_of_one_node(name, proof).await;
         }
         let majority = self.settings.majority();

@@ -1,8 +1,8 @@
 //! Replacements for parts of the algorithm, used when certain defects are switched on.
 
-use super::QuorumLock;
+use super::PaxosLock;
 use super::clean_up::CleanUp;
-use super::lock::{AttemptResult, QuorumProof, ReadResult};
+use super::lock::{AttemptResult, PaxosProof, ReadResult};
 use super::proposal::ProposalHistory;
 use super::round::Failure;
 use crate::stores::Purpose;
@@ -12,14 +12,14 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 /// The defect `adopts-nothing`.
-impl<E: Env, P: Registers> QuorumLock<E, P> {
+impl<E: Env, P: Registers> PaxosLock<E, P> {
     /// Reads the register first and decides by that. It ignores what the promises say about the
     /// register, which may have changed by then.
     pub(super) async fn try_without_adopting(
         &self,
         claim: &Rc<ProposalHistory>,
         clean_up: &mut Option<CleanUp<E, P>>,
-    ) -> AttemptResult<QuorumProof> {
+    ) -> AttemptResult<PaxosProof> {
         let (look, newest) = self.look(claim).await;
         match look {
             ReadResult::Held { certain } => return AttemptResult::Held { certain },
@@ -34,10 +34,10 @@ impl<E: Env, P: Registers> QuorumLock<E, P> {
 }
 
 /// The defect `ownership-read-one-node`.
-impl<E: Env, P: Registers> QuorumLock<E, P> {
+impl<E: Env, P: Registers> PaxosLock<E, P> {
     /// Asks only the first node. If that node knows of no holder or does not answer, the lock
     /// counts as free.
-    pub(super) async fn status_of_one_node(&self, name: Arc<str>, proof: Option<&QuorumProof>) -> Status {
+    pub(super) async fn status_of_one_node(&self, name: Arc<str>, proof: Option<&PaxosProof>) -> Status {
         let until = self.env.mono() + self.settings.command_timeout;
         let reply = self.nodes[0].run(Purpose::Status, RegisterRequest::Read { key: name }, until).await;
         let content = match reply {

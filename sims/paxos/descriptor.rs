@@ -1,21 +1,21 @@
-//! The data sheet of the quorum lock: its features, settings, servers and claims.
+//! The data sheet of the Paxos lock: its features, settings, servers and claims.
 
 use super::claims::claims;
-use super::{QuorumDefect, QuorumSettings};
+use super::{PaxosDefect, PaxosSettings};
 use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Settings, Span};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
-    name: "quorum",
-    about: "a lease in a register on a majority of independent servers, which clients agree on with ballots, as in \
-            Paxos; its versions are tokens",
+    name: "paxos",
+    about: "what etcd and ZooKeeper do inside, reduced to one register: a majority of servers accepts each \
+            version of a lease under a ballot (CASPaxos)",
     not_modelled: "changes of membership, deletion of registers, and optimisations that skip the first phase",
     libraries: |_| &[],
     features,
-    settings: QuorumSettings::SPECS,
-    defects: QuorumDefect::SPECS,
+    settings: PaxosSettings::SPECS,
+    defects: PaxosDefect::SPECS,
     roles: &[("node", "one of the servers")],
     machines,
-    quorum: |settings| QuorumSettings::of(settings).majority(),
+    quorum: |settings| PaxosSettings::of(settings).majority(),
     // `Expired` is missing on purpose: a contender's judgement that a lease is over ends no
     // promise. The end of the promised time does.
     rightful_ends: &[EndReason::Released, EndReason::ReleasedElsewhere],
@@ -25,7 +25,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
 };
 
 fn machines(settings: &Settings) -> Vec<MachineSpec> {
-    let nodes = QuorumSettings::of(settings).nodes;
+    let nodes = PaxosSettings::of(settings).nodes;
     (1..=nodes).map(|index| MachineSpec { name: format!("node-{index}"), role: "node" }).collect()
 }
 
@@ -34,7 +34,7 @@ fn features(_: &Settings) -> Features {
 }
 
 fn bounds(settings: &Settings) -> Option<Bounds> {
-    let settings = QuorumSettings::of(settings);
+    let settings = PaxosSettings::of(settings);
     // The longest time for a read, and for each of the two phases of a proposal.
     let round = settings.command_timeout;
     let pause = settings.longest_possible_pause();

@@ -7,7 +7,7 @@
 //! record version in the same way,
 //! <https://aws.amazon.com/blogs/database/building-distributed-locks-with-the-dynamodb-lock-client/>.
 
-use super::{QuorumDefect, QuorumSettings};
+use super::{PaxosDefect, PaxosSettings};
 use crate::stores::register::Version;
 use fencepost_model::{Mono, StoreValue};
 use std::collections::BTreeMap;
@@ -50,7 +50,7 @@ impl ObservedVersions {
         key: &Arc<str>,
         version: Version,
         now: Mono,
-        lease: &QuorumSettings,
+        lease: &PaxosSettings,
     ) -> LeaseJudgement {
         let sight = self.sight(key, version, lease);
         let since = *sight.since.get_or_insert(now);
@@ -63,7 +63,7 @@ impl ObservedVersions {
         key: &Arc<str>,
         version: Version,
         now: Mono,
-        lease: &QuorumSettings,
+        lease: &PaxosSettings,
     ) -> LeaseJudgement {
         let sight = self.sight(key, version, lease);
         if sight.since.is_some() {
@@ -73,12 +73,12 @@ impl ObservedVersions {
         if sight.glimpses > 1 { LeaseJudgement::Unsettled } else { LeaseJudgement::Wait }
     }
 
-    fn sight(&mut self, key: &Arc<str>, version: Version, settings: &QuorumSettings) -> &mut ObservedVersion {
+    fn sight(&mut self, key: &Arc<str>, version: Version, settings: &PaxosSettings) -> &mut ObservedVersion {
         let sights = self.of.entry(key.clone()).or_default();
         let same = |sight: &ObservedVersion| {
             let holder: fn(Version) -> Option<StoreValue> = |version| version.content;
             sight.version == version
-                || settings.has(QuorumDefect::RenewalNotNoticed) && holder(sight.version) == holder(version)
+                || settings.has(PaxosDefect::RenewalNotNoticed) && holder(sight.version) == holder(version)
         };
         let index = match sights.iter().position(same) {
             Some(index) => index,
@@ -96,14 +96,14 @@ impl ObservedVersions {
 
 #[cfg(test)]
 mod tests {
-    use super::super::QuorumDefect;
+    use super::super::PaxosDefect;
     use super::*;
     use fencepost_model::{Settings, Span};
 
-    fn settings() -> QuorumSettings {
+    fn settings() -> PaxosSettings {
         let mut settings = Settings::default();
         settings.set("ttl", fencepost_model::SettingValue::Span(Span::from_secs(2)));
-        QuorumSettings::of(&settings)
+        PaxosSettings::of(&settings)
     }
 
     fn version(number: u64) -> Version {
@@ -138,7 +138,7 @@ mod tests {
     #[test]
     fn a_contender_that_looks_at_the_holder_does_not_notice_renewals() {
         let (mut sights, key) = (ObservedVersions::default(), Arc::from("orders"));
-        let lease = settings().with(QuorumDefect::switches(&["renewal-not-noticed".to_owned()]));
+        let lease = settings().with(PaxosDefect::switches(&["renewal-not-noticed".to_owned()]));
         assert_eq!(sights.settled(&key, version(1), at(0), &lease), LeaseJudgement::Wait);
         assert_eq!(sights.settled(&key, version(2), at(3_000), &lease), LeaseJudgement::Over);
     }

@@ -1,6 +1,6 @@
 //! Derives tenures from the versions that nodes accepted.
 
-use super::QuorumSettings;
+use super::PaxosSettings;
 use fencepost_model::{
     Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, Slot, Span, StoreEvent, StoreValue,
 };
@@ -14,7 +14,7 @@ const REMEMBERED: usize = 256;
 /// Reads promises from accepted versions. A node that accepts a content from the acquire that made
 /// it, or from its extension, promises a full lease on the node's own clock. A version that
 /// somebody else has proposed again is only a copy, by which the node promises nothing.
-pub(super) struct QuorumProjection {
+pub(super) struct PaxosProjection {
     locks: Vec<Watched>,
 }
 
@@ -57,8 +57,8 @@ struct KnownContent {
     released_by: Option<u64>,
 }
 
-impl QuorumProjection {
-    pub fn new(cast: &Cast, settings: &QuorumSettings) -> QuorumProjection {
+impl PaxosProjection {
+    pub fn new(cast: &Cast, settings: &PaxosSettings) -> PaxosProjection {
         let watched = cast.locks.iter().enumerate().map(|(index, lock)| Watched {
             lock: LockId(index as u16),
             key: lock.name.clone(),
@@ -68,11 +68,11 @@ impl QuorumProjection {
             nodes: Vec::new(),
             made: VecDeque::new(),
         });
-        QuorumProjection { locks: watched.collect() }
+        PaxosProjection { locks: watched.collect() }
     }
 }
 
-impl Projection for QuorumProjection {
+impl Projection for PaxosProjection {
     fn project(&mut self, event: &StoreEvent, _wall: &WallClocks<'_>, changes: &mut Vec<TenureChange>) {
         let StoreEvent::Row { node, key, change, tag, .. } = event else { return };
         let by = tag.as_ref().map(OpTag::of_attempt);
@@ -250,13 +250,13 @@ mod tests {
 
     /// Sends the events of nodes to a projection. The content of a version is the number of its
     /// owner.
-    struct Nodes(QuorumProjection);
+    struct Nodes(PaxosProjection);
 
     impl Nodes {
         fn new() -> Nodes {
-            let settings = QuorumSettings::of(&Settings::default());
+            let settings = PaxosSettings::of(&Settings::default());
             let cast = Cast { locks: vec![LockEntry { name: "orders".into() }], ..Cast::default() };
-            Nodes(QuorumProjection::new(&cast, &settings))
+            Nodes(PaxosProjection::new(&cast, &settings))
         }
 
         fn tell(&mut self, node: u32, by: u32, number: i64, change: RowChange) -> Vec<String> {

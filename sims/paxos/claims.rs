@@ -1,13 +1,13 @@
 //! The properties that the lock claims, and under which assumptions.
 
-use super::settings::{Durability, QuorumSettings};
+use super::settings::{Durability, PaxosSettings};
 use crate::late_writes::cap_write_delay;
 use fencepost_model::{
     Alternative, Assumption, Bound, Claim, ClaimContext, Gate, Quantity, Span, property_name,
 };
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
-    let settings = QuorumSettings::of(context.settings);
+    let settings = PaxosSettings::of(context.settings);
     let claim = |property, alternatives| Claim { property, alternatives };
     let claims = vec![
         claim(property_name::EXCLUSIVE_GRANT, vec![promise_kept(&settings)]),
@@ -33,24 +33,24 @@ const fn at_most(assumption: Assumption, span: Span) -> Bound {
 
 /// Assumptions under which nodes remember what they promised and accepted. A node that forgets it
 /// votes again, and then two majorities may know nothing of each other.
-fn remembered(settings: &QuorumSettings) -> Alternative {
+fn remembered(settings: &PaxosSettings) -> Alternative {
     match settings.durability {
         Durability::Always => vec![],
         Durability::None => vec![never(Assumption::DurableNodes)],
     }
 }
 
-fn rates(settings: &QuorumSettings) -> Bound {
+fn rates(settings: &PaxosSettings) -> Bound {
     Bound { assumption: Assumption::BoundedDrift, limit: Quantity::Ppm(settings.drift_allowance) }
 }
 
 /// Assumptions under which no lock is granted twice. A contender's clock, not a node's, decides
 /// when a lease is over, so their rates must be close.
-fn promise_kept(settings: &QuorumSettings) -> Alternative {
+fn promise_kept(settings: &PaxosSettings) -> Alternative {
     [remembered(settings), vec![rates(settings)]].concat()
 }
 
-fn belief_kept(settings: &QuorumSettings) -> Alternative {
+fn belief_kept(settings: &PaxosSettings) -> Alternative {
     let stops = vec![
         at_most(Assumption::BoundedPause, settings.reserve),
         at_most(Assumption::MonotonicCountsSuspension, settings.reserve),
@@ -60,11 +60,11 @@ fn belief_kept(settings: &QuorumSettings) -> Alternative {
 }
 
 /// Writes that an owner sends while it believes must arrive before the lease is over.
-fn writes_in_time(settings: &QuorumSettings) -> Alternative {
+fn writes_in_time(settings: &PaxosSettings) -> Alternative {
     [belief_kept(settings), vec![at_most(Assumption::BoundedDelay, settings.reserve)]].concat()
 }
 
-fn effect_kept(settings: &QuorumSettings, gate: Gate) -> Vec<Alternative> {
+fn effect_kept(settings: &PaxosSettings, gate: Gate) -> Vec<Alternative> {
     let mut alternatives = vec![writes_in_time(settings)];
     // The strict gate does not count reads, so an old write may follow a newer read.
     if gate.needs_tokens() && gate != Gate::TokenStrict {
@@ -74,7 +74,7 @@ fn effect_kept(settings: &QuorumSettings, gate: Gate) -> Vec<Alternative> {
 }
 
 /// A write that is applied twice counts as two updates, unless the gate recognises the second one.
-fn updates_kept(settings: &QuorumSettings, gate: Gate) -> Vec<Alternative> {
+fn updates_kept(settings: &PaxosSettings, gate: Gate) -> Vec<Alternative> {
     let once = never(Assumption::NoLossOrDuplicate);
     match gate {
         Gate::IfVersion | Gate::OncePerKey => vec![vec![]],

@@ -13,17 +13,17 @@ mod proposal;
 mod round;
 mod settings;
 
-pub use defects::QuorumDefect;
+pub use defects::PaxosDefect;
 pub use descriptor::DESCRIPTOR;
-pub use lock::{QuorumLock, QuorumProof};
-pub use settings::QuorumSettings;
+pub use lock::{PaxosLock, PaxosProof};
+pub use settings::PaxosSettings;
 
 use crate::external;
 use crate::stores::register::{BallotCheck, RegisterServer, SimRegisters, SyncPolicy};
 use fencepost_lock::{AnyLock, ErasedLock, Lock};
 use fencepost_model::{Cast, Descriptor, Plan};
 use fencepost_sim::{ClientContext, Projection, Server, SimEnv, SimSystem};
-use projection::QuorumProjection;
+use projection::PaxosProjection;
 use settings::Durability;
 use std::rc::Rc;
 
@@ -32,12 +32,12 @@ use std::rc::Rc;
 ///
 /// Your lock has the settings of the lock that ships and is held to its claims, unless you state
 /// others with [`SimSystem::with_descriptor`].
-pub fn system<L, F>(make: F) -> Quorum<F>
+pub fn system<L, F>(make: F) -> Paxos<F>
 where
     L: Lock,
-    F: Fn(SimEnv, Vec<SimRegisters>, QuorumSettings) -> L + Send + Sync,
+    F: Fn(SimEnv, Vec<SimRegisters>, PaxosSettings) -> L + Send + Sync,
 {
-    Quorum {
+    Paxos {
         make,
         sheet: external::descriptor(DESCRIPTOR, "your own lock on registers of which a majority decides"),
     }
@@ -45,45 +45,45 @@ where
 
 /// The lock that ships, with its defects.
 pub fn shipped() -> impl SimSystem {
-    Quorum { make: QuorumLock::new, sheet: DESCRIPTOR }
+    Paxos { make: PaxosLock::new, sheet: DESCRIPTOR }
 }
 
 /// A lock on simulated nodes with registers.
-pub struct Quorum<F> {
+pub struct Paxos<F> {
     make: F,
     sheet: Descriptor,
 }
 
-impl<L, F> SimSystem for Quorum<F>
+impl<L, F> SimSystem for Paxos<F>
 where
     L: Lock,
-    F: Fn(SimEnv, Vec<SimRegisters>, QuorumSettings) -> L + Send + Sync,
+    F: Fn(SimEnv, Vec<SimRegisters>, PaxosSettings) -> L + Send + Sync,
 {
     fn descriptor(&self) -> Descriptor {
         self.sheet
     }
 
     fn server(&self, plan: &Plan, _index: usize) -> Box<dyn Server> {
-        let settings = QuorumSettings::of_plan(plan);
+        let settings = PaxosSettings::of_plan(plan);
         let durability = match settings.durability {
-            Durability::Always if settings.has(QuorumDefect::AcceptedNotDurable) => SyncPolicy::PromisesOnly,
+            Durability::Always if settings.has(PaxosDefect::AcceptedNotDurable) => SyncPolicy::PromisesOnly,
             Durability::Always => SyncPolicy::Always,
             Durability::None => SyncPolicy::None,
         };
-        let ignored = settings.has(QuorumDefect::StaleBallotAccepted);
+        let ignored = settings.has(PaxosDefect::StaleBallotAccepted);
         let ballots = if ignored { BallotCheck::Ignored } else { BallotCheck::Enforced };
         Box::new(RegisterServer::new(durability, ballots))
     }
 
     fn lock(&self, client: ClientContext) -> Rc<dyn AnyLock> {
-        let settings = QuorumSettings::of_plan(&client.plan);
+        let settings = PaxosSettings::of_plan(&client.plan);
         let node = |server: &_| SimRegisters::new(client.env.clone(), *server);
         let nodes = client.servers.iter().map(node).collect();
         ErasedLock::boxed((self.make)(client.env, nodes, settings))
     }
 
     fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection> {
-        Box::new(QuorumProjection::new(cast, &QuorumSettings::of_plan(plan)))
+        Box::new(PaxosProjection::new(cast, &PaxosSettings::of_plan(plan)))
     }
 
     fn is_self_contained(&self) -> bool {

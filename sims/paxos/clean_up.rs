@@ -1,6 +1,6 @@
 //! Gives up claims in the background after the call that made them has ended.
 
-use super::QuorumLock;
+use super::PaxosLock;
 use super::proposal::ProposalHistory;
 use crate::stores::register::Registers;
 use fencepost_lock::Env;
@@ -11,13 +11,13 @@ use std::rc::Rc;
 /// task of its own, unless it is [settled](CleanUp::settled). That covers unknown outcomes, and
 /// callers that drop the call at any await.
 pub(super) struct CleanUp<E: Env, P: Registers> {
-    lock: QuorumLock<E, P>,
+    lock: PaxosLock<E, P>,
     claim: Rc<ProposalHistory>,
     settled: bool,
 }
 
 impl<E: Env, P: Registers> CleanUp<E, P> {
-    pub fn of(lock: &QuorumLock<E, P>, claim: &Rc<ProposalHistory>) -> Self {
+    pub fn of(lock: &PaxosLock<E, P>, claim: &Rc<ProposalHistory>) -> Self {
         CleanUp { lock: lock.clone(), claim: claim.clone(), settled: false }
     }
 
@@ -38,7 +38,7 @@ impl<E: Env, P: Registers> Drop for CleanUp<E, P> {
 
 /// Repeats the attempt until it succeeds. Its larger ballot makes nodes reject a proposal of ours
 /// that is still under way.
-async fn give_up_at_last<E: Env, P: Registers>(lock: QuorumLock<E, P>, claim: Rc<ProposalHistory>) {
+async fn give_up_at_last<E: Env, P: Registers>(lock: PaxosLock<E, P>, claim: Rc<ProposalHistory>) {
     for failures in 1.. {
         let outdated = Rc::new(Cell::new(false));
         if lock.give_up(&claim, &outdated).await.is_ok() {
