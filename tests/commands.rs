@@ -271,7 +271,7 @@ fn commands_are_found_where_they_stand() {
         ("cargo xtask test --quick", true),
         ("cargo xtask test --slow", false),
         ("cargo xtask polish", false),
-        ("cargo bench -p fencepost-check --bench history", true),
+        ("cargo bench -p fencepost-history --bench history", true),
         ("cargo publish", false),
     ] {
         assert_eq!(cargo_target_exists(command), there, "{command}");

@@ -2,8 +2,9 @@
 
 use crate::support::{quick_scenarios, run_plan};
 use fencepost::check::Rules as RunRules;
-use fencepost::check::history::read::Reader;
-use fencepost::check::history::{HistoryRules, HistoryVerdict, Report, judge_all, write};
+use fencepost::check::export;
+use fencepost::history::read::Reader;
+use fencepost::history::{HistoryRules, HistoryVerdict, Report, judge_all};
 use fencepost_model::{Verdict, property_name};
 use fencepost_sim::{RunOptions, RunResult};
 use std::collections::BTreeMap;
@@ -51,8 +52,8 @@ fn a_run_is_judged_the_same_when_it_is_read_from_a_file() {
                     continue;
                 }
                 let rules = Arc::new(RunRules::of(&variant.descriptor, &plan));
-                let edn = write::edn(&result.cast, &rules, &result.history);
-                let lines = write::lines(&result.cast, &rules, &result.history);
+                let edn = export::edn(&result.cast, &rules, &result.history);
+                let lines = export::lines(&result.cast, &rules, &result.history);
                 for text in [&edn, &lines] {
                     let report = judge_history(text);
                     for property in SHOWN {

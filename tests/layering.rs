@@ -3,11 +3,12 @@
 
 use cargo_metadata::{Dependency, MetadataCommand, Package};
 
-/// From left to right: shared types, judging, scenario files, locks, the simulator, many runs,
-/// reports, the locks that ship, runs of real programs, the command line, tests.
-const LINE: [&str; 11] = [
+/// The order of the crates in crates/README.md.
+const LINE: [&str; 13] = [
     "fencepost-model",
     "fencepost-check",
+    "fencepost-history",
+    "fencepost-resp",
     "fencepost-scenario",
     "fencepost-lock",
     "fencepost-sim",

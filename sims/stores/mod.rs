@@ -9,7 +9,6 @@ pub mod kv;
 pub mod log;
 mod purpose;
 pub mod register;
-pub mod resp;
 pub mod zookeeper;
 
 pub(crate) use end_reason::classify_end;

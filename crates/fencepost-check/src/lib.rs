@@ -19,13 +19,10 @@
 //! This crate reads no clock, no file and no randomness, and knows no particular lock, store or
 //! simulator. A [`Judge`] keeps no history of its run, so a long run needs little more memory than
 //! a short one.
-//!
-//! The [`history`] module reads and judges histories that were recorded elsewhere. Some of its
-//! models keep the whole history in memory; [`history::judge`] says which.
 
 mod assumptions;
+pub mod export;
 mod findings;
-pub mod history;
 #[cfg(test)]
 mod history_builder;
 mod judge;

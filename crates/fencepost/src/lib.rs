@@ -82,7 +82,9 @@ pub use fencepost_explore::{
     SweepOptions, ViolationSignature, replay, shrink, shrink_found, sweep, sweep_and_store,
 };
 pub use fencepost_explore::{advise, detection, exact_interval, margin, necessary, remedies, search};
-pub use {fencepost_check as check, fencepost_lock as lock, fencepost_model as model};
+pub use {
+    fencepost_check as check, fencepost_history as history, fencepost_lock as lock, fencepost_model as model,
+};
 pub use {fencepost_report as report, fencepost_scenario as scenario, fencepost_sim as sim};
 
 pub use trial::{ComparisonResult, ComparisonTrial, Trial, TrialResult, compare, scenario};

@@ -1,6 +1,5 @@
 //! The commands of the port, and their answers.
 
-use crate::stores::resp;
 use fencepost_model::{Span, StoreValue};
 use std::sync::Arc;
 
@@ -105,7 +104,7 @@ impl Command {
     #[track_caller]
     pub fn redis(words: &[&str]) -> Command {
         let words: Vec<Vec<u8>> = words.iter().map(|word| word.as_bytes().to_vec()).collect();
-        if let Err(why) = resp::check_single_command(&words) {
+        if let Err(why) = fencepost_resp::check_single_command(&words) {
             panic!("{why}");
         }
         Command::Redis(words.into())

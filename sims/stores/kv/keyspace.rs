@@ -7,8 +7,8 @@
 
 use super::log::Rows;
 use super::{Answer, Command, Script};
-use crate::stores::resp::Value;
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
+use fencepost_resp::{Value, is_expired};
 use std::ops::Bound;
 use std::sync::Arc;
 
@@ -41,11 +41,6 @@ pub struct KeyState {
     /// The last millisecond in which the key exists, on the wall clock; `None` if it does not
     /// expire.
     pub expires_at: Option<i64>,
-}
-
-/// Whether a key with this expiry is gone. It still exists in its last millisecond.
-pub(crate) fn is_expired(expires_at: Option<i64>, now: i64) -> bool {
-    expires_at.is_some_and(|expires_at| now > expires_at)
 }
 
 impl KeyState {

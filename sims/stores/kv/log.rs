@@ -7,8 +7,8 @@
 //! dropped (`aof-load-truncated yes`).
 
 use super::keyspace::KeyState;
-use crate::stores::resp::Value;
 use fencepost_model::StoreValue;
+use fencepost_resp::Value;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

@@ -22,7 +22,7 @@ mod subscriptions;
 pub use clean_up::{CleanUp, Pace};
 pub use command::{Answer, Command, Script};
 pub use entry::Entry;
-pub(crate) use keyspace::is_expired;
+
 pub use keyspace::{KeyState, Keyspace};
 pub use port::{KeyValue, PubSub, SimKeyValue, SimSubscription, SubscriptionConnection};
 pub use replication::RequiredCopies;

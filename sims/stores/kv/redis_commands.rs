@@ -1,11 +1,11 @@
 //! Runs commands in Redis' own words, Lua scripts among them, on the keys of the simulated server.
 //!
-//! The commands are those of [`resp`](crate::stores::resp). What they change is reported like any
+//! The commands are those of [`resp`](fencepost_resp). What they change is reported like any
 //! other change, so persistence, replicas and projections work for them too.
 
 use super::{Answer, KeyState, Keyspace, KvServer};
-use crate::stores::resp::{DatabaseEntry, RespReply, SingleCommands, Text, Value, format_double};
 use fencepost_model::{EndReason, StoreValue, Wall};
+use fencepost_resp::{DatabaseEntry, RespReply, SingleCommands, Text, Value, format_double};
 use sha1::{Digest, Sha1};
 use std::collections::BTreeMap;
 use std::sync::Arc;

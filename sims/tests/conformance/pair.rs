@@ -2,8 +2,8 @@
 
 use crate::real::{Client, RealRedis, sleep};
 use crate::replies;
-use fencepost_catalogue::stores::resp::{ClientId, RespServer, ServerOutput};
 use fencepost_model::Wall;
+use fencepost_resp::{ClientId, RespServer, ServerOutput};
 use std::cell::RefCell;
 use std::time::Duration;
 

@@ -5,7 +5,7 @@ use super::read::{CASE_FILE, CASES};
 use super::write::{Store, cannot_write, json};
 use crate::{Refused, Replayed};
 use fencepost_check::Rules;
-use fencepost_check::history::write;
+use fencepost_check::export;
 use fencepost_model::{Descriptor, Verdict};
 use std::fs;
 use std::path::Path;
@@ -58,7 +58,7 @@ impl Store {
         vec![
             (PLAN_FILE, json(plan)),
             (SCENARIO_FILE, scenario.text().as_bytes().to_vec()),
-            (HISTORY_FILE, write::lines(&result.cast, &rules, &result.history).into_bytes()),
+            (HISTORY_FILE, export::lines(&result.cast, &rules, &result.history).into_bytes()),
             (LANES_FILE, self.pen.lanes(replayed).into_bytes()),
             (CASE_FILE, json(&head)),
         ]

@@ -2,8 +2,8 @@
 
 use super::{StoreLink, TestServer};
 use crate::host::Host;
-use fencepost_catalogue::stores::resp::{ClientId, RespServer, ServerOutput};
 use fencepost_model::{Instant, Wall};
+use fencepost_resp::{ClientId, RespServer, ServerOutput};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 

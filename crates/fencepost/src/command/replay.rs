@@ -6,7 +6,7 @@ use crate::output::{Output, print_stderr};
 use crate::output_file::OutputFile;
 use crate::supervisor::Supervision;
 use fencepost_check::Rules;
-use fencepost_check::history::write;
+use fencepost_check::export;
 use fencepost_explore::{
     Catalogue, Exit, ReplayError, Replayed, plan_of, replay as replay_case, stored_digest,
 };
@@ -96,8 +96,8 @@ fn exported(catalogue: &Catalogue, replayed: &Replayed, export: Export) -> Strin
     let rules = Arc::new(Rules::of(&system.descriptor(), &replayed.plan));
     let (cast, events) = (&replayed.result.cast, &replayed.result.history);
     match export {
-        Export::Edn => write::edn(cast, &rules, events),
-        Export::Jsonl => write::lines(cast, &rules, events),
+        Export::Edn => export::edn(cast, &rules, events),
+        Export::Jsonl => export::lines(cast, &rules, events),
     }
 }
 

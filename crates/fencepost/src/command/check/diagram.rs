@@ -1,7 +1,7 @@
 //! Draws counter-examples that involve tenures, in the style of `fencepost replay`.
 
 use super::{Checked, story};
-use fencepost_check::history::{
+use fencepost_history::{
     Action, CitedEvent, CounterExample, HistoryOwnerId, HistoryVerdict, Phase, PropertyVerdict, ViolationKind,
 };
 use fencepost_model::{

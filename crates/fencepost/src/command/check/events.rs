@@ -1,7 +1,7 @@
 //! Lists the events of a counter-example.
 
 use super::{Checked, story};
-use fencepost_check::history::{CitedEvent, CounterExample};
+use fencepost_history::{CitedEvent, CounterExample};
 
 /// Returns one line per event, with its place in the file, its owner and the operation.
 pub(super) fn list(checked: &Checked, example: &CounterExample) -> String {

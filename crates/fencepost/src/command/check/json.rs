@@ -1,7 +1,7 @@
 //! The verdicts on a history as one JSON object.
 
 use super::{Checked, story};
-use fencepost_check::history::{CitedEvent, LeaseTerm, PropertyVerdict};
+use fencepost_history::{CitedEvent, LeaseTerm, PropertyVerdict};
 use serde_json::{Value, json};
 
 pub(super) fn line(checked: &Checked) -> String {

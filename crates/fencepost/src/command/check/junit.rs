@@ -1,7 +1,7 @@
 //! The verdicts on a history as JUnit: one suite, with a test case for each property.
 
 use super::{Checked, events, story};
-use fencepost_check::history::{HistoryVerdict, PropertyVerdict};
+use fencepost_history::{HistoryVerdict, PropertyVerdict};
 
 pub(super) fn document(checked: &Checked) -> String {
     let rows = &checked.report.rows;

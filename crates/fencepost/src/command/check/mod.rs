@@ -12,11 +12,9 @@ use crate::output::{Output, print_stderr};
 use crate::output_file::OutputFile;
 use crate::text_source::text_source;
 use clap::{Args, ValueEnum};
-use fencepost_check::history::read::{Format, ReadError, Reader, Skipped};
-use fencepost_check::history::{
-    HistoryRules, HistoryVerdict, LeaseTerm, Model, NameTable, Report, judge_all,
-};
 use fencepost_explore::{Exit, Refused};
+use fencepost_history::read::{Format, ReadError, Reader, Skipped};
+use fencepost_history::{HistoryRules, HistoryVerdict, LeaseTerm, Model, NameTable, Report, judge_all};
 use fencepost_model::Span;
 use fencepost_report::width;
 use std::fs::File;

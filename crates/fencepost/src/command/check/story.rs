@@ -1,7 +1,7 @@
 //! Describes verdicts and counter-examples in words.
 
 use super::Checked;
-use fencepost_check::history::{
+use fencepost_history::{
     Action, Certainty, CitedEvent, CounterExample, HistoryVerdict, LeaseTerm, Phase, PropertyVerdict,
     Uncertainty, ViolationKind,
 };

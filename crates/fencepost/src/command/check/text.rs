@@ -1,7 +1,7 @@
 //! The verdicts on a history as text for the terminal.
 
 use super::{Checked, diagram, events, story};
-use fencepost_check::history::{HistoryVerdict, LeaseTerm};
+use fencepost_history::{HistoryVerdict, LeaseTerm};
 use fencepost_report::width::wrapped;
 
 /// Formats the whole text, for a terminal of this width.

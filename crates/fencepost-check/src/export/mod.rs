@@ -1,0 +1,240 @@
+//! Writes a simulated run as a history, so that other tools can judge it, and `fencepost check`
+//! as well.
+//!
+//! Owners are written as clients, and later incarnations of an owner have names of their own. After
+//! an unknown outcome an owner goes on under a new process number, as in Jepsen. Status calls are
+//! left out, because no model has them.
+//!
+//! The file also contains what a run knows and a client does not: when the service's grants began
+//! and ended, when an owner lost its belief without a release, and what the resource accepted. In
+//! EDN these are notes of processes without a number, which other tools skip. So each of the three
+//! views of a lock can be judged from the file as in the run. Tenures are numbered in the order in
+//! which the run ranks them.
+
+mod edn;
+mod lines;
+
+use crate::state::Boundary;
+use crate::{LockState, Rules};
+use fencepost_model::{
+    Access, BeliefEnd, Call, Cast, ClientEvent, EndReason, Event, EventKind, Instant, LockId, Mode, OpTag,
+    Outcome, OwnerId, ResourceEvent, TenureEvent, TenureId,
+};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// Writes the events of a run as Jepsen's EDN, with one map in each line.
+pub fn edn(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event]) -> String {
+    let mut writer = edn::Writer::new(cast);
+    tell(cast, rules, events, &mut |line| writer.line(&line));
+    writer.text
+}
+
+/// Writes the events of a run as our own JSON Lines.
+pub fn lines(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event]) -> String {
+    let mut writer = lines::Writer::new(cast);
+    tell(cast, rules, events, &mut |line| writer.line(&line));
+    writer.text
+}
+
+type OwnerIncarnation = (OwnerId, u16);
+
+#[derive(Clone, Copy, Debug)]
+struct Line {
+    at: Instant,
+    who: OwnerIncarnation,
+    lock: LockId,
+    what: LineContent,
+    shared: bool,
+    token: Option<u64>,
+    /// The rank of the tenure.
+    tenure: Option<u32>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum LineContent {
+    Asks(Call),
+    Done(Call),
+    Refused(Call),
+    Unknown(Call),
+    Lost,
+    Granted,
+    Ended,
+    Read { accepted: bool },
+    Write { accepted: bool },
+    Charge { accepted: bool },
+}
+
+impl LineContent {
+    const fn is_refused(self) -> bool {
+        matches!(
+            self,
+            LineContent::Read { accepted: false }
+                | LineContent::Write { accepted: false }
+                | LineContent::Charge { accepted: false }
+        )
+    }
+}
+
+fn who(tag: OpTag) -> OwnerIncarnation {
+    (tag.owner, tag.incarnation)
+}
+
+/// Passes the lines of a run to `write`, in order.
+fn tell(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event], write: &mut dyn FnMut(Line)) {
+    let known = TenureFacts::of(cast, rules, events);
+    let mut scene = LockState::new(cast.clone(), rules.clone());
+    let mut open: BTreeMap<OwnerIncarnation, (OpTag, Call, LockId)> = BTreeMap::new();
+    for event in events {
+        scene.take(event);
+        if let EventKind::Client(ClientEvent::Invoked { tag, .. }) = &event.kind
+            && let Some((dropped, call, lock)) = open.remove(&who(*tag))
+        {
+            // The owner dropped the open call. It still runs, so nobody will know its outcome.
+            write(known.call(event, dropped, lock, LineContent::Unknown(call)));
+        }
+        match &event.kind {
+            EventKind::Client(ClientEvent::Invoked { tag, call, lock }) if is_told(*call) => {
+                open.insert(who(*tag), (*tag, *call, *lock));
+                write(known.call(event, *tag, *lock, LineContent::Asks(*call)));
+            }
+            EventKind::Client(ClientEvent::Returned { tag, outcome, .. }) => {
+                let Some((_, call, lock)) = open.get(&who(*tag)).copied().filter(|(of, ..)| of == tag) else {
+                    continue;
+                };
+                open.remove(&who(*tag));
+                write(known.call(event, *tag, lock, ended(call, outcome)));
+            }
+            EventKind::Client(ClientEvent::BeliefEnded { tenure, why }) if *why != BeliefEnd::Released => {
+                known.tell(event, *tenure, LineContent::Lost, write);
+            }
+            EventKind::Resource(ResourceEvent::Decided { tenure, access, accepted, .. }) => {
+                let accepted = *accepted;
+                let what = match access {
+                    Access::Read { .. } => Some(LineContent::Read { accepted }),
+                    Access::Write { .. } | Access::Stage { .. } => Some(LineContent::Write { accepted }),
+                    Access::Charge { .. } => Some(LineContent::Charge { accepted }),
+                    // A commit only makes accepted writes visible. It is not an operation of its
+                    // own.
+                    Access::Commit { .. } => None,
+                };
+                what.into_iter().for_each(|what| known.tell(event, *tenure, what, write));
+            }
+            _ => {}
+        }
+        if let Some((tenure, edge)) = scene.changes().grant {
+            let what = if edge == Boundary::Start { LineContent::Granted } else { LineContent::Ended };
+            known.tell(event, tenure, what, write);
+        }
+    }
+}
+
+/// Status calls and the inner calls of a re-entrant lock are not written.
+fn is_told(call: Call) -> bool {
+    matches!(call, Call::Acquire | Call::Extend | Call::Release)
+}
+
+fn ended(call: Call, outcome: &Outcome) -> LineContent {
+    match outcome {
+        Outcome::Granted { .. } | Outcome::Extended { .. } | Outcome::Released => LineContent::Done(call),
+        Outcome::Unknown => LineContent::Unknown(call),
+        _ => LineContent::Refused(call),
+    }
+}
+
+/// Facts about tenures that are known only at the end of a run.
+struct TenureFacts {
+    tenures: BTreeMap<TenureId, Tenure>,
+    /// The tenure that each acquire created.
+    of: BTreeMap<OpTag, TenureId>,
+    tokens: BTreeMap<OpTag, u64>,
+}
+
+#[derive(Clone, Copy)]
+struct Tenure {
+    who: OwnerIncarnation,
+    lock: LockId,
+    mode: Mode,
+    rank: Option<u32>,
+    minted: Option<u64>,
+}
+
+impl TenureFacts {
+    fn of(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event]) -> TenureFacts {
+        let mut scene = LockState::new(cast.clone(), rules.clone());
+        let (mut of, mut tokens, mut minted) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
+        let mut promised_to_nobody = BTreeSet::new();
+        for event in events {
+            scene.take(event);
+            match &event.kind {
+                EventKind::Client(ClientEvent::BeliefStarted { tag, tenure, .. }) => {
+                    of.insert(*tag, *tenure);
+                }
+                EventKind::Client(ClientEvent::Returned {
+                    tag,
+                    outcome: Outcome::Granted { token: Some(token), .. },
+                    ..
+                }) => drop(tokens.insert(*tag, token.0)),
+                EventKind::Tenure(TenureEvent::Granted { tenure, token: Some(token), .. }) => {
+                    minted.entry(*tenure).or_insert(token.0);
+                }
+                EventKind::Tenure(TenureEvent::Gone { tenure, reason: EndReason::NeverPromised, .. }) => {
+                    promised_to_nobody.insert(*tenure);
+                }
+                _ => {}
+            }
+        }
+        // A token that nobody received may be issued again.
+        minted.retain(|tenure, _| !promised_to_nobody.contains(tenure));
+        let tenures = scene.tenures().map(|(id, tenure)| {
+            let minted = minted.get(&id).copied();
+            let (lock, mode, rank) = (tenure.lock, tenure.mode, tenure.rank);
+            (id, Tenure { who: who(tenure.attempt), lock, mode, rank, minted })
+        });
+        TenureFacts { tenures: tenures.collect(), of, tokens }
+    }
+
+    fn call(&self, event: &Event, tag: OpTag, lock: LockId, what: LineContent) -> Line {
+        let id = self.of.get(&tag.of_attempt());
+        let tenure = id.and_then(|id| self.tenures.get(id));
+        let is_grant = what == LineContent::Done(Call::Acquire);
+        Line {
+            at: event.at,
+            who: who(tag),
+            lock,
+            what,
+            shared: tenure.is_some_and(|tenure| tenure.mode == Mode::Shared),
+            token: self.tokens.get(&tag).copied().filter(|_| is_grant),
+            tenure: tenure.filter(|_| is_grant).and_then(|tenure| tenure.rank),
+        }
+    }
+
+    /// Writes an observation that is not a call. The service's grants of permits are left out: they
+    /// conflict only within a slot, and a history has no slots.
+    fn tell(&self, event: &Event, id: TenureId, what: LineContent, write: &mut dyn FnMut(Line)) {
+        let Some(tenure) = self.tenures.get(&id) else { return };
+        if tenure.mode == Mode::Permit && matches!(what, LineContent::Granted | LineContent::Ended) {
+            return;
+        }
+        let Tenure { who, lock, mode, rank, minted } = *tenure;
+        let carried = match &event.kind {
+            EventKind::Resource(ResourceEvent::Decided { token, .. }) => token.map(|token| token.0),
+            _ => minted.filter(|_| what == LineContent::Granted),
+        };
+        write(Line {
+            at: event.at,
+            who,
+            lock,
+            what,
+            shared: mode == Mode::Shared,
+            token: carried,
+            tenure: rank,
+        });
+    }
+}
+
+/// The name of an owner. After its first restart, `c1.1` is called `c1.1~2`.
+fn name(cast: &Cast, (owner, restarts): OwnerIncarnation) -> String {
+    let again = if restarts > 0 { format!("~{}", restarts + 1) } else { String::new() };
+    format!("{}{again}", cast.owner(owner))
+}

@@ -1,0 +1,92 @@
+//! An oracle for beliefs, which compares every pair.
+
+use super::chance::Chance;
+use super::generate::push;
+use fencepost_history::{Action, CallValue, HistoryEvent, LeaseTerm, Phase, Stamp};
+use fencepost_model::Span;
+
+/// Inserts notices of loss at random places.
+pub fn with_losses(events: Vec<HistoryEvent>, chance: &mut Chance) -> Vec<HistoryEvent> {
+    let mut told: Vec<HistoryEvent> = Vec::new();
+    let mut places: Vec<Stamp> = Vec::new();
+    for event in events {
+        if chance.percent(8) {
+            push(&mut told, event.who.0 as usize, Action::Lost, Phase::Ok, None, None, CallValue::None);
+        }
+        let invoked = event.invoked.map(|invoked| places[invoked.n as usize]);
+        let HistoryEvent { who, action, phase, token, value, .. } = event;
+        push(&mut told, who.0 as usize, action, phase, token, invoked, value);
+        places.push(told[told.len() - 1].stamp);
+    }
+    told
+}
+
+struct Belief {
+    who: u32,
+    shared: bool,
+    from: u64,
+    /// The number of the event that ends it; the maximum if there is none.
+    until: u64,
+    /// The time from which the owner may have stopped believing unnoticed.
+    may_end: Option<i64>,
+    expires: Option<i64>,
+}
+
+/// Whether no conflicting beliefs overlap. `None` if that depends on something that nobody logged.
+pub fn truth(events: &[HistoryEvent], lease: LeaseTerm) -> Option<bool> {
+    let beliefs: Vec<Belief> = events.iter().filter_map(|event| belief(events, event, lease)).collect();
+    let mut truth = Some(true);
+    for (place, later) in beliefs.iter().enumerate() {
+        for earlier in &beliefs[..place] {
+            let is_apart =
+                later.from > earlier.until || earlier.who == later.who || earlier.shared && later.shared;
+            if is_apart {
+                continue;
+            }
+            let began = later.from as i64 * 10;
+            let may_be_apart = earlier.may_end.is_some_and(|may_end| began >= may_end)
+                || later.expires.is_some_and(|expires| began >= expires);
+            if !may_be_apart {
+                return Some(false);
+            }
+            truth = None;
+        }
+    }
+    truth
+}
+
+fn belief(events: &[HistoryEvent], acquired: &HistoryEvent, lease: LeaseTerm) -> Option<Belief> {
+    let begins = |event: &HistoryEvent| event.action.is_acquire() && event.phase == Phase::Ok;
+    if !begins(acquired) {
+        return None;
+    }
+    let mine = || {
+        let after = acquired.stamp.n as usize + 1;
+        events[after..].iter().filter(|event| event.who == acquired.who)
+    };
+    let end = mine().find(|event| {
+        let is_end = event.action == Action::Release && event.phase == Phase::Invoke;
+        is_end || event.action == Action::Lost || begins(event)
+    });
+    let until = end.map_or(u64::MAX, |end| end.stamp.n);
+    let renewals = mine().filter(|event| event.action == Action::Extend && event.phase == Phase::Ok);
+    let renewals = renewals.filter(|event| event.stamp.n < until).chain([acquired]);
+    let asked = renewals.filter_map(|event| event.invoked?.at).max().unwrap();
+    let expires = match lease {
+        LeaseTerm::Of(Span(lease)) => Some(asked + lease as i64),
+        _ => None,
+    };
+    let may_end = match end {
+        None => Some(i64::MIN),
+        Some(end) if begins(end) => Some(i64::MIN),
+        Some(end) if end.action == Action::Lost => None,
+        Some(end) => {
+            let done = events.iter().find(|event| event.invoked == Some(end.stamp));
+            let is_done = done.is_some_and(|done| done.phase == Phase::Ok);
+            // A successful release proves that the tenure had not expired.
+            if lease == LeaseTerm::Unknown && !is_done { Some(i64::MIN) } else { expires }
+        }
+    };
+    let shared = acquired.action == Action::AcquireShared;
+    Some(Belief { who: acquired.who.0, shared, from: acquired.stamp.n, until, may_end, expires })
+}

@@ -1,0 +1,13 @@
+//! Reads whole histories.
+
+use fencepost_history::HistoryEvent;
+use fencepost_history::read::{Format, ReadError, Reader};
+
+pub fn events(text: &[u8], format: Option<Format>) -> Result<Vec<HistoryEvent>, ReadError> {
+    let mut reader = Reader::open(text, format)?;
+    let mut events = Vec::new();
+    while let Some(event) = reader.next_event()? {
+        events.push(event);
+    }
+    Ok(events)
+}

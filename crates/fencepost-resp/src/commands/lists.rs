@@ -1,0 +1,289 @@
+//! Commands on lists, including the blocking ones.
+
+use super::strings::slice_range;
+use crate::database::RedisDatabase;
+use crate::number::{integer, parse_integer};
+use crate::reply::{Bytes, CommandResult, Failure, RespReply};
+use crate::value::List;
+use crate::waiting::{BlockingCommand, is_type, timeout};
+use std::rc::Rc;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ListEnd {
+    Left,
+    Right,
+}
+
+impl ListEnd {
+    fn parse(text: &[u8]) -> Result<ListEnd, Failure> {
+        match text.to_ascii_uppercase().as_slice() {
+            b"LEFT" => Ok(ListEnd::Left),
+            b"RIGHT" => Ok(ListEnd::Right),
+            _ => Err(Failure::SYNTAX),
+        }
+    }
+
+    fn push(self, list: &mut List, element: Bytes) {
+        match self {
+            ListEnd::Left => list.push_front(element),
+            ListEnd::Right => list.push_back(element),
+        }
+    }
+
+    fn pop(self, list: &mut List) -> Option<Bytes> {
+        match self {
+            ListEnd::Left => list.pop_front(),
+            ListEnd::Right => list.pop_back(),
+        }
+    }
+}
+
+/// `LPUSH` and `RPUSH`; with `only_if_present`, `LPUSHX` and `RPUSHX`.
+pub fn push(
+    database: &mut RedisDatabase,
+    arguments: &[Bytes],
+    end: ListEnd,
+    only_if_present: bool,
+) -> CommandResult {
+    let key = &arguments[0];
+    if only_if_present && database.read::<List>(key)?.is_none() {
+        return Ok(RespReply::Integer(0));
+    }
+    database.edit(key, |list: &mut List| {
+        arguments[1..].iter().for_each(|element| end.push(list, element.clone()));
+        (RespReply::count(list.len()), true)
+    })
+}
+
+pub fn pop(database: &mut RedisDatabase, arguments: &[Bytes], end: ListEnd, name: &str) -> CommandResult {
+    let key = &arguments[0];
+    let count = match &arguments[1..] {
+        [] => None,
+        [count] => Some(not_negative(count)?),
+        _ => return Err(Failure::arity(name)),
+    };
+    if database.read::<List>(key)?.is_none() {
+        return Ok(if count.is_some() { RespReply::NullArray } else { RespReply::Null });
+    }
+    let popped = take(database, key, end, count.unwrap_or(1))?;
+    Ok(match count {
+        Some(_) => RespReply::strings(popped),
+        None => popped.into_iter().next().map_or(RespReply::Null, RespReply::Bulk),
+    })
+}
+
+fn take(database: &mut RedisDatabase, key: &[u8], end: ListEnd, count: usize) -> Result<Vec<Bytes>, Failure> {
+    database.edit(key, |list: &mut List| {
+        let popped: Vec<Bytes> = (0..count.min(list.len())).filter_map(|_| end.pop(list)).collect();
+        let changed = !popped.is_empty();
+        (popped, changed)
+    })
+}
+
+fn not_negative(text: &[u8]) -> Result<usize, Failure> {
+    let number = parse_integer(text).and_then(|number| usize::try_from(number).ok());
+    number.ok_or(Failure::new("ERR value is out of range, must be positive"))
+}
+
+pub fn length(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
+    Ok(RespReply::count(database.read::<List>(&arguments[0])?.map_or(0, List::len)))
+}
+
+pub fn range(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
+    let (start, end) = (integer(&arguments[1])?, integer(&arguments[2])?);
+    let Some(list) = database.read::<List>(&arguments[0])? else { return Ok(RespReply::Array(Vec::new())) };
+    Ok(RespReply::strings(list.range(slice_range(start, end, list.len())).cloned()))
+}
+
+pub fn trim(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
+    let (start, end) = (integer(&arguments[1])?, integer(&arguments[2])?);
+    database.edit(&arguments[0], |list: &mut List| {
+        let kept = slice_range(start, end, list.len());
+        list.truncate(kept.end);
+        list.drain(..kept.start.min(list.len()));
+        (RespReply::OK, true)
+    })
+}
+
+/// The position of an element. A negative index counts from the end.
+fn place(index: i64, length: usize) -> Option<usize> {
+    let index = if index < 0 { index.checked_add(length as i64)? } else { index };
+    usize::try_from(index).ok().filter(|index| *index < length)
+}
+
+pub fn index(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
+    let Some(list) = database.read::<List>(&arguments[0])? else { return Ok(RespReply::Null) };
+    let element = place(integer(&arguments[1])?, list.len()).map(|at| list[at].clone());
+    Ok(element.map_or(RespReply::Null, RespReply::Bulk))
+}
+
+pub fn set(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
+    let Some(list) = database.read::<List>(&arguments[0])? else { return Err(Failure::NO_SUCH_KEY) };
+    let at = place(integer(&arguments[1])?, list.len()).ok_or(Failure::OUT_OF_RANGE)?;
+    database.edit(&arguments[0], |list: &mut List| {
+        list[at] = arguments[2].clone();
+        (RespReply::OK, true)
+    })
+}
+
+pub fn remove(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
+    let count = integer(&arguments[1])?;
+    database.edit(&arguments[0], |list: &mut List| {
+        let mut places: Vec<usize> = (0..list.len()).filter(|at| list[*at] == arguments[2]).collect();
+        let limit = if count == 0 { places.len() } else { count.unsigned_abs() as usize };
+        if count < 0 {
+            places.reverse();
+        }
+        places.truncate(limit);
+        places.sort_unstable();
+        places.iter().rev().for_each(|at| {
+            list.remove(*at);
+        });
+        (RespReply::count(places.len()), !places.is_empty())
+    })
+}
+
+pub fn insert(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
+    let offset = match arguments[1].to_ascii_uppercase().as_slice() {
+        b"BEFORE" => 0,
+        b"AFTER" => 1,
+        _ => return Err(Failure::SYNTAX),
+    };
+    if database.read::<List>(&arguments[0])?.is_none() {
+        return Ok(RespReply::Integer(0));
+    }
+    database.edit(&arguments[0], |list: &mut List| {
+        let Some(at) = list.iter().position(|element| *element == arguments[2]) else {
+            return (RespReply::Integer(-1), false);
+        };
+        list.insert(at + offset, arguments[3].clone());
+        (RespReply::count(list.len()), true)
+    })
+}
+
+fn checked_rank(rank: i64) -> Result<i64, Failure> {
+    let text = "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to \
+                start from the end of the list";
+    (rank != 0).then_some(rank).ok_or(Failure::new(text))
+}
+
+pub fn position(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
+    let (mut rank, mut count, mut limit) = (1, None, usize::MAX);
+    let mut options = arguments[2..].iter();
+    while let Some(option) = options.next() {
+        let value = options.next().ok_or(Failure::SYNTAX)?;
+        let at_least_zero = |name: &str| {
+            let number = parse_integer(value).and_then(|number| usize::try_from(number).ok());
+            number.ok_or_else(|| Failure::new(format!("ERR {name} can't be negative")))
+        };
+        match option.to_ascii_uppercase().as_slice() {
+            b"RANK" => rank = checked_rank(integer(value)?)?,
+            b"COUNT" => count = Some(at_least_zero("COUNT")?),
+            b"MAXLEN" => limit = at_least_zero("MAXLEN")?,
+            _ => return Err(Failure::SYNTAX),
+        }
+    }
+    let limit = if limit == 0 { usize::MAX } else { limit };
+    let list = database.read::<List>(&arguments[0])?;
+    let length = list.map_or(0, List::len);
+    let order: Vec<usize> = if rank > 0 { (0..length).collect() } else { (0..length).rev().collect() };
+    let fits = |at: &usize| list.is_some_and(|list| list[*at] == arguments[1]);
+    let found = order.into_iter().take(limit).filter(fits).skip(rank.unsigned_abs() as usize - 1);
+    let wanted = count.map_or(1, |count| if count == 0 { usize::MAX } else { count });
+    let mut found = found.take(wanted).map(RespReply::count);
+    Ok(match count {
+        Some(_) => RespReply::Array(found.collect()),
+        None => found.next().unwrap_or(RespReply::Null),
+    })
+}
+
+/// Moves one element from an end of one list to an end of another. `None` if there is no element.
+fn pass(
+    database: &mut RedisDatabase,
+    from: &[u8],
+    to: &[u8],
+    ends: (ListEnd, ListEnd),
+) -> Result<Option<RespReply>, Failure> {
+    if database.read::<List>(from)?.is_none() {
+        return Ok(None);
+    }
+    database.read::<List>(to)?;
+    let Some(element) = take(database, from, ends.0, 1)?.pop() else { return Ok(None) };
+    database.edit(to, |list: &mut List| {
+        ends.1.push(list, element.clone());
+        ((), true)
+    })?;
+    Ok(Some(RespReply::Bulk(element)))
+}
+
+pub fn move_element(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
+    let ends = (ListEnd::parse(&arguments[2])?, ListEnd::parse(&arguments[3])?);
+    Ok(pass(database, &arguments[0], &arguments[1], ends)?.unwrap_or(RespReply::Null))
+}
+
+pub fn pop_and_push(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
+    let ends = (ListEnd::Right, ListEnd::Left);
+    Ok(pass(database, &arguments[0], &arguments[1], ends)?.unwrap_or(RespReply::Null))
+}
+
+/// `BLPOP` and `BRPOP`.
+pub fn wait_and_pop(arguments: &[Bytes], end: ListEnd) -> Result<BlockingCommand, Failure> {
+    let (last, keys) = arguments.split_last().expect("two arguments at least");
+    let serve = move |database: &mut RedisDatabase, key: &[u8]| {
+        if database.read::<List>(key)?.is_none() {
+            return Ok(None);
+        }
+        let popped = take(database, key, end, 1)?.pop();
+        Ok(popped.map(|element| RespReply::strings([key.to_vec(), element])))
+    };
+    Ok(BlockingCommand {
+        keys: keys.to_vec(),
+        accepts: is_type::<List>,
+        serve: Rc::new(serve),
+        timeout: timeout(last)?,
+        on_timeout: RespReply::NullArray,
+    })
+}
+
+pub fn wait_and_move(arguments: &[Bytes]) -> Result<BlockingCommand, Failure> {
+    let ends = (ListEnd::parse(&arguments[2])?, ListEnd::parse(&arguments[3])?);
+    wait_and_pass(arguments, ends, &arguments[4])
+}
+
+/// `BLMOVE` and `BRPOPLPUSH`.
+pub fn wait_and_pass(
+    arguments: &[Bytes],
+    ends: (ListEnd, ListEnd),
+    limit: &[u8],
+) -> Result<BlockingCommand, Failure> {
+    let to = arguments[1].clone();
+    Ok(BlockingCommand {
+        keys: vec![arguments[0].clone()],
+        accepts: is_type::<List>,
+        serve: Rc::new(move |database, from| pass(database, from, &to, ends)),
+        timeout: timeout(limit)?,
+        on_timeout: RespReply::Null,
+    })
+}
+
+/// `LMPOP`, and `BLMPOP` without its time-out: pops from the first list that is not empty.
+pub fn pop_from_first(arguments: &[Bytes]) -> Result<BlockingCommand, Failure> {
+    let (keys, rest) = super::numbered_keys(arguments)?;
+    let [end, options @ ..] = rest else { return Err(Failure::SYNTAX) };
+    let end = ListEnd::parse(end)?;
+    let count = super::count_option(options)?;
+    let serve = move |database: &mut RedisDatabase, key: &[u8]| {
+        if database.read::<List>(key)?.is_none() {
+            return Ok(None);
+        }
+        let popped = take(database, key, end, count)?;
+        Ok(Some(RespReply::Array(vec![RespReply::bulk(key), RespReply::strings(popped)])))
+    };
+    Ok(BlockingCommand {
+        keys: keys.to_vec(),
+        accepts: is_type::<List>,
+        serve: Rc::new(serve),
+        timeout: None,
+        on_timeout: RespReply::NullArray,
+    })
+}

@@ -1,0 +1,87 @@
+//! `SCAN` and its relatives, which return a collection in parts.
+//!
+//! A cursor is a position in the order of the names' hashes. So an element that exists during the
+//! whole scan is always returned, even if the collection changes, and the server has to remember
+//! nothing.
+
+use crate::glob;
+use crate::number::integer;
+use crate::reply::{Bytes, Failure, RespReply};
+
+/// Redis returns a value with at most this many elements in one part.
+const SMALL: usize = 128;
+
+pub struct Scan {
+    pattern: Option<Bytes>,
+    type_name: Option<Bytes>,
+    pub count: usize,
+}
+
+impl Scan {
+    pub fn parse(options: &[Bytes], takes_type: bool) -> Result<Scan, Failure> {
+        let mut scan = Scan { pattern: None, type_name: None, count: 10 };
+        let mut options = options.iter();
+        while let Some(option) = options.next() {
+            let value = options.next().ok_or(Failure::SYNTAX)?;
+            match option.to_ascii_uppercase().as_slice() {
+                b"MATCH" => scan.pattern = Some(value.clone()),
+                b"COUNT" => {
+                    let count = usize::try_from(integer(value)?).ok().filter(|count| *count > 0);
+                    scan.count = count.ok_or(Failure::SYNTAX)?;
+                }
+                b"TYPE" if takes_type => scan.type_name = Some(value.to_ascii_lowercase()),
+                _ => return Err(Failure::SYNTAX),
+            }
+        }
+        Ok(scan)
+    }
+
+    pub fn fits_name(&self, name: &[u8]) -> bool {
+        self.pattern.as_ref().is_none_or(|pattern| glob::matches(pattern, name))
+    }
+
+    pub fn fits_type(&self, name: &str) -> bool {
+        self.type_name.as_ref().is_none_or(|wanted| wanted == name.as_bytes())
+    }
+}
+
+pub fn cursor(text: &[u8]) -> Result<u64, Failure> {
+    let number = std::str::from_utf8(text).ok().and_then(|text| text.parse().ok());
+    number.ok_or(Failure::new("ERR invalid cursor"))
+}
+
+/// Returns the next `count` items from the cursor on, and the cursor after them, which is 0 at the
+/// end.
+pub fn step<T>(cursor: u64, count: usize, items: impl Iterator<Item = (Bytes, T)>) -> (u64, Vec<(Bytes, T)>) {
+    let mut rest: Vec<(u64, (Bytes, T))> =
+        items.map(|item| (place(&item.0), item)).filter(|(place, _)| *place >= cursor).collect();
+    rest.sort_by(|left, right| (left.0, &left.1.0).cmp(&(right.0, &right.1.0)));
+    // Names with the same hash have to be in the same part, because a cursor cannot tell them
+    // apart.
+    let last = rest.get(count - 1).map_or(u64::MAX, |(place, _)| *place);
+    let next = rest.iter().map(|(place, _)| *place).find(|place| *place > last);
+    let taken = rest.into_iter().take_while(|(place, _)| *place <= last);
+    (next.unwrap_or(0), taken.map(|(_, item)| item).collect())
+}
+
+/// Does the same as [`step`] for the elements of one value. Like Redis, it returns all elements of
+/// a small value at once.
+pub fn step_of_value<T>(
+    cursor: u64,
+    count: usize,
+    items: impl ExactSizeIterator<Item = (Bytes, T)>,
+) -> (u64, Vec<(Bytes, T)>) {
+    if items.len() <= SMALL && cursor == 0 { (0, items.collect()) } else { step(cursor, count, items) }
+}
+
+pub fn reply(next: u64, items: Vec<RespReply>) -> RespReply {
+    RespReply::Array(vec![RespReply::bulk(next.to_string()), RespReply::Array(items)])
+}
+
+/// The hash of a name (FNV-1a, folded to 48 bits so that every client can hold it), never 0.
+fn place(name: &[u8]) -> u64 {
+    let hash = name.iter().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
+        (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3)
+    });
+    ((hash >> 16) ^ (hash & 0xffff)) | 1
+}

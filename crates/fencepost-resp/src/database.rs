@@ -1,0 +1,184 @@
+//! The keys of a server: values of any type, each with an optional expiry.
+
+use super::reply::{Bytes, Failure};
+use super::value::{Kind, Value};
+use fencepost_model::{Cause, DrawKey, DrawPurpose, Origin};
+use std::collections::BTreeMap;
+
+/// One of the numbered databases of a server.
+#[derive(Clone, Debug, Default)]
+pub struct RedisDatabase {
+    entries: BTreeMap<Bytes, DatabaseEntry>,
+    /// The wall clock when the current command began, in milliseconds since the epoch.
+    pub now: i64,
+    changes: Changes,
+    /// Number of random numbers that were drawn so far.
+    draws: u32,
+}
+
+/// The keys that have changed.
+#[derive(Clone, Debug, Default)]
+struct Changes {
+    /// In the order of their changes, some more than once.
+    keys: Vec<Bytes>,
+    /// Number of these keys about which tracking clients have been told.
+    told: usize,
+}
+
+/// A value and its expiry.
+#[derive(Clone, Debug, PartialEq)]
+pub struct DatabaseEntry {
+    pub value: Value,
+    /// The last millisecond in which the key exists; `None` if it does not expire.
+    pub expires_at: Option<i64>,
+}
+
+impl RedisDatabase {
+    /// The entry of a key, unless it has expired. Expired keys are removed here, as Redis does it.
+    pub fn entry(&mut self, key: &[u8]) -> Option<&DatabaseEntry> {
+        if is_expired(self.entries.get(key)?.expires_at, self.now) {
+            self.remove(key);
+            return None;
+        }
+        self.entries.get(key)
+    }
+
+    pub fn exists(&mut self, key: &[u8]) -> bool {
+        self.entry(key).is_some()
+    }
+
+    /// The value of a key, which has to be of this type. `None` if there is no such key.
+    pub fn read<T: Kind>(&mut self, key: &[u8]) -> Result<Option<&T>, Failure> {
+        let Some(entry) = self.entry(key) else { return Ok(None) };
+        T::of(&entry.value).map(Some).ok_or(Failure::WRONG_TYPE)
+    }
+
+    /// Changes the value of a key, which has to be of this type. A new key starts with an empty
+    /// value. The closure also returns whether it changed anything. A collection that is empty
+    /// afterwards is removed.
+    pub fn edit<T: Kind, R>(
+        &mut self,
+        key: &[u8],
+        change: impl FnOnce(&mut T) -> (R, bool),
+    ) -> Result<R, Failure> {
+        if !self.exists(key) {
+            let mut value = T::default();
+            let (result, changed) = change(&mut value);
+            if changed && !value.is_spent() {
+                self.put(key, DatabaseEntry { value: value.into(), expires_at: None });
+            }
+            return Ok(result);
+        }
+        let entry = self.entries.get_mut(key).expect("it exists");
+        let value = T::of_mut(&mut entry.value).ok_or(Failure::WRONG_TYPE)?;
+        let (result, changed) = change(value);
+        if value.is_spent() {
+            self.remove(key);
+        } else if changed {
+            self.changes.keys.push(key.to_vec());
+        }
+        Ok(result)
+    }
+
+    /// A database with these entries, none of which counts as changed.
+    pub fn of(entries: BTreeMap<Bytes, DatabaseEntry>) -> RedisDatabase {
+        RedisDatabase { entries, ..RedisDatabase::default() }
+    }
+
+    pub fn into_entries(self) -> BTreeMap<Bytes, DatabaseEntry> {
+        self.entries
+    }
+
+    /// Sets the entry of a key, and replaces the old one.
+    pub fn put(&mut self, key: &[u8], entry: DatabaseEntry) {
+        self.entries.insert(key.to_vec(), entry);
+        self.changes.keys.push(key.to_vec());
+    }
+
+    /// Sets a key to a value that does not expire, or removes it if the value is an empty collection.
+    pub fn store<T: Kind>(&mut self, key: &[u8], value: T) {
+        if value.is_spent() {
+            self.remove(key);
+        } else {
+            self.put(key, DatabaseEntry { value: value.into(), expires_at: None });
+        }
+    }
+
+    /// Removes a key, and returns what was there, expired or not.
+    pub fn remove(&mut self, key: &[u8]) -> Option<DatabaseEntry> {
+        let removed = self.entries.remove(key);
+        if removed.is_some() {
+            self.changes.keys.push(key.to_vec());
+        }
+        removed
+    }
+
+    /// Changes the expiry of a key, if the key exists.
+    pub fn set_expiry(&mut self, key: &[u8], expires_at: Option<i64>) {
+        if let Some(entry) = self.entries.get_mut(key) {
+            entry.expires_at = expires_at;
+            self.changes.keys.push(key.to_vec());
+        }
+    }
+
+    /// Removes all keys. Tracking clients are not told of each key: they get one message for all of
+    /// them.
+    pub fn clear(&mut self) {
+        self.changes.keys.extend(std::mem::take(&mut self.entries).into_keys());
+        self.changes.told = self.changes.keys.len();
+    }
+
+    /// All keys, expired or not.
+    pub fn keys(&self) -> impl Iterator<Item = &Bytes> {
+        self.entries.keys()
+    }
+
+    /// Marks these keys as changed, but not for clients that track keys.
+    pub fn touch(&mut self, keys: &[Bytes]) {
+        self.changes.keys.extend_from_slice(keys);
+        self.changes.told = self.changes.keys.len();
+    }
+
+    /// All entries that have not expired, in the order of their keys.
+    pub fn entries(&self) -> impl Iterator<Item = (&Bytes, &DatabaseEntry)> {
+        let now = self.now;
+        self.entries.iter().filter(move |(_, entry)| !is_expired(entry.expires_at, now))
+    }
+
+    /// The keys that changed since the last call.
+    pub fn take_changed(&mut self) -> Vec<Bytes> {
+        std::mem::take(&mut self.changes).keys
+    }
+
+    /// The changed keys about which tracking clients have not been told yet.
+    pub fn untold(&mut self) -> &[Bytes] {
+        let told = std::mem::replace(&mut self.changes.told, self.changes.keys.len());
+        &self.changes.keys[told..]
+    }
+
+    pub fn remove_expired(&mut self) {
+        let is_over = |(_, entry): &(&Bytes, &DatabaseEntry)| is_expired(entry.expires_at, self.now);
+        let expired: Vec<Bytes> = self.entries.iter().filter(is_over).map(|(key, _)| key.clone()).collect();
+        expired.iter().for_each(|key| {
+            self.remove(key);
+        });
+    }
+
+    /// The last millisecond of the key that expires next.
+    pub fn next_expiry(&self) -> Option<i64> {
+        self.entries.values().filter_map(|entry| entry.expires_at).min()
+    }
+
+    /// A number below `bound`, which must not be zero. The same commands draw the same numbers in every run.
+    pub fn random_below(&mut self, bound: usize) -> usize {
+        self.draws = self.draws.wrapping_add(1);
+        let cause = Cause { purpose: DrawPurpose::Random, origin: Origin::Plan(0), n: self.draws };
+        DrawKey(0, 0).below(cause, bound as u64) as usize
+    }
+}
+
+/// Whether a key with this expiry is gone. It still exists in its last millisecond.
+#[inline]
+pub fn is_expired(expires_at: Option<i64>, now: i64) -> bool {
+    expires_at.is_some_and(|expires_at| now > expires_at)
+}

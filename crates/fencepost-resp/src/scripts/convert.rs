@@ -1,0 +1,118 @@
+//! Converts Lua values to replies, and replies to Lua values.
+
+use crate::reply::{Failure, Protocol, RespReply};
+use mlua::{Lua, Table, Value};
+
+/// Converts the result of a script to the reply for its caller. `protocol` is the version that the
+/// script has chosen.
+pub fn to_reply(value: &Value, protocol: Protocol) -> mlua::Result<RespReply> {
+    Ok(match value {
+        Value::Boolean(yes) if protocol == Protocol::Resp3 => RespReply::Boolean(*yes),
+        Value::Boolean(true) => RespReply::Integer(1),
+        Value::Integer(number) => RespReply::Integer(*number),
+        Value::Number(number) => RespReply::Integer(whole(*number)),
+        Value::String(text) => RespReply::bulk(&text.as_bytes()[..]),
+        Value::Table(table) => table_to_reply(table, protocol)?,
+        _ => RespReply::Null,
+    })
+}
+
+/// The number without its fraction. A number that does not fit becomes the lowest one, as in C on
+/// x86.
+fn whole(number: f64) -> i64 {
+    const END: f64 = 9_223_372_036_854_775_808.0;
+    if (-END..END).contains(&number) { number as i64 } else { i64::MIN }
+}
+
+fn table_to_reply(table: &Table, protocol: Protocol) -> mlua::Result<RespReply> {
+    let text = |name: &str| -> mlua::Result<Option<String>> {
+        Ok(table.raw_get::<Value>(name)?.as_string().map(|text| text.to_string_lossy()))
+    };
+    if let Some(error) = text("err")? {
+        return Ok(RespReply::Error(Failure::new(error)));
+    }
+    if let Some(status) = text("ok")? {
+        return Ok(RespReply::Status(status.replace(['\r', '\n'], " ").into()));
+    }
+    if let Some(number) = table.raw_get::<Value>("double")?.as_number() {
+        return Ok(RespReply::Double(number));
+    }
+    if let Some(integer) = table.raw_get::<Value>("double")?.as_integer() {
+        return Ok(RespReply::Double(integer as f64));
+    }
+    let pairs = |table: &Table| table.pairs::<Value, Value>().collect::<mlua::Result<Vec<_>>>();
+    if let Value::Table(map) = table.raw_get("map")? {
+        let pairs = pairs(&map)?.into_iter();
+        let replies = pairs.map(|(key, value)| Ok((to_reply(&key, protocol)?, to_reply(&value, protocol)?)));
+        return Ok(RespReply::Map(replies.collect::<mlua::Result<_>>()?));
+    }
+    if let Value::Table(set) = table.raw_get("set")? {
+        let members = pairs(&set)?.into_iter().map(|(member, _)| to_reply(&member, protocol));
+        return Ok(RespReply::Set(members.collect::<mlua::Result<_>>()?));
+    }
+    // An array ends before its first `nil`.
+    let mut items = Vec::new();
+    loop {
+        match table.raw_get(items.len() + 1)? {
+            Value::Nil => return Ok(RespReply::Array(items)),
+            item => items.push(to_reply(&item, protocol)?),
+        }
+    }
+}
+
+/// Converts the reply to a command that a script has called.
+pub fn to_value(lua: &Lua, reply: &RespReply, protocol: Protocol) -> mlua::Result<Value> {
+    let three = protocol == Protocol::Resp3;
+    let string = |bytes: &[u8]| lua.create_string(bytes).map(Value::String);
+    let array = |items: &[RespReply]| {
+        let items: mlua::Result<Vec<Value>> =
+            items.iter().map(|item| to_value(lua, item, protocol)).collect();
+        lua.create_sequence_from(items?).map(Value::Table)
+    };
+    let tagged = |name: &str, value: Value| {
+        let table = lua.create_table()?;
+        table.raw_set(name, value)?;
+        Ok(Value::Table(table))
+    };
+    match reply {
+        RespReply::Status(text) => tagged("ok", string(text.as_bytes())?),
+        RespReply::Error(Failure(text)) => tagged("err", string(text.as_bytes())?),
+        RespReply::Integer(number) => Ok(Value::Number(*number as f64)),
+        RespReply::Double(number) if three => tagged("double", Value::Number(*number)),
+        RespReply::Double(number) => string(crate::number::format_double(*number).as_bytes()),
+        RespReply::Bulk(bytes) => string(bytes),
+        RespReply::Verbatim(text) => string(text.as_bytes()),
+        RespReply::Null | RespReply::NullArray if three => Ok(Value::Nil),
+        RespReply::Null | RespReply::NullArray => Ok(Value::Boolean(false)),
+        RespReply::Boolean(yes) if three => Ok(Value::Boolean(*yes)),
+        RespReply::Boolean(yes) => Ok(Value::Number(f64::from(u8::from(*yes)))),
+        RespReply::Map(pairs) if three => {
+            let map = lua.create_table()?;
+            for (key, value) in pairs {
+                map.raw_set(to_value(lua, key, protocol)?, to_value(lua, value, protocol)?)?;
+            }
+            tagged("map", Value::Table(map))
+        }
+        RespReply::Set(members) if three => {
+            let set = lua.create_table()?;
+            for member in members {
+                set.raw_set(to_value(lua, member, protocol)?, true)?;
+            }
+            tagged("set", Value::Table(set))
+        }
+        RespReply::Pairs(pairs) if three => {
+            let pair = |(first, second): &(RespReply, RespReply)| {
+                RespReply::Array(vec![first.clone(), second.clone()])
+            };
+            array(&pairs.iter().map(pair).collect::<Vec<_>>())
+        }
+        RespReply::Map(pairs) | RespReply::Pairs(pairs) => {
+            let flat = pairs.iter().flat_map(|(first, second)| [first.clone(), second.clone()]);
+            array(&flat.collect::<Vec<_>>())
+        }
+        RespReply::Array(items)
+        | RespReply::Set(items)
+        | RespReply::Push(items)
+        | RespReply::Several(items) => array(items),
+    }
+}
