@@ -70,6 +70,8 @@ pub fn catalogue() -> Catalogue {
         .with_workload(workloads::RegisterWorkload)
         .with_workload(workloads::CounterWorkload)
         .with_workload(workloads::NestedWorkload);
+    let use_cases = fencepost_model::UseCase::ALL.iter().map(|(it, ..)| workloads::UseCaseWorkload(*it));
+    let locks = use_cases.fold(locks, Catalogue::with_workload);
     let locks = presets::ALL.iter().fold(locks, |catalogue, preset| catalogue.with_preset(*preset));
     let scenarios = SCENARIOS.iter();
     scenarios.fold(locks.mark_as_shipped(), |catalogue, (path, text)| catalogue.with_scenario(path, text))

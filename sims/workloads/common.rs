@@ -1,5 +1,5 @@
 //! The common part of all workloads. An owner takes as many locks as the plan says, one after the
-//! other in random order, holds them together, works under each, and releases them in reverse
+//! other, holds them together, works under each, and releases them in reverse
 //! order. The work under a lock may be one transaction at the resource.
 
 use fencepost_lock::{Guard, LockLost, ObservedEnv, Owner};
@@ -14,33 +14,55 @@ where
     E: ObservedEnv,
     W: AsyncFn(&Owner<E>, &mut Guard<'_, E>) -> Result<(), LockLost>,
 {
-    let pieces = owner.plan().per_owner.unwrap_or(u32::MAX);
-    for _ in 0..pieces {
+    for _ in 0..owner.plan().per_owner.unwrap_or(u32::MAX) {
         owner.think().await;
         if !owner.may_begin() {
             return;
         }
-        let order = draw_order(&owner);
-        let mut held = acquire_all(&owner, &order).await;
-        let mut done = held.len() == order.len();
-        if done {
-            for guard in &mut held {
-                done = work(&owner, guard).await.is_ok();
-                if !done {
-                    break;
-                }
-            }
+        if read_by_chance(&owner).await {
+            continue;
         }
-        while let Some(guard) = held.pop() {
-            give_back(&owner, guard, done).await;
+        let (mut held, mut done) = acquire_all(&owner, Mode::Exclusive).await;
+        for guard in &mut held {
+            done = done && work(&owner, guard).await.is_ok();
         }
+        give_all_back(&owner, held, done).await;
+    }
+}
+
+/// Does a piece of work as a reader, as often as the plan says. Returns whether it did.
+pub(super) async fn read_by_chance<E: ObservedEnv>(owner: &Owner<E>) -> bool {
+    if !happens(owner, owner.plan().readers) {
+        return false;
+    }
+    let (mut held, mut done) = acquire_all(owner, Mode::Shared).await;
+    for guard in &mut held {
+        done = done && read_twice(owner, guard).await.is_ok();
+    }
+    give_all_back(owner, held, done).await;
+    true
+}
+
+/// Reads at the beginning and at the end of the work, like a report that needs several queries.
+pub(super) async fn read_twice<E: ObservedEnv>(
+    owner: &Owner<E>,
+    guard: &mut Guard<'_, E>,
+) -> Result<(), LockLost> {
+    guard.read().await?;
+    work(owner, guard, owner.draw_hold()).await?;
+    guard.read().await.map(drop)
+}
+
+pub(super) async fn give_all_back<E: ObservedEnv>(owner: &Owner<E>, mut held: Vec<Guard<'_, E>>, done: bool) {
+    while let Some(guard) = held.pop() {
+        give_back(owner, guard, done).await;
     }
 }
 
 /// Ends the transaction of a tenure, if there is one, and releases the lock, in the order that the
 /// plan says. Unfinished work is rolled back. A lost tenure is released, too, because the store may
 /// still keep it.
-async fn give_back<E: ObservedEnv>(owner: &Owner<E>, guard: Guard<'_, E>, done: bool) {
+pub(super) async fn give_back<E: ObservedEnv>(owner: &Owner<E>, guard: Guard<'_, E>, done: bool) {
     let transaction = guard.transaction();
     if owner.plan().commit == Commit::AfterRelease {
         guard.release().await;
@@ -70,20 +92,26 @@ fn draw_order<E: ObservedEnv>(owner: &Owner<E>) -> Vec<LockId> {
         locks.swap(place, chosen);
     }
     locks.truncate(takes);
+    if owner.plan().ordered {
+        locks.sort_unstable();
+    }
     locks
 }
 
-/// Takes the locks in order, and returns their guards. Stops at the first lock that is not granted.
-async fn acquire_all<'a, E: ObservedEnv>(owner: &'a Owner<E>, order: &[LockId]) -> Vec<Guard<'a, E>> {
+/// Takes the locks of a piece of work, up to the first one that is not granted. Returns their guards,
+/// and whether all were granted.
+pub(super) async fn acquire_all<E: ObservedEnv>(owner: &Owner<E>, mode: Mode) -> (Vec<Guard<'_, E>>, bool) {
+    let order = draw_order(owner);
     let mut held = Vec::with_capacity(order.len());
-    for lock in order {
+    for lock in &order {
         if !owner.may_begin() {
             break;
         }
-        let Ok(guard) = owner.acquire(*lock, Mode::Exclusive).await else { break };
+        let Ok(guard) = owner.acquire(*lock, mode).await else { break };
         held.push(guard);
     }
-    held
+    let has_all = held.len() == order.len();
+    (held, has_all)
 }
 
 /// Works under a lock for `span`. As often as the plan says, the owner asks for the lock's status
@@ -93,8 +121,7 @@ pub(super) async fn work<E: ObservedEnv>(
     guard: &mut Guard<'_, E>,
     span: Span,
 ) -> Result<(), LockLost> {
-    let rate = u64::from(owner.plan().ask_status);
-    if rate > 0 && random_below(owner, MILLION) < rate {
+    if happens(owner, owner.plan().ask_status) {
         guard.status().await;
     }
     guard.work(span).await
@@ -106,6 +133,11 @@ pub(super) async fn update<E: ObservedEnv>(guard: &Guard<'_, E>, parent: u64) ->
     guard.charge(parent).await?;
     guard.write(parent).await?;
     Ok(())
+}
+
+/// Draws whether something happens that has this chance in a million. Draws nothing if it has none.
+fn happens<E: ObservedEnv>(owner: &Owner<E>, rate: u32) -> bool {
+    rate > 0 && random_below(owner, MILLION) < u64::from(rate)
 }
 
 /// Draws a number below `end`; all are equally likely.

@@ -57,6 +57,7 @@ impl HistoryBuilder {
             processes: NAMES.iter().zip(0..).map(process).collect(),
             owners: (0..3).map(owner).collect(),
             locks: vec![LockEntry { name: "lock".into() }],
+            use_case: None,
         };
         HistoryBuilder {
             cast,
@@ -97,6 +98,11 @@ impl HistoryBuilder {
             |(assumption, limit): &(Assumption, Quantity)| Bound { assumption: *assumption, limit: *limit };
         let alternatives = alternatives.iter().map(|bounds| bounds.iter().map(bound).collect()).collect();
         self.rules.claims.push(Claim { property, alternatives });
+        self
+    }
+
+    pub fn use_case(mut self, use_case: fencepost_model::UseCase) -> HistoryBuilder {
+        self.cast.use_case = Some(use_case);
         self
     }
 

@@ -25,6 +25,10 @@ pub struct Rules {
     pub features: Features,
     /// Whether the workload's owners check their deadline before each operation.
     pub obeys_deadline: bool,
+    /// Whether some owners hold the lock only to read.
+    pub has_readers: bool,
+    /// The time between two jobs, if the workload is a scheduler.
+    pub period: Span,
     /// The kind of each fault in the plan, by its number, as scenario files name it.
     pub fault_names: Vec<&'static str>,
 }
@@ -64,6 +68,8 @@ impl Rules {
             progress_bound: plan.progress_bound,
             features: (descriptor.features)(settings),
             obeys_deadline: plan.workload.obeys_deadline,
+            has_readers: plan.workload.has_readers(),
+            period: plan.workload.period(),
             fault_names: plan.faults.iter().map(|fault| fault.what.word()).collect(),
         }
     }
@@ -115,6 +121,8 @@ impl Default for Rules {
             progress_bound: Span::from_secs(60),
             features: Features::default(),
             obeys_deadline: true,
+            has_readers: false,
+            period: Span::from_secs(1),
             fault_names: Vec::new(),
         }
     }
@@ -176,6 +184,8 @@ mod tests {
                 provider: None,
                 obeys_deadline: false,
                 takes: 1,
+                ordered: false,
+                readers: 0,
                 ask_status: 0,
                 datagrams: false,
                 extend_every: None,

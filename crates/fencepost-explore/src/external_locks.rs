@@ -5,7 +5,7 @@ use fencepost_scenario::{ExternalLock, Scenario, Vocabulary};
 use std::path::Path;
 
 /// Separates a guest's name from the variant whose place it takes, as in `mine-as-plain`.
-const AS: &str = "-as-";
+pub(crate) const AS: &str = "-as-";
 
 /// Adds each guest to a scenario: under its own name, and in place of every variant without a
 /// defect. Invalid combinations are left out, such as a token gate for a lock without tokens.

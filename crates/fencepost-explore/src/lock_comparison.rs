@@ -17,7 +17,7 @@ const SUITES: [&str; 4] = ["smoke", "classics", "zoo", "claims"];
 
 /// Causes before their effects: a lock that is released by a stranger is then granted twice. A
 /// difference is reported under the first of these properties that it concerns.
-const CAUSES_FIRST: [&str; 12] = [
+const CAUSES_FIRST: [&str; 15] = [
     name::WELL_BEHAVED,
     name::OWNERSHIP,
     name::FENCING,
@@ -26,6 +26,9 @@ const CAUSES_FIRST: [&str; 12] = [
     name::EXCLUSIVE_BELIEF,
     name::EXCLUSIVE_EFFECT,
     name::NO_LOST_UPDATE,
+    name::CAPACITY,
+    name::STABLE_READ,
+    name::COMPLETE,
     name::REENTRANT,
     name::PROGRESS,
     name::DEADLOCK_FREE,

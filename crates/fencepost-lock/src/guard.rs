@@ -1,8 +1,9 @@
 //! The handle of a granted lock, through which the owner does its work and learns of a loss.
 
 use crate::{
-    AnyProof, Either, Extended, Grant, Lease, LeaseChange, LocalBoxFuture, ObservedEnv, Owner, ReentryResult,
-    Released, Reply, ResourceOperation, ResourceReply, ResourceRequest, Status, Transaction, race,
+    AcquireError, AnyProof, Either, Extended, Grant, Lease, LeaseChange, LocalBoxFuture, ObservedEnv, Owner,
+    ReentryResult, Released, Reply, ResourceOperation, ResourceReply, ResourceRequest, Status, Transaction,
+    race,
 };
 use fencepost_model::{Call, LockId, Mode, Mono, OpTag, Outcome, Refusal, Span, TenureId, Token};
 use std::cell::Cell;
@@ -206,6 +207,11 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
             self.transaction.iter().for_each(|transaction| transaction.set_token(token));
         }
         Ok(())
+    }
+
+    /// Asks for the same lock as a second tenure. A writer does so to downgrade, and a reader to upgrade.
+    pub async fn acquire_again(&self, mode: Mode) -> Result<Guard<'a, E>, AcquireError> {
+        self.owner.acquire_beside(self.lock, mode, Some(self.proof.clone())).await
     }
 
     /// Gives back one hold that [`Guard::enter`] took.

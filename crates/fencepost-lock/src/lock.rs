@@ -14,6 +14,8 @@ pub struct AcquireRequest {
     pub mode: Mode,
     /// The owner waits until then, on its own monotonic clock.
     pub wait_until: Mono,
+    /// The proof of a tenure of the same lock that the owner holds, as for a downgrade; usually `None`.
+    pub held: Option<AnyProof>,
 }
 
 /// The client side of a lock algorithm, as it runs in one client process.

@@ -67,11 +67,22 @@ impl<E: ObservedEnv> Owner<E> {
 
     /// Asks for a lock, and waits for it no longer than the plan allows.
     pub async fn acquire(&self, lock: LockId, mode: Mode) -> Result<Guard<'_, E>, AcquireError> {
+        self.acquire_beside(lock, mode, None).await
+    }
+
+    /// Like [`Owner::acquire`]. `held` is the proof of a tenure of this lock that the owner has.
+    pub(crate) async fn acquire_beside(
+        &self,
+        lock: LockId,
+        mode: Mode,
+        held: Option<AnyProof>,
+    ) -> Result<Guard<'_, E>, AcquireError> {
         let tag = self.env.begin(self.id, Call::Acquire, lock, None);
         let ask = AcquireRequest {
             name: self.names[lock.index()].clone(),
             mode,
             wait_until: self.env.mono() + self.plan.patience,
+            held,
         };
         let asked = self.env.run_cancellable(tag, self.lock.acquire(ask)).await;
         let acquired = asked.unwrap_or(Acquired::Refused(Refusal::Cancelled));

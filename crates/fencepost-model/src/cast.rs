@@ -1,6 +1,6 @@
 //! The participants of a run, with the names behind their numeric ids.
 
-use crate::{LockId, MachineId, OwnerId, ProcessId, Site};
+use crate::{LockId, MachineId, OwnerId, ProcessId, Site, UseCase};
 use serde::Serialize;
 use std::sync::Arc;
 
@@ -15,6 +15,9 @@ pub struct Cast {
     pub owners: Vec<OwnerEntry>,
     /// Indexed by [`LockId`].
     pub locks: Vec<LockEntry>,
+    /// The purpose of the locks; `None` for a general workload.
+    #[serde(skip)]
+    pub use_case: Option<UseCase>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

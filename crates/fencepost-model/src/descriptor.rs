@@ -92,6 +92,10 @@ pub struct Features {
     pub loss_notice: bool,
     /// It has a shared mode besides the exclusive one.
     pub shared: bool,
+    /// Its store knows of waiting writers, so it can be seen whether readers starve them.
+    pub waiting_writers: bool,
+    /// The number of permits if it is a semaphore; `None` for all other locks.
+    pub permits: Option<usize>,
     /// It serves waiting owners in a promised order.
     pub fair: bool,
     /// An owner can acquire it again while it holds it.

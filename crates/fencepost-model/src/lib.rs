@@ -43,6 +43,7 @@ pub mod property_name;
 mod setting;
 mod site;
 mod time;
+mod use_case;
 mod verdict;
 mod workload_claims;
 
@@ -77,4 +78,5 @@ pub use preset::{MakeValue, MappedSettings, OlderDefaults, OptionConflict, Prese
 pub use setting::{SettingKind, SettingSpec, SettingValue, Settings};
 pub use site::Site;
 pub use time::{Instant, Mono, Span, Wall};
+pub use use_case::{LossWords, UseCase};
 pub use verdict::{EndOfRun, Evidence, Judgement, PropertyReport, UnclearReason, Verdict, Violation};

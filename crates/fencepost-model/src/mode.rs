@@ -10,7 +10,7 @@ pub enum Mode {
     Exclusive,
     /// Several readers may hold the lock together.
     Shared,
-    /// The owner holds one permit of a semaphore. The tenure's slot says which one.
+    /// The owner holds one permit of a semaphore.
     Permit,
 }
 

@@ -1,7 +1,7 @@
 //! Plans. A plan describes one concrete run, with every drawn value and every fault written out.
 //! Plans are data: they are printed, stored, edited and run again.
 
-use crate::{Cause, Commit, Distribution, DrawKey, Gate, PlannedFault, Settings, Span};
+use crate::{Cause, Commit, Distribution, DrawKey, Gate, PlannedFault, Settings, Span, UseCase};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -129,15 +129,37 @@ pub struct WorkloadPlan {
     /// is no provider.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub provider: Option<Gate>,
-    /// The number of locks that an owner holds together for each piece of work. It takes them in a
-    /// random order.
+    /// The number of locks that an owner holds together for each piece of work.
     pub takes: usize,
+    /// Whether owners take them in the order of `locks`, and not in a random order.
+    #[serde(default)]
+    pub ordered: bool,
+    /// The share of work that only reads, under the shared mode of the lock, in millionths.
+    #[serde(default)]
+    pub readers: u32,
     /// The share of work during which an owner asks for the lock's status, in millionths.
     pub ask_status: u32,
     /// Whether messages to and from the resource are datagrams instead of streams.
     pub datagrams: bool,
     /// The interval at which a holder extends its lease, if the lock can do that; `None` for never.
     pub extend_every: Option<Span>,
+}
+
+impl WorkloadPlan {
+    /// `None` for a general workload.
+    pub fn use_case(&self) -> Option<UseCase> {
+        UseCase::of(&self.name)
+    }
+
+    /// Whether some owners hold the lock only to read.
+    pub fn has_readers(&self) -> bool {
+        self.readers > 0 || self.use_case() == Some(UseCase::Downgrade)
+    }
+
+    /// The time between two jobs of a scheduler. Job 0 is due after the first period.
+    pub fn period(&self) -> Span {
+        self.think.max().max(Span::from_millis(1))
+    }
 }
 
 /// Limits on the size of a run. They count steps and bytes, not wall time, so that a run is cut off

@@ -7,6 +7,12 @@ pub const EXCLUSIVE_BELIEF: &str = "exclusive-belief";
 /// Violated if a write of an older tenure is accepted after an operation of a newer one, by the
 /// resource or the provider.
 pub const EXCLUSIVE_EFFECT: &str = "exclusive-effect";
+/// Violated if more owners think that they hold a permit than the semaphore has.
+pub const CAPACITY: &str = "capacity";
+/// Violated if the data changes between two reads of a tenure that wrote nothing.
+pub const STABLE_READ: &str = "stable-read";
+/// Violated if a transfer is left half done, or if a scheduled job never runs.
+pub const COMPLETE: &str = "complete";
 /// Violated if a newer tenure does not get a larger token.
 pub const FENCING: &str = "fencing";
 /// Violated if two successful read-modify-writes start from the same version, or if the provider
@@ -46,6 +52,9 @@ pub const PROPERTIES: &[(&str, &str)] = &[
     (EXCLUSIVE_EFFECT, "damage done"),
     (FENCING, "tokens out of order"),
     (NO_LOST_UPDATE, "an update was lost"),
+    (CAPACITY, "too many holders"),
+    (STABLE_READ, "data changed under a reader"),
+    (COMPLETE, "work left undone"),
     (OWNERSHIP, "released by others"),
     (TRUTHFUL, "gave a false reply"),
     (PROGRESS, "stuck"),

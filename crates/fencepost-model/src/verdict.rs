@@ -101,6 +101,20 @@ pub enum Evidence {
         second: OpTag,
         second_tenure: TenureId,
     },
+    /// A semaphore had more grants or beliefs at the same time than it has permits.
+    OverCapacity { lock: LockId, permits: usize, tenures: Vec<TenureId>, owners: Vec<OwnerId> },
+    /// Another owner changed the data between two reads of a tenure.
+    ChangedRead {
+        lock: LockId,
+        /// The tenures of the reader and of the writer.
+        tenures: [TenureId; 2],
+        reader: OwnerId,
+        writer: OwnerId,
+    },
+    /// Only one of the two updates of a transfer took effect, under this tenure and at this time.
+    HalfDone { tenure: TenureId, owner: OwnerId, at: Instant },
+    /// Nobody ran a scheduled job.
+    MissedJob { job: u64, due: Instant },
     Misbehaviour {
         /// `None` if no owner's code did it, but a server's.
         owner: Option<OwnerId>,

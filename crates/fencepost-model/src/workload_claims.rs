@@ -4,7 +4,7 @@
 
 use crate::{
     Alternative, Assumption, Bound, Claim, ClaimContext, Commit, Descriptor, Gate, Hazard, Quantity, Site,
-    Tolerance, ToleranceContext, ToleratedAmount, property_name,
+    Tolerance, ToleranceContext, ToleratedAmount, UseCase, property_name,
 };
 
 impl Descriptor {
@@ -50,6 +50,11 @@ impl Descriptor {
     /// delays prevents that.
     fn claims_behind_gate(&self, context: &ClaimContext<'_>) -> Vec<Claim> {
         let mut claims = (self.claims)(context);
+        // Only a check of the job's name keeps two owners from running it one after the other.
+        let knows_jobs = matches!(context.gate, Gate::OncePerKey | Gate::IfVersion);
+        if context.workload.use_case() == Some(UseCase::Scheduler) && !knows_jobs {
+            claims.retain(|claim| claim.property != property_name::NO_LOST_UPDATE);
+        }
         if context.workload.datagrams && !context.gate.refuses_copies() {
             let is_in_time = |bounds: &&mut Alternative| has(bounds, Assumption::BoundedDelay);
             let is_open = |bounds: &&mut Alternative| !has(bounds, Assumption::NoLossOrDuplicate);
@@ -68,6 +73,14 @@ impl Descriptor {
             let commits = never(Assumption::OwnerCommitsBeforeRelease);
             alternatives_of(property_name::NO_LOST_UPDATE, &mut claims)
                 .for_each(|bounds| bounds.insert(0, commits));
+        }
+        // Whatever keeps late writes away from the next holder keeps them away from a reader.
+        let effect = claims.iter().find(|claim| claim.property == property_name::EXCLUSIVE_EFFECT);
+        if let Some(effect) = effect
+            && context.workload.has_readers()
+            && context.workload.commit != Commit::AfterRelease
+        {
+            claims.push(Claim { property: property_name::STABLE_READ, ..effect.clone() });
         }
         claims
     }

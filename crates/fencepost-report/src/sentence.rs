@@ -1,5 +1,7 @@
 //! Turns evidence into sentences. All other reports take their wording from here.
 
+mod use_cases;
+
 use crate::assumption_text;
 use fencepost_model::{
     Call, Cast, Evidence, Finding, Instant, LockId, OpTag, Outcome, OwnerId, Refusal, Site, Span, Standing,
@@ -8,6 +10,17 @@ use fencepost_model::{
 
 /// Describes a violation in a sentence without a full stop: who did what, when and for how long.
 pub fn violation(property: &str, violation: &Violation, cast: &Cast) -> String {
+    let facts = facts(property, violation, cast);
+    match cast.use_case.and_then(|use_case| use_case.loss(property)) {
+        Some(loss) => format!("{}: {facts}", loss.sentence),
+        None => facts,
+    }
+}
+
+fn facts(property: &str, violation: &Violation, cast: &Cast) -> String {
+    if let Some(sentence) = use_cases::sentence(property, &violation.evidence, cast) {
+        return sentence;
+    }
     match &violation.evidence {
         overlap @ Evidence::Overlap { .. } => together(property, overlap, cast),
         Evidence::Inversion { site, lock, late, older, early, newer, early_at } => {
@@ -73,10 +86,7 @@ pub fn violation(property: &str, violation: &Violation, cast: &Cast) -> String {
         Evidence::Disagreement { first, second, how, at } => {
             format!("{} and {} {how} {at}", cast.process(*first), cast.process(*second))
         }
-        stuck @ (Evidence::NoHandOver { .. }
-        | Evidence::DeadHolder { .. }
-        | Evidence::Orphan { .. }
-        | Evidence::Circle { .. }) => no_progress(stuck, cast),
+        stuck => no_progress(stuck, cast),
     }
 }
 
@@ -133,6 +143,9 @@ fn no_progress(evidence: &Evidence, cast: &Cast) -> String {
         }
         Evidence::Orphan { lock, tenure, owner, since, bound } => {
             format!("{}, which did not use it, {}", kept(*lock, *tenure, *owner, cast), time(since, bound))
+        }
+        Evidence::Circle { owners, since, bound } if owners.len() == 1 => {
+            format!("{} waited for a lock that it held itself {}", names(owners, cast), time(since, bound))
         }
         Evidence::Circle { owners, since, bound } => {
             format!("{} waited for each other {}", names(owners, cast), time(since, bound))
@@ -244,7 +257,10 @@ pub(crate) fn owners(evidence: &Evidence) -> Vec<OwnerId> {
         }
         Evidence::Foreign { owner, by, .. } => vec![*owner, by.owner],
         Evidence::FalseReply { tag, .. } => vec![tag.owner],
-        Evidence::Circle { owners, .. } => owners.clone(),
+        Evidence::Circle { owners, .. } | Evidence::OverCapacity { owners, .. } => owners.clone(),
+        Evidence::ChangedRead { reader, writer, .. } => vec![*reader, *writer],
+        Evidence::HalfDone { owner, .. } => vec![*owner],
+        Evidence::MissedJob { .. } => Vec::new(),
         Evidence::LostUpdate { first, second, .. } => vec![first.owner, second.owner],
         Evidence::Misbehaviour { owner, .. } => owner.iter().copied().collect(),
         Evidence::NoHandOver { .. } | Evidence::Disagreement { .. } => Vec::new(),

@@ -58,6 +58,7 @@ pub(crate) fn cast() -> Cast {
         processes: names.iter().enumerate().map(process).collect(),
         owners: (1..=3).map(owner).collect(),
         locks: vec![LockEntry { name: Arc::from("orders") }],
+        use_case: None,
     }
 }
 
@@ -94,6 +95,8 @@ pub(crate) fn plan() -> Plan {
             obeys_deadline: false,
             extend_every: None,
             takes: 1,
+            ordered: false,
+            readers: 0,
             ask_status: 0,
             datagrams: false,
         },

@@ -58,6 +58,7 @@ impl Scenario {
             return Err(mistake(guest, "two-variants", message, "call the guest something else"));
         }
         variant.settings = merged(&variant, &beside, guest);
+        variant.own_workload = same(&beside, |variant| variant.own_workload.clone());
         variant.commit = same(&beside, |variant| variant.commit);
         variant.provider = same(&beside, |variant| variant.provider);
         if variant.provider.is_some_and(Gate::needs_tokens) && !variant.has_tokens() {

@@ -59,6 +59,8 @@ pub struct Variant {
     pub provider: Option<Gate>,
     /// `None` if the file names the lock itself and not a preset.
     pub preset: Option<ChosenPreset>,
+    /// Its workload, if that differs from the workload of the file.
+    pub own_workload: Option<WorkloadPlan>,
 }
 
 impl Variant {
@@ -78,7 +80,8 @@ impl Variant {
 
     /// The workload of the file, with this variant's values for `commit` and `provider`.
     pub(crate) fn workload(&self, of_file: &WorkloadPlan) -> WorkloadPlan {
-        WorkloadPlan { commit: self.commit, provider: self.provider, ..of_file.clone() }
+        let workload = self.own_workload.as_ref().unwrap_or(of_file);
+        WorkloadPlan { commit: self.commit, provider: self.provider, ..workload.clone() }
     }
 
     pub(crate) fn machines(&self) -> Vec<MachineSpec> {
@@ -118,12 +121,13 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     let found = &mut mistakes;
     let top = Section::open(&keys::TOP, document.get_ref(), 0..0, found);
     let plain = world::top(&top, found);
-    let variants = variants::variants(&top, vocabulary, found);
+    let mut variants = variants::variants(&top, vocabulary, found);
     let clients = Clients::read(top.section("clients", &keys::CLIENTS, found), found);
     let network = world::network(top.section("network", &keys::NETWORK, found), found);
     let disk = world::disk(top.section("disk", &keys::DISK, found), found);
     let (drift, skew) = world::clock(top.section("clock", &keys::CLOCK, found), found);
     let workload = workload::workload(top.section("workload", &keys::WORKLOAD, found), vocabulary, found);
+    workload::of_variants(&top, &mut variants.whole, &workload, vocabulary, found);
     commit::check_transport(&top, &variants.whole, workload.datagrams, found);
     let budget = world::budget(top.section("budget", &keys::BUDGET, found), found);
     let targets = Targets::new(clients.clone(), &variants, vocabulary);

@@ -87,6 +87,7 @@ fn with_defaults(name: &str, system: &Descriptor) -> Variant {
         commit: Commit::AtOnce,
         provider: None,
         preset: None,
+        own_workload: None,
     }
 }
 
@@ -258,6 +259,11 @@ pub(crate) fn advised(
 
 /// The position of a value in `[variant.NAME]`; `None` if the file does not have it.
 pub(crate) fn place(top: &Section<'_>, variant: &str, key: &str) -> Option<Range<usize>> {
+    value(top, variant, key).map(Spanned::span)
+}
+
+/// A value in `[variant.NAME]`; `None` if the file does not have it.
+pub(crate) fn value<'a>(top: &Section<'a>, variant: &str, key: &str) -> Option<&'a Value<'a>> {
     let mut value = top.get("variant")?;
     for key in [variant, key] {
         value = match value.get_ref() {
@@ -265,5 +271,5 @@ pub(crate) fn place(top: &Section<'_>, variant: &str, key: &str) -> Option<Range
             _ => return None,
         };
     }
-    Some(value.span())
+    Some(value)
 }

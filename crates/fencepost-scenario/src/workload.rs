@@ -4,7 +4,7 @@ use crate::read::Word;
 use crate::section::Section;
 use crate::words::TRANSPORTS;
 use crate::world::set;
-use crate::{Diagnostics, Vocabulary, words};
+use crate::{Diagnostics, Variant, Vocabulary, keys, words};
 use fencepost_model::{Commit, Distribution, Span, WorkloadPlan};
 
 const MOST_LOCKS: usize = 1_000;
@@ -15,7 +15,7 @@ pub(crate) fn workload(
     mistakes: &mut Diagnostics,
 ) -> WorkloadPlan {
     let millis = Span::from_millis;
-    let mut workload = WorkloadPlan {
+    let workload = WorkloadPlan {
         name: vocabulary.workloads.first().map_or(String::new(), |first| first.name.to_owned()),
         locks: vec!["orders".to_owned()],
         hold: Distribution::uniform(millis(10), millis(100)),
@@ -27,24 +27,66 @@ pub(crate) fn workload(
         commit: Commit::AtOnce,
         provider: None,
         takes: 1,
+        ordered: false,
+        readers: 0,
         ask_status: 0,
         datagrams: false,
         extend_every: None,
     };
     let Some(section) = section else { return workload };
-    set(&mut workload.name, workload_name(&section, vocabulary, mistakes));
-    let (locks, takes) = locks(&section, mistakes);
-    set(&mut workload.locks, locks);
-    workload.takes = takes;
+    let datagrams = datagrams(&section, mistakes);
+    changed(WorkloadPlan { datagrams, ..workload }, &section, vocabulary, mistakes)
+}
+
+/// Reads `workload` of each variant that has one. Its keys replace those of `[workload]`.
+pub(crate) fn of_variants(
+    top: &Section<'_>,
+    variants: &mut [Variant],
+    of_file: &WorkloadPlan,
+    vocabulary: &Vocabulary,
+    mistakes: &mut Diagnostics,
+) {
+    for variant in variants {
+        let value = crate::variants::value(top, &variant.name, "workload");
+        let Some(section) = value.and_then(|value| Section::of(&keys::WORKLOAD, value, mistakes)) else {
+            continue;
+        };
+        if section.get("transport").is_some() {
+            let message = "all variants have the same `transport`".to_owned();
+            mistakes.add(
+                "exclusive-keys",
+                section.key_span("transport"),
+                message,
+                "faults depend on it",
+                "move it to `[workload]`",
+            );
+        }
+        variant.own_workload = Some(changed(of_file.clone(), &section, vocabulary, mistakes));
+    }
+}
+
+fn changed(
+    mut workload: WorkloadPlan,
+    section: &Section<'_>,
+    vocabulary: &Vocabulary,
+    mistakes: &mut Diagnostics,
+) -> WorkloadPlan {
+    set(&mut workload.name, workload_name(section, vocabulary, mistakes));
+    if let (Some(locks), takes) = locks(section, mistakes) {
+        (workload.locks, workload.takes) = (locks, takes);
+    }
+    set(&mut workload.ordered, section.flag("ordered", mistakes));
+    set(&mut workload.readers, section.rate("readers", mistakes));
     set(&mut workload.hold, section.law("hold", mistakes));
     set(&mut workload.think, section.law("think", mistakes));
-    workload.per_owner = section.count("per-owner", mistakes).map(|count| count as u32);
+    workload.per_owner =
+        section.count("per-owner", mistakes).map(|count| count as u32).or(workload.per_owner);
     set(&mut workload.patience, section.span("patience", mistakes));
     set(&mut workload.resource_timeout, section.span("resource-timeout", mistakes));
     set(&mut workload.obeys_deadline, section.flag("obeys-deadline", mistakes));
-    workload.extend_every = section.span("extend-every", mistakes);
-    workload.ask_status = section.rate("ask-status", mistakes).unwrap_or(0);
-    workload.datagrams = datagrams(&section, mistakes);
+    workload.extend_every = section.span("extend-every", mistakes).or(workload.extend_every);
+    set(&mut workload.ask_status, section.rate("ask-status", mistakes));
+
     workload
 }
 

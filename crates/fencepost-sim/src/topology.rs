@@ -67,6 +67,7 @@ pub fn cast_of(plan: &Plan) -> Cast {
         processes: Vec::with_capacity(machines),
         owners: Vec::with_capacity(owners + plan.workload.locks.len()),
         locks: Vec::with_capacity(plan.workload.locks.len()),
+        use_case: plan.workload.use_case(),
     };
     for machine in &plan.machines {
         let role = match machine.role.as_str() {

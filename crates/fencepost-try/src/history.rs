@@ -130,6 +130,7 @@ fn cast(locks: &Locks, copies: usize) -> Cast {
         processes: names.iter().enumerate().map(process).collect(),
         owners: (1..=copies).map(owner).collect(),
         locks: locks.leases.keys().map(|key| LockEntry { name: key.text().into() }).collect(),
+        use_case: None,
     }
 }
 

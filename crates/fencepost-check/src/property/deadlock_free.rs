@@ -6,20 +6,19 @@
 //! should be over. A timeout, a release or the end of a grant breaks it too.
 //!
 //! - An acquire that was granted no longer waits, even if its reply is still on the way.
-//! - An owner does not wait for itself: state that an earlier attempt of its own left behind is an
-//!   orphan, which `progress` judges. Dead owners do not wait either, so no cycle goes through
-//!   them.
+//! - An owner waits for itself only if it asks for a lock that it thinks it holds. State that an earlier
+//!   attempt left behind is an orphan, which `progress` judges. Dead owners do not wait.
 //! - Only the cycle that closes with the newest edge is followed. If two conflicting grants exist
 //!   at once, there may be another cycle through the same edge; it is found with its next edge.
 //!
-//! With a single lock there is no cycle, and nothing is tracked.
+//! With a single lock nothing is tracked, unless owners ask for it while they hold it.
 
 use super::{EventSource, Property, RunEnd};
 use crate::state::Boundary;
 use crate::{Findings, LockState};
 use fencepost_model::{
     Call, Cast, ClientEvent, Event, EventKind, Evidence, Instant, LockId, OpTag, OwnerId, Span, TenureId,
-    property_name,
+    UseCase, property_name,
 };
 
 /// No cycle of waits lasts longer than the bound.
@@ -52,7 +51,7 @@ impl Property for DeadlockFree {
 
     /// Any event may be the first one after the bound has passed.
     fn subscribes_to(&self, _: EventSource, cast: &Cast) -> bool {
-        cast.locks.len() >= 2
+        cast.locks.len() >= 2 || cast.use_case.is_some_and(UseCase::asks_again)
     }
 
     fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
@@ -110,7 +109,7 @@ impl DeadlockFree {
     /// Returns true if a wait from the last link leads back to the owner of the first.
     fn closes(&self, links: &mut Vec<PendingAcquire>, seen: &mut Vec<OwnerId>, scene: &LockState) -> bool {
         let (first, last) = (links[0], links[links.len() - 1]);
-        if links.len() > 1 && last.waits_for(first, scene) {
+        if last.waits_for(first, scene) {
             return true;
         }
         for holder in last.holders(scene) {
@@ -149,9 +148,11 @@ impl PendingAcquire {
     /// The attempts that have been granted the lock. Empty once this acquire is one of them.
     fn holders(self, scene: &LockState) -> impl Iterator<Item = OpTag> {
         let granted = if self.is_open(scene) { scene.granted(self.lock) } else { &[] };
-        let attempts = || granted.iter().filter_map(|id| scene.tenure(*id)).map(|tenure| tenure.attempt);
-        let is_mine = attempts().any(|attempt| attempt == self.tag);
-        attempts().filter(move |attempt| !is_mine && attempt.owner != self.tag.owner)
+        let tenures = || granted.iter().filter_map(|id| scene.tenure(*id));
+        let is_mine = tenures().any(|tenure| tenure.attempt == self.tag);
+        tenures()
+            .filter(move |tenure| !is_mine && (tenure.owner() != self.tag.owner || tenure.belief.is_open()))
+            .map(|tenure| tenure.attempt)
     }
 
     fn waits_for(self, other: PendingAcquire, scene: &LockState) -> bool {

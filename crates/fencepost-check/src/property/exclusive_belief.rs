@@ -4,7 +4,7 @@
 //! and whether the owner's process was running.
 
 use super::{EventSource, Property, overlap};
-use crate::{Findings, LockState};
+use crate::{Findings, LockState, Rules};
 use fencepost_model::{Cast, Event, TenureId, property_name};
 
 /// No two conflicting beliefs are open at once.
@@ -14,6 +14,11 @@ pub struct ExclusiveBelief;
 impl Property for ExclusiveBelief {
     fn name(&self) -> &'static str {
         property_name::EXCLUSIVE_BELIEF
+    }
+
+    /// For a semaphore, `capacity` takes its place.
+    fn offered(&self, rules: &Rules, _: &Cast) -> bool {
+        rules.features.permits.is_none()
     }
 
     fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {

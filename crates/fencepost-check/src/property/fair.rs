@@ -5,16 +5,21 @@
 //! lock has overtaken everybody who was ahead of it in the queue. If it never was in the queue, it
 //! has overtaken everybody there. A waiting owner leaves the queue when it gets the lock or loses
 //! its place, because it gave up or the service no longer heard from it.
+//!
+//! A writer that downgrades keeps its turn. A read-write lock without a queue promises no order, so only
+//! starvation counts: a reader gets in although a writer has waited for longer than a dead holder may stay.
 
 use super::{EventSource, Property};
 use crate::{Findings, LockState, Rules};
-use fencepost_model::{Cast, Event, EventKind, Evidence, LockId, OpTag, TenureEvent, property_name};
+use fencepost_model::{
+    Cast, Event, EventKind, Evidence, Instant, LockId, Mode, OpTag, TenureEvent, property_name,
+};
 
 /// Nobody is overtaken while waiting.
 #[derive(Clone, Debug, Default)]
 pub struct Fair {
-    /// For each [`LockId`], the waiting acquires in the order of the queue.
-    queues: Vec<Vec<OpTag>>,
+    /// For each [`LockId`], the waiting acquires in the order of the queue, and since when they wait.
+    queues: Vec<Vec<(OpTag, Instant)>>,
 }
 
 impl Property for Fair {
@@ -23,7 +28,7 @@ impl Property for Fair {
     }
 
     fn offered(&self, rules: &Rules, _: &Cast) -> bool {
-        rules.features.fair
+        rules.features.fair || rules.features.waiting_writers
     }
 
     fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
@@ -33,17 +38,23 @@ impl Property for Fair {
     fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
         match event.kind {
             EventKind::Tenure(TenureEvent::Waits { tag, lock, .. }) => {
-                self.queue_of(lock).push(tag.of_attempt());
+                self.queue_of(lock).push((tag.of_attempt(), event.at));
             }
             EventKind::Tenure(TenureEvent::WaitsNoMore { tag, lock, .. }) => {
                 leave(self.queue_of(lock), tag.of_attempt());
             }
-            EventKind::Tenure(TenureEvent::Granted { tenure, tag, lock, .. }) => {
+            EventKind::Tenure(TenureEvent::Granted { tenure, tag, lock, mode, .. }) => {
                 let queue = self.queue_of(lock);
-                let place = queue.iter().position(|waiter| *waiter == tag.of_attempt());
+                let place = queue.iter().position(|(waiter, _)| *waiter == tag.of_attempt());
                 let ahead = queue[..place.unwrap_or(queue.len())].first().copied();
                 leave(queue, tag.of_attempt());
-                if let Some(overtaken) = ahead {
+                let Some((overtaken, since)) = ahead else { return };
+                let starves = mode == Mode::Shared
+                    && event.at.since(since) > scene.rules().bounds_in_force().dead_holder;
+                let mut holders = scene.granted(lock).iter().filter_map(|id| scene.tenure(*id));
+                let keeps_turn =
+                    scene.tenure(tenure).is_some_and(|new| holders.any(|old| old.is_other_mode_of(new)));
+                if (scene.rules().features.fair || starves) && !keeps_turn {
                     let evidence = Evidence::Overtaken { lock, tenure, owner: tag.owner, overtaken };
                     findings.violated(scene, evidence, &[tenure]);
                 }
@@ -55,14 +66,14 @@ impl Property for Fair {
 
 /// Gives up the first place of a waiter. It has another one if it has queued up again before the service
 /// removed its first place.
-fn leave(queue: &mut Vec<OpTag>, waiter: OpTag) {
-    if let Some(place) = queue.iter().position(|other| *other == waiter) {
+fn leave(queue: &mut Vec<(OpTag, Instant)>, waiter: OpTag) {
+    if let Some(place) = queue.iter().position(|(other, _)| *other == waiter) {
         queue.remove(place);
     }
 }
 
 impl Fair {
-    fn queue_of(&mut self, lock: LockId) -> &mut Vec<OpTag> {
+    fn queue_of(&mut self, lock: LockId) -> &mut Vec<(OpTag, Instant)> {
         if self.queues.len() <= lock.index() {
             self.queues.resize_with(lock.index() + 1, Vec::new);
         }

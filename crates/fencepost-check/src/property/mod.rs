@@ -8,6 +8,9 @@
 //! | `exclusive-effect` | the resource accepts a write of an older tenure after an operation of a newer one | mutual exclusion, as the resource sees it | `exclusive_effect` |
 //! | `fencing` | tokens of successive tenures do not strictly increase | Gray and Cheriton 1989; Kleppmann 2016 | `fencing` |
 //! | `no-lost-update` | two writes start from the same version | Berenson et al. 1995, phenomenon P4 | `no_lost_update` |
+//! | `capacity` | more owners think that they hold a permit than there are | k-exclusion (Fischer et al. 1979) | `capacity` |
+//! | `stable-read` | data changes between two reads of a reader | Berenson et al. 1995, phenomenon P2 | `stable_read` |
+//! | `complete` | a transfer is half done, or a scheduled job never runs | atomicity | `complete` |
 //! | `ownership` | a tenure is ended or extended by an operation of another one | owner checks of mutexes (POSIX error-checking mutex: EPERM) | `ownership` |
 //! | `truthful` | a definite reply was not true at any instant of its call | linearizability of single replies (Herlihy and Wing 1990) | `truthful` |
 //! | `progress` | a bound is missed in the calm tail | deadlock freedom, with bounds | `progress` |
@@ -19,6 +22,8 @@
 //! Systems and workloads can add properties of their own: pass anything that implements
 //! [`Property`] to [`Judge::with`](crate::Judge::with).
 
+mod capacity;
+mod complete;
 mod deadlock_free;
 mod exclusive_belief;
 mod exclusive_effect;
@@ -30,9 +35,12 @@ mod overlap;
 mod ownership;
 mod progress;
 mod reentrant;
+mod stable_read;
 mod truthful;
 mod well_behaved;
 
+pub use capacity::Capacity;
+pub use complete::Complete;
 pub use deadlock_free::DeadlockFree;
 pub use exclusive_belief::ExclusiveBelief;
 pub use exclusive_effect::ExclusiveEffect;
@@ -43,6 +51,7 @@ pub use no_lost_update::NoLostUpdate;
 pub use ownership::Ownership;
 pub use progress::Progress;
 pub use reentrant::Reentrant;
+pub use stable_read::StableRead;
 pub use truthful::Truthful;
 pub use well_behaved::WellBehaved;
 
@@ -149,6 +158,9 @@ pub fn built_in_properties() -> Vec<Box<dyn Property>> {
         Box::new(ExclusiveEffect::default()),
         Box::new(Fencing::default()),
         Box::new(NoLostUpdate::default()),
+        Box::new(Capacity),
+        Box::new(StableRead::default()),
+        Box::new(Complete::default()),
         Box::new(Ownership),
         Box::new(Truthful::default()),
         Box::new(Progress::default()),

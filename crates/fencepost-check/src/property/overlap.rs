@@ -1,4 +1,4 @@
-//! Finds overlapping intervals, for both `exclusive-grant` and `exclusive-belief`.
+//! Finds overlapping intervals, for both grants and beliefs. A semaphore allows one for each permit.
 
 use crate::state::Boundary;
 use crate::{Findings, LockState};
@@ -18,6 +18,9 @@ pub(super) fn check_overlaps(
         None => {}
         Some((tenure, Boundary::End)) => findings.overlap_ended(tenure, scene.now()),
         Some((tenure, Boundary::Start)) => {
+            if let Some(permits) = scene.rules().features.permits {
+                return count(open(scene, tenure), permits, scene, findings);
+            }
             for other in open(scene, tenure) {
                 if *other != tenure {
                     compare(*other, tenure, scene, findings);
@@ -25,6 +28,13 @@ pub(super) fn check_overlaps(
             }
         }
     }
+}
+
+fn count(open: &[TenureId], permits: usize, scene: &LockState, findings: &mut Findings) {
+    let Some(surplus) = open.get(permits).and_then(|id| scene.tenure(*id)) else { return };
+    let owners = open.iter().filter_map(|id| Some(scene.tenure(*id)?.owner())).collect();
+    let evidence = Evidence::OverCapacity { lock: surplus.lock, permits, tenures: open.to_vec(), owners };
+    findings.violated(scene, evidence, open);
 }
 
 fn compare(first: TenureId, second: TenureId, scene: &LockState, findings: &mut Findings) {

@@ -90,7 +90,16 @@ impl Tenure {
     }
 
     pub fn conflicts(&self, other: &Tenure) -> bool {
-        self.lock == other.lock && self.slot == other.slot && self.mode.conflicts(other.mode)
+        self.lock == other.lock
+            && self.slot == other.slot
+            && self.mode.conflicts(other.mode)
+            && !self.is_other_mode_of(other)
+    }
+
+    /// Whether one owner holds both tenures in different modes, as it does during a downgrade.
+    pub(crate) fn is_other_mode_of(&self, other: &Tenure) -> bool {
+        let life = |tenure: &Tenure| (tenure.owner(), tenure.attempt.incarnation);
+        self.mode != other.mode && life(self) == life(other)
     }
 
     /// Records an operation at the resource. A repeated sequence number means that the operation

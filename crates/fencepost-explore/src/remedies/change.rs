@@ -210,6 +210,7 @@ fn other(catalogue: &Catalogue, name: &str, like: &Variant) -> Option<Variant> {
         defects: Vec::new(),
         gate: like.gate,
         commit: like.commit,
+        own_workload: None,
         provider: like.provider,
         preset: None,
     };

@@ -48,7 +48,8 @@ impl ScenarioDraft {
 
     /// The story of a plan that was drawn from this scenario.
     pub(super) fn of(plan: &Plan, scenario: &Scenario) -> ScenarioDraft {
-        let file: Table = scenario.text().parse().expect("a scenario is TOML");
+        let mut file: Table = scenario.text().parse().expect("a scenario is TOML");
+        merge_workload(&mut file, &plan.case.variant);
         let table = |name: &'static str| Some((name, file.get(name)?.as_table()?.clone()));
         let variant = scenario.variant(&plan.case.variant).expect("the plan was drawn from this scenario");
         let defaults = Settings::defaults(variant.descriptor.settings);
@@ -165,6 +166,21 @@ impl ScenarioDraft {
         }
         text
     }
+}
+
+/// Moves the variant's own keys for the workload into `[workload]`. `None` if it has none.
+fn merge_workload(file: &mut Table, variant: &str) -> Option<()> {
+    const LOCK_KEYS: [&str; 3] = ["lock", "locks", "takes"];
+    let variants = file.get("variant")?;
+    let variant =
+        variants.get(variant).or_else(|| variants.get(variant.split_once(crate::external_locks::AS)?.1))?;
+    let own = variant.get("workload")?.as_table()?.clone();
+    let shared = file.entry("workload").or_insert(Value::Table(Table::new())).as_table_mut()?;
+    if LOCK_KEYS.iter().any(|key| own.contains_key(*key)) {
+        shared.retain(|key, _| !LOCK_KEYS.contains(&key));
+    }
+    shared.extend(own);
+    Some(())
 }
 
 /// The case whose random draws the run has: its own, or the one that its scenario repeats.

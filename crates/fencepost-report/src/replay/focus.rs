@@ -83,6 +83,10 @@ fn followed(violation: &Violation, lives: &BTreeMap<TenureId, Life>) -> Vec<Tenu
     match &violation.evidence {
         Evidence::Overlap { first, second, .. } => vec![*first, *second],
         Evidence::Inversion { older, newer, .. } => vec![*older, *newer],
+        Evidence::OverCapacity { tenures, .. } => tenures.clone(),
+        Evidence::ChangedRead { tenures, .. } => tenures.to_vec(),
+        Evidence::HalfDone { tenure, .. } => vec![*tenure],
+        Evidence::MissedJob { due, .. } => before(&|life| life.first <= *due, 1),
         Evidence::Token { before, tenure, .. } => vec![*before, *tenure],
         Evidence::LostUpdate { first_tenure, second_tenure, .. } => vec![*first_tenure, *second_tenure],
         Evidence::DeadHolder { tenure, .. }

@@ -1,11 +1,12 @@
 //! The most important result of a run, as a headline.
 
-use fencepost_model::{Evidence, Judgement, Site, Verdict, Violation, property_name};
+use fencepost_model::{Evidence, Judgement, Site, UseCase, Verdict, Violation, property_name};
 
 /// The gravest kinds of violations, the gravest first. All others follow in the order of the report.
-const GRAVEST: [&str; 4] = [
+const GRAVEST: [&str; 5] = [
     property_name::NO_LOST_UPDATE,
     property_name::EXCLUSIVE_EFFECT,
+    property_name::STABLE_READ,
     property_name::EXCLUSIVE_GRANT,
     property_name::EXCLUSIVE_BELIEF,
 ];
@@ -18,9 +19,13 @@ pub(super) fn gravest(judgement: &Judgement) -> Option<(&'static str, &Violation
     Some((worst.property, worst.verdict.violations().first()?))
 }
 
-pub(super) fn headline(judgement: &Judgement) -> String {
+pub(super) fn headline(judgement: &Judgement, use_case: Option<UseCase>) -> String {
     if let Some((property, violation)) = gravest(judgement) {
-        return of(property, &violation.evidence).to_owned();
+        let loss = use_case.and_then(|use_case| use_case.loss(property));
+        return match loss {
+            Some(loss) => loss.sentence[..1].to_uppercase() + &loss.sentence[1..],
+            None => of(property, &violation.evidence).to_owned(),
+        };
     }
     match judgement.properties.iter().any(|report| matches!(report.verdict, Verdict::Unclear(_))) {
         true => "Nothing went wrong, but the run does not answer every question".to_owned(),
@@ -40,6 +45,8 @@ fn of<'a>(property: &'a str, evidence: &Evidence) -> &'a str {
         property_name::EXCLUSIVE_EFFECT => "A write went through after the lock had been lost",
         property_name::EXCLUSIVE_GRANT => "The lock was given to two clients at once",
         property_name::EXCLUSIVE_BELIEF => "Two clients thought that they held the lock",
+        property_name::CAPACITY => "More clients held a permit than the semaphore has",
+        property_name::STABLE_READ => "The data changed while a client read it",
         property_name::FENCING => "A newer holder did not get a larger token",
         property_name::OWNERSHIP => "A client released a lock that was not its own",
         property_name::TRUTHFUL => "The lock gave a false answer",
@@ -60,10 +67,10 @@ mod tests {
     #[test]
     fn damage_comes_before_what_led_to_it() {
         let mut judgement = testing::judgement();
-        assert_eq!(headline(&judgement), "A write went through after the lock had been lost");
+        assert_eq!(headline(&judgement, None), "A write went through after the lock had been lost");
         judgement.properties.retain(|report| report.property == property_name::EXCLUSIVE_BELIEF);
-        assert_eq!(headline(&judgement), "Two clients thought that they held the lock");
+        assert_eq!(headline(&judgement, None), "Two clients thought that they held the lock");
         judgement.properties.clear();
-        assert_eq!(headline(&judgement), "Nothing went wrong in this run");
+        assert_eq!(headline(&judgement, None), "Nothing went wrong in this run");
     }
 }

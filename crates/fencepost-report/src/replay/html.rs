@@ -32,7 +32,14 @@ pub fn replay_html(replayed: &Replayed, every_event: bool) -> String {
             section #repeat { h2 { "Run it again" } pre { "fencepost replay " (replayed.called) } }
         }
     };
-    document(&format!("{}: {}", headline::headline(&replayed.result.judgement), replayed.plan.case), &body)
+    document(
+        &format!(
+            "{}: {}",
+            headline::headline(&replayed.result.judgement, replayed.result.cast.use_case),
+            replayed.plan.case
+        ),
+        &body,
+    )
 }
 
 fn head(replayed: &Replayed) -> Markup {
@@ -41,7 +48,7 @@ fn head(replayed: &Replayed) -> Markup {
     html! {
         header {
             p.eyebrow { "fencepost replay · " (plan.case) " · lock " (plan.variant.lock) }
-            h1 { @if gravest.is_some() { span.bad { "✗ " } } (headline::headline(&result.judgement)) }
+            h1 { @if gravest.is_some() { span.bad { "✗ " } } (headline::headline(&result.judgement, result.cast.use_case)) }
             @if let Some((property, violation)) = gravest {
                 p.verdict { (format::opening(&sentence::violation(property, violation, &result.cast))) "." }
             }

@@ -2,17 +2,20 @@
 
 use fencepost_explore::{PropertyTally, Row};
 use fencepost_model::property_name::{
-    DEADLOCK_FREE, EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, EXCLUSIVE_GRANT, FAIR, FENCING, NO_LOST_UPDATE,
-    OWNERSHIP, PROGRESS, REENTRANT, TRUTHFUL, WELL_BEHAVED,
+    CAPACITY, COMPLETE, DEADLOCK_FREE, EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, EXCLUSIVE_GRANT, FAIR, FENCING,
+    NO_LOST_UPDATE, OWNERSHIP, PROGRESS, REENTRANT, STABLE_READ, TRUTHFUL, WELL_BEHAVED,
 };
-use fencepost_model::{Evidence, Site};
+use fencepost_model::{Evidence, Site, UseCase};
 
 /// The damage of each broken property, the worst first. Properties of single systems come before
 /// all of them.
 const DAMAGE: &[(&str, &str)] = &[
     (WELL_BEHAVED, "code fails"),
     (NO_LOST_UPDATE, "lost updates"),
+    (COMPLETE, "work undone"),
     (EXCLUSIVE_EFFECT, "late writes"),
+    (STABLE_READ, "torn reads"),
+    (CAPACITY, "over capacity"),
     (DEADLOCK_FREE, "deadlock"),
     (PROGRESS, "stuck"),
     (OWNERSHIP, "lock removed"),
@@ -57,7 +60,15 @@ fn rank(property: &str) -> Option<usize> {
     DAMAGE.iter().position(|(name, _)| *name == property)
 }
 
+/// The use case of the runs that broke this property.
+pub(super) fn use_case(property: &PropertyTally) -> Option<UseCase> {
+    property.standings.first()?.example.cast.use_case
+}
+
 fn words(property: &PropertyTally) -> &str {
+    if let Some(loss) = use_case(property).and_then(|use_case| use_case.loss(property.property)) {
+        return loss.short;
+    }
     let is_job = |evidence: &Evidence| matches!(evidence, Evidence::LostUpdate { site: Site::Provider, .. });
     if property.standings.iter().any(|one| is_job(&one.example.violation.evidence)) {
         return "repeated jobs";

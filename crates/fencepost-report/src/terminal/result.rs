@@ -1,12 +1,12 @@
 //! The result of one lock in one scenario, in a line or with all details.
 
-use super::damage::worst;
+use super::damage::{use_case, worst};
 use crate::formatting::{counted, thousands};
 use crate::paint::{BAD, MUTED, UNCLEAR, paint};
 use crate::sentence;
 use crate::width::{TEXT, wrapped};
 use fencepost_explore::{Opinion, Row, RowStatus, StandingTally};
-use fencepost_model::property_name;
+use fencepost_model::UseCase;
 
 /// At most this many reasons are listed for one lock.
 const REASONS: usize = 3;
@@ -55,7 +55,7 @@ fn outcome(row: &Row) -> String {
 pub(super) fn details(row: &Row) -> String {
     let mut text = String::new();
     for (property, opinion) in row.properties() {
-        let (name, plain) = (property.property, property_name::plain_description(property.property));
+        let (name, plain) = (property.property, UseCase::describe(use_case(property), property.property));
         if let Some(seed) = property.first.filter(|_| property.broken > 0) {
             let runs = counted(property.broken, "run");
             text += &format!("    {name} ({plain}) in {runs}, first in @{seed}\n");

@@ -140,6 +140,8 @@ pub const WORKLOAD: TableSpec = TableSpec {
         key("lock", KeyType::Word(WordKind::Name), "orders", "the name of the lock"),
         key("locks", KeyType::Words(WordKind::Name), ABSENT, "several locks instead of one"),
         key("takes", KeyType::Words(WordKind::Name), ABSENT, "several locks that an owner takes together"),
+        key("ordered", KeyType::Flag, "false", "whether owners take them in the order of the list"),
+        key("readers", KeyType::Rate, "0%", "how often an owner only reads, under the shared mode"),
         key("hold", ANY_LAW, "{ min = \"10ms\", max = \"100ms\" }", "how long a holder works"),
         key(
             "think",
@@ -196,6 +198,7 @@ pub const VARIANT: TableSpec = TableSpec {
             "what an outside provider checks; owners call it before they write",
         ),
         key("commit", KeyType::Word(WordKind::Commit), "at-once", "when an owner commits its writes"),
+        key("workload", KeyType::Table(&WORKLOAD), ABSENT, "keys of `[workload]` that differ here"),
     ],
 };
 

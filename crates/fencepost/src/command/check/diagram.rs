@@ -234,5 +234,6 @@ fn cast(checked: &Checked, example: &CounterExample, owners: &[HistoryOwnerId]) 
             .map(|(process, who)| OwnerEntry { name: name(who), process: ProcessId(process) })
             .collect(),
         locks: vec![LockEntry { name: checked.keys.name(example.key.0).into() }],
+        use_case: None,
     }
 }

@@ -79,6 +79,7 @@ fn offers(features: Features) -> String {
         (features.status, "status"),
         (features.loss_notice, "a notice when the lock is lost"),
         (features.shared, "shared mode"),
+        (features.permits.is_some(), "several permits"),
         (features.fair, "a fair order"),
         (features.reentrant, "re-entry"),
     ];

@@ -1,0 +1,159 @@
+//! `complete`: a transfer makes both of its updates or none, and a scheduler runs every job.
+//!
+//! No lock claims this. It is judged at the end of the run, because a missing update may be under way
+//! until then.
+
+use super::{EventSource, Property, RunEnd};
+use crate::{Findings, LockState, Rules};
+use fencepost_model::{
+    Access, Call, Cast, ClientEvent, EndOfRun, Event, EventKind, Evidence, Instant, OpTag, ResourceEvent,
+    TenureId, UnclearReason, UseCase, property_name,
+};
+
+/// No work is left half done or undone.
+#[derive(Default)]
+pub struct Complete {
+    transfers: Vec<Transfer>,
+    /// The scheduled jobs that ran.
+    jobs: Vec<u64>,
+}
+
+/// The work of an owner from an acquire up to its next release.
+struct Transfer {
+    first_acquire: OpTag,
+    is_released: bool,
+    /// The number of updates that took effect.
+    updates: u64,
+    /// The tenure and the time of the last of them.
+    last: Option<(TenureId, Instant)>,
+    /// The tenure of each write in a transaction.
+    staged: Vec<TenureId>,
+}
+
+impl Property for Complete {
+    fn name(&self) -> &'static str {
+        property_name::COMPLETE
+    }
+
+    fn offered(&self, _: &Rules, cast: &Cast) -> bool {
+        matches!(cast.use_case, Some(UseCase::Transfer | UseCase::Scheduler))
+    }
+
+    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
+        matches!(teller, EventSource::Client | EventSource::Resource)
+    }
+
+    fn observe(&mut self, event: &Event, scene: &LockState, _: &mut Findings) {
+        if scene.cast().use_case == Some(UseCase::Transfer) {
+            self.follow_transfers(event);
+        } else if let EventKind::Resource(ResourceEvent::Decided { access, accepted: true, .. }) = event.kind
+            && let Access::Write { parent: job, .. }
+            | Access::Commit { parent: job, .. }
+            | Access::Charge { job, .. } = access
+        {
+            self.jobs.push(job);
+        }
+    }
+
+    fn finish(&mut self, end: &RunEnd, scene: &LockState, findings: &mut Findings) {
+        if end.how == EndOfRun::OutOfBudget {
+            return findings.unclear(UnclearReason::TailCutShort);
+        }
+        for transfer in self.transfers.iter().filter(|transfer| transfer.updates == 1) {
+            let owner = transfer.first_acquire.owner;
+            let is_over = transfer.is_released || scene.death_of(transfer.first_acquire).is_some();
+            match transfer.last.filter(|_| is_over) {
+                Some((tenure, at)) => {
+                    findings.violated(scene, Evidence::HalfDone { tenure, owner, at }, &[tenure])
+                }
+                None => findings.unclear(UnclearReason::TailCutShort),
+            }
+        }
+        if scene.cast().use_case == Some(UseCase::Scheduler) {
+            let period = scene.rules().period.0;
+            // The last job is left out: owners with slow clocks meet it in the calm tail, and begin no work.
+            let jobs = (scene.calm_tail_start().unwrap_or(end.at).0 / period).saturating_sub(1);
+            self.jobs.sort_unstable();
+            if let Some(job) = (0..jobs).find(|job| self.jobs.binary_search(job).is_err()) {
+                findings.violated(scene, Evidence::MissedJob { job, due: Instant((job + 1) * period) }, &[]);
+            }
+        }
+    }
+}
+
+impl Complete {
+    fn follow_transfers(&mut self, event: &Event) {
+        match event.kind {
+            EventKind::Client(ClientEvent::Invoked { tag, call, .. }) => {
+                match (call, self.transfer_of(tag)) {
+                    (Call::Acquire, None | Some(Transfer { is_released: true, .. })) => {
+                        self.transfers.push(Transfer {
+                            first_acquire: tag,
+                            is_released: false,
+                            updates: 0,
+                            last: None,
+                            staged: Vec::new(),
+                        })
+                    }
+                    (Call::Release, Some(transfer)) => transfer.is_released = true,
+                    _ => {}
+                }
+            }
+            EventKind::Resource(ResourceEvent::Decided { tag, tenure, access, accepted: true, .. }) => {
+                let Some(transfer) = self.transfer_of(tag) else { return };
+                transfer.updates += match access {
+                    Access::Write { .. } => 1,
+                    Access::Commit { .. } => {
+                        transfer.staged.iter().filter(|it| **it == tenure).count() as u64
+                    }
+                    Access::Stage { .. } => return transfer.staged.push(tenure),
+                    Access::Read { .. } | Access::Charge { .. } => return,
+                };
+                transfer.last = Some((tenure, event.at));
+            }
+            _ => {}
+        }
+    }
+
+    fn transfer_of(&mut self, tag: OpTag) -> Option<&mut Transfer> {
+        self.transfers.iter_mut().rev().find(|transfer| {
+            let first = transfer.first_acquire;
+            (first.owner, first.incarnation) == (tag.owner, tag.incarnation) && first.attempt <= tag.attempt
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::history_builder::{HistoryBuilder, instant};
+    use property_name::COMPLETE;
+
+    #[test]
+    fn a_transfer_makes_both_updates_or_none() {
+        let begun =
+            || HistoryBuilder::new().use_case(UseCase::Transfer).invokes("a1", Call::Acquire).believes("a1");
+        let dies = |story: HistoryBuilder| story.killed("a").judged();
+        assert!(dies(begun().writes("a1", 0)).verdict(COMPLETE).is_violated());
+        assert!(dies(begun().stages("a1", 0).commits("a1", 0)).verdict(COMPLETE).is_violated());
+        dies(begun().writes("a1", 0).writes("a1", 1)).holds(COMPLETE);
+        dies(begun().stages("a1", 0)).holds(COMPLETE);
+        dies(begun().stages("a1", 0).stages("a1", 1).commits("a1", 0)).holds(COMPLETE);
+    }
+
+    #[test]
+    fn every_job_that_was_due_has_run() {
+        let ran = |job| {
+            HistoryBuilder::new()
+                .use_case(UseCase::Scheduler)
+                .believes("a1")
+                .writes("a1", 0)
+                .writes("a1", job)
+                .at("3s")
+                .calm_tail()
+                .judged()
+        };
+        assert_eq!(ran(2).violation(COMPLETE).evidence, Evidence::MissedJob { job: 1, due: instant("2s") });
+        ran(1).holds(COMPLETE);
+    }
+}

@@ -1,0 +1,47 @@
+//! Sentences about semaphores, readers, and the workloads that have nouns of their own.
+
+use super::{names, who};
+use fencepost_model::{Cast, Evidence, UseCase, property_name};
+
+/// Says who did what; `None` if the general sentence fits.
+pub(super) fn sentence(property: &str, evidence: &Evidence, cast: &Cast) -> Option<String> {
+    Some(match evidence {
+        Evidence::LostUpdate { lock, parent, first, second, .. } => {
+            let deed = done_twice(cast.use_case?, cast.lock(*lock), *parent)?;
+            format!("{} and {} both {deed}", who(first, cast), who(second, cast))
+        }
+        Evidence::OverCapacity { lock, permits, owners, .. } => {
+            let had =
+                if property == property_name::CAPACITY { "thought that they held" } else { "were granted" };
+            let (owners, lock) = (names(owners, cast), cast.lock(*lock));
+            format!("{owners} {had} a permit of `{lock}` at the same time, but it has only {permits}")
+        }
+        Evidence::ChangedRead { lock, reader, writer, .. } => {
+            let (lock, reader, writer) = (cast.lock(*lock), cast.owner(*reader), cast.owner(*writer));
+            format!("{writer} changed the data under `{lock}` between two reads of {reader}")
+        }
+        Evidence::HalfDone { owner, at, .. } => format!(
+            "{} booked one side of a transfer at {}, and never the other",
+            cast.owner(*owner),
+            at.in_seconds()
+        ),
+        Evidence::MissedJob { job, due } => {
+            format!("job {job} was due at {}, and nobody finished it", due.in_seconds())
+        }
+        _ => return None,
+    })
+}
+
+fn done_twice(use_case: UseCase, lock: &str, version: u64) -> Option<String> {
+    Some(match use_case {
+        UseCase::Queue => format!("processed message {version}"),
+        UseCase::FlashSale => format!("sold item {version}, and the stock went down by only one"),
+        UseCase::Transfer => format!("started from the same balance of `{lock}`, so one booking is missing"),
+        UseCase::Document => format!("saved their own changes to revision {version}"),
+        UseCase::Scheduler => format!("ran job {version}"),
+        UseCase::PackageManager => format!("replaced version {version} of the list of packages"),
+        UseCase::CacheRefill => "computed the same cache entry".to_owned(),
+        UseCase::Leader => format!("made decision {version}"),
+        _ => return None,
+    })
+}

@@ -1,0 +1,149 @@
+//! The workloads that people recognise. The version of a register stands for their data: the offset in a
+//! queue, the number of items sold, a balance, the revision of a document.
+
+use super::common::{acquire_all, give_all_back, give_back, read_by_chance, read_twice, update, work};
+use fencepost_lock::{Env, Guard, LocalBoxFuture, LockLost, Owner, Workload};
+use fencepost_model::{Mode, Span, UseCase, WorkloadSpec};
+use fencepost_sim::{EPOCH, SimEnv};
+
+/// How long an entry of the cache is valid.
+const CACHE_LIFE: Span = Span::from_secs(1);
+const DECISIONS: u64 = 10;
+
+/// Owners do what the [`UseCase`] describes.
+#[derive(Clone, Copy, Debug)]
+pub struct UseCaseWorkload(pub UseCase);
+
+impl Workload<SimEnv> for UseCaseWorkload {
+    fn spec(&self) -> WorkloadSpec {
+        WorkloadSpec { name: self.0.word(), about: self.0.meaning() }
+    }
+
+    fn owner(&self, owner: Owner<SimEnv>) -> LocalBoxFuture<()> {
+        Box::pin(run(self.0, owner))
+    }
+}
+
+async fn run(use_case: UseCase, owner: Owner<SimEnv>) {
+    let mode = match use_case {
+        UseCase::Pool => Mode::Permit,
+        UseCase::Upgrade => Mode::Shared,
+        _ => Mode::Exclusive,
+    };
+    let mut job = None;
+    for _ in 0..owner.plan().per_owner.unwrap_or(u32::MAX) {
+        match use_case {
+            UseCase::Scheduler => job = Some(wait_for_job(&owner, job).await),
+            _ => owner.think().await,
+        }
+        if !owner.may_begin() {
+            return;
+        }
+        if read_by_chance(&owner).await {
+            continue;
+        }
+        let (mut held, has_all) = acquire_all(&owner, mode).await;
+        let done = has_all && do_work(use_case, &owner, &mut held, job.unwrap_or(0)).await.is_ok();
+        give_all_back(&owner, held, done).await;
+    }
+}
+
+/// Does one piece of work. Only a transfer has data under a second lock.
+async fn do_work(
+    use_case: UseCase,
+    owner: &Owner<SimEnv>,
+    held: &mut [Guard<'_, SimEnv>],
+    job: u64,
+) -> Result<(), LockLost> {
+    let (hold, last) = (owner.draw_hold(), held.len() - 1);
+    let guard = &mut held[0];
+    match use_case {
+        UseCase::Queue => {
+            let message = guard.read().await?;
+            guard.charge(message).await?;
+            work(owner, guard, hold).await?;
+            guard.write(message).await.map(drop)
+        }
+        UseCase::FlashSale => edit(owner, guard, hold, 1).await,
+        UseCase::PackageManager => edit(owner, guard, hold, 2).await,
+        UseCase::Document => edit(owner, guard, hold, 3).await,
+        UseCase::Leader => edit(owner, guard, hold, DECISIONS).await,
+        UseCase::Transfer => {
+            edit(owner, guard, Span(hold.0 / 2), 1).await?;
+            edit(owner, &mut held[last], Span(hold.0 / 2), 1).await
+        }
+        UseCase::Scheduler => {
+            work(owner, guard, hold).await?;
+            update(guard, job).await
+        }
+        UseCase::CacheRefill => {
+            let refills = guard.read().await?;
+            if refills > wall_time(owner) / CACHE_LIFE.0 {
+                return Ok(());
+            }
+            work(owner, guard, hold).await?;
+            update(guard, refills).await
+        }
+        UseCase::Pool => work(owner, guard, hold).await,
+        UseCase::Recursive if guard.enter().await.is_ok() => {
+            edit(owner, guard, hold, 1).await?;
+            guard.leave().await
+        }
+        UseCase::Recursive | UseCase::Upgrade => {
+            change_mode(owner, guard, Mode::Exclusive).await?;
+            edit(owner, guard, hold, 1).await
+        }
+        UseCase::Downgrade => {
+            edit(owner, guard, hold, 1).await?;
+            change_mode(owner, guard, Mode::Shared).await?;
+            read_twice(owner, guard).await
+        }
+    }
+}
+
+/// Reads once, and then writes after each step of the work, based on the owner's own copy.
+async fn edit(
+    owner: &Owner<SimEnv>,
+    guard: &mut Guard<'_, SimEnv>,
+    hold: Span,
+    steps: u64,
+) -> Result<(), LockLost> {
+    let mut version = guard.read().await?;
+    for step in 0..steps {
+        // Each step may be shorter than the interval of extensions, so none would be due in it.
+        if step > 0 && owner.plan().extend_every.is_some() {
+            guard.extend().await?;
+        }
+        work(owner, guard, Span(hold.0 / steps)).await?;
+        guard.charge(version).await?;
+        version = guard.write(version).await?;
+    }
+    Ok(())
+}
+
+/// Takes the lock in this mode, and only then gives the old tenure back.
+async fn change_mode(
+    owner: &Owner<SimEnv>,
+    guard: &mut Guard<'_, SimEnv>,
+    mode: Mode,
+) -> Result<(), LockLost> {
+    if !owner.may_begin() {
+        return Err(LockLost::Unknown);
+    }
+    let new = guard.acquire_again(mode).await.map_err(|_| LockLost::Unknown)?;
+    give_back(owner, std::mem::replace(guard, new), true).await;
+    Ok(())
+}
+
+/// Waits until the next job is due, and returns its number. Like cron, it skips those that it has missed.
+async fn wait_for_job(owner: &Owner<SimEnv>, last: Option<u64>) -> u64 {
+    let (now, period) = (wall_time(owner), owner.plan().period().0);
+    let job = (now / period).max(last.map_or(0, |last| last + 1));
+    owner.env().sleep(Span((job + 1) * period - now)).await;
+    job
+}
+
+/// Nanoseconds since the start of the run, by the owner's wall clock.
+fn wall_time(owner: &Owner<SimEnv>) -> u64 {
+    (owner.env().wall().0 - EPOCH).max(0) as u64
+}
