@@ -3,8 +3,9 @@
 use fencepost_model::{Descriptor, SettingSpec};
 
 /// The settings of the servers, and those that every lock on Redis can obey.
-const BASIC: [&str; 8] = [
+const BASIC: [&str; 9] = [
     "ttl",
+    "max-hold",
     "reserve",
     "drift-allowance",
     "command-timeout",

@@ -31,6 +31,7 @@ const REPLACED: &[Assumption] = &[SynchronousReplication];
 #[rustfmt::skip]
 const BLAMED: &[(&str, &[&str], &[Assumption])] = &[
     ("dead-holder/no-ttl", &[property_name::PROGRESS], &[]),
+    ("hung-renewal/notice", &[BELIEF, EFFECT, UPDATE], &[BoundedPause]),
     ("delayed-write/plain", &[EFFECT, UPDATE], &[BoundedDelay]),
     ("naive-quorum-dead-holder/names", &[property_name::PROGRESS], &[]),
     ("naive-quorum-late-undo/one-name", &[BELIEF, EFFECT, UPDATE, property_name::TRUTHFUL], &[]),

@@ -4,7 +4,9 @@ use super::claims::claims;
 use super::tolerance::tolerances;
 use super::{ConsulDefect, ConsulSettings};
 use crate::session::progress_bounds;
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Settings};
+use fencepost_model::{
+    AfterOutage, Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings,
+};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "consul",
@@ -27,6 +29,7 @@ fn features(settings: &Settings) -> Features {
     Features {
         tokens: true,
         extend: true,
+        service_level: service_level(settings),
         status: true,
         loss_notice: ConsulSettings::of(settings).loss_notice,
         keep_alive: true,
@@ -53,4 +56,12 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
         dead_holder: dead_holder + rules.ttl + delayed,
         orphan: orphan + delayed,
     })
+}
+
+fn service_level(settings: &Settings) -> Option<ServiceLevel> {
+    let (recovery, settings) = (bounds(settings)?.hand_over, ConsulSettings::of(settings));
+    let lease = settings.ttl.min(settings.node_check);
+    let level = ServiceLevel::of_lease(lease, recovery).renewed_every(lease.millionths(500_000));
+    // The client reports a loss as soon as its query of the key fails.
+    Some(ServiceLevel { after_outage: AfterOutage::MayGiveUp, ..level })
 }

@@ -4,7 +4,7 @@ use super::claims::claims;
 use super::tolerance::tolerances;
 use super::{EtcdDefect, EtcdSettings};
 use crate::session::progress_bounds;
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Settings};
+use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "etcd",
@@ -24,11 +24,13 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
 };
 
 fn features(settings: &Settings) -> Features {
+    let service_level = service_level(settings);
     let settings = EtcdSettings::of(settings);
     Features {
         tokens: true,
         deadline: settings.deadline,
         extend: true,
+        service_level,
         status: true,
         loss_notice: settings.loss_notice,
         fair: true,
@@ -47,4 +49,9 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
     let settings = EtcdSettings::of(settings);
     let (log, rules) = (settings.log(), settings.session_rules());
     Some(progress_bounds(&log, &rules, settings.members, settings.command_timeout))
+}
+
+fn service_level(settings: &Settings) -> Option<ServiceLevel> {
+    let (recovery, settings) = (bounds(settings)?.hand_over, EtcdSettings::of(settings));
+    Some(ServiceLevel::of_lease(settings.validity(), recovery).renewed_every(settings.longest_renewal()))
 }

@@ -4,7 +4,7 @@ use super::claims::claims;
 use super::settings::ELECTION_TIMEOUT;
 use super::tolerance::tolerances;
 use super::{KubernetesDefect, KubernetesSettings};
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Settings, Span};
+use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "kubernetes",
@@ -12,8 +12,9 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
             tokens",
     not_modelled: "the API servers in front of etcd, with their caches and limits",
     libraries: |_| &["`leaderelection` of Kubernetes' `client-go`"],
-    features: |_| Features {
+    features: |settings| Features {
         extend: true,
+        service_level: service_level(settings),
         status: true,
         loss_notice: true,
         datagrams: true,
@@ -45,4 +46,12 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
     // Others have to see the lease unchanged for its whole length.
     let run_out = noticed + settings.ttl + settings.ttl.millionths(10_000) + Span::from_secs(1);
     Some(Bounds { hand_over: noticed + Span::from_secs(1), dead_holder: run_out, orphan: run_out })
+}
+
+fn service_level(settings: &Settings) -> Option<ServiceLevel> {
+    let (recovery, settings) = (bounds(settings)?.hand_over, KubernetesSettings::of(settings));
+    Some(
+        ServiceLevel::of_lease(settings.renew_deadline.min(settings.ttl), recovery)
+            .renewed_every(settings.renew),
+    )
 }

@@ -2,7 +2,7 @@
 
 use super::claims::claims;
 use super::{PaxosDefect, PaxosSettings};
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Settings, Span};
+use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "paxos",
@@ -29,8 +29,15 @@ fn machines(settings: &Settings) -> Vec<MachineSpec> {
     (1..=nodes).map(|index| MachineSpec { name: format!("node-{index}"), role: "node" }).collect()
 }
 
-fn features(_: &Settings) -> Features {
-    Features { tokens: true, deadline: true, extend: true, status: true, ..Features::default() }
+fn features(settings: &Settings) -> Features {
+    Features {
+        tokens: true,
+        deadline: true,
+        extend: true,
+        service_level: service_level(settings),
+        status: true,
+        ..Features::default()
+    }
 }
 
 fn bounds(settings: &Settings) -> Option<Bounds> {
@@ -48,4 +55,9 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
         // A release that has to be repeated a few times.
         orphan: pause.saturating_mul(2) + round.saturating_mul(6),
     })
+}
+
+fn service_level(settings: &Settings) -> Option<ServiceLevel> {
+    let (recovery, settings) = (bounds(settings)?.hand_over, PaxosSettings::of(settings));
+    Some(ServiceLevel::of_lease(settings.validity(), recovery))
 }

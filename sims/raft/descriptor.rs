@@ -3,7 +3,7 @@
 use super::claims::claims;
 use super::settings::Waiting;
 use super::{RaftDefect, RaftSettings};
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Settings, Span};
+use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "raft",
@@ -29,11 +29,13 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
 };
 
 fn features(settings: &Settings) -> Features {
+    let service_level = service_level(settings);
     let settings = RaftSettings::of(settings);
     Features {
         tokens: true,
         deadline: settings.lease_entries().is_none(),
         extend: true,
+        service_level,
         status: true,
         fair: settings.waiting == Waiting::Queue,
         reentrant: settings.reentrant,
@@ -62,4 +64,9 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
         // A clean-up that has to be repeated once.
         orphan: election + found.saturating_mul(2) + second,
     })
+}
+
+fn service_level(settings: &Settings) -> Option<ServiceLevel> {
+    let (recovery, settings) = (bounds(settings)?.hand_over, RaftSettings::of(settings));
+    Some(ServiceLevel::of_lease(settings.validity(), recovery))
 }

@@ -25,6 +25,8 @@ defects! {
         WatchdogOutlivesUnlock = "watchdog-outlives-unlock",
         /// the deadline is counted from the answer instead of the request
         TtlFromResponse = "ttl-from-response",
+        /// a grant is passed on to the owner even if its answer took longer than the lease
+        ExpiredOnArrival = "expired-on-arrival",
         /// clients store the end of the lease in the key and compare it with their own clocks
         WallClockExpiry = "wall-clock-expiry",
         /// a nested acquire or release without an answer is retried, and counts twice

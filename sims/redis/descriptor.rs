@@ -2,8 +2,10 @@
 
 use super::claims::claims;
 use super::tolerance::tolerances;
-use super::{RedisDefect, RedisSettings, WaitBy};
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Settings, Span};
+use super::{FailedRenewal, RedisDefect, RedisSettings, WaitBy};
+use fencepost_model::{
+    AfterOutage, Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span,
+};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "redis",
@@ -33,11 +35,13 @@ pub(crate) fn libraries(settings: &RedisSettings) -> &'static [&'static str] {
 }
 
 fn features(settings: &Settings) -> Features {
+    let service_level = service_level(settings);
     let settings = RedisSettings::of(settings);
     Features {
         tokens: settings.fencing,
         deadline: settings.expiry && settings.deadline,
         extend: true,
+        service_level,
         status: true,
         reentrant: settings.reentrant,
         loss_notice: settings.expiry && settings.renew.is_some() && settings.loss_notice,
@@ -61,5 +65,21 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
         dead_holder: settings.ttl + settings.ttl.millionths(10_000) + Span::from_secs(1) + exchange,
         // A clean-up that has to be repeated once.
         orphan: exchange.saturating_mul(2),
+    })
+}
+
+fn service_level(settings: &Settings) -> Option<ServiceLevel> {
+    let (bounds, settings) = (bounds(settings)?, RedisSettings::of(settings));
+    Some(ServiceLevel {
+        lease: settings.validity(),
+        renewal: settings.renew,
+        recovery: settings.longest_command(),
+        max_hold: settings.max_hold,
+        after_outage: match settings.failed_renewal {
+            FailedRenewal::Stop => AfterOutage::MayExpire,
+            FailedRenewal::Next | FailedRenewal::Repeat => AfterOutage::Renews,
+        },
+        cleans_up: settings.clean_up,
+        bounds_before_failover: Some(bounds),
     })
 }

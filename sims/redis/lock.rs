@@ -135,7 +135,8 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
                 let counts_from =
                     if self.settings.has(RedisDefect::TtlFromResponse) { self.env.mono() } else { sent_at };
                 let until = counts_from + self.settings.validity();
-                if self.settings.expiry && self.env.mono() >= until {
+                let checks = self.settings.expiry && !self.settings.has(RedisDefect::ExpiredOnArrival);
+                if checks && self.env.mono() >= until {
                     // The answer took as long as the lease, so the grant is already worthless.
                     return Err(Refusal::TimedOut.into());
                 }

@@ -48,6 +48,8 @@ settings! {
         eviction: Eviction = Eviction::Never;
         /// interval at which the lease is renewed in the background; `0s` for no renewal
         renew: Option<Span> = None, PART_OF_LEASE;
+        /// time after which renewal stops, so that a hung worker loses the lock; `0s` for no limit
+        max_hold: Option<Span> = None, PART_OF_LEASE;
         /// whether the owner is told when its lease was lost or could not be renewed
         loss_notice: bool = true;
         /// what happens if a renewal and all its retries get no answer

@@ -15,7 +15,9 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
 
 /// The timing of the lease on one server, or on the current primary.
 pub(crate) fn lease(settings: &RedisSettings, around: &ToleranceContext<'_>) -> LeaseTiming {
-    let renewals = settings.renew.map(|every| Renewals {
+    // Work that outlasts `max-hold` cannot count on renewals.
+    let lasts = settings.max_hold.is_none_or(|limit| around.context.workload.hold.max() < limit);
+    let renewals = settings.renew.filter(|_| lasts).map(|every| Renewals {
         interval: every,
         failed: settings.failed_renewal,
         copy_timeout: settings.command_timeout,

@@ -4,7 +4,7 @@ use super::lock::TenureState;
 use super::{FailedRenewal, RedisDefect, RedisLock};
 use crate::stores::kv::KeyValue;
 use fencepost_lock::{Env, Extended, Lease, TaskHandle, race};
-use fencepost_model::Span;
+use fencepost_model::{Mono, Span};
 use std::rc::Rc;
 
 /// The task that renews one tenure. It stops when the tenure is released and when the guard is
@@ -17,7 +17,8 @@ pub(super) struct Watchdog<E: Env> {
 
 impl<E: Env> Watchdog<E> {
     pub fn start<P: KeyValue>(lock: &RedisLock<E, P>, held: &Rc<TenureState>, lease: &Lease) -> Watchdog<E> {
-        let renewal = Renewal { lock: lock.clone(), held: held.clone(), lease: lease.clone() };
+        let ends = lock.settings.max_hold.map(|limit| lock.env.mono() + limit);
+        let renewal = Renewal { lock: lock.clone(), ends, held: held.clone(), lease: lease.clone() };
         let tied = !lock.settings.has(RedisDefect::WatchdogOutlivesUnlock);
         Watchdog { task: lock.env.spawn(renewal.run()), stops_on_drop: tied }
     }
@@ -39,6 +40,8 @@ struct Renewal<E, P> {
     lock: RedisLock<E, P>,
     held: Rc<TenureState>,
     lease: Lease,
+    /// When `max-hold` is over; `None` if there is no limit.
+    ends: Option<Mono>,
 }
 
 /// The result of one renewal.
@@ -78,6 +81,9 @@ impl<E: Env, P: KeyValue> Renewal<E, P> {
         let ends_at = || self.held.until.get();
         loop {
             self.lock.env.sleep(settings.renew.unwrap_or_default()).await;
+            if self.is_over() {
+                self.wait_for_expiry().await;
+            }
             loop {
                 if self.lock.env.mono() >= ends_at() {
                     return self.lease.lose();
@@ -103,6 +109,10 @@ impl<E: Env, P: KeyValue> Renewal<E, P> {
     /// Waits for one renewal interval, then asks the store for another full lease.
     async fn renew_once(&self) -> RenewalResult {
         self.lock.env.sleep(self.lock.settings.renew.unwrap_or_default()).await;
+        if self.is_over() {
+            self.wait_for_expiry().await;
+            return RenewalResult::Gone;
+        }
         let before = self.held.until.get();
         match self.lock.extend_lease(&self.held).await {
             // A belief that ended at its deadline never reopens, so a late success counts as a
@@ -115,6 +125,10 @@ impl<E: Env, P: KeyValue> Renewal<E, P> {
             Extended::NotHeld => RenewalResult::Gone,
             Extended::Unreachable | Extended::Unknown => RenewalResult::Failed,
         }
+    }
+
+    fn is_over(&self) -> bool {
+        self.ends.is_some_and(|ends| self.lock.env.mono() >= ends)
     }
 
     /// Waits until the lease runs out without a renewal.

@@ -3,14 +3,19 @@
 use super::claims::claims;
 use super::tolerance::tolerances;
 use super::{RedlockDefect, RedlockSettings};
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Settings, Span};
+use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "redlock",
     about: "Redlock: the same key on a majority of independent Redis servers",
     not_modelled: "what the model of one Redis leaves out; renewal in the background, which the page does not have",
     libraries: |_| &["redsync", "node-redlock"],
-    features: |_| Features { deadline: true, extend: true, ..Features::default() },
+    features: |settings| Features {
+        deadline: true,
+        extend: true,
+        service_level: service_level(settings),
+        ..Features::default()
+    },
     settings: RedlockSettings::SPECS,
     defects: RedlockDefect::SPECS,
     roles: &[("node", "one of the independent Redis processes that vote")],
@@ -47,4 +52,10 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
         // A clean-up that tried just before its node came back.
         orphan: settings.pace().slowest + exchange.saturating_mul(2),
     })
+}
+
+fn service_level(settings: &Settings) -> Option<ServiceLevel> {
+    let settings = RedlockSettings::of(settings);
+    let recovery = settings.longest_acquire() + settings.silence().unwrap_or_default();
+    Some(ServiceLevel::of_lease(settings.validity(), recovery))
 }

@@ -5,7 +5,7 @@ use super::settings::StopAt;
 use super::tolerance::tolerances;
 use super::{ZooKeeperDefect, ZooKeeperSettings};
 use crate::session::progress_bounds;
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Settings};
+use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "zookeeper",
@@ -28,6 +28,7 @@ fn features(settings: &Settings) -> Features {
     Features {
         tokens: true,
         extend: true,
+        service_level: service_level(settings),
         status: true,
         loss_notice: ZooKeeperSettings::of(settings).stop_at != StopAt::Never,
         fair: true,
@@ -46,4 +47,12 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
     let settings = ZooKeeperSettings::of(settings);
     let (log, rules) = (settings.log(), settings.session_rules());
     Some(progress_bounds(&log, &rules, settings.members, settings.command_timeout))
+}
+
+fn service_level(settings: &Settings) -> Option<ServiceLevel> {
+    let (recovery, settings) = (bounds(settings)?.hand_over, ZooKeeperSettings::of(settings));
+    Some(
+        ServiceLevel::of_lease(settings.read_timeout(), recovery)
+            .renewed_every(settings.session_rules().renewal),
+    )
 }

@@ -181,7 +181,7 @@ fn of_client(event: &ClientEvent, cast: &Cast, said: &[String]) -> Option<String
 fn of_world(event: &WorldEvent, cast: &Cast) -> Option<String> {
     let fault_of = |fault: &FaultId| format!("fault {}", fault.0 + 1);
     Some(match event {
-        WorldEvent::Fired { fault, target } => format!("{} at {target}", fault_of(fault)),
+        WorldEvent::Fired { fault, target, .. } => format!("{} at {target}", fault_of(fault)),
         WorldEvent::Healed { fault } => format!("{} over", fault_of(fault)),
         WorldEvent::Paused { process } => format!("{} stops", cast.process(*process)),
         WorldEvent::Resumed { process } => format!("{} goes on", cast.process(*process)),

@@ -248,7 +248,9 @@ fn fates_and_histories_agree_in_every_shipped_scenario() {
                 assert_eq!(result.fates.len(), plan.faults.len(), "{}", plan.case);
                 for (index, fate) in result.fates.iter().enumerate() {
                     let told = result.history.iter().find_map(|event| match &event.kind {
-                        EventKind::World(WorldEvent::Fired { fault, target }) if fault.index() == index => {
+                        EventKind::World(WorldEvent::Fired { fault, target, .. })
+                            if fault.index() == index =>
+                        {
                             Some(FaultOutcome::Fired { at: event.at, target: target.clone() })
                         }
                         _ => None,

@@ -161,6 +161,7 @@ impl PropertyState {
 
     fn into_report(self) -> PropertyReport {
         let verdict = match self.state {
+            State::Judging if !self.property.applied() => Verdict::NotOffered,
             State::Judging => self.findings.into_verdict(),
             State::NotOffered => Verdict::NotOffered,
             State::Panicked(message) => Verdict::Unclear(UnclearReason::CheckerPanicked(message)),

@@ -1,8 +1,8 @@
 //! The rules that a run is judged by: the part of a descriptor and a plan that checkers need.
 
 use fencepost_model::{
-    Alternative, Bounds, Claim, ClaimContext, Descriptor, EndReason, Features, Plan, Site, Span,
-    property_name,
+    Alternative, Bounds, Claim, ClaimContext, Descriptor, EndReason, Features, Plan, ServiceLevel, Site,
+    Span, property_name,
 };
 
 /// The rules of a run. They depend on the variant and the workload but not on the seed, so a sweep
@@ -23,6 +23,9 @@ pub struct Rules {
     /// The scenario's bound for progress, used if the lock gives none.
     pub progress_bound: Span,
     pub features: Features,
+    /// The longest time for the messages and syncs of one call, if no fault is in force.
+    pub call_time: Span,
+
     /// Whether the workload's owners check their deadline before each operation.
     pub obeys_deadline: bool,
     /// Whether some owners hold the lock only to read.
@@ -35,6 +38,9 @@ pub struct Rules {
 
 /// Extra length of the calm tail, so that a missed bound shows before the run ends.
 const SLACK: Span = Span::from_secs(1);
+
+/// The messages of one call that follow each other, each with a sync: three round trips.
+const HOPS: u64 = 6;
 
 impl Rules {
     /// Creates the rules for a plan of this system.
@@ -52,6 +58,12 @@ impl Rules {
         if claims.iter().all(|claim| claim.property != property_name::WELL_BEHAVED) {
             claims.push(Claim { property: property_name::WELL_BEHAVED, alternatives: vec![vec![]] });
         }
+        let features = (descriptor.features)(settings);
+        for property in features.service_level.iter().flat_map(ServiceLevel::claimed) {
+            if claims.iter().all(|claim| claim.property != property) {
+                claims.push(Claim { property, alternatives: vec![vec![]] });
+            }
+        }
         let sites = [Site::Resource, Site::Provider].into_iter().filter(|_| plan.workload.provider.is_some());
         let of_site = |site| {
             let claims = descriptor.claims_at(site, &context).into_iter();
@@ -66,7 +78,8 @@ impl Rules {
             claims,
             bounds,
             progress_bound: plan.progress_bound,
-            features: (descriptor.features)(settings),
+            features,
+            call_time: (plan.network.latency.max() + plan.disk.sync.max()).saturating_mul(HOPS),
             obeys_deadline: plan.workload.obeys_deadline,
             has_readers: plan.workload.has_readers(),
             period: plan.workload.period(),
@@ -86,6 +99,11 @@ impl Rules {
         let bound = self.progress_bound;
         let scenario = Bounds { hand_over: bound, dead_holder: bound, orphan: bound };
         self.bounds.unwrap_or(scenario)
+    }
+
+    /// The lock's time limits while no fault is in force; `None` if it states none.
+    pub fn healthy_bounds(&self) -> Option<Bounds> {
+        self.bounds.or(self.features.service_level?.bounds_before_failover)
     }
 
     /// Whether a node's promise ends if its state ends for this reason.
@@ -120,6 +138,7 @@ impl Default for Rules {
             bounds: None,
             progress_bound: Span::from_secs(60),
             features: Features::default(),
+            call_time: Span::ZERO,
             obeys_deadline: true,
             has_readers: false,
             period: Span::from_secs(1),

@@ -17,12 +17,14 @@ const SUITES: [&str; 4] = ["smoke", "classics", "zoo", "claims"];
 
 /// Causes before their effects: a lock that is released by a stranger is then granted twice. A
 /// difference is reported under the first of these properties that it concerns.
-const CAUSES_FIRST: [&str; 15] = [
+const CAUSES_FIRST: &[&str] = &[
     name::WELL_BEHAVED,
     name::OWNERSHIP,
     name::FENCING,
     name::EXCLUSIVE_GRANT,
     name::TRUTHFUL,
+    name::USABLE_LEASE,
+    name::KEEPS_RENEWING,
     name::EXCLUSIVE_BELIEF,
     name::EXCLUSIVE_EFFECT,
     name::NO_LOST_UPDATE,
@@ -30,6 +32,8 @@ const CAUSES_FIRST: [&str; 15] = [
     name::STABLE_READ,
     name::COMPLETE,
     name::REENTRANT,
+    name::BOUNDED_HOLD,
+    name::AVAILABLE,
     name::PROGRESS,
     name::DEADLOCK_FREE,
     name::FAIR,

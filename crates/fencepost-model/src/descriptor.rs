@@ -1,6 +1,6 @@
 //! The data sheet of a system, which is a lock together with the servers it needs.
 
-use crate::{Claim, EndReason, Gate, SettingSpec, Settings, Span, Tolerance, WorkloadPlan};
+use crate::{Claim, EndReason, Gate, ServiceLevel, SettingSpec, Settings, Span, Tolerance, WorkloadPlan};
 
 /// Describes a system: its features, settings, machines and claims. Whatever depends on the
 /// settings is a plain function, so a descriptor can be read without running anything.
@@ -82,6 +82,8 @@ pub struct Features {
     pub tokens: bool,
     /// It tells the owner how long the lock is held.
     pub deadline: bool,
+    /// What it promises while no fault is in force; `None` if it does not say.
+    pub service_level: Option<ServiceLevel>,
     /// A held lock can be extended.
     pub extend: bool,
     /// It belongs to a session that the client always keeps alive in the background.

@@ -351,6 +351,16 @@ pub enum ResourceEvent {
     },
 }
 
+/// How long a fault may slow down or block the lock; zero if it is over at once. A server that is
+/// down is not included, because its start is an event.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct Disturbance(pub Span);
+
+impl std::hash::Hash for Disturbance {
+    /// The time follows from the plan, so the digest of a run does not need it.
+    fn hash<H: std::hash::Hasher>(&self, _: &mut H) {}
+}
+
 /// Events of the simulated machines and processes, and of faults.
 #[derive(Clone, Debug, PartialEq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case", tag = "event")]
@@ -359,6 +369,7 @@ pub enum WorldEvent {
         fault: FaultId,
         /// The name of the machine, process, owner or message that was hit.
         target: Arc<str>,
+        lasts: Disturbance,
     },
     /// A fault that lasts for a while is over.
     Healed {
@@ -405,6 +416,17 @@ pub enum WorldEvent {
     Probing {
         owner: OwnerId,
         lock: LockId,
+    },
+    /// A task of an owner stopped, while the rest of its process goes on.
+    Hung {
+        owner: OwnerId,
+        /// `true` for the lock's work in the background, `false` for the owner's own work.
+        background: bool,
+    },
+    /// The task that hung goes on.
+    Continued {
+        owner: OwnerId,
+        background: bool,
     },
 }
 

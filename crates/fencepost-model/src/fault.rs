@@ -235,6 +235,13 @@ pub enum Fault<Who = Target, Time = Span, Offset = i64> {
         client: Option<String>,
         upset: PacketFault<Time>,
     },
+    /// Stops one task of a holder for a while. The fault waits until the target holds a lock.
+    Hang {
+        who: Who,
+        hold: Time,
+        /// Whether the lock's work in the background hangs, instead of the owner's own work.
+        background: bool,
+    },
 }
 
 impl<Who, Time, Offset> Fault<Who, Time, Offset> {
@@ -254,6 +261,7 @@ impl<Who, Time, Offset> Fault<Who, Time, Offset> {
             Fault::Stall { .. } => "stall",
             Fault::Evict { .. } => "evict",
             Fault::Cancel { .. } => "cancel",
+            Fault::Hang { .. } => "hang",
             Fault::Loss { .. } => "loss",
             Fault::Duplicate { .. } => "duplicate",
             Fault::Reorder { .. } => "reorder",
@@ -277,6 +285,7 @@ impl<Who, Time, Offset> Fault<Who, Time, Offset> {
             | Fault::Stall { who, .. }
             | Fault::Evict { who }
             | Fault::Cancel { who }
+            | Fault::Hang { who, .. }
             | Fault::Loss { who, .. }
             | Fault::Duplicate { who, .. }
             | Fault::Reorder { who, .. } => Some(who),
@@ -300,6 +309,7 @@ impl<Who, Time, Offset> Fault<Who, Time, Offset> {
             | Fault::Stall { who, .. }
             | Fault::Evict { who }
             | Fault::Cancel { who }
+            | Fault::Hang { who, .. }
             | Fault::Loss { who, .. }
             | Fault::Duplicate { who, .. }
             | Fault::Reorder { who, .. } => Some(who),

@@ -40,6 +40,7 @@ mod mode;
 mod plan;
 mod preset;
 pub mod property_name;
+mod service_level;
 mod setting;
 mod site;
 mod time;
@@ -58,8 +59,8 @@ pub use digest::Digest;
 pub use distribution::Distribution;
 pub use draw::{Cause, DrawKey, DrawPurpose, GENERATOR, Origin};
 pub use event::{
-    BeliefEnd, Call, ClientEvent, EndReason, Event, EventKind, Outcome, Refusal, ResourceEvent, RowChange,
-    StoreEvent, StoreValue, TenureEvent, TraceEvent, WorldEvent,
+    BeliefEnd, Call, ClientEvent, Disturbance, EndReason, Event, EventKind, Outcome, Refusal, ResourceEvent,
+    RowChange, StoreEvent, StoreValue, TenureEvent, TraceEvent, WorldEvent,
 };
 pub use fault::{
     Direction, Fault, PacketFault, Placement, PlannedFault, Point, PointKind, Split, Target, Trigger,
@@ -75,8 +76,11 @@ pub use plan::{
     WorkloadPlan,
 };
 pub use preset::{MakeValue, MappedSettings, OlderDefaults, OptionConflict, Preset, PresetOption, VERSION};
+pub use service_level::{AfterOutage, ServiceLevel};
 pub use setting::{SettingKind, SettingSpec, SettingValue, Settings};
 pub use site::Site;
 pub use time::{Instant, Mono, Span, Wall};
 pub use use_case::{LossWords, UseCase};
-pub use verdict::{EndOfRun, Evidence, Judgement, PropertyReport, UnclearReason, Verdict, Violation};
+pub use verdict::{
+    EndOfRun, Evidence, Judgement, LeaseFlaw, PropertyReport, UnclearReason, Verdict, Violation,
+};

@@ -24,6 +24,14 @@ pub const WELL_BEHAVED: &str = "well-behaved";
 /// Violated if, in the calm tail, a free lock is not granted or a dead holder is not removed within
 /// the time limit.
 pub const PROGRESS: &str = "progress";
+/// Violated if nobody holds a lock and nobody gets it, although no fault is in force.
+pub const AVAILABLE: &str = "available";
+/// Violated if too little of a lease is left when the owner gets it.
+pub const USABLE_LEASE: &str = "usable-lease";
+/// Violated if a holder loses a lease that the lock had time to renew.
+pub const KEEPS_RENEWING: &str = "keeps-renewing";
+/// Violated if a lock stays taken long after its holder's work has stopped.
+pub const BOUNDED_HOLD: &str = "bounded-hold";
 
 /// Violated if an operation of another tenure ends or extends a tenure.
 pub const OWNERSHIP: &str = "ownership";
@@ -58,6 +66,10 @@ pub const PROPERTIES: &[(&str, &str)] = &[
     (OWNERSHIP, "released by others"),
     (TRUTHFUL, "gave a false reply"),
     (PROGRESS, "stuck"),
+    (AVAILABLE, "blocked while unused"),
+    (USABLE_LEASE, "lease too short"),
+    (KEEPS_RENEWING, "renewal stopped"),
+    (BOUNDED_HOLD, "kept by a hung worker"),
     (DEADLOCK_FREE, "deadlock"),
     (REENTRANT, "wrong count"),
     (FAIR, "jumped the queue"),

@@ -192,6 +192,24 @@ pub enum Evidence {
         /// The longest time that a grant may take.
         bound: Span,
     },
+    /// Nobody held a lock and nobody who asked got it, although no fault was in force.
+    Blocked {
+        lock: LockId,
+        /// The owner for which the service kept the lock; `None` if it was free.
+        kept_for: Option<OwnerId>,
+        since: Instant,
+        /// The longest time that this may last.
+        bound: Span,
+    },
+    /// A lease ended too early or too late.
+    Lease {
+        lock: LockId,
+        tenure: TenureId,
+        owner: OwnerId,
+        flaw: LeaseFlaw,
+        /// When the owner got the lease, or when it hung.
+        since: Instant,
+    },
     /// The service kept a tenure whose owner is dead.
     DeadHolder {
         lock: LockId,
@@ -202,6 +220,20 @@ pub enum Evidence {
         /// The longest time that the service may keep it.
         bound: Span,
     },
+}
+
+/// The way in which a lease failed its purpose.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum LeaseFlaw {
+    /// It was over when the owner got it.
+    Expired,
+    /// It ended soon after the owner got it.
+    Short,
+    /// It ended although there was time to renew it.
+    NotRenewed,
+    /// It lasted although the owner hung.
+    OutlivedWork,
 }
 
 impl Evidence {

@@ -4,8 +4,8 @@ mod use_cases;
 
 use crate::assumption_text;
 use fencepost_model::{
-    Call, Cast, Evidence, Finding, Instant, LockId, OpTag, Outcome, OwnerId, Refusal, Site, Span, Standing,
-    TenureId, UnclearReason, Violation, property_name,
+    Call, Cast, Evidence, Finding, Instant, LeaseFlaw, LockId, OpTag, Outcome, OwnerId, Refusal, Site, Span,
+    Standing, TenureId, UnclearReason, Violation, property_name,
 };
 
 /// Describes a violation in a sentence without a full stop: who did what, when and for how long.
@@ -83,10 +83,26 @@ fn facts(property: &str, violation: &Violation, cast: &Cast) -> String {
             cast.owner(*owner),
             tenure.0
         ),
+        Evidence::Lease { lock, tenure, owner, flaw, since } => {
+            let held = format!("`{}` (tenure #{})", cast.lock(*lock), tenure.0);
+            flawed_lease(*flaw, cast.owner(*owner), &held, violation.at.since(*since))
+        }
         Evidence::Disagreement { first, second, how, at } => {
             format!("{} and {} {how} {at}", cast.process(*first), cast.process(*second))
         }
         stuck => no_progress(stuck, cast),
+    }
+}
+
+fn flawed_lease(flaw: LeaseFlaw, owner: &str, lock: &str, after: Span) -> String {
+    let after = after.in_seconds();
+    match flaw {
+        LeaseFlaw::Expired => format!("{owner} got {lock} with a lease that had already ended"),
+        LeaseFlaw::Short => format!("{owner} got a lease on {lock} of which only {after} were left"),
+        LeaseFlaw::NotRenewed => format!(
+            "{owner} lost {lock} while it worked, although no fault was long enough to prevent renewal"
+        ),
+        LeaseFlaw::OutlivedWork => format!("{owner} still had {lock} after its work had hung for {after}"),
     }
 }
 
@@ -137,6 +153,11 @@ fn no_progress(evidence: &Evidence, cast: &Cast) -> String {
                 cast.lock(*lock),
                 time(since, bound)
             )
+        }
+        Evidence::Blocked { lock, kept_for, since, bound } => {
+            let kept = kept_for.map(|owner| format!("; the service kept it for {}", cast.owner(owner)));
+            let (lock, time, kept) = (cast.lock(*lock), time(since, bound), kept.unwrap_or_default());
+            format!("nobody used `{lock}` and everything worked, but nobody got it {time}{kept}")
         }
         Evidence::DeadHolder { lock, tenure, owner, since, bound } => {
             format!("{}, which was dead, {}", kept(*lock, *tenure, *owner, cast), time(since, bound))
@@ -250,7 +271,9 @@ pub(crate) fn owners(evidence: &Evidence) -> Vec<OwnerId> {
     let mut owners = match evidence {
         Evidence::Overlap { first_owner, second_owner, .. } => vec![*first_owner, *second_owner],
         Evidence::Inversion { late, early, .. } => vec![late.owner, early.owner],
+        Evidence::Blocked { kept_for, .. } => kept_for.iter().copied().collect(),
         Evidence::Token { owner, .. }
+        | Evidence::Lease { owner, .. }
         | Evidence::DeadHolder { owner, .. }
         | Evidence::Orphan { owner, .. } => {
             vec![*owner]

@@ -90,6 +90,9 @@ impl FaultDraws<'_> {
                 Fault::Stall { who: aim(who), slower: may("slower", slower), hold: hold(law) }
             }
             Fault::Evict { who } => Fault::Evict { who: aim(who) },
+            Fault::Hang { who, hold: law, background } => {
+                Fault::Hang { who: aim(who), hold: hold(law), background: *background }
+            }
             Fault::Cancel { who } => Fault::Cancel { who: aim(who) },
             Fault::Partition { who, split, direction, hold: law } => {
                 let who = aim(who);

@@ -64,6 +64,10 @@ impl Reader<'_, '_> {
             "power-cut" => Fault::PowerCut { who, restart_after: self.may("restart-after") },
             "pause" => Fault::Pause { who, hold: self.law("hold")? },
             "suspend" => Fault::Suspend { who, hold: self.law("hold")? },
+            "hang" => {
+                let background = self.section.flag("background", self.mistakes).unwrap_or(false);
+                Fault::Hang { who, hold: self.law("hold")?, background }
+            }
             "partition" => {
                 let split = self.from(&who).map_or(Split::Isolate, Split::Between);
                 let direction = self.direction();

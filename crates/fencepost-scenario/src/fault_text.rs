@@ -64,6 +64,12 @@ fn what(what: &Fault) -> String {
         }
         Fault::Restart { .. } | Fault::Evict { .. } | Fault::Cancel { .. } => {}
         Fault::Pause { hold, .. } | Fault::Suspend { hold, .. } => table.raw("hold", time(*hold)),
+        Fault::Hang { hold, background, .. } => {
+            table.raw("hold", time(*hold));
+            if *background {
+                table.raw("background", "true".to_owned());
+            }
+        }
         Fault::Partition { split, direction, hold, .. } => {
             if let Split::Between(other) = split {
                 table.text("from", target(other));

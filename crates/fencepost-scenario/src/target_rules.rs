@@ -19,6 +19,11 @@ pub(crate) fn aim(
     let is_behind = who.is_behind();
     let is_server = matches!(&who, TargetSpec::Part(_));
     let (code, label, help) = match kind {
+        "hang" if is_server || is_behind || word.text == "leader" => (
+            "client-fault",
+            "only clients have tasks",
+            "aim it at `holder` or at a client; to stop a server, use `pause`",
+        ),
         "stall" | "evict" if !is_server => (
             "server-fault",
             "only servers have a disk and a store",

@@ -23,7 +23,7 @@ fn handed_on() -> HistoryBuilder {
 
 fn fires(story: HistoryBuilder, word: &'static str, target: &str) -> HistoryBuilder {
     let story = story.rules(|rules| rules.fault_names = vec![word]);
-    story.world(WorldEvent::Fired { fault: FaultId(0), target: target.into() })
+    story.world(WorldEvent::Fired { fault: FaultId(0), target: target.into(), lasts: Default::default() })
 }
 
 #[test]

@@ -39,7 +39,7 @@ impl FaultWindows {
     /// Takes in an event, after `scene` and `recoveries` have done so.
     pub fn note(&mut self, event: &Event, scene: &LockState, recoveries: &RecoveryTracker) {
         match &event.kind {
-            EventKind::World(WorldEvent::Fired { fault, target }) => self.fired(*fault, target, scene),
+            EventKind::World(WorldEvent::Fired { fault, target, .. }) => self.fired(*fault, target, scene),
             EventKind::World(WorldEvent::Healed { fault }) => self.end(event.at, &Ends::Healed(*fault)),
             EventKind::World(WorldEvent::Started { process, .. }) => {
                 self.end(event.at, &Ends::Started(*process));

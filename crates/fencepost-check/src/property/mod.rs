@@ -14,6 +14,10 @@
 //! | `ownership` | a tenure is ended or extended by an operation of another one | owner checks of mutexes (POSIX error-checking mutex: EPERM) | `ownership` |
 //! | `truthful` | a definite reply was not true at any instant of its call | linearizability of single replies (Herlihy and Wing 1990) | `truthful` |
 //! | `progress` | a bound is missed in the calm tail | deadlock freedom, with bounds | `progress` |
+//! | `available` | nobody holds or gets a lock for too long, while no fault is in force | | `available` |
+//! | `usable-lease` | too little of a lease is left when the owner gets it | | `early_loss` |
+//! | `keeps-renewing` | a holder loses a lease that there was time to renew | | `early_loss` |
+//! | `bounded-hold` | a grant lasts although its owner hangs | | `bounded_hold` |
 //! | `deadlock-free` | owners wait for each other in a cycle for longer than a bound | wait-for graphs (Coffman et al. 1971) | `deadlock_free` |
 //! | `reentrant` | a tenure ends before its owner has released it as often as it was acquired, or is kept after that | recursive mutexes (POSIX) | `reentrant` |
 //! | `fair` | an owner gets the lock while another one has waited for longer | first come, first served (Lamport 1974) | `fair` |
@@ -22,9 +26,12 @@
 //! Systems and workloads can add properties of their own: pass anything that implements
 //! [`Property`] to [`Judge::with`](crate::Judge::with).
 
+mod available;
+mod bounded_hold;
 mod capacity;
 mod complete;
 mod deadlock_free;
+mod early_loss;
 mod exclusive_belief;
 mod exclusive_effect;
 mod exclusive_grant;
@@ -35,13 +42,18 @@ mod overlap;
 mod ownership;
 mod progress;
 mod reentrant;
+#[cfg(test)]
+mod service_level_tests;
 mod stable_read;
 mod truthful;
 mod well_behaved;
 
+pub use available::Available;
+pub use bounded_hold::BoundedHold;
 pub use capacity::Capacity;
 pub use complete::Complete;
 pub use deadlock_free::DeadlockFree;
+pub use early_loss::{KeepsRenewing, UsableLease};
 pub use exclusive_belief::ExclusiveBelief;
 pub use exclusive_effect::ExclusiveEffect;
 pub use exclusive_grant::ExclusiveGrant;
@@ -89,6 +101,11 @@ pub trait Property {
 
     /// Whether the property applies to this system. If not, its verdict is *not offered*.
     fn offered(&self, _rules: &Rules, _cast: &Cast) -> bool {
+        true
+    }
+
+    /// Like [`offered`](Property::offered), for what is known only after the run.
+    fn applied(&self) -> bool {
         true
     }
 
@@ -164,6 +181,10 @@ pub fn built_in_properties() -> Vec<Box<dyn Property>> {
         Box::new(Ownership),
         Box::new(Truthful::default()),
         Box::new(Progress::default()),
+        Box::new(Available::default()),
+        Box::new(UsableLease),
+        Box::new(KeepsRenewing::default()),
+        Box::new(BoundedHold::default()),
         Box::new(DeadlockFree::default()),
         Box::new(Reentrant::default()),
         Box::new(Fair::default()),

@@ -1,6 +1,7 @@
 //! The state of a run, rebuilt from its events: tenures, owners, processes and clocks. It is
 //! updated once for each event, so that properties stay small and nothing is computed twice.
 
+mod health;
 mod lock;
 mod machine;
 mod owner;
@@ -16,6 +17,7 @@ pub use tenure::{Belief, Tenure};
 
 use crate::Rules;
 use fencepost_model::{Cast, Instant, LockId, MachineId, NodeId, OpTag, OwnerId, ProcessId, Span, TenureId};
+use health::Health;
 use lock::LockTenures;
 use machine::MachineClocks;
 use owner::{AcquireAttempt, OwnerAttempts};
@@ -42,6 +44,7 @@ pub struct LockState {
     processes: Vec<ProcessState>,
     machines: Vec<MachineClocks>,
     tail: Option<Instant>,
+    health: Health,
     promoted: Option<NodeId>,
 }
 
@@ -94,6 +97,7 @@ impl LockState {
             processes: vec![ProcessState::default(); cast.processes.len()],
             machines: cast.machines.iter().map(MachineClocks::of).collect(),
             tail: None,
+            health: Health::new(&cast),
             promoted: None,
             cast,
             rules,
@@ -203,6 +207,19 @@ impl LockState {
         self.attempt(tag).map_or(Some(Instant::START), AcquireAttempt::idle_since)
     }
 
+    /// Whether no client can be expected to remove this tenure. Its owner is dead or has not called
+    /// release, a server has forgotten the release, or the acquire arrived a whole lease late.
+    pub(crate) fn is_left_to_expire(&self, tenure: &Tenure) -> bool {
+        let Some(attempt) = self.attempt(tenure.attempt) else { return true };
+        let restarted = |promise: &NodePromise| {
+            self.process(promise.node).is_some_and(|node| node.lost_power >= Some(attempt.invoked))
+        };
+        self.death_of(tenure.attempt).is_some()
+            || (tenure.belief.since.is_some() && attempt.release_called.is_none())
+            || tenure.promises.iter().any(restarted)
+            || self.rules.features.service_level.is_some_and(|level| attempt.longest_delay >= level.lease)
+    }
+
     /// The longest single pause of an owner past its deadline, while it thought it held the lock.
     /// Without a deadline, the longest pause since the promise: the lease runs from there, so an
     /// owner that is paused before the answer arrives also renews too late. Zero if the owner never
@@ -217,10 +234,18 @@ impl LockState {
                 tenure.promised.map_or(since, |promised| promised.min(since))
             };
             let process = self.process(self.process_of(tenure.owner())?)?;
-            Some(process.stops.longest(from, belief.ended.unwrap_or(self.now)))
+            let to = belief.ended.unwrap_or(self.now);
+            Some(
+                process.stops.longest(from, to)
+                    + self.owners[tenure.owner().index()].background_hangs.total(from, to),
+            )
         });
         let before = self.tenure(tenure).map_or(Span::ZERO, |tenure| tenure.belief.stopped_before);
         stopped.unwrap_or(Span::ZERO).max(before)
+    }
+
+    pub(crate) const fn health(&self) -> &Health {
+        &self.health
     }
 
     pub(crate) const fn changes(&self) -> &Changes {

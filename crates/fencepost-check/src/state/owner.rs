@@ -1,5 +1,6 @@
 //! The acquire attempts of an owner, and the delays of its messages.
 
+use super::periods::Periods;
 use fencepost_model::{Instant, LockId, OpTag, ProcessId, Span, TenureId};
 
 #[derive(Clone, Debug, Default)]
@@ -7,6 +8,8 @@ pub struct OwnerAttempts {
     attempts: Vec<AcquireAttempt>,
     /// The lock that it keeps asking for until it gets it.
     pub probing: Option<LockId>,
+    /// Periods in which the lock's tasks hung. For renewals and loss notices, they are pauses.
+    pub background_hangs: Periods,
 }
 
 #[derive(Clone, Debug)]

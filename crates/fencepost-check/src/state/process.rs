@@ -14,6 +14,8 @@ pub struct ProcessState {
     deaths: Vec<(u16, Instant)>,
     /// For a node: when it started without rows that it had before.
     pub losses: Vec<Instant>,
+    /// When its machine last lost power.
+    pub lost_power: Option<Instant>,
     /// For a node: when it last reported a row, and the operation that caused it.
     pub last_row: Option<(Instant, OpTag)>,
 }
@@ -26,6 +28,7 @@ impl Default for ProcessState {
             stops: Periods::default(),
             deaths: vec![],
             losses: vec![],
+            lost_power: None,
             last_row: None,
         }
     }

@@ -22,6 +22,8 @@ pub struct Tenure {
     /// When a node first promised it; `None` if none has.
     pub(crate) promised: Option<Instant>,
     pub granted: bool,
+    /// Whether a node lost its state for another reason than the end of the lease.
+    pub(crate) was_removed: bool,
     /// Since when at least one node has state of it; `None` if none has.
     pub kept_since: Option<Instant>,
     /// Whether as many nodes as a grant needs have state of it.
@@ -46,6 +48,8 @@ pub struct Tenure {
 pub struct Belief {
     /// `None` if the owner never believed it.
     pub since: Option<Instant>,
+    /// When the owner was last told of an extension.
+    pub(crate) extended: Option<Instant>,
     pub ended: Option<Instant>,
     pub end_reason: Option<BeliefEnd>,
     pub has_deadline: bool,
@@ -73,6 +77,7 @@ impl Tenure {
             promises: Promises::default(),
             promised: None,
             granted: false,
+            was_removed: false,
             kept_since: None,
             presence: Presence::default(),
             belief: Belief::default(),

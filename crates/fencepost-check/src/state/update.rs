@@ -4,9 +4,9 @@ use super::lock::set;
 use super::owner::{AcquireAttempt, OwnerAttempts};
 use super::{Boundary, ChangedLocks, Changes, LockState, Tenure};
 use fencepost_model::{
-    Access, BeliefEnd, Call, ClientEvent, Event, EventKind, Instant, LockId, MachineId, Mono, NodeId, OpTag,
-    Outcome, OwnerId, ProcessId, ResourceEvent, Slot, Span, StoreEvent, TenureEvent, TenureId, Token,
-    WorldEvent,
+    Access, BeliefEnd, Call, ClientEvent, EndReason, Event, EventKind, Instant, LockId, MachineId, Mono,
+    NodeId, OpTag, Outcome, OwnerId, ProcessId, ResourceEvent, Slot, Span, StoreEvent, TenureEvent, TenureId,
+    Token, WorldEvent,
 };
 
 impl LockState {
@@ -85,7 +85,11 @@ impl LockState {
                     attempt.answered(at);
                 }
             }
-            StoreEvent::Promoted { node } => self.promoted = Some(*node),
+            StoreEvent::Promoted { node } => {
+                self.promoted = Some(*node);
+                // Clients may take any time to find the new primary, unless the lock says otherwise.
+                self.health.disturb(at, self.rules.bounds_in_force().hand_over);
+            }
             StoreEvent::NodeUp { node, lost_rows: true } => {
                 if let Some(process) = self.processes.get_mut(node.index()) {
                     process.losses.push(at);
@@ -121,6 +125,7 @@ impl LockState {
                 let everywhere = self.rules.quorum <= 1 && !is_replaced;
                 if let Some(known) = self.tenure_mut(tenure) {
                     known.promises.note_replaced_primary(node, is_replaced);
+                    known.was_removed |= !matches!(reason, EndReason::Expired | EndReason::SessionEnded);
                     known.promises.gone(node, reason, rightful, everywhere);
                     self.update_grant(tenure);
                 }
@@ -160,6 +165,7 @@ impl LockState {
 
     fn take_world(&mut self, event: &WorldEvent) {
         let at = self.now;
+        self.health.take(event, at, &self.cast);
         match *event {
             WorldEvent::Paused { process } => self.with_process(process, |it| it.stops.begin(at)),
             WorldEvent::Resumed { process } => self.with_process(process, |it| it.stops.end(at)),
@@ -187,7 +193,21 @@ impl LockState {
                     self.lock_mut(lock).probing += 1;
                 }
             }
-            WorldEvent::Fired { .. } | WorldEvent::Healed { .. } | WorldEvent::PowerLost { .. } => {}
+            WorldEvent::Hung { owner, background: true } => {
+                self.owners[owner.index()].background_hangs.begin(at)
+            }
+            WorldEvent::Continued { owner, background: true } => {
+                self.owners[owner.index()].background_hangs.end(at)
+            }
+            WorldEvent::Hung { .. }
+            | WorldEvent::Continued { .. }
+            | WorldEvent::Fired { .. }
+            | WorldEvent::Healed { .. } => {}
+            WorldEvent::PowerLost { machine } => {
+                let all = self.processes.iter_mut().zip(&self.cast.processes);
+                all.filter(|(_, entry)| entry.machine == machine)
+                    .for_each(|(it, _)| it.lost_power = Some(at));
+            }
         }
     }
 
@@ -214,6 +234,7 @@ impl LockState {
         tenure.belief = super::Belief {
             since,
             ended: None,
+            extended: None,
             end_reason: None,
             has_deadline,
             deadline_passed_at: None,
@@ -227,9 +248,10 @@ impl LockState {
 
     /// Moves the deadline, and remembers how long the owner was paused past the old one.
     fn belief_extended(&mut self, id: TenureId, deadline: Option<Mono>) {
-        let stopped = self.longest_pause_past_deadline(id);
+        let (stopped, at) = (self.longest_pause_past_deadline(id), self.now);
         if let Some(tenure) = self.tenure_mut(id).filter(|tenure| tenure.belief.is_open()) {
             tenure.belief.stopped_before = stopped;
+            tenure.belief.extended = Some(at);
             tenure.belief.deadline_passed_at = None;
             tenure.belief.has_deadline = deadline.is_some();
         }

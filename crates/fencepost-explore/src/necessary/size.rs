@@ -7,6 +7,7 @@ pub(super) fn size_of(fault: &Fault) -> Option<u64> {
     Some(match fault {
         Fault::Pause { hold, .. }
         | Fault::Suspend { hold, .. }
+        | Fault::Hang { hold, .. }
         | Fault::Partition { hold, .. }
         | Fault::Stall { hold, .. }
         | Fault::Loss { hold, .. }
@@ -25,6 +26,7 @@ pub(super) fn resized(fault: &Fault, size: u64) -> Fault {
     match &mut fault {
         Fault::Pause { hold, .. }
         | Fault::Suspend { hold, .. }
+        | Fault::Hang { hold, .. }
         | Fault::Partition { hold, .. }
         | Fault::Stall { hold, .. }
         | Fault::Loss { hold, .. }

@@ -26,6 +26,8 @@ pub enum Deviation {
     Cancel,
     /// An oscillator runs at another rate, from the first action of its process on.
     Drift,
+    /// The work of a holder stops, while its process goes on.
+    Hang,
 }
 
 impl Deviation {
@@ -53,6 +55,7 @@ impl Deviation {
             "a tenth fast, a tenth slow, from the first place of a process on",
             &["drift"],
         ),
+        (Deviation::Hang, "hang", "of a holder's work, to the end", &["hang"]),
     ];
 
     pub fn word(self) -> &'static str {
@@ -82,11 +85,14 @@ pub struct Menu {
 
 impl Menu {
     /// The menu for a field. If `kinds` is empty, it has the kinds that the scenario's faults ask
-    /// for, or all kinds if the scenario has no fault.
+    /// for, or all kinds but `hang` if the scenario has no fault.
     pub fn of(field: &SearchTarget<'_>, kinds: &[Deviation]) -> Menu {
         let named = field.scenario.fault_kinds();
         let asked = Deviation::ALL.iter().filter(|(deviation, _, _, faults)| match kinds {
-            [] => named.is_empty() || faults.iter().any(|fault| named.contains(fault)),
+            [] => {
+                (named.is_empty() && *deviation != Deviation::Hang)
+                    || faults.iter().any(|fault| named.contains(fault))
+            }
             kinds => kinds.contains(deviation),
         });
         let calm = field.fault_free_plan(0);
@@ -154,6 +160,9 @@ impl Menu {
         for restart_after in [Some(BACK), None] {
             add(Deviation::Kill, Fault::Kill { who: who(), restart_after });
             add(Deviation::PowerCut, Fault::PowerCut { who: who(), restart_after });
+        }
+        if !is_server && kind == PointKind::Deliver {
+            add(Deviation::Hang, Fault::Hang { who: who(), hold: self.to_end, background: false });
         }
         if is_server && kind == PointKind::Deliver {
             add(Deviation::Eviction, Fault::Evict { who: who() });

@@ -27,8 +27,8 @@ impl Strategy for RandomStrategy {
     }
 
     fn bounds(&self) -> Vec<String> {
-        let drawn =
-            "each fault of the file left or taken out, 2 clients to all, a quarter of the length to all";
+        let drawn = "each fault of the file left or taken out, 2 clients to all, sometimes two owners in each, \
+                     a quarter of the length to all";
         let drawn = if self.as_written { "as the file draws them" } else { drawn };
         vec![format!("plans from seed {} on, {drawn}", self.from)]
     }
@@ -57,7 +57,8 @@ impl Strategy for RandomStrategy {
     }
 }
 
-/// Reduces a plan at random: its faults, its clients and its length.
+/// Reduces a plan at random: its faults, its clients and its length. Some plans get a second owner
+/// in each client, to find state that a lock wrongly keeps for the whole process.
 fn draw_configuration(plan: &mut Plan) {
     let key = plan.key;
     let drawn = |name: &str, bound: u64| {
@@ -73,6 +74,11 @@ fn draw_configuration(plan: &mut Plan) {
         let gone: Vec<String> = plan.clients.drain(clients..).map(|client| client.name).collect();
         plan.machines.retain(|machine| !gone.contains(&machine.name));
         plan.faults.retain(|fault| !names_any(fault, &gone));
+    }
+    if drawn("owners", 4) == 0 {
+        for client in plan.clients.iter_mut().filter(|client| client.owners.len() == 1) {
+            client.owners.push(format!("{}.2", client.name));
+        }
     }
     let group = |name: &str| name.split('.').next().unwrap_or(name).to_owned();
     plan.faults.retain(|fault| drawn(&group(&fault.name), 2) == 0);

@@ -19,6 +19,7 @@ pub(super) fn times_of(fault: &mut PlannedFault) -> Vec<&mut Span> {
         }
         Fault::Pause { hold, .. }
         | Fault::Suspend { hold, .. }
+        | Fault::Hang { hold, .. }
         | Fault::Partition { hold, .. }
         | Fault::Loss { hold, .. }
         | Fault::Duplicate { hold, .. } => times.push(hold),

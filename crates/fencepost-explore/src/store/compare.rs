@@ -11,7 +11,15 @@ use crate::StandingKind;
 use fencepost_model::property_name;
 
 /// Properties that require something to happen in time. All others are safety properties.
-const LIVENESS: [&str; 3] = [property_name::PROGRESS, property_name::DEADLOCK_FREE, property_name::FAIR];
+const LIVENESS: [&str; 7] = [
+    property_name::PROGRESS,
+    property_name::AVAILABLE,
+    property_name::USABLE_LEASE,
+    property_name::KEEPS_RENEWING,
+    property_name::BOUNDED_HOLD,
+    property_name::DEADLOCK_FREE,
+    property_name::FAIR,
+];
 
 pub fn is_safety(property: &str) -> bool {
     !LIVENESS.contains(&property)

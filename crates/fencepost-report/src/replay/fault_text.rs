@@ -72,6 +72,9 @@ pub(crate) fn what(fault: &Fault) -> String {
         }
         Fault::Restart { .. } | Fault::Evict { .. } | Fault::Cancel { .. } => None,
         Fault::Pause { hold, .. } | Fault::Suspend { hold, .. } => Some(lasting(*hold)),
+        Fault::Hang { hold, background, .. } => {
+            Some(format!("{}{}", if *background { " in the background" } else { "" }, lasting(*hold)))
+        }
         Fault::Partition { split, direction, hold, .. } => {
             let from = match split {
                 Split::Isolate => " from everybody".to_owned(),

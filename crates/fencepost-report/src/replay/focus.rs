@@ -90,6 +90,7 @@ fn followed(violation: &Violation, lives: &BTreeMap<TenureId, Life>) -> Vec<Tenu
         Evidence::Token { before, tenure, .. } => vec![*before, *tenure],
         Evidence::LostUpdate { first_tenure, second_tenure, .. } => vec![*first_tenure, *second_tenure],
         Evidence::DeadHolder { tenure, .. }
+        | Evidence::Lease { tenure, .. }
         | Evidence::Orphan { tenure, .. }
         | Evidence::Overtaken { tenure, .. }
         | Evidence::Unbalanced { tenure, .. } => vec![*tenure],
@@ -98,7 +99,9 @@ fn followed(violation: &Violation, lives: &BTreeMap<TenureId, Life>) -> Vec<Tenu
         }
         Evidence::FalseReply { tag, .. } => before(&|life| life.owner == tag.owner, 1),
         Evidence::Circle { owners, .. } => before(&|life| owners.contains(&life.owner), owners.len()),
-        Evidence::NoHandOver { lock, .. } => before(&|life| life.lock == *lock, 2),
+        Evidence::NoHandOver { lock, .. } | Evidence::Blocked { lock, .. } => {
+            before(&|life| life.lock == *lock, 2)
+        }
         Evidence::Misbehaviour { owner: Some(owner), .. } => before(&|life| life.owner == *owner, 1),
         Evidence::Misbehaviour { owner: None, .. } | Evidence::Disagreement { .. } => before(&|_| true, 1),
     }

@@ -242,8 +242,10 @@ impl<'a> Marker<'a> {
             WorldEvent::RateChanged { machine, ppm } => {
                 (self.process_on(*machine)?, format!("clock at {ppm:+} ppm"))
             }
-            WorldEvent::Probing { .. } => return None,
-            WorldEvent::Fired { fault, target } => {
+            WorldEvent::Probing { .. } | WorldEvent::Hung { .. } | WorldEvent::Continued { .. } => {
+                return None;
+            }
+            WorldEvent::Fired { fault, target, .. } => {
                 let fault = &self.told.faults[fault.index()].what;
                 // All other faults have events of their own.
                 (!HAS_EVENTS.contains(&fault.word())).then_some(())?;

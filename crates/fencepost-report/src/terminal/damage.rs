@@ -2,8 +2,9 @@
 
 use fencepost_explore::{PropertyTally, Row};
 use fencepost_model::property_name::{
-    CAPACITY, COMPLETE, DEADLOCK_FREE, EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, EXCLUSIVE_GRANT, FAIR, FENCING,
-    NO_LOST_UPDATE, OWNERSHIP, PROGRESS, REENTRANT, STABLE_READ, TRUTHFUL, WELL_BEHAVED,
+    AVAILABLE, BOUNDED_HOLD, CAPACITY, COMPLETE, DEADLOCK_FREE, EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT,
+    EXCLUSIVE_GRANT, FAIR, FENCING, KEEPS_RENEWING, NO_LOST_UPDATE, OWNERSHIP, PROGRESS, REENTRANT,
+    STABLE_READ, TRUTHFUL, USABLE_LEASE, WELL_BEHAVED,
 };
 use fencepost_model::{Evidence, Site, UseCase};
 
@@ -18,10 +19,14 @@ const DAMAGE: &[(&str, &str)] = &[
     (CAPACITY, "over capacity"),
     (DEADLOCK_FREE, "deadlock"),
     (PROGRESS, "stuck"),
+    (BOUNDED_HOLD, "stuck"),
     (OWNERSHIP, "lock removed"),
     (FENCING, "wrong tokens"),
     (EXCLUSIVE_GRANT, "two holders"),
     (EXCLUSIVE_BELIEF, "two holders"),
+    (AVAILABLE, "long waits"),
+    (USABLE_LEASE, "short leases"),
+    (KEEPS_RENEWING, "lock lost"),
     (REENTRANT, "wrong count"),
     (FAIR, "wrong order"),
     (TRUTHFUL, "false replies"),

@@ -34,6 +34,7 @@ pub const FAULT: TableSpec = TableSpec {
             ABSENT,
             "a machine sleeps; its monotonic clock stands still",
         ),
+        key("hang", KeyType::Table(&HANG), ABSENT, "one task of a holder stops; its process goes on"),
         key("partition", KeyType::Table(&PARTITION), ABSENT, "machines cannot reach each other"),
         key("delay", KeyType::Table(&DELAY), ABSENT, "messages take longer"),
         key("loss", KeyType::Table(&LOSS), ABSENT, "datagrams get lost"),
@@ -58,6 +59,7 @@ pub const KINDS: &[&str] = &[
     "power-cut",
     "pause",
     "suspend",
+    "hang",
     "partition",
     "delay",
     "loss",
@@ -122,6 +124,17 @@ pub const SUSPEND: TableSpec = TableSpec {
     name: "suspend = { … }",
     about: "The machine sleeps: nothing runs, its monotonic clock stands still, its wall clock goes on.",
     keys: &[WHO, HOLD],
+};
+
+pub const HANG: TableSpec = TableSpec {
+    name: "hang = { … }",
+    about: "The work of a holder stops, while renewals and other owners in its process go on. The fault waits \
+            until the target holds a lock.",
+    keys: &[
+        WHO,
+        HOLD,
+        key("background", KeyType::Flag, "false", "the lock's own tasks hang instead, and the work goes on"),
+    ],
 };
 
 pub const PARTITION: TableSpec = TableSpec {

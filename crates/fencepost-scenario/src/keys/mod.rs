@@ -73,8 +73,8 @@ const NTH: KeyType = KeyType::Count { min: 1, max: 1_000_000 };
 /// All tables of scenario files, in the order in which the documentation explains them.
 pub const TABLES: &[TableSpec] = &[
     TOP, CLIENTS, NETWORK, DISK, CLOCK, WORKLOAD, BUDGET, VARIANT, FAULT, ON, AT_POINT, KILL, RESTART,
-    POWER_CUT, PAUSE, SUSPEND, PARTITION, DELAY, LOSS, DUPLICATE, REORDER, SKEW, JUMP, DRIFT, STALL, EVICT,
-    CANCEL, MESSAGE, EXPECT, LAW,
+    POWER_CUT, PAUSE, SUSPEND, HANG, PARTITION, DELAY, LOSS, DUPLICATE, REORDER, SKEW, JUMP, DRIFT, STALL,
+    EVICT, CANCEL, MESSAGE, EXPECT, LAW,
 ];
 
 #[cfg(test)]

@@ -15,6 +15,8 @@ pub(super) fn leave_out(plan: &mut Plan, limits: &Limits) {
     keep_first(Assumption::SynchronousReplication, silences_primary);
     keep_first(Assumption::NoEviction, |_, fault| matches!(fault, Fault::Evict { .. }));
     keep_first(Assumption::NoLossOrDuplicate, |_, fault| is_upset(fault));
+    // No claim says how long a task may hang.
+    retain(plan, |_, fault| !matches!(fault.what, Fault::Hang { .. }));
     if limits.has(Assumption::NoLossOrDuplicate) {
         // Nobody can say how many datagrams a rate will hit.
         retain(plan, |_, fault| !matches!(fault.what, Fault::Loss { .. } | Fault::Duplicate { .. }));

@@ -37,6 +37,10 @@ impl WorldState {
                 self.clock_changed(machine);
                 return Some(*hold);
             }
+            Fault::Hang { hold, background, .. } => {
+                self.begin_hang(fault, process, *background);
+                return Some(*hold);
+            }
             Fault::Partition { split, direction, hold, .. } => {
                 self.begin_partition(fault, machine, split, *direction);
                 return Some(*hold);
@@ -83,6 +87,7 @@ impl WorldState {
     pub(super) fn end_effect(&mut self, fault: u32, what: &Fault, process: ProcessId) -> bool {
         match what {
             Fault::Pause { .. } => self.go_on(process),
+            Fault::Hang { .. } => self.end_hang(fault),
             Fault::Suspend { .. } => self.end_suspension(process),
             Fault::Partition { .. } => {
                 self.network.disturbances.remove(fault);

@@ -7,9 +7,11 @@
 //! | `point.rs` | faults that wait for a decision point, a place between two actions of the code |
 //! | `message.rs` | faults that choose a message |
 //! | `effect.rs` | what each kind of fault does, and how that ends |
+//! | `hang.rs` | the fault that stops a single task |
 //! | `place.rs` | lists the places in a run where a fault could be injected |
 
 mod effect;
+mod hang;
 mod message;
 mod place;
 mod point;
@@ -39,6 +41,7 @@ pub(crate) struct Faults {
     awaiting_acquire: Vec<u32>,
     points: PointFaults,
     messages: Vec<MessageFault>,
+    hangs: Vec<hang::Hang>,
     /// The places where a fault could be injected, if the run lists them.
     places: Option<Vec<FaultPlace>>,
 }
@@ -58,6 +61,7 @@ impl Faults {
 
     pub fn clear(&mut self) {
         self.states.clear();
+        self.hangs.clear();
         self.places = None;
         self.stop_waiting();
     }
@@ -73,6 +77,7 @@ impl Faults {
             points,
             messages,
             places: _,
+            hangs: _,
         } = self;
         triggered.clear();
         due.clear();

@@ -160,6 +160,7 @@ impl WorldState {
 
     /// Adds the remaining effects of faults to the digest, without the faults' numbers.
     fn fold_faults(&self, digest: &mut Digest) {
+        self.faults.hangs.hash(digest);
         for AtPoint { fault, left, .. } in self.faults.points.iter() {
             (&self.plan.faults[*fault as usize].place, left).hash(digest);
             self.what(*fault).hash(digest);

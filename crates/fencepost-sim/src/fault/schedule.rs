@@ -6,8 +6,8 @@ use crate::machine::{machine_of, process_on};
 use crate::observer::Triggered;
 use crate::world::{ScheduledStep, WorldState};
 use fencepost_model::{
-    EventKind, Fault, FaultId, Instant, PacketFault, Placement, Plan, PlannedFault, ProcessId, ProcessRole,
-    Span, Split, Target, TriggerEvent, WorldEvent,
+    Disturbance, EventKind, Fault, FaultId, Instant, PacketFault, Placement, Plan, PlannedFault, ProcessId,
+    ProcessRole, Span, Split, Target, TriggerEvent, WorldEvent,
 };
 use serde::Serialize;
 use std::sync::Arc;
@@ -48,6 +48,23 @@ fn needs_life(what: &Fault) -> bool {
             | Fault::PowerCut { .. }
             | Fault::Evict { .. }
     )
+}
+
+fn disturbance(what: &Fault) -> Disturbance {
+    Disturbance(match *what {
+        Fault::Pause { hold, .. }
+        | Fault::Suspend { hold, .. }
+        | Fault::Partition { hold, .. }
+        | Fault::Loss { hold, .. }
+        | Fault::Duplicate { hold, .. }
+        | Fault::Hang { hold, background: true, .. } => hold,
+        Fault::Delay { hold, by, .. } | Fault::Reorder { hold, by, .. } => hold + by,
+        Fault::Stall { hold, slower, .. } => hold + slower.unwrap_or_default(),
+        Fault::Message { upset: PacketFault::Delay(by), .. } => by,
+        // Nothing expires by a clock that was set back, until it has caught up.
+        Fault::Jump { by, .. } => Span(by.min(0).unsigned_abs()),
+        _ => Span::ZERO,
+    })
 }
 
 /// Whether the code of an owner causes this event. A fault without a delay then comes before that
@@ -188,7 +205,8 @@ impl WorldState {
 
     pub(super) fn fault_fired(&mut self, fault: u32, target: Arc<str>) {
         self.faults.fired(fault, self.now, target.clone());
-        self.emit(EventKind::World(WorldEvent::Fired { fault: FaultId(fault), target }));
+        let lasts = disturbance(&self.plan.faults[fault as usize].what);
+        self.emit(EventKind::World(WorldEvent::Fired { fault: FaultId(fault), target, lasts }));
     }
 
     /// Fires a fault that is due. It waits if its target does not exist yet.
@@ -205,6 +223,11 @@ impl WorldState {
         };
         if matches!(what, Fault::Cancel { .. }) {
             return self.cancel(fault, what, process);
+        }
+        if let Fault::Hang { background, .. } = what
+            && self.owner_to_hang(process, *background).is_none()
+        {
+            return self.faults.awaiting_holder.push(fault);
         }
         if needs_life(what) && !self.machines[process].alive {
             return;

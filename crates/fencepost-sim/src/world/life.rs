@@ -41,6 +41,7 @@ impl WorldState {
     /// Ends the beliefs of a process and discards its memory.
     fn die(&mut self, process: ProcessId, death: DeathCause) {
         self.emit(EventKind::World(WorldEvent::Killed { process }));
+        self.end_hangs_in(process);
         let waiting = std::mem::take(&mut self.machines[process].waiting);
         waiting.messages.into_iter().for_each(|slot| self.drop_unseen(slot));
         waiting.datagrams.into_iter().for_each(|slot| drop(self.take_datagram(slot)));

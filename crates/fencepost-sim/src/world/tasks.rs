@@ -67,6 +67,9 @@ impl World<'_> {
         let Some(task) = &mut self.tasks.slots[slot as usize] else { return };
         let polls = {
             let state = &mut *self.shared.state.borrow_mut();
+            if state.holds_back(slot, task.owner) {
+                return;
+            }
             let process = &mut state.machines[task.process];
             if process.alive && process.stopped > 0 {
                 process.waiting.tasks.push(slot);

@@ -179,6 +179,7 @@ fn at_the_resource(
             violation.evidence,
             Evidence::NoHandOver { .. }
                 | Evidence::DeadHolder { .. }
+                | Evidence::Blocked { .. }
                 | Evidence::Orphan { .. }
                 | Evidence::Circle { .. }
         )

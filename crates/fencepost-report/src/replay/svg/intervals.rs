@@ -237,7 +237,7 @@ impl Intervals {
                 let all = [DisruptionKind::Down, DisruptionKind::Paused, DisruptionKind::Suspended];
                 self.end(index, &all, Cause::Process(*process));
             }
-            WorldEvent::Fired { fault, target } => self.cut(index, fault.index(), target, told, choice),
+            WorldEvent::Fired { fault, target, .. } => self.cut(index, fault.index(), target, told, choice),
             WorldEvent::Healed { fault } => {
                 self.end(index, &[DisruptionKind::Cut], Cause::Fault(fault.index()));
             }

@@ -229,7 +229,9 @@ fn bound(violation: &Violation) -> String {
         Evidence::DeadHolder { tenure, bound, .. } | Evidence::Orphan { tenure, bound, .. } => {
             format!("still keeps #{} after {}", tenure.0, bound.in_seconds())
         }
-        Evidence::NoHandOver { bound, .. } => format!("still granted nobody after {}", bound.in_seconds()),
+        Evidence::NoHandOver { bound, .. } | Evidence::Blocked { bound, .. } => {
+            format!("still granted nobody after {}", bound.in_seconds())
+        }
         Evidence::Circle { bound, .. } => format!("still a circle after {}", bound.in_seconds()),
         _ => "here".to_owned(),
     }

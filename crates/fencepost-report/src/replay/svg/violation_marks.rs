@@ -79,6 +79,7 @@ fn stretch(violation: &Violation) -> Option<(Instant, Option<Instant>)> {
         Evidence::Overlap { from, until, .. } => Some((*from, *until)),
         Evidence::NoHandOver { since, .. }
         | Evidence::DeadHolder { since, .. }
+        | Evidence::Blocked { since, .. }
         | Evidence::Orphan { since, .. }
         | Evidence::Circle { since, .. } => Some((*since, Some(violation.at))),
         _ => None,

@@ -1,0 +1,108 @@
+//! `available`: while no fault is in force, a lock that nobody holds is handed to somebody who asks.
+//!
+//! This is the owners' view, so the cause does not matter: a leftover key, a lost wake-up, a long
+//! back-off, or grants that never reach their owner. The calm tail is left to `progress`.
+
+use super::{EventSource, Property};
+use crate::state::ChangedLocks;
+use crate::{Findings, LockState, Rules};
+use fencepost_model::{
+    Bounds, Cast, Event, EventKind, Evidence, Instant, LockId, OwnerId, Span, property_name,
+};
+
+/// No lock is unused and asked for in vain for longer than its bounds allow.
+#[derive(Default)]
+pub struct Available {
+    /// By [`LockId`].
+    waits: Vec<Option<Wait>>,
+}
+
+/// A period in which nobody holds a lock, as it was before the current event.
+#[derive(Clone, Copy)]
+struct Wait {
+    began: Instant,
+    healthy_since: Instant,
+    /// Since when no acquire is open; `None` while one is.
+    unasked_since: Option<Instant>,
+    /// Whether something was in the way that only the end of a lease removes.
+    needs_expiry: bool,
+    kept_for: Option<OwnerId>,
+}
+
+impl Property for Available {
+    fn name(&self) -> &'static str {
+        property_name::AVAILABLE
+    }
+
+    fn offered(&self, rules: &Rules, _: &Cast) -> bool {
+        rules.features.service_level.is_some() && rules.healthy_bounds().is_some()
+    }
+
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        matches!(source, EventSource::Client | EventSource::Tenure | EventSource::World)
+    }
+
+    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
+        match (&event.kind, scene.changes().touched) {
+            (EventKind::World(_), _) | (_, ChangedLocks::All) => {
+                scene.locks().for_each(|lock| self.look_at(lock, scene, findings));
+            }
+            (_, ChangedLocks::One(lock)) => self.look_at(lock, scene, findings),
+            (_, ChangedLocks::Nothing) => {}
+        }
+    }
+}
+
+impl Available {
+    fn look_at(&mut self, lock: LockId, scene: &LockState, findings: &mut Findings) {
+        if self.waits.len() <= lock.index() {
+            self.waits.resize(lock.index() + 1, None);
+        }
+        let slot = &mut self.waits[lock.index()];
+        if let (Some(wait), Some(bounds)) = (&slot, scene.rules().healthy_bounds())
+            && !wait.goes_on(lock, bounds, scene, findings)
+        {
+            *slot = None;
+        }
+        if !scene.believed(lock).is_empty() || scene.calm_tail_start().is_some() {
+            *slot = None;
+        } else if slot.is_some() || scene.is_asked(lock) {
+            slot.get_or_insert(Wait::new(scene.now())).update(lock, scene);
+        }
+    }
+}
+
+impl Wait {
+    const fn new(began: Instant) -> Wait {
+        Wait { began, healthy_since: began, unasked_since: None, needs_expiry: false, kept_for: None }
+    }
+
+    /// Reports a wait that has become too long. Returns `false` then, or if the owners gave up.
+    fn goes_on(&self, lock: LockId, bounds: Bounds, scene: &LockState, findings: &mut Findings) -> bool {
+        if let Some(unasked) = self.unasked_since {
+            // An owner that is refused and soon asks again is still waiting.
+            return scene.now().since(unasked) <= Span(bounds.hand_over.0 / 2);
+        }
+        let since = self.began.max(self.healthy_since);
+        let waited = scene.now().since(since);
+        let expiry = if self.needs_expiry { bounds.dead_holder } else { Span::ZERO };
+        let bound = bounds.hand_over + bounds.orphan.max(expiry) + scene.rules().call_time;
+        if waited <= bound || waited <= bound + scene.health().clock_error(bound) {
+            return true;
+        }
+        findings.violated(scene, Evidence::Blocked { lock, kept_for: self.kept_for, since, bound }, &[]);
+        false
+    }
+
+    fn update(&mut self, lock: LockId, scene: &LockState) {
+        let health = scene.health();
+        // The lock of a hung worker is a matter for `bounded-hold`.
+        self.healthy_since = if health.hung.is_empty() { health.since() } else { Instant::NEVER };
+        self.unasked_since = (!scene.is_asked(lock)).then(|| self.unasked_since.unwrap_or(scene.now()));
+        self.kept_for = None;
+        for tenure in scene.on_some_node(lock).iter().filter_map(|id| scene.tenure(*id)) {
+            self.kept_for = Some(tenure.owner());
+            self.needs_expiry = self.needs_expiry || scene.is_left_to_expire(tenure);
+        }
+    }
+}

@@ -1,0 +1,172 @@
+//! Two properties about a holder that loses its lease too early. `usable-lease` is about the lease
+//! that it was given, and `keeps-renewing` about the renewals that should have followed.
+
+use super::{EventSource, Property};
+use crate::state::Boundary;
+use crate::{Findings, LockState, Rules, Tenure};
+use fencepost_model::{
+    AfterOutage, BeliefEnd, Cast, ClientEvent, EndReason, Event, EventKind, Evidence, Instant, LeaseFlaw,
+    ServiceLevel, Span, TenureEvent, TenureId, property_name,
+};
+
+/// A deadline has never passed when the owner gets it. Without faults, half of the lease is left.
+pub struct UsableLease;
+
+/// A lease that is renewed in the background ends only if faults left no time for a renewal.
+#[derive(Default)]
+pub struct KeepsRenewing {
+    /// The time until the first renewal that was seen, for a lock that states no interval.
+    observed: Option<Span>,
+    applied: bool,
+}
+
+impl Property for UsableLease {
+    fn name(&self) -> &'static str {
+        property_name::USABLE_LEASE
+    }
+
+    fn offered(&self, rules: &Rules, _: &Cast) -> bool {
+        rules.features.service_level.is_some()
+    }
+
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        matches!(source, EventSource::Client | EventSource::Tenure)
+    }
+
+    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
+        let Some(loss) = Loss::at(event, scene) else { return };
+        let ServiceLevel { lease, renewal, recovery, .. } = loss.level;
+        let left = scene.now().since(loss.told);
+        let used = Span(lease.0 / 2).max(renewal.unwrap_or_default()) + scene.rules().call_time;
+        let is_calm = scene.health().longest_calm(scene.now(), lease, recovery) == lease;
+        let is_new = loss.tenure.belief.since == Some(scene.now());
+        if is_new && (is_calm && used < lease || loss.cause == LossCause::Deadline) {
+            loss.report(LeaseFlaw::Expired, scene, findings);
+        } else if is_calm && left + used < loss.shortest_lease(scene) {
+            loss.report(LeaseFlaw::Short, scene, findings);
+        }
+    }
+}
+
+impl Property for KeepsRenewing {
+    fn name(&self) -> &'static str {
+        property_name::KEEPS_RENEWING
+    }
+
+    fn offered(&self, rules: &Rules, _: &Cast) -> bool {
+        let fits = |level: ServiceLevel| level.renewal.unwrap_or_default() + rules.call_time < level.lease;
+        rules.features.service_level.is_some_and(fits)
+    }
+
+    fn applied(&self) -> bool {
+        self.applied
+    }
+
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        matches!(source, EventSource::Client | EventSource::Tenure)
+    }
+
+    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
+        let stated = scene.rules().features.service_level.as_ref().and_then(|level| level.renewal);
+        let Some(interval) = stated.or(self.observed) else {
+            self.observed = background_renewal(event, scene);
+            return;
+        };
+        self.applied = true;
+        let Some(loss) = Loss::at(event, scene).filter(|loss| !loss.is_excused(scene)) else { return };
+        // A renewal in this time would have made the lease last until now.
+        let calm = scene.health().longest_calm(scene.now(), loss.shortest_lease(scene), loss.level.recovery);
+        if calm > interval + scene.health().clock_error(interval) + scene.rules().call_time {
+            loss.report(LeaseFlaw::NotRenewed, scene, findings);
+        }
+    }
+}
+
+/// If the event is a renewal that the owner did not ask for, returns the age of the grant.
+fn background_renewal(event: &Event, scene: &LockState) -> Option<Span> {
+    let EventKind::Tenure(TenureEvent::Extended { tenure, node, .. }) = event.kind else { return None };
+    let tenure = scene.tenure(tenure).filter(|tenure| tenure.belief.is_open())?;
+    // Tasks carry the tag of the acquire that started them. So do late copies of its requests.
+    let is_by_task = scene.operation_behind(node) == Some(tenure.attempt);
+    let is_calm = scene.health().since() <= scene.attempt(tenure.attempt)?.invoked;
+    let is_later = scene.now().since(tenure.belief.since?) > scene.rules().call_time;
+    (is_by_task && is_calm && is_later).then_some(scene.now().since(tenure.promised?))
+}
+
+/// The end of a lease whose owner has not given it back.
+struct Loss<'a> {
+    id: TenureId,
+    tenure: &'a Tenure,
+    cause: LossCause,
+    /// When the owner was last given a lease.
+    told: Instant,
+    level: ServiceLevel,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum LossCause {
+    Deadline,
+    Notice,
+    /// The time that the service had promised is over.
+    Expiry,
+}
+
+impl<'a> Loss<'a> {
+    #[inline]
+    fn at(event: &Event, scene: &'a LockState) -> Option<Loss<'a>> {
+        let (id, cause) = match event.kind {
+            EventKind::Client(ClientEvent::DeadlineReached { tenure }) => (tenure, LossCause::Deadline),
+            EventKind::Client(ClientEvent::BeliefEnded { tenure, why: BeliefEnd::Lost }) => {
+                (tenure, LossCause::Notice)
+            }
+            EventKind::Client(ClientEvent::BeliefStarted { tenure, .. }) => {
+                let known = scene.tenure(tenure)?;
+                let ran_out = !known.granted && known.promises.iter().count() >= scene.rules().quorum.max(1);
+                return ran_out.then(|| Loss::of(tenure, LossCause::Expiry, scene))?;
+            }
+            EventKind::Tenure(
+                TenureEvent::PromiseEnded { tenure, .. }
+                | TenureEvent::Gone { tenure, reason: EndReason::Expired | EndReason::SessionEnded, .. },
+            ) if scene.changes().grant == Some((tenure, Boundary::End)) => (tenure, LossCause::Expiry),
+            _ => return None,
+        };
+        Loss::of(id, cause, scene)
+    }
+
+    fn of(id: TenureId, cause: LossCause, scene: &'a LockState) -> Option<Loss<'a>> {
+        let (tenure, level) = (scene.tenure(id)?, scene.rules().features.service_level?);
+        let belief = &tenure.belief;
+        // Only the first sign of a loss counts. Other properties are about data that was removed.
+        let is_intact = tenure.granted && tenure.presence.is_there();
+        let is_first = match cause {
+            LossCause::Deadline => is_intact || belief.since == Some(scene.now()),
+            LossCause::Notice => is_intact && belief.deadline_passed_at.is_none(),
+            LossCause::Expiry => {
+                belief.is_open() && belief.deadline_passed_at.is_none() && !tenure.was_removed
+            }
+        };
+        is_first.then_some(Loss { id, tenure, cause, told: belief.extended.or(belief.since)?, level })
+    }
+
+    /// The length of a lease on the fastest clock.
+    fn shortest_lease(&self, scene: &LockState) -> Span {
+        self.level.lease.saturating_sub(scene.health().clock_error(self.level.lease))
+    }
+
+    /// Whether the lock may stop renewing, or could not know that a renewal was due.
+    fn is_excused(&self, scene: &LockState) -> bool {
+        let Some(promised) = self.tenure.promised else { return true };
+        let health = scene.health();
+        self.level.max_hold.is_some_and(|limit| scene.now().since(promised) >= limit)
+            || !health.hung.is_empty()
+            || health.hang_ended >= Some(promised)
+            || health.clock_changed.is_some_and(|at| at + self.level.lease >= promised)
+            || (self.cause == LossCause::Notice && self.level.after_outage == AfterOutage::MayGiveUp)
+    }
+
+    fn report(&self, flaw: LeaseFlaw, scene: &LockState, findings: &mut Findings) {
+        let (lock, owner) = (self.tenure.lock, self.tenure.owner());
+        let evidence = Evidence::Lease { lock, tenure: self.id, owner, flaw, since: self.told };
+        findings.violated(scene, evidence, &[self.id]);
+    }
+}

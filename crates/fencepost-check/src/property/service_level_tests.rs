@@ -1,0 +1,122 @@
+//! Histories for the properties that follow from a [`ServiceLevel`], each with its correct twin.
+
+use crate::history_builder::{HistoryBuilder, span};
+use fencepost_model::property_name::{AVAILABLE, BOUNDED_HOLD, KEEPS_RENEWING, USABLE_LEASE};
+use fencepost_model::{
+    BeliefEnd, Bounds, Disturbance, EndReason, FaultId, OwnerId, ServiceLevel, Verdict, WorldEvent,
+};
+
+/// A lease of 10 s. Unused locks are handed out within 2 s, those of dead owners within 12 s.
+fn lock(renewal: Option<&str>) -> HistoryBuilder {
+    let level =
+        ServiceLevel { renewal: renewal.map(span), ..ServiceLevel::of_lease(span("10s"), span("1s")) };
+    HistoryBuilder::new().rules(|rules| {
+        rules.features.service_level = Some(level);
+        rules.bounds = Some(Bounds { hand_over: span("1s"), orphan: span("1s"), dead_holder: span("11s") });
+    })
+}
+
+fn held(renewal: Option<&str>) -> HistoryBuilder {
+    lock(renewal).asks("a1").granted("a1").believes("a1")
+}
+
+fn fault(lasts: &str) -> WorldEvent {
+    WorldEvent::Fired { fault: FaultId(0), target: "a".into(), lasts: Disturbance(span(lasts)) }
+}
+
+#[track_caller]
+fn twins(property: &str, wrong: HistoryBuilder, right: HistoryBuilder) {
+    assert!(wrong.judged().verdict(property).is_violated());
+    right.judged().holds(property);
+}
+
+#[test]
+fn an_owner_does_not_wait_for_its_own_key() {
+    let until = |at| lock(None).asks("a1").granted("a1").at(at).gone("a1", EndReason::Expired);
+    twins(AVAILABLE, until("2001ms"), until("2s"));
+}
+
+#[test]
+fn a_wait_counts_from_the_end_of_the_fault() {
+    let until = |at| lock(None).asks("a1").world(fault("5s")).at(at).granted("a1");
+    twins(AVAILABLE, until("8s"), until("7s"));
+    let down = |at| lock(None).asks("a1").killed("n1").at("5s").started("n1", 1).at(at).granted("a1");
+    twins(AVAILABLE, down("8s"), down("7s"));
+}
+
+#[test]
+fn a_later_fault_excuses_nothing() {
+    let fault_at = |at| lock(None).asks("a1").at(at).world(fault("5s")).at("6s").granted("a1");
+    twins(AVAILABLE, fault_at("3s"), fault_at("1s"));
+}
+
+#[test]
+fn refusals_in_quick_succession_are_one_wait() {
+    let refused =
+        |at| lock(None).asks("a1").at(at).turned_away("a1").at("2s").asks("a2").at("3s").granted("a2");
+    twins(AVAILABLE, refused("1900ms"), refused("1s"));
+}
+
+#[test]
+fn a_dead_holder_may_block_for_its_lease() {
+    let dead = held(None).killed("a").stops_believing("a1", BeliefEnd::Died).asks("b1");
+    twins(AVAILABLE, dead.clone().at("13s").turned_away("b1"), dead.at("12s").turned_away("b1"));
+}
+
+#[test]
+fn half_of_the_lease_is_left() {
+    let ends = |at| held(None).at(at);
+    twins(USABLE_LEASE, ends("4s").deadline_reached("a1"), ends("5s").deadline_reached("a1"));
+    twins(USABLE_LEASE, ends("4s").promise_ends("a1"), ends("5s").promise_ends("a1"));
+    let extended = |at| ends("8s").extended("a1").belief_extended("a1").at(at).deadline_reached("a1");
+    twins(USABLE_LEASE, extended("10s"), extended("18s"));
+}
+
+#[test]
+fn a_late_reply_excuses_a_short_lease_but_not_an_expired_one() {
+    let late = lock(None).asks("a1").granted("a1").world(fault("9s")).at("9s").believes("a1");
+    twins(USABLE_LEASE, late.clone().deadline_reached("a1"), late.at("9001ms").deadline_reached("a1"));
+}
+
+#[test]
+fn renewal_goes_on_after_a_short_outage() {
+    let outage = |lasts| held(Some("3s")).at("2s").world(fault(lasts)).at("10s");
+    twins(KEEPS_RENEWING, outage("2s").promise_ends("a1"), outage("5s").promise_ends("a1"));
+}
+
+#[test]
+fn a_holder_is_not_stopped_at_the_first_failure() {
+    let told =
+        |at| held(Some("3s")).at("2s").world(fault("20s")).at(at).stops_believing("a1", BeliefEnd::Lost);
+    twins(KEEPS_RENEWING, told("4s"), told("9900ms"));
+}
+
+#[test]
+fn a_renewal_that_the_lock_does_not_state_is_noticed() {
+    let renewed = held(None).at("3s").processed("a1", "n1", "3s").extended("a1");
+    assert!(renewed.at("13s").promise_ends("a1").judged().verdict(KEEPS_RENEWING).is_violated());
+    assert_eq!(
+        *held(None).at("10s").promise_ends("a1").judged().verdict(KEEPS_RENEWING),
+        Verdict::NotOffered
+    );
+}
+
+#[test]
+fn the_lock_of_a_hung_worker_becomes_free() {
+    let hung = held(None)
+        .claim(BOUNDED_HOLD, &[&[]])
+        .world(WorldEvent::Hung { owner: OwnerId(0), background: false });
+    twins(
+        BOUNDED_HOLD,
+        hung.clone().at("12s").extended("a1"),
+        hung.at("10s").promise_ends("a1").at("1m").calm_tail(),
+    );
+}
+
+#[test]
+fn a_lock_that_states_nothing_does_not_pass() {
+    let judged = HistoryBuilder::new().asks("a1").at("1h").granted("a1").judged();
+    for property in [AVAILABLE, USABLE_LEASE, KEEPS_RENEWING, BOUNDED_HOLD] {
+        assert_eq!(*judged.verdict(property), Verdict::NotOffered);
+    }
+}

@@ -1,0 +1,85 @@
+//! The periods of a run in which no fault is in force and all servers are up.
+
+use fencepost_model::{Cast, Instant, OwnerId, ProcessId, ProcessRole, Span, WorldEvent};
+
+#[derive(Debug, Default)]
+pub(crate) struct Health {
+    /// Periods with faults, in order and without overlaps. The last one may end in the future.
+    disturbed: Vec<(Instant, Instant)>,
+    servers_down: Vec<ProcessId>,
+    /// Owners whose own work hangs, and since when.
+    pub hung: Vec<(OwnerId, Instant)>,
+    /// When a hung owner last went on.
+    pub hang_ended: Option<Instant>,
+    /// When a clock was last set or stopped.
+    pub clock_changed: Option<Instant>,
+    /// The largest error of any clock's rate so far, in parts per million.
+    drift: u32,
+}
+
+impl Health {
+    pub fn new(cast: &Cast) -> Health {
+        let drift = cast.machines.iter().map(|machine| machine.ppm.unsigned_abs()).max();
+        Health { drift: drift.unwrap_or(0), ..Health::default() }
+    }
+
+    pub fn take(&mut self, event: &WorldEvent, at: Instant, cast: &Cast) {
+        match *event {
+            WorldEvent::Fired { lasts, .. } => self.disturb(at, lasts.0),
+            WorldEvent::Killed { process } if cast.processes[process.index()].role == ProcessRole::Server => {
+                self.disturb(at, Span::ZERO);
+                self.servers_down.push(process);
+            }
+            WorldEvent::Started { process, .. } if self.servers_down.contains(&process) => {
+                self.disturb(at, Span::ZERO);
+                self.servers_down.retain(|down| *down != process);
+            }
+            WorldEvent::Hung { owner, background: false } => self.hung.push((owner, at)),
+            WorldEvent::Continued { owner, background: false } => {
+                self.disturb(at, Span::ZERO);
+                self.hung.retain(|(hung, _)| *hung != owner);
+                self.hang_ended = Some(at);
+            }
+            WorldEvent::Stepped { .. } | WorldEvent::Suspended { .. } => self.clock_changed = Some(at),
+            WorldEvent::RateChanged { ppm, .. } => self.drift = self.drift.max(ppm.unsigned_abs()),
+            _ => {}
+        }
+    }
+
+    pub fn disturb(&mut self, at: Instant, lasts: Span) {
+        match self.disturbed.last_mut() {
+            Some((_, end)) if *end >= at || !self.servers_down.is_empty() => *end = (*end).max(at + lasts),
+            _ => self.disturbed.push((at, at + lasts)),
+        }
+    }
+
+    /// The end of the last fault. It is in the future while a fault is in force.
+    pub fn since(&self) -> Instant {
+        match self.servers_down.is_empty() {
+            true => self.disturbed.last().map_or(Instant::START, |(_, end)| *end),
+            false => Instant::NEVER,
+        }
+    }
+
+    /// The longest time without a fault within the `window` before `now`. Each fault counts as
+    /// longer by `recovery`. There were no faults before the run.
+    pub fn longest_calm(&self, now: Instant, window: Span, recovery: Span) -> Span {
+        let ago = |at: Instant| now.since(at).min(window);
+        let (mut longest, mut calm_end) = (Span::ZERO, Span::ZERO);
+        for (index, (begin, end)) in self.disturbed.iter().rev().enumerate() {
+            if index > 0 || self.servers_down.is_empty() {
+                longest = longest.max(ago(*end + recovery).saturating_sub(calm_end));
+            }
+            calm_end = ago(*begin);
+            if calm_end == window {
+                break;
+            }
+        }
+        longest.max(window.saturating_sub(calm_end))
+    }
+
+    /// The most by which two clocks can disagree about this time.
+    pub fn clock_error(&self, span: Span) -> Span {
+        span.millionths(2 * u64::from(self.drift))
+    }
+}

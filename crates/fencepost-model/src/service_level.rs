@@ -1,0 +1,66 @@
+//! What a lock promises its users while no fault is in force.
+
+use crate::{Bounds, Span};
+
+/// The figures by which `available`, `usable-lease`, `keeps-renewing` and `bounded-hold` are judged.
+/// A lock that states them claims these properties, as far as the fields say.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ServiceLevel {
+    /// The time for which an owner can rely on the lock, from sending an acquire or a renewal.
+    pub lease: Span,
+    /// The longest pause between two renewals in the background; `None` if there are none.
+    pub renewal: Option<Span>,
+    /// The longest time from the end of a fault until requests are answered again.
+    pub recovery: Span,
+    /// The time after which renewal stops; `None` if it goes on until the release.
+    pub max_hold: Option<Span>,
+    pub after_outage: AfterOutage,
+    /// Whether the lock removes what an unanswered acquire has left in the store.
+    pub cleans_up: bool,
+    /// Time limits that apply until a replica is promoted, for a lock that has no others.
+    pub bounds_before_failover: Option<Bounds>,
+}
+
+/// What happens to a holder whose store was out of reach for a small part of the lease.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AfterOutage {
+    /// It keeps the lock.
+    Renews,
+    /// It may be told of a loss, as a precaution. Otherwise it keeps the lock.
+    MayGiveUp,
+    /// Renewal may have ended, so the lock does not claim `keeps-renewing`.
+    MayExpire,
+}
+
+impl ServiceLevel {
+    /// A lease that only its owner extends.
+    pub const fn of_lease(lease: Span, recovery: Span) -> ServiceLevel {
+        ServiceLevel {
+            lease,
+            renewal: None,
+            recovery,
+            max_hold: None,
+            after_outage: AfterOutage::Renews,
+            cleans_up: true,
+            bounds_before_failover: None,
+        }
+    }
+
+    /// The same lease, renewed in the background.
+    #[must_use]
+    pub const fn renewed_every(self, interval: Span) -> ServiceLevel {
+        ServiceLevel { renewal: Some(interval), ..self }
+    }
+
+    /// The properties that the lock claims with these figures.
+    pub fn claimed(&self) -> impl Iterator<Item = &'static str> + use<> {
+        use crate::property_name::{AVAILABLE, BOUNDED_HOLD, KEEPS_RENEWING, USABLE_LEASE};
+        let claims = [
+            self.cleans_up.then_some(AVAILABLE),
+            Some(USABLE_LEASE),
+            (self.after_outage != AfterOutage::MayExpire).then_some(KEEPS_RENEWING),
+            (self.renewal.is_none() || self.max_hold.is_some()).then_some(BOUNDED_HOLD),
+        ];
+        claims.into_iter().flatten()
+    }
+}
