@@ -116,3 +116,29 @@ fn what_does_not_break_cannot_be_shrunk() {
     assert!(misspelt.to_string().contains("did you mean `exclusive-effect`"), "{misspelt}");
     assert_eq!(misspelt.exit(), Exit::Usage);
 }
+
+/// The twin is made from the text of the file, as a user would do it.
+#[test]
+fn the_fixed_twin_survives_the_smallest_story() {
+    let catalogue = fencepost::catalogue();
+    for (variant, property) in [
+        ("release-no-owner-check/bare-delete", "exclusive-belief"),
+        ("watchdog-dies-silently/dies", "no-lost-update"),
+        ("blocked-by-own-key/forgets", "available"),
+    ] {
+        let smaller = shrunk_from(&catalogue, variant, property);
+        let fixed = smaller.text.replace("defects = ", "# defects = ");
+        let twin = fencepost_scenario::parse("twin", "twin.toml", &fixed, &catalogue.vocabulary())
+            .expect("it is valid");
+        let run = crate::support::run_plan(&twin.plan(&smaller.case.variant, 0), Default::default());
+        assert!(run.judgement.of(property).is_some_and(|verdict| !verdict.is_violated()), "{fixed}");
+        assert!(smaller.holds.contains(&"without the bug".to_owned()), "{:?}", smaller.holds);
+    }
+}
+
+#[test]
+fn the_cause_stays_and_gives_the_title() {
+    let smaller = shrunk_from(&fencepost::catalogue(), "pause-past-lease/plain", "exclusive-effect");
+    assert!(smaller.text.starts_with("title = \"A pause: damage done\"\nseeds"), "{}", smaller.text);
+    assert_eq!(smaller.holds[..2], ["without faults", "with the variant `fenced`"]);
+}

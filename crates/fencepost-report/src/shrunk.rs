@@ -1,6 +1,7 @@
 //! Formats the result of shrinking a run: a comparison with the original, and a scenario file.
 
 use crate::formatting::{counted, thousands};
+use crate::page::figure::either;
 use crate::search::claim_status;
 use crate::sentence;
 use crate::width::{TEXT, wrapped};
@@ -16,8 +17,9 @@ pub fn to_text(shrunk: &Shrunk) -> String {
     let (before, after) = (shrunk.before, shrunk.after);
     let plain = property_name::plain_description(shrunk.kept.property);
     let still = format!("Still breaks {} ({plain}),", shrunk.kept.property);
-    let mut text =
-        wrapped("", "  ", &format!("{still} {}", claim_status(&shrunk.kept.standing)), TEXT) + "\n";
+    let mut text = wrapped("", "  ", &format!("{still} {}", claim_status(&shrunk.kept.standing)), TEXT);
+    text += &holds(shrunk).map(|holds| wrapped("", "  ", &holds, TEXT)).unwrap_or_default();
+    text += "\n";
     let mut row = |what: &str, before: String, after: String| {
         let _ = writeln!(text, "{what:<12} {before:>8} {after:>8}");
     };
@@ -49,7 +51,12 @@ pub fn scenario_file(shrunk: &Shrunk) -> String {
     let lead = format!("Shrunk from {}. It breaks {} ({plain}),", shrunk.case, kept.property);
     let lead = format!("{lead} {}.", claim_status(&kept.standing));
     let story = format!("At {at}, {violation}. Why: {}.", sentence::standing(&shrunk.violation.standing));
-    format!("{}{}\n{}", comment(&lead), comment(&story), shrunk.text)
+    let holds = holds(shrunk).map(|holds| comment(&holds)).unwrap_or_default();
+    format!("{}{}{holds}\n{}", comment(&lead), comment(&story), shrunk.text)
+}
+
+fn holds(shrunk: &Shrunk) -> Option<String> {
+    (!shrunk.holds.is_empty()).then(|| format!("This does not happen {}.", either(&shrunk.holds)))
 }
 
 /// Wraps text into comment lines of a TOML file.

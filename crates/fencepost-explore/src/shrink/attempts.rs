@@ -1,7 +1,8 @@
 //! Writes, parses and runs smaller scenarios, and keeps those that still show the violation.
 
-use super::ViolationSignature;
 use super::scenario_draft::ScenarioDraft;
+use super::twin::Twin;
+use super::{ViolationSignature, broken_in, properties_of};
 use crate::guarded_run::run_guarded;
 use crate::{Catalogue, StopFlag};
 use fencepost_model::{CaseId, Plan};
@@ -18,6 +19,8 @@ pub(super) struct Attempts<'a> {
     kept: ViolationSignature,
     runtime: Runtime,
     stop: &'a StopFlag,
+    /// The twins, each with the properties that it violates in the smallest story so far.
+    twins: Vec<(Twin, Vec<&'static str>)>,
     pub tried: u64,
     pub succeeded: u64,
     /// Attempts in this round to remove a part, all of which lost the violation.
@@ -40,6 +43,7 @@ impl<'a> Attempts<'a> {
             kept,
             runtime,
             stop,
+            twins: Vec::new(),
             tried: 0,
             succeeded: 0,
             vain_removals: 0,
@@ -68,10 +72,47 @@ impl<'a> Attempts<'a> {
         self.kept.violation(&result).is_some().then_some(result)
     }
 
-    /// Like `run`, and counts the attempt.
+    /// Makes these twins a condition of every attempt. Those that cannot run the story are left out.
+    pub fn watch(&mut self, twins: Vec<Twin>, story: &ScenarioDraft) {
+        for twin in twins {
+            if let Some(broken) = self.broken_by(&twin, story) {
+                self.twins.push((twin, broken));
+            }
+        }
+    }
+
+    /// The twins that keep the property in the smallest story, in words.
+    pub fn survivors(&self) -> Vec<String> {
+        self.twins
+            .iter()
+            .filter(|(_, broken)| !broken.contains(&self.kept.property))
+            .map(|(twin, _)| twin.words())
+            .collect()
+    }
+
+    fn broken_by(&self, twin: &Twin, story: &ScenarioDraft) -> Option<Vec<&'static str>> {
+        let result =
+            run_guarded(self.catalogue, &self.plan_of(&twin.of(story))?, self.runtime, false).ok()?;
+        Some(properties_of(&broken_in(&result)))
+    }
+
+    /// Whether no twin violates a property that it has kept so far.
+    fn twins_survive(&mut self, story: &ScenarioDraft) -> bool {
+        let mut all = Vec::new();
+        for (twin, before) in &self.twins {
+            match self.broken_by(twin, story) {
+                Some(now) if now.iter().all(|property| before.contains(property)) => all.push(now),
+                _ => return false,
+            }
+        }
+        self.twins.iter_mut().zip(all).for_each(|((_, before), now)| *before = now);
+        true
+    }
+
+    /// Like `run`, but the twins have to survive the story. Counts the attempt.
     pub fn attempt(&mut self, story: &ScenarioDraft) -> Option<RunResult> {
         self.tried += 1;
-        let result = self.run(story);
+        let result = self.run(story).filter(|_| self.twins_survive(story));
         if result.is_some() {
             self.succeeded += 1;
         }

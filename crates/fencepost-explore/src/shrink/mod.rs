@@ -4,6 +4,9 @@
 //! fixed faults, and `drawn-as` keeps its random draws. Every attempt is such a file, parsed and
 //! run like any other. So the result can be read, edited, run and committed.
 //!
+//! A smaller story has to fail for the same cause: it shows the same kind of evidence, exceeds the
+//! same assumptions, and its twins (see `twin.rs`) violate nothing new.
+//!
 //! The order is greedy: fewest faults, clients, owners, servers and operations first, then the
 //! shortest times and the roundest numbers. This is repeated until nothing more can be removed
 //! (delta debugging: Zeller and Hildebrandt, 2002).
@@ -13,6 +16,8 @@ mod numbers;
 mod passes;
 mod scenario_draft;
 mod size;
+mod title;
+mod twin;
 
 pub use size::RunSize;
 
@@ -23,6 +28,7 @@ use fencepost_model::{CaseId, Cast, Evidence, OwnerId, Plan, ProcessRole, Violat
 use fencepost_scenario::Scenario;
 use fencepost_sim::{RunResult, Runtime};
 pub use scenario_draft::ScenarioDraft;
+use std::mem::{Discriminant, discriminant};
 use std::sync::Arc;
 
 /// The violation that every smaller run must still show.
@@ -34,6 +40,8 @@ pub struct ViolationSignature {
     /// Whether it involves the probe, which asks for every lock at the end of a run. A violation
     /// between clients must not shrink to one with the probe, because real systems have none.
     pub needs_probe: bool,
+    /// The kind of evidence, such as a dead holder or a leftover key, and the case within that kind.
+    symptom: (Discriminant<Evidence>, u8),
 }
 
 pub struct Shrunk {
@@ -47,6 +55,8 @@ pub struct Shrunk {
     pub vain_removals: u64,
     /// Whether it was stopped before nothing more could be removed.
     pub stopped: bool,
+    /// Changes with which the smallest run keeps the property, such as "without the bug".
+    pub holds: Vec<String>,
     /// The violation in the smallest run.
     pub violation: Violation,
     /// The names for the numeric ids in the violation.
@@ -118,7 +128,9 @@ fn shrink_plan(
         let help = "a scenario `within = \"claims\"` keeps its faults in bounds: leave that key out";
         return Err(Refused::bad(message, help).into());
     };
-    let story = passes::smallest(story, first, &mut attempts);
+    attempts.watch(twin::Twin::all(catalogue, scenario, &plan, kept.property), &story);
+    let mut story = passes::smallest(story, first, &mut attempts);
+    (story.title, story.about) = (title::title(&story.faults, kept.property), String::new());
     let (smallest_plan, smallest) = attempts.conclude(&story).map_err(ReplayError::Internal)?;
     let violation = kept.violation(&smallest).expect("every run that is kept has it").clone();
     Ok(Shrunk {
@@ -128,6 +140,7 @@ fn shrink_plan(
         successes: attempts.succeeded,
         vain_removals: attempts.vain_removals,
         stopped: attempts.are_over(),
+        holds: attempts.survivors(),
         cast: smallest.cast.clone(),
         violation,
         text: story.text(&properties_of(&broken_in(&smallest))),
@@ -207,7 +220,12 @@ impl ViolationSignature {
     /// The features of a violation that a smaller run must share.
     pub fn of(property: &'static str, violation: &Violation, cast: &Cast) -> ViolationSignature {
         let standing = StandingKind::of(&violation.standing);
-        ViolationSignature { property, standing, needs_probe: has_probe(violation, cast) }
+        ViolationSignature {
+            property,
+            standing,
+            needs_probe: has_probe(violation, cast),
+            symptom: symptom(&violation.evidence),
+        }
     }
 
     /// The same violation in another run; `None` if that run does not show it.
@@ -217,6 +235,17 @@ impl ViolationSignature {
             .into_iter()
             .find(|violation| ViolationSignature::of(self.property, violation, &result.cast) == *self)
     }
+}
+
+fn symptom(evidence: &Evidence) -> (Discriminant<Evidence>, u8) {
+    let case = match *evidence {
+        Evidence::Foreign { ended, .. } => u8::from(ended),
+        Evidence::FalseReply { call, .. } => call as u8,
+        Evidence::Lease { flaw, .. } => flaw as u8,
+        Evidence::Blocked { kept_for, .. } => u8::from(kept_for.is_some()),
+        _ => evidence.site() as u8,
+    };
+    (discriminant(evidence), case)
 }
 
 /// Whether one of two overlapping tenures belongs to the probe.

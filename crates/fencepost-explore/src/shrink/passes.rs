@@ -3,7 +3,7 @@
 use super::attempts::Attempts;
 use super::numbers::{rounder, step_of, times_of};
 use super::scenario_draft::ScenarioDraft;
-use fencepost_model::{Fault, Instant, Placement, PlannedFault, SettingValue, Span, Split, Target};
+use fencepost_model::{Fault, Instant, Placement, Plan, PlannedFault, SettingValue, Span, Split, Target};
 use fencepost_sim::{FaultOutcome, RunResult};
 use toml::Value;
 
@@ -43,6 +43,7 @@ struct Seen<'a> {
     fates: &'a [FaultOutcome],
     /// The time of the violation.
     at: Span,
+    plan: &'a Plan,
 }
 
 /// Shrinks a story until no pass can make it smaller.
@@ -73,8 +74,9 @@ fn exhaust(
 ) -> (ScenarioDraft, RunResult) {
     loop {
         let at = attempts.kept().violation(&run).map_or(story.length, |found| found.at.since(Instant::START));
+        let Some(plan) = attempts.plan_of(&story) else { return (story, run) };
         let mut smaller = None;
-        for candidate in pass(&story, &Seen { fates: &run.fates, at }) {
+        for candidate in pass(&story, &Seen { fates: &run.fates, at, plan: &plan }) {
             if attempts.are_over() {
                 return (story, run);
             }
@@ -208,7 +210,8 @@ fn true_clocks(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
 }
 
 /// Replaces distributions by constants, so that the run draws fewer random numbers.
-fn constants(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+/// A longer time than any before could be a new cause, such as work that outlives the lease.
+fn constants(story: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     const LAWS: [(&str, &str, &[&str]); 4] = [
         ("network", "latency", &["1ms", "2ms", "5ms", "10ms"]),
         ("workload", "think", &["0s", "1ms", "10ms", "100ms", "1s"]),
@@ -216,14 +219,21 @@ fn constants(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
         ("disk", "sync", &["1ms"]),
     ];
     let mut simpler = Vec::new();
-    for (table, key, times) in LAWS {
+    let Plan { network, workload, disk, .. } = seen.plan;
+    let laws = [&network.latency, &workload.think, &workload.hold, &disk.sync];
+    for ((table, key, times), law) in LAWS.into_iter().zip(laws) {
         let now = story.get(table, key);
         // Few violations depend on disks. If the scenario does not mention them, do not add them.
         if now.is_some_and(Value::is_str) || (table == "disk" && now.is_none()) {
             continue;
         }
         let ends = ["min", "mean", "max"].into_iter().filter_map(|end| now?.get(end)?.as_str());
-        for time in times.iter().copied().chain(ends) {
+        for time in times
+            .iter()
+            .copied()
+            .chain(ends)
+            .filter(|time| time.parse().is_ok_and(|time: Span| time <= law.max()))
+        {
             simpler.push(story.with(table, key, Some(Value::String(time.to_owned()))));
         }
     }

@@ -66,7 +66,8 @@ pub(crate) struct ExploreArgs {
     /// Maximum number of runs for each variant
     #[arg(long, value_name = "N")]
     pub runs: Option<u64>,
-    /// Stop at the first violation
+    /// Stop at the first violation that the scenario does not expect. A random search without
+    /// another limit ends after a minute
     #[arg(long)]
     pub first: bool,
     /// Shrink every violation, not only the most serious one
@@ -236,14 +237,17 @@ impl VariantSearch<'_> {
         state: &Path,
         watch: &Stopwatch,
     ) -> Result<(SearchEnd, String), ReplayError> {
-        let until =
-            self.args.first.then_some((|_, _| true) as fn(&SearchTarget<'_>, &FoundViolation) -> bool);
+        let is_unexpected: fn(&SearchTarget<'_>, &FoundViolation) -> bool =
+            |field, found| found.is_unexpected(field);
+        let until = self.args.first.then_some(is_unexpected);
+        let is_endless = self.args.strategy == How::Random && self.args.runs.is_none();
+        let budget = self.args.budget.or(is_endless.then_some(Span::from_secs(60)));
         let options = SearchOptions { jobs: self.args.jobs, runs: self.args.runs, until };
         let (over, before) = (StopFlag::new(), progress.findings.runs);
         let (mut written, mut first_break, live) = (Duration::ZERO, None, ProgressLine::new());
         let end = search(self.field, strategy, options, progress, &over, &mut |progress| {
             let spent = watch.elapsed();
-            let is_late = self.args.budget.is_some_and(|budget| spent >= Duration::from_nanos(budget.0));
+            let is_late = budget.is_some_and(|budget| spent >= Duration::from_nanos(budget.0));
             if self.stop.is_raised() || is_late {
                 over.raise();
             }

@@ -1,0 +1,37 @@
+//! The title of a shrunk story: the faults that are left, and their result.
+
+use fencepost_model::{Fault, PacketFault, PlannedFault, property_name};
+
+/// For example "A pause and a lost write: damage done".
+pub(super) fn title(faults: &[PlannedFault], property: &str) -> String {
+    let all: Vec<String> = faults.iter().map(|fault| noun(&fault.what)).collect();
+    let mut kinds = Vec::new();
+    for (_, noun) in all.iter().enumerate().filter(|(place, noun)| !all[..*place].contains(noun)) {
+        kinds.push(match all.iter().filter(|other| *other == noun).count() {
+            1 => format!("a {noun}"),
+            times => format!("a {noun} ({times} times)"),
+        });
+    }
+    let mut title = if kinds.is_empty() { "no fault".to_owned() } else { kinds.join(" and ") };
+    title[..1].make_ascii_uppercase();
+    format!("{title}: {}", property_name::plain_description(property))
+}
+
+fn noun(fault: &Fault) -> String {
+    match fault {
+        Fault::Message { kind, upset: PacketFault::Delay(_), .. } => format!("late {kind}"),
+        Fault::Message { kind, upset: PacketFault::Lose, .. } => format!("lost {kind}"),
+        Fault::Message { kind, upset: PacketFault::Duplicate, .. } => format!("duplicated {kind}"),
+        Fault::Skew { .. } | Fault::Jump { .. } | Fault::Drift { .. } => format!("clock {}", fault.word()),
+        Fault::Kill { .. } => "crash".to_owned(),
+        Fault::Suspend { .. } => "suspended machine".to_owned(),
+        Fault::Hang { .. } => "hung task".to_owned(),
+        Fault::Stall { .. } => "slow disk".to_owned(),
+        Fault::Evict { .. } => "key eviction".to_owned(),
+        Fault::Cancel { .. } => "cancelled acquire".to_owned(),
+        Fault::Loss { .. } => "loss of messages".to_owned(),
+        Fault::Duplicate { .. } => "duplication of messages".to_owned(),
+        Fault::Reorder { .. } => "reordering of messages".to_owned(),
+        _ => fault.word().replace('-', " "),
+    }
+}
