@@ -9,6 +9,7 @@
 
 pub mod advise;
 mod catalogue;
+mod crowds;
 pub mod detection;
 mod event;
 mod exit;
@@ -41,6 +42,7 @@ mod testing;
 mod threads;
 
 pub use catalogue::{COMPARISON, Catalogue, EmbeddedScenario};
+pub use crowds::{CROWDS, crowds};
 pub use event::{EVENT_FORMAT, NotRepeated, Row, RunEvent, Started, Summary};
 pub use exit::Exit;
 pub use expectation::{Expectation, Opinion, RowStatus, SightOpinion};

@@ -34,6 +34,8 @@ pub struct SweepOptions {
     pub runtime: Runtime,
     /// Shows other threads which runs are in progress. Needs a slot for each thread.
     pub watch: Option<&'static RunMonitor>,
+    /// Whether to fill in [`RunCounts::contention`].
+    pub measure: bool,
 }
 
 impl SweepOptions {
@@ -44,7 +46,14 @@ impl SweepOptions {
 
 impl Default for SweepOptions {
     fn default() -> SweepOptions {
-        SweepOptions { seeds: None, partition: None, jobs: None, runtime: Runtime::best(), watch: None }
+        SweepOptions {
+            seeds: None,
+            partition: None,
+            jobs: None,
+            runtime: Runtime::best(),
+            watch: None,
+            measure: false,
+        }
     }
 }
 
@@ -246,7 +255,7 @@ impl Counter<'_> {
     }
 
     fn run_options(&self, lane: &RowWork<'_>) -> RunOptions {
-        let measure = self.store.is_some_and(|store| store.measures(lane.scenario));
+        let measure = self.options.measure || self.store.is_some_and(|store| store.measures(lane.scenario));
         RunOptions { runtime: self.options.runtime, measure, ..RunOptions::default() }
     }
 }

@@ -3,6 +3,7 @@
 
 use crate::FatalRun;
 use crate::run_monitor::violation_by;
+use fencepost_check::measure::ContentionMetrics;
 use fencepost_model::{
     Assumption, Cast, Instant, Plan, PropertyReport, Span, Standing, UnclearReason, Verdict, Violation,
     property_name,
@@ -26,6 +27,9 @@ pub struct RunCounts {
     pub events: u64,
     #[serde(skip)]
     pub syncs: u64,
+    /// Empty unless the runs were measured.
+    #[serde(skip)]
+    pub contention: ContentionMetrics,
     /// The sum of the digests of all runs, which does not depend on their order.
     #[serde(serialize_with = "crate::event::hex")]
     pub digest: u64,
@@ -152,6 +156,9 @@ impl RunCounts {
         self.messages += result.messages;
         self.events += result.events;
         self.syncs += result.syncs;
+        if let Some(measures) = &result.measures {
+            self.contention.merge(&measures.contention);
+        }
         self.digest = self.digest.wrapping_add(result.digest);
         if is_sample {
             self.samples.push(sample);
@@ -207,6 +214,7 @@ impl RunCounts {
         self.messages += other.messages;
         self.events += other.events;
         self.syncs += other.syncs;
+        self.contention.merge(&other.contention);
         self.digest = self.digest.wrapping_add(other.digest);
         self.crashes += other.crashes;
         keep_first(&mut self.first_crash, other.first_crash, |crash| crash.seed);

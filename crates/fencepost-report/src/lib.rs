@@ -14,6 +14,7 @@ pub mod json;
 pub mod libraries;
 pub mod lock_comparison;
 pub mod margin;
+pub mod monitoring;
 pub mod necessary;
 pub mod page;
 mod paint;

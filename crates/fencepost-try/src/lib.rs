@@ -1,6 +1,7 @@
 //! Runs unmodified programs, in any language, against real servers and injects faults. The programs
 //! run in virtual time, or in real time on machines where they cannot be traced.
 #![cfg(unix)]
+pub mod contention;
 pub mod database;
 pub mod fault;
 pub mod finding;

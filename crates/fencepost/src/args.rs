@@ -150,6 +150,11 @@ pub(crate) struct RunArgs {
     /// Also write the results as JUnit
     #[arg(long, value_name = "FILE")]
     pub junit: Option<PathBuf>,
+    #[command(flatten)]
+    pub monitoring: crate::command::monitoring::MonitoringArgs,
+    /// Also run the scenario with 1 to 10,000 clients and no faults, and write a page about it
+    #[arg(long, value_name = "FILE")]
+    pub contention: Option<PathBuf>,
     /// Profile in `.config/fencepost.toml` for options not given here [default: default]
     #[arg(long, value_name = "NAME")]
     pub profile: Option<String>,

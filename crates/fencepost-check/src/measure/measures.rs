@@ -33,6 +33,9 @@ pub struct Measures {
     pub messages: u64,
     pub syncs: u64,
     pub windows: Vec<Window>,
+    /// Only added up during a sweep, and not stored.
+    #[serde(skip)]
+    pub contention: super::ContentionMetrics,
 }
 
 /// An acquire that was granted. Stored as `[at, took, owner, under fault]`, because there are many.

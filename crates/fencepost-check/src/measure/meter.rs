@@ -1,5 +1,6 @@
 //! Measures a run, event by event.
 
+use super::contention::ContentionMeter;
 use super::overlaps::Overlaps;
 use super::recoveries::RecoveryTracker;
 use super::shares::StateDurations;
@@ -22,6 +23,7 @@ pub struct Meter {
     effects: ExclusiveEffect,
     recoveries: RecoveryTracker,
     windows: FaultWindows,
+    contention: ContentionMeter,
 }
 
 impl Meter {
@@ -38,6 +40,7 @@ impl Meter {
             effects: ExclusiveEffect::default(),
             recoveries: RecoveryTracker::default(),
             windows: FaultWindows::default(),
+            contention: ContentionMeter::default(),
         }
     }
 
@@ -61,6 +64,7 @@ impl Meter {
         }
         self.windows.note(event, scene, &self.recoveries);
         self.clerk.note(scene);
+        self.contention.note(event, scene);
         self.grants.note(scene.changes().grant, LockState::granted, scene);
         self.beliefs.note(scene.changes().belief, LockState::believed, scene);
         if self.effects.late_write(event, scene).is_some() {
@@ -118,6 +122,7 @@ impl Meter {
             belief_overlaps_us: self.beliefs.close(until),
             recoveries: self.recoveries.close(),
             windows: self.windows.close(until),
+            contention: self.contention.close(scene, until),
             ..self.measures
         }
     }

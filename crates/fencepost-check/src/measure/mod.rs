@@ -4,7 +4,9 @@
 //!
 //! All values are integers, so the same run gives the same bytes.
 
+mod contention;
 mod fairness;
+mod histogram;
 mod measures;
 mod meter;
 mod overlaps;
@@ -14,6 +16,8 @@ mod shares;
 mod tests;
 mod windows;
 
+pub use contention::ContentionMetrics;
 pub use fairness::fairness_ppm;
+pub use histogram::Histogram;
 pub use measures::{Bereft, Death, GrantTaken, Measures, Recovery, TimeShares, Window};
 pub(crate) use meter::Meter;

@@ -11,6 +11,7 @@
 //! ```
 
 mod baseline;
+mod contention;
 mod contest;
 mod cost;
 mod data_sheets;
@@ -25,6 +26,7 @@ mod summary;
 #[cfg(test)]
 mod tests;
 
+pub use contention::contention_page;
 pub use data_sheets::DataSheets;
 pub use decision::decision;
 pub use loaded_run::LoadedRun;

@@ -10,6 +10,7 @@ mod list;
 mod man;
 mod margin;
 mod merge;
+pub(crate) mod monitoring;
 mod necessary;
 mod new;
 mod outcome;

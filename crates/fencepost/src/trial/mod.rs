@@ -179,8 +179,7 @@ impl Trial {
         let name = &self.guest.name;
         let selection = Selection::of(scenario.clone(), name).expect("the guest was let in");
         let runtime = Runtime::best();
-        let options =
-            SweepOptions { seeds: self.seeds, jobs: self.jobs, runtime, partition: None, watch: None };
+        let options = SweepOptions { seeds: self.seeds, jobs: self.jobs, runtime, ..SweepOptions::default() };
         if self.seeds.is_some_and(|seeds| seeds.count() == 0) {
             return Err(bad("no seed is tried", "say which: `.seeds(0..500)`"));
         }

@@ -41,8 +41,8 @@ const TESTED: &[&str] = &[
     "symfony-lock",
 ];
 
-/// The servers that tests start, as in `tools.rs`.
-const SERVERS: &[&str] = &["redis-server", "etcd", "zookeeper", "postgres", "mariadbd"];
+/// The servers and tools that tests start, as in `tools.rs`.
+const SERVERS: &[&str] = &["promtool", "redis-server", "etcd", "zookeeper", "postgres", "mariadbd"];
 
 /// The projects to prepare.
 #[derive(Clone, Copy, PartialEq, Eq)]

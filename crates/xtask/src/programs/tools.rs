@@ -16,6 +16,7 @@ struct Tool {
 
 const TOOLS: &[Tool] = &[
     Tool { name: "redis-server", probe: &["redis-server", "--version"], packages: &["redis-server"] },
+    Tool { name: "promtool", probe: &["promtool", "--version"], packages: &["prometheus"] },
     Tool { name: "etcd", probe: &["etcd", "--version"], packages: &["etcd-server"] },
     // Debian installs the next three outside a user's `PATH`.
     Tool { name: "zookeeper", probe: &["ls", "/usr/share/java/zookeeper.jar"], packages: &["zookeeper"] },

@@ -1,5 +1,6 @@
 //! `fencepost run`: runs scenarios and checks the results against their expectations.
 
+mod contention;
 mod expectations;
 mod storage;
 mod time_taken;
@@ -31,6 +32,8 @@ pub(crate) fn run(catalogue: &Catalogue, args: &RunArgs, kept: &Supervision) -> 
 struct Work {
     args: RunArgs,
     selection: Selection,
+    /// The runs for `--contention`.
+    crowds: Option<Selection>,
     options: SweepOptions,
     wishes: RequestedReports,
     head: Head,
@@ -51,13 +54,17 @@ fn prepare(catalogue: &Catalogue, args: &RunArgs, kept: &Supervision) -> Result<
     selection.fatal_runs = kept.lost();
     let RunArgs { seeds, jobs, .. } = args;
     let partition = args.partition.map(PartitionArg::resolve).transpose()?;
-    let mut options = SweepOptions { seeds, partition, jobs, runtime, watch: None };
+    let mut options =
+        SweepOptions { seeds, partition, jobs, runtime, watch: None, measure: args.monitoring.is_wanted() };
     options.watch = Some(kept.watch(options.threads()));
     let github = args.format == Some(RunFormat::Github);
     let wishes = RequestedReports::new(args.junit.as_deref(), github, args.against.as_deref())?;
     let asked = Asked::of(&args.request(), seeds);
     let head = Head::of(catalogue, &selection, asked, partition, runtime, &kept.began().at());
-    Ok(Work { args, selection, options, wishes, head })
+    args.monitoring.check()?;
+    let crowds =
+        args.contention.as_ref().map(|path| contention::prepare(catalogue, &selection, path)).transpose()?;
+    Ok(Work { args, selection, crowds, options, wishes, head })
 }
 
 impl Work {
@@ -73,7 +80,18 @@ impl Work {
         if let Some(store) = &store {
             storage::close(&self.args, store, &swept.summary, &swept.not_repeated)?;
         }
-        self.after(catalogue, swept, &mut output)
+        if self.options.measure {
+            self.args.monitoring.write(&contention::monitored(&self.selection, &swept.rows))?;
+        }
+        let exit = self.after(catalogue, swept, &mut output)?;
+        // A lock that hangs or ends the process must not run without supervision.
+        let page = self
+            .crowds
+            .as_ref()
+            .zip(self.args.contention.as_ref())
+            .filter(|_| self.selection.fatal_runs.is_empty());
+        let Some((crowds, path)) = page else { return Ok(exit) };
+        Ok(exit.worst(contention::write_page(catalogue, crowds, self.options, &stop, path)?))
     }
 
     fn sweep(
@@ -91,7 +109,7 @@ impl Work {
                 RunEvent::Progress { done, of } => progress.at(*done, *of),
                 RunEvent::Row(row) => {
                     taken.add(row, &self.selection);
-                    if self.wants_rows() {
+                    if self.wants_rows() || self.options.measure {
                         rows.push((**row).clone());
                     }
                 }

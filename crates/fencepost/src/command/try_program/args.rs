@@ -42,6 +42,8 @@ pub(crate) struct TryArgs {
     /// Also write the report as JUnit
     #[arg(long, value_name = "FILE")]
     pub junit: Option<PathBuf>,
+    #[command(flatten)]
+    pub monitoring: crate::command::monitoring::MonitoringArgs,
     /// Output format
     #[arg(long, value_enum, default_value_t)]
     pub format: TryFormat,

@@ -16,8 +16,10 @@ use crate::progress_line::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use args::TryFormat;
+use fencepost_check::measure::ContentionMetrics;
 use fencepost_explore::{Catalogue, Exit, Refused, StopFlag};
 use fencepost_report::program::{self as report, Found, Program};
+use fencepost_try::contention;
 use fencepost_try::fault::PlacedFault;
 use fencepost_try::obstacle::obstacle;
 use fencepost_try::report::Results;
@@ -55,6 +57,8 @@ struct Trying<'a> {
     output: Output,
     /// The finding whose story was printed during the search.
     shown: Option<Found>,
+    /// The sum over all runs with faults, if metrics are wanted.
+    contention: ContentionMetrics,
 }
 
 impl<'a> Trying<'a> {
@@ -63,6 +67,7 @@ impl<'a> Trying<'a> {
             // An unwritable file is reported before anything is run.
             drop(OutputFile::create(path)?);
         }
+        setting.args.monitoring.check()?;
         if let Some(preset) = &setting.args.options.preset {
             advised::check_name(preset)?;
         }
@@ -80,7 +85,17 @@ impl<'a> Trying<'a> {
             return Err(Refused::Bad { message, help });
         }
         let output = Output::stdout();
-        let mut trying = Trying { catalogue, setting, calm: &calm, stop, watch, line, output, shown: None };
+        let mut trying = Trying {
+            catalogue,
+            setting,
+            calm: &calm,
+            stop,
+            watch,
+            line,
+            output,
+            shown: None,
+            contention: ContentionMetrics::default(),
+        };
         match setting.args.planned() {
             Some(faults) if !faults.is_empty() => trying.once(&faults),
             _ if calm.judged.is_harmed() => trying.show_broken_without_fault(),
@@ -95,6 +110,12 @@ impl<'a> Trying<'a> {
             Results::new(setting.command_line(), setting.options(), setting.store_name(), self.calm);
         results.is_checked = setting.args.options.after.is_some();
         results
+    }
+
+    fn measure(&mut self, run: &FaultRun) {
+        if self.setting.args.monitoring.is_wanted() && !run.faults.is_empty() {
+            self.contention.merge(&contention::measure(&run.outcome, &run.judged.history, &self.calm.locks));
+        }
     }
 
     fn is_for_people(&self) -> bool {
@@ -121,6 +142,7 @@ impl<'a> Trying<'a> {
             return Err(Refused::Bad { message, help });
         }
         let mut results = self.results();
+        self.measure(&attempt);
         let story = results.told(&attempt);
         results.add(attempt);
         let told = results.program(None, true);
@@ -217,6 +239,7 @@ impl<'a> Trying<'a> {
         let tried = setting.search.try_all(calm, plan, &over, &mut |attempt: FaultRun| {
             if attempt.was_struck() {
                 done += 1;
+                self.measure(&attempt);
                 harmed += usize::from(attempt.judged.is_harmed());
                 if setting.args.options.pairs && attempt.faults.len() == 1 {
                     pairs.extend(setting.search.second_faults(calm, &attempt).into_iter().enumerate());
@@ -284,6 +307,9 @@ impl<'a> Trying<'a> {
                 OutputFile::create(path)?.save(&render(program))?;
                 print_stderr(&format!("Wrote  {}\n", path.display()));
             }
+        }
+        if args.monitoring.is_wanted() {
+            args.monitoring.write(&contention::monitored(&program.command, self.calm, &self.contention))?;
         }
         Ok(match program {
             _ if self.stop.is_raised() => Exit::Stopped,

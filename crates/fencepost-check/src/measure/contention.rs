@@ -1,0 +1,176 @@
+//! Contention as an operator sees it: waits, queues, holds, time-outs and renewals.
+
+use super::Histogram;
+use crate::LockState;
+use crate::state::{Boundary, ChangedLocks};
+use fencepost_model::{
+    BeliefEnd, Call, ClientEvent, Event, EventKind, Instant, LockId, Outcome, Refusal, TenureEvent, TenureId,
+};
+
+/// The contention in one run or in many, for all their locks together. Times are in microseconds.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ContentionMetrics {
+    /// The time that was observed.
+    pub observed: u64,
+    /// The duration of each acquire that was granted.
+    pub waits: Histogram,
+    /// For each acquire, the number of others that were waiting when it began.
+    pub queue: Histogram,
+    /// The duration of each hold that ended.
+    pub holds: Histogram,
+    /// Acquires that were not granted while the caller was willing to wait.
+    pub timeouts: u64,
+    /// Acquires that could not reach the store, or got no answer.
+    pub errors: u64,
+    pub renewals: u64,
+    /// Holds whose lease ended before the release.
+    pub losses: u64,
+    /// The longest hold, including those that have not ended.
+    pub longest_hold: u64,
+    /// The longest time for which a hold went on without a new lease.
+    pub longest_unrenewed: u64,
+    /// The longest time for which clients waited for a lock between two holds.
+    pub longest_blocked: u64,
+}
+
+impl ContentionMetrics {
+    /// Adds the metrics of other runs.
+    pub fn merge(&mut self, other: &ContentionMetrics) {
+        self.observed += other.observed;
+        self.waits.merge(&other.waits);
+        self.queue.merge(&other.queue);
+        self.holds.merge(&other.holds);
+        self.timeouts += other.timeouts;
+        self.errors += other.errors;
+        self.renewals += other.renewals;
+        self.losses += other.losses;
+        self.longest_hold = self.longest_hold.max(other.longest_hold);
+        self.longest_unrenewed = self.longest_unrenewed.max(other.longest_unrenewed);
+        self.longest_blocked = self.longest_blocked.max(other.longest_blocked);
+    }
+}
+
+#[derive(Debug, Default)]
+pub(super) struct ContentionMeter {
+    metrics: ContentionMetrics,
+    holds: Vec<Hold>,
+    /// For each lock: since when it is blocked now, and for how long it was before, since the last hold.
+    blocked: Vec<(Option<Instant>, u64)>,
+}
+
+#[derive(Debug)]
+struct Hold {
+    tenure: TenureId,
+    since: Instant,
+    renewed: Instant,
+}
+
+fn micros(from: Instant, to: Instant) -> u64 {
+    to.since(from).0 / 1_000
+}
+
+impl ContentionMeter {
+    pub fn note(&mut self, event: &Event, scene: &LockState) {
+        match &event.kind {
+            EventKind::Client(event) => self.client(event, scene),
+            EventKind::Tenure(TenureEvent::Extended { tenure, .. }) if scene.rules().quorum <= 1 => {
+                self.renewed(*tenure, scene.now());
+            }
+            _ => {}
+        }
+        if let Some((tenure, Boundary::Start)) = scene.changes().belief {
+            self.holds.push(Hold { tenure, since: scene.now(), renewed: scene.now() });
+        }
+        match scene.changes().touched {
+            ChangedLocks::Nothing => {}
+            ChangedLocks::One(lock) => self.look_at(lock, scene, scene.now()),
+            ChangedLocks::All => scene.locks().for_each(|lock| self.look_at(lock, scene, scene.now())),
+        }
+    }
+
+    fn client(&mut self, event: &ClientEvent, scene: &LockState) {
+        let (metrics, now) = (&mut self.metrics, scene.now());
+        match *event {
+            ClientEvent::Invoked { call: Call::Acquire, lock, .. } => {
+                metrics.queue.add(u64::from(scene.open_acquires(lock).saturating_sub(1)));
+            }
+            ClientEvent::Returned { call: Call::Acquire, tag, outcome, .. } => match outcome {
+                Outcome::Granted { .. } => {
+                    metrics.waits.add(scene.attempt(tag).map_or(0, |attempt| micros(attempt.invoked, now)));
+                }
+                Outcome::Refused { reason } if reason != Refusal::Unreachable => metrics.timeouts += 1,
+                _ => metrics.errors += 1,
+            },
+            // Each node of a majority reports the same renewal, so the owner's view counts.
+            ClientEvent::BeliefExtended { tenure, .. } if scene.rules().quorum > 1 => {
+                self.renewed(tenure, now)
+            }
+            ClientEvent::BeliefEnded { tenure, why } => {
+                let Some(index) = self.holds.iter().position(|hold| hold.tenure == tenure) else { return };
+                let hold = self.holds.swap_remove(index);
+                let is_gone = scene
+                    .tenure(tenure)
+                    .is_some_and(|it| it.promised.is_some() && !(it.granted && it.presence.is_there()));
+                metrics.losses +=
+                    u64::from(is_gone || matches!(why, BeliefEnd::Lost | BeliefEnd::DeadlinePassed));
+                metrics.holds.add(micros(hold.since, now));
+                hold.lasted_until(now, metrics);
+            }
+            _ => {}
+        }
+    }
+
+    fn renewed(&mut self, tenure: TenureId, now: Instant) {
+        if let Some(hold) = self.holds.iter_mut().find(|hold| hold.tenure == tenure) {
+            hold.lasted_until(now, &mut self.metrics);
+            hold.renewed = now;
+            self.metrics.renewals += 1;
+        }
+    }
+
+    fn look_at(&mut self, lock: LockId, scene: &LockState, now: Instant) {
+        self.blocked.resize(self.blocked.len().max(lock.index() + 1), (None, 0));
+        let (since, total) = &mut self.blocked[lock.index()];
+        *total += since.take().map_or(0, |since| micros(since, now));
+        self.metrics.longest_blocked = self.metrics.longest_blocked.max(*total);
+        match scene.believed(lock) {
+            [] => *since = scene.is_asked(lock).then_some(now),
+            _ => *total = 0,
+        }
+    }
+
+    pub fn close(mut self, scene: &LockState, until: Instant) -> ContentionMetrics {
+        scene.locks().for_each(|lock| self.look_at(lock, scene, until));
+        self.holds.iter().for_each(|hold| hold.lasted_until(until, &mut self.metrics));
+        ContentionMetrics { observed: micros(Instant::START, until), ..self.metrics }
+    }
+}
+
+impl Hold {
+    fn lasted_until(&self, now: Instant, metrics: &mut ContentionMetrics) {
+        metrics.longest_hold = metrics.longest_hold.max(micros(self.since, now));
+        metrics.longest_unrenewed = metrics.longest_unrenewed.max(micros(self.renewed, now));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::history_builder::HistoryBuilder;
+    use fencepost_model::{BeliefEnd, Call, Outcome};
+
+    #[test]
+    fn one_holder_and_two_waiters() {
+        let granted = Outcome::Granted { deadline: None, token: None };
+        let story =
+            HistoryBuilder::new().asks("a1").at("2ms").granted("a1").returns("a1", Call::Acquire, granted);
+        let story = story.believes("a1").asks("b1").asks("c1").at("5ms").extended("a1").turned_away("b1");
+        let it = story.at("9ms").stops_believing("a1", BeliefEnd::Lost).at("20ms").measured().contention;
+        assert_eq!(
+            (it.waits.sum, it.holds.sum, it.timeouts, it.renewals, it.losses),
+            (2_000, 7_000, 1, 1, 1)
+        );
+        assert_eq!(it.queue.cumulative().take(3).collect::<Vec<_>>(), [(0, 2), (1, 3), (2, 3)]);
+        assert_eq!(it.waits.cumulative().find(|(_, count)| *count > 0), Some((2_000, 1)));
+        assert_eq!((it.longest_unrenewed, it.longest_blocked), (4_000, 11_000));
+    }
+}

@@ -1,0 +1,83 @@
+//! Writes metrics in the text format of OpenMetrics 1.0.
+
+use super::MonitoredLock;
+use fencepost_check::measure::{ContentionMetrics, Histogram};
+
+enum Reading {
+    Histogram(fn(&ContentionMetrics) -> &Histogram),
+    Counter(fn(&ContentionMetrics) -> u64),
+    Gauge(fn(&ContentionMetrics) -> u64),
+}
+
+/// The name, help text and value of each metric family.
+type Family = (&'static str, &'static str, Reading);
+
+const OF_HOLDS: &[Family] = &[
+    ("lock_observed_seconds", "Virtual time that was observed.", Reading::Counter(|it| it.observed)),
+    ("lock_hold_seconds", "Duration of holds that ended.", Reading::Histogram(|it| &it.holds)),
+    ("lock_hold_max_seconds", "Longest hold, ended or not.", Reading::Gauge(|it| it.longest_hold)),
+];
+
+const OF_STORE: &[Family] = &[
+    ("lock_wait_seconds", "Duration of granted acquires.", Reading::Histogram(|it| &it.waits)),
+    (
+        "lock_queue_length",
+        "Clients that were waiting when an acquire began.",
+        Reading::Histogram(|it| &it.queue),
+    ),
+    ("lock_timeouts", "Acquires whose caller gave up waiting.", Reading::Counter(|it| it.timeouts)),
+    ("lock_errors", "Acquires without an answer from the store.", Reading::Counter(|it| it.errors)),
+    ("lock_renewals", "Renewals of held leases.", Reading::Counter(|it| it.renewals)),
+    ("lock_losses", "Leases that ended before the release.", Reading::Counter(|it| it.losses)),
+    (
+        "lock_unrenewed_max_seconds",
+        "Longest part of a hold without a renewal.",
+        Reading::Gauge(|it| it.longest_unrenewed),
+    ),
+    (
+        "lock_blocked_max_seconds",
+        "Longest wait while nobody held the lock.",
+        Reading::Gauge(|it| it.longest_blocked),
+    ),
+];
+
+/// Returns the metrics of these locks as one exposition.
+pub fn open_metrics(locks: &[MonitoredLock]) -> String {
+    let all: Vec<&MonitoredLock> = locks.iter().collect();
+    let visible: Vec<&MonitoredLock> = locks.iter().filter(|lock| lock.is_store_visible).collect();
+    let of_holds = OF_HOLDS.iter().map(|it| family(it, &all));
+    of_holds.chain(OF_STORE.iter().map(|it| family(it, &visible))).collect::<String>() + "# EOF\n"
+}
+
+fn family((name, help, reading): &Family, locks: &[&MonitoredLock]) -> String {
+    let kind = match reading {
+        Reading::Histogram(_) => "histogram",
+        Reading::Counter(_) => "counter",
+        Reading::Gauge(_) => "gauge",
+    };
+    let is_time = name.ends_with("_seconds");
+    let unit = if is_time { format!("# UNIT {name} seconds\n") } else { String::new() };
+    let (scale, least, most) = if is_time { (1e6, 1_000, 1_000_000_000) } else { (1.0, 0, 10_000) };
+    let number = |value: u64| value as f64 / scale;
+    let mut text = format!("# TYPE {name} {kind}\n{unit}# HELP {name} {help}\n");
+    for lock in locks {
+        let labels = lock.label_text();
+        match reading {
+            Reading::Counter(of) => {
+                text += &format!("{name}_total{{{labels}}} {}\n", number(of(&lock.metrics)))
+            }
+            Reading::Gauge(of) => text += &format!("{name}{{{labels}}} {}\n", number(of(&lock.metrics))),
+            Reading::Histogram(of) => {
+                let values = of(&lock.metrics);
+                let buckets = values.cumulative().take_while(|(bound, _)| *bound <= most);
+                for (bound, count) in buckets.filter(|(bound, _)| *bound >= least) {
+                    text += &format!("{name}_bucket{{{labels},le=\"{:?}\"}} {count}\n", number(bound));
+                }
+                text += &format!("{name}_bucket{{{labels},le=\"+Inf\"}} {}\n", values.count);
+                text += &format!("{name}_count{{{labels}}} {}\n", values.count);
+                text += &format!("{name}_sum{{{labels}}} {}\n", number(values.sum));
+            }
+        }
+    }
+    text
+}

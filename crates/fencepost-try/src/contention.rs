@@ -1,0 +1,132 @@
+//! Measures the contention between the copies of a program.
+//!
+//! Calls of the lock library are not visible. An acquire begins with the first command that takes
+//! the lock or finds it taken. It ends when the copy holds the lock, or as a time-out when the copy ends.
+
+use crate::fault::InjectedFault;
+use crate::history::History;
+use crate::locks::{Locks, commands};
+use crate::log::{LogEntry, Observation};
+use crate::run::RunOutcome;
+use crate::search::FaultFreeRun;
+use fencepost_check::measure::ContentionMetrics;
+use fencepost_check::{Judge, Rules};
+use fencepost_model::{
+    Bounds, Call, ClientEvent, EndOfRun, Event, EventKind, Instant, LockId, OpTag, Outcome, OwnerId, Refusal,
+    ServiceLevel, Span, TenureId,
+};
+use fencepost_report::monitoring::MonitoredLock;
+use std::collections::BTreeMap;
+
+/// The least time to allow for a hand-over, because one run shows only few of them.
+const HAND_OVER: Span = Span::from_secs(1);
+
+/// The metrics of the run without faults, and of those `with_faults`. A program states no claims,
+/// so its limits follow from its lease and from the run without faults.
+pub fn monitored(program: &str, calm: &FaultFreeRun, with_faults: &ContentionMetrics) -> Vec<MonitoredLock> {
+    let usual = measure(&calm.outcome, &calm.judged.history, &calm.locks);
+    let mut rules = Rules::default();
+    if let Some(lease) = calm.locks.longest_lease() {
+        let hand_over = Span::from_micros(2 * usual.longest_blocked).max(HAND_OVER);
+        let renewal = (usual.renewals > 0).then(|| Span::from_micros(usual.longest_unrenewed));
+        rules.features.service_level =
+            Some(ServiceLevel { renewal, ..ServiceLevel::of_lease(lease, hand_over) });
+        rules.bounds = Some(Bounds { hand_over, dead_holder: lease, orphan: hand_over });
+    }
+    let runs = [("none", &usual), ("injected", with_faults)].into_iter().filter(|(_, it)| it.observed > 0);
+    let locks = runs.map(|(faults, metrics)| MonitoredLock {
+        labels: vec![("program", program.to_owned()), ("faults", faults.to_owned())],
+        metrics: metrics.clone(),
+        is_store_visible: !calm.locks.is_by_lines(),
+        rules: rules.clone(),
+        longest_work: Span::from_micros(usual.longest_hold),
+    });
+    locks.collect()
+}
+
+/// Measures one run.
+pub fn measure(outcome: &RunOutcome, history: &History, locks: &Locks) -> ContentionMetrics {
+    let judge = Judge::with(history.cast.clone(), Rules::default(), Vec::new()).with_measures();
+    let mut calls = Calls { judge, open: BTreeMap::new(), holders: Vec::new(), count: 0 };
+    let (words, mut events) = (commands(&outcome.log), history.events.iter().peekable());
+    for entry in &outcome.log {
+        while let Some(event) = events.next_if(|event| event.at < entry.at) {
+            calls.take_event(event);
+        }
+        let is_release =
+            matches!(&entry.what, Observation::Executed { command, .. } if locks.is_release(words[command]));
+        if !is_release {
+            calls.take_entry(entry, locks);
+        }
+    }
+    events.for_each(|event| calls.take_event(event));
+    calls.judge.finish_measured(EndOfRun::Complete, outcome.ended_at).1.unwrap_or_default().contention
+}
+
+/// Adds the calls of acquire to the events of a run.
+struct Calls {
+    judge: Judge,
+    open: BTreeMap<(OwnerId, LockId), OpTag>,
+    holders: Vec<(TenureId, OwnerId, LockId)>,
+    count: u32,
+}
+
+impl Calls {
+    fn take_entry(&mut self, entry: &LogEntry, locks: &Locks) {
+        match &entry.what {
+            Observation::Executed { copy, keys, .. } => {
+                let taken = keys.iter().filter(|change| change.after.is_some());
+                for lock in taken.filter_map(|change| locks.leases.keys().position(|key| *key == change.key))
+                {
+                    self.begin(OwnerId(*copy as u32), LockId(lock as u16), entry.at);
+                }
+            }
+            Observation::Ended { copy, .. } => {
+                let outcome = Outcome::Refused { reason: Refusal::TimedOut };
+                for lock in 0..locks.leases.len() {
+                    self.end(OwnerId(*copy as u32), LockId(lock as u16), outcome, entry.at);
+                }
+            }
+            Observation::FaultInjected { copy, fault: InjectedFault::Kill, .. } => {
+                self.open.retain(|(owner, _), _| owner.index() != *copy);
+            }
+            _ => {}
+        }
+    }
+
+    fn take_event(&mut self, event: &Event) {
+        match event.kind {
+            EventKind::Client(ClientEvent::BeliefStarted { tenure, tag, lock, .. }) => {
+                self.end(tag.owner, lock, Outcome::Granted { deadline: None, token: None }, event.at);
+                self.holders.push((tenure, tag.owner, lock));
+            }
+            EventKind::Client(ClientEvent::BeliefEnded { tenure, .. }) => {
+                self.holders.retain(|it| it.0 != tenure)
+            }
+            _ => {}
+        }
+        self.judge.observe(event);
+    }
+
+    fn begin(&mut self, owner: OwnerId, lock: LockId, at: Instant) {
+        if self.open.contains_key(&(owner, lock))
+            || self.holders.iter().any(|it| (it.1, it.2) == (owner, lock))
+        {
+            return;
+        }
+        self.count += 1;
+        let tag = OpTag { owner, incarnation: 0, attempt: self.count, op: self.count };
+        self.open.insert((owner, lock), tag);
+        self.tell(ClientEvent::Invoked { tag, call: Call::Acquire, lock }, at);
+    }
+
+    fn end(&mut self, owner: OwnerId, lock: LockId, outcome: Outcome, at: Instant) {
+        if let Some(tag) = self.open.remove(&(owner, lock)) {
+            self.tell(ClientEvent::Returned { tag, call: Call::Acquire, lock, outcome }, at);
+        }
+    }
+
+    fn tell(&mut self, event: ClientEvent, at: Instant) {
+        self.judge.observe(&Event { n: 0, at, kind: EventKind::Client(event) });
+    }
+}

@@ -1,0 +1,103 @@
+//! Tests that `compare` finds locks that are safe but useless. The bugs are written as a user would
+//! write them, in a lock whose data sheet says nothing about its renewal.
+
+use fencepost::compare;
+use fencepost::lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Status};
+use fencepost::model::{Mono, Span};
+use fencepost::redis::{self, RedisLock, RedisProof, RedisSettings};
+use fencepost::sim::SimEnv;
+use fencepost::stores::kv::SimKeyValue;
+use std::rc::{Rc, Weak};
+use std::sync::Arc;
+
+#[derive(Clone, Copy, PartialEq)]
+enum Bug {
+    None,
+    SitsOutItsLease,
+    CountsFromFirstAttempt,
+    GivesUpRenewing,
+    RenewsForEver,
+}
+
+#[derive(Clone)]
+struct Renewing {
+    inner: RedisLock<SimEnv, SimKeyValue>,
+    env: SimEnv,
+    settings: RedisSettings,
+    bug: Bug,
+}
+
+impl Renewing {
+    async fn renew(self, proof: Weak<RedisProof<SimEnv>>, lease: Lease) {
+        let limit = self.settings.max_hold.filter(|_| self.bug != Bug::RenewsForEver);
+        let end = limit.map_or(Mono(u64::MAX), |limit| self.env.mono() + limit);
+        let is_valid = || Some(self.env.mono()) < lease.deadline();
+        while self.env.mono() < end {
+            self.env.sleep(Span(self.settings.validity().0 / 3)).await;
+            let Some(proof) = proof.upgrade().filter(|_| is_valid()) else { return };
+            match self.inner.extend(&proof).await {
+                Extended::Until(deadline) if is_valid() => lease.renew(deadline),
+                _ if self.bug == Bug::GivesUpRenewing => return,
+                _ => {}
+            }
+        }
+    }
+}
+
+impl Lock for Renewing {
+    type Proof = Rc<RedisProof<SimEnv>>;
+
+    async fn acquire(&self, ask: AcquireRequest) -> Acquired<Self::Proof> {
+        let (began, gives_up) = (self.env.mono(), ask.wait_until);
+        match self.inner.acquire(ask).await {
+            Acquired::Granted(Grant { proof, lease, token, slot }) => {
+                if self.bug == Bug::CountsFromFirstAttempt {
+                    lease.renew(Some(began + self.settings.validity()));
+                }
+                let proof = Rc::new(proof);
+                self.env.spawn(self.clone().renew(Rc::downgrade(&proof), lease.clone()));
+                Acquired::Granted(Grant { proof, lease, token, slot })
+            }
+            Acquired::Refused(reason) => Acquired::Refused(reason),
+            Acquired::Unknown => {
+                if self.bug == Bug::SitsOutItsLease {
+                    self.env.sleep_until(gives_up.min(began + self.settings.ttl)).await;
+                }
+                Acquired::Unknown
+            }
+        }
+    }
+
+    async fn extend(&self, proof: &Self::Proof) -> Extended {
+        self.inner.extend(proof).await
+    }
+
+    async fn release(&self, proof: &Self::Proof) -> Released {
+        self.inner.release(proof).await
+    }
+
+    async fn status(&self, name: Arc<str>, proof: Option<&Self::Proof>) -> Status {
+        self.inner.status(name, proof.map(Rc::as_ref)).await
+    }
+}
+
+#[test]
+fn compare_finds_each_bug_and_nothing_else() {
+    for (bug, expected) in [
+        (Bug::None, None),
+        (Bug::SitsOutItsLease, Some("available")),
+        (Bug::CountsFromFirstAttempt, Some("usable-lease")),
+        (Bug::GivesUpRenewing, Some("keeps-renewing")),
+        (Bug::RenewsForEver, Some("bounded-hold")),
+    ] {
+        let system = redis::system(move |env: SimEnv, store, settings: RedisSettings| Renewing {
+            inner: RedisLock::new(env.clone(), store, settings.clone()),
+            env,
+            settings,
+            bug,
+        });
+        let result = compare("mine", system).seeds(0..4).run().unwrap_or_else(|refused| panic!("{refused}"));
+        let found = result.comparison.differences.first().map(|difference| difference.property);
+        assert_eq!(found, expected, "{}", result.message);
+    }
+}
