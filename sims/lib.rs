@@ -20,17 +20,24 @@
 
 #[macro_use]
 mod declare;
+mod background_renewal;
 pub mod consul;
 mod contender_queue;
+pub mod coordinator;
+pub mod dynamodb;
 mod enabled_defects;
 pub mod etcd;
 mod external;
+pub mod file;
+mod holder_rows;
 pub mod kubernetes;
 mod late_writes;
 mod lease;
 pub mod naive;
+pub mod optimistic;
 mod owner_claims;
 pub mod paxos;
+mod polling;
 pub mod presets;
 pub mod raft;
 pub mod redis;
@@ -65,6 +72,10 @@ pub fn catalogue() -> Catalogue {
         .with("zookeeper", zookeeper::shipped())
         .with("consul", consul::shipped())
         .with("kubernetes", kubernetes::Kubernetes)
+        .with("dynamodb", dynamodb::DynamoDbSystem)
+        .with("coordinator", coordinator::CoordinatorSystem)
+        .with("file", file::LockFile)
+        .with("optimistic", optimistic::shipped())
         .with("redis-failover", redis_failover::shipped())
         .with_lock_list(LockList { name: COMPARISON, text: include_str!("comparison.toml") })
         .with_workload(workloads::RegisterWorkload)

@@ -127,7 +127,10 @@ impl<E: Env, P: Members<LeaseObjects>> Candidate<E, P> {
                     self.env.sleep(self.settings.renew).await;
                 } else {
                     self.env.sleep_until(until).await;
-                    return guard.lose();
+                    if self.settings.loss_notice {
+                        guard.lose();
+                    }
+                    return;
                 }
             }
         }

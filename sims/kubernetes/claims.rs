@@ -29,5 +29,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
 /// The holder gives up before others may take the lease, if the lease is long enough.
 fn ways_to_stop_in_time(settings: &KubernetesSettings) -> Vec<StopsInTime> {
     let silence = settings.longest_without_update();
-    StopsInTime::by_silence(settings.ttl, silence, settings.drift_allowance).into_iter().collect()
+    StopsInTime::by_silence(settings.ttl, silence, settings.drift_allowance)
+        .into_iter()
+        .filter(|_| settings.loss_notice)
+        .collect()
 }

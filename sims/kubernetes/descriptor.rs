@@ -16,7 +16,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
         extend: true,
         service_level: service_level(settings),
         status: true,
-        loss_notice: true,
+        loss_notice: KubernetesSettings::of(settings).loss_notice,
         datagrams: true,
         ..Features::default()
     },

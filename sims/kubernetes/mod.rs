@@ -6,7 +6,6 @@ mod claims;
 mod defects;
 mod descriptor;
 mod lock;
-mod projection;
 mod settings;
 mod tolerance;
 
@@ -15,13 +14,13 @@ pub use descriptor::DESCRIPTOR;
 pub use lock::{KubernetesLock, LeaderProof};
 pub use settings::KubernetesSettings;
 
+use crate::holder_rows::HolderRows;
 use crate::stores::kubernetes::LeaseObjects;
 use crate::stores::log::{LogServer, SimMembers, members_of, properties};
 use fencepost_check::Property;
 use fencepost_lock::{AnyLock, ErasedLock};
 use fencepost_model::{Cast, Descriptor, Plan};
 use fencepost_sim::{ClientContext, Projection, Server, SimSystem};
-use projection::LeaseProjection;
 use std::rc::Rc;
 
 /// The leader election on a simulated cluster.
@@ -47,6 +46,6 @@ impl SimSystem for Kubernetes {
     }
 
     fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection> {
-        Box::new(LeaseProjection::new(cast, KubernetesSettings::of_plan(plan).renew_deadline))
+        Box::new(HolderRows::on_a_log(cast, KubernetesSettings::of_plan(plan).renew_deadline))
     }
 }

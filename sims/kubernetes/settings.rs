@@ -22,6 +22,8 @@ settings! {
         renew: Span = Span::from_secs(2), LEASE;
         /// `ReleaseOnCancel`: whether a holder that stops releases the lease; otherwise it has to expire
         release: bool = true;
+        /// whether the program stops its work in `OnStoppedLeading`; otherwise it only logs the loss
+        loss_notice: bool = true;
         /// clock drift that the lock promises to tolerate, in parts per million
         drift_allowance: u64 = 1_000, DRIFT;
         /// time-out of a request to the API server

@@ -44,16 +44,20 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
 }
 
 fn timing(settings: &KubernetesSettings, around: &ToleranceContext<'_>) -> LeaseTiming {
+    let attempts = settings.renew_deadline.0 / (settings.command_timeout + settings.renew).0;
+    let retries = if settings.loss_notice { 1 } else { attempts.min(100) };
     LeaseTiming {
         ttl: Some(settings.ttl),
         validity: None,
         // The holder stops before the lease is over, if it cannot renew it.
-        has_expiry_timer: settings.renew + settings.renew_deadline + around.round_trip < settings.ttl,
+        has_expiry_timer: settings.loss_notice
+            && settings.renew + settings.renew_deadline + around.round_trip < settings.ttl,
         renewals: Some(Renewals {
             interval: settings.renew,
-            failed: FailedRenewal::Repeat,
+            // A leader that ignores the loss works on without any renewal.
+            failed: if settings.loss_notice { FailedRenewal::Repeat } else { FailedRenewal::Stop },
             copy_timeout: settings.command_timeout,
-            pauses: vec![settings.renew],
+            pauses: vec![settings.renew; retries as usize],
             retries_refused: true,
             retransmit: around.retransmit,
         }),

@@ -3,11 +3,10 @@
 
 mod renewals;
 
-pub(crate) use renewals::{Outage, Renewals};
+pub(crate) use renewals::{Outage, Renewals, transmissions};
 
 use crate::redis::FailedRenewal;
 use fencepost_model::{Hazard, Quantity, Span, Tolerance, ToleranceContext, ToleratedAmount};
-use renewals::transmissions;
 
 /// The longest lease that settings accept: two years. Schedulers hold a lock for a day, and some
 /// for a year.
@@ -79,6 +78,18 @@ impl LeaseTiming {
             stand(Hazard::LostReply, self.lost_reply_tolerance(ttl)),
             stand(Hazard::Death, self.death(ttl)),
         ]
+    }
+
+    /// Calculates every tolerance of a lease that monotonic clocks count, on a server that forgets nothing.
+    pub fn tolerances_without_wall_clocks(&self) -> Vec<Tolerance> {
+        let mut all = self.tolerances();
+        for step in all.iter_mut().filter(|tolerance| tolerance.hazard == Hazard::ClockStep) {
+            (step.limit, step.arithmetic) =
+                (ToleratedAmount::Everything, "only monotonic clocks are used".to_owned());
+        }
+        // The lease counts anew after the restart, so the work may be done before anybody takes over.
+        all.push(Tolerance { uncounted: Span::LONGEST, ..self.downtime() });
+        all
     }
 
     /// The amount by which a search may exceed the formula, because the formula assumes the worst

@@ -40,6 +40,12 @@ pub(crate) struct Attempts {
 }
 
 impl Renewals {
+    /// Renewals that are sent once. After a failure, the next one follows as planned.
+    pub fn plain(interval: Span, copy_timeout: Span, retransmit: Span) -> Renewals {
+        let (failed, pauses) = (FailedRenewal::Next, Vec::new());
+        Renewals { interval, failed, copy_timeout, pauses, retries_refused: false, retransmit }
+    }
+
     /// Returns the attempts within `window` after the first attempt of a failed renewal.
     pub fn tries(&self, window: Span, outage: Outage) -> Attempts {
         if outage == Outage::Refused && !self.retries_refused && !self.pauses.is_empty() {
@@ -121,7 +127,7 @@ impl Renewals {
 
 /// Times at which a connection transmits its data, counted from the first transmission. The
 /// time-outs double.
-pub(super) fn transmissions(retransmit: Span) -> impl Iterator<Item = Span> {
+pub(crate) fn transmissions(retransmit: Span) -> impl Iterator<Item = Span> {
     let first = retransmit.max(Span(1));
     std::iter::successors(Some(Span::ZERO), move |after| Some(after.saturating_mul(2) + first))
 }

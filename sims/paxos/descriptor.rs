@@ -30,11 +30,14 @@ fn machines(settings: &Settings) -> Vec<MachineSpec> {
 }
 
 fn features(settings: &Settings) -> Features {
+    let service_level = service_level(settings);
+    let settings = PaxosSettings::of(settings);
     Features {
         tokens: true,
         deadline: true,
         extend: true,
-        service_level: service_level(settings),
+        service_level,
+        loss_notice: settings.renew.is_some() && settings.loss_notice,
         status: true,
         ..Features::default()
     }
@@ -59,5 +62,5 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
 
 fn service_level(settings: &Settings) -> Option<ServiceLevel> {
     let (recovery, settings) = (bounds(settings)?.hand_over, PaxosSettings::of(settings));
-    Some(ServiceLevel::of_lease(settings.validity(), recovery))
+    Some(ServiceLevel { renewal: settings.renew, ..ServiceLevel::of_lease(settings.validity(), recovery) })
 }

@@ -18,6 +18,7 @@ pub use descriptor::DESCRIPTOR;
 pub use lock::{PaxosLock, PaxosProof};
 pub use settings::PaxosSettings;
 
+use crate::background_renewal::renewed;
 use crate::external;
 use crate::stores::register::{BallotCheck, RegisterServer, SimRegisters, SyncPolicy};
 use fencepost_lock::{AnyLock, ErasedLock, Lock};
@@ -79,7 +80,9 @@ where
         let settings = PaxosSettings::of_plan(&client.plan);
         let node = |server: &_| SimRegisters::new(client.env.clone(), *server);
         let nodes = client.servers.iter().map(node).collect();
-        ErasedLock::boxed((self.make)(client.env, nodes, settings))
+        let (every, loss_notice) = (settings.renew, settings.loss_notice);
+        let lock = ErasedLock::boxed((self.make)(client.env.clone(), nodes, settings));
+        renewed(lock, client.env, every, loss_notice)
     }
 
     fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection> {

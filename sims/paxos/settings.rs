@@ -24,6 +24,10 @@ settings! {
         nodes: usize = 3, SERVERS;
         /// length of the lease after an acquire or an extension
         ttl: Span = Span::from_secs(10), LEASE;
+        /// interval at which the lease is renewed in the background; `0s` for never
+        renew: Option<Span> = None, PART_OF_LEASE;
+        /// with `renew`: whether the owner stops its work when the lease is lost; otherwise it ignores that
+        loss_notice: bool = true;
         /// safety margin: how long before the end of the lease the owner has to stop
         reserve: Span = Span::ZERO, PART_OF_LEASE;
         /// clock drift between clients that the lock allows for, in parts per million

@@ -1,6 +1,6 @@
 //! `leaderelection` of Kubernetes' `client-go`.
 
-use super::option::{flag, millis, misfit, no, span_value, time};
+use super::option::{flag, millis, misfit, no, span_value, time, yes};
 use fencepost_model::{MappedSettings, OptionConflict, Preset, SettingValue, Settings, Span};
 
 pub(super) const PRESET: Preset = Preset {
@@ -34,6 +34,12 @@ pub(super) const PRESET: Preset = Preset {
             "whether a leader that stops releases the lease",
             "release = ReleaseOnCancel",
         ),
+        flag(
+            "stops-leading",
+            yes,
+            "not an option of the library: whether `OnStoppedLeading` stops your work, instead of only logging",
+            "loss-notice",
+        ),
     ],
     older_defaults: &[],
     convert,
@@ -41,8 +47,8 @@ pub(super) const PRESET: Preset = Preset {
     for_long_work: "the lease is renewed as long as the leader runs",
     warnings,
     not_modelled: &[
-        "the library cancels the context of your code when the lease is lost; the model assumes that your work \
-         stops at once",
+        "the library cancels the context of your code when the lease is lost; with `stops-leading`, the model \
+         assumes that your work stops at once",
         "a process keeps its identity from one election to the next; in the model, each acquire has a new one",
         "the API server between client and etcd, with its caches and priorities",
     ],
@@ -50,6 +56,7 @@ pub(super) const PRESET: Preset = Preset {
 
 fn code(options: &Settings, option: &str) -> Option<String> {
     let value = match option {
+        "stops-leading" => return Some("OnStoppedLeading: func() { os.Exit(1) }".to_owned()),
         "ReleaseOnCancel" => options.flag(option).to_string(),
         _ => format!("{}*time.Millisecond", millis(options.span(option))),
     };
@@ -76,6 +83,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("renew-deadline", span_value(deadline)),
         ("renew", span_value(retry)),
         ("command-timeout", span_value(timeout)),
+        ("loss-notice", SettingValue::Flag(options.flag("stops-leading"))),
         ("release", SettingValue::Flag(options.flag("ReleaseOnCancel"))),
     ];
     Ok(MappedSettings { lock: "kubernetes", settings })

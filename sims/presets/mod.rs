@@ -8,7 +8,9 @@ mod client_go;
 mod consul_lock;
 mod curator_mutex;
 mod deployment;
+mod dynamodb_lock_client;
 mod etcd_mutex;
+mod lock_files;
 mod node_redlock;
 mod option;
 mod python_redis_lock;
@@ -27,6 +29,9 @@ pub const ALL: &[Preset] = &[
     etcd_mutex::PRESET,
     curator_mutex::PRESET,
     consul_lock::PRESET,
+    dynamodb_lock_client::PRESET,
+    lock_files::FILELOCK,
+    lock_files::GO_LOCKFILE,
     client_go::PRESET,
 ];
 

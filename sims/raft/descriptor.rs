@@ -36,6 +36,7 @@ fn features(settings: &Settings) -> Features {
         deadline: settings.lease_entries().is_none(),
         extend: true,
         service_level,
+        loss_notice: settings.renew.is_some() && settings.loss_notice,
         status: true,
         fair: settings.waiting == Waiting::Queue,
         reentrant: settings.reentrant,
@@ -68,5 +69,5 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
 
 fn service_level(settings: &Settings) -> Option<ServiceLevel> {
     let (recovery, settings) = (bounds(settings)?.hand_over, RaftSettings::of(settings));
-    Some(ServiceLevel::of_lease(settings.validity(), recovery))
+    Some(ServiceLevel { renewal: settings.renew, ..ServiceLevel::of_lease(settings.validity(), recovery) })
 }

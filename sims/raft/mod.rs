@@ -18,6 +18,7 @@ pub use lock::{RaftLock, RaftProof};
 pub use settings::RaftSettings;
 pub use table::LockTable;
 
+use crate::background_renewal::renewed;
 use crate::external;
 use crate::stores::log::{LogServer, SimMembers, members_of, properties};
 use fencepost_check::Property;
@@ -74,7 +75,10 @@ where
 
     fn lock(&self, client: ClientContext) -> Rc<dyn AnyLock> {
         let members = SimMembers::new(client.env.clone(), client.servers.clone());
-        ErasedLock::boxed((self.make)(client.env, members, RaftSettings::of_plan(&client.plan)))
+        let settings = RaftSettings::of_plan(&client.plan);
+        let (every, loss_notice) = (settings.renew, settings.loss_notice);
+        let lock = ErasedLock::boxed((self.make)(client.env.clone(), members, settings));
+        renewed(lock, client.env, every, loss_notice)
     }
 
     fn properties(&self) -> Vec<Box<dyn Property>> {

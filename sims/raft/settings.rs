@@ -36,6 +36,10 @@ settings! {
         lease_in: LeaseUnit = LeaseUnit::Time;
         /// with `lease-in = "entries"`: number of log entries after which a lease ends
         ttl_entries: u64 = 100, number(1, 1_000_000);
+        /// interval at which the lease is renewed in the background; `0s` for never
+        renew: Option<Span> = None, PART_OF_LEASE;
+        /// with `renew`: whether the owner stops its work when the lease is lost; otherwise it ignores that
+        loss_notice: bool = true;
         /// safety margin: how long before the end of the lease the owner has to stop
         reserve: Span = Span::ZERO, PART_OF_LEASE;
         /// clock drift that the lock allows for, in parts per million

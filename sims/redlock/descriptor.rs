@@ -8,14 +8,9 @@ use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Serv
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "redlock",
     about: "Redlock: the same key on a majority of independent Redis servers",
-    not_modelled: "what the model of one Redis leaves out; renewal in the background, which the page does not have",
+    not_modelled: "what the model of one Redis leaves out",
     libraries: |_| &["redsync", "node-redlock"],
-    features: |settings| Features {
-        deadline: true,
-        extend: true,
-        service_level: service_level(settings),
-        ..Features::default()
-    },
+    features,
     settings: RedlockSettings::SPECS,
     defects: RedlockDefect::SPECS,
     roles: &[("node", "one of the independent Redis processes that vote")],
@@ -28,6 +23,13 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     bounds,
     tolerances,
 };
+
+fn features(settings: &Settings) -> Features {
+    let service_level = service_level(settings);
+    let settings = RedlockSettings::of(settings);
+    let loss_notice = settings.renew.is_some() && settings.loss_notice;
+    Features { deadline: true, extend: true, service_level, loss_notice, ..Features::default() }
+}
 
 fn machines(settings: &Settings) -> Vec<MachineSpec> {
     let nodes = 1..=RedlockSettings::of(settings).nodes;
@@ -57,5 +59,5 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
 fn service_level(settings: &Settings) -> Option<ServiceLevel> {
     let settings = RedlockSettings::of(settings);
     let recovery = settings.longest_acquire() + settings.silence().unwrap_or_default();
-    Some(ServiceLevel::of_lease(settings.validity(), recovery))
+    Some(ServiceLevel { renewal: settings.renew, ..ServiceLevel::of_lease(settings.validity(), recovery) })
 }

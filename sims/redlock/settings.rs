@@ -40,6 +40,10 @@ settings! {
         ttl: Span = Span::from_secs(10), LEASE;
         /// time-out of one server; short compared with `ttl`, so that a dead server costs little time
         node_timeout: Span = Span::from_millis(50), TIMEOUT;
+        /// interval at which the lease is renewed in the background; `0s` for never
+        renew: Option<Span> = None, PART_OF_LEASE;
+        /// with `renew`: whether the owner stops its work when the lease is lost; otherwise it ignores that
+        loss_notice: bool = true;
         /// safety margin: how long before the end of the lease the owner has to stop
         reserve: Span = Span::ZERO, PART_OF_LEASE;
         /// clock drift between owner and servers that the deadline allows for, in parts per million

@@ -1,7 +1,7 @@
 //! Formulas for how much of each hazard the lock tolerates when nothing else goes wrong.
 
 use super::{NodePersistence, RedlockSettings};
-use crate::lease::LeaseTiming;
+use crate::lease::{LeaseTiming, Renewals};
 use fencepost_model::{Hazard, Span, Tolerance, ToleranceContext, ToleratedAmount};
 
 pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
@@ -9,8 +9,10 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let lease = LeaseTiming {
         ttl: Some(settings.ttl),
         validity: LeaseTiming::validity(around, Some(settings.validity())),
-        renewals: None,
-        has_expiry_timer: false,
+        renewals: settings
+            .renew
+            .map(|every| Renewals::plain(every, settings.node_timeout, around.retransmit)),
+        has_expiry_timer: settings.renew.is_some() && settings.loss_notice,
         is_told_late: false,
         acquire_timeout: settings.longest_acquire().min(settings.validity()),
         copy_timeout: settings.node_timeout,
@@ -22,7 +24,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
         retransmit: around.retransmit,
         has_single_clock: settings.nodes < 3,
         acquire_round_trips: settings.sequential_requests(),
-        renewal_round_trips: 1,
+        renewal_round_trips: settings.sequential_requests(),
         retry: settings.retry_max,
     };
     let mut stands = lease.tolerances();

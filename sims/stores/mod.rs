@@ -4,6 +4,8 @@
 pub mod consul;
 mod end_reason;
 pub mod etcd;
+pub mod files;
+pub(crate) mod items;
 pub mod kubernetes;
 pub mod kv;
 pub mod log;

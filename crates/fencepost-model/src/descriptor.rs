@@ -102,6 +102,8 @@ pub struct Features {
     pub fair: bool,
     /// An owner can acquire it again while it holds it.
     pub reentrant: bool,
+    /// It keeps nobody out, and leaves it to the resource to refuse conflicting updates.
+    pub optimistic: bool,
     /// Its servers exchange datagrams, which may be lost, duplicated or reordered.
     pub datagrams: bool,
 }

@@ -83,7 +83,11 @@ fn with_defaults(name: &str, system: &Descriptor) -> Variant {
         descriptor: *system,
         settings: Settings::defaults(system.settings),
         defects: Vec::new(),
-        gate: Gate::None,
+        gate: if (system.features)(&Settings::defaults(system.settings)).optimistic {
+            Gate::IfVersion
+        } else {
+            Gate::None
+        },
         commit: Commit::AtOnce,
         provider: None,
         preset: None,

@@ -45,6 +45,6 @@ pub use memory::RunAllocator;
 pub use network::{ConnectionId, LinkId, MessageLabel, ReplyTo};
 pub use run::{PROBE, RESOURCE, RunOptions, RunResult, run, run_on};
 pub use runtime::Runtime;
-pub use server::{DeathCause, Server, ServerContext, StartKind};
+pub use server::{DeathCause, Pid, Server, ServerContext, StartKind};
 pub use system::{ClientContext, NoProjection, Projection, SimSystem, TenureChange, WallClocks};
 pub use topology::{Topology, cast_of};

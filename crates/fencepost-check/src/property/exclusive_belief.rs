@@ -18,7 +18,7 @@ impl Property for ExclusiveBelief {
 
     /// For a semaphore, `capacity` takes its place.
     fn offered(&self, rules: &Rules, _: &Cast) -> bool {
-        rules.features.permits.is_none()
+        rules.features.permits.is_none() && !rules.features.optimistic
     }
 
     fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {

@@ -11,7 +11,7 @@
 //! Operations at the provider are judged separately.
 
 use super::{EventSource, Property};
-use crate::{Findings, LockState, Tenure};
+use crate::{Findings, LockState, Rules, Tenure};
 use fencepost_model::{
     Access, Cast, Event, EventKind, Evidence, Instant, LockId, Mode, OpTag, ResourceEvent, Site, Slot,
     TenureId, property_name,
@@ -43,6 +43,10 @@ struct Mark {
 impl Property for ExclusiveEffect {
     fn name(&self) -> &'static str {
         property_name::EXCLUSIVE_EFFECT
+    }
+
+    fn offered(&self, rules: &Rules, _: &Cast) -> bool {
+        !rules.features.optimistic
     }
 
     fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {

@@ -5,7 +5,7 @@
 //! right to the service itself.
 
 use super::{EventSource, Property, overlap};
-use crate::{Findings, LockState};
+use crate::{Findings, LockState, Rules};
 use fencepost_model::{Cast, Event, TenureId, property_name};
 
 /// No two conflicting grants stand at once.
@@ -15,6 +15,10 @@ pub struct ExclusiveGrant;
 impl Property for ExclusiveGrant {
     fn name(&self) -> &'static str {
         property_name::EXCLUSIVE_GRANT
+    }
+
+    fn offered(&self, rules: &Rules, _: &Cast) -> bool {
+        !rules.features.optimistic
     }
 
     fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {

@@ -163,7 +163,8 @@ fn death(limit: ToleratedAmount, measured: MeasuredTolerance, slack: u64) -> Agr
             limit if longest.saturating_add(slack) < limit => Agreement::TooWeak,
             _ => Agreement::Agree,
         },
-        (ToleratedAmount::Nothing, _) => Agreement::TooWeak,
+        // The lock becomes free, but taking it over is a race that needs several contenders.
+        (ToleratedAmount::Nothing, _) => Agreement::NotShown,
         _ => Agreement::TooStrong,
     }
 }

@@ -24,6 +24,9 @@ pub fn deployment(advice: &Advice) -> Vec<&'static str> {
         Some(SettingValue::Word(word)) => word != "aof-always" && word != "silent",
         _ => false,
     };
+    if variant.settings.get("mount").is_some() && !is_said("mount") {
+        return vec!["mount"];
+    }
     // If one answer shows that a failover loses locks, the others do not matter.
     let is_lost = has_replicas(variant) || is_said("persistence") && forgets("persistence");
     if is_lost || variant.settings.get("persistence").is_none() {

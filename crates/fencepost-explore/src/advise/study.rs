@@ -346,7 +346,11 @@ impl<'a> Study<'a> {
         let field = self.field(false)?;
         let (mut settings, mut later) = (field.variant.settings.clone(), Span::ZERO);
         let rarest = lease_of(self.variant()).map_or(Span::ZERO, |lease| Span(lease.0 / POLLS_PER_LEASE));
-        if let Some(retry) = span_of(self.variant(), "retry-max").filter(|retry| *retry < rarest) {
+        // The lock of a session may be free long before its lease ends.
+        let waits_for_lease = !(self.variant().descriptor.features)(&settings).keep_alive;
+        if let Some(retry) =
+            span_of(self.variant(), "retry-max").filter(|retry| waits_for_lease && *retry < rarest)
+        {
             later = rarest.saturating_sub(retry);
             settings.set("retry-min", SettingValue::Span(rarest));
             settings.set("retry-max", SettingValue::Span(rarest));

@@ -190,12 +190,12 @@ fn with_tokens(variant: &Variant) -> Option<Settings> {
     (variant.descriptor.features)(&settings).tokens.then_some(settings)
 }
 
-/// The lease for another lock: the present one, or at least twice the work if that lock does not
-/// renew it. `None` if the lock does not accept it.
+/// The lease for another lock: the present one, or at least twice the work, because it is not
+/// renewed. `None` if the lock does not accept it.
 fn lease(other: &Variant, like: &Variant, hold: Span) -> Option<Span> {
     let is_span = |kind: SettingKind| matches!(kind, SettingKind::Span { .. });
     let own = if has(like, "ttl", is_span) { like.settings.span("ttl") } else { Span::ZERO };
-    let least = if has(other, "renew", is_span) { own } else { own.max(hold.saturating_mul(2)) };
+    let least = own.max(hold.saturating_mul(2));
     let takes = |kind| matches!(kind, SettingKind::Span { min, max } if (min..=max).contains(&least));
     has(other, "ttl", takes).then_some(least)
 }

@@ -116,6 +116,7 @@ pub(super) fn questions(advice: &Advice, advised: &AdviceResult) -> Vec<Question
     let mut all: Vec<Question> = Vec::new();
     for key in deployment(advice) {
         all.push(match key {
+            "mount" => Question { key, example: "mount = \"local\"", why: "or \"nfs\", or \"nfs-nolock\"" },
             "replicas" => {
                 Question { key: "replicas", example: "replicas = 1", why: "how many replicas the store has" }
             }

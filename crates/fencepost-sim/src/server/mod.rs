@@ -1,6 +1,9 @@
 //! Servers: state machines that the simulator drives with messages and timers.
 
+mod kernel;
 mod resource;
+
+pub use kernel::Pid;
 
 pub(crate) use resource::{ResourceServer, label_of};
 

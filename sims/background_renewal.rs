@@ -1,0 +1,109 @@
+//! Adds renewal in the background to any lock that can be extended.
+
+use fencepost_lock::{
+    AcquireRequest, Acquired, AnyLock, AnyProof, Env, ErasedLock, Extended, Grant, Lease, Lock,
+    ReentryResult, Released, Status, TaskHandle, race,
+};
+use fencepost_model::Span;
+use fencepost_sim::{SimEnv, SimTask};
+use std::rc::Rc;
+use std::sync::Arc;
+
+/// Extends each tenure of `lock` at the interval `every`, until it is released or lost. With `loss_notice`,
+/// the owner is then told. Returns `lock` itself if there is no interval.
+pub(crate) fn renewed(
+    lock: Rc<dyn AnyLock>,
+    env: SimEnv,
+    every: Option<Span>,
+    loss_notice: bool,
+) -> Rc<dyn AnyLock> {
+    match every {
+        Some(every) => ErasedLock::boxed(RenewedLock { lock, env, every, loss_notice }),
+        None => lock,
+    }
+}
+
+#[derive(Clone)]
+struct RenewedLock {
+    lock: Rc<dyn AnyLock>,
+    env: SimEnv,
+    every: Span,
+    loss_notice: bool,
+}
+
+/// A task that ends when this is dropped.
+pub(crate) struct OwnedTask(pub SimTask);
+
+impl Drop for OwnedTask {
+    fn drop(&mut self) {
+        self.0.cancel();
+    }
+}
+
+/// Waits until the deadline of a lease passes without a renewal; for ever if it has none.
+pub(crate) async fn until_expired(env: &SimEnv, lease: &Lease) {
+    loop {
+        match lease.deadline() {
+            Some(deadline) if env.mono() >= deadline => return,
+            Some(deadline) => env.sleep_until(deadline).await,
+            None => std::future::pending().await,
+        }
+    }
+}
+
+impl RenewedLock {
+    async fn renew(self, proof: AnyProof, lease: Lease) {
+        let until_gone = async {
+            loop {
+                self.env.sleep(self.every).await;
+                match self.lock.extend(proof.clone()).await {
+                    // A belief that ended at its deadline never starts again.
+                    _ if lease.deadline().is_some_and(|deadline| self.env.mono() >= deadline) => return,
+                    Extended::Until(deadline) => lease.renew(deadline.max(lease.deadline())),
+                    Extended::NotHeld => return,
+                    Extended::Unreachable | Extended::Unknown => {}
+                }
+            }
+        };
+        race(until_expired(&self.env, &lease), until_gone).await;
+        if self.loss_notice {
+            lease.lose();
+        }
+    }
+}
+
+impl Lock for RenewedLock {
+    type Proof = (AnyProof, OwnedTask);
+
+    async fn acquire(&self, ask: AcquireRequest) -> Acquired<Self::Proof> {
+        match self.lock.acquire(ask).await {
+            Acquired::Granted(Grant { proof, lease, token, slot }) => {
+                let renewal = OwnedTask(self.env.spawn(self.clone().renew(proof.clone(), lease.clone())));
+                Acquired::Granted(Grant { proof: (proof, renewal), lease, token, slot })
+            }
+            Acquired::Refused(refusal) => Acquired::Refused(refusal),
+            Acquired::Unknown => Acquired::Unknown,
+        }
+    }
+
+    fn extend(&self, (proof, _): &Self::Proof) -> impl Future<Output = Extended> {
+        self.lock.extend(proof.clone())
+    }
+
+    fn enter(&self, (proof, _): &Self::Proof) -> impl Future<Output = ReentryResult> {
+        self.lock.enter(proof.clone())
+    }
+
+    fn leave(&self, (proof, _): &Self::Proof) -> impl Future<Output = ReentryResult> {
+        self.lock.leave(proof.clone())
+    }
+
+    fn release(&self, (proof, renewal): &Self::Proof) -> impl Future<Output = Released> {
+        renewal.0.cancel();
+        self.lock.release(proof.clone())
+    }
+
+    fn status(&self, name: Arc<str>, proof: Option<&Self::Proof>) -> impl Future<Output = Status> {
+        self.lock.status(name, proof.map(|(proof, _)| proof.clone()))
+    }
+}

@@ -1,0 +1,53 @@
+//! The data sheet of the lock: its features, settings, server and claims.
+
+use super::claims::claims;
+use super::tolerance::tolerances;
+use super::{CoordinatorDefect, CoordinatorSettings};
+use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span};
+
+pub const DESCRIPTOR: Descriptor = Descriptor {
+    name: "coordinator",
+    about: "a lease on one durable server with compare-and-swap; the revision of the write is the token",
+    not_modelled: "a standby that takes over, and a restore from a backup",
+    roles: &[("store", "the coordinator")],
+    machines: |_| vec![MachineSpec { name: "coordinator".to_owned(), role: "store" }],
+    rightful_ends: &[EndReason::Released],
+    features,
+    settings: CoordinatorSettings::SPECS,
+    defects: CoordinatorDefect::SPECS,
+    claims,
+    bounds,
+    tolerances,
+    ..Descriptor::EMPTY
+};
+
+fn features(settings: &Settings) -> Features {
+    let service_level = service_level(settings);
+    let settings = CoordinatorSettings::of(settings);
+    let loss_notice = settings.renew.is_some() && settings.loss_notice;
+    Features {
+        tokens: true,
+        deadline: true,
+        extend: true,
+        status: true,
+        service_level,
+        loss_notice,
+        ..Features::default()
+    }
+}
+
+fn bounds(settings: &Settings) -> Option<Bounds> {
+    let settings = CoordinatorSettings::of(settings);
+    let hand_over = (settings.poll().1 + settings.command_timeout).saturating_mul(2) + Span::from_secs(1);
+    // A delayed extension may start the lease again.
+    let run_out = (settings.ttl + settings.ttl.millionths(10_000)).saturating_mul(2) + hand_over;
+    Some(Bounds { hand_over, dead_holder: run_out, orphan: run_out })
+}
+
+fn service_level(settings: &Settings) -> Option<ServiceLevel> {
+    let settings = CoordinatorSettings::of(settings);
+    Some(ServiceLevel {
+        renewal: settings.renew,
+        ..ServiceLevel::of_lease(settings.validity(), settings.command_timeout)
+    })
+}

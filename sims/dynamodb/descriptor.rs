@@ -1,0 +1,36 @@
+//! The data sheet of the lock: its features, settings, server and claims.
+
+use super::claims::claims;
+use super::tolerance::tolerances;
+use super::{DynamoDbDefect, DynamoDbSettings};
+use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Settings, Span};
+
+pub const DESCRIPTOR: Descriptor = Descriptor {
+    name: "dynamodb",
+    about: "the DynamoDB lock client: the holder keeps changing the random version of an item; there are no tokens",
+    not_modelled: "the replicas inside DynamoDB, throttling, global tables, and the retries of the AWS SDK",
+    libraries: |_| &["the DynamoDB lock client of AWS Labs"],
+    roles: &[("store", "the DynamoDB service")],
+    machines: |_| vec![MachineSpec { name: "dynamodb".to_owned(), role: "store" }],
+    rightful_ends: &[EndReason::Released],
+    features,
+    settings: DynamoDbSettings::SPECS,
+    defects: DynamoDbDefect::SPECS,
+    claims,
+    bounds,
+    tolerances,
+    ..Descriptor::EMPTY
+};
+
+fn features(settings: &Settings) -> Features {
+    let loss_notice = DynamoDbSettings::of(settings).loss_notice;
+    Features { deadline: true, extend: true, status: true, loss_notice, ..Features::default() }
+}
+
+fn bounds(settings: &Settings) -> Option<Bounds> {
+    let settings = DynamoDbSettings::of(settings);
+    let hand_over = (settings.poll().1 + settings.command_timeout).saturating_mul(2) + Span::from_secs(1);
+    // A delayed heartbeat may change the version once more.
+    let run_out = (settings.takeover_wait() + settings.ttl.millionths(10_000) + hand_over).saturating_mul(2);
+    Some(Bounds { hand_over, dead_holder: run_out, orphan: run_out })
+}

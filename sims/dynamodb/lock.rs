@@ -1,0 +1,144 @@
+//! Acquire, extend, release and status of the DynamoDB lock client.
+
+use super::lock_item::{LockItem, new_version};
+use super::{DynamoDbDefect, DynamoDbSettings};
+use crate::background_renewal::{OwnedTask, until_expired};
+use crate::polling::pause_before_retry;
+use crate::stores::Purpose;
+use crate::stores::items::{Expected, Items, Swap};
+use fencepost_lock::{
+    AcquireRequest, Acquired, Env, Extended, Grant, Lock, Notify, Released, Reply, Status, TaskHandle,
+};
+use fencepost_model::{Mono, Refusal};
+use fencepost_sim::{ClientContext, SimEnv};
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::Arc;
+
+/// `AmazonDynamoDBLockClient`. The table knows no time: each client counts leases on its own clock.
+pub(super) struct DynamoDbLock {
+    env: SimEnv,
+    items: Items,
+    settings: DynamoDbSettings,
+    /// Whether the program notices that a grant has expired on its way. The library returns it anyway.
+    checks_expiry: bool,
+    /// For each lock: the version that was seen last, and when it was first seen.
+    observed: RefCell<BTreeMap<Arc<str>, (u64, Mono)>>,
+}
+
+pub(super) struct DynamoDbProof {
+    item: Rc<LockItem>,
+    /// The heartbeats and the session monitor.
+    tasks: Vec<OwnedTask>,
+}
+
+impl DynamoDbLock {
+    pub fn new(client: &ClientContext) -> DynamoDbLock {
+        let settings = DynamoDbSettings::of_plan(&client.plan);
+        let (env, items) = (client.env.clone(), Items::new(client, settings.command_timeout));
+        let checks_expiry = settings.loss_notice || client.plan.workload.obeys_deadline;
+        DynamoDbLock { env, items, settings, checks_expiry, observed: RefCell::default() }
+    }
+
+    /// Reads the item. Returns the condition under which it may be written; `None` if it may not.
+    async fn look(&self, key: &Arc<str>) -> Option<Expected> {
+        let asked = self.env.mono();
+        let Reply::Done(found) = self.items.read(Purpose::Acquire, key).await else { return None };
+        let Some(version) = found else { return Some(Expected::Absent) };
+        let (now, mut observed) = (self.env.mono(), self.observed.borrow_mut());
+        if let Some((_, since)) = observed.get(key).filter(|(known, _)| *known == version) {
+            return (now > *since + self.settings.takeover_wait()).then_some(Expected::Value(version));
+        }
+        let since = if self.settings.has(DynamoDbDefect::LookupTimeBeforeRead) { asked } else { now };
+        observed.insert(key.clone(), (version, since));
+        None
+    }
+
+    fn grant(&self, key: Arc<str>, version: u64, deadline: Mono) -> Grant<DynamoDbProof> {
+        let item = Rc::new(LockItem {
+            env: self.env.clone(),
+            items: self.items.clone(),
+            key,
+            validity: self.settings.validity(),
+            version: Cell::new(version),
+            is_in_doubt: Cell::new(false),
+            is_busy: Cell::new(false),
+            idle: Notify::new(),
+        });
+        let mut grant = Grant::until(deadline, DynamoDbProof { item: item.clone(), tasks: Vec::new() });
+        if let Some(period) = self.settings.renew {
+            let lease = grant.lease.clone();
+            let heartbeats = async move { item.keep_beating(period, &lease).await };
+            grant.proof.tasks.push(OwnedTask(self.env.spawn(heartbeats)));
+        }
+        if self.settings.loss_notice {
+            let (env, lease) = (self.env.clone(), grant.lease.clone());
+            grant.proof.tasks.push(OwnedTask(self.env.spawn(async move {
+                until_expired(&env, &lease).await;
+                lease.lose();
+            })));
+        }
+        grant
+    }
+}
+
+impl Lock for DynamoDbLock {
+    type Proof = DynamoDbProof;
+
+    async fn acquire(&self, ask: AcquireRequest) -> Acquired<DynamoDbProof> {
+        if self.settings.has(DynamoDbDefect::PassiveNeverTakesOver) {
+            self.observed.borrow_mut().remove(&ask.name);
+        }
+        loop {
+            if let Some(expected) = self.look(&ask.name).await {
+                let (version, deadline) =
+                    (new_version(&self.env), self.env.mono() + self.settings.validity());
+                let swap = Swap { expected, value: Some(version), lives: None };
+                match self.items.swap(Purpose::Acquire, &ask.name, swap).await {
+                    Reply::Done(Some(_)) if !self.checks_expiry || self.env.mono() < deadline => {
+                        return Acquired::Granted(self.grant(ask.name, version, deadline));
+                    }
+                    // Nothing is undone. Everybody has to wait for the lease, this client included.
+                    Reply::Done(Some(_)) | Reply::Unknown => return Acquired::Unknown,
+                    Reply::Done(None) | Reply::Refused => {}
+                }
+            }
+            if !pause_before_retry(&self.env, self.settings.poll(), ask.wait_until).await {
+                return Acquired::Refused(Refusal::TimedOut);
+            }
+        }
+    }
+
+    async fn extend(&self, proof: &DynamoDbProof) -> Extended {
+        proof.item.heartbeat().await
+    }
+
+    async fn release(&self, proof: &DynamoDbProof) -> Released {
+        let turn = proof.item.turn().await;
+        proof.tasks.iter().for_each(|task| task.0.cancel());
+        match proof.item.replace(turn, Purpose::Release, None).await {
+            Reply::Done(true) => Released::Released,
+            Reply::Done(false) => Released::NotHeld,
+            Reply::Refused => Released::Unreachable,
+            Reply::Unknown => Released::Unknown,
+        }
+    }
+
+    async fn status(&self, name: Arc<str>, proof: Option<&DynamoDbProof>) -> Status {
+        let own = || proof.map(|proof| proof.item.version.get());
+        let before = own();
+        let Reply::Done(found) = self.items.read(Purpose::Status, &name).await else {
+            return Status::Unknown;
+        };
+        match found {
+            None => Status::Free,
+            _ if found == before || found == own() => Status::Held { by_me: true },
+            // It may be the version of one of our own heartbeats.
+            _ if before != own() || proof.is_some_and(|proof| proof.item.is_in_doubt.get()) => {
+                Status::Unknown
+            }
+            _ => Status::Held { by_me: false },
+        }
+    }
+}

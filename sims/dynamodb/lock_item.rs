@@ -1,0 +1,95 @@
+//! The holder's copy of its item, and the heartbeats that change it.
+
+use crate::stores::Purpose;
+use crate::stores::items::{Expected, Items, Swap};
+use fencepost_lock::{Env, Extended, Lease, Notify, Reply};
+use fencepost_model::Span;
+use fencepost_sim::SimEnv;
+use std::cell::Cell;
+use std::sync::Arc;
+
+/// Every write of the holder is conditional on the last version that it knows of.
+pub(super) struct LockItem {
+    pub env: SimEnv,
+    pub items: Items,
+    pub key: Arc<str>,
+    pub validity: Span,
+    pub version: Cell<u64>,
+    /// Whether a write without an answer may have changed the version.
+    pub is_in_doubt: Cell<bool>,
+    pub is_busy: Cell<bool>,
+    pub idle: Notify,
+}
+
+/// The right to send a request about the item. A second one at the same time would name an old version.
+pub(super) struct Turn<'a>(&'a LockItem);
+
+impl Drop for Turn<'_> {
+    fn drop(&mut self) {
+        self.0.is_busy.set(false);
+        self.0.idle.notify_all();
+    }
+}
+
+/// Draws a record version number. It is never 0, which stands for a row without a holder.
+pub(super) fn new_version(env: &SimEnv) -> u64 {
+    env.random() | 1
+}
+
+impl LockItem {
+    pub async fn turn(&self) -> Turn<'_> {
+        while self.is_busy.replace(true) {
+            self.idle.notified().await;
+        }
+        Turn(self)
+    }
+
+    /// Writes another version, or deletes the item. Returns whether the item was still the holder's.
+    pub async fn replace(&self, _turn: Turn<'_>, purpose: Purpose, value: Option<u64>) -> Reply<bool> {
+        let swap = Swap { expected: Expected::Value(self.version.get()), value, lives: None };
+        let was_in_doubt = self.is_in_doubt.replace(true);
+        match self.items.swap(purpose, &self.key, swap).await {
+            Reply::Done(Some(_)) => {
+                self.version.set(value.unwrap_or_default());
+                self.is_in_doubt.set(false);
+                Reply::Done(true)
+            }
+            Reply::Done(None) if was_in_doubt => Reply::Unknown,
+            reply => {
+                self.is_in_doubt.set(was_in_doubt || reply == Reply::Unknown);
+                reply.map(|_| false)
+            }
+        }
+    }
+
+    pub async fn heartbeat(&self) -> Extended {
+        let turn = self.turn().await;
+        let deadline = self.env.mono() + self.validity;
+        match self.replace(turn, Purpose::Extend, Some(new_version(&self.env))).await {
+            Reply::Done(true) => Extended::Until(Some(deadline)),
+            Reply::Done(false) => Extended::NotHeld,
+            Reply::Refused => Extended::Unreachable,
+            Reply::Unknown => Extended::Unknown,
+        }
+    }
+
+    /// Sends heartbeats at a fixed rate until the lease has run out or is lost. The owner is not told.
+    pub async fn keep_beating(&self, period: Span, lease: &Lease) {
+        let mut last = self.env.mono();
+        loop {
+            self.env.sleep_until(last + period).await;
+            last = self.env.mono();
+            if Some(last) >= lease.deadline() {
+                return;
+            }
+            match self.heartbeat().await {
+                // A belief that ended at its deadline never starts again.
+                Extended::Until(deadline) if Some(self.env.mono()) < lease.deadline() => {
+                    lease.renew(deadline)
+                }
+                Extended::Until(_) | Extended::NotHeld => return,
+                Extended::Unreachable | Extended::Unknown => {}
+            }
+        }
+    }
+}

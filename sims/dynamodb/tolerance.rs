@@ -1,0 +1,60 @@
+//! Formulas for how much of each hazard the lock tolerates when nothing else goes wrong.
+
+use super::DynamoDbSettings;
+use crate::lease::{LeaseTiming, Renewals, transmissions};
+use fencepost_model::{Hazard, Quantity, Span, Tolerance, ToleranceContext, ToleratedAmount};
+
+pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
+    let settings = DynamoDbSettings::of(around.context.settings);
+    let (poll, timeout) = (settings.poll().1, settings.command_timeout);
+    let up_to = |span| ToleratedAmount::UpTo(Quantity::Span(span));
+    let answered = transmissions(around.retransmit).take_while(|after| *after < timeout).last();
+    let answered = up_to(answered.unwrap_or_default().saturating_sub(around.round_trip));
+    let mut tolerances = timing(&settings, around).tolerances_without_wall_clocks();
+    for tolerance in tolerances.iter_mut().filter(|it| it.limit != ToleratedAmount::Everything) {
+        tolerance.uncounted += poll + settings.takeover_wait().saturating_sub(settings.validity());
+        (tolerance.limit, tolerance.arithmetic) = match tolerance.hazard {
+            Hazard::LostReply => (
+                ToleratedAmount::UpTo(Quantity::Times(0)),
+                "the holder misses the new version of its item, so all later heartbeats fail".to_owned(),
+            ),
+            Hazard::Unreachable if answered < tolerance.limit => (
+                answered,
+                format!("if a heartbeat is not answered within {timeout}, all later ones may fail"),
+            ),
+            Hazard::Death => {
+                let late =
+                    (poll + around.round_trip.saturating_mul(3)).saturating_mul(2) + Span::from_millis(50);
+                tolerance.uncounted = late;
+                let arithmetic = format!("ttl {} + two polls after {poll} each", settings.ttl);
+                (up_to(settings.takeover_wait() + late), arithmetic)
+            }
+            _ => continue,
+        };
+    }
+    tolerances
+}
+
+fn timing(settings: &DynamoDbSettings, around: &ToleranceContext<'_>) -> LeaseTiming {
+    let stops = settings.loss_notice || around.context.workload.obeys_deadline;
+    LeaseTiming {
+        ttl: Some(settings.ttl),
+        validity: stops.then(|| settings.validity()),
+        renewals: settings
+            .renew
+            .map(|every| Renewals::plain(every, settings.command_timeout, around.retransmit)),
+        has_expiry_timer: settings.loss_notice,
+        is_told_late: false,
+        acquire_timeout: settings.command_timeout,
+        copy_timeout: settings.command_timeout,
+        copy_pauses: Vec::new(),
+        cleans_up: false,
+        hold: around.context.workload.hold.max(),
+        round_trip: around.round_trip,
+        retransmit: around.retransmit,
+        has_single_clock: true,
+        acquire_round_trips: 2,
+        renewal_round_trips: 1,
+        retry: settings.poll().1,
+    }
+}

@@ -1,0 +1,45 @@
+//! The data sheet of the lock: its features, settings, server and claims.
+
+use super::claims::claims;
+use super::settings::FileMethod;
+use super::tolerance::tolerances;
+use super::{FileDefect, FileSettings};
+use crate::stores::files::{Mount, RESEND_AFTER};
+use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Settings, Span};
+
+pub const DESCRIPTOR: Descriptor = Descriptor {
+    name: "file",
+    about: "a lock file: locked with `flock`, or created with `O_EXCL` and a process number; local or on NFS",
+    not_modelled: "caches of NFS clients, process numbers that are used again, and descriptors that children inherit",
+    roles: &[("store", "the NFS server"), ("kernel", "the kernel that all clients of a local file share")],
+    machines,
+    rightful_ends: &[EndReason::Released, EndReason::SessionEnded],
+    features,
+    settings: FileSettings::SPECS,
+    defects: FileDefect::SPECS,
+    claims,
+    bounds,
+    tolerances,
+    ..Descriptor::EMPTY
+};
+
+fn features(_: &Settings) -> Features {
+    Features { keep_alive: true, ..Features::default() }
+}
+
+/// A local kernel has a role of its own, so that faults of servers do not hit it.
+fn machines(settings: &Settings) -> Vec<MachineSpec> {
+    let is_local = FileSettings::of(settings).mount == Mount::Local;
+    let (name, role) = if is_local { ("kernel", "kernel") } else { ("nfs", "store") };
+    vec![MachineSpec { name: name.to_owned(), role }]
+}
+
+fn bounds(settings: &Settings) -> Option<Bounds> {
+    let settings = FileSettings::of(settings);
+    let lease =
+        if settings.has_lease() { settings.ttl + settings.ttl.millionths(10_000) } else { Span::ZERO };
+    let orphan = (settings.poll().1 + RESEND_AFTER).saturating_mul(3);
+    let bounds =
+        Bounds { hand_over: orphan + lease, dead_holder: orphan + lease + settings.close_after, orphan };
+    (settings.method != FileMethod::Exclusive).then_some(bounds)
+}

@@ -1,0 +1,82 @@
+//! Derives tenures from rows that each name one holder.
+
+use crate::stores::classify_end;
+use crate::stores::log::{FirstReports, ReportedRow};
+use fencepost_model::{
+    Cast, EndReason, LockId, Mode, OpTag, RowChange, Slot, Span, StoreEvent, StoreValue, Token,
+};
+use fencepost_sim::{Projection, TenureChange, WallClocks};
+use std::sync::Arc;
+
+/// Reads a row as a tenure of the acquire that wrote it. The key is the name of the lock, up to a `#`.
+/// A value that is a number is the fencing token; an opaque 0 names nobody.
+pub(crate) struct HolderRows {
+    locks: Vec<Arc<str>>,
+    holders: Vec<(String, OpTag)>,
+    /// `None` if there is only one server.
+    reports: Option<FirstReports>,
+    /// The time that each write promises, if contenders decide when a lease is over. `None` if the store does.
+    observed_lease: Option<Span>,
+}
+
+impl HolderRows {
+    pub fn on_one_server(cast: &Cast, observed_lease: Option<Span>) -> HolderRows {
+        let locks = cast.locks.iter().map(|lock| lock.name.clone()).collect();
+        HolderRows { locks, holders: Vec::new(), reports: None, observed_lease }
+    }
+
+    pub fn on_a_log(cast: &Cast, observed_lease: Span) -> HolderRows {
+        let reports = Some(FirstReports::new(cast));
+        HolderRows { reports, ..HolderRows::on_one_server(cast, Some(observed_lease)) }
+    }
+
+    fn changed(&mut self, row: &ReportedRow<'_>, lock: LockId, changes: &mut Vec<TenureChange>) {
+        let (value, lives) = match row.change {
+            RowChange::Attempted => return,
+            RowChange::Removed { reason } => return self.end(row, reason, changes),
+            RowChange::Created { value, lives } | RowChange::Changed { value, lives } => (value, lives),
+        };
+        let Some(created_by) = row.by else { return };
+        let (node, promised) = (row.node, self.observed_lease.or(lives));
+        let token = match value {
+            StoreValue::Opaque(0) => return self.end(row, EndReason::Deleted, changes),
+            StoreValue::Opaque(_) => None,
+            StoreValue::Integer(token) => Some(Token(token as u64)),
+        };
+        if self.holders.iter().any(|(key, holder)| *holder == created_by && key == row.key) {
+            return changes.push(TenureChange::Extended { node, created_by, promised });
+        }
+        // If a contender takes an observed lease over too soon, its promise still stands.
+        self.end(row, self.observed_lease.map_or(EndReason::Overwritten, |_| EndReason::Expired), changes);
+        self.holders.push((row.key.to_owned(), created_by));
+        let (slot, mode) = (Slot(0), Mode::Exclusive);
+        changes.push(TenureChange::Granted { node, created_by, lock, slot, mode, promised, token });
+    }
+
+    fn end(&mut self, row: &ReportedRow<'_>, reason: EndReason, changes: &mut Vec<TenureChange>) {
+        if let Some(place) = self.holders.iter().position(|(key, _)| key == row.key) {
+            let (_, created_by) = self.holders.swap_remove(place);
+            let reason = classify_end(reason, row.by, created_by);
+            changes.push(TenureChange::Gone { node: row.node, created_by, reason });
+        }
+    }
+}
+
+impl Projection for HolderRows {
+    fn project(&mut self, event: &StoreEvent, _wall: &WallClocks<'_>, changes: &mut Vec<TenureChange>) {
+        let row = match (&mut self.reports, event) {
+            (Some(reports), _) => reports.row(event),
+            (None, StoreEvent::Row { node, key, change, tag, .. }) => Some(ReportedRow {
+                node: *node,
+                key,
+                change: *change,
+                by: tag.as_ref().map(OpTag::of_attempt),
+            }),
+            (None, _) => None,
+        };
+        let Some(row) = row else { return };
+        if let Some(lock) = self.locks.iter().position(|name| row.key.split('#').next() == Some(name)) {
+            self.changed(&row, LockId(lock as u16), changes);
+        }
+    }
+}

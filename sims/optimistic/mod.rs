@@ -1,0 +1,29 @@
+//! Optimistic concurrency: no lock, and a resource that refuses updates of an old version.
+
+use crate::owner_claims::{always, of_owners};
+use crate::trivial::NoLock;
+use fencepost_model::property_name::{PROGRESS, WELL_BEHAVED};
+use fencepost_model::{Bounds, Claim, ClaimContext, Descriptor, Features, Span};
+use fencepost_sim::SimSystem;
+
+/// Nobody waits for anybody, so any limit will do.
+const AT_ONCE: Span = Span::from_secs(1);
+
+pub const DESCRIPTOR: Descriptor = Descriptor {
+    name: "optimistic",
+    about: "no lock: everybody works at once, and the resource refuses an update if the version has changed",
+    not_modelled: "back-off after a conflict, and updates of several rows",
+    features: |_| Features { optimistic: true, ..Features::default() },
+    claims,
+    bounds: |_| Some(Bounds { hand_over: AT_ONCE, dead_holder: AT_ONCE, orphan: AT_ONCE }),
+    ..Descriptor::EMPTY
+};
+
+/// The code of the lock `none`, with the data sheet of optimistic concurrency.
+pub fn shipped() -> impl SimSystem {
+    NoLock.with_descriptor(|_| DESCRIPTOR)
+}
+
+fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
+    [of_owners(&[], context.gate), vec![always(PROGRESS), always(WELL_BEHAVED)]].concat()
+}

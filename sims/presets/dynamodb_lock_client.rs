@@ -1,0 +1,111 @@
+//! `AmazonDynamoDBLockClient` of AWS Labs.
+
+use super::option::{NO_TIMEOUT, flag, millis, misfit, span_value, time, time_if_set, unset, yes};
+use fencepost_model::{MappedSettings, OptionConflict, Preset, SettingValue, Settings, Span};
+
+const BACKGROUND: &str = "createHeartbeatBackgroundThread";
+const SAFE_TIME: &str = "safeTimeWithoutHeartbeat";
+
+pub(super) const PRESET: Preset = Preset {
+    name: "dynamodb-lock-client",
+    about: "the DynamoDB lock client of AWS Labs; by default a lease of 20 s with a heartbeat every 5 s",
+    follows: "amazon-dynamodb-lock-client at 601eab1, after 1.4.0: AmazonDynamoDBLockClient.java and its options \
+              (github.com/awslabs/amazon-dynamodb-lock-client)",
+    options: &[
+        time(
+            "leaseDuration",
+            || span_value(Span::from_secs(20)),
+            "time without a heartbeat after which somebody else takes over",
+            "ttl = leaseDuration; drift-allowance = 0",
+        ),
+        time(
+            "heartbeatPeriod",
+            || span_value(Span::from_secs(5)),
+            "interval between two heartbeats",
+            "renew = heartbeatPeriod",
+        ),
+        flag(BACKGROUND, yes, "whether a thread sends the heartbeats", "false: renew = 0s"),
+        time(
+            "refreshPeriod",
+            || span_value(Span::from_secs(1)),
+            "pause between two attempts to get the lock",
+            "retry-min = retry-max = refreshPeriod",
+        ),
+        time(
+            SAFE_TIME,
+            unset,
+            "of `withSessionMonitor`, whose callback has to stop your work; `0s`, the default, for no monitor",
+            "loss-notice = true; reserve = leaseDuration − safeTimeWithoutHeartbeat",
+        ),
+        time(
+            "socketTimeout",
+            || span_value(Span::from_secs(30)),
+            "how long the HTTP client of the AWS SDK waits for an answer",
+            "command-timeout = socketTimeout; 0s: an hour",
+        ),
+    ],
+    older_defaults: &[],
+    convert,
+    code,
+    for_long_work: "keep `createHeartbeatBackgroundThread` on",
+    warnings,
+    not_modelled: &[
+        "the AWS SDK sends a failed request again; that cannot help a heartbeat whose answer was lost",
+        "`acquireLock` waits for at least one lease; the model waits as long as the scenario says, and remembers \
+         versions from call to call, as with `shouldSkipBlockingWait`",
+        "one thread sends the heartbeats of all locks, so a slow one delays the others",
+        "`holdLockOnServiceUnavailable`, which gives up mutual exclusion on purpose",
+    ],
+};
+
+fn code(options: &Settings, option: &str) -> Option<String> {
+    if option == BACKGROUND {
+        return Some(format!(".withCreateHeartbeatBackgroundThread({})", options.flag(option)));
+    }
+    let of = |option| millis(options.span(option));
+    let call = match option {
+        // One unit applies to both.
+        "leaseDuration" | "heartbeatPeriod" => {
+            format!(
+                ".withLeaseDuration({}L).withHeartbeatPeriod({}L)",
+                of("leaseDuration"),
+                of("heartbeatPeriod")
+            )
+        }
+        "refreshPeriod" => format!(".withRefreshPeriod({}L)", of(option)),
+        SAFE_TIME => format!(".withSessionMonitor({}L, Optional.of(stopWork))", of(option)),
+        _ => return Some(format!(".socketTimeout(Duration.ofMillis({}))", of(option))),
+    };
+    Some(format!(".withTimeUnit(MILLISECONDS){call}"))
+}
+
+fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
+    let at_least_1ms = |option| options.span(option).max(Span::from_millis(1));
+    let [lease, period, poll] = ["leaseDuration", "heartbeatPeriod", "refreshPeriod"].map(at_least_1ms);
+    if options.flag(BACKGROUND) && lease < period.saturating_mul(2) {
+        let why = "it must be at least twice `heartbeatPeriod`, as the library demands";
+        return Err(misfit("leaseDuration", why, "raise it, or lower `heartbeatPeriod`"));
+    }
+    let safe = time_if_set(options, SAFE_TIME);
+    if safe.is_some_and(|safe| safe <= period || safe >= lease) {
+        let why = "it must lie between `heartbeatPeriod` and `leaseDuration`, as the library demands";
+        return Err(misfit(SAFE_TIME, why, format!("write a time between {period} and {lease}")));
+    }
+    let timeout = time_if_set(options, "socketTimeout").map_or(NO_TIMEOUT, |_| at_least_1ms("socketTimeout"));
+    let settings = vec![
+        ("ttl", span_value(lease)),
+        ("renew", if options.flag(BACKGROUND) { span_value(period) } else { unset() }),
+        ("loss-notice", SettingValue::Flag(safe.is_some())),
+        ("reserve", span_value(lease.saturating_sub(safe.unwrap_or(lease)))),
+        ("drift-allowance", SettingValue::Number(0)),
+        ("command-timeout", span_value(timeout.min(NO_TIMEOUT))),
+        ("retry-min", span_value(poll.min(NO_TIMEOUT))),
+        ("retry-max", span_value(poll.min(NO_TIMEOUT))),
+    ];
+    Ok(MappedSettings { lock: "dynamodb", settings })
+}
+
+fn warnings(options: &Settings) -> Vec<String> {
+    let silent = "failed heartbeats are only logged: stop your work in the callback of `withSessionMonitor`";
+    time_if_set(options, SAFE_TIME).map_or_else(|| vec![silent.to_owned()], |_| Vec::new())
+}

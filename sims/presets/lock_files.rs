@@ -1,0 +1,76 @@
+//! Lock files: `FileLock` of Python's filelock, and `Lockfile` of nightlyone/lockfile for Go.
+
+use super::option::{NO_TIMEOUT, seconds, span_value, time, word};
+use crate::declare::SettingType;
+use crate::stores::files::Mount;
+use fencepost_model::{MappedSettings, Preset, PresetOption, SettingSpec, Settings, Span};
+
+const MOUNT: PresetOption = PresetOption {
+    spec: SettingSpec {
+        name: "mount",
+        kind: Mount::KIND,
+        default: || word("local"),
+        about: "not an option of the library: where the file is",
+    },
+    mapped_to: "mount",
+};
+
+pub(super) const FILELOCK: Preset = Preset {
+    name: "filelock",
+    about: "`FileLock` of Python's filelock on Unix: `flock` on a file that is never deleted",
+    follows: "filelock 4.7: `UnixFileLock` (github.com/tox-dev/filelock)",
+    options: &[
+        MOUNT,
+        time(
+            "poll_interval",
+            || span_value(Span::from_millis(50)),
+            "pause between two attempts to get the lock, in seconds",
+            "retry-min = retry-max = poll_interval",
+        ),
+    ],
+    older_defaults: &[],
+    convert: |options| {
+        let mut mapped = mounted("flock", options);
+        let poll = options.span("poll_interval").clamp(Span::from_millis(1), NO_TIMEOUT);
+        mapped.settings.extend(["retry-min", "retry-max"].map(|name| (name, span_value(poll))));
+        Ok(mapped)
+    },
+    code: |options, option| {
+        (option == "poll_interval")
+            .then(|| format!("lock.acquire(poll_interval={})", seconds(options.span(option))))
+    },
+    for_long_work: "the lock lasts as long as the process runs",
+    warnings: |options| {
+        let warning =
+            "if the holder's machine dies, NFS keeps the lock for its lease time (`ttl`, 90 s on Linux)";
+        if options.word("mount") == "nfs" { vec![warning.to_owned()] } else { Vec::new() }
+    },
+    not_modelled: &["the fallback to `SoftFileLock` on file systems without `flock`", "Windows"],
+};
+
+pub(super) const GO_LOCKFILE: Preset = Preset {
+    name: "go-lockfile",
+    about: "nightlyone/lockfile for Go: a file with a process number, which others delete if that process is gone",
+    follows: "lockfile.go at 176a3b7 (github.com/nightlyone/lockfile)",
+    options: &[MOUNT],
+    convert: |options| Ok(mounted("pid", options)),
+    warnings: |_| {
+        vec![
+            "after a crash, two processes may both delete the stale file and get the lock: use `flock`"
+                .to_owned(),
+        ]
+    },
+    not_modelled: &[
+        "`TryLock` makes one attempt; the model polls, as callers have to",
+        "it creates the file with `link`, which has the same effect as `O_EXCL`",
+        "a process number that is used again keeps the lock taken (nightlyone/lockfile#25)",
+    ],
+    ..FILELOCK
+};
+
+fn mounted(method: &str, options: &Settings) -> MappedSettings {
+    MappedSettings {
+        lock: "file",
+        settings: vec![("method", word(method)), ("mount", word(options.word("mount")))],
+    }
+}

@@ -1,0 +1,9 @@
+//! A file system, as far as lock files need it: on one machine, or on an NFS server.
+
+mod flocks;
+mod port;
+mod server;
+
+pub(crate) use port::{CallResult, FileCall, FileHandle, RESEND_AFTER};
+pub use server::Mount;
+pub(crate) use server::{FileServer, FileSystemRules};

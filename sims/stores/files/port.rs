@@ -1,0 +1,82 @@
+//! The system calls on a lock file, and the port through which a lock makes them.
+
+use crate::stores::Purpose;
+use fencepost_lock::{Env, Reply};
+use fencepost_model::{ProcessId, Span};
+use fencepost_sim::{Pid, SimEnv};
+use std::cell::Cell;
+use std::sync::Arc;
+
+/// The time after which a call without an answer is sent again.
+pub(crate) const RESEND_AFTER: Span = Span::from_secs(1);
+
+#[derive(Clone, Copy)]
+pub(crate) enum FileCall {
+    /// `open` with `O_CREAT`.
+    Open,
+    /// `flock` with `LOCK_EX | LOCK_NB`, on the file that was opened.
+    Flock,
+    /// `close`. The result says whether it gave up a lock.
+    Close,
+    /// `open` with `O_CREAT | O_EXCL`, and a `write` of the process number.
+    CreateExclusive,
+    /// Reads the process number in the file.
+    Read,
+    /// `kill` with the signal 0: whether the caller's machine has this process.
+    Signal(Pid),
+    Unlink,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum CallResult {
+    Done,
+    Failed,
+    /// The process that created the file, and whether it did so through the caller's handle.
+    Creator {
+        pid: Pid,
+        is_caller: bool,
+    },
+}
+
+#[derive(Clone)]
+pub(super) struct FileRequest {
+    pub pid: Pid,
+    pub path: Arc<str>,
+    pub handle: u64,
+    /// Counts the calls of the handle, so that each takes effect once and in order.
+    pub sequence: u64,
+    pub call: FileCall,
+}
+
+/// The use of one path by one thread, with at most one open descriptor.
+pub(crate) struct FileHandle {
+    env: SimEnv,
+    server: ProcessId,
+    path: Arc<str>,
+    number: u64,
+    calls: Cell<u64>,
+}
+
+impl FileHandle {
+    pub fn new(env: &SimEnv, server: ProcessId, path: Arc<str>) -> FileHandle {
+        FileHandle { env: env.clone(), server, path, number: env.random(), calls: Cell::new(0) }
+    }
+
+    /// Makes a system call. It blocks until it has an answer, as on a hard mount.
+    pub async fn call(&self, purpose: Purpose, call: FileCall) -> CallResult {
+        let (env, sequence) = (&self.env, self.calls.get() + 1);
+        self.calls.set(sequence);
+        loop {
+            let request =
+                FileRequest { pid: env.pid(), path: self.path.clone(), handle: self.number, sequence, call };
+            match env.request(self.server, purpose.label(), request, env.mono() + RESEND_AFTER).await {
+                Reply::Done(result) => return result,
+                Reply::Refused | Reply::Unknown => env.sleep(Span::from_millis(100)).await,
+            }
+        }
+    }
+
+    pub async fn succeeds(&self, purpose: Purpose, call: FileCall) -> bool {
+        self.call(purpose, call).await == CallResult::Done
+    }
+}

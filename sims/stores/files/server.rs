@@ -1,0 +1,202 @@
+//! The kernel of the machine that has the files.
+
+use super::flocks::Flock;
+use super::port::{CallResult, FileCall, FileRequest};
+use fencepost_model::{EndReason, Mono, ProcessId, RowChange, Span, StoreValue};
+use fencepost_sim::{ConnectionId, DeathCause, Pid, ReplyTo, Server, ServerContext, StartKind};
+use std::any::Any;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+words! {
+    /// Where the file is.
+    pub enum Mount {
+        /// all clients are processes on the machine that has the file
+        Local = "local",
+        /// each client has its own machine, and mounts the file with NFS 4
+        Nfs = "nfs",
+        /// the same with the option `nolock` or `local_lock`: each machine keeps its own locks
+        NfsWithoutLocks = "nfs-nolock",
+    }
+}
+
+pub(crate) struct FileSystemRules {
+    pub mount: Mount,
+    /// The lease time of NFS, which is also its grace period after a restart.
+    pub lease: Span,
+    /// Time from the death of a process until its files are closed.
+    pub close_after: Span,
+    /// The first retransmission time-out of a renewal.
+    pub retransmit: Span,
+}
+
+impl FileSystemRules {
+    /// Linux renews a lease after two thirds of it (`nfs4_schedule_state_renewal`).
+    pub fn renewal(&self) -> Span {
+        Span(self.lease.0 / 3 * 2)
+    }
+}
+
+pub(crate) struct FileServer {
+    rules: FileSystemRules,
+    files: BTreeMap<Arc<str>, File>,
+    inodes: u64,
+    handles: BTreeMap<u64, HandleState>,
+    flocks: Vec<Flock>,
+    /// After a restart, an NFS server grants no new locks until then, so that clients can reclaim theirs.
+    grace_ends: Mono,
+}
+
+struct File {
+    inode: u64,
+    /// The process and the handle that created it exclusively.
+    creator: Option<(Pid, u64)>,
+}
+
+#[derive(Default)]
+struct HandleState {
+    /// The inode that it has opened, which may have lost its name since.
+    inode: u64,
+    sequence: u64,
+    /// The result of the last call, in case it is sent again.
+    result: Option<CallResult>,
+}
+
+fn created(handle: u64) -> RowChange {
+    RowChange::Created { value: StoreValue::Opaque(handle | 1), lives: None }
+}
+
+impl FileServer {
+    pub fn new(rules: FileSystemRules) -> FileServer {
+        let (files, handles) = (BTreeMap::new(), BTreeMap::new());
+        FileServer { rules, files, inodes: 0, handles, flocks: Vec::new(), grace_ends: Mono(0) }
+    }
+
+    fn execute(
+        &mut self,
+        world: &mut ServerContext<'_>,
+        from: &ReplyTo,
+        request: &FileRequest,
+    ) -> CallResult {
+        let FileRequest { pid, ref path, handle, .. } = *request;
+        let is_done = match request.call {
+            FileCall::Open => {
+                self.create(path, None);
+                self.handles.entry(handle).or_default().inode = self.files[path].inode;
+                true
+            }
+            FileCall::Flock => self.flock(world, from, request),
+            FileCall::Close => {
+                let place = self.flocks.iter().position(|flock| flock.handle == handle);
+                if let Some(place) = place {
+                    world.report_row(
+                        &self.flocks.remove(place).key,
+                        RowChange::Removed { reason: EndReason::Deleted },
+                    );
+                }
+                place.is_some()
+            }
+            FileCall::CreateExclusive => {
+                let is_new = self.create(path, Some((pid, handle)));
+                world.report_row(path, if is_new { created(handle) } else { RowChange::Attempted });
+                is_new
+            }
+            FileCall::Read => match self.files.get(path).and_then(|file| file.creator) {
+                Some((pid, by)) => return CallResult::Creator { pid, is_caller: by == handle },
+                None => false,
+            },
+            FileCall::Signal(other) => {
+                (self.rules.mount == Mount::Local || other.host == pid.host) && world.is_running(other)
+            }
+            FileCall::Unlink => self.unlink(world, path),
+        };
+        if is_done { CallResult::Done } else { CallResult::Failed }
+    }
+
+    /// Returns `false` if the file exists.
+    fn create(&mut self, path: &Arc<str>, creator: Option<(Pid, u64)>) -> bool {
+        let is_new = !self.files.contains_key(path);
+        if is_new {
+            self.inodes += 1;
+            self.files.insert(path.clone(), File { inode: self.inodes, creator });
+        }
+        is_new
+    }
+
+    fn unlink(&mut self, world: &mut ServerContext<'_>, path: &Arc<str>) -> bool {
+        let Some(file) = self.files.remove(path) else { return false };
+        if let Some((creator, _)) = file.creator {
+            let reason = if world.is_running(creator) { EndReason::Deleted } else { EndReason::SessionEnded };
+            world.report_row(path, RowChange::Removed { reason });
+        }
+        true
+    }
+
+    fn flock(&mut self, world: &mut ServerContext<'_>, from: &ReplyTo, request: &FileRequest) -> bool {
+        let mut key = format!("{}#{}", request.path, self.handles[&request.handle].inode);
+        if self.rules.mount == Mount::NfsWithoutLocks {
+            key = format!("{key}@{}", request.pid.host.0);
+        }
+        if world.mono() < self.grace_ends || self.flocks.iter().any(|flock| *flock.key == key) {
+            return false;
+        }
+        let mut flock = Flock::new(key.into(), request.handle, request.pid, from.clone());
+        flock.start(world, &self.rules, self.rules.renewal());
+        world.report_row(&flock.key, created(request.handle));
+        self.flocks.push(flock);
+        true
+    }
+
+    /// Renews leases, and removes the locks of dead processes and of silent machines.
+    fn keep_house(&mut self, world: &mut ServerContext<'_>) {
+        world.by_itself();
+        self.flocks.retain_mut(|flock| {
+            let survives = flock.survives(world, &self.rules);
+            if !survives {
+                world.report_row(&flock.key, RowChange::Removed { reason: EndReason::SessionEnded });
+                self.handles.entry(flock.handle).or_default().result = None;
+            }
+            survives
+        });
+    }
+}
+
+impl Server for FileServer {
+    fn start(&mut self, world: &mut ServerContext<'_>, boot: StartKind) {
+        if boot == StartKind::First {
+            return;
+        }
+        world.report_up(false);
+        if self.rules.mount == Mount::Nfs {
+            self.grace_ends = world.mono() + self.rules.lease;
+        }
+        self.flocks.iter_mut().for_each(|flock| flock.start(world, &self.rules, Span::ZERO));
+        self.keep_house(world);
+    }
+
+    fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>) {
+        let request: FileRequest = *body.downcast().expect("clients use the port");
+        self.keep_house(world);
+        let state = self.handles.entry(request.handle).or_default();
+        if request.sequence < state.sequence || !world.is_running(request.pid) {
+            return;
+        }
+        world.on_behalf_of(&from);
+        let known = state.result.filter(|_| request.sequence == state.sequence);
+        let result = known.unwrap_or_else(|| self.execute(world, &from, &request));
+        let state = self.handles.entry(request.handle).or_default();
+        (state.sequence, state.result) = (request.sequence, Some(result));
+        world.reply(&from, result);
+    }
+
+    fn timer(&mut self, world: &mut ServerContext<'_>, _timer: u32) {
+        self.keep_house(world);
+    }
+
+    fn disconnected(&mut self, world: &mut ServerContext<'_>, _client: ProcessId, _connection: ConnectionId) {
+        self.keep_house(world);
+    }
+
+    /// Files are on the disk, and locks are reclaimed in the grace period.
+    fn died(&mut self, _world: &mut ServerContext<'_>, _death: DeathCause) {}
+}

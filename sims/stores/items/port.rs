@@ -1,0 +1,62 @@
+//! The requests to the server, and the port through which a lock sends them.
+
+use crate::stores::Purpose;
+use fencepost_lock::{Env, Reply};
+use fencepost_model::{ProcessId, Span};
+use fencepost_sim::{ClientContext, SimEnv};
+use std::sync::Arc;
+
+/// The condition of a write.
+#[derive(Clone, Copy)]
+pub(crate) enum Expected {
+    Anything,
+    Absent,
+    Value(u64),
+}
+
+/// A conditional write.
+#[derive(Clone, Copy)]
+pub(crate) struct Swap {
+    pub expected: Expected,
+    /// `None` deletes the item.
+    pub value: Option<u64>,
+    /// The time after which the server deletes the item; `None` for never.
+    pub lives: Option<Span>,
+}
+
+/// A read is answered with the value, and a swap with its revision. `None` means that there is no item,
+/// or that the condition failed.
+#[derive(Clone)]
+pub(super) struct ItemRequest {
+    pub key: Arc<str>,
+    /// `None` for a read.
+    pub swap: Option<Swap>,
+}
+
+/// The connection of one client to the server.
+#[derive(Clone)]
+pub(crate) struct Items {
+    env: SimEnv,
+    server: ProcessId,
+    timeout: Span,
+}
+
+impl Items {
+    pub fn new(client: &ClientContext, timeout: Span) -> Items {
+        Items { env: client.env.clone(), server: client.servers[0], timeout }
+    }
+
+    /// Returns the newest value; `None` if there is no such item.
+    pub async fn read(&self, purpose: Purpose, key: &Arc<str>) -> Reply<Option<u64>> {
+        self.send(purpose, ItemRequest { key: key.clone(), swap: None }).await
+    }
+
+    /// Returns the revision of the write, which is larger than all before; `None` if the condition failed.
+    pub async fn swap(&self, purpose: Purpose, key: &Arc<str>, swap: Swap) -> Reply<Option<u64>> {
+        self.send(purpose, ItemRequest { key: key.clone(), swap: Some(swap) }).await
+    }
+
+    fn send(&self, purpose: Purpose, request: ItemRequest) -> impl Future<Output = Reply<Option<u64>>> {
+        self.env.request(self.server, purpose.label(), request, self.env.mono() + self.timeout)
+    }
+}
