@@ -58,6 +58,42 @@ fn limit(advised: &AdviceResult, hazard: Hazard) -> ToleratedAmount {
     row.formula.as_ref().expect("there is a formula").limit
 }
 
+/// The number of seconds in a cell of the published survey of real libraries.
+fn surveyed(id: &str, question: &str) -> f64 {
+    let path = format!("{}/../reports/libraries/results/{id}.json", env!("CARGO_MANIFEST_DIR"));
+    let result: serde_json::Value =
+        serde_json::from_slice(&std::fs::read(path).expect("it is published")).expect("it is JSON");
+    let text = result["answers"][question]["text"].as_str().expect("it was asked");
+    text.trim_end_matches(" s").parse().expect("the answer is a time")
+}
+
+/// The survey rounds down to 0.1 s. A real waiter polls, and a real ZooKeeper waits for its next tick.
+#[test]
+fn advice_is_close_to_what_real_libraries_did_and_never_more_hopeful() {
+    let mut differences = Vec::new();
+    for (id, lock, work) in [
+        ("redis-py", "'redis-py', timeout = '30s'", "500ms"),
+        ("redsync", "'redsync'", "500ms"),
+        ("redlock4", "'node-redlock', version = '4', duration = '30s'", "500ms"),
+        ("python-redis-lock", "'python-redis-lock', expire = '30s', auto_renewal = true", "1m"),
+        ("redisson", "'redisson-rlock'", "1m"),
+        ("etcd-concurrency", "'etcd-mutex', members = 1", "2m"),
+        ("curator", "'curator-mutex', members = 1", "1m"),
+        ("consul-api", "'consul-lock', members = 1, agent-fails-too = false", "7500ms"),
+    ] {
+        let advised = sampled(lock, &format!("[environment]\nholds = {{ max = '{work}' }}"));
+        let [pause, death] = [Hazard::Pause, Hazard::Death].map(|hazard| match limit(&advised, hazard) {
+            ToleratedAmount::UpTo(Quantity::Span(span)) => span.as_millis() as f64 / 1e3,
+            other => panic!("{id}: {other:?}"),
+        });
+        let real = (surveyed(id, "pause"), surveyed(id, "dead-holder"));
+        if !(real.0 * 0.9..=real.0 + 0.1).contains(&pause) || !(real.1..=real.1 * 1.15).contains(&death) {
+            differences.push(format!("{id}: advised {pause} s and {death} s, measured {real:?}"));
+        }
+    }
+    assert!(differences.is_empty(), "{differences:#?}");
+}
+
 const LONG_WORK: &str = "[environment]\nholds = { max = '10m' }";
 
 fn seconds(seconds: u64) -> ToleratedAmount {
@@ -68,7 +104,7 @@ fn seconds(seconds: u64) -> ToleratedAmount {
 fn a_session_of_zookeeper_outlasts_long_work_and_ends_at_a_tick() {
     let advised = sampled("'curator-mutex', sessionTimeoutMs = '6s'", LONG_WORK);
     assert!(advised.long_work.is_none());
-    assert!(limit(&advised, Hazard::Death) < seconds(7));
+    assert!((seconds(8)..seconds(9)).contains(&limit(&advised, Hazard::Death)));
 }
 
 #[test]

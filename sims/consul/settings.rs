@@ -69,6 +69,15 @@ impl ConsulSettings {
         Span((self.node_check.0 / 3).max(1))
     }
 
+    /// Time between two of the messages whose absence ends a session first: signs of life, or renewals.
+    pub(super) fn decisive_interval(&self) -> Span {
+        if self.node_check <= self.ttl.saturating_mul(2) {
+            self.life_interval()
+        } else {
+            Span(self.ttl.0 / 2)
+        }
+    }
+
     /// Shortest time from the last sign of life of an owner to the end of its session.
     pub fn session_lasts(&self) -> Span {
         self.ttl.saturating_mul(2).min(self.node_check)

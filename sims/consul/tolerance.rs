@@ -3,7 +3,7 @@
 use super::ConsulSettings;
 use crate::lease::{LeaseTiming, Renewals};
 use crate::redis::FailedRenewal;
-use crate::session::session_tolerances;
+use crate::session::{delay_takeover, session_tolerances};
 use fencepost_model::{Hazard, Quantity, Tolerance, ToleranceContext, ToleratedAmount};
 
 pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
@@ -12,7 +12,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let lasts = settings.session_lasts() + settings.lock_delay;
     let of = |ttl, timing: LeaseTiming| {
         let timing = LeaseTiming { ttl: Some(ttl), ..timing };
-        session_tolerances(&timing, lasts, settings.life_interval(), settings.heartbeat)
+        session_tolerances(&timing, lasts, settings.decisive_interval(), settings.heartbeat)
     };
     let renewed = || timing(&settings, around);
     // A session that has ended cannot be renewed. So the lock-delay helps only an owner that is told of the
@@ -21,9 +21,9 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     for pause in tolerances.iter_mut().filter(|tolerance| tolerance.hazard == Hazard::Pause) {
         // A sign of life that times out during the pause is not repeated before the next one is due.
         if let ToleratedAmount::UpTo(Quantity::Span(limit)) = &mut pause.limit {
-            *limit = limit.saturating_sub(settings.life_interval());
-            pause.arithmetic += &format!(" − {} for a skipped renewal", settings.life_interval());
-            pause.uncounted += settings.life_interval();
+            *limit = limit.saturating_sub(settings.decisive_interval());
+            pause.arithmetic += &format!(" − {} for a skipped renewal", settings.decisive_interval());
+            pause.uncounted += settings.decisive_interval();
         }
     }
     if renewed().longest_work() <= lasts {
@@ -36,15 +36,10 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     }
     // Whoever met the lock-delay comes back late.
     let retry = settings.delayed_retry;
-    for tolerance in &mut tolerances {
+    for tolerance in tolerances.iter_mut().filter(|tolerance| tolerance.hazard != Hazard::Death) {
         tolerance.uncounted += retry;
-        if let (Hazard::Death, ToleratedAmount::UpTo(Quantity::Span(limit))) =
-            (tolerance.hazard, tolerance.limit)
-        {
-            tolerance.limit = ToleratedAmount::UpTo(Quantity::Span(limit + retry));
-            tolerance.arithmetic += &format!(" + the next attempt after {retry}");
-        }
     }
+    delay_takeover(&mut tolerances, retry, "the next attempt");
     tolerances
 }
 
@@ -54,7 +49,7 @@ fn timing(settings: &ConsulSettings, around: &ToleranceContext<'_>) -> LeaseTimi
         validity: None,
         has_expiry_timer: settings.loss_notice && settings.longest_silence() < settings.lock_delay,
         renewals: Some(Renewals {
-            interval: settings.life_interval(),
+            interval: settings.decisive_interval(),
             failed: FailedRenewal::Repeat,
             copy_timeout: settings.command_timeout,
             pauses: vec![settings.retry],

@@ -1,7 +1,7 @@
 //! `api.Lock` of Consul's Go client.
 
 use super::etcd_mutex::MEMBERS;
-use super::option::{count, flag, millis, misfit, no, span_value, time, word};
+use super::option::{count, flag, millis, misfit, no, span_value, time, word, yes};
 use fencepost_model::{
     MappedSettings, OptionConflict, Preset, PresetOption, SettingKind, SettingSpec, SettingValue, Settings,
     Span,
@@ -30,6 +30,13 @@ pub(super) const PRESET: Preset = Preset {
             "lock-delay = LockDelay",
         ),
         BEHAVIOR,
+        flag(
+            "agent-fails-too",
+            yes,
+            "of your deployment: whether the agent stops and is cut off together with your program, as on the same \
+             machine. Otherwise, or with empty `NodeChecks`, only the `SessionTTL` ends a session",
+            "node-check = 6s, or else 6 × SessionTTL, so that it never comes first",
+        ),
         count(
             "MonitorRetries",
             (0, 1_000),
@@ -59,8 +66,6 @@ pub(super) const PRESET: Preset = Preset {
     warnings,
     not_modelled: &[
         "`Unlock` returns no error if the lock was lost; here the owner is told",
-        "the agent on the same machine goes on if only your program stands still; then the session lasts for twice its \
-         `SessionTTL`, and here it ends when the health check of the node fails",
         "an error of the servers counts as a loss at once; here only if nobody answers",
     ],
 };
@@ -104,7 +109,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         let why = "it has to be from 1ms to 1h here";
         return Err(misfit("MonitorRetryTime", why, "write a time in between, such as \"2s\""));
     }
-    let settings = vec![
+    let mut settings = vec![
         ("ttl", span_value(ttl)),
         ("lock-delay", span_value(delay)),
         ("behavior", word(options.word("Behavior"))),
@@ -114,6 +119,9 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("loss-notice", SettingValue::Flag(options.flag("watches-channel"))),
         ("members", SettingValue::Number(options.number("members"))),
     ];
+    if !options.flag("agent-fails-too") {
+        settings.push(("node-check", span_value(ttl.saturating_mul(6))));
+    }
     Ok(MappedSettings { lock: "consul", settings })
 }
 
@@ -134,6 +142,13 @@ fn warnings(options: &Settings) -> Vec<String> {
         );
     }
     let delay = options.span("LockDelay");
+    if options.flag("agent-fails-too") {
+        warnings.push(format!(
+            "if only your program dies and its agent goes on, the lock stays taken for about {}: \
+             `agent-fails-too = false` shows that case",
+            options.span("SessionTTL").saturating_mul(2) + delay
+        ));
+    }
     if delay <= AGENT_SILENCE {
         warnings.push(format!(
             "a program on a machine that is cut off learns of that after about {AGENT_SILENCE}, but others get the lock \

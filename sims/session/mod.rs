@@ -15,7 +15,7 @@ pub(crate) use clean_up::CleanUp;
 pub(crate) use rules::{SessionRules, SilenceLimit};
 pub(crate) use store::{SessionId, SessionStore};
 pub(crate) use system::{SessionSettings, SessionSystem};
-pub(crate) use tolerance::session_tolerances;
+pub(crate) use tolerance::{delay_takeover, session_tolerances};
 
 use crate::stores::Purpose;
 use crate::stores::log::{LogClient, Members};

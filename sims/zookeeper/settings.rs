@@ -6,9 +6,6 @@ use crate::session::{SessionRules, SilenceLimit};
 use crate::stores::log::{LogDefects, LogSettings, ReadMode};
 use fencepost_model::Span;
 
-/// The client pings after this time only if something wakes it. An idle one sleeps longer.
-const BUSY_PING: Span = Span::from_secs(10);
-
 words! {
     /// The state of Curator's connection at which the program stops its work.
     pub enum StopAt {
@@ -93,25 +90,8 @@ impl ZooKeeperSettings {
     }
 }
 
-/// Time from an answer to the next ping: a third of the session time-out. With a short session, the model
-/// sends it up to a second earlier, as a client does that has other traffic.
+/// Time from an answer to the next ping: a third of the session time-out. Measured with Curator 5.9: the
+/// holder of a session of 40 s pings after 13.33 s. A client with other traffic may ping earlier.
 pub(crate) fn ping_interval(ttl: Span) -> Span {
-    const SECOND: Span = Span::from_secs(1);
-    let third = Span(ttl.0 / 3);
-    // Measured with Curator 5.9: the holder of a session of 40 s sends its first ping after 13.33 s.
-    if third >= BUSY_PING { third } else { third.min(third.saturating_sub(SECOND).max(SECOND)) }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// As in `ClientCnxn` of ZooKeeper 3.9.
-    #[test]
-    fn pings_are_sent_as_often_as_by_the_real_client() {
-        for (ttl, ping) in [(2_000, 666), (4_000, 1_000), (9_000, 2_000), (40_000, 13_333)] {
-            let interval = ping_interval(Span::from_millis(ttl));
-            assert_eq!(interval.0 / 1_000_000, ping, "session of {ttl} ms");
-        }
-    }
+    Span(ttl.0 / 3)
 }

@@ -4,12 +4,16 @@ use super::ZooKeeperSettings;
 use super::settings::{StopAt, ping_interval};
 use crate::lease::{LeaseTiming, Renewals};
 use crate::redis::FailedRenewal;
-use crate::session::session_tolerances;
+use crate::session::{delay_takeover, session_tolerances};
 use fencepost_model::{Span, Tolerance, ToleranceContext};
 
 pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let settings = ZooKeeperSettings::of(around.context.settings);
-    session_tolerances(&timing(&settings, around), settings.ttl, Span::ZERO, settings.heartbeat)
+    let mut tolerances =
+        session_tolerances(&timing(&settings, around), settings.ttl, Span::ZERO, settings.heartbeat);
+    // A real server rounds the end of a session up to its next tick.
+    delay_takeover(&mut tolerances, settings.heartbeat.saturating_mul(2), "the next tick");
+    tolerances
 }
 
 fn timing(settings: &ZooKeeperSettings, around: &ToleranceContext<'_>) -> LeaseTiming {

@@ -139,7 +139,7 @@ const ON_A_LOG: &[Choices] = &[
             &["", "SessionTTL = '10s'", "SessionTTL = '30s'"],
             &["", "LockDelay = '1s'", "LockDelay = '45s'"],
             &["", "watches-channel = true"],
-            &["", "MonitorRetries = 3", "Behavior = 'delete'"],
+            &["", "MonitorRetries = 3", "agent-fails-too = false", "Behavior = 'delete'"],
             &MEMBERS,
         ],
     ),

@@ -192,7 +192,7 @@ impl<'a> Study<'a> {
         }
         row.searched = row.measured;
         row.measured = weaker(limit, row.measured);
-        if let (Hazard::Death, Agreement::TooWeak, Some(ToleratedAmount::UpTo(wait))) =
+        if let (Hazard::Death, Agreement::Agree | Agreement::TooWeak, Some(ToleratedAmount::UpTo(wait))) =
             (hazard, row.agreement, limit)
         {
             // For a wait, the longer time is the cautious one.

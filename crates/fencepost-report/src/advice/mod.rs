@@ -100,10 +100,29 @@ fn asked(advice: &Advice, advised: &AdviceResult) -> String {
 fn head(advice: &Advice, advised: &AdviceResult) -> String {
     let mut text = "What this answer assumes\n".to_owned();
     let habits = [which_lock(advice), habits(advice, advised)].into_iter();
-    for line in habits.chain(advised.calm.assumed.iter().cloned()).chain(read(advice)) {
+    for line in habits
+        .chain(advised.calm.assumed.iter().cloned())
+        .chain(data_during_outage(advised))
+        .chain(read(advice))
+    {
         let _ = writeln!(text, "  - {}", wrapped(&line, 4));
     }
     text
+}
+
+/// Warns that an outage can act like a pause. Real runs of redis-py and redsync lost an update in this way.
+fn data_during_outage(advised: &AdviceResult) -> Option<String> {
+    let row = |hazard| advised.rows.iter().find(|row| row.hazard == hazard);
+    let (pause, outage) = (row(Hazard::Pause)?, row(Hazard::Unreachable)?);
+    let matters =
+        outage.headroom == Headroom::Unlimited && matches!(pause.measured, MeasuredTolerance::UpTo { .. });
+    matters.then(|| {
+        format!(
+            "your data stay reachable during an outage. If they are on the lock's server, the outage delays \
+             a write as a pause does, and the lock tolerates at most {}",
+            words::stands(pause)
+        )
+    })
 }
 
 /// Describes hold times, response times, and whether owners obey their deadline.
