@@ -24,20 +24,40 @@ struct Watched {
     prefix: Arc<str>,
     /// The existing keys, in the order in which they were created.
     keys: Vec<Contender>,
+    /// The number of keys at the front that hold the lock.
+    holders: usize,
+    admission: Admission,
+}
+
+/// The rule for which keys hold the lock.
+#[derive(Clone, Copy)]
+pub(crate) enum Admission {
+    First,
+    Permits(usize),
+    /// The first key, and readers with no writer before them. The function reads from a key its mode, and
+    /// whether it shares the place of the holder, which downgrades.
+    ReadWrite(fn(&str) -> (Mode, bool)),
 }
 
 struct Contender {
     key: String,
     created_by: OpTag,
     token: Token,
+    mode: Mode,
 }
 
 impl ContenderQueue {
     pub fn new(cast: &Cast) -> ContenderQueue {
+        ContenderQueue::admitting(cast, Admission::First)
+    }
+
+    pub fn admitting(cast: &Cast, admission: Admission) -> ContenderQueue {
         let watched = cast.locks.iter().enumerate().map(|(index, lock)| Watched {
             lock: LockId(index as u16),
             prefix: prefix_of(&lock.name),
             keys: Vec::new(),
+            holders: 0,
+            admission,
         });
         ContenderQueue { locks: watched.collect(), reports: FirstReports::new(cast) }
     }
@@ -57,33 +77,60 @@ impl Watched {
         let (node, lock) = (row.node, self.lock);
         match (row.change, row.by) {
             (RowChange::Created { value: StoreValue::Integer(token), .. }, Some(created_by)) => {
-                let token = Token(token as u64);
-                self.keys.push(Contender { key: row.key.to_owned(), created_by, token });
-                changes.push(match self.keys.len() {
-                    1 => self.granted(node, &self.keys[0]),
-                    _ => TenureChange::Waits { node, created_by, lock },
-                });
+                let (mode, downgrades) = match self.admission {
+                    Admission::First => (Mode::Exclusive, false),
+                    Admission::Permits(_) => (Mode::Permit, false),
+                    Admission::ReadWrite(read) => read(row.key),
+                };
+                let new = Contender { key: row.key.to_owned(), created_by, token: Token(token as u64), mode };
+                if downgrades {
+                    changes.push(self.granted(node, &new));
+                    self.keys.insert(self.holders, new);
+                    self.holders += 1;
+                    return;
+                }
+                self.keys.push(new);
+                self.admit(node, changes);
+                if self.holders < self.keys.len() {
+                    changes.push(TenureChange::Waits { node, created_by, lock });
+                }
             }
             // The session is about to end although it still had this much time.
-            (RowChange::Changed { lives: Some(left), .. }, _) if self.place_of(row.key) == Some(0) => {
-                let created_by = self.keys[0].created_by;
+            (RowChange::Changed { lives: Some(left), .. }, _) => {
+                let Some(place) = self.place_of(row.key).filter(|place| *place < self.holders) else {
+                    return;
+                };
+                let created_by = self.keys[place].created_by;
                 changes.push(TenureChange::Extended { node, created_by, promised: Some(left) });
             }
             (RowChange::Removed { reason }, by) => {
                 let Some(place) = self.place_of(row.key) else { return };
                 let created_by = self.keys.remove(place).created_by;
-                if place > 0 {
+                if place < self.holders {
+                    self.holders -= 1;
+                    let reason = classify_end(reason, by, created_by);
+                    changes.push(TenureChange::Gone { node, created_by, reason });
+                } else {
                     changes.push(TenureChange::WaitsNoMore { node, created_by, lock });
-                    return;
                 }
-                changes.push(TenureChange::Gone {
-                    node,
-                    created_by,
-                    reason: classify_end(reason, by, created_by),
-                });
-                changes.extend(self.keys.first().map(|next| self.granted(node, next)));
+                self.admit(node, changes);
             }
             _ => {}
+        }
+    }
+
+    /// Grants the lock to the waiters at the front of the queue, as long as there is room.
+    fn admit(&mut self, node: NodeId, changes: &mut Vec<TenureChange>) {
+        while let Some(next) = self.keys.get(self.holders) {
+            let has_room = match self.admission {
+                Admission::Permits(permits) => self.holders < permits,
+                _ => self.keys[..self.holders].iter().all(|holder| !holder.mode.conflicts(next.mode)),
+            };
+            if !has_room {
+                return;
+            }
+            changes.push(self.granted(node, next));
+            self.holders += 1;
         }
     }
 
@@ -97,9 +144,9 @@ impl Watched {
             created_by: to.created_by,
             lock: self.lock,
             slot: Slot(0),
-            mode: Mode::Exclusive,
+            mode: to.mode,
             promised: None,
-            token: Some(to.token),
+            token: matches!(self.admission, Admission::First).then_some(to.token),
         }
     }
 }

@@ -49,7 +49,7 @@ pub(crate) fn add_settings(own: Descriptor, shipped: &Descriptor, names: &[&str]
 }
 
 /// Leaking is harmless: a process makes one catalogue with few locks.
-fn leaked(specs: Vec<SettingSpec>) -> &'static [SettingSpec] {
+pub(crate) fn leaked(specs: Vec<SettingSpec>) -> &'static [SettingSpec] {
     Box::leak(specs.into_boxed_slice())
 }
 

@@ -40,6 +40,7 @@ pub mod paxos;
 mod polling;
 pub mod presets;
 pub mod raft;
+mod recipe;
 pub mod redis;
 pub mod redis_failover;
 pub mod redlock;
@@ -77,6 +78,11 @@ pub fn catalogue() -> Catalogue {
         .with("file", file::LockFile)
         .with("optimistic", optimistic::shipped())
         .with("redis-failover", redis_failover::shipped())
+        .with("redis-semaphore", redis::recipes::semaphore())
+        .with("redis-rwlock", redis::recipes::read_write())
+        .with("zookeeper-semaphore", zookeeper::recipes::semaphore())
+        .with("zookeeper-rwlock", zookeeper::recipes::read_write())
+        .with("consul-semaphore", consul::semaphore::system())
         .with_lock_list(LockList { name: COMPARISON, text: include_str!("comparison.toml") })
         .with_workload(workloads::RegisterWorkload)
         .with_workload(workloads::CounterWorkload)

@@ -11,7 +11,7 @@ use fencepost_model::{
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "consul",
     about: "the lock of Consul's Go client: a key that a session locks, and a delay before the next one gets it",
-    not_modelled: "agents beside their programs, other health checks, semaphores",
+    not_modelled: "agents beside their programs, other health checks",
     libraries: |_| &["`api.Lock` of Consul's Go client", "`consul lock`"],
     features,
     settings: ConsulSettings::SPECS,

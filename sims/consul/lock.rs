@@ -23,9 +23,9 @@ type ConsulSession<E, P> = Session<E, P, Keys>;
 /// Each contender has a session. It waits until no session has the key, and locks it. If a session ends
 /// while it has the key, nobody gets the key for a while.
 pub struct ConsulLock<E: Env, P> {
-    env: E,
-    log: LogClient<E, P, Keys>,
-    settings: Rc<ConsulSettings>,
+    pub(super) env: E,
+    pub(super) log: LogClient<E, P, Keys>,
+    pub(super) settings: Rc<ConsulSettings>,
     rules: Rc<SessionRules>,
     /// The session of all owners, with the defect `identity-per-session`.
     shared: RefCell<Option<Rc<ConsulSession<E, P>>>>,
@@ -33,10 +33,10 @@ pub struct ConsulLock<E: Env, P> {
 
 /// The session that has the key, and the task that watches over it.
 pub struct ConsulProof<E: Env, P: Members<Keys>> {
-    session: Rc<ConsulSession<E, P>>,
-    name: Arc<str>,
-    key: ConsulKey,
-    monitor: E::Task,
+    pub(super) session: Rc<ConsulSession<E, P>>,
+    pub(super) name: Arc<str>,
+    pub(super) key: ConsulKey,
+    pub(super) monitor: E::Task,
 }
 
 impl<E: Env, P: Members<Keys>> Drop for ConsulProof<E, P> {
@@ -57,7 +57,7 @@ impl<E: Env, P: Members<Keys>> ConsulLock<E, P> {
     }
 
     /// Opens a session, and keeps it alive.
-    async fn session(&self, ask: &AcquireRequest) -> Reply<Rc<ConsulSession<E, P>>> {
+    pub(super) async fn session(&self, ask: &AcquireRequest) -> Reply<Rc<ConsulSession<E, P>>> {
         let known = self.shared.borrow().clone().filter(|session| !session.has_ended());
         if let Some(session) = known {
             return Reply::Done(session);
@@ -127,7 +127,7 @@ impl<E: Env, P: Members<Keys>> ConsulLock<E, P> {
         Err(Refusal::TimedOut)
     }
 
-    fn monitor(&self, name: &Arc<str>, key: ConsulKey, guard: &Lease) -> E::Task {
+    pub(super) fn monitor(&self, name: &Arc<str>, key: ConsulKey, guard: &Lease) -> E::Task {
         let (env, log, settings) = (self.env.clone(), self.log.clone(), self.settings.clone());
         let (monitor, guard) = (Monitor { env, log, settings, name: name.clone(), key }, guard.clone());
         self.env.spawn(async move { monitor.run(guard).await })

@@ -6,6 +6,7 @@ mod defects;
 mod descriptor;
 mod lock;
 mod monitor;
+pub(crate) mod semaphore;
 mod settings;
 mod tolerance;
 

@@ -10,6 +10,11 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let mut claims = of_service();
     claims.push(always(property_name::FAIR));
     claims.extend(of_owners(&ways_to_stop_in_time(&settings), context.gate));
+    if settings.campaign && !settings.deadline {
+        // A candidate whose session ended while it waited is told that it leads, with its old token.
+        let spoilt = [property_name::TRUTHFUL, property_name::FENCING, property_name::EXCLUSIVE_EFFECT];
+        claims.retain(|claim| !spoilt.contains(&claim.property));
+    }
     cap_write_delay(claims, context.workload)
 }
 

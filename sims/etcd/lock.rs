@@ -141,7 +141,7 @@ impl<E: Env, P: Members<Keyspace>> EtcdLock<E, P> {
 
     /// Whether the key still exists. The session may have ended while the owner waited.
     async fn has_key(&self, ask: &AcquireRequest, key: &Arc<str>, created: Revision) -> bool {
-        if self.settings.has(EtcdDefect::WaitIgnoresOwnLease) {
+        if self.settings.campaign || self.settings.has(EtcdDefect::WaitIgnoresOwnLease) {
             return true;
         }
         let mine = EtcdQuery::Get(KeySelection::Key(key.clone()));

@@ -30,6 +30,8 @@ settings! {
         deadline: bool = true;
         /// whether the owner is told when its session has ended; in Go, whether the program watches `Done()`
         loss_notice: bool = true;
+        /// whether it is `Election.Campaign`, which does not check after waiting that its own key still exists
+        campaign: bool = false;
         /// when keep-alives are sent, and a lost lease is noticed
         timing: SessionTiming = SessionTiming::Exact;
         /// safety margin: how long before the end of the lease the owner has to stop

@@ -1,4 +1,4 @@
-//! `InterProcessMutex` of Apache Curator.
+//! `InterProcessMutex` and `LeaderLatch` of Apache Curator.
 
 use super::etcd_mutex::MEMBERS;
 use super::option::{count, millis, misfit, span_value, time, word};
@@ -55,8 +55,22 @@ pub(super) const PRESET: Preset = Preset {
          still held; here the owner is told",
         "the state SUSPENDED is reported as soon as the connection breaks, even if another server answers at once; \
          here only after a time without an answer",
-        "re-entry, and locks that other clients may revoke",
+        "locks that other clients may revoke; re-entry only with the setting `reentrant`",
     ],
+};
+
+/// A latch queues up like the mutex. It listens to the connection by itself.
+pub(super) const LEADER_LATCH: Preset = Preset {
+    name: "curator-leader-latch",
+    about: "`LeaderLatch` of Apache Curator. Give `stops-at = \"SUSPENDED\"` if your work stops at `notLeader` or when \
+            `hasLeadership` is false, and `\"LOST\"` if it does so under `SessionConnectionStateErrorPolicy`",
+    follows: "Curator 5.7.1 (LeaderLatch; github.com/apache/curator), and the sources of `curator-mutex`",
+    not_modelled: &[
+        "a leader that reconnects within its session leads again with the same node; here it queues up again",
+        PRESET.not_modelled[0],
+        PRESET.not_modelled[2],
+    ],
+    ..PRESET
 };
 
 const STOPS_AT: PresetOption = PresetOption {

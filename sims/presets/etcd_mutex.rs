@@ -1,4 +1,4 @@
-//! `concurrency.Mutex` of etcd's Go client.
+//! `concurrency.Mutex` and `concurrency.Election` of etcd's Go client.
 
 use super::option::{
     NO_TIMEOUT, count, flag, millis, misfit, no, span_value, time, time_if_set, unset, word,
@@ -57,6 +57,24 @@ pub(super) const PRESET: Preset = Preset {
          the scenario `identity-per-session`",
         "clients that are connected to a follower, which forwards their requests",
     ],
+};
+
+pub(super) const ELECTION: Preset = Preset {
+    name: "etcd-election",
+    about: "`concurrency.Election` of etcd's Go client: `Campaign` and `Resign`, by default with a session of 60 s",
+    follows: "etcd 3.6.4: client/v3/concurrency/election.go, key.go and session.go (github.com/etcd-io/etcd)",
+    convert: |options| {
+        let mut mapped = convert(options)?;
+        mapped.settings.push(("campaign", SettingValue::Flag(true)));
+        Ok(mapped)
+    },
+    warnings: |options| {
+        let campaign =
+            "`Campaign` succeeds even if the session ended while it waited: call `Proclaim` before you lead";
+        [warnings(options), vec![campaign.to_owned()]].concat()
+    },
+    not_modelled: &["`Proclaim` and `Observe`", PRESET.not_modelled[0]],
+    ..PRESET
 };
 
 pub(super) const MEMBERS: PresetOption = count(

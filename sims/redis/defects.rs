@@ -27,6 +27,8 @@ defects! {
         TtlFromResponse = "ttl-from-response",
         /// a grant is passed on to the owner even if its answer took longer than the lease
         ExpiredOnArrival = "expired-on-arrival",
+        /// a waiter subscribes to releases and sleeps until one comes, although the last one may have come just before
+        LostWakeup = "lost-wakeup",
         /// clients store the end of the lease in the key and compare it with their own clocks
         WallClockExpiry = "wall-clock-expiry",
         /// a nested acquire or release without an answer is retried, and counts twice

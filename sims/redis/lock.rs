@@ -26,6 +26,8 @@ pub struct RedisLock<E, P> {
     pub(super) env: E,
     pub(super) store: P,
     pub(super) settings: Rc<RedisSettings>,
+    /// Turns the commands of the mutex into those of a semaphore or a read-write lock.
+    pub(super) rewrite: Option<Rc<dyn Fn(Command) -> Command>>,
 }
 
 /// The data that a client needs to extend and release a tenure.
@@ -74,12 +76,16 @@ pub(super) struct TenureState {
 
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
     pub fn new(env: E, store: P, settings: RedisSettings) -> RedisLock<E, P> {
-        RedisLock { env, store, settings: Rc::new(settings) }
+        RedisLock { env, store, settings: Rc::new(settings), rewrite: None }
     }
 
     /// Sends a command once and waits for its answer for up to `command_timeout`.
     pub(super) fn send(&self, purpose: Purpose, command: Command) -> impl Future<Output = Reply<Answer>> {
         let until = self.env.mono() + self.settings.command_timeout;
+        let command = match &self.rewrite {
+            Some(rewrite) => rewrite(command),
+            None => command,
+        };
         self.store.run(purpose, command, until)
     }
 

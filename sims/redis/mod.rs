@@ -9,6 +9,7 @@ mod descriptor;
 mod keys;
 mod lock;
 pub(crate) mod projection;
+pub(crate) mod recipes;
 mod reentry;
 mod retry;
 mod settings;

@@ -2,7 +2,7 @@
 //! publishes.
 
 use super::lock::{Denied, RedisProof};
-use super::{RedisLock, WaitBy, commands};
+use super::{RedisDefect, RedisLock, WaitBy, commands};
 use crate::stores::kv::{Answer, KeyValue, PubSub, SubscriptionConnection, SubscriptionRequest};
 use fencepost_lock::{AcquireRequest, Acquired, Either, Env, Reply, race};
 use fencepost_model::{Mono, Refusal, Span};
@@ -73,6 +73,12 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
             let goes_on = match &mut message {
                 None => {
                     message = self.subscribe(ask, &line).await;
+                    if self.settings.has(RedisDefect::LostWakeup)
+                        && let Some(next) = &mut message
+                    {
+                        next.as_mut().await;
+                        *next = next_message(&line, ask);
+                    }
                     message.is_some() || self.pause_within(ask).await
                 }
                 Some(_) if denied.refusal != Refusal::Held => self.pause_within(ask).await,

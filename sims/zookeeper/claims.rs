@@ -10,6 +10,11 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = ZooKeeperSettings::of(context.settings);
     let mut claims = of_service();
     claims.push(always(property_name::FAIR));
+    if settings.reentrant {
+        // A re-entry asks no server, so it succeeds even if the lock is lost.
+        claims.retain(|claim| claim.property != property_name::TRUTHFUL);
+        claims.push(always(property_name::REENTRANT));
+    }
     claims.extend(of_owners(&ways_to_stop_in_time(&settings), context.gate));
     cap_write_delay(claims, context.workload)
 }

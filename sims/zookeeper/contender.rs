@@ -16,7 +16,9 @@ pub(super) struct Contender<E: Env, P: Members<Tree>> {
     client: Rc<Client<E, P>>,
     parent: Arc<str>,
     /// The number in the node's name, by which the contender recognises its node (`withProtection`).
-    id: u64,
+    pub id: u64,
+    /// The only session in which the node may be created; `None` if a new one will do.
+    pub only_in: Option<u64>,
     /// Whether an earlier request may have created the node.
     may_exist: bool,
     clean_up: Option<CleanUp<E, P>>,
@@ -34,6 +36,7 @@ impl<E: Env, P: Members<Tree>> Contender<E, P> {
             client: client.clone(),
             parent,
             id: client.env.random(),
+            only_in: None,
             may_exist: false,
             clean_up: None,
         }
@@ -48,6 +51,9 @@ impl<E: Env, P: Members<Tree>> Contender<E, P> {
     pub async fn queue_up(&mut self, until: Mono) -> Reply<Queued<E, P>> {
         while self.client.env.mono() < until {
             let Reply::Done(session) = self.client.session(until).await else { continue };
+            if self.only_in.is_some_and(|id| id != session.id) {
+                break;
+            }
             // A request fails when its connection is lost. The session may be over by then.
             let until = until.min(self.client.env.mono() + self.client.settings.read_timeout());
             let existing = match self.may_exist && !self.has(ZooKeeperDefect::DuplicateCreate) {

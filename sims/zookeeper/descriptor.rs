@@ -10,7 +10,7 @@ use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Serv
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "zookeeper",
     about: "Curator's mutex on ZooKeeper: an ephemeral sequential node for each contender, served in their order",
-    not_modelled: "followers that serve clients, containers and other kinds of nodes, re-entry",
+    not_modelled: "followers that serve clients, containers and other kinds of nodes",
     libraries: |_| &["`InterProcessMutex` of Apache Curator"],
     features,
     settings: ZooKeeperSettings::SPECS,
@@ -32,6 +32,7 @@ fn features(settings: &Settings) -> Features {
         status: true,
         loss_notice: ZooKeeperSettings::of(settings).stop_at != StopAt::Never,
         fair: true,
+        reentrant: ZooKeeperSettings::of(settings).reentrant,
         keep_alive: true,
         datagrams: true,
         ..Features::default()

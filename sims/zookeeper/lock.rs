@@ -10,8 +10,11 @@ use crate::stores::log::Members;
 use crate::stores::zookeeper::{
     Tree, Znode, ZooKeeperAnswer, ZooKeeperCommand, ZooKeeperQuery, ZooKeeperView,
 };
-use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Reply, Status};
+use fencepost_lock::{
+    AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, ReentryResult, Released, Reply, Status,
+};
 use fencepost_model::{Refusal, Slot, Token};
+use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -20,13 +23,15 @@ use std::sync::Arc;
 /// Each contender creates an ephemeral sequential node. The first node has the lock, and each of the
 /// others waits until the node before its own is deleted.
 pub struct ZooKeeperLock<E: Env, P> {
-    client: Rc<Client<E, P>>,
+    pub(super) client: Rc<Client<E, P>>,
 }
 
 /// The node of a tenure, and the session that keeps it.
 pub struct ZooKeeperProof<E: Env, P> {
-    session: Rc<ZooKeeperSession<E, P>>,
-    node: Znode,
+    pub(super) session: Rc<ZooKeeperSession<E, P>>,
+    pub(super) node: Znode,
+    /// How often the owner has taken the lock. Curator counts that in the process.
+    holds: Cell<u32>,
 }
 
 impl<E: Env, P: Members<Tree>> ZooKeeperLock<E, P> {
@@ -47,14 +52,26 @@ impl<E: Env, P: Members<Tree>> ZooKeeperLock<E, P> {
             return Err(Refusal::TimedOut);
         }
         contender.settled();
+        Ok(Acquired::Granted(Self::grant(Queued { session, node })))
+    }
+
+    pub(super) fn grant(Queued { session, node }: Queued<E, P>) -> Grant<ZooKeeperProof<E, P>> {
         let lease = Lease::until(None);
         session.protect(node.created, &lease);
         let token = Some(Token(node.created));
-        Ok(Acquired::Granted(Grant { proof: ZooKeeperProof { session, node }, lease, token, slot: Slot(0) }))
+        Grant { proof: ZooKeeperProof { session, node, holds: Cell::new(1) }, lease, token, slot: Slot(0) }
+    }
+
+    fn count(&self, proof: &ZooKeeperProof<E, P>, by: i32) -> ReentryResult {
+        if !self.client.settings.reentrant {
+            return ReentryResult::Unreachable;
+        }
+        proof.holds.set(proof.holds.get().saturating_add_signed(by));
+        ReentryResult::Holds(proof.holds.get())
     }
 
     /// Waits until the node is the first one.
-    async fn wait_for_turn(
+    pub(super) async fn wait_for_turn(
         &self,
         ask: &AcquireRequest,
         session: &ZooKeeperSession<E, P>,
@@ -90,8 +107,16 @@ impl<E: Env, P: Members<Tree>> Lock for ZooKeeperLock<E, P> {
         proof.session.renew(self.client.env.mono() + self.client.settings.call_timeout).await
     }
 
+    async fn enter(&self, proof: &ZooKeeperProof<E, P>) -> ReentryResult {
+        self.count(proof, 1)
+    }
+
+    async fn leave(&self, proof: &ZooKeeperProof<E, P>) -> ReentryResult {
+        self.count(proof, -1)
+    }
+
     async fn release(&self, proof: &ZooKeeperProof<E, P>) -> Released {
-        let ZooKeeperProof { session, node } = proof;
+        let ZooKeeperProof { session, node, .. } = proof;
         session.forget(node.created);
         let clean_up = CleanUp::of(UnusedNode {
             client: self.client.clone(),

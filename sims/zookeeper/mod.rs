@@ -8,6 +8,7 @@ mod contender;
 mod defects;
 mod descriptor;
 mod lock;
+pub(crate) mod recipes;
 mod settings;
 mod tolerance;
 

@@ -27,6 +27,8 @@ settings! {
         ttl: Span = Span::from_secs(10), LEASE;
         /// the state of Curator's connection at which the program stops its work
         stop_at: StopAt = StopAt::Suspended;
+        /// whether an owner can take the lock again while it holds it
+        reentrant: bool = false;
         /// the difference between clock rates that the claims allow for, in parts per million
         drift_allowance: u64 = 1_000, DRIFT;
         /// time between two heartbeats of the leader; half of `tickTime`

@@ -46,6 +46,8 @@ struct NamedSystem {
 
 /// The folder of scenarios that compare all locks.
 pub const COMPARISON: &str = "comparison";
+/// The folder with a scenario for each pattern and workload. They run as a part of the comparison.
+pub(crate) const PATTERNS: &str = "patterns";
 
 /// A scenario that is compiled into the binary, so that it runs without a checkout.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,5 +1,6 @@
 //! Turns the user's names, globs and filters into the scenarios and variants to run.
 
+use crate::catalogue::{COMPARISON, PATTERNS};
 use crate::{Catalogue, FatalRun, Refused, ScenarioIndex, ScenarioSource, external_locks, scenario_index};
 use fencepost_scenario::{Scenario, Variant, Vocabulary, parse};
 use std::io::ErrorKind;
@@ -190,7 +191,9 @@ fn named(shelf: &ScenarioIndex, word: &str) -> Vec<Pick> {
         .strip_prefix(scenario_index::SCENARIO_FOLDER)
         .and_then(|rest| rest.strip_prefix('/'))
         .unwrap_or(word);
-    let inside = |folder: &str| folder == word || folder.starts_with(&format!("{word}/"));
+    let inside = |folder: &str| {
+        folder == word || (word, folder) == (COMPARISON, PATTERNS) || folder.starts_with(&format!("{word}/"))
+    };
     let sources = shelf.sources().iter().filter(|source| inside(&source.folder) || is_called(source, word));
     sources.map(|source| Pick { source: source.clone(), variants: None }).collect()
 }

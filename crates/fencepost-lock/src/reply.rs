@@ -19,3 +19,13 @@ impl<T> Reply<T> {
         }
     }
 }
+
+impl<T> Reply<T> {
+    /// The answer; `None` if there was none.
+    pub fn done(self) -> Option<T> {
+        match self {
+            Reply::Done(answer) => Some(answer),
+            Reply::Refused | Reply::Unknown => None,
+        }
+    }
+}

@@ -71,13 +71,13 @@ impl Settings {
         Settings::from(defaults.collect::<BTreeMap<_, _>>())
     }
 
-    /// These settings, with the defaults of `specs` for those that are missing. They must be a part
-    /// of `specs`, or contain all of it: then their number says whether any is missing.
+    /// These settings, with the defaults of `specs` for those that are missing.
     pub fn with_defaults_of(&self, specs: &[SettingSpec]) -> Cow<'_, Settings> {
-        if self.0.values.len() >= specs.len() {
+        let is_missing = |spec: &&SettingSpec| self.get(spec.name).is_none();
+        if !specs.iter().any(|spec| is_missing(&spec)) {
             return Cow::Borrowed(self);
         }
-        let is_missing = |spec: &&SettingSpec| self.get(spec.name).is_none();
+
         let mut whole = self.clone();
         specs.iter().filter(is_missing).for_each(|spec| whole.set(spec.name, (spec.default)()));
         Cow::Owned(whole)

@@ -10,7 +10,7 @@ use crate::{
     workload, world,
 };
 use fencepost_model::property_name::FENCING;
-use fencepost_model::{Commit, Descriptor, Digest, Gate, MachineSpec, Settings, WorkloadPlan};
+use fencepost_model::{Commit, Descriptor, Digest, Gate, MachineSpec, Settings, UseCase, WorkloadPlan};
 use std::hash::Hasher;
 
 /// A family of runs. It has several variants of locks, and one plan for each variant and seed.
@@ -100,6 +100,11 @@ impl Scenario {
         let (clients_here, owners_here) = self.clients_and_owners();
         self.draft.clients = Clients::numbered(count, owners);
         (count >= clients_here && owners >= owners_here).then_some(self)
+    }
+
+    /// The purpose of a variant's lock; `None` for a general workload.
+    pub fn use_case(&self, variant: &Variant) -> Option<UseCase> {
+        variant.workload(&self.draft.workload).use_case()
     }
 
     pub fn clients_and_owners(&self) -> (u32, u32) {

@@ -258,6 +258,17 @@ pub(crate) fn advised(
     settings(&mut variant, top, mistakes);
     let settled = mistakes.len() == before;
     surroundings(&mut variant, top, settled, mistakes);
+    if settled && (variant.descriptor.features)(&variant.settings).permits.is_some() {
+        let help = "name the mutex of the same store, or see `fencepost run semaphore-overrun`";
+        let message = "`advise` judges locks that protect data".to_owned();
+        mistakes.add(
+            "unknown-lock",
+            top.key_span("lock"),
+            message,
+            "a semaphore lets several owners in",
+            help,
+        );
+    }
     (mistakes.len() == before).then_some(variant)
 }
 

@@ -71,7 +71,7 @@ fn changed(
     vocabulary: &Vocabulary,
     mistakes: &mut Diagnostics,
 ) -> WorkloadPlan {
-    set(&mut workload.name, workload_name(section, vocabulary, mistakes));
+    set(&mut workload.name, workload_name("use", section, vocabulary, mistakes));
     if let (Some(locks), takes) = locks(section, mistakes) {
         (workload.locks, workload.takes) = (locks, takes);
     }
@@ -90,12 +90,13 @@ fn changed(
     workload
 }
 
-fn workload_name(
+pub(crate) fn workload_name(
+    key: &str,
     section: &Section<'_>,
     vocabulary: &Vocabulary,
     mistakes: &mut Diagnostics,
 ) -> Option<String> {
-    let word = section.word("use", mistakes)?;
+    let word = section.word(key, mistakes)?;
     let valid: Vec<&str> = vocabulary.workloads.iter().map(|spec| spec.name).collect();
     if valid.contains(&word.text) {
         return Some(word.text.to_owned());

@@ -10,11 +10,11 @@ use crate::output_lines::LineMeaning;
 use crate::places::FaultType;
 use crate::run::{RunOutcome, StopReason};
 use crate::search::{FaultFreeRun, FaultRun};
-use wording::{after, describe, flags, lasting, word};
+use wording::{after, describe, describe_for, flags, lasting, word};
 
 use crate::story::{name, story, time};
 use crate::tolerance::{FaultTolerance, HarmfulFault};
-use fencepost_model::Span;
+use fencepost_model::{Span, UseCase};
 use fencepost_report::HistoryDiagram;
 use fencepost_report::program::{Found, Moment, Program};
 use std::collections::BTreeMap;
@@ -28,6 +28,8 @@ pub struct Results<'a> {
     pub store: String,
     /// Whether a check of the user examined the data after each run.
     pub is_checked: bool,
+    /// The purpose of the lock, in whose words findings are described.
+    pub use_case: Option<UseCase>,
     /// The result of `fencepost advise` for the same lock; `None` if nothing is known about it.
     pub advised: Option<AdvisedLimit>,
     calm: &'a FaultFreeRun,
@@ -80,6 +82,7 @@ impl<'a> Results<'a> {
             options,
             store,
             is_checked: false,
+            use_case: None,
             advised: None,
             calm,
             found: BTreeMap::new(),
@@ -262,7 +265,7 @@ impl<'a> Results<'a> {
         Found {
             is_harm: finding.is_harm(),
             is_notable: matches!(finding, ProgramFinding::Blocked(_) | ProgramFinding::RemovedForeignLock),
-            what: describe(finding),
+            what: describe_for(self.use_case, finding),
             after: after(faults, self.calm.locks.store),
             repeat: format!("fencepost try {}{fault} -- {}", self.options, self.command),
             story: story.collect(),

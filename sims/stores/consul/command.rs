@@ -49,6 +49,12 @@ pub enum ConsulCommand {
         key: Arc<str>,
         session: SessionId,
     },
+    /// Write a list of sessions into the key, if its last change is still this one (`?cas=`).
+    Swap {
+        key: Arc<str>,
+        modified: u64,
+        list: Vec<SessionId>,
+    },
 }
 
 /// Something that ends after a time.
@@ -81,12 +87,16 @@ pub enum ConsulAnswer {
     Released,
     /// The session does not have the key.
     NotHeld,
+    /// Whether the list was written.
+    Swapped(bool),
 }
 
 /// A request that does not go through the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ConsulQuery {
     Key(Arc<str>),
+    /// All keys that begin with this (`?recurse`).
+    Folder(Arc<str>),
     Renew {
         session: SessionId,
     },
@@ -99,16 +109,30 @@ pub enum ConsulQuery {
 /// A blocking query: it is answered when the key has changed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyChange {
+    /// A key, or a folder if it ends with `/`.
     pub key: Arc<str>,
     /// The last change that the client knows of.
     pub after: u64,
 }
 
 /// The answer to a query.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ConsulView {
     Key(ConsulKey),
+    Folder(ConsulFolder),
     Alive,
     /// The session does not exist, or no longer.
     NoSession,
+}
+
+/// The keys of a folder, of which at most one holds a list.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ConsulFolder {
+    /// The last change of any of them (`X-Consul-Index`).
+    pub modified: u64,
+    /// The sessions that have locked one of them.
+    pub sessions: Vec<SessionId>,
+    pub list: Vec<SessionId>,
+    /// The last change of the list; 0 if it was never written.
+    pub list_modified: u64,
 }

@@ -1,8 +1,8 @@
 //! The state machine: keys, sessions and lock-delays.
 
 use super::command::{
-    ConsulAnswer, ConsulCommand, ConsulDeadline, ConsulKey, ConsulQuery, ConsulView, KeyChange, SessionId,
-    SessionOptions,
+    ConsulAnswer, ConsulCommand, ConsulDeadline, ConsulFolder, ConsulKey, ConsulQuery, ConsulView, KeyChange,
+    SessionId, SessionOptions,
 };
 use crate::stores::log::{AppliedEntry, RowChanges, StateMachine};
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
@@ -17,6 +17,8 @@ pub struct Keys {
     sessions: BTreeMap<SessionId, SessionOptions>,
     /// By the change that began it: the key, and how long nobody gets it.
     delays: BTreeMap<u64, (Arc<str>, Span)>,
+    /// The values of those keys that have one.
+    lists: Vec<(Arc<str>, Vec<SessionId>)>,
 }
 
 /// The lock on a key is reported as a row of its own, because the key stays when the lock ends.
@@ -92,6 +94,42 @@ impl Keys {
         ConsulAnswer::Ended
     }
 
+    /// Each element of a list is reported as a row of its own.
+    fn swap(
+        &mut self,
+        index: u64,
+        key: Arc<str>,
+        list: Vec<SessionId>,
+        told: &mut RowChanges,
+    ) -> ConsulAnswer {
+        let place = self.lists.iter().position(|(other, _)| *other == key);
+        let old = place.map(|place| self.lists.remove(place).1).unwrap_or_default();
+        for gone in old.iter().filter(|session| !list.contains(session)) {
+            told.row(&row_of(&key, *gone), RowChange::Removed { reason: EndReason::Deleted });
+        }
+        for new in list.iter().filter(|session| !old.contains(session)) {
+            told.row(
+                &row_of(&key, *new),
+                RowChange::Created { value: StoreValue::Opaque(*new), lives: None },
+            );
+        }
+        self.keys.entry(key.clone()).or_default().modified = index;
+        self.lists.push((key, list));
+        ConsulAnswer::Swapped(true)
+    }
+
+    fn folder(&self, prefix: &str) -> ConsulFolder {
+        let mut folder = ConsulFolder::default();
+        for (_, key) in self.keys.iter().filter(|(name, _)| name.starts_with(prefix)) {
+            folder.modified = folder.modified.max(key.modified);
+            folder.sessions.extend(key.session);
+        }
+        if let Some((name, list)) = self.lists.iter().find(|(name, _)| name.starts_with(prefix)) {
+            (folder.list, folder.list_modified) = (list.clone(), self.key(name).modified);
+        }
+        folder
+    }
+
     fn key(&self, key: &str) -> ConsulKey {
         self.keys.get(key).copied().unwrap_or_default()
     }
@@ -119,6 +157,10 @@ impl StateMachine for Keys {
                 self.end(index, session, |row, value| told.ended_with_session(row, value, entry.too_early))
             }
             ConsulCommand::End(ConsulDeadline::Delay(began)) => self.end_delay(index, began),
+            ConsulCommand::Swap { key, modified, .. } if self.key(&key).modified != modified => {
+                ConsulAnswer::Swapped(false)
+            }
+            ConsulCommand::Swap { key, list, .. } => self.swap(index, key, list, told),
             ConsulCommand::Acquire { key, session } => self.acquire(index, key, session, told),
             ConsulCommand::Release { key, session } => self.release(index, &key, session, told),
         }
@@ -126,6 +168,7 @@ impl StateMachine for Keys {
 
     fn query(&self, query: &ConsulQuery) -> ConsulView {
         match query {
+            ConsulQuery::Folder(prefix) => ConsulView::Folder(self.folder(prefix)),
             ConsulQuery::Key(key) => ConsulView::Key(self.key(key)),
             ConsulQuery::Renew { session } | ConsulQuery::Alive { session } => {
                 match self.sessions.contains_key(session) {
@@ -137,6 +180,10 @@ impl StateMachine for Keys {
     }
 
     fn watch(&self, watch: &KeyChange) -> Option<ConsulView> {
+        if watch.key.ends_with('/') {
+            let folder = self.folder(&watch.key);
+            return (folder.modified > watch.after).then_some(ConsulView::Folder(folder));
+        }
         let key = self.key(&watch.key);
         (key.modified > watch.after).then_some(ConsulView::Key(key))
     }
@@ -159,7 +206,7 @@ impl StateMachine for Keys {
 
     fn renewed_by(&self, query: &ConsulQuery) -> Option<ConsulDeadline> {
         let (session, deadline) = match query {
-            ConsulQuery::Key(_) => return None,
+            ConsulQuery::Key(_) | ConsulQuery::Folder(_) => return None,
             ConsulQuery::Renew { session } => (session, ConsulDeadline::Ttl(*session)),
             ConsulQuery::Alive { session } => (session, ConsulDeadline::Check(*session)),
         };

@@ -87,6 +87,20 @@ pub enum Script {
     /// one: [`Answer::Integer`] with the counter, or 1. [`Answer::Nil`] if the key has another
     /// value. Afterwards the key does not expire.
     ReplaceIfEqual { key: Arc<str>, old: StoreValue, value: StoreValue, counter: Option<Arc<str>> },
+    /// Does the same as [`Script::SetIfAbsentOrEqual`] if there is room, and answers [`Answer::Nil`] if not.
+    SetIfRoom { key: Arc<str>, value: StoreValue, lives: Option<Span>, room: Arc<KeyLimit> },
+}
+
+/// The condition of [`Script::SetIfRoom`].
+#[derive(Debug, PartialEq, Eq)]
+pub struct KeyLimit {
+    /// There is room if fewer than `limit` keys begin with one of these.
+    pub prefixes: Vec<String>,
+    pub limit: usize,
+    /// There is also room if this key exists.
+    pub pass: Option<Arc<str>>,
+    /// A key that is set for this long if there is no room, and deleted if there is.
+    pub mark: Option<(Arc<str>, Span)>,
 }
 
 impl Command {

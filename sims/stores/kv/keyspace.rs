@@ -6,7 +6,7 @@
 //! expiry. Expired keys are removed when they are touched, and by a cycle that samples them.
 
 use super::log::Rows;
-use super::{Answer, Command, Script};
+use super::{Answer, Command, KeyLimit, Script};
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
 use fencepost_resp::{Value, is_expired};
 use std::ops::Bound;
@@ -113,6 +113,10 @@ impl Keyspace {
                     taken => taken,
                 }
             }
+            Script::SetIfRoom { key, value, lives, room } => match self.get(key, now) {
+                None if self.has_room(room, now) => self.set(key, *value, *lives, now),
+                found => self.untouched(key, if found == Some(*value) { Answer::Ok } else { Answer::Nil }),
+            },
             // The server publishes the message, because it knows the subscribers.
             Script::DeleteIfEqual { key, value } | Script::DeleteIfEqualAndPublish { key, value, .. } => {
                 match self.get(key, now) {
@@ -157,6 +161,20 @@ impl Keyspace {
                 _ => self.untouched(key, Answer::Nil),
             },
         }
+    }
+
+    /// Checks the limit, and sets or deletes its mark.
+    fn has_room(&mut self, room: &KeyLimit, now: i64) -> bool {
+        let counts = |key: &&Arc<str>| room.prefixes.iter().any(|prefix| key.starts_with(prefix));
+        let keys: Vec<_> = self.rows.keys().filter(counts).cloned().collect();
+        let has_room = keys.iter().filter(|key| self.get(key, now).is_some()).count() < room.limit
+            || room.pass.as_ref().is_some_and(|pass| self.get(pass, now).is_some());
+        match &room.mark {
+            Some((mark, _)) if has_room => self.remove(mark, EndReason::Deleted),
+            Some((mark, lives)) => drop(self.set(mark, StoreValue::Opaque(1), Some(*lives), now)),
+            None => {}
+        }
+        has_room
     }
 
     /// Runs one turn of the cycle that removes expired keys which nobody touches.

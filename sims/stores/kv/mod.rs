@@ -20,7 +20,7 @@ mod server;
 mod subscriptions;
 
 pub use clean_up::{CleanUp, Pace};
-pub use command::{Answer, Command, Script};
+pub use command::{Answer, Command, KeyLimit, Script};
 pub use entry::Entry;
 
 pub use keyspace::{KeyState, Keyspace};

@@ -35,6 +35,18 @@ const SET_OR_TTL: &str = "\
     if ARGV[2] then redis.call('set', KEYS[1], ARGV[1], 'px', ARGV[2]) \
     else redis.call('set', KEYS[1], ARGV[1]) end \
     return count or redis.status_reply('OK')";
+const SET_IF_ROOM: &str = "\
+    local found = redis.call('get', KEYS[1]) \
+    if found then return found == ARGV[1] and redis.status_reply('OK') end \
+    local count = 0 \
+    for place = 7, #ARGV do count = count + #redis.call('keys', ARGV[place] .. '*') end \
+    if count >= tonumber(ARGV[3]) and redis.call('exists', ARGV[4]) == 0 then \
+        if ARGV[5] ~= '' then redis.call('set', ARGV[5], '0000000000000001', 'px', ARGV[6]) end \
+        return nil \
+    end \
+    redis.call('del', ARGV[5]) \
+    if ARGV[2] == '' then return redis.call('set', KEYS[1], ARGV[1]) end \
+    return redis.call('set', KEYS[1], ARGV[1], 'px', ARGV[2])";
 const DECREMENT_HOLDS: &str = "\
     if redis.call('hexists', KEYS[1], ARGV[1]) == 0 then return nil end \
     local count = redis.call('hincrby', KEYS[1], ARGV[1], -ARGV[2]) \
@@ -64,6 +76,21 @@ fn in_lua(script: &Script) -> Command {
         }
         Script::SetOrReturnTtl { key, value: new, lives, counter } => {
             eval(SET_OR_TTL, &[Some(key), counter.as_ref()], &[Some(value(new)), lives.as_ref().map(millis)])
+        }
+        Script::SetIfRoom { key, value: new, lives, room } => {
+            let (mark, marked) = room.mark.clone().unwrap_or_default();
+            let (lives, pass) =
+                (lives.as_ref().map(millis).unwrap_or_default(), room.pass.clone().unwrap_or_default());
+            let fixed = [
+                value(new),
+                lives,
+                room.limit.to_string(),
+                pass.to_string(),
+                mark.to_string(),
+                millis(&marked),
+            ];
+            let arguments: Vec<_> = fixed.into_iter().chain(room.prefixes.clone()).map(Some).collect();
+            eval(SET_IF_ROOM, &[Some(key)], &arguments)
         }
         Script::DeleteIfEqualAndPublish { key, value: own, channel } => eval(
             "if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end \
@@ -218,5 +245,34 @@ fn holds_are_counted_the_same_in_rust_and_in_lua() {
         let Command::Redis(words) = in_lua(&script) else { unreachable!("it has words") };
         assert_eq!(twins.rust.keys.execute(&Command::Eval(script.clone()), 1), answer, "{script:?}");
         assert_eq!(twins.lua.run_redis(&words, Wall(1_000_000)), answer, "{script:?}");
+    }
+}
+
+#[test]
+fn room_is_counted_the_same_in_rust_and_in_lua() {
+    let (mut twins, lives) = (Twins::new(), Span::from_millis(100));
+    for (key, value, pass, answer) in [
+        ("a/1", 1, None, Answer::Ok),
+        ("b/1", 1, None, Answer::Ok),
+        ("a/2", 1, None, Answer::Nil),
+        ("a/1", 1, None, Answer::Ok),
+        ("a/1", 2, None, Answer::Nil),
+        ("a/2", 1, Some("c"), Answer::Nil),
+        ("a/2", 1, Some("b/1"), Answer::Ok),
+    ] {
+        let prefixes = vec!["a/".to_owned(), "b/".to_owned()];
+        let room = super::KeyLimit {
+            prefixes,
+            limit: 2,
+            pass: pass.map(Arc::from),
+            mark: Some(("mark".into(), lives)),
+        };
+        let script = Script::SetIfRoom {
+            key: key.into(),
+            value: StoreValue::Opaque(value),
+            lives: Some(lives),
+            room: room.into(),
+        };
+        assert_eq!(twins.run(&script, 0), answer, "{script:?}");
     }
 }

@@ -100,6 +100,11 @@ pub enum ZooKeeperQuery {
         session: SessionId,
         path: NodePath,
     },
+    /// All children: `getChildren`. It is a sign of life, too.
+    Children {
+        session: SessionId,
+        parent: Arc<str>,
+    },
     /// The first child.
     First {
         parent: Arc<str>,
@@ -119,6 +124,8 @@ pub enum ZooKeeperView {
     After(Option<NodePath>),
     /// The first child; `None` if there is none.
     First(Option<Znode>),
+    /// The children, in the order of their numbers.
+    Children(Vec<Znode>),
     /// The watched node is gone.
     Deleted,
 }

@@ -156,6 +156,9 @@ impl StateMachine for Tree {
             ZooKeeperQuery::Ping { session } if self.sessions.contains_key(session) => ZooKeeperView::Alive,
             ZooKeeperQuery::Ping { .. } => ZooKeeperView::SessionExpired,
             ZooKeeperQuery::Place { path, .. } => self.place(path),
+            ZooKeeperQuery::Children { parent, .. } => ZooKeeperView::Children(
+                self.children(parent).into_iter().flat_map(BTreeMap::values).cloned().collect(),
+            ),
             ZooKeeperQuery::First { parent } => {
                 let first = self.children(parent).and_then(|children| children.values().next());
                 ZooKeeperView::First(first.cloned())
@@ -178,7 +181,10 @@ impl StateMachine for Tree {
     }
 
     fn renewed_by(&self, query: &ZooKeeperQuery) -> Option<SessionId> {
-        let (ZooKeeperQuery::Ping { session } | ZooKeeperQuery::Place { session, .. }) = query else {
+        let (ZooKeeperQuery::Ping { session }
+        | ZooKeeperQuery::Place { session, .. }
+        | ZooKeeperQuery::Children { session, .. }) = query
+        else {
             return None;
         };
         self.sessions.contains_key(session).then_some(*session)

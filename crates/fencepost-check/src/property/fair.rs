@@ -51,7 +51,7 @@ impl Property for Fair {
                 let Some((overtaken, since)) = ahead else { return };
                 let starves = mode == Mode::Shared
                     && event.at.since(since) > scene.rules().bounds_in_force().dead_holder;
-                let mut holders = scene.granted(lock).iter().filter_map(|id| scene.tenure(*id));
+                let mut holders = scene.on_some_node(lock).iter().filter_map(|id| scene.tenure(*id));
                 let keeps_turn =
                     scene.tenure(tenure).is_some_and(|new| holders.any(|old| old.is_other_mode_of(new)));
                 if (scene.rules().features.fair || starves) && !keeps_turn {

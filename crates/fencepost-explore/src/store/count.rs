@@ -117,6 +117,7 @@ fn empty(row: &RowHead, head: &Head) -> StoredRow {
         properties: row.properties.iter().map(|property| StoredProperty::empty(property)).collect(),
         head: row.clone(),
         of: of.unwrap_or_else(|| ScenarioHead {
+            cure: String::new(),
             id: row.scenario.clone(),
             title: String::new(),
             about: String::new(),

@@ -69,6 +69,16 @@ pub struct ScenarioHead {
     pub seeds: u64,
     /// Whether its faults stay within all claims of the lock.
     pub within_claims: bool,
+    /// A few words on what prevents the failure; empty if the file has none.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub cure: String,
+}
+
+impl ScenarioHead {
+    /// Whether it shows a pattern or a workload. Its variants are not compared with those of other scenarios.
+    pub fn is_pattern(&self) -> bool {
+        self.path.rsplit('/').nth(1) == Some(crate::catalogue::PATTERNS)
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -88,6 +98,9 @@ pub struct RowHead {
     /// The gate of the provider; `None` if there is no provider.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub provider: Option<Gate>,
+    /// The name of the workload, if it is a [`UseCase`](fencepost_model::UseCase).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub use_case: Option<String>,
     pub seeds: Seeds,
     /// The properties that are judged, in the order in which tables show them.
     pub properties: Vec<String>,

@@ -4,6 +4,7 @@ use super::files::{Asked, Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpec
 use crate::event::planted_in;
 use crate::{Catalogue, Partition, Seeds, SelectedScenario, Selection};
 use fencepost_check::built_in_properties;
+use fencepost_model::UseCase;
 use fencepost_scenario::Variant;
 use fencepost_sim::Runtime;
 
@@ -44,6 +45,7 @@ fn scenario_of(chosen: &SelectedScenario) -> ScenarioHead {
         id: scenario.id.clone(),
         title: scenario.title.clone(),
         about: scenario.about.clone(),
+        cure: scenario.cure.clone(),
         path: scenario.path.clone(),
         called: chosen.called.clone(),
         digest: scenario.digest,
@@ -71,6 +73,7 @@ fn row_of(
         gate: variant.gate.word().to_owned(),
         commit: variant.commit,
         provider: variant.provider,
+        use_case: chosen.scenario.use_case(variant).map(|it| it.word().to_owned()),
         seeds: Seeds::of(&chosen.scenario, seeds),
         expect: expected_of(chosen, variant, &judged),
         properties: judged,
@@ -89,5 +92,12 @@ fn expected_of(chosen: &SelectedScenario, variant: &Variant, judged: &[String]) 
         may_break: words(expect.may_break.get(name)),
         sometimes: expect.sometimes.clone(),
         lines: judged.iter().map(line).chain(expect.sometimes.iter().map(sight)).collect(),
+    }
+}
+
+impl RowHead {
+    /// Describes a violation of this property in plain words, and in those of the workload if it has some.
+    pub fn describe<'a>(&self, property: &'a str) -> &'a str {
+        UseCase::describe(self.use_case.as_deref().and_then(UseCase::of), property)
     }
 }

@@ -3,12 +3,32 @@
 use super::words::{exact, of_hazard, stands, value};
 use super::{AdviceResult, Hazard, HazardResult, Headroom, MeasuredTolerance};
 use fencepost_explore::advise::{LongWork, MissingFigure, deployment, environment_key};
-use fencepost_model::{Commit, Quantity, Span, ToleratedAmount, property_name};
+use fencepost_model::{Commit, Quantity, Span, ToleratedAmount, UseCase, property_name};
 use fencepost_scenario::Advice;
 
 /// Says in one sentence whether the lock is safe: yes, no or not known, and why. Only the most serious
 /// problem is mentioned.
 pub fn headline(advice: &Advice, advised: &AdviceResult) -> String {
+    let mut text = answer(advice, advised);
+    let Some(use_case) = advice.use_case else { return text };
+    let witness = advised.worst().and_then(|worst| worst.witness.as_ref());
+    let is_stuck = witness.is_some_and(|(property, _)| *property == property_name::PROGRESS);
+    let is_outlived = advised.long_work.as_ref().is_some_and(|work| work.harm.is_some());
+    let property =
+        if is_stuck && !is_outlived { property_name::PROGRESS } else { property_name::NO_LOST_UPDATE };
+    if let Some(loss) = use_case.loss(property).filter(|_| witness.is_some() || is_outlived) {
+        text += &format!(" You may then find that {}.", loss.sentence);
+    }
+    text + match use_case {
+        UseCase::Scheduler => {
+            " No lock alone makes a job run exactly once: see `fencepost run job-runs-twice job-never-runs`."
+        }
+        UseCase::Transfer => " No lock alone keeps a transfer whole: see `fencepost run transfer-half-done`.",
+        _ => "",
+    }
+}
+
+fn answer(advice: &Advice, advised: &AdviceResult) -> String {
     if let Some(work) = advised.long_work.as_ref().filter(|work| !work.is_harmless) {
         return format!("No: {}", outlived(work));
     }

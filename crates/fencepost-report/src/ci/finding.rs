@@ -3,7 +3,6 @@
 use crate::formatting::counted;
 use fencepost_explore::store::{StoredProperty, StoredRow};
 use fencepost_explore::{NotRepeated, Opinion, RowStatus, SightOpinion};
-use fencepost_model::property_name;
 
 /// A result that is not as expected.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -59,7 +58,7 @@ pub(super) fn of_row(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<CiFin
 
 fn of_property(row: &StoredRow, property: &StoredProperty) -> Option<CiFinding> {
     let name = property.property.as_str();
-    let plain = property_name::plain_description(name);
+    let plain = row.head.describe(name);
     let (title, text, seed) = match property.opinion {
         Opinion::Broke | Opinion::BrokeInsideClaims => {
             let inside = property.opinion == Opinion::BrokeInsideClaims;

@@ -34,7 +34,7 @@ impl<'a> Contest<'a> {
     /// Selects the contestants of a run. There are none if it has nothing to compare.
     pub fn of(reading: &'a LoadedRun) -> Contest<'a> {
         let mut contestants: Vec<Contestant<'a>> = Vec::new();
-        for (place, row) in reading.rows.iter().enumerate() {
+        for (place, row) in reading.rows.iter().enumerate().filter(|(_, row)| !row.of.is_pattern()) {
             match contestants.iter_mut().find(|known| is_same(known.head, &row.head)) {
                 Some(known) => known.rows.push(place),
                 None => contestants.push(Contestant {
@@ -81,13 +81,13 @@ impl<'a> Contest<'a> {
 
     /// The scenarios with faults.
     pub fn faulty(&self) -> impl Iterator<Item = &'a str> + '_ {
-        let ids = self.reading.head.scenarios.iter().map(|scenario| scenario.id.as_str());
+        let ids = self.reading.compared();
         ids.filter(|id| !self.is_calm(id))
     }
 
     /// The scenarios without faults, except the calm one. They differ in the number of contenders.
     pub fn crowds(&self) -> impl Iterator<Item = &'a str> + '_ {
-        let ids = self.reading.head.scenarios.iter().map(|scenario| scenario.id.as_str());
+        let ids = self.reading.compared();
         ids.filter(|id| self.is_calm(id) && Some(*id) != self.calm)
     }
 
@@ -98,7 +98,7 @@ impl<'a> Contest<'a> {
 
     fn calmest(&self) -> Option<&'a str> {
         let reading = self.reading;
-        let ids = reading.head.scenarios.iter().map(|scenario| scenario.id.as_str());
+        let ids = reading.compared();
         let runs = |id: &str| -> u64 {
             reading.rows.iter().filter(|row| row.head.scenario == id).map(|row| row.runs).sum()
         };

@@ -64,6 +64,11 @@ impl LoadedRun {
         fs::read_to_string(folder.join("lanes.svg")).ok()
     }
 
+    /// The ids of the scenarios in which locks are compared with each other.
+    pub(super) fn compared(&self) -> impl DoubleEndedIterator<Item = &str> {
+        self.head.scenarios.iter().filter(|it| !it.is_pattern()).map(|it| it.id.as_str())
+    }
+
     /// The number of completed runs in all rows.
     pub fn runs(&self) -> u64 {
         self.rows.iter().map(|row| row.runs).sum()

@@ -23,7 +23,7 @@ impl Safety {
         if let Some((runs, property, row)) =
             worst.max_by_key(|(runs, property, _)| (DAMAGE.contains(property), *runs))
         {
-            let (what, runs) = (property_name::plain_description(property), of(runs, row.runs));
+            let (what, runs) = (row.head.describe(property), of(runs, row.runs));
             let harmed = rows().filter(|row| harm(row).is_some()).count();
             let rest = if harmed > 1 {
                 format!("; {} of {} combinations of scenario and lock are not safe", harmed, rows().count())

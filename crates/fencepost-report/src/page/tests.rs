@@ -17,6 +17,7 @@ const VARIANTS: [&str; 3] = ["plain", "\"><b onload='x'>gated", "none|`less`"];
 
 fn head() -> Head {
     let scenario = |id: &&str| ScenarioHead {
+        cure: String::new(),
         id: (*id).to_owned(),
         title: format!("title of {id}"),
         about: format!("about {id} & more"),
@@ -39,6 +40,7 @@ fn head() -> Head {
             gate: if place == 1 { "token" } else { "none" }.to_owned(),
             commit: Commit::AtOnce,
             provider: None,
+            use_case: None,
             seeds: Seeds::first(8),
             properties: property_name::PROPERTIES.iter().map(|(name, _)| (*name).to_owned()).collect(),
             expect: StoredExpect {

@@ -61,7 +61,8 @@ pub(super) fn worst_of(rows: &[Row]) -> Option<Damage<'_>> {
     rows.iter().filter_map(worst).min_by_key(|damage| damage.rank)
 }
 
-fn rank(property: &str) -> Option<usize> {
+/// The place of a property among the kinds of damage, the worst first.
+pub(crate) fn rank(property: &str) -> Option<usize> {
     DAMAGE.iter().position(|(name, _)| *name == property)
 }
 

@@ -1,6 +1,6 @@
 //! The output of a sweep on the terminal: a line for each scenario or lock, then a summary.
 
-mod damage;
+pub(crate) mod damage;
 mod overview;
 mod result;
 mod summary;

@@ -16,7 +16,7 @@ pub use sample::{LogSource, TimeSample};
 
 use crate::section::Section;
 use crate::{Diagnostics, Variant, Vocabulary, keys, toml_text, variants};
-use fencepost_model::Span;
+use fencepost_model::{Span, UseCase};
 
 /// The content of an advice file. Read one with [`parse_advice`].
 #[derive(Clone)]
@@ -24,6 +24,8 @@ pub struct Advice {
     /// The name of the file in messages.
     pub path: String,
     pub title: Option<String>,
+    /// The purpose of the lock. It chooses the words of the answer, and changes no figure.
+    pub use_case: Option<UseCase>,
     /// The lock with all its settings and its gate, named after the preset or the lock.
     pub variant: Variant,
     /// Whether owners check their deadline before they write. This is `false` unless the file says
@@ -54,6 +56,8 @@ pub fn parse_advice(
     let top = Section::open(&keys::ADVICE, document.get_ref(), 0..0, found);
     let variant = variants::advised(&top, vocabulary, found);
     let title = top.word("title", found).map(|word| word.text.to_owned());
+    let use_case = crate::workload::workload_name("workload", &top, vocabulary, found)
+        .and_then(|name| UseCase::of(&name));
     let obeys_deadline = top.flag("obeys-deadline", found).unwrap_or(false);
     let room = top.span("room", found);
     let section = top.section("environment", &keys::ENVIRONMENT, found);
@@ -66,6 +70,7 @@ pub fn parse_advice(
         path: path.to_owned(),
         title,
         variant,
+        use_case,
         obeys_deadline,
         headroom: room,
         environment,

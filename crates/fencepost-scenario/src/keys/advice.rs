@@ -27,6 +27,12 @@ pub const ADVICE: TableSpec = TableSpec {
         ),
         key("commit", KeyType::Word(WordKind::Commit), "at-once", "when an owner commits its writes"),
         key(
+            "workload",
+            KeyType::Word(WordKind::Workload),
+            ABSENT,
+            "what the lock is for, such as `flash-sale`: the answer uses its words",
+        ),
+        key(
             "obeys-deadline",
             KeyType::Flag,
             "false",

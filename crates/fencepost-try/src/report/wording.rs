@@ -5,8 +5,10 @@ use crate::finding::ProgramFinding;
 use crate::places::FaultType;
 use crate::store::ServerKind;
 use crate::story::{fault_line, time};
-use fencepost_model::Span;
+use fencepost_model::{Span, UseCase, property_name};
 use std::collections::BTreeMap;
+
+const LOST_UPDATE: &str = ": an update was lost";
 
 /// Describes a finding in a sentence without a full stop.
 pub fn describe(finding: &ProgramFinding) -> String {
@@ -17,7 +19,7 @@ pub fn describe(finding: &ProgramFinding) -> String {
     match finding {
         ProgramFinding::CheckFailed(output) => format!("your check failed: {output}"),
         ProgramFinding::LostUpdate { key, value, expected } => match instead(key, value, expected) {
-            Some(instead) => format!("{instead}: an update was lost"),
+            Some(instead) => format!("{instead}{LOST_UPDATE}"),
             None => format!("an update of {key} was lost"),
         },
         ProgramFinding::WrongResult { key, value, expected } => {
@@ -49,6 +51,22 @@ pub fn describe(finding: &ProgramFinding) -> String {
         ),
         ProgramFinding::GaveUp => "a copy gave up and never had the lock".to_owned(),
         ProgramFinding::Overlap => "two copies thought at once that they had the lock".to_owned(),
+    }
+}
+
+/// Like [`describe`], in the words of the use case if it has some for this finding.
+pub(super) fn describe_for(use_case: Option<UseCase>, finding: &ProgramFinding) -> String {
+    let text = describe(finding);
+    let property = match finding {
+        ProgramFinding::LostUpdate { .. } | ProgramFinding::DoneAgain { .. } => property_name::NO_LOST_UPDATE,
+        ProgramFinding::NotDone(_) if use_case == Some(UseCase::Scheduler) => property_name::COMPLETE,
+        ProgramFinding::Overlap => property_name::EXCLUSIVE_BELIEF,
+        ProgramFinding::Stuck | ProgramFinding::Blocked(_) => property_name::PROGRESS,
+        _ => return text,
+    };
+    match use_case.and_then(|use_case| use_case.loss(property)) {
+        Some(loss) => format!("{}: {}", text.trim_end_matches(LOST_UPDATE), loss.sentence),
+        None => text,
     }
 }
 
@@ -141,5 +159,24 @@ pub(super) fn word(kind: FaultType, count: usize) -> String {
         (FaultType::Kill, _) => "killed copies".to_owned(),
         (FaultType::Error, _) => "error replies".to_owned(),
         _ => format!("{word}s"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_use_case_names_its_own_loss() {
+        let lost = ProgramFinding::LostUpdate {
+            key: "stock".into(),
+            value: Some("9".into()),
+            expected: Some("8".into()),
+        };
+        assert_eq!(describe_for(None, &lost), "stock is 9 instead of 8: an update was lost");
+        assert_eq!(
+            describe_for(Some(UseCase::FlashSale), &lost),
+            "stock is 9 instead of 8: the same item was sold twice"
+        );
     }
 }

@@ -15,6 +15,7 @@ const CLASSICS: &str = "classics";
 /// The suites that ship, besides the classics. They are listed with one line each.
 const OTHERS: &[(&str, &str)] = &[
     ("variations", "the same failures with other locks, and near misses"),
+    ("patterns", "semaphores, leaders, queues and more, each beside its cure"),
     ("zoo", "bugs of real lock libraries, each beside its cure"),
     ("comparison", "every lock under the same faults, for `fencepost report`"),
     ("claims", "faults as large as each lock tolerates: nothing may break"),

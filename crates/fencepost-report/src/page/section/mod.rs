@@ -12,6 +12,7 @@ mod glossary;
 mod latency;
 mod matrix;
 mod overlaps;
+mod patterns;
 mod repeat;
 mod unclear;
 mod unexpected;
@@ -32,6 +33,7 @@ pub struct Section {
 pub const SECTIONS: &[Section] = &[
     Section { anchor: "unexpected", title: "Unexpected results", tell: unexpected::tell },
     Section { anchor: "matrix", title: "What went wrong, lock by lock", tell: matrix::tell },
+    Section { anchor: "patterns", title: "Patterns and workloads", tell: patterns::tell },
     Section { anchor: "unclear", title: "Open questions", tell: unclear::tell },
     Section { anchor: "exercised", title: "Which faults were tried", tell: exercised::tell },
     Section { anchor: "teeth", title: "Does the search find known bugs?", tell: detection::tell },

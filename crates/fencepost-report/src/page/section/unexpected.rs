@@ -5,7 +5,6 @@ use crate::page::figure::counted;
 use crate::page::figure::sentence;
 use fencepost_explore::store::{StoredProperty, StoredRow};
 use fencepost_explore::{Opinion, RowStatus};
-use fencepost_model::property_name;
 use maud::{Markup, PreEscaped, html};
 
 /// At most this many rows are shown open and with diagrams, to keep the page small.
@@ -43,7 +42,7 @@ fn finding(told: &ReportContext<'_>, row: &StoredRow, with_picture: bool) -> Mar
         article.finding {
             h3 { (head.scenario) " / " (head.variant) }
             ul { @for property in &found {
-                li { strong.bad { (property_name::plain_description(&property.property)) } ": " (what(row, property)) }
+                li { strong.bad { (row.head.describe(&property.property)) } ": " (what(row, property)) }
             } }
             @if let Some(example) = example {
                 p.told { (sentence(&example.violation.sentence)) ". " span.aside { (sentence(&example.violation.excuse)) "." } }

@@ -116,6 +116,9 @@ pub(crate) struct Options {
     /// must not be done twice: `charged order (\d+)`
     #[arg(long, value_name = "REGEX")]
     pub effect: Option<String>,
+    /// Describe the damage in the words of this workload, such as `flash-sale` or `scheduler`
+    #[arg(long, value_name = "NAME")]
+    pub workload: Option<String>,
     /// Preset of the lock library, to compare the result with `fencepost advise` [default: recognised
     /// by its scripts]
     #[arg(long, value_name = "NAME")]
@@ -242,6 +245,7 @@ impl TryArgs {
             postgres: either(own.postgres, file.postgres),
             inside: own.inside.or(file.inside),
             effect: own.effect.or(file.effect),
+            workload: own.workload.or(file.workload),
             preset: own.preset.or(file.preset),
             before: own.before.or(file.before),
             after: own.after.or(file.after),

@@ -108,6 +108,7 @@ impl<'a> Trying<'a> {
         let setting = self.setting;
         let mut results =
             Results::new(setting.command_line(), setting.options(), setting.store_name(), self.calm);
+        results.use_case = setting.use_case;
         results.is_checked = setting.args.options.after.is_some();
         results
     }

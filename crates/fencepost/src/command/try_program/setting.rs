@@ -4,7 +4,7 @@ use super::args::{KindWord, Options, Server, TryArgs};
 use super::servers;
 use crate::scheduler::PartitionArg;
 use fencepost_explore::{Partition, Refused, StopFlag};
-use fencepost_model::Span;
+use fencepost_model::{Span, UseCase};
 use fencepost_try::host::ProgramCommand;
 use fencepost_try::output_lines::LinePatterns;
 use fencepost_try::places::FaultType;
@@ -36,6 +36,7 @@ pub(crate) struct Setting {
     pub args: TryArgs,
     pub search: FaultSearch,
     pub budget: Duration,
+    pub use_case: Option<UseCase>,
     /// The part of the faults to try; `None` for all.
     pub partition: Option<Partition>,
 }
@@ -87,7 +88,8 @@ impl Setting {
             real_time: options.real_time,
         };
         let partition = args.partition.map(PartitionArg::resolve).transpose()?;
-        Ok(Setting { search, budget, partition, args })
+        let use_case = options.workload.as_deref().map(use_case).transpose()?;
+        Ok(Setting { search, use_case, budget, partition, args })
     }
 
     /// Whether this is the example program, shown to somebody who wants no details.
@@ -135,6 +137,7 @@ impl Setting {
             ("inside", texts(&options.inside)),
             ("outside", texts(&options.outside)),
             ("effect", texts(&options.effect)),
+            ("workload", texts(&options.workload)),
             ("before", texts(&options.before)),
             ("after", texts(&options.after)),
         ];
@@ -176,6 +179,13 @@ impl Setting {
             _ => bad(&format!("the run broke down: {error}"), "type `fencepost try --help`"),
         }
     }
+}
+
+fn use_case(name: &str) -> Result<UseCase, Refused> {
+    UseCase::of(name).ok_or_else(|| {
+        let names: Vec<&str> = UseCase::ALL.iter().map(|(_, name, _)| *name).collect();
+        bad(&format!("`--workload` cannot be `{name}`"), &format!("choose one of: {}", names.join(", ")))
+    })
 }
 
 fn copies(args: &TryArgs) -> Result<Vec<ProgramCommand>, Refused> {

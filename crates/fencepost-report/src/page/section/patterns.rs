@@ -1,0 +1,36 @@
+//! Report section: a line for each pattern and workload, with its damage and its cure.
+
+use crate::page::ReportContext;
+use crate::page::figure::counted;
+use crate::terminal::damage::rank;
+use fencepost_explore::store::StoredRow;
+use maud::{Markup, html};
+
+pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
+    let mut scenarios = told.reading.head.scenarios.iter().filter(|it| it.is_pattern()).peekable();
+    scenarios.peek()?;
+    Some(html! {
+        div.scroll { table {
+            thead { tr { @for title in ["what goes wrong", "the worst result of each variant", "what prevents it"] {
+                th scope="col" style="text-align:left" { (title) }
+            } } }
+            tbody { @for scenario in scenarios { tr {
+                th scope="row" { a href={ "#s-" (scenario.id) } { (scenario.title) } }
+                td style="text-align:left" {
+                    @for row in told.reading.rows.iter().filter(|row| row.head.scenario == scenario.id) {
+                        div { code { (row.head.variant) } " " (worst(row)) }
+                    }
+                }
+                td style="text-align:left" { (scenario.cure) }
+            } } }
+        } }
+    })
+}
+
+fn worst(row: &StoredRow) -> String {
+    let runs = counted(row.runs, "run");
+    match row.properties.iter().filter(|it| it.broken > 0).min_by_key(|it| rank(&it.property)) {
+        Some(it) => format!("{} ({} of {runs})", row.head.describe(&it.property), it.broken),
+        None => format!("nothing broke in {runs}"),
+    }
+}

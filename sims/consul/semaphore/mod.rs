@@ -1,0 +1,43 @@
+//! The data sheet of `api.Semaphore` of Consul's Go client.
+
+mod lock;
+mod projection;
+
+use super::{ConsulSettings, DESCRIPTOR};
+use crate::owner_claims::of_service;
+use crate::recipe::{Recipe, SemaphoreSettings, semaphore_claims, semaphore_features, settings_with};
+use crate::stores::consul::Keys;
+use crate::stores::log::{LogServer, members_of, properties};
+use fencepost_model::Descriptor;
+
+/// The name of the key that lists the holders, in the folder of the semaphore.
+const HOLDERS: &str = ".lock";
+
+pub(crate) fn system() -> Recipe {
+    let sheet = Descriptor {
+        name: "consul-semaphore",
+        about: "the semaphore of Consul's Go client: a list of sessions in one key, changed by compare-and-swap",
+        libraries: |_| &["`api.Semaphore` of Consul's Go client", "`consul lock -n`"],
+        features: |settings| semaphore_features(&DESCRIPTOR, settings),
+        settings: settings_with(SemaphoreSettings::SPECS, &DESCRIPTOR, &["behavior"]),
+        defects: &[],
+        // `capacity` is missing: the lock-delay concerns only the dead session's own key, so nobody waits for it.
+        claims: |_| semaphore_claims(of_service()),
+        tolerances: |_| Vec::new(),
+        ..DESCRIPTOR
+    };
+    Recipe {
+        sheet,
+        server: |plan, index| {
+            Box::new(LogServer::new(
+                ConsulSettings::of_plan(plan).log(),
+                members_of(plan),
+                index,
+                Keys::default(),
+            ))
+        },
+        lock: lock::Semaphore::boxed,
+        projection: |_, cast| Box::new(projection::ListedSessions::new(cast)),
+        properties: properties::all,
+    }
+}

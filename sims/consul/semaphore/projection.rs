@@ -1,0 +1,68 @@
+//! Derives tenures: a session has a permit while it is on the list of holders and has its own key.
+
+use super::HOLDERS;
+use crate::stores::classify_end;
+use crate::stores::log::FirstReports;
+use fencepost_model::{Cast, EndReason, LockEntry, LockId, Mode, OpTag, RowChange, Slot, StoreEvent};
+use fencepost_sim::{Projection, TenureChange, WallClocks};
+
+pub(super) struct ListedSessions {
+    locks: Vec<LockEntry>,
+    reports: FirstReports,
+    /// The sessions that have their key, with the acquire that put each on the list, if one has.
+    contenders: Vec<(String, Option<OpTag>)>,
+}
+
+impl ListedSessions {
+    pub fn new(cast: &Cast) -> ListedSessions {
+        ListedSessions { locks: cast.locks.clone(), reports: FirstReports::new(cast), contenders: Vec::new() }
+    }
+
+    fn follow(&mut self, event: &StoreEvent, changes: &mut Vec<TenureChange>) -> Option<()> {
+        let row = self.reports.row(event)?;
+        let mut parts = row.key.split('/');
+        let (node, name, key, session) = (row.node, parts.next()?, parts.next()?, parts.next()?);
+        let lock = LockId(self.locks.iter().position(|lock| *lock.name == *name)? as u16);
+        let place = self.contenders.iter().position(|(known, _)| known == session);
+        match row.change {
+            RowChange::Created { .. } if key == HOLDERS => {
+                let (created_by, slot, mode) = (row.by?, Slot(0), Mode::Permit);
+                changes.push(TenureChange::Granted {
+                    node,
+                    created_by,
+                    lock,
+                    slot,
+                    mode,
+                    promised: None,
+                    token: None,
+                });
+                match place {
+                    Some(place) => self.contenders[place].1 = row.by,
+                    // Consul writes the list even for a client whose session has ended.
+                    None => {
+                        changes.push(TenureChange::Gone { node, created_by, reason: EndReason::SessionEnded })
+                    }
+                }
+            }
+            RowChange::Created { .. } => self.contenders.push((session.to_owned(), None)),
+            RowChange::Changed { lives: promised, .. } => changes.push(TenureChange::Extended {
+                node,
+                created_by: self.contenders[place?].1?,
+                promised,
+            }),
+            RowChange::Removed { reason } => {
+                let created_by = self.contenders.remove(place?).1?;
+                let reason = classify_end(reason, row.by, created_by);
+                changes.push(TenureChange::Gone { node, created_by, reason });
+            }
+            RowChange::Attempted => {}
+        }
+        Some(())
+    }
+}
+
+impl Projection for ListedSessions {
+    fn project(&mut self, event: &StoreEvent, _: &WallClocks<'_>, changes: &mut Vec<TenureChange>) {
+        self.follow(event, changes);
+    }
+}

@@ -1,0 +1,83 @@
+//! The common parts of semaphores and read-write locks, which run on the servers of a store's mutex.
+
+use crate::declare::number;
+use fencepost_check::Property;
+use fencepost_lock::AnyLock;
+use fencepost_model::property_name::{CAPACITY, EXCLUSIVE_BELIEF, FAIR, FENCING, is_operation_property};
+use fencepost_model::{Cast, Claim, Descriptor, Features, Plan, SettingSpec, Settings};
+use fencepost_sim::{ClientContext, Projection, Server, SimSystem};
+use std::rc::Rc;
+
+/// A system that is put together from plain functions.
+pub(crate) struct Recipe {
+    pub sheet: Descriptor,
+    pub server: fn(&Plan, usize) -> Box<dyn Server>,
+    pub lock: fn(ClientContext) -> Rc<dyn AnyLock>,
+    pub projection: fn(&Plan, &Cast) -> Box<dyn Projection>,
+    pub properties: fn() -> Vec<Box<dyn Property>>,
+}
+
+impl SimSystem for Recipe {
+    fn descriptor(&self) -> Descriptor {
+        self.sheet
+    }
+
+    fn server(&self, plan: &Plan, index: usize) -> Box<dyn Server> {
+        (self.server)(plan, index)
+    }
+
+    fn lock(&self, client: ClientContext) -> Rc<dyn AnyLock> {
+        (self.lock)(client)
+    }
+
+    fn properties(&self) -> Vec<Box<dyn Property>> {
+        (self.properties)()
+    }
+
+    fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection> {
+        (self.projection)(plan, cast)
+    }
+}
+
+settings! {
+    /// The setting that every semaphore has.
+    pub struct SemaphoreSettings {
+        /// how many owners may hold the semaphore at the same time
+        permits: usize = 2, number(1, 1_000);
+    }
+}
+
+pub(crate) fn permits(settings: &Settings) -> usize {
+    SemaphoreSettings::of(settings).permits
+}
+
+/// The settings of a recipe: its own, and those of the mutex that are not `left_out`.
+pub(crate) fn settings_with(
+    own: &[SettingSpec],
+    mutex: &Descriptor,
+    left_out: &[&str],
+) -> &'static [SettingSpec] {
+    let kept = mutex.settings.iter().filter(|spec| !left_out.contains(&spec.name));
+    crate::external::leaked(own.iter().chain(kept).copied().collect())
+}
+
+pub(crate) fn semaphore_features(mutex: &Descriptor, settings: &Settings) -> Features {
+    Features {
+        permits: Some(permits(settings)),
+        tokens: false,
+        status: false,
+        fair: false,
+        ..(mutex.features)(settings)
+    }
+}
+
+/// A semaphore limits its holders under the assumptions under which the mutex has only one. It protects no data.
+pub(crate) fn semaphore_claims(mut of_mutex: Vec<Claim>) -> Vec<Claim> {
+    of_mutex
+        .retain(|claim| !is_operation_property(claim.property) && ![FAIR, FENCING].contains(&claim.property));
+    of_mutex
+        .iter_mut()
+        .filter(|claim| claim.property == EXCLUSIVE_BELIEF)
+        .for_each(|claim| claim.property = CAPACITY);
+    of_mutex
+}

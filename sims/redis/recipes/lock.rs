@@ -1,0 +1,113 @@
+//! Each acquire takes a mutex of its own, `NAME/KIND/RANDOM`. A script sets that key only if the keys of
+//! the other holders leave room. Leases, retries and renewal are those of the mutex.
+
+use super::{ReadWriteSettings, defects};
+use crate::redis::{RedisLock, RedisProof, RedisSettings};
+use crate::stores::kv::{Command, KeyLimit, Script, SimKeyValue};
+use fencepost_lock::{AcquireRequest, Acquired, AnyLock, Env, ErasedLock, Extended, Lock, Released, Status};
+use fencepost_model::{Mode, Refusal};
+use fencepost_sim::{ClientContext, SimEnv};
+use std::rc::Rc;
+use std::sync::Arc;
+
+pub(super) const PERMIT: &str = "permit";
+pub(super) const READ: &str = "read";
+pub(super) const WRITE: &str = "write";
+/// The kind of key that a writer leaves while it waits.
+pub(super) const WAITS: &str = "waits";
+
+pub(super) struct SharedLock {
+    mutex: RedisLock<SimEnv, SimKeyValue>,
+    /// `None` for a read-write lock.
+    permits: Option<usize>,
+    settings: ReadWriteSettings,
+}
+
+impl SharedLock {
+    pub fn boxed(permits: Option<usize>, client: ClientContext) -> Rc<dyn AnyLock> {
+        let store = SimKeyValue::new(client.env.clone(), client.servers[0]);
+        let mut mutex = RedisLock::new(
+            client.env.clone(),
+            store,
+            client.plan.variant.settings.parse_cached(RedisSettings::of),
+        );
+        let settings = ReadWriteSettings::of_plan(&client.plan);
+        if !client.plan.variant.defects.is_empty() {
+            let settings = settings.clone();
+            mutex.rewrite = Some(Rc::new(move |command| {
+                defects::replacement(&command, &settings, &client.env).unwrap_or(command)
+            }));
+        }
+        ErasedLock::boxed(SharedLock { mutex, permits, settings })
+    }
+
+    /// The key of a new acquire, and the condition for setting it.
+    fn key_and_limit(&self, ask: &AcquireRequest) -> (Arc<str>, KeyLimit) {
+        let (kind, rivals): (_, &[&str]) = match ask.mode {
+            _ if self.permits.is_some() => (PERMIT, &[PERMIT]),
+            Mode::Shared if self.settings.writers_first => (READ, &[WRITE, WAITS]),
+            Mode::Shared => (READ, &[WRITE]),
+            _ => (WRITE, &[WRITE, READ]),
+        };
+        let id = self.mutex.env.random();
+        let key = |kind| Arc::from(format!("{}/{kind}/{id:x}", ask.name));
+        let held = ask.held.as_ref().and_then(|proof| proof.downcast_ref::<RedisProof<SimEnv>>());
+        let next_poll = self.mutex.settings.retry_max + self.mutex.settings.command_timeout;
+        let limit = KeyLimit {
+            prefixes: rivals.iter().map(|kind| format!("{}/{kind}/", ask.name)).collect(),
+            limit: self.permits.unwrap_or(1),
+            pass: held.filter(|_| kind == READ).map(|proof| proof.held.entry.key.clone()),
+            mark: (kind == WRITE).then(|| (key(WAITS), next_poll)),
+        };
+        (key(kind), limit)
+    }
+}
+
+fn limited(command: Command, room: &Arc<KeyLimit>) -> Command {
+    match command {
+        Command::SetIfAbsent { key, value, lives }
+        | Command::Eval(Script::SetIfAbsentOrEqual { key, value, lives, .. }) => {
+            Command::Eval(Script::SetIfRoom { key, value, lives, room: room.clone() })
+        }
+        other => other,
+    }
+}
+
+impl Lock for SharedLock {
+    type Proof = RedisProof<SimEnv>;
+
+    async fn acquire(&self, ask: AcquireRequest) -> Acquired<Self::Proof> {
+        let (name, room) = self.key_and_limit(&ask);
+        let (room, mut mutex) = (Arc::new(room), self.mutex.clone());
+        let defect = mutex.rewrite.take();
+        mutex.rewrite = Some(Rc::new(move |command| match &defect {
+            Some(defect) => defect(limited(command, &room)),
+            None => limited(command, &room),
+        }));
+        if let Some(short) = self.settings.short_ttl
+            && ask.mode == Mode::Shared
+            && mutex.env.random().is_multiple_of(2)
+        {
+            Rc::make_mut(&mut mutex.settings).ttl = short.min(self.mutex.settings.ttl);
+        }
+        match mutex.take(&AcquireRequest { name, ..ask }).await {
+            // A writer that only waits may have kept a reader out.
+            Acquired::Refused(Refusal::Held) if self.settings.writers_first => {
+                Acquired::Refused(Refusal::TimedOut)
+            }
+            acquired => acquired,
+        }
+    }
+
+    async fn extend(&self, proof: &Self::Proof) -> Extended {
+        self.mutex.extend(proof).await
+    }
+
+    async fn release(&self, proof: &Self::Proof) -> Released {
+        self.mutex.release(proof).await
+    }
+
+    async fn status(&self, _: Arc<str>, _: Option<&Self::Proof>) -> Status {
+        Status::Unknown
+    }
+}

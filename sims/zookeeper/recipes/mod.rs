@@ -1,0 +1,87 @@
+//! The data sheets of Curator's semaphore and read-write lock.
+
+mod lock;
+mod node_name;
+
+use super::{DESCRIPTOR, ZooKeeperSettings};
+use crate::contender_queue::{Admission, ContenderQueue};
+use crate::recipe::{
+    Recipe, SemaphoreSettings, permits, semaphore_claims, semaphore_features, settings_with,
+};
+use crate::stores::log::{LogServer, members_of, properties};
+use crate::stores::zookeeper::Tree;
+use fencepost_model::{Bounds, Descriptor, Features, Plan, property_name};
+use fencepost_sim::Server;
+use lock::SharedLock;
+
+defects! {
+    /// The defect of the read-write lock.
+    pub enum ReadWriteDefect {
+        /// a writer that downgrades puts its read node at the end of the queue, behind other writers
+        DowngradeOvertaken = "rw-downgrade-overtaken",
+    }
+}
+
+pub(crate) fn semaphore() -> Recipe {
+    let sheet = Descriptor {
+        name: "zookeeper-semaphore",
+        about: "Curator's semaphore on ZooKeeper: an ephemeral node for each permit, created under a mutex",
+        not_modelled: "followers that serve clients, several permits in one call, a number of permits that changes",
+        libraries: |_| &["`InterProcessSemaphoreV2` of Apache Curator"],
+        features: |settings| semaphore_features(&DESCRIPTOR, settings),
+        settings: settings_with(SemaphoreSettings::SPECS, &DESCRIPTOR, &["reentrant"]),
+        defects: &[],
+        claims: |context| semaphore_claims((DESCRIPTOR.claims)(context)),
+        // A contender that dies with the inner mutex blocks all permits until its session ends.
+        bounds: |settings| {
+            (DESCRIPTOR.bounds)(settings).map(|it| Bounds { hand_over: it.hand_over + it.dead_holder, ..it })
+        },
+        ..DESCRIPTOR
+    };
+    Recipe {
+        sheet,
+        server,
+        lock: |client| SharedLock::boxed(Some(permits(&client.plan.variant.settings)), client),
+        projection: |plan, cast| {
+            Box::new(ContenderQueue::admitting(cast, Admission::Permits(permits(&plan.variant.settings))))
+        },
+        properties: properties::all,
+    }
+}
+
+pub(crate) fn read_write() -> Recipe {
+    let sheet = Descriptor {
+        name: "zookeeper-rwlock",
+        about: "Curator's read-write lock on ZooKeeper: one queue, in which a reader waits only for the writers before it",
+        not_modelled: "followers that serve clients, re-entry",
+        libraries: |_| &["`InterProcessReadWriteLock` of Apache Curator"],
+        features: |settings| Features {
+            shared: true,
+            tokens: false,
+            status: false,
+            ..(DESCRIPTOR.features)(settings)
+        },
+        settings: settings_with(&[], &DESCRIPTOR, &["reentrant"]),
+        defects: ReadWriteDefect::SPECS,
+        claims: |context| {
+            let mut claims = (DESCRIPTOR.claims)(context);
+            claims.retain(|claim| claim.property != property_name::FENCING);
+            claims
+        },
+        ..DESCRIPTOR
+    };
+    Recipe {
+        sheet,
+        server,
+        lock: |client| SharedLock::boxed(None, client),
+        projection: |_, cast| {
+            Box::new(ContenderQueue::admitting(cast, Admission::ReadWrite(node_name::of_row)))
+        },
+        properties: properties::all,
+    }
+}
+
+fn server(plan: &Plan, index: usize) -> Box<dyn Server> {
+    let settings = plan.variant.settings.parse_cached(ZooKeeperSettings::of);
+    Box::new(LogServer::new(settings.log(), members_of(plan), index, Tree::default()))
+}
