@@ -150,9 +150,11 @@ impl<E: Env, P: Members<Keyspace>> EtcdLock<E, P> {
     }
 
     /// If the owner is told a deadline, renews the session, so that the deadline counts from after the
-    /// grant. Before that the machine may have slept, which its monotonic clock does not show.
+    /// grant. Before that the machine may have slept, which its monotonic clock does not show. A session that
+    /// the client has stopped keeping alive is useless, even if the servers still have it.
     async fn is_renewed(&self, ask: &AcquireRequest, session: &EtcdSession<E, P>) -> bool {
-        !self.settings.deadline || matches!(session.renew(ask.wait_until).await, Extended::Until(_))
+        !self.settings.deadline
+            || (matches!(session.renew(ask.wait_until).await, Extended::Until(_)) && !session.has_ended())
     }
 }
 
