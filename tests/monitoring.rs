@@ -72,6 +72,8 @@ const FENCEPOST: &str = env!("CARGO_BIN_EXE_fencepost-under-test");
 fn alerts_fire_for_each_bug_and_not_for_its_cure() {
     for (case, alerts) in [
         ("contention", &[][..]),
+        ("outage-ends-renewal/etcd", &[]),
+        ("outage-ends-renewal/consul", &[]),
         ("hung-worker/renews", &["LockHeldTooLong"]),
         ("acquire-reply-lost/forgets", &["LockBlocked"]),
         ("acquire-reply-lost/cleans-up", &[]),
@@ -90,7 +92,7 @@ fn a_real_program_is_measured() {
     assert_eq!((folder.value("lock_wait_seconds_count"), folder.value("lock_timeouts_total")), (2.0, 0.0));
     assert!((0.5..0.7).contains(&folder.value("lock_wait_seconds_sum")));
     assert!((1.0..1.1).contains(&folder.value("lock_hold_seconds_sum")));
-    folder.assert_alerts(&["LockHeldTooLong", "LockLeaseRunningOut", "LockLost"]);
+    folder.assert_alerts(&["LockBlocked", "LockHeldTooLong", "LockLeaseRunningOut", "LockLost"]);
 }
 
 #[test]

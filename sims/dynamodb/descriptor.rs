@@ -3,7 +3,7 @@
 use super::claims::claims;
 use super::tolerance::tolerances;
 use super::{DynamoDbDefect, DynamoDbSettings};
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Settings, Span};
+use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "dynamodb",
@@ -23,8 +23,11 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
 };
 
 fn features(settings: &Settings) -> Features {
-    let loss_notice = DynamoDbSettings::of(settings).loss_notice;
-    Features { deadline: true, extend: true, status: true, loss_notice, ..Features::default() }
+    let settings = DynamoDbSettings::of(settings);
+    let lease = ServiceLevel::of_lease(settings.validity(), settings.command_timeout);
+    let service_level = Some(ServiceLevel { renewal: settings.renew, ..lease });
+    let loss_notice = settings.loss_notice;
+    Features { deadline: true, extend: true, status: true, loss_notice, service_level, ..Features::default() }
 }
 
 fn bounds(settings: &Settings) -> Option<Bounds> {

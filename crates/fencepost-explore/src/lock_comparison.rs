@@ -7,7 +7,7 @@ use crate::{
     SelectedScenario, Selection, StandingKind, StopFlag, Summary, SweepOptions, exact_interval,
     external_locks, selection, sweep,
 };
-use fencepost_model::{SettingValue, property_name as name};
+use fencepost_model::{Descriptor, SettingValue, Settings, property_name as name};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
 use std::collections::BTreeMap;
@@ -99,6 +99,7 @@ impl ComparedLocks {
             return Err(Refused::bad(message, format!("call your lock something else, such as `my-{lock}`")));
         }
         let reference = reference_of(catalogue, lock, reference)?;
+        check_service_level(catalogue, lock, reference)?;
         let (mut scenarios, mut left_out) = (Vec::new(), BTreeMap::new());
         let vocabulary = catalogue.vocabulary();
         for source in shelf.sources().iter().filter(|source| SUITES.contains(&source.folder.as_str())) {
@@ -219,6 +220,22 @@ fn reference_of<'a>(catalogue: &'a Catalogue, lock: &str, asked: Option<&str>) -
             shipped().collect::<Vec<_>>(),
             &help,
         )),
+    }
+}
+
+/// Without a service level, four properties would not be judged, and their bugs would be no difference.
+fn check_service_level(catalogue: &Catalogue, lock: &str, reference: &str) -> Result<(), Refused> {
+    let sheet = |name| catalogue.system(name).map(|system| system.descriptor());
+    let has_level =
+        |sheet: &Descriptor| (sheet.features)(&Settings::defaults(sheet.settings)).service_level.is_some();
+    match (sheet(lock), sheet(reference)) {
+        (Some(own), Some(shipped)) if own.name == shipped.name && has_level(&shipped) && !has_level(&own) => {
+            Err(Refused::bad(
+                format!("the features of `{lock}` lack the `service_level` of `{reference}`"),
+                "end your `Features` with `..(DESCRIPTOR.features)(settings)`",
+            ))
+        }
+        _ => Ok(()),
     }
 }
 

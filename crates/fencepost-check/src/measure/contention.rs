@@ -54,6 +54,8 @@ impl ContentionMetrics {
 pub(super) struct ContentionMeter {
     metrics: ContentionMetrics,
     holds: Vec<Hold>,
+    /// Whether the store reports each renewal once.
+    is_store_renewing: bool,
     /// For each lock: since when it is blocked now, and for how long it was before, since the last hold.
     blocked: Vec<(Option<Instant>, u64)>,
 }
@@ -74,6 +76,7 @@ impl ContentionMeter {
         match &event.kind {
             EventKind::Client(event) => self.client(event, scene),
             EventKind::Tenure(TenureEvent::Extended { tenure, .. }) if scene.rules().quorum <= 1 => {
+                self.is_store_renewing = true;
                 self.renewed(*tenure, scene.now());
             }
             _ => {}
@@ -101,8 +104,8 @@ impl ContentionMeter {
                 Outcome::Refused { reason } if reason != Refusal::Unreachable => metrics.timeouts += 1,
                 _ => metrics.errors += 1,
             },
-            // Each node of a majority reports the same renewal, so the owner's view counts.
-            ClientEvent::BeliefExtended { tenure, .. } if scene.rules().quorum > 1 => {
+            // The owner's view counts where several nodes report one renewal, or a session is renewed.
+            ClientEvent::BeliefExtended { tenure, .. } if !self.is_store_renewing => {
                 self.renewed(tenure, now)
             }
             ClientEvent::BeliefEnded { tenure, why } => {

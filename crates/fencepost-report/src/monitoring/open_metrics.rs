@@ -27,13 +27,7 @@ const OF_STORE: &[Family] = &[
     ),
     ("lock_timeouts", "Acquires whose caller gave up waiting.", Reading::Counter(|it| it.timeouts)),
     ("lock_errors", "Acquires without an answer from the store.", Reading::Counter(|it| it.errors)),
-    ("lock_renewals", "Renewals of held leases.", Reading::Counter(|it| it.renewals)),
     ("lock_losses", "Leases that ended before the release.", Reading::Counter(|it| it.losses)),
-    (
-        "lock_unrenewed_max_seconds",
-        "Longest part of a hold without a renewal.",
-        Reading::Gauge(|it| it.longest_unrenewed),
-    ),
     (
         "lock_blocked_max_seconds",
         "Longest wait while nobody held the lock.",
@@ -41,12 +35,25 @@ const OF_STORE: &[Family] = &[
     ),
 ];
 
+const OF_RENEWALS: &[Family] = &[
+    ("lock_renewals", "Renewals of held leases.", Reading::Counter(|it| it.renewals)),
+    (
+        "lock_unrenewed_max_seconds",
+        "Longest part of a hold without a renewal.",
+        Reading::Gauge(|it| it.longest_unrenewed),
+    ),
+];
+
 /// Returns the metrics of these locks as one exposition.
 pub fn open_metrics(locks: &[MonitoredLock]) -> String {
-    let all: Vec<&MonitoredLock> = locks.iter().collect();
-    let visible: Vec<&MonitoredLock> = locks.iter().filter(|lock| lock.is_store_visible).collect();
-    let of_holds = OF_HOLDS.iter().map(|it| family(it, &all));
-    of_holds.chain(OF_STORE.iter().map(|it| family(it, &visible))).collect::<String>() + "# EOF\n"
+    let mut locks: Vec<&MonitoredLock> = locks.iter().collect();
+    let mut text: String = OF_HOLDS.iter().map(|it| family(it, &locks)).collect();
+    locks.retain(|lock| lock.is_store_visible);
+    text.extend(OF_STORE.iter().map(|it| family(it, &locks)));
+    // A client may keep its session alive without telling the owner.
+    locks.retain(|lock| !lock.rules.features.keep_alive || lock.metrics.renewals > 0);
+    text.extend(OF_RENEWALS.iter().map(|it| family(it, &locks)));
+    text + "# EOF\n"
 }
 
 fn family((name, help, reading): &Family, locks: &[&MonitoredLock]) -> String {

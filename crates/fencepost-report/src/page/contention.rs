@@ -40,7 +40,8 @@ pub fn contention_page(scenario: &str, work: &WorkloadPlan, rows: &[Row]) -> Str
         ul { @for one in &all { li { strong { (one.name) } " " (capacity(one)) } } }
         @for group in all.chunks(COLOURS) { (panels(group)) }
         p { "Each point is one simulated run. Messages and disks take time, but servers have no limit of processor \
-             time, so a real server may be overloaded earlier. Waits count only acquires that were granted." }
+             time, so a real server may be overloaded earlier. Waits count only acquires that were granted, and \
+             renewals of a session only if a holder is told of them." }
         @for one in &all { details.section open[variants == 1] { summary { h2 { (one.name) } } (table(one)) } }
     } };
     document(&title, &body)
