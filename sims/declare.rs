@@ -14,7 +14,7 @@
 //! declares the setting `retry-min`. Users read the comment as its description. Then come its type,
 //! its default, and the values that it accepts, if they are not all values of the type.
 
-use fencepost_model::{SettingKind, SettingValue, Settings, Span};
+use fencepost_model::{SettingKind, SettingSpec, SettingValue, Settings, Span};
 
 const MILLISECOND: Span = Span::from_millis(1);
 pub(crate) const HOUR: Span = Span::from_secs(3600);
@@ -180,6 +180,44 @@ macro_rules! settings {
             }
         })?
     };
+}
+
+/// The settings of a data sheet that consists of two declarations, less the named ones. Read them
+/// through [`completed`].
+macro_rules! specs_without {
+    ($First:ty, $Second:ty; $($name:literal),+) => {
+        &const {
+            const COUNT: usize = <$First>::SPECS.len() + <$Second>::SPECS.len() - [$($name),+].len();
+            crate::declare::joined_without::<COUNT>(<$First>::SPECS, <$Second>::SPECS, &[$($name),+])
+        }
+    };
+}
+
+pub(crate) const fn joined_without<const N: usize>(
+    first: &[SettingSpec],
+    second: &[SettingSpec],
+    names: &[&str],
+) -> [SettingSpec; N] {
+    const fn contains(names: &[&str], name: &str) -> bool {
+        matches!(names, [first, rest @ ..] if first.eq_ignore_ascii_case(name) || contains(rest, name))
+    }
+    let (mut kept, mut count, mut index) = ([first[0]; N], 0, 0);
+    while index < first.len() + second.len() {
+        let spec = if index < first.len() { first[index] } else { second[index - first.len()] };
+        if !contains(names, spec.name) {
+            kept[count] = spec;
+            count += 1;
+        }
+        index += 1;
+    }
+    kept
+}
+
+/// Adds the defaults of those of `specs` that a data sheet leaves out.
+pub(crate) fn completed(settings: &Settings, specs: &[SettingSpec]) -> Settings {
+    let mut all = Settings::defaults(specs);
+    settings.iter().for_each(|(name, value)| all.set(name, value.clone()));
+    all
 }
 
 /// Declares a setting whose values are words. Each has a description, which users read.

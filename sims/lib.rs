@@ -45,6 +45,8 @@ pub mod redis;
 pub mod redis_failover;
 pub mod redlock;
 mod session;
+pub mod sql_session;
+pub mod sql_table;
 pub mod stores;
 pub mod trivial;
 pub mod workloads;
@@ -83,6 +85,11 @@ pub fn catalogue() -> Catalogue {
         .with("zookeeper-semaphore", zookeeper::recipes::semaphore())
         .with("zookeeper-rwlock", zookeeper::recipes::read_write())
         .with("consul-semaphore", consul::semaphore::system())
+        .with("postgres-advisory", sql_session::SqlSessionLock::Advisory)
+        .with("mysql-get-lock", sql_session::SqlSessionLock::GetLock)
+        .with("sql-for-update", sql_session::SqlSessionLock::ForUpdate)
+        .with("sql-row", sql_table::SqlTableLock::Row)
+        .with("sql-lease", sql_table::SqlTableLock::Lease)
         .with_lock_list(LockList { name: COMPARISON, text: include_str!("comparison.toml") })
         .with_workload(workloads::RegisterWorkload)
         .with_workload(workloads::CounterWorkload)

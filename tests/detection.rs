@@ -4,9 +4,9 @@ use crate::support::{
     Misbehaviour, Run, ScriptedClient, ScriptedRun, quick_scenarios, run_plan, shipped_scenarios,
 };
 use fencepost_model::Assumption::{
-    self, BoundedDelay, BoundedDrift, BoundedPause, DurableNodes, MonotonicCountsSuspension, NoWallStep,
-    OwnerCommitsBeforeRelease, OwnerObeysDeadline, OwnerRecords, RenewalsGetThrough, SynchronousReplication,
-    WorkWithinLease,
+    self, BoundedDelay, BoundedDrift, BoundedPause, ClientClocksAgree, DurableNodes,
+    MonotonicCountsSuspension, NoWallStep, OwnerCommitsBeforeRelease, OwnerObeysDeadline, OwnerRecords,
+    RenewalsGetThrough, SessionSurvives, SynchronousReplication, WorkWithinLease,
 };
 use fencepost_model::{EndOfRun, Finding, Standing, UnclearReason, Verdict, property_name};
 use fencepost_scenario::{Scenario, Variant};
@@ -40,6 +40,18 @@ const BLAMED: &[(&str, &[&str], &[Assumption])] = &[
     ("naive-quorum-restart/names-forgotten", &[GRANT, BELIEF, EFFECT, UPDATE], &[DurableNodes]),
     ("naive-quorum-restart/ballots-forgotten", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::FENCING, property_name::OWNERSHIP], &[DurableNodes]),
     ("naive-quorum-split/votes-kept", &[property_name::PROGRESS], &[]),
+    ("database-session-lost/advisory", &[BELIEF, EFFECT, UPDATE], &[SessionSurvives]),
+    ("database-session-lost/get-lock", &[BELIEF, EFFECT, UPDATE], &[SessionSurvives]),
+    ("database-session-lost/for-update", &[BELIEF, EFFECT, UPDATE], &[SessionSurvives]),
+    ("database-session-lost/checked", &[BELIEF, EFFECT, UPDATE], &[SessionSurvives]),
+    ("advisory-lock-behind-pooler/session-lock", &[GRANT, BELIEF, EFFECT, UPDATE], &[]),
+    ("database-failover/async", &[GRANT, BELIEF, EFFECT, UPDATE], REPLACED),
+    ("database-failover/advisory-sync", &[BELIEF, EFFECT, UPDATE], &[SessionSurvives]),
+    ("database-holder-paused/lease", &[BELIEF, EFFECT, UPDATE], STOPPED),
+    ("database-holder-paused/fenced", &[BELIEF], STOPPED),
+    ("database-holder-paused/idle-timeout", &[BELIEF, EFFECT, UPDATE], &[SessionSurvives]),
+    ("database-holder-dies/row", &[property_name::PROGRESS], &[]),
+    ("database-client-clocks/client-time", &[GRANT, BELIEF, EFFECT, UPDATE], &[ClientClocksAgree]),
     ("logical-clock/by-entries", &[property_name::PROGRESS], &[]),
     ("logical-clock/by-entries-asking", &[GRANT, BELIEF, EFFECT, UPDATE], &[]),
     ("logical-clock/by-entries-asking-fenced", &[GRANT, BELIEF], &[]),

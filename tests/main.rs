@@ -35,6 +35,7 @@ mod remedies;
 mod search;
 mod server_time;
 mod shrink;
+mod sql;
 mod store;
 mod support;
 mod workflows;

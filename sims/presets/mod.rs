@@ -7,9 +7,12 @@
 mod client_go;
 mod consul_lock;
 mod curator_mutex;
+mod database;
+mod database_sessions;
 mod deployment;
 mod dynamodb_lock_client;
 mod etcd_mutex;
+mod jdbc_tables;
 mod lock_files;
 mod node_redlock;
 mod option;
@@ -35,6 +38,11 @@ pub const ALL: &[Preset] = &[
     lock_files::FILELOCK,
     lock_files::GO_LOCKFILE,
     client_go::PRESET,
+    jdbc_tables::SHEDLOCK,
+    jdbc_tables::SPRING,
+    database_sessions::QUARTZ,
+    database_sessions::ADVISORY,
+    database_sessions::PYMYSQLLOCK,
 ];
 
 /// A difference of libraries whose client sends an acquire again.

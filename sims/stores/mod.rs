@@ -11,6 +11,7 @@ pub mod kv;
 pub mod log;
 mod purpose;
 pub mod register;
+pub mod sql;
 pub mod zookeeper;
 
 pub(crate) use end_reason::classify_end;

@@ -47,6 +47,10 @@ named! {
         OwnerCommitsBeforeRelease = "owner commits before it releases",
         /// nobody finds a job undone that the provider has done
         OwnerRecords = "owner records what was done outside",
+        /// the holder's connection to the database stays open until it releases the lock
+        SessionSurvives = "session survives",
+        /// the wall clocks of all clients agree, and nobody changes them by more than that
+        ClientClocksAgree = "clocks of clients agree",
     }
 }
 
@@ -115,6 +119,7 @@ impl Assumption {
                 | Assumption::BoundedDrift
                 | Assumption::BoundedSkew
                 | Assumption::NoWallStep
+                | Assumption::ClientClocksAgree
                 | Assumption::MonotonicCountsSuspension
                 | Assumption::OwnerObeysDeadline
                 | Assumption::RenewalsGetThrough

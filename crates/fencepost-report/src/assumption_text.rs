@@ -33,6 +33,8 @@ fn fact(exceeded: &Exceeded) -> String {
         Assumption::WorkWithinLease => format!("{by} worked for longer than its lease ({size})"),
         Assumption::DurableNodes => format!("{by} lost data in a restart"),
         Assumption::SynchronousReplication => format!("a failover lost data of {by}"),
+        Assumption::SessionSurvives => format!("the holder's session at {by} ended"),
+        Assumption::ClientClocksAgree => format!("the clock of {by} was wrong ({size})"),
         Assumption::NoEviction => format!("{by} evicted the lock"),
         Assumption::NoForcedRelease => format!("the lock was removed from {by} by force"),
         Assumption::MajorityAlive => "most servers were down or cut off".to_owned(),

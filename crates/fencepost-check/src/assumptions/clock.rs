@@ -1,7 +1,7 @@
 //! Measures the clocks that time a tenure. The table in the parent module defines each measure.
 
 use super::{ExcessCause, Measure, Scope};
-use fencepost_model::{MachineId, Quantity, Span, TenureId};
+use fencepost_model::{MachineId, ProcessRole, Quantity, Span, TenureId};
 
 pub(super) fn drift(scope: &Scope<'_>) -> Measure {
     let mut worst = Measure { amount: Quantity::Ppm(0), by: ExcessCause::Nobody };
@@ -47,6 +47,23 @@ fn largest_wall_difference(scope: &Scope<'_>, first: MachineId, second: MachineI
     let steps = first.steps(scope.from, scope.to).chain(second.steps(scope.from, scope.to));
     let instants = std::iter::once(scope.from).chain(steps);
     instants.map(|at| first.wall_at(at).abs_diff(second.wall_at(at))).max().unwrap_or(0)
+}
+
+/// The machine with the largest error is named as the cause.
+pub(super) fn spread_of_clients(scope: &Scope<'_>) -> Measure {
+    let (mut least, mut most, mut worst) = (i64::MAX, i64::MIN, (0, ExcessCause::Nobody));
+    for process in &scope.scene.cast().processes {
+        let is_client = matches!(process.role, ProcessRole::Client | ProcessRole::Probe);
+        let Some(clocks) = scope.scene.machine(process.machine).filter(|_| is_client) else { continue };
+        let changes = clocks.steps(scope.from, scope.to).chain(clocks.rate_changes(scope.from, scope.to));
+        for error in changes.chain([scope.from, scope.to]).map(|at| clocks.wall_error_at(at)) {
+            (least, most) = (least.min(error), most.max(error));
+            if error.unsigned_abs() > worst.0 {
+                worst = (error.unsigned_abs(), ExcessCause::Machine(process.machine));
+            }
+        }
+    }
+    Measure { amount: Quantity::Span(Span(most.saturating_sub(least).max(0) as u64)), by: worst.1 }
 }
 
 pub(super) fn steps(scope: &Scope<'_>) -> Measure {

@@ -22,6 +22,8 @@
 //! | bounded drift | the largest difference in clock rate between the owner's machine and its nodes | `clock` |
 //! | bounded skew | the largest difference between the wall clocks of the tenures' nodes | `clock` |
 //! | no wall step | steps of the wall clocks of the tenures' nodes | `clock` |
+//! | clocks of clients agree | the range of the errors of all clients' wall clocks, because any of them can take a lock over | `clock` |
+//! | session survives | tenures that ended with their session | `node` |
 //! | durable nodes | restarts after which the tenures' nodes lacked rows that they had before | `node` |
 //! | synchronous replication | state of the tenures lost in a failover or rolled back, and changes that a replaced primary made to them | `node` |
 //! | no eviction, no forced release | state of the tenures that was evicted, or removed by an administrator | `node` |
@@ -192,6 +194,8 @@ impl<'a> Scope<'a> {
             Assumption::NoWallStep => clock::steps(self),
             Assumption::DurableNodes => node::restarts_with_loss(self),
             Assumption::SynchronousReplication => self.all(node::unreplicated),
+            Assumption::SessionSurvives => self.all(node::session_ended),
+            Assumption::ClientClocksAgree => clock::spread_of_clients(self),
             Assumption::NoEviction => self.all(node::evicted),
             Assumption::NoForcedRelease => self.all(node::forced),
             Assumption::MajorityAlive => Measure { amount: Quantity::Times(0), by: ExcessCause::Nobody },

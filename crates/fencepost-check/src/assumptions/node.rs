@@ -34,6 +34,10 @@ pub(super) fn evicted(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCau
     count(scope, id, |promise| promise.evicted)
 }
 
+pub(super) fn session_ended(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCause)> {
+    count(scope, id, |promise| promise.session_ended.into())
+}
+
 pub(super) fn forced(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCause)> {
     count(scope, id, |promise| promise.forced)
 }

@@ -370,6 +370,18 @@ fn only_the_window_of_the_tenures_counts() {
     assert_eq!(broken(&lasting.judged(), EXCLUSIVE_GRANT).0, BoundedDrift);
 }
 
+/// A client that holds nothing counts, too: it may have taken the lock away in between.
+#[test]
+fn clocks_of_clients_agree() {
+    let story = |machine: &str, by: &str| {
+        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_GRANT, &[&[(ClientClocksAgree, for_("10s"))]]);
+        claimed.at("1s").stepped(machine, by).at("4s").asks("a1").granted("a1").granted("b1").judged()
+    };
+    assert_eq!(broken(&story("c", "30s"), EXCLUSIVE_GRANT), (ClientClocksAgree, for_("30s"), "c"));
+    assert_inside(&story("b", "10s"), EXCLUSIVE_GRANT);
+    assert_inside(&story("n1", "30s"), EXCLUSIVE_GRANT);
+}
+
 #[test]
 fn no_wall_step() {
     let story = |machine: &str, at: &str| {

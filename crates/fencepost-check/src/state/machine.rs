@@ -40,6 +40,16 @@ impl MachineClocks {
         so_far.fold(self.wall_offset, |sum, (_, by)| sum.saturating_add(*by))
     }
 
+    /// The lead of the wall clock over true time in nanoseconds, with the time gained by a wrong rate.
+    pub fn wall_error_at(&self, at: Instant) -> i64 {
+        let (mut since, mut gained) = (Instant::START, 0);
+        for until in self.rate_changes(Instant::START, at).chain([at]) {
+            gained += i128::from(until.since(since).0) * i128::from(self.rate_at(since)) / 1_000_000;
+            since = until;
+        }
+        self.wall_at(at).saturating_add(gained as i64)
+    }
+
     pub fn rate_changes(&self, from: Instant, to: Instant) -> impl Iterator<Item = Instant> {
         let instants = self.rates.iter().map(|(at, _)| *at);
         instants.filter(move |at| (from..=to).contains(at))
@@ -64,5 +74,6 @@ mod tests {
         clocks.stepped(Instant(8), -50);
         assert_eq!([4, 5, 6].map(|at| clocks.rate_at(Instant(at))), [7, -900, -900]);
         assert_eq!([4, 5, 8].map(|at| clocks.wall_at(Instant(at))), [100, 130, 80]);
+        assert_eq!(clocks.wall_error_at(Instant(1_000_005)), 80 - 900);
     }
 }

@@ -17,6 +17,7 @@ pub struct NodePromise {
     pub stands: bool,
     /// Whether the node still has the state behind it.
     pub kept: bool,
+    pub(crate) session_ended: bool,
     pub(crate) evicted: u32,
     pub(crate) forced: u32,
     /// Number of times that a replica lacked its state: after a failover or a roll-back, or because
@@ -79,6 +80,7 @@ impl Promises {
     pub(crate) fn gone(&mut self, node: NodeId, reason: EndReason, rightful: bool, everywhere: bool) {
         let told_by = self.of(node);
         match reason {
+            EndReason::SessionEnded => told_by.session_ended = true,
             EndReason::Evicted => told_by.evicted += 1,
             EndReason::Forced => told_by.forced += 1,
             EndReason::LostInFailover => told_by.unreplicated += 1,
@@ -114,7 +116,15 @@ impl Promises {
 
 impl NodePromise {
     fn new(node: NodeId) -> NodePromise {
-        NodePromise { node, stands: false, kept: false, evicted: 0, forced: 0, unreplicated: 0 }
+        NodePromise {
+            node,
+            stands: false,
+            kept: false,
+            session_ended: false,
+            evicted: 0,
+            forced: 0,
+            unreplicated: 0,
+        }
     }
 }
 

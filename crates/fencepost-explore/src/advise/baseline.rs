@@ -102,9 +102,10 @@ impl BaselineFigures {
     }
 }
 
-/// The time for which a silent holder keeps others out: its lease, and the delay that Consul adds to it.
+/// The time for which a silent holder keeps others out: its lease, and the delay that some locks add to it.
 fn blocked_for(advice: &Advice) -> Option<Span> {
-    Some(lease_of(&advice.variant)? + span_of(&advice.variant, "lock-delay").unwrap_or_default())
+    let delay = span_of(&advice.variant, "lock-delay").unwrap_or_default();
+    Some(lease_of(&advice.variant).unwrap_or_default() + delay).filter(|time| *time > Span::ZERO)
 }
 
 /// Writes the lock of the advice file as a variant of a scenario file.

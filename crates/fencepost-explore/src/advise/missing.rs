@@ -20,6 +20,13 @@ pub fn deployment(advice: &Advice) -> Vec<&'static str> {
         let paths = [format!("lock.{key}"), format!("settings.{key}")];
         paths.iter().any(|path| advice.places.of(path).is_some())
     };
+    if variant.settings.get("replication").is_some() {
+        // A pooler only matters to a lock that belongs to the session.
+        let is_of_session =
+            matches!(variant.settings.get("scope"), Some(SettingValue::Word(word)) if word == "session");
+        let keys = ["replication"].into_iter().chain(is_of_session.then_some("pooler"));
+        return keys.filter(|key| !is_said(key)).collect();
+    }
     let forgets = |name: &str| match variant.settings.get(name) {
         Some(SettingValue::Word(word)) => word != "aof-always" && word != "silent",
         _ => false,
@@ -85,7 +92,8 @@ pub(super) fn is_renewed(variant: &Variant) -> bool {
 /// The time after which the store removes the lock; `None` if it has no expiry.
 pub(super) fn lease_of(variant: &Variant) -> Option<Span> {
     let expires = !matches!(variant.settings.get("expiry"), Some(SettingValue::Flag(false)));
-    span_of(variant, "ttl").filter(|_| expires)
+    let idle_timeout = || span_of(variant, "idle-timeout").filter(|timeout| *timeout > Span::ZERO);
+    span_of(variant, "ttl").filter(|_| expires).or_else(idle_timeout)
 }
 
 /// The value of a setting that is a time; `None` if the lock has no such setting.

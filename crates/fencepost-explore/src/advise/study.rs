@@ -13,7 +13,7 @@ use crate::search::SearchTarget;
 use crate::threads::threads;
 use crate::{Catalogue, Refused, StopFlag};
 use fencepost_model::{
-    ClaimContext, Distribution, Gate, Hazard, Plan, SettingValue, Settings, Span, Tolerance,
+    ClaimContext, Distribution, Gate, Hazard, Plan, Quantity, SettingValue, Settings, Span, Tolerance,
     ToleranceContext, ToleratedAmount, property_name,
 };
 use fencepost_scenario::{Advice, LeastTolerance, Scenario, Variant, parse};
@@ -83,7 +83,9 @@ impl<'a> Study<'a> {
     ) -> Result<Study<'a>, Refused> {
         let (calm, mut advice) = (BaselineFigures::of(advice), with_rare_heartbeats(advice.clone()));
         let is_long = lease_of(&advice.variant).is_some_and(|lease| lease > LONGEST_REPLICATED);
-        let alone = catalogue.system("redis").filter(|_| is_long && has_replicas(&advice.variant));
+        let is_redis = advice.variant.settings.get("persistence").is_some();
+        let alone =
+            catalogue.system("redis").filter(|_| is_long && is_redis && has_replicas(&advice.variant));
         if let Some(alone) = alone {
             let study = Study::of(catalogue, &advice, calm, options, stop)?;
             let failover = study.stand(Hazard::Failover);
@@ -171,7 +173,12 @@ impl<'a> Study<'a> {
             return Ok((row, 0));
         }
         let is_broken = long_work.is_some_and(LongWork::does_harm);
-        if is_broken && hazard != Hazard::Death {
+        // Nobody waits for a lock that keeps nobody out, so no take-over can be timed.
+        let is_open = || {
+            limit.is_none()
+                && self.stand(Hazard::Pause).is_some_and(|it| it.limit == ToleratedAmount::Nothing)
+        };
+        if (hazard != Hazard::Death && is_broken) || (hazard == Hazard::Death && is_open()) {
             row.headroom = Headroom::BrokenAnyway;
             return Ok((row, 0));
         }
@@ -266,6 +273,10 @@ impl<'a> Study<'a> {
         if axis == Axis::LossCount {
             all.extend([1, 2]);
         }
+        if limit == Some(0) && axis == Axis::DownHold {
+            // The shortest restart does most harm to a lock that ends with its connection.
+            all.push(1);
+        }
         all.retain(|amount| (1..=to).contains(amount));
         all.sort_unstable();
         all.dedup();
@@ -334,7 +345,11 @@ impl<'a> Study<'a> {
     }
 
     fn missing(&self, hazard: Hazard, limit: Option<ToleratedAmount>) -> Option<MissingFigure> {
-        let is_known = hazard == Hazard::Failover && (self.is_deployed || self.failover.is_some());
+        // If every restart does harm, the deployment does not matter.
+        let is_fragile = self.variant().settings.get("replication").is_some()
+            && limit.is_some_and(|limit| limit <= ToleratedAmount::UpTo(Quantity::Span(Span::ZERO)));
+        let is_known =
+            hazard == Hazard::Failover && (self.is_deployed || is_fragile || self.failover.is_some());
         // If the lease ends while the owner works, only a gate can prevent harm.
         let is_gated = self.variant().gate != Gate::None && limit == Some(ToleratedAmount::Everything);
         let is_settled = is_gated || limit == Some(ToleratedAmount::Nothing);

@@ -132,6 +132,7 @@ impl Axis {
             }
             Axis::DriftPpm => drifts(calm, value as i32),
             Axis::JumpBy => servers
+                .chain(at_clients_with_clocks(&places, calm))
                 .flat_map(|(place, server)| {
                     [value as i64, -(value as i64)].map(|by| one(place.clone(), jump(server, by)))
                 })
@@ -232,6 +233,17 @@ fn at_servers<'a>(
         };
         meant.into_iter().map(move |server| (place.placement(), server))
     })
+}
+
+/// The places of clients, if their own wall clocks decide when a lease ends.
+fn at_clients_with_clocks<'a>(
+    places: &'a NamedPlaces<'a>,
+    calm: &Plan,
+) -> impl Iterator<Item = (Placement, &'a str)> {
+    let decide =
+        matches!(calm.variant.settings.get("clock"), Some(SettingValue::Word(word)) if word == "client");
+    let theirs = places.points().filter(move |place| decide && place.role == ProcessRole::Client);
+    theirs.map(|place| (place.placement(), place.process))
 }
 
 /// Kills all servers and restarts them together. Their machines refuse connections in between.

@@ -129,6 +129,13 @@ fn settings(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advic
     if has(variant, "persistence", |kind| matches!(kind, SettingKind::Word(_))) && !is_durable(variant) {
         all.push((RemedyChange::Durable, set(&[("persistence", durable)])));
     }
+    let is = |name, word| matches!(variant.settings.get(name), Some(SettingValue::Word(now)) if now == word);
+    let of_database = [("replication", "async", "sync"), ("pooler", "transaction", "session")];
+    for (option, now, then) in of_database.into_iter().filter(|(option, now, _)| is(*option, *now)) {
+        let [now, then] = [now, then].map(|word| SettingValue::Word(word.to_owned()));
+        let changed = set(&[(option, then.clone())]);
+        all.push((RemedyChange::Option(SuggestedChange { option: option.to_owned(), now, then }), changed));
+    }
     let counts = |name| has(variant, name, |kind| matches!(kind, SettingKind::Number { .. }));
     if counts("wait") && counts("replicas") {
         let replicas = variant.settings.number("replicas");

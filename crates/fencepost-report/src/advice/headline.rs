@@ -1,7 +1,7 @@
 //! The answer in one sentence, and the figures that are missing.
 
 use super::words::{exact, of_hazard, stands, value};
-use super::{AdviceResult, Hazard, HazardResult, Headroom, MeasuredTolerance};
+use super::{AdviceResult, Axis, Hazard, HazardResult, Headroom, MeasuredTolerance};
 use fencepost_explore::advise::{LongWork, MissingFigure, deployment, environment_key};
 use fencepost_model::{Commit, Quantity, Span, ToleratedAmount, UseCase, property_name};
 use fencepost_scenario::Advice;
@@ -82,6 +82,7 @@ fn without_fault(advice: &Advice, advised: &AdviceResult) -> Option<String> {
         ToleratedAmount::Nothing if advice.variant.commit == Commit::AfterRelease => Some(
             "the lock is released before the work is committed, so the next owner may not see it.".to_owned(),
         ),
+        ToleratedAmount::Nothing => Some(format!("{}.", pause.formula.as_ref()?.arithmetic)),
         ToleratedAmount::UpTo(Quantity::Span(Span::ZERO)) => Some(format!(
             "the work takes up to {} and each request up to {}, so the lock may end before the work does.",
             advised.calm.hold?, advised.calm.round_trip
@@ -140,6 +141,12 @@ pub(super) fn questions(advice: &Advice, advised: &AdviceResult) -> Vec<Question
             "replicas" => {
                 Question { key: "replicas", example: "replicas = 1", why: "how many replicas the store has" }
             }
+            "replication" => {
+                Question { key, example: "replication = \"none\"", why: "or \"async\", or \"sync\"" }
+            }
+            "pooler" => {
+                Question { key, example: "pooler = \"none\"", why: "or \"session\", or \"transaction\"" }
+            }
             _ => Question {
                 key: "persistence",
                 example: "persistence = \"none\"",
@@ -156,6 +163,9 @@ pub(super) fn questions(advice: &Advice, advised: &AdviceResult) -> Vec<Question
         let (example, why) = match row.hazard {
             Hazard::Pause => ("pause = { max = \"2s\" }", "the longest pause of a client"),
             Hazard::Unreachable => ("unreachable = { max = \"5s\" }", "the longest outage of the store"),
+            Hazard::Failover if row.axis == Some(Axis::ReplicationLag) => {
+                ("failover = { lag = \"100ms\" }", "the largest lag of the standby")
+            }
             Hazard::Failover => ("failover = { detect = \"5s\", promote = \"2s\" }", "how long one takes"),
             _ => ("clock = { step = \"1s\" }", "the largest jump of a server's clock"),
         };

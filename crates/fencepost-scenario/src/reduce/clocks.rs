@@ -3,7 +3,7 @@
 use super::occurrences::retain;
 use super::{is_server, server};
 use crate::limits::Limits;
-use fencepost_model::{Assumption, Descriptor, Fault, Plan, Span};
+use fencepost_model::{Assumption, Descriptor, Fault, Plan, Span, Target};
 use std::collections::BTreeMap;
 
 pub(super) fn clip(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
@@ -19,7 +19,12 @@ pub(super) fn clip(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
         });
     }
     if let Some(limit) = limits.span(Assumption::BoundedSkew) {
-        keep_together(plan, limit, descriptor);
+        keep_together(plan, limit, descriptor, is_server);
+    }
+    if let Some(limit) = limits.span(Assumption::ClientClocksAgree) {
+        // It is not known here whose clock that will be.
+        retain(plan, |_, fault| !matches!(fault.what, Fault::Jump { who: Target::Holder, .. }));
+        keep_together(plan, limit, descriptor, |role| role == "client");
     }
 }
 
@@ -40,22 +45,22 @@ fn clip_rates(plan: &mut Plan, most: u64, of: fn(&str) -> bool) {
     }
 }
 
-/// Keeps the wall clocks of servers within half of `limit` of true time during the whole run. Half
+/// Keeps the wall clocks of some roles within half of `limit` of true time during the whole run. Half
 /// of that allowance is for the effect of their rates, the rest for offsets, skews and jumps.
-fn keep_together(plan: &mut Plan, limit: Span, descriptor: &Descriptor) {
+fn keep_together(plan: &mut Plan, limit: Span, descriptor: &Descriptor, of: fn(&str) -> bool) {
     let lasts = longest_run(plan, descriptor);
     let most_ppm = u128::from(limit.0 / 4) * 1_000_000 / u128::from(lasts.0.max(1));
-    clip_rates(plan, u64::try_from(most_ppm).unwrap_or(u64::MAX), is_server);
+    clip_rates(plan, u64::try_from(most_ppm).unwrap_or(u64::MAX), of);
     let most = i64::try_from(limit.0 / 4).unwrap_or(i64::MAX);
     // The most that each clock can be behind and ahead, no matter which of its steps have happened.
     let mut reaches: BTreeMap<String, (i64, i64)> = BTreeMap::new();
-    for machine in plan.machines.iter_mut().filter(|machine| is_server(&machine.role)) {
+    for machine in plan.machines.iter_mut().filter(|machine| of(&machine.role)) {
         machine.wall_offset = machine.wall_offset.clamp(-most, most);
         reaches.insert(machine.name.clone(), (machine.wall_offset, machine.wall_offset));
     }
     for fault in &mut plan.faults {
         let (Fault::Skew { who, by } | Fault::Jump { who, by }) = &mut fault.what else { continue };
-        let fencepost_model::Target::Named(name) = who else { continue };
+        let Target::Named(name) = who else { continue };
         let Some((behind, ahead)) = reaches.get_mut(name) else { continue };
         *by = (*by).clamp(-most - *behind, most - *ahead);
         *behind += (*by).min(0);

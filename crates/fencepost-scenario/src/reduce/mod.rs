@@ -13,6 +13,8 @@
 //! | renewals get through | faults that stop clients or delay messages share a quarter of the limit (`work`) |
 //! | bounded drift | every clock rate stays within half of the limit (`clocks`) |
 //! | bounded skew | wall clocks of servers stay within half of the limit of true time (`clocks`) |
+//! | clocks of clients agree | the same for clients (`clocks`) |
+//! | session survives | faults that break connections are removed; the scenario has to stay below the server's time-outs (`occurrences`) |
 //! | no wall step | jumps of servers beyond the limit are removed (`clocks`) |
 //! | durable nodes, no eviction, no loss or duplicate | faults that cause it are removed beyond the limit (`occurrences`) |
 //! | synchronous replication | faults that silence a server are removed beyond the limit, except for a `replica`, which nothing replaces (`occurrences`) |

@@ -13,6 +13,7 @@ pub(super) fn leave_out(plan: &mut Plan, limits: &Limits) {
     };
     keep_first(Assumption::DurableNodes, |plan, fault| restarts(fault) && hits_server(plan, fault));
     keep_first(Assumption::SynchronousReplication, silences_primary);
+    keep_first(Assumption::SessionSurvives, |_, fault| restarts(fault) || is_upset(fault));
     keep_first(Assumption::NoEviction, |_, fault| matches!(fault, Fault::Evict { .. }));
     keep_first(Assumption::NoLossOrDuplicate, |_, fault| is_upset(fault));
     // No claim says how long a task may hang.

@@ -185,6 +185,18 @@ impl<'a> ServerContext<'a> {
         self.state.send_datagram(Datagram::between_servers(self.process, to, label, body, n));
     }
 
+    /// Whether the client's machine would answer a TCP keepalive on this connection now. It does so
+    /// even while the process is paused, but not while the machine sleeps.
+    pub fn keepalive_is_answered(&self, connection: ConnectionId) -> bool {
+        let WorldState { network, faults, plan, .. } = &*self.state;
+        network.connections.get(connection).is_some_and(|open| {
+            network.is_usable(connection)
+                && !network.disturbances.separate(self.process, open.client)
+                && !network.disturbances.separate(open.client, self.process)
+                && faults.suspensions(plan, machine_of(open.client)) == 0
+        })
+    }
+
     /// Attributes everything that follows to the request `from`. For servers that answer later.
     pub fn on_behalf_of(&mut self, from: &ReplyTo) {
         self.cause = Some(Requester::of(from));

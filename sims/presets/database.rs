@@ -1,0 +1,41 @@
+//! Options of the database, which the presets of SQL locks share.
+
+use super::option::{NO_TIMEOUT, span_value, word};
+use crate::declare::SettingType;
+use crate::stores::sql::{PoolMode, StandbyMode};
+use fencepost_model::{MappedSettings, PresetOption, SettingSpec, SettingValue, Settings};
+
+pub(super) const REPLICATION: PresetOption = PresetOption {
+    spec: SettingSpec {
+        name: "replication",
+        kind: StandbyMode::KIND,
+        default: || word("none"),
+        about: "not an option of the library: whether a standby takes over when the database fails",
+    },
+    mapped_to: "the setting of the same name",
+};
+
+pub(super) const POOLER: PresetOption = PresetOption {
+    spec: SettingSpec {
+        name: "pooler",
+        kind: PoolMode::KIND,
+        default: || word("none"),
+        about: "not an option of the library: `pool_mode` of PgBouncer, if connections go through it",
+    },
+    mapped_to: "the setting of the same name",
+};
+
+/// Adds what all these libraries have in common: statements have no time-out, and nobody tells the
+/// owner of a loss.
+pub(super) fn on_database(
+    lock: &'static str,
+    options: &Settings,
+    mut settings: Vec<(&'static str, SettingValue)>,
+) -> MappedSettings {
+    settings.push(("command-timeout", span_value(NO_TIMEOUT)));
+    settings.push(("loss-notice", SettingValue::Flag(false)));
+    for name in ["replication", "pooler"] {
+        settings.extend(options.get(name).map(|value| (name, value.clone())));
+    }
+    MappedSettings { lock, settings }
+}

@@ -1,0 +1,154 @@
+//! The lock tables of ShedLock and of Spring Integration.
+
+use super::database::{REPLICATION, on_database};
+use super::option::{NO_TIMEOUT, flag, millis, misfit, no, span_value, time, unset, word, yes};
+use fencepost_model::{MappedSettings, OptionConflict, Preset, SettingValue, Settings, Span};
+
+const MILLISECOND: Span = Span::from_millis(1);
+
+pub(super) const SHEDLOCK: Preset = Preset {
+    name: "shedlock",
+    about: "ShedLock with a JDBC provider; by default a lease that is not renewed, by the clocks of the clients",
+    follows: "ShedLock 7.10: SqlStatementsSource.java, StorageBasedLockProvider.java and KeepAliveLockProvider.java \
+              (github.com/lukas-krecan/ShedLock). Its README says that a task which outlasts `lockAtMostFor` shares the \
+              lock, and its maintainer recommends `KeepAliveLockProvider` for that (lukas-krecan/ShedLock#1596). He \
+              confirms that a client whose clock is ahead takes a held lock (#231), and that `usingDbTime` prevents \
+              it (#263)",
+    options: &[
+        time(
+            "lockAtMostFor",
+            || span_value(Span::from_secs(600)),
+            "length of the lease; the library has no default, and this is the example in its README",
+            "ttl = lockAtMostFor",
+        ),
+        time(
+            "lockAtLeastFor",
+            unset,
+            "shortest time for which the lock is kept",
+            "nothing, because it only delays the next holder",
+        ),
+        flag(
+            "usingDbTime",
+            no,
+            "whether the database's clock decides the expiry",
+            "clock = server, or else client",
+        ),
+        flag(
+            "KeepAliveLockProvider",
+            no,
+            "whether this wrapper renews the lease",
+            "renew = lockAtMostFor / 2; the first error ends the renewal",
+        ),
+        REPLICATION,
+    ],
+    older_defaults: &[],
+    convert: shedlock,
+    code: |options, option| match option {
+        "lockAtMostFor" => Some(format!(
+            "@SchedulerLock(name = \"orders\", lockAtMostFor = \"{}s\")",
+            millis(options.span(option)).div_ceil(1_000)
+        )),
+        "usingDbTime" => Some("JdbcTemplateLockProvider.Configuration.builder().usingDbTime()".to_owned()),
+        "KeepAliveLockProvider" => Some("new KeepAliveLockProvider(provider, scheduler)".to_owned()),
+        _ => None,
+    },
+    for_long_work: "make `lockAtMostFor` much longer than the task ever takes, or use `KeepAliveLockProvider`",
+    warnings: |options| match options.flag("usingDbTime") {
+        true => Vec::new(),
+        false => vec![format!("{CLIENT_CLOCKS}; `usingDbTime()` avoids that")],
+    },
+    not_modelled: &[
+        "the library skips a task whose lock is taken; in the model, others ask a hundred times during a lease",
+        "the owner in the row is the host name, so a late release can free the lock of another task on that host",
+        "the library does not renew a row that has expired; the model does if nobody has taken it",
+        "a connection pool may wait for the database, so that a renewal gets over a short restart",
+    ],
+};
+
+pub(super) const SPRING: Preset = Preset {
+    name: "spring-jdbc",
+    about: "`JdbcLockRegistry` of Spring Integration; by default a lease of 10 s that is not renewed, by the clocks of \
+            the clients",
+    follows: "Spring Integration 7: JdbcLockRegistry.java and DefaultLockRepository.java \
+              (github.com/spring-projects/spring-integration)",
+    options: &[
+        time("timeToLive", || span_value(Span::from_secs(10)), "length of the lease", "ttl = timeToLive"),
+        time(
+            "idleBetweenTries",
+            || span_value(Span::from_millis(100)),
+            "pause between two attempts to get the lock",
+            "retry-min and retry-max",
+        ),
+        time(
+            "renewLock",
+            unset,
+            "interval at which your own code calls this method; `0s` if it does not",
+            "renew = renewLock; the first error ends the renewal",
+        ),
+        REPLICATION,
+    ],
+    older_defaults: &[],
+    convert: |options| {
+        let settings = vec![
+            ("clock", word("client")),
+            ("delete-row", yes()),
+            ("renew", span_value(options.span("renewLock"))),
+        ];
+        lease(options, "timeToLive", options.span("idleBetweenTries"), settings)
+    },
+    code: |options, option| {
+        let ttl = millis(options.span("timeToLive"));
+        (option == "timeToLive")
+            .then(|| format!("new JdbcLockRegistry(repository, Duration.ofMillis({ttl}))"))
+    },
+    for_long_work: "call `renewLock` from the thread that holds the lock, well before the lease ends",
+    warnings: |_| vec![CLIENT_CLOCKS.to_owned()],
+    not_modelled: &[
+        "the library sends its `UPDATE` and `INSERT` in one transaction, so a client that is paused before the commit \
+         keeps others waiting",
+        "a process has one id for all its acquires, so it can take over a row that it left behind",
+        "`renewLock` throws if the lock is lost; the model assumes that your work goes on",
+    ],
+};
+
+const CLIENT_CLOCKS: &str = "each client compares the expiry with its own clock, so count the difference between their \
+                             clocks as part of `clock.step`";
+
+fn shedlock(options: &Settings) -> Result<MappedSettings, OptionConflict> {
+    let (ttl, renews) = (options.span("lockAtMostFor"), options.flag("KeepAliveLockProvider"));
+    if options.span("lockAtLeastFor") > ttl {
+        return Err(misfit(
+            "lockAtLeastFor",
+            "it is longer than `lockAtMostFor`",
+            "lower it, or raise `lockAtMostFor`",
+        ));
+    }
+    if renews && ttl < Span::from_secs(30) {
+        return Err(misfit("lockAtMostFor", "`KeepAliveLockProvider` demands at least 30 s", "raise it"));
+    }
+    let settings = vec![
+        ("clock", word(if options.flag("usingDbTime") { "server" } else { "client" })),
+        ("renew", span_value(if renews { Span(ttl.0 / 2) } else { Span::ZERO })),
+    ];
+    lease(options, "lockAtMostFor", Span(ttl.0 / 100), settings)
+}
+
+/// Neither library gives the owner a deadline, or frees a row after an error.
+fn lease(
+    options: &Settings,
+    ttl: &'static str,
+    retry: Span,
+    mut settings: Vec<(&'static str, SettingValue)>,
+) -> Result<MappedSettings, OptionConflict> {
+    if options.span(ttl) < MILLISECOND {
+        return Err(misfit(ttl, "it must be greater than zero", "write a time such as \"30s\""));
+    }
+    settings.push(("ttl", span_value(options.span(ttl))));
+    for name in ["retry-min", "retry-max"] {
+        settings.push((name, span_value(retry.clamp(MILLISECOND, NO_TIMEOUT))));
+    }
+    for name in ["deadline", "clean-up", "renew-after-error"] {
+        settings.push((name, no()));
+    }
+    Ok(on_database("sql-lease", options, settings))
+}

@@ -1,0 +1,59 @@
+//! The data sheets of the three locks.
+
+use super::claims::claims;
+use super::defects::SqlSessionDefect;
+use super::settings::{Setup, SqlSessionSettings};
+use super::tolerance::tolerances;
+use crate::stores::sql::{SQL_DESCRIPTOR, SqlSettings};
+use fencepost_model::{Bounds, DefectSpec, Descriptor, EndReason, Features, Settings, Span};
+
+const DEFECTS: (&[DefectSpec], &[DefectSpec]) =
+    SqlSessionDefect::SPECS.split_at(SqlSessionDefect::ImplicitRelease as usize);
+
+pub(super) const ADVISORY: Descriptor = Descriptor {
+    name: "postgres-advisory",
+    about: "an advisory lock of PostgreSQL, held until it is unlocked, or its transaction or session ends",
+    not_modelled: "work on the lock's own connection, shared locks, the size of a pool, a second failover",
+    libraries: |_| &["PALs for Python", "`with_advisory_lock` for Ruby", "`advisory-lock` for Node"],
+    features: |settings| Features {
+        extend: true,
+        loss_notice: Setup::of(settings).longest_unnoticed().is_some(),
+        ..Features::default()
+    },
+    settings: specs_without!(SqlSessionSettings, SqlSettings; "dialect", "isolation", "one-lock-per-session"),
+    defects: DEFECTS.0,
+    rightful_ends: &[EndReason::Released, EndReason::SessionEnded],
+    claims,
+    bounds,
+    tolerances,
+    ..SQL_DESCRIPTOR
+};
+
+pub(super) const GET_LOCK: Descriptor = Descriptor {
+    name: "mysql-get-lock",
+    about: "a named lock of MySQL or MariaDB, held from `GET_LOCK` until `RELEASE_LOCK` or the end of the session",
+    libraries: |_| &["PyMySQLLock", "`with_advisory_lock` for Ruby"],
+    settings: specs_without!(SqlSessionSettings, SqlSettings; "scope", "dialect", "isolation", "pooler"),
+    defects: DEFECTS.1,
+    ..ADVISORY
+};
+
+pub(super) const FOR_UPDATE: Descriptor = Descriptor {
+    name: "sql-for-update",
+    about: "the lock on a row, held from `SELECT … FOR UPDATE` until the transaction ends",
+    libraries: |_| &["`StdRowLockSemaphore` of Quartz"],
+    settings: specs_without!(SqlSessionSettings, SqlSettings; "scope", "one-lock-per-session"),
+    defects: &[],
+    ..ADVISORY
+};
+
+fn bounds(settings: &Settings) -> Option<Bounds> {
+    let setup = Setup::of(settings);
+    let Setup { client, server } = &setup;
+    let retries = (client.command_timeout + client.reconnect_pause).saturating_mul(4);
+    let hand_over = retries + server.longest_failover() + Span::from_secs(1);
+    // The server may never hear that a connection was closed.
+    let silence = server.longest_silence();
+    let closed = silence + silence.millionths(10_000) + hand_over;
+    (!setup.shares_sessions()).then_some(Bounds { hand_over, dead_holder: closed, orphan: closed })
+}

@@ -1,0 +1,202 @@
+//! Acquire, check and release of a lock that lives as long as its connection.
+
+use super::SqlSessionLock;
+use super::defects::SqlSessionDefect;
+use super::settings::SqlSessionSettings;
+use crate::stores::Purpose;
+use crate::stores::sql::{
+    LockScope, NamedLock, RowStatement, RowValues, SqlAnswer, SqlConnection, SqlDriver, Statement,
+};
+use fencepost_lock::{
+    AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Reply, Status, TaskHandle,
+};
+use fencepost_model::{Digest, Mono, Refusal, Slot, Span};
+use fencepost_sim::SimTask;
+use std::cell::Cell;
+use std::hash::{Hash, Hasher};
+use std::rc::Rc;
+use std::sync::Arc;
+
+const DONE: Reply<SqlAnswer> = Reply::Done(SqlAnswer::Done);
+
+/// Each tenure has a connection of its own. After any failure the connection is dropped, which undoes
+/// whatever the server may have granted.
+#[derive(Clone)]
+pub(super) struct SessionLock {
+    kind: SqlSessionLock,
+    driver: Rc<SqlDriver>,
+    settings: Rc<SqlSessionSettings>,
+}
+
+pub(super) struct SessionProof {
+    name: Arc<str>,
+    connection: Rc<SqlConnection>,
+    monitor: Option<SimTask>,
+    /// Stops the monitor between two statements. Cancelling it during one would close the connection.
+    is_released: Rc<Cell<bool>>,
+}
+
+impl Drop for SessionProof {
+    fn drop(&mut self) {
+        self.monitor.iter().for_each(SimTask::cancel);
+    }
+}
+
+impl SessionLock {
+    pub fn new(kind: SqlSessionLock, driver: SqlDriver, mut settings: SqlSessionSettings) -> SessionLock {
+        if settings.has(SqlSessionDefect::PoolerAdvisory) {
+            settings.scope = LockScope::Session;
+        }
+        if settings.has(SqlSessionDefect::SessionLostUnnoticed) {
+            settings.renew = None;
+        }
+        SessionLock { kind, driver: Rc::new(driver), settings: Rc::new(settings) }
+    }
+
+    fn named(&self, name: &Arc<str>) -> NamedLock {
+        let key = if self.settings.has(SqlSessionDefect::NameHashCollision) {
+            // Java's `String.hashCode`.
+            name.bytes().fold(0_u32, |hash, byte| hash.wrapping_mul(31).wrapping_add(byte.into())).into()
+        } else {
+            let mut digest = Digest::default();
+            name.hash(&mut digest);
+            digest.finish()
+        };
+        NamedLock { key, name: name.clone() }
+    }
+
+    async fn run(
+        &self,
+        on: &SqlConnection,
+        purpose: Purpose,
+        statement: Statement,
+        wait: Span,
+    ) -> Reply<SqlAnswer> {
+        let until = self.driver.env.mono() + wait + self.settings.command_timeout;
+        self.driver.run(on, purpose, statement, wait, until).await
+    }
+
+    /// Waits in the server's queue. Returns whether the connection has the lock.
+    async fn take(&self, on: &SqlConnection, ask: &AcquireRequest) -> bool {
+        let scope = self.settings.scope;
+        if scope == LockScope::Transaction
+            && self.run(on, Purpose::Acquire, Statement::Begin, Span::ZERO).await != DONE
+        {
+            return false;
+        }
+        let wait = ask.wait_until.since(self.driver.env.mono());
+        if self.kind != SqlSessionLock::ForUpdate {
+            return self.run(on, Purpose::Acquire, Statement::Lock(self.named(&ask.name), scope), wait).await
+                == DONE;
+        }
+        let on_row = |statement| Statement::Row(ask.name.clone(), statement);
+        let found = self.run(on, Purpose::Acquire, on_row(RowStatement::SelectForUpdate), wait).await;
+        if found == Reply::Done(SqlAnswer::Nothing) {
+            // Without a row, nothing is locked. The next attempt finds one.
+            for statement in [Statement::Rollback, on_row(RowStatement::Insert(RowValues::EMPTY))] {
+                self.run(on, Purpose::Acquire, statement, Span::ZERO).await;
+            }
+        }
+        matches!(found, Reply::Done(SqlAnswer::Row(_)))
+    }
+
+    /// Waits for `lock-delay`. Returns a time at which the session existed; `None` if it has ended.
+    async fn wait_for_last_holder(&self, on: &SqlConnection) -> Option<Mono> {
+        let mut now = self.driver.env.mono();
+        let end = now + self.settings.lock_delay;
+        while now < end {
+            self.driver.env.sleep_until(self.settings.renew.map_or(end, |every| end.min(now + every))).await;
+            now = self.driver.env.mono();
+            let answer = self.run(on, Purpose::Acquire, Statement::Ping, Span::ZERO).await;
+            if answer != DONE || self.driver.env.mono() > now + self.settings.command_timeout {
+                return None;
+            }
+        }
+        Some(now)
+    }
+
+    /// Starts the task that keeps the session busy, and notices its end.
+    fn monitor(&self, proof: &SessionProof, lease: Lease, mut confirmed: Mono) -> Option<SimTask> {
+        let every = self.settings.renew?;
+        let SessionLock { driver, settings, .. } = self.clone();
+        let (on, is_released) = (proof.connection.clone(), proof.is_released.clone());
+        Some(self.driver.env.spawn(async move {
+            loop {
+                let due = confirmed + every;
+                driver.env.sleep_until(due).await;
+                confirmed = driver.env.mono();
+                // A pause must not put off the notice. Without a notice, giving up would only lose the lock.
+                let until = due + if settings.loss_notice { settings.command_timeout } else { Span::LONGEST };
+                if is_released.get()
+                    || driver.run(&on, Purpose::Extend, Statement::Ping, Span::ZERO, until).await != DONE
+                {
+                    break;
+                }
+            }
+            if settings.loss_notice {
+                lease.lose();
+            }
+        }))
+    }
+}
+
+impl Lock for SessionLock {
+    type Proof = SessionProof;
+
+    async fn acquire(&self, ask: AcquireRequest) -> Acquired<SessionProof> {
+        let env = &self.driver.env;
+        loop {
+            let connection = self.driver.connection();
+            if self.take(&connection, &ask).await
+                && let Some(confirmed) = self.wait_for_last_holder(&connection).await
+            {
+                if self.settings.has(SqlSessionDefect::ImplicitRelease) {
+                    self.driver.put_back(connection.clone());
+                }
+                let lease = Lease::until(None);
+                let mut proof =
+                    SessionProof { name: ask.name, connection, monitor: None, is_released: Rc::default() };
+                proof.monitor = self.monitor(&proof, lease.clone(), confirmed);
+                return Acquired::Granted(Grant { proof, lease, token: None, slot: Slot(0) });
+            }
+            drop(connection);
+            if env.mono() + self.settings.reconnect_pause >= ask.wait_until {
+                return Acquired::Refused(Refusal::TimedOut);
+            }
+            env.sleep(self.settings.reconnect_pause).await;
+        }
+    }
+
+    async fn extend(&self, proof: &SessionProof) -> Extended {
+        match self.run(&proof.connection, Purpose::Extend, Statement::Ping, Span::ZERO).await {
+            DONE => Extended::Until(None),
+            _ => Extended::Unknown,
+        }
+    }
+
+    async fn release(&self, proof: &SessionProof) -> Released {
+        proof.is_released.set(true);
+        let statement = match self.settings.scope {
+            LockScope::Transaction => Statement::Commit,
+            // One piece of work in four fails.
+            _ if self.settings.has(SqlSessionDefect::LockOutlivesRollback)
+                && self.driver.env.random().is_multiple_of(4) =>
+            {
+                Statement::Rollback
+            }
+            LockScope::Session => Statement::Unlock(self.named(&proof.name)),
+        };
+        let Reply::Done(answer) = self.run(&proof.connection, Purpose::Release, statement, Span::ZERO).await
+        else {
+            return Released::Unknown;
+        };
+        if !self.settings.has(SqlSessionDefect::ImplicitRelease) {
+            self.driver.put_back(proof.connection.clone());
+        }
+        if answer == SqlAnswer::Done { Released::Released } else { Released::NotHeld }
+    }
+
+    async fn status(&self, _: Arc<str>, _: Option<&SessionProof>) -> Status {
+        Status::Unknown
+    }
+}

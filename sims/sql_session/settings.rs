@@ -1,0 +1,69 @@
+//! The settings of the locks that belong to a session.
+
+use super::defects::SqlSessionDefect;
+use crate::declare::{DRIFT, PART_OF_LEASE, PAUSE, TIMEOUT, completed};
+use crate::owner_claims::StopsInTime;
+use crate::stores::sql::{Dialect, LockScope, PoolMode, SqlSettings};
+use fencepost_model::{Settings, Span};
+
+settings! {
+    /// The settings of the client.
+    pub struct SqlSessionSettings with SqlSessionDefect {
+        /// how long the server keeps the lock
+        scope: LockScope = LockScope::Session;
+        /// interval at which the holder sends `SELECT 1` on the lock's connection; `0s` for never
+        renew: Option<Span> = None, PART_OF_LEASE;
+        /// whether the owner is told when that statement fails
+        loss_notice: bool = true;
+        /// time that a new holder waits before it works, so that the last one can notice a loss
+        lock_delay: Span = Span::ZERO, PAUSE;
+        /// clock drift that `lock-delay` allows for, in parts per million
+        drift_allowance: u64 = 1_000, DRIFT;
+        /// time-out of a statement, not counting its wait for the lock; after it, the connection is closed
+        command_timeout: Span = Span::from_millis(500), TIMEOUT;
+        /// pause before the next attempt after a connection has failed
+        reconnect_pause: Span = Span::from_millis(50), TIMEOUT;
+    }
+}
+
+/// The settings of client and server.
+#[derive(Clone)]
+pub(super) struct Setup {
+    pub client: SqlSessionSettings,
+    pub server: SqlSettings,
+}
+
+impl Setup {
+    pub fn of(settings: &Settings) -> Setup {
+        settings.parse_cached(|settings| {
+            let mut client = SqlSessionSettings::of(&completed(settings, SqlSessionSettings::SPECS));
+            let mut server = SqlSettings::of(&completed(settings, SqlSettings::SPECS));
+            // Only `GET_LOCK` has the first of these settings, and only `FOR UPDATE` has the second.
+            if settings.get("one-lock-per-session").is_some() {
+                server.dialect = Dialect::Mysql;
+            } else if settings.get("dialect").is_some() {
+                client.scope = LockScope::Transaction;
+            }
+            Setup { client, server }
+        })
+    }
+
+    /// Whether a pooler gives the session that holds the lock to other clients.
+    pub fn shares_sessions(&self) -> bool {
+        self.server.pooler == PoolMode::Transaction && self.client.scope == LockScope::Session
+    }
+
+    /// The longest time from the end of a session until its owner is told; `None` if it is not told.
+    pub fn longest_unnoticed(&self) -> Option<Span> {
+        Some(self.client.renew.filter(|_| self.client.loss_notice)? + self.client.command_timeout)
+    }
+
+    /// `None` if the next holder may begin before the last one has noticed the end of its session.
+    pub fn stops_in_time(&self) -> Option<StopsInTime> {
+        StopsInTime::by_silence(
+            self.client.lock_delay,
+            self.longest_unnoticed()?,
+            self.client.drift_allowance,
+        )
+    }
+}

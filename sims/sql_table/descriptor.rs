@@ -1,0 +1,73 @@
+//! The data sheets of the two locks.
+
+use super::claims::claims;
+use super::defects::SqlTableDefect;
+use super::settings::{Setup, SqlTableSettings};
+use super::tolerance::tolerances;
+use crate::stores::sql::{SQL_DESCRIPTOR, SqlSettings, StandbyMode};
+use fencepost_model::{Bounds, Descriptor, EndReason, Features, Settings, Span};
+
+pub(super) const LEASE: Descriptor = Descriptor {
+    name: "sql-lease",
+    about: "a row with an owner and an expiry in a table of PostgreSQL or MySQL; a conditional `UPDATE` takes it",
+    not_modelled: "time zones, commits that are not synced, gap locks, a second failover",
+    libraries: |settings| match Setup::of(settings).client.fencing {
+        true => &[],
+        false => &["ShedLock", "`JdbcLockRegistry` of Spring Integration"],
+    },
+    features,
+    settings: specs_without!(
+        SqlTableSettings, SqlSettings;
+        "idle-timeout", "keepalive-idle", "keepalive-interval", "keepalive-count", "one-lock-per-session"
+    ),
+    defects: SqlTableDefect::SPECS,
+    // `Expired` is missing on purpose: by a wall clock, a row may expire before the promised time is over.
+    rightful_ends: &[EndReason::Released],
+    claims,
+    bounds,
+    tolerances,
+    ..SQL_DESCRIPTOR
+};
+
+pub(super) const ROW: Descriptor = Descriptor {
+    name: "sql-row",
+    about: "a row whose primary key is the lock: `INSERT` takes it, `DELETE` releases it, and it never expires",
+    not_modelled: "commits that are not synced, gap locks, a second failover",
+    libraries: |_| &[],
+    settings: specs_without!(
+        SqlTableSettings, SqlSettings;
+        "ttl", "clock", "skew-allowance", "deadline", "reserve", "drift-allowance", "fencing", "delete-row",
+        "renew", "renew-after-error", "loss-notice",
+        "idle-timeout", "keepalive-idle", "keepalive-interval", "keepalive-count", "one-lock-per-session"
+    ),
+    defects: &[],
+    bounds: |_| None,
+    ..LEASE
+};
+
+fn features(settings: &Settings) -> Features {
+    let lease = Setup::of(settings).lease;
+    Features {
+        tokens: lease.fencing,
+        deadline: lease.deadline,
+        extend: true,
+        status: true,
+        loss_notice: lease.loss_notice,
+        ..Features::default()
+    }
+}
+
+fn bounds(settings: &Settings) -> Option<Bounds> {
+    let Setup { client, server, lease } = Setup::of(settings);
+    let poll = (lease.retry_max + client.command_timeout).saturating_mul(4) + server.longest_failover();
+    // An expired row stays until somebody takes it.
+    let expired =
+        client.ttl + client.ttl.millionths(10_000) + client.skew_allowance + poll + Span::from_secs(1);
+    // A standby that lags brings back a row that was released.
+    let may_come_back = server.replication == StandbyMode::Async;
+    Some(Bounds {
+        hand_over: if may_come_back { expired } else { poll },
+        dead_holder: expired,
+        orphan: if client.clean_up { poll } else { expired },
+    })
+}

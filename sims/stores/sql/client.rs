@@ -1,0 +1,124 @@
+//! The driver in a client process: the port through which locks use the server.
+
+use super::server::{Request, Response};
+use super::{SqlAnswer, SqlError, Statement};
+use crate::stores::Purpose;
+use fencepost_lock::{Notify, Reply, timeout};
+use fencepost_model::{Mono, ProcessId, Span};
+use fencepost_sim::{ClientContext, DedicatedConnection, SimEnv};
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+/// A connection with its session. It is never opened again after a failure, and closes when it is dropped.
+pub(crate) struct SqlConnection {
+    stream: DedicatedConnection,
+    host: usize,
+    client: Cell<Option<usize>>,
+    is_broken: Cell<bool>,
+    is_busy: Cell<bool>,
+    done: Notify,
+}
+
+/// The exclusive use of a connection by one statement.
+struct Turn<'a>(&'a SqlConnection);
+
+impl Drop for Turn<'_> {
+    fn drop(&mut self) {
+        self.0.is_busy.set(false);
+        self.0.done.notify_all();
+    }
+}
+
+/// A pool of connections to the primary. Like a connection string with two hosts, it tries the other
+/// server when one fails.
+pub(crate) struct SqlDriver {
+    pub env: SimEnv,
+    hosts: Rc<[ProcessId]>,
+    host: Cell<usize>,
+    /// Whether the standby has answered as the primary. The old primary is not asked again.
+    has_failed_over: Cell<bool>,
+    idle: RefCell<Vec<Rc<SqlConnection>>>,
+}
+
+impl SqlDriver {
+    pub fn new(client: ClientContext) -> SqlDriver {
+        let (host, has_failed_over, idle) = Default::default();
+        SqlDriver { env: client.env, hosts: client.servers, host, has_failed_over, idle }
+    }
+
+    /// Takes a connection from the pool, or makes a new one.
+    pub fn connection(&self) -> Rc<SqlConnection> {
+        let (mut idle, host) = (self.idle.borrow_mut(), self.host.get());
+        idle.retain(|connection| connection.host == host && !connection.is_broken.get());
+        idle.pop().unwrap_or_else(|| {
+            let stream = self.env.dedicated_connection(self.hosts[host]);
+            let (client, is_broken, is_busy, done) = Default::default();
+            Rc::new(SqlConnection { stream, host, client, is_broken, is_busy, done })
+        })
+    }
+
+    /// Returns a connection to the pool. Its session keeps whatever it holds.
+    pub fn put_back(&self, connection: Rc<SqlConnection>) {
+        self.idle.borrow_mut().push(connection);
+    }
+
+    /// Runs a statement, which may wait for locks for `wait`. Without an answer by `until`, the connection
+    /// is closed.
+    pub async fn run(
+        &self,
+        on: &SqlConnection,
+        purpose: Purpose,
+        statement: Statement,
+        wait: Span,
+        until: Mono,
+    ) -> Reply<SqlAnswer> {
+        while on.is_busy.replace(true) {
+            if timeout(&self.env, until, on.done.notified()).await.is_none() {
+                return Reply::Refused;
+            }
+        }
+        let _turn = Turn(on);
+        // It stays broken if this call is dropped.
+        if on.is_broken.replace(true) {
+            return Reply::Refused;
+        }
+        let request = Request { client: on.client.get(), statement, wait };
+        let reply: Reply<Response> = on.stream.request(purpose.label(), request, until).await;
+        match reply {
+            Reply::Done((answer, Some(client))) => {
+                on.client.set(Some(client));
+                on.is_broken.set(false);
+                if on.host > 0 {
+                    self.host.set(on.host);
+                    self.has_failed_over.set(true);
+                }
+                return Reply::Done(answer);
+            }
+            Reply::Done((SqlAnswer::Failed(SqlError::SessionEnded), _)) => {}
+            _ if self.has_failed_over.get() => {}
+            _ => self.host.set((on.host + 1) % self.hosts.len()),
+        }
+        if matches!(reply, Reply::Unknown) { Reply::Unknown } else { Reply::Refused }
+    }
+
+    /// Runs a statement on any connection. If that one turns out to be closed, or to lead to the wrong
+    /// server, another one is tried.
+    pub async fn run_pooled(
+        &self,
+        purpose: Purpose,
+        statement: Statement,
+        wait: Span,
+        until: Mono,
+    ) -> Reply<SqlAnswer> {
+        let attempts = self.idle.borrow().len() + self.hosts.len();
+        for _ in 0..attempts {
+            let connection = self.connection();
+            let reply = self.run(&connection, purpose, statement.clone(), wait, until).await;
+            if reply != Reply::Refused {
+                self.put_back(connection);
+                return reply;
+            }
+        }
+        Reply::Refused
+    }
+}

@@ -1,0 +1,150 @@
+//! The write-ahead log: makes commits durable, ships them to the standby, and decides who is the primary.
+
+use super::{RowWrites, SqlSessionId, StandbyMode};
+use fencepost_model::ProcessId;
+use fencepost_sim::{ReplyTo, ServerContext};
+
+/// It gets one byte for each commit, so its length says how many have survived a crash.
+const FILE: &str = "wal";
+
+/// The number of missed heartbeats after which the standby takes over.
+pub(super) const HEARTBEATS: u64 = 4;
+
+#[derive(Clone)]
+pub(super) struct LoggedCommit {
+    pub writes: RowWrites,
+    /// The session at the server that made the commit.
+    pub session: SqlSessionId,
+    /// The request behind it, for the observer only.
+    pub cause: ReplyTo,
+}
+
+#[derive(Clone)]
+pub(super) enum LogMessage {
+    /// The commits from this position on. Without any, it is a heartbeat.
+    Commits(usize, Vec<LoggedCommit>),
+    /// The standby has this many commits on its disk.
+    Has(usize),
+    TookOver,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Role {
+    Primary,
+    Standby,
+    /// A former primary. It serves nobody until an administrator rebuilds it.
+    Replaced,
+}
+
+pub(super) struct WriteAheadLog {
+    pub role: Role,
+    /// `None` for a standby that has taken over, because it has no standby itself.
+    mode: StandbyMode,
+    peer: Option<ProcessId>,
+    pub commits: Vec<LoggedCommit>,
+    /// How many commits are on the disk, at the standby, visible, and from before the last start.
+    synced: usize,
+    acknowledged: usize,
+    applied: usize,
+    recovered: usize,
+    /// Whether a primary has restarted, and has not heard yet that it still is the primary.
+    is_unconfirmed: bool,
+    missed_heartbeats: u64,
+}
+
+impl WriteAheadLog {
+    pub fn new(role: Role, mode: StandbyMode, peer: Option<ProcessId>) -> WriteAheadLog {
+        let (commits, synced, acknowledged, applied, recovered) = Default::default();
+        WriteAheadLog {
+            role,
+            mode,
+            peer,
+            commits,
+            synced,
+            acknowledged,
+            applied,
+            recovered,
+            is_unconfirmed: false,
+            missed_heartbeats: 0,
+        }
+    }
+
+    pub fn accepts_clients(&self) -> bool {
+        self.role == Role::Primary && !self.is_unconfirmed && self.applied >= self.recovered
+    }
+
+    pub fn needs_heartbeats(&self) -> bool {
+        self.mode != StandbyMode::None && self.role != Role::Replaced
+    }
+
+    /// Keeps the commits that are on the disk after a crash, whether or not they were answered.
+    pub fn recover(&mut self, world: &mut ServerContext<'_>) {
+        self.commits.truncate(world.disk().read(FILE).len());
+        self.recovered = self.commits.len();
+        self.is_unconfirmed = self.role == Role::Primary && self.mode != StandbyMode::None;
+        world.sync(self.recovered as u32);
+    }
+
+    pub fn append(&mut self, world: &mut ServerContext<'_>, commit: LoggedCommit) {
+        self.commits.push(commit);
+        world.disk().append(FILE, &[1]);
+        world.sync(self.commits.len() as u32);
+    }
+
+    pub fn synced(&mut self, world: &mut ServerContext<'_>, count: usize) {
+        self.synced = self.synced.max(count);
+        self.tell_peer(world);
+    }
+
+    /// Returns the next commit that may become visible.
+    pub fn next_durable(&mut self) -> Option<&LoggedCommit> {
+        let durable = match (self.role, self.mode) {
+            (Role::Replaced, _) => 0,
+            (Role::Primary, StandbyMode::Sync) => self.acknowledged,
+            _ => self.synced,
+        };
+        let commit = self.commits[..durable].get(self.applied)?;
+        self.applied += 1;
+        Some(commit)
+    }
+
+    fn tell_peer(&self, world: &mut ServerContext<'_>) {
+        let Some(peer) = self.peer.filter(|_| self.needs_heartbeats()) else { return };
+        if self.role == Role::Standby {
+            return world.send(peer, "replicate-ack", LogMessage::Has(self.synced));
+        }
+        let missing = self.commits[self.acknowledged..self.synced].to_vec();
+        world.send(peer, "replicate", LogMessage::Commits(self.acknowledged, missing));
+    }
+
+    /// Sends or counts a heartbeat. Returns whether the standby takes over now.
+    pub fn heartbeat(&mut self, world: &mut ServerContext<'_>) -> bool {
+        self.tell_peer(world);
+        self.missed_heartbeats += u64::from(self.role == Role::Standby);
+        let takes_over = self.missed_heartbeats > HEARTBEATS && self.applied == self.commits.len();
+        if takes_over {
+            (self.role, self.mode) = (Role::Primary, StandbyMode::None);
+        }
+        takes_over
+    }
+
+    /// Handles a message of the other server. Returns whether this one has to step down now.
+    pub fn receive(&mut self, world: &mut ServerContext<'_>, from: ProcessId, message: LogMessage) -> bool {
+        match message {
+            LogMessage::Commits(first, commits) if self.role == Role::Standby => {
+                self.missed_heartbeats = 0;
+                for commit in commits.into_iter().skip(self.commits.len() - first) {
+                    self.append(world, commit);
+                }
+            }
+            LogMessage::Commits(..) => world.send(from, "replicate-ack", LogMessage::TookOver),
+            LogMessage::Has(count) => {
+                (self.acknowledged, self.is_unconfirmed) = (self.acknowledged.max(count), false);
+            }
+            LogMessage::TookOver => {
+                return std::mem::replace(&mut self.role, Role::Replaced) == Role::Primary;
+            }
+        }
+        false
+    }
+}

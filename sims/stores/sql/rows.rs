@@ -1,0 +1,168 @@
+//! Statements about rows: which version they see, when they wait, and what they write.
+
+use super::engine::{Progress, Running, SessionEffect, SqlEngine, SqlSessionId};
+use super::lock_table::{Hold, Lockable};
+use super::{Dialect, Isolation, LockScope, RowCondition, RowStatement, RowValues};
+use super::{SqlAnswer, SqlError, SqlRow, SqlTime};
+use fencepost_model::Wall;
+use std::sync::Arc;
+
+#[derive(Clone, Copy, PartialEq)]
+pub(super) struct RowVersion {
+    row: SqlRow,
+    /// The numbers of the write that inserted the row, and of the one that made this version.
+    inserted: u64,
+    written: u64,
+}
+
+/// The last write to each of some rows: a table, a snapshot, or the changes of a transaction.
+#[derive(Clone, Default)]
+pub struct RowWrites(Vec<(Arc<str>, Option<RowVersion>)>);
+
+impl RowWrites {
+    /// Each key with its row; `None` if the row was deleted.
+    pub(super) fn rows(&self) -> impl Iterator<Item = (&Arc<str>, Option<SqlRow>)> {
+        self.0.iter().map(|(key, version)| (key, version.map(|version| version.row)))
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// The outer `None` means that the row was not written.
+    fn get(&self, key: &str) -> Option<Option<RowVersion>> {
+        self.0.iter().find(|(known, _)| **known == *key).map(|(_, version)| *version)
+    }
+
+    fn set(&mut self, key: &Arc<str>, version: Option<RowVersion>) {
+        match self.0.iter_mut().find(|(known, _)| known == key) {
+            Some((_, known)) => *known = version,
+            None => self.0.push((key.clone(), version)),
+        }
+    }
+}
+
+impl SqlTime {
+    fn at(self, now: Wall) -> Wall {
+        match self {
+            SqlTime::At(time) => time,
+            SqlTime::FromNow(span) => Wall(now.0 + span.0 as i64),
+        }
+    }
+}
+
+impl RowStatement {
+    fn matches(self, row: SqlRow, now: Wall) -> bool {
+        let (RowStatement::Update(condition, _) | RowStatement::Delete(condition)) = self else {
+            return true;
+        };
+        match condition {
+            RowCondition::Always => true,
+            RowCondition::Owner(owner) => row.owner == owner,
+            RowCondition::Expired(time) => row.until <= time.at(now),
+        }
+    }
+}
+
+impl SqlEngine {
+    /// Makes committed writes visible.
+    pub fn apply(&mut self, writes: &RowWrites) {
+        for (key, version) in &writes.0 {
+            self.table.set(key, *version);
+            self.writes = self.writes.max(version.map_or(0, |version| version.written));
+        }
+    }
+
+    /// The version that a plain `SELECT` of this session returns.
+    pub(super) fn visible(&self, id: SqlSessionId, key: &str) -> Option<RowVersion> {
+        let transaction = &self.sessions[id].transaction;
+        transaction
+            .writes
+            .get(key)
+            .or_else(|| transaction.snapshot.as_ref().unwrap_or(&self.table).get(key))?
+    }
+
+    /// Runs a statement, for the first time or after it has waited for the row.
+    pub(super) fn run_on_row(
+        &mut self,
+        running: &Running,
+        key: &Arc<str>,
+        statement: RowStatement,
+    ) -> Progress {
+        let (id, lockable) = (running.session, Lockable::Row(key.clone()));
+        if matches!(statement, RowStatement::Select) {
+            return Ok(running.seen.map_or(SqlAnswer::Nothing, |seen| SqlAnswer::Row(seen.row)));
+        }
+        let latest = self.sessions[id].transaction.writes.get(key).or_else(|| self.table.get(key)).flatten();
+        let blocker = self.locks.blocker(&lockable, id);
+        if self.rules.dialect == Dialect::Postgres {
+            let is_written =
+                blocker.is_some_and(|it| self.sessions[it].transaction.writes.get(key).is_some());
+            if let Some(answer) = self.answer_without_lock(running, statement, latest, is_written) {
+                return Ok(answer);
+            }
+        }
+        if blocker.is_some() {
+            return Err(lockable);
+        }
+        let answer = self.change(running, key, statement, latest);
+        // A row that does not match stays locked, too, unless InnoDB got it at once under read committed.
+        let keeps_lock = running.waits_for.is_some() || self.rules.isolation == Isolation::RepeatableRead;
+        if answer != SqlAnswer::Nothing || latest.is_some() && keeps_lock {
+            let name = matches!(statement, RowStatement::SelectForUpdate).then(|| key.clone());
+            if name.is_some() {
+                self.effects.push_back((id, SessionEffect::Locked(key.clone())));
+            }
+            self.locks.take(lockable, id, Hold { scope: LockScope::Transaction, name });
+        }
+        Ok(answer)
+    }
+
+    /// PostgreSQL looks at its snapshot first, and locks only a row that matches there. InnoDB locks
+    /// first. `is_written`: another transaction has an uncommitted write of the row.
+    fn answer_without_lock(
+        &self,
+        running: &Running,
+        statement: RowStatement,
+        latest: Option<RowVersion>,
+        is_written: bool,
+    ) -> Option<SqlAnswer> {
+        if matches!(statement, RowStatement::Insert(_)) {
+            return (latest.is_some() && !is_written).then_some(SqlAnswer::Failed(SqlError::DuplicateKey));
+        }
+        let Some(seen) = running.seen.filter(|seen| statement.matches(seen.row, running.now)) else {
+            return Some(SqlAnswer::Nothing);
+        };
+        if self.rules.isolation == Isolation::RepeatableRead && latest != Some(seen) {
+            return Some(SqlAnswer::Failed(SqlError::Serialization));
+        }
+        latest.is_none_or(|latest| latest.inserted != seen.inserted).then_some(SqlAnswer::Nothing)
+    }
+
+    fn change(
+        &mut self,
+        running: &Running,
+        key: &Arc<str>,
+        statement: RowStatement,
+        latest: Option<RowVersion>,
+    ) -> SqlAnswer {
+        let writes = &mut self.sessions[running.session].transaction.writes;
+        match (statement, latest.filter(|latest| statement.matches(latest.row, running.now))) {
+            (RowStatement::Insert(_), Some(_)) => SqlAnswer::Failed(SqlError::DuplicateKey),
+            (RowStatement::Insert(values), None) | (RowStatement::Update(_, values), Some(_)) => {
+                self.writes += 1;
+                let RowValues { owner, until, increment } = values;
+                let (version, inserted) = latest.map_or((0, self.writes), |it| (it.row.version, it.inserted));
+                let row = SqlRow { owner, until: until.at(running.now), version: version + increment };
+                writes.set(key, Some(RowVersion { row, inserted, written: self.writes }));
+                SqlAnswer::Row(row)
+            }
+            (RowStatement::Delete(_), Some(found)) => {
+                writes.set(key, None);
+                SqlAnswer::Row(found.row)
+            }
+            (_, Some(found)) => SqlAnswer::Row(found.row),
+            (_, None) => SqlAnswer::Nothing,
+        }
+    }
+}

@@ -1,0 +1,248 @@
+//! The simulated server: connects the engine to the network, the log and the observer.
+
+use super::log::{HEARTBEATS, LoggedCommit, Role, WriteAheadLog};
+use super::pooler::Pooler;
+use super::{SessionEffect, SqlAnswer, SqlEngine, SqlError, SqlRow, SqlSessionId, SqlSettings, Statement};
+use fencepost_model::{EndReason, Mono, Plan, ProcessId, RowChange, Span, StoreValue};
+use fencepost_sim::{ConnectionId, DeathCause, ReplyTo, Server, ServerContext, StartKind};
+use std::any::Any;
+use std::sync::Arc;
+
+/// The version of a row is reported under its key with this suffix, just before the row itself.
+pub(crate) const VERSION_SUFFIX: &str = ":version";
+
+/// Timers below `KEEPALIVE` belong to sessions, those from it on to clients.
+const KEEPALIVE: u32 = 1 << 31;
+const HEARTBEAT: u32 = u32::MAX;
+
+#[derive(Clone)]
+pub(super) struct Request {
+    /// The number from the last answer on this connection; `None` for its first statement.
+    pub client: Option<usize>,
+    pub statement: Statement,
+    pub wait: Span,
+}
+
+/// An answer, and the number by which the server knows the client.
+pub(super) type Response = (SqlAnswer, Option<usize>);
+
+/// The last request that a session has run.
+struct LastRequest {
+    from: ReplyTo,
+    client: usize,
+    /// The time of the session's next timer; `None` if it has none.
+    timer: Option<Mono>,
+}
+
+/// A primary or its standby.
+///
+/// A lock of a session is reported as `Created`. A committed row is reported as `Changed`: its value is
+/// the column `until`, or opaque if the row has no owner.
+pub(crate) struct SqlServer {
+    settings: SqlSettings,
+    engine: SqlEngine,
+    pooler: Pooler,
+    log: WriteAheadLog,
+    /// By session.
+    requests: Vec<LastRequest>,
+    locks_granted: u64,
+}
+
+impl SqlServer {
+    /// Creates the server for the machine at `index` of the data sheet.
+    pub fn boxed(settings: SqlSettings, plan: &Plan, index: usize) -> Box<dyn Server> {
+        let (role, other) = if index == 0 { (Role::Primary, "replica") } else { (Role::Standby, "store") };
+        let peer = plan.machines.iter().position(|machine| machine.role == other);
+        let log = WriteAheadLog::new(role, settings.replication, peer.map(|place| ProcessId(place as u32)));
+        let (engine, pooler) = (SqlEngine::new(settings.rules()), Pooler::default());
+        Box::new(SqlServer { settings, engine, pooler, log, requests: Vec::new(), locks_granted: 0 })
+    }
+
+    /// Applies the commits that have become durable, and carries out what the engine has done.
+    fn settle(&mut self, world: &mut ServerContext<'_>) {
+        self.engine.set_time(world.mono(), world.wall());
+        let is_primary = self.log.role == Role::Primary;
+        while let Some(commit) = self.log.next_durable() {
+            self.engine.apply(&commit.writes);
+            if is_primary {
+                world.on_behalf_of(&commit.cause);
+                commit.writes.rows().for_each(|(key, row)| report(world, key, row));
+                self.engine.committed(commit.session);
+            }
+        }
+        while let Some((session, effect)) = self.engine.next_effect() {
+            self.carry_out(world, session, effect);
+        }
+    }
+
+    fn carry_out(&mut self, world: &mut ServerContext<'_>, session: SqlSessionId, effect: SessionEffect) {
+        let LastRequest { from, client, .. } = &self.requests[session];
+        match effect {
+            SessionEffect::Answered(answer) => {
+                match answer {
+                    SqlAnswer::Failed(_) => world.reply_without_effect(from, (answer, Some(*client))),
+                    _ => world.reply(from, (answer, Some(*client))),
+                }
+                if !self.engine.is_in_transaction(session) {
+                    self.pooler.transaction_ended(*client, self.settings.pooler);
+                }
+                self.set_timer(world, session);
+            }
+            SessionEffect::Locked(name) => {
+                // A named request has no time of sending, so its wait in the queue does not count as a delay.
+                self.locks_granted += 1;
+                let request = (u64::from(world.me().0), self.locks_granted);
+                world.name_request(request, from);
+                world.on_behalf_of_named(request);
+                let value = StoreValue::Integer(session as i64);
+                world.report_row(&name, RowChange::Created { value, lives: None });
+            }
+            SessionEffect::Unlocked(name, reason) => {
+                match reason {
+                    EndReason::SessionEnded => world.by_itself(),
+                    _ => world.on_behalf_of(from),
+                }
+                world.report_row(&name, RowChange::Removed { reason });
+            }
+            SessionEffect::Commits(writes) => {
+                self.log.append(world, LoggedCommit { writes, session, cause: from.clone() });
+            }
+            SessionEffect::Ended => self.pooler.session_ended(session, *client),
+        }
+    }
+
+    fn set_timer(&mut self, world: &mut ServerContext<'_>, session: SqlSessionId) {
+        let timer = &mut self.requests[session].timer;
+        if let Some(due) = self.engine.deadline(session).filter(|due| timer.is_none_or(|set| *due < set)) {
+            *timer = Some(due);
+            world.timer(due, session as u32);
+        }
+    }
+
+    fn keep_alive(&mut self, world: &mut ServerContext<'_>, client: usize) {
+        match self.pooler.keep_alive(client, world, &self.settings) {
+            Some(next) => world.timer(next, KEEPALIVE + client as u32),
+            None => self.pooler.close(client, &mut self.engine),
+        }
+    }
+
+    fn heartbeat(&mut self, world: &mut ServerContext<'_>) {
+        if !self.log.needs_heartbeats() {
+            return;
+        }
+        let next = world.mono() + Span(self.settings.detect.0 / HEARTBEATS);
+        world.timer(next, HEARTBEAT);
+        if self.log.heartbeat(world) {
+            self.report_table(world);
+            world.promoted();
+        }
+    }
+
+    /// Reports the last write of each row, which tells the observer what a failover has lost.
+    fn report_table(&self, world: &mut ServerContext<'_>) {
+        let mut reported = Vec::new();
+        for commit in self.log.commits.iter().rev() {
+            for (key, row) in commit.writes.rows() {
+                if !reported.contains(&key) {
+                    reported.push(key);
+                    let request = (u64::MAX, reported.len() as u64);
+                    world.name_request(request, &commit.cause);
+                    world.on_behalf_of_named(request);
+                    report(world, key, row);
+                }
+            }
+        }
+    }
+}
+
+fn report(world: &mut ServerContext<'_>, key: &Arc<str>, row: Option<SqlRow>) {
+    let Some(row) = row else {
+        return world.report_row(key, RowChange::Removed { reason: EndReason::Deleted });
+    };
+    let changed = |value| RowChange::Changed { value, lives: None };
+    if row.owner == 0 {
+        return world.report_row(key, changed(StoreValue::Opaque(0)));
+    }
+    if row.version > 0 {
+        world.report_row(
+            &[key, VERSION_SUFFIX].concat().into(),
+            changed(StoreValue::Integer(row.version as i64)),
+        );
+    }
+    world.report_row(key, changed(StoreValue::Integer(row.until.0)));
+}
+
+impl Server for SqlServer {
+    fn start(&mut self, world: &mut ServerContext<'_>, boot: StartKind) {
+        if boot == StartKind::Again {
+            self.log.recover(world);
+            world.report_up(false);
+        }
+        self.heartbeat(world);
+    }
+
+    fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>) {
+        let Request { client, statement, wait } = *body.downcast().expect("clients use the driver");
+        let refusal = |error| -> Response { (SqlAnswer::Failed(error), None) };
+        let Some(connection) = from.connection().filter(|_| self.log.accepts_clients()) else {
+            return world.reply_without_effect(&from, refusal(SqlError::NotPrimary));
+        };
+        let now = world.mono();
+        self.engine.set_time(now, world.wall());
+        let client = client.unwrap_or_else(|| {
+            let client = self.pooler.accept(connection, now);
+            self.keep_alive(world, client);
+            client
+        });
+        let Some(session) = self.pooler.session(client, connection, now, &mut self.engine) else {
+            return world.reply_without_effect(&from, refusal(SqlError::SessionEnded));
+        };
+        match self.requests.get_mut(session) {
+            Some(last) => (last.from, last.client) = (from, client),
+            None => self.requests.push(LastRequest { from, client, timer: None }),
+        }
+        self.engine.execute(session, statement, wait);
+        self.settle(world);
+        self.set_timer(world, session);
+    }
+
+    fn timer(&mut self, world: &mut ServerContext<'_>, timer: u32) {
+        match timer {
+            HEARTBEAT => self.heartbeat(world),
+            KEEPALIVE.. => self.keep_alive(world, (timer - KEEPALIVE) as usize),
+            _ => {
+                let (session, now) = (timer as usize, world.mono());
+                self.requests[session].timer.take_if(|set| *set <= now);
+                self.engine.set_time(now, world.wall());
+                self.engine.expire(session);
+                self.set_timer(world, session);
+            }
+        }
+        self.settle(world);
+    }
+
+    fn disconnected(&mut self, world: &mut ServerContext<'_>, _: ProcessId, connection: ConnectionId) {
+        if let Some(client) = self.pooler.client_on(connection) {
+            self.pooler.close(client, &mut self.engine);
+            self.settle(world);
+        }
+    }
+
+    fn datagram(&mut self, world: &mut ServerContext<'_>, from: ProcessId, body: Box<dyn Any>) {
+        if self.log.receive(world, from, *body.downcast().expect("servers only exchange their logs")) {
+            self.engine.shut_down();
+            world.demoted();
+        }
+        self.settle(world);
+    }
+
+    fn synced(&mut self, world: &mut ServerContext<'_>, ticket: u32) {
+        self.log.synced(world, ticket as usize);
+        self.settle(world);
+    }
+
+    fn died(&mut self, world: &mut ServerContext<'_>, _: DeathCause) {
+        self.engine.shut_down();
+        self.settle(world);
+    }
+}

@@ -1,0 +1,84 @@
+//! Tests that `advise` says about SQL locks what their maintainers say, and what the real libraries did.
+
+use crate::support::advice::{advised, parse_file};
+use fencepost::advise::{AdviceResult, Headroom, MeasuredTolerance};
+use fencepost::report;
+use fencepost_model::{Hazard, Span};
+
+/// The advice and its first sentence, for work of half a second.
+fn advice(lock: &str) -> (AdviceResult, String) {
+    let catalogue = fencepost::catalogue();
+    let environment = "holds = { max = '500ms' }\npause = { max = '2s' }\nunreachable = { max = '2s' }\n\
+                       clock = { step = '1s' }\nfailover = { lag = '100ms' }";
+    let file = parse_file(&catalogue, &format!("lock = {{ preset = {lock} }}\n[environment]\n{environment}"));
+    let result = advised(&catalogue, &file);
+    assert_eq!(result.disagreements().count(), 0, "{}", report::advice::derivation(&result));
+    let headline = report::advice::headline(&file, &result);
+    (result, headline)
+}
+
+fn row(result: &AdviceResult, hazard: Hazard) -> &fencepost::advise::HazardResult {
+    result.rows.iter().find(|row| row.hazard == hazard).expect("every hazard has a row")
+}
+
+/// The pauses are those that the real libraries survived: see `reports/libraries/results`.
+#[test]
+fn a_lock_table_tolerates_a_little_less_than_the_real_library() {
+    for (preset, survived) in [("'shedlock', lockAtMostFor = '30s'", 29_530), ("'spring-jdbc'", 9_635)] {
+        let (result, _) = advice(&format!("{preset}, replication = 'none'"));
+        for hazard in [Hazard::Pause, Hazard::ClockStep] {
+            let row = row(&result, hazard);
+            let MeasuredTolerance::UpTo { safe, .. } = row.measured else { panic!("{:?}", row.measured) };
+            assert!(
+                (survived - 250..=survived).contains(&Span(safe).as_millis()),
+                "{preset}: {}",
+                Span(safe)
+            );
+            assert!(row.witness.is_some(), "{preset}: no run shows the harm of a {hazard}");
+        }
+        assert_eq!(result.is_safe(), Some(true), "{preset}");
+    }
+}
+
+#[test]
+fn shedlock_runs_a_task_twice_that_outlasts_its_lock() {
+    let (result, _) = advice("'shedlock', lockAtMostFor = '400ms'");
+    assert!(result.long_work.is_some_and(|work| work.does_harm()));
+}
+
+#[test]
+fn a_lock_table_is_safe_only_if_its_replication_is_known_to_be() {
+    for (replication, is_safe) in
+        [("", None), (", replication = 'async'", Some(false)), (", replication = 'sync'", Some(true))]
+    {
+        let (result, headline) =
+            advice(&format!("'shedlock', lockAtMostFor = '30s', usingDbTime = true{replication}"));
+        assert_eq!(result.is_safe(), is_safe, "{headline}");
+    }
+}
+
+#[test]
+fn an_advisory_lock_behind_a_pooler_breaks_without_a_fault() {
+    let (result, headline) = advice("'pg-advisory-lock', pooler = 'transaction'");
+    assert!(headline.starts_with("No: the pooler"), "{headline}");
+    assert!(row(&result, Hazard::Pause).witness.as_ref().is_some_and(|(_, run)| run.plan.faults.is_empty()));
+}
+
+/// PALs and PyMySQLLock survived a pause of 31 s, and lost an update when the server restarted.
+#[test]
+fn the_lock_of_a_session_survives_a_pause_but_no_restart() {
+    for preset in [
+        "'pg-advisory-lock'",
+        "'pg-advisory-lock', pooler = 'transaction', xact = true",
+        "'pymysqllock'",
+        "'quartz'",
+    ] {
+        let (result, _) = advice(preset);
+        assert!(
+            matches!(row(&result, Hazard::Pause).headroom, Headroom::Unlimited | Headroom::Left(_)),
+            "{preset}"
+        );
+        assert_eq!(row(&result, Hazard::Failover).headroom, Headroom::None, "{preset}");
+        assert!(row(&result, Hazard::Failover).witness.is_some(), "{preset}");
+    }
+}
