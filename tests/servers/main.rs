@@ -7,3 +7,4 @@
 
 mod real_server;
 mod sequences;
+mod sql;

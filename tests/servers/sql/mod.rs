@@ -1,0 +1,109 @@
+//! Holds the model of a relational server against PostgreSQL and MariaDB.
+
+mod pair;
+mod sequence;
+mod text;
+mod wire;
+
+use crate::real_server::RealServer;
+use crate::sequences::{Choices, sequence_count};
+use fencepost_catalogue::stores::sql::{Dialect, Isolation, SqlEngine, SqlRules};
+use fencepost_model::Span;
+use fencepost_try::store::{ServerKind, StoreLink};
+use pair::{Pair, Stop};
+use sequence::Sequence;
+use std::ops::Range;
+
+struct Database {
+    real: RealServer,
+    dialect: Dialect,
+    used: Vec<StoreLink>,
+}
+
+impl Database {
+    /// Runs one sequence against a model of this dialect. Returns its end and its transcript.
+    fn run(&mut self, number: u64, of_model: Dialect) -> (Result<(), Stop>, String) {
+        let mut choices = Choices::new(number);
+        let rules = SqlRules {
+            dialect: self.dialect,
+            isolation: choices.one_of(&[Isolation::ReadCommitted, Isolation::RepeatableRead]),
+            idle_timeout: (choices.below(8) == 0).then_some(Span::from_secs(2)),
+            one_lock_per_session: false,
+        };
+        let model = SqlEngine::new(SqlRules { dialect: of_model, ..rules });
+        let transcript = vec![format!("sequence {number}, {rules:?}")];
+        let pair = Pair { real: &mut self.real, rules, model, twins: Vec::new(), transcript, lead: 0 };
+        let mut sequence = Sequence { pair, number, choices };
+        let end = sequence.run(&mut self.used);
+        let transcript = sequence.pair.transcript.join("\n");
+
+        self.used.extend(sequence.pair.close());
+        (end, transcript)
+    }
+}
+
+/// Sequences of one server run one after the other, so a long suite uses several servers at once.
+fn compare(kind: ServerKind, dialect: Dialect, other: Dialect, situations: &[&str]) {
+    let count = sequence_count(100);
+    let servers = (count / 2_500).clamp(1, 4);
+    std::thread::scope(|scope| {
+        for nth in 0..servers {
+            let numbers = count * nth / servers..count * (nth + 1) / servers;
+            scope.spawn(move || compare_on_one_server(kind, dialect, other, situations, numbers));
+        }
+    });
+}
+
+fn compare_on_one_server(
+    kind: ServerKind,
+    dialect: Dialect,
+    other: Dialect,
+    situations: &[&str],
+    numbers: Range<u64>,
+) {
+    let mut real = RealServer::start(kind);
+    let link = wire::log_in(&mut real, dialect);
+    pair::prepare(&mut real, dialect, link, text::TABLE);
+    let mut database = Database { real, dialect, used: vec![link] };
+    let (mut differences, mut other_victims) = (0, 0);
+    let mut seen: Vec<(&str, usize)> = situations.iter().chain(&IN_BOTH).map(|text| (*text, 0)).collect();
+    for number in numbers.clone() {
+        let (end, transcript) = database.run(number, dialect);
+        seen.iter_mut().for_each(|(text, times)| *times += transcript.matches(*text).count());
+        match end {
+            Ok(()) => {}
+            Err(Stop::OtherVictim) => other_victims += 1,
+            Err(Stop::Differs(how)) => {
+                differences += 1;
+                println!("{transcript}\n{how}\n");
+                assert!(differences < 10, "too many sequences differ to go on");
+            }
+        }
+    }
+    println!(
+        "{dialect:?}, sequences {numbers:?}, {other_victims} ended at another deadlock victim: {seen:?}"
+    );
+    assert_eq!(differences, 0, "sequences differ");
+    assert!(seen.iter().all(|(_, times)| *times > 0), "{seen:?}");
+    let differs = |number| matches!(database.run(number, other).0, Err(Stop::Differs(_)));
+    assert!((numbers.end..numbers.end + 50).any(differs), "the model of the other product passes, too");
+}
+
+/// Parts of transcripts that have to occur.
+const IN_BOTH: [&str; 7] =
+    ["gets", "DuplicateKey", "LockTimeout", "Deadlock", "idle for", "disconnects", "restarts"];
+
+#[test]
+fn the_model_agrees_with_postgresql() {
+    compare(
+        ServerKind::Postgres,
+        Dialect::Postgres,
+        Dialect::Mysql,
+        &["Serialization", "TransactionAborted"],
+    );
+}
+
+#[test]
+fn the_model_agrees_with_mariadb() {
+    compare(ServerKind::Mysql, Dialect::Mysql, Dialect::Postgres, &[]);
+}

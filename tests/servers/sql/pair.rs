@@ -1,0 +1,193 @@
+//! Sends the same statements to the model and to the real server, and compares them after every step.
+
+use super::text::{self, WAIT};
+use super::wire::{log_in, query, take_reply};
+use crate::real_server::RealServer;
+use fencepost_catalogue::stores::sql::{
+    Dialect, SessionEffect, SqlAnswer, SqlEngine, SqlError, SqlRules, SqlSessionId, Statement,
+};
+use fencepost_model::{Mono, Span, Wall};
+use fencepost_try::store::StoreLink;
+
+/// The time between two steps. All other times are whole seconds, so no two deadlines are close together.
+const STEP: Span = Span::from_millis(11);
+
+/// The reason why a sequence ends early.
+#[derive(Debug)]
+pub enum Stop {
+    Differs(String),
+    /// Both found a deadlock, but InnoDB chose another victim.
+    OtherVictim,
+}
+
+/// A session of the model, and its twin.
+#[derive(Default)]
+pub struct Twin {
+    /// `None` once the connection is closed.
+    pub link: Option<StoreLink>,
+    pub running: Option<Statement>,
+    /// The model's answer to `running`, until it is compared.
+    answer: Option<SqlAnswer>,
+    pub last: Option<(Statement, SqlAnswer)>,
+    has_ended: bool,
+}
+
+pub struct Pair<'a> {
+    pub real: &'a mut RealServer,
+    pub rules: SqlRules,
+    pub model: SqlEngine,
+    /// By the model's session.
+    pub twins: Vec<Twin>,
+    pub transcript: Vec<String>,
+    /// The lead of the server's clock in nanoseconds. The tracer gives each start another one.
+    pub lead: i64,
+}
+
+/// Runs a statement that concerns only the real server, and returns its row.
+pub fn prepare(real: &mut RealServer, dialect: Dialect, link: StoreLink, sql: &str) -> Vec<String> {
+    real.send(link, &query(dialect, sql));
+    let reply = real.reply(link, |bytes| take_reply(dialect, bytes)).expect("an answer");
+    assert_eq!(reply.error, None, "{sql}");
+    reply.row
+}
+
+impl Pair<'_> {
+    /// Opens a session. A connection from an earlier sequence saves time.
+    pub fn connect(&mut self, used: Option<StoreLink>) -> Result<SqlSessionId, Stop> {
+        let dialect = self.rules.dialect;
+        let link = used.filter(|link| self.real.is_open(*link)).unwrap_or_else(|| log_in(self.real, dialect));
+        prepare(self.real, dialect, link, &text::reset(&self.rules));
+        if self.twins.is_empty() {
+            let micros =
+                prepare(self.real, dialect, link, &format!("SELECT floor({} * 1000000)", text::now(dialect)));
+            self.lead = micros[0].parse::<i64>().expect("a number") * 1_000 - self.real.wall().0;
+        }
+        self.twins.push(Twin { link: Some(link), ..Twin::default() });
+        self.set_time();
+        let session = self.model.connect();
+        self.pass(Span::ZERO).map(|()| session)
+    }
+
+    pub fn execute(&mut self, session: SqlSessionId, statement: Statement, wait: Span) -> Result<(), Stop> {
+        let sql = text::sql(self.rules.dialect, &statement, wait);
+        self.note(&format!("{session}: {sql}"));
+        self.set_time();
+        self.real.send(self.twins[session].link.expect("it is open"), &query(self.rules.dialect, &sql));
+        self.twins[session].running = Some(statement.clone());
+        self.model.execute(session, statement, wait);
+        self.pass(Span::ZERO)
+    }
+
+    pub fn disconnect(&mut self, session: SqlSessionId) -> Result<(), Stop> {
+        self.note(&format!("{session} disconnects"));
+        self.set_time();
+        self.real.close(self.twins[session].link.take().expect("it is open"));
+        self.model.disconnect(session);
+        self.pass(Span::ZERO)
+    }
+
+    pub fn restart(&mut self) -> Result<(), Stop> {
+        self.note("the server restarts");
+        self.real.restart(true);
+        self.model.shut_down();
+        self.twins.iter_mut().for_each(|twin| twin.link = None);
+        self.pass(Span::ZERO)
+    }
+
+    pub fn pass(&mut self, span: Span) -> Result<(), Stop> {
+        self.real.pass(span + STEP);
+        self.settle_model();
+        while let Some((due, session)) = self.next_deadline().filter(|(due, _)| due.0 <= self.real.now().0) {
+            self.model.set_time(due, self.wall());
+            self.model.expire(session);
+            self.settle_model();
+        }
+        self.compare()
+    }
+
+    /// Ends every wait and transaction, and returns the connections that are still open.
+    pub fn close(self) -> Vec<StoreLink> {
+        if self.twins.iter().any(|twin| twin.running.is_some()) {
+            self.real.pass(WAIT + STEP);
+        }
+        let open = self.twins.iter().filter_map(|twin| twin.link.filter(|link| self.real.is_open(*link)));
+        let links: Vec<StoreLink> = open.collect();
+        for link in &links {
+            self.real.unread(*link).clear();
+            prepare(self.real, self.rules.dialect, *link, "ROLLBACK");
+        }
+        links
+    }
+
+    pub fn wall(&self) -> Wall {
+        Wall(self.real.wall().0 + self.lead)
+    }
+
+    fn note(&mut self, what: &str) {
+        self.transcript.push(format!("{} {what}", self.real.now().in_seconds()));
+    }
+
+    fn set_time(&mut self) {
+        self.model.set_time(Mono(self.real.now().0), self.wall());
+    }
+
+    fn next_deadline(&self) -> Option<(Mono, SqlSessionId)> {
+        (0..self.twins.len()).filter_map(|session| Some((self.model.deadline(session)?, session))).min()
+    }
+
+    fn settle_model(&mut self) {
+        while let Some((session, effect)) = self.model.next_effect() {
+            match effect {
+                SessionEffect::Answered(answer) => self.twins[session].answer = Some(answer),
+                SessionEffect::Commits(writes) => {
+                    self.model.apply(&writes);
+                    self.model.committed(session);
+                }
+                SessionEffect::Ended => {
+                    (self.twins[session].has_ended, self.twins[session].running) = (true, None)
+                }
+                SessionEffect::Locked(_) | SessionEffect::Unlocked(..) => {}
+            }
+        }
+    }
+
+    /// The same sessions have to be closed, waiting and answered, with the same answers.
+    fn compare(&mut self) -> Result<(), Stop> {
+        let (mut differences, mut victims) = (Vec::new(), (None, None));
+        for session in 0..self.twins.len() {
+            let twin = &mut self.twins[session];
+            let Some(link) = twin.link else { continue };
+            if twin.has_ended == self.real.is_open(link) {
+                differences.push(format!(
+                    "{session}: has ended only in the {}",
+                    if twin.has_ended { "model" } else { "server" }
+                ));
+            } else if twin.has_ended {
+                twin.link = None;
+                self.note(&format!("{session} was idle for too long"));
+                continue;
+            }
+            let (model, real) = (twin.answer.take(), take_reply(self.rules.dialect, self.real.unread(link)));
+            victims.0 =
+                victims.0.or((model == Some(SqlAnswer::Failed(SqlError::Deadlock))).then_some(session));
+            victims.1 = victims
+                .1
+                .or((real.as_ref().and_then(text::error_of) == Some(SqlError::Deadlock)).then_some(session));
+            match (&twin.running, model, real) {
+                (_, None, None) => {}
+                (Some(statement), Some(model), Some(real)) if text::agrees(statement, model, &real) => {
+                    twin.last = twin.running.take().zip(Some(model));
+                    self.note(&format!("{session} gets {model:?}"));
+                }
+                (_, model, real) => differences.push(format!("{session}: model {model:?}, server {real:?}")),
+            }
+        }
+        match victims {
+            _ if differences.is_empty() => Ok(()),
+            (Some(ours), Some(theirs)) if ours != theirs && self.rules.dialect == Dialect::Mysql => {
+                Err(Stop::OtherVictim)
+            }
+            _ => Err(Stop::Differs(format!("{} {}", self.real.now().in_seconds(), differences.join("\n")))),
+        }
+    }
+}

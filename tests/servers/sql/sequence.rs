@@ -1,0 +1,179 @@
+//! Generates the steps of three sessions that compete for three rows and two named locks.
+
+use super::pair::{Pair, Stop};
+use super::text::WAIT;
+use crate::sequences::Choices;
+use fencepost_catalogue::stores::sql::{
+    Dialect, Isolation, LockScope, NamedLock, RowCondition, RowStatement, RowValues, SqlAnswer, SqlError,
+    SqlSessionId, SqlTime, Statement,
+};
+use fencepost_model::{Span, Wall};
+use fencepost_try::store::StoreLink;
+use std::sync::Arc;
+
+const STEPS: u64 = 20;
+
+pub struct Sequence<'a> {
+    pub pair: Pair<'a>,
+    pub number: u64,
+    pub choices: Choices,
+}
+
+impl Sequence<'_> {
+    pub fn run(&mut self, used: &mut Vec<StoreLink>) -> Result<(), Stop> {
+        let mut sessions = [0; 3];
+        for session in &mut sessions {
+            *session = self.pair.connect(used.pop())?;
+        }
+        for row in 0..2 {
+            self.pair.execute(
+                0,
+                Statement::Row(self.row(row), RowStatement::Insert(RowValues::EMPTY)),
+                WAIT,
+            )?;
+        }
+        if self.number.is_multiple_of(4) {
+            self.approach_deadlock()?;
+        }
+        // Sequences that keep to one kind of lock have more conflicts.
+        let share_of_named = self.choices.one_of(&[0, 0, 4, 10]);
+        for _ in 0..STEPS {
+            let session = &mut sessions[self.choices.below(3) as usize];
+            self.step(session, share_of_named)?;
+            self.roll_back_other_locks()?;
+        }
+        if self.number % 200 == 7 {
+            self.pair.restart()?;
+        }
+        self.compare_final_state(used.pop())
+    }
+
+    /// Two sessions take a lock each, and the first one asks for that of the second.
+    fn approach_deadlock(&mut self) -> Result<(), Stop> {
+        let locks = [0, 1].map(|nth| {
+            let row = Statement::Row(self.row(nth), RowStatement::SelectForUpdate);
+            self.choices.one_of(&[row, Statement::Lock(self.named(nth), LockScope::Session)])
+        });
+        for (session, lock) in locks.iter().enumerate() {
+            self.pair.execute(session, Statement::Begin, WAIT)?;
+            self.pair.execute(session, lock.clone(), WAIT)?;
+        }
+        self.pair.execute(0, locks[1].clone(), WAIT)
+    }
+
+    fn step(&mut self, session: &mut SqlSessionId, share_of_named: u64) -> Result<(), Stop> {
+        if self.pair.twins[*session].link.is_none() {
+            *session = self.pair.connect(None)?;
+        }
+        let (waits, is_open) =
+            (self.pair.twins[*session].running.is_some(), self.pair.model.is_in_transaction(*session));
+        let statement = match self.choices.below(50) {
+            0 => return self.pair.disconnect(*session),
+            1..4 => return self.pair.pass(Span::from_secs(1 + self.choices.below(2))),
+            4..14 if waits => return self.pair.pass(Span::from_secs(1)),
+            _ if waits => return Ok(()),
+            4..24 if !is_open => Statement::Begin,
+            4..10 => Statement::Commit,
+            10..12 => Statement::Rollback,
+            24 => Statement::Ping,
+            _ if self.choices.below(10) < share_of_named => self.on_named_lock(),
+            _ => self.on_row(is_open),
+        };
+        let can_try =
+            matches!(statement, Statement::Lock(..) | Statement::Row(_, RowStatement::SelectForUpdate));
+        let wait = if can_try && self.choices.below(4) == 0 { Span::ZERO } else { WAIT };
+        self.pair.execute(*session, statement, wait)
+    }
+
+    /// Only row 2 is ever missing.
+    fn row(&self, row: u64) -> Arc<str> {
+        format!("{:06}-{row}", self.number).into()
+    }
+
+    fn named(&self, lock: u64) -> NamedLock {
+        NamedLock { key: self.number * 10 + lock, name: "".into() }
+    }
+
+    fn on_named_lock(&mut self) -> Statement {
+        let lock = self.choices.below(2);
+        match self.choices.below(3) {
+            0 => Statement::Unlock(self.named(lock)),
+            1 if self.pair.rules.dialect == Dialect::Postgres => {
+                Statement::Lock(self.named(lock), LockScope::Transaction)
+            }
+            _ => Statement::Lock(self.named(lock), LockScope::Session),
+        }
+    }
+
+    fn on_row(&mut self, is_in_transaction: bool) -> Statement {
+        let (row, now) = (self.choices.below(3), self.pair.wall());
+        let mut time = |seconds| {
+            let span = Span::from_secs(seconds);
+            self.choices.one_of(&[SqlTime::FromNow(span), SqlTime::At(Wall(now.0 + span.0 as i64))])
+        };
+        let (expired, until) = (RowCondition::Expired(time(0)), time(2));
+        let values = RowValues { owner: self.choices.below(2), until, increment: 1 };
+        let condition =
+            self.choices.one_of(&[RowCondition::Always, RowCondition::Owner(0), expired, expired]);
+        let statement = match (row, self.choices.below(10)) {
+            (_, 0..2) => RowStatement::Select,
+            (_, 2..4) => RowStatement::SelectForUpdate,
+            (2, 4..7) | (_, 4) => RowStatement::Insert(values),
+            (2, 7..9) => RowStatement::Delete(condition),
+            _ => RowStatement::Update(condition, values),
+        };
+        let key = self.row(row);
+        let is_left_out = self.is_left_out(&key, statement, is_in_transaction);
+        Statement::Row(key, if is_left_out { RowStatement::Select } else { statement })
+    }
+
+    /// See "What is left out" in the README of the model.
+    fn is_left_out(&self, key: &Arc<str>, statement: RowStatement, is_in_transaction: bool) -> bool {
+        let Pair { rules, twins, transcript, .. } = &self.pair;
+        let has_waiter =
+            twins.iter().any(|twin| matches!(&twin.running, Some(Statement::Row(of, _)) if of == key));
+        let has_snapshot = rules.dialect == Dialect::Postgres
+            && rules.isolation == Isolation::RepeatableRead
+            && is_in_transaction;
+        let may_see_two_rows = has_snapshot
+            && matches!(statement, RowStatement::Insert(_))
+            && transcript.iter().any(|line| line.contains("DELETE"));
+        has_waiter || may_see_two_rows
+    }
+
+    /// InnoDB keeps a shared lock after a duplicate key, and locks the gap of a missing row. The model has
+    /// neither, so such a transaction ends at once.
+    fn roll_back_other_locks(&mut self) -> Result<(), Stop> {
+        let missing = self.row(2);
+        let has_one = |pair: &Pair<'_>, session: SqlSessionId| {
+            let twin = &pair.twins[session];
+            let may_have = match &twin.last {
+                Some((Statement::Row(_, RowStatement::Select), _)) => false,
+                Some((Statement::Row(key, _), SqlAnswer::Nothing)) => *key == missing,
+                last => matches!(last, Some((_, SqlAnswer::Failed(SqlError::DuplicateKey)))),
+            };
+            may_have && pair.rules.dialect == Dialect::Mysql && pair.model.is_in_transaction(session)
+        };
+        while let Some(session) = (0..self.pair.twins.len()).find(|session| has_one(&self.pair, *session)) {
+            self.pair.execute(session, Statement::Rollback, WAIT)?;
+        }
+        Ok(())
+    }
+
+    /// Another session reads every row, and tries the locks.
+    fn compare_final_state(&mut self, used: Option<StoreLink>) -> Result<(), Stop> {
+        let session = self.pair.connect(used)?;
+        for row in 0..3 {
+            self.pair.execute(session, Statement::Row(self.row(row), RowStatement::Select), WAIT)?;
+        }
+        for nth in 0..2 {
+            self.pair.execute(
+                session,
+                Statement::Row(self.row(nth), RowStatement::SelectForUpdate),
+                Span::ZERO,
+            )?;
+            self.pair.execute(session, Statement::Lock(self.named(nth), LockScope::Session), Span::ZERO)?;
+        }
+        Ok(())
+    }
+}
