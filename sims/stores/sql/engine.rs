@@ -224,7 +224,8 @@ impl SqlEngine {
     }
 
     /// Whether the holder of `wanted` waits for this session, directly or through others. MySQL keeps
-    /// named locks and row locks apart, and does not see a cycle that has both.
+    /// named locks and row locks apart, and does not see a cycle that has both. PostgreSQL also
+    /// fails a session that is only queued ahead of a member of the cycle.
     fn is_deadlocked(&self, id: SqlSessionId, wanted: &Lockable) -> bool {
         let is_seen = |lockable: &&Lockable| {
             self.rules.dialect == Dialect::Postgres
@@ -235,7 +236,9 @@ impl SqlEngine {
             self.locks.blocker(running.waits_for.as_ref().filter(is_seen)?, *waiter)
         };
         let chain = std::iter::successors(self.locks.blocker(wanted, id), next);
-        chain.take(self.locks.count()).any(|holder| holder == id)
+        chain
+            .take(self.locks.count())
+            .any(|holder| holder == id || self.locks.waits_behind(wanted, holder, id))
     }
 
     /// Ends a statement, and its transaction unless that stays open.

@@ -38,6 +38,13 @@ impl LockTable {
         Some(entry.holder).filter(|holder| *holder != session)
     }
 
+    pub fn waits_behind(&self, lockable: &Lockable, later: SqlSessionId, earlier: SqlSessionId) -> bool {
+        let entry = self.entries.iter().find(|entry| entry.lockable == *lockable);
+        entry.is_some_and(|it| {
+            it.waiters.iter().skip_while(|waiter| **waiter != earlier).any(|waiter| *waiter == later)
+        })
+    }
+
     fn entry(&mut self, lockable: &Lockable) -> Option<&mut Entry> {
         self.entries.iter_mut().find(|entry| entry.lockable == *lockable)
     }
