@@ -42,11 +42,10 @@ pub use verdict::{
 };
 
 use read::{ReadError, Reader, TimeRequirements};
-use std::io::BufRead;
 
 /// Judges all events of a reader. Fails if a record cannot be read, lacks a time that the rules
 /// need, or is not a call of the model.
-pub fn judge_all<R: BufRead>(reader: &mut Reader<R>, rules: HistoryRules) -> Result<Report, ReadError> {
+pub fn judge_all(reader: &mut Reader<'_>, rules: HistoryRules) -> Result<Report, ReadError> {
     let disorder = rules.clock_error.map(|_| rules.error());
     let needed = matches!(rules.lease, LeaseTerm::Of(_)) || rules.clock_error.is_some();
     reader.require_times(TimeRequirements { needed, max_disorder: disorder });

@@ -26,7 +26,7 @@ use lexer::{Lexer, Syntax};
 use lines::Lines;
 use std::collections::VecDeque;
 use std::fmt;
-use std::io::{BufRead, Chain, Cursor, Read};
+use std::io::{BufReader, Cursor, Read};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
@@ -79,16 +79,17 @@ pub struct Skipped {
     pub other_lines: u64,
 }
 
-type Source<R> = Chain<Cursor<Vec<u8>>, R>;
+/// Boxed, so that the readers are compiled with this crate's optimisation, and only once.
+type Source<'a> = BufReader<Box<dyn Read + 'a>>;
 
-enum FormatReader<R> {
-    Own(Box<JsonLinesReader<Source<R>>>),
-    Jepsen(Box<JepsenReader<Source<R>>>),
+enum FormatReader<'a> {
+    Own(Box<JsonLinesReader<Source<'a>>>),
+    Jepsen(Box<JepsenReader<Source<'a>>>),
 }
 
-pub struct Reader<R> {
+pub struct Reader<'a> {
     format: Format,
-    importer: FormatReader<R>,
+    importer: FormatReader<'a>,
     clocks: TimeRequirements,
     newest: Option<i64>,
     /// Events that were read in advance to guess the model.
@@ -100,9 +101,9 @@ const PEEK: u64 = 4096;
 /// Number of events that are looked at to guess the model.
 const AHEAD: usize = 1024;
 
-impl<R: BufRead> Reader<R> {
+impl<'a> Reader<'a> {
     /// If `format` is `None`, it is detected from the first bytes. Fails if that is not possible.
-    pub fn open(mut source: R, format: Option<Format>) -> Result<Reader<R>, ReadError> {
+    pub fn open(mut source: impl Read + 'a, format: Option<Format>) -> Result<Reader<'a>, ReadError> {
         let mut head = Vec::new();
         let peeked = source.by_ref().take(PEEK).read_to_end(&mut head);
         peeked.map_err(|error| unreadable(1, &error))?;
@@ -110,7 +111,7 @@ impl<R: BufRead> Reader<R> {
             Some(format) => format,
             None => detect_format(&head)?,
         };
-        let source = Cursor::new(head).chain(source);
+        let source: Source<'a> = BufReader::with_capacity(1 << 16, Box::new(Cursor::new(head).chain(source)));
         let importer = match format {
             Format::Lines => FormatReader::Own(Box::new(JsonLinesReader::new(Lines::new(source)))),
             Format::Edn => {
