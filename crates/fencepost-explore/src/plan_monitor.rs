@@ -8,15 +8,14 @@ use fencepost_sim::{FaultOutcome, Heartbeat, RunResult, cast_of};
 use std::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// Called with a place and the plan that is about to be run there.
-type Announce = dyn Fn(usize, &Plan) + Send + Sync;
+type Announce = dyn Fn(Option<&Plan>) + Send;
 
 /// The plans that all threads are running, and plans that must not be run again.
 #[derive(Default)]
 pub struct PlanMonitor {
     /// Plans that hang or end the process, each with the misbehaviour of its code.
     lost: Vec<(Plan, Finding)>,
-    announce: Option<Box<Announce>>,
+    announce: Option<Mutex<Box<Announce>>>,
     places: Mutex<Places>,
 }
 
@@ -47,10 +46,10 @@ impl PlanMonitor {
         PlanMonitor { lost, ..PlanMonitor::default() }
     }
 
-    /// Calls `announce` before each plan is run, with its place. A place has one run at a time.
+    /// Lets only one plan run at a time. Calls `announce` with the plan before it, and with `None` after it.
     #[must_use]
-    pub fn announcing(mut self, announce: impl Fn(usize, &Plan) + Send + Sync + 'static) -> PlanMonitor {
-        self.announce = Some(Box::new(announce));
+    pub fn announcing(mut self, announce: impl Fn(Option<&Plan>) + Send + 'static) -> PlanMonitor {
+        self.announce = Some(Mutex::new(Box::new(announce)));
         self
     }
 
@@ -86,10 +85,10 @@ impl PlanMonitor {
             return Ok(not_run(plan, finding));
         }
         let place = self.take_place(plan);
-        if let Some(announce) = &self.announce {
-            announce(place, plan);
-        }
+        let announce = self.announce.as_ref().map(|it| it.lock().unwrap_or_else(PoisonError::into_inner));
+        announce.iter().for_each(|announce| announce(Some(plan)));
         let result = run();
+        announce.iter().for_each(|announce| announce(None));
         self.leave_place(place);
         result
     }
@@ -141,7 +140,7 @@ impl ActivePlanCall {
 
 impl fmt::Debug for PlanMonitor {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("PlanWatch")
+        f.debug_struct("PlanMonitor")
             .field("lost", &self.lost.len())
             .field("turns", &self.active_calls())
             .finish()

@@ -93,7 +93,7 @@ use args::{Cli, Command};
 use clap::FromArgMatches;
 use output::{Output, print_stderr};
 use std::process::ExitCode;
-use supervisor::{Supervision as KeptProcess, WorkOutcome, supervise, supervise_plans};
+use supervisor::{Supervision, WorkKind, WorkOutcome, supervise};
 
 /// Runs the command line with the locks of a catalogue: reads the arguments of this process,
 /// executes the command, and returns the exit code.
@@ -103,7 +103,7 @@ use supervisor::{Supervision as KeptProcess, WorkOutcome, supervise, supervise_p
 pub fn run_cli(catalogue: Catalogue) -> ExitCode {
     let typed = help::command().try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches));
     match typed {
-        Ok(cli) => kept(catalogue, &cli.command),
+        Ok(cli) => run_supervised(catalogue, &cli.command),
         Err(error) => {
             let text = error.render().ansi().to_string();
             if error.use_stderr() {
@@ -117,17 +117,17 @@ pub fn run_cli(catalogue: Catalogue) -> ExitCode {
 }
 
 /// Runs the command here, or in a supervised child process if it runs the code of locks.
-fn kept(catalogue: Catalogue, command: &Command) -> ExitCode {
-    if let Some(kept) = KeptProcess::from_environment() {
-        let exit = dispatch(catalogue, command, &kept);
-        kept.done();
+fn run_supervised(catalogue: Catalogue, command: &Command) -> ExitCode {
+    if let Some(supervision) = Supervision::from_environment() {
+        let exit = dispatch(catalogue, command, &supervision);
+        supervision.done();
         return exit.into();
     }
     let ended = match command {
-        Command::Run(_) | Command::Compare(_) => supervise(true),
-        Command::Replay(args) if !args.plan => supervise(false),
-        command if edits_plans(command) => supervise_plans(),
-        _ => return dispatch(catalogue, command, &KeptProcess::default()).into(),
+        Command::Run(_) | Command::Compare(_) => supervise(WorkKind::Sweep),
+        Command::Replay(args) if !args.plan => supervise(WorkKind::OneRun),
+        command if edits_plans(command) => supervise(WorkKind::EditedPlans),
+        _ => return dispatch(catalogue, command, &Supervision::default()).into(),
     };
     match (ended, command) {
         (Ok(WorkOutcome::Done(code)), _) => ExitCode::from(code),
@@ -139,7 +139,7 @@ fn kept(catalogue: Catalogue, command: &Command) -> ExitCode {
             Exit::Internal.into()
         }
         // Without a second process, everything is done in this one.
-        (Err(_), _) => dispatch(catalogue, command, &KeptProcess::default()).into(),
+        (Err(_), _) => dispatch(catalogue, command, &Supervision::default()).into(),
     }
 }
 
@@ -157,21 +157,24 @@ const fn edits_plans(command: &Command) -> bool {
     )
 }
 
-fn dispatch(catalogue: Catalogue, command: &Command, kept: &KeptProcess) -> Exit {
-    let catalogue =
-        &if edits_plans(command) { catalogue.with_plan_monitor(kept.watch_plans()) } else { catalogue };
+fn dispatch(catalogue: Catalogue, command: &Command, supervision: &Supervision) -> Exit {
+    let catalogue = &if edits_plans(command) {
+        catalogue.with_plan_monitor(supervision.watch_plans())
+    } else {
+        catalogue
+    };
     match command {
-        Command::Try(args) => command::try_program(catalogue, args, kept),
-        Command::Run(args) => command::run(catalogue, args, kept),
-        Command::Compare(args) => command::compare(catalogue, args, kept),
-        Command::Explore(args) => command::explore(catalogue, args, kept),
-        Command::Margin(args) => command::margin(catalogue, args, kept),
-        Command::Advise(args) => command::advise(catalogue, args, kept),
-        Command::Remedies(args) => command::remedies(catalogue, args, kept),
-        Command::Necessary(args) => command::necessary(catalogue, args, kept),
-        Command::Teeth(args) => command::teeth(catalogue, args, kept),
-        Command::Replay(args) => command::replay(catalogue, args, kept),
-        Command::Shrink(args) => command::shrink(catalogue, args, kept),
+        Command::Try(args) => command::try_program(catalogue, args, supervision),
+        Command::Run(args) => command::run(catalogue, args, supervision),
+        Command::Compare(args) => command::compare(catalogue, args, supervision),
+        Command::Explore(args) => command::explore(catalogue, args, supervision),
+        Command::Margin(args) => command::margin(catalogue, args, supervision),
+        Command::Advise(args) => command::advise(catalogue, args, supervision),
+        Command::Remedies(args) => command::remedies(catalogue, args, supervision),
+        Command::Necessary(args) => command::necessary(catalogue, args, supervision),
+        Command::Teeth(args) => command::teeth(catalogue, args, supervision),
+        Command::Replay(args) => command::replay(catalogue, args, supervision),
+        Command::Shrink(args) => command::shrink(catalogue, args, supervision),
         Command::Check(args) => command::check(args),
         Command::List(args) => command::list(catalogue, args),
         Command::Explain(args) => command::explain(catalogue, args),
@@ -182,7 +185,7 @@ fn dispatch(catalogue: Catalogue, command: &Command, kept: &KeptProcess) -> Exit
         Command::Schema(args) => command::schema(catalogue, args),
         Command::Completions(args) => command::completions(args),
         Command::Man(args) => command::man(args),
-        Command::Survey(args) => command::survey(args, kept),
+        Command::Survey(args) => command::survey(args, supervision),
         Command::Worker(args) => command::worker(args),
     }
 }

@@ -6,42 +6,37 @@
 //! supervisor tries these runs one by one to find the one that is to blame. Then it starts again.
 //! The new child reports that run as a finding about the lock, and everything else as usual.
 
-mod plan_folder;
-mod plans;
+mod fatal_plan;
 mod progress_file;
 mod start_time;
 mod supervision;
 
-pub(crate) use plans::supervise_plans;
 pub(crate) use start_time::WorkStart;
 pub(crate) use supervision::Supervision;
 
 use crate::output::{print_stderr, unwritable};
 use crate::typed_command;
-use fencepost_explore::{FatalRun, Seeds};
+use fencepost_explore::Exit;
 use fencepost_model::Finding;
-use progress_file::{ProgressFile, ProgressRecord};
-use std::ffi::OsString;
+use progress_file::{Instructions, ProgressFile, Runs, WorkProgress};
 use std::io::{self, ErrorKind, IsTerminal, Read, Write};
 use std::path::PathBuf;
-use std::process::{Child, ChildStdin, ChildStdout, Command, ExitStatus, Stdio};
+use std::process::{ChildStdin, ChildStdout, Command, ExitStatus, Stdio};
 use std::sync::{Arc, Mutex};
 
-/// Path of the child's ledger.
-const LEDGER: &str = "FENCEPOST_LEDGER";
-/// Start of the work.
-const BEGAN: &str = "FENCEPOST_BEGAN";
-/// Runs that are known to never return.
-const LOST: &str = "FENCEPOST_LOST";
-/// Runs that a child has to try out.
-const SUSPECTS: &str = "FENCEPOST_SUSPECTS";
+/// The variable that gives a child the path of its [`ProgressFile`].
+const PROGRESS_FILE: &str = "FENCEPOST_PROGRESS_FILE";
+/// After this many plans that never return, the lock's code has to be fixed first.
+const MOST_FATAL_PLANS: usize = 8;
 
-/// Folder with plans to skip, in which the child also stores a plan that hangs.
-const PLANS: &str = "FENCEPOST_PLANS";
-/// Set if the child has to record each plan before it is run.
-const TRACED: &str = "FENCEPOST_TRACED";
-/// Set if an earlier child has already started the work.
-const AGAIN: &str = "FENCEPOST_AGAIN";
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum WorkKind {
+    OneRun,
+    Sweep,
+    /// Searches, margins and shrinking. Their plans are too many to record, so the child records them
+    /// only when it repeats work that has ended a process.
+    EditedPlans,
+}
 
 /// The outcome of supervised work.
 pub(crate) enum WorkOutcome {
@@ -55,148 +50,110 @@ pub(crate) enum WorkOutcome {
 
 /// Does the work of this process in a child. Fails if none can be started; the work then has to be
 /// done here.
-///
-/// `of_many` says that the work consists of many runs, and continues without one that ended the
-/// child.
-pub(crate) fn supervise(of_many: bool) -> io::Result<WorkOutcome> {
-    let keeper = Supervisor::new()?;
-    let (mut lost, mut told) = (Vec::new(), 0);
+pub(crate) fn supervise(kind: WorkKind) -> io::Result<WorkOutcome> {
+    let mut supervisor = Supervisor::new(kind);
+    let mut instructions = Instructions { began: WorkStart::now(), fatal: Vec::new(), suspects: None };
     loop {
-        let (status, entries) = keeper.work(&lost, &mut told)?;
-        if entries.done {
-            return Ok(WorkOutcome::Done(code_of(status)));
+        let (status, progress) = supervisor.run_child(&instructions)?;
+        if progress.is_done {
+            return Ok(WorkOutcome::Done(exit_code(status, &instructions)));
         }
-        let finding = match entries.hung {
-            Some(_) => Finding::Hung,
-            None => Finding::EndedProcess(how(status)),
-        };
-        if !of_many {
-            return Ok(WorkOutcome::Lost(finding));
+        if kind == WorkKind::OneRun {
+            return Ok(WorkOutcome::Lost(finding(status, &progress)));
         }
-        let case = match entries.hung {
-            Some(case) => Some(case),
-            None => keeper.try_out(&entries.running)?,
+        print_stderr("the lock's code ended the process: looking for the run that does it\n");
+        let found = supervisor.find_fatal_run(progress, &instructions)?;
+        let Some(found) = found.filter(|found| !instructions.fatal.contains(found)) else {
+            return Ok(WorkOutcome::Unexplained(how(status)));
         };
-        match case {
-            // Only the runs before a lost one are run again in its row. If several threads worked
-            // on the row, an earlier run may turn out to be lost as well.
-            Some((row, seed))
-                if lost.iter().all(|other: &FatalRun| other.row != row || seed < other.seed) =>
-            {
-                lost.push(FatalRun { row, seed, finding });
-                print_stderr("the lock's code ended the process: starting again without that run\n");
+        if let (Runs::Plan(plan), finding) = &found {
+            fatal_plan::report(plan, finding);
+            if instructions.fatal.len() + 1 == MOST_FATAL_PLANS {
+                print_stderr(&format!("{MOST_FATAL_PLANS} runs never returned: stopping\n"));
+                return Ok(WorkOutcome::Done(Exit::Unexpected.code()));
             }
-            // None of the runs ends the child on its own, or one was run that should be skipped.
-            _ => return Ok(WorkOutcome::Unexplained(how(status))),
         }
+        instructions.fatal.push(found);
+        print_stderr("starting again without that run\n");
     }
 }
 
-/// Marks a run that hangs in the instructions for a child.
-const HUNG: &str = "hung";
-
 struct Supervisor {
-    program: PathBuf,
-    args: Vec<OsString>,
-    ledger: PathBuf,
-    began: WorkStart,
-    /// Standard input of the child. A byte asks it to stop; its end means the supervisor is gone.
-    wishes: Arc<Mutex<Option<ChildStdin>>>,
+    kind: WorkKind,
+    progress_file: PathBuf,
+    /// The bytes of a sweep's output that were passed on. Every child begins with the same bytes.
+    printed: u64,
+    /// A byte on it asks the child to stop; its end means that the supervisor is gone.
+    child_input: Arc<Mutex<Option<ChildStdin>>>,
 }
 
 impl Supervisor {
-    fn new() -> io::Result<Supervisor> {
-        let ledger = std::env::temp_dir().join(format!("fencepost-{}.ledger", std::process::id()));
-        let wishes: Arc<Mutex<Option<ChildStdin>>> = Arc::default();
-        let heard = wishes.clone();
-        let handler = ctrlc::set_handler(move || {
-            if let Some(child) = heard.lock().ok().as_deref_mut().and_then(Option::as_mut) {
+    fn new(kind: WorkKind) -> Supervisor {
+        let progress_file = std::env::temp_dir().join(format!("fencepost-{}.progress", std::process::id()));
+        let child_input: Arc<Mutex<Option<ChildStdin>>> = Arc::default();
+        let input = child_input.clone();
+        // This fails if a program that embeds fencepost has its own handler for Ctrl-C.
+        let _ = ctrlc::set_handler(move || {
+            if let Some(child) = input.lock().ok().as_deref_mut().and_then(Option::as_mut) {
                 // The child may already be gone.
                 let _ = child.write_all(b"s").and_then(|()| child.flush());
             }
         });
-        // A program that embeds fencepost may have its own handler for Ctrl-C.
-        drop(handler);
-        Ok(Supervisor {
-            program: std::env::current_exe()?,
-            args: std::env::args_os().skip(1).collect(),
-            ledger,
-            began: WorkStart::now(),
-            wishes,
-        })
+        Supervisor { kind, progress_file, printed: 0, child_input }
     }
 
-    /// Prepares a child with an empty ledger.
-    fn child(&self) -> io::Result<Command> {
-        self.child_with(&self.args)
-    }
-
-    fn child_with(&self, args: &[OsString]) -> io::Result<Command> {
-        ProgressFile::create(&self.ledger)?;
-        let mut command = Command::new(&self.program);
-        command.args(args).env(LEDGER, &self.ledger).env(BEGAN, self.began.token()).stdin(Stdio::piped());
-        command.env(typed_command::COMMAND, typed_command::program());
-        Ok(command)
-    }
-
-    /// Runs the whole work once. `told` counts the bytes of output that were already passed on.
-    /// Every attempt begins with the same bytes, because the output does not depend on threads.
-    fn work(&self, lost: &[FatalRun], told: &mut u64) -> io::Result<(ExitStatus, ProgressRecord)> {
-        let lines: Vec<String> = lost.iter().map(line_of).collect();
-        let mut command = self.child()?;
-        command.env(LOST, lines.join("\n"));
+    fn run_child(&mut self, instructions: &Instructions) -> io::Result<(ExitStatus, WorkProgress)> {
+        ProgressFile::create(&self.progress_file, instructions)?;
+        let mut command = Command::new(std::env::current_exe()?);
+        command.args(std::env::args_os().skip(1)).env(PROGRESS_FILE, &self.progress_file);
+        command.env(typed_command::COMMAND, typed_command::program()).stdin(Stdio::piped());
         // On a terminal the child prints by itself, because of its progress bar.
-        if !io::stdout().is_terminal() {
+        if instructions.suspects.is_some() {
+            command.stdout(Stdio::null()).stderr(Stdio::null());
+        } else if self.kind != WorkKind::EditedPlans && !io::stdout().is_terminal() {
             command.stdout(Stdio::piped());
         }
         let mut child = command.spawn()?;
-        let output = child.stdout.take();
-        self.listen_to_wishes(&mut child);
-        let passed = output.map_or(Ok(()), |output| pass_on(output, told));
+        if let Ok(mut input) = self.child_input.lock() {
+            *input = child.stdin.take();
+        }
+        let passed = child.stdout.take().map_or(Ok(()), |output| pass_on(output, &mut self.printed));
         let status = child.wait()?;
-        self.forget_wishes();
         passed?;
-        Ok((status, ProgressFile::read(&self.ledger)?))
+        Ok((status, ProgressFile::read(&self.progress_file)?))
     }
 
-    /// Runs the suspects one by one until the child ends again, and returns the run that ended it.
-    fn try_out(&self, suspects: &[(usize, Seeds)]) -> io::Result<Option<(usize, u64)>> {
-        let lines: Vec<String> =
-            suspects.iter().map(|(row, seeds)| format!("{row} {} {}", seeds.from, seeds.to)).collect();
-        let mut command = self.child()?;
-        command.env(SUSPECTS, lines.join("\n")).stdout(Stdio::null()).stderr(Stdio::null());
-        let mut child = command.spawn()?;
-        self.listen_to_wishes(&mut child);
-        child.wait()?;
-        self.forget_wishes();
-        let entries = ProgressFile::read(&self.ledger)?;
-        let case = entries.running.first().map(|(row, seeds)| (*row, seeds.from));
-        Ok(if entries.done { None } else { entries.hung.or(case) })
-    }
-
-    fn listen_to_wishes(&self, child: &mut Child) {
-        if let Ok(mut wishes) = self.wishes.lock() {
-            *wishes = child.stdin.take();
+    /// Finds the run that has ended a child, and what it does. `None` if no run does that on its own.
+    fn find_fatal_run(
+        &mut self,
+        progress: WorkProgress,
+        instructions: &Instructions,
+    ) -> io::Result<Option<(Runs, Finding)>> {
+        if let Some(hung) = progress.hung {
+            return Ok(Some((hung, Finding::Hung)));
         }
-    }
-
-    fn forget_wishes(&self) {
-        if let Ok(mut wishes) = self.wishes.lock() {
-            *wishes = None;
-        }
+        let suspects = progress.running.into_values().filter_map(|runs| match runs {
+            Runs::Seeds(row, seeds) => Some((row, seeds)),
+            Runs::Plan(_) => None,
+        });
+        let (status, mut progress) =
+            self.run_child(&Instructions { suspects: Some(suspects.collect()), ..instructions.clone() })?;
+        let finding = finding(status, &progress);
+        let last = progress.hung.or(progress.running.remove(&0)).filter(|_| !progress.is_done);
+        Ok(last.map(|run| (run, finding)))
     }
 }
 
 impl Drop for Supervisor {
     fn drop(&mut self) {
         // The file is temporary, so it does no harm if it cannot be removed.
-        let _ = std::fs::remove_file(&self.ledger);
+        let _ = std::fs::remove_file(&self.progress_file);
     }
 }
 
 /// Passes on the output of the child, except for the bytes that were passed on before. If the
 /// reader has gone, the child finds out by itself.
-fn pass_on(mut output: ChildStdout, told: &mut u64) -> io::Result<()> {
+fn pass_on(mut output: ChildStdout, printed: &mut u64) -> io::Result<()> {
     let (mut buffer, mut position, mut stdout) = ([0; 16 * 1024], 0_u64, io::stdout());
     loop {
         let count = match output.read(&mut buffer) {
@@ -205,9 +162,9 @@ fn pass_on(mut output: ChildStdout, told: &mut u64) -> io::Result<()> {
             Err(error) if error.kind() == ErrorKind::Interrupted => continue,
             Err(error) => return Err(error),
         };
-        let known = usize::try_from(told.saturating_sub(position)).map_or(count, |known| known.min(count));
+        let known = usize::try_from(printed.saturating_sub(position)).map_or(count, |known| known.min(count));
         position += count as u64;
-        *told = (*told).max(position);
+        *printed = (*printed).max(position);
         match stdout.write_all(&buffer[known..count]).and_then(|()| stdout.flush()) {
             Ok(()) => {}
             Err(error) if error.kind() == ErrorKind::BrokenPipe => return Ok(()),
@@ -216,17 +173,18 @@ fn pass_on(mut output: ChildStdout, told: &mut u64) -> io::Result<()> {
     }
 }
 
-/// Formats a run that never returns for the instructions of a child.
-fn line_of(lost: &FatalRun) -> String {
-    let how = match &lost.finding {
-        Finding::EndedProcess(how) => how,
-        _ => HUNG,
-    };
-    format!("{} {} {how}", lost.row, lost.seed)
+fn finding(status: ExitStatus, progress: &WorkProgress) -> Finding {
+    if progress.hung.is_some() { Finding::Hung } else { Finding::EndedProcess(how(status)) }
 }
 
-fn code_of(status: ExitStatus) -> u8 {
-    status.code().and_then(|code| u8::try_from(code).ok()).unwrap_or(u8::MAX)
+/// The exit code of finished work. Plans that never returned count as unexpected results.
+fn exit_code(status: ExitStatus, instructions: &Instructions) -> u8 {
+    let code = status.code().and_then(|code| u8::try_from(code).ok()).unwrap_or(u8::MAX);
+    let is_cut_short = [Exit::Stopped.code(), Exit::Internal.code()].contains(&code);
+    match instructions.fatal[..] {
+        [(Runs::Plan(_), _), ..] if !is_cut_short => Exit::Unexpected.code(),
+        _ => code,
+    }
 }
 
 /// Describes how a process ended, without details that depend on the machine.

@@ -5,7 +5,7 @@ use std::time::SystemTime;
 use std::time::{Duration, UNIX_EPOCH};
 
 /// The process and time at which the work started.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub(crate) struct WorkStart {
     process: u32,
     since_epoch: Duration,
@@ -25,13 +25,6 @@ impl WorkStart {
         format!("{}-{}", self.process, self.since_epoch.as_nanos())
     }
 
-    /// Parses such a text. `None` if it is malformed.
-    pub fn of_token(token: &str) -> Option<WorkStart> {
-        let (process, nanos) = token.split_once('-')?;
-        let since_epoch = Duration::from_nanos(nanos.parse().ok()?);
-        Some(WorkStart { process: process.parse().ok()?, since_epoch })
-    }
-
     /// The time in RFC 3339 format, in whole seconds.
     pub fn at(&self) -> String {
         humantime::format_rfc3339_seconds(UNIX_EPOCH + self.since_epoch).to_string()
@@ -46,6 +39,5 @@ mod tests {
     fn the_word_says_when_it_was() {
         let began = WorkStart { process: 7, since_epoch: Duration::from_secs(86_400) };
         assert_eq!(began.at(), "1970-01-02T00:00:00Z");
-        assert_eq!(WorkStart::of_token(&began.token()), Some(began));
     }
 }

@@ -1,0 +1,34 @@
+//! Reports an edited plan that never returns. No seed identifies it, so it is stored in a file.
+
+use crate::output::print_stderr;
+use fencepost_model::{Finding, Plan, property_name};
+use fencepost_report::sentence;
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+const FOUND: &str = ".fencepost/found";
+
+pub(super) fn report(plan: &Plan, finding: &Finding) {
+    let (property, case) = (property_name::WELL_BEHAVED, &plan.case);
+    print_stderr(&format!(
+        "UNEXPECTED {case}: {property} ({})\n  with the faults of its plan, the lock's code {}\n",
+        property_name::plain_description(property),
+        sentence::finding(finding)
+    ));
+    match store(plan) {
+        Ok(path) => print_stderr(&format!("  Next  fencepost replay {}\n", path.display())),
+        Err(error) => print_stderr(&format!("note: its plan cannot be written under `{FOUND}`: {error}\n")),
+    }
+}
+
+/// Writes the plan to a file with an unused name.
+fn store(plan: &Plan) -> io::Result<PathBuf> {
+    fs::create_dir_all(FOUND)?;
+    let text = serde_json::to_string_pretty(plan).map_err(io::Error::other)?;
+    let name = |n: usize| format!("{}-{}-lost-{n}.json", plan.case.scenario, plan.case.variant);
+    let mut paths = (1..).map(|n| Path::new(FOUND).join(name(n)));
+    let is_free = |path: &PathBuf| fs::read_to_string(path).map_or(true, |there| there == text);
+    let path = paths.find(is_free).expect("there is always a further number");
+    fs::write(&path, text)?;
+    Ok(path)
+}
