@@ -26,6 +26,16 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
             pause.uncounted += settings.decisive_interval();
         }
     }
+    // The client stops renewing after one `ttl` without an answer, although the servers wait for two.
+    if settings.ttl < settings.session_lasts() {
+        for (tolerance, other) in tolerances.iter_mut().zip(of(settings.ttl, renewed())) {
+            if matches!(other.hazard, Hazard::Unreachable | Hazard::LostReply)
+                && other.limit < tolerance.limit
+            {
+                *tolerance = Tolerance { uncounted: other.uncounted + lasts, ..other };
+            }
+        }
+    }
     if renewed().longest_work() <= lasts {
         let unrenewed = of(lasts, LeaseTiming { renewals: None, ..renewed() });
         for (tolerance, other) in tolerances.iter_mut().zip(unrenewed) {
