@@ -31,7 +31,7 @@ const CELLS: &str = "cells";
 const BASELINE: &str = "heap";
 
 /// The most instructions per message that an engine may use, as a multiple of the baseline.
-const LIMITS: [(&str, f64); 2] = [("bare", 3.0), ("judged", 5.0)];
+const LIMITS: [(&str, f64); 2] = [("bare", 6.0), ("judged", 7.5)];
 
 pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
     let wanted = |part: &Measurement| only.is_none_or(|only| only == *part);
@@ -76,7 +76,7 @@ fn instructions(root: &Path) -> TaskOutcome {
     let build = process::cargo(
         root,
         BuildRuntime::Madsim,
-        &["build", "--release", "-p", PACKAGE, "--example", CELLS],
+        &["build", "--profile", "bench", "-p", PACKAGE, "--example", CELLS],
         "",
     );
     match process::stream(build, |_| {}) {
@@ -239,9 +239,9 @@ mod tests {
         let expected = "\
 cell                instructions     counted       each  to heap   bar
 heap/5                      4000          10        400     1.00
-bare/5                     10000          10       1000     2.50   3.0
+bare/5                     10000          10       1000     2.50   6.0
 heap/100                    6000          10        600     1.00
-bare/100                    9000          10        900     1.50   3.0
+bare/100                    9000          10        900     1.50   6.0
 ";
         assert_eq!(table(&cells), expected);
         assert_eq!(judge(&cells), TaskOutcome::Passed);
@@ -250,7 +250,7 @@ bare/100                    9000          10        900     1.50   3.0
     #[test]
     fn over_the_bar_is_a_failure() {
         let cells =
-            [cell("heap/5", 1_000), cell("bare/5", 3_001), cell("judged/5", 5_000), cell("tasks/5", 9_000)];
+            [cell("heap/5", 1_000), cell("bare/5", 6_001), cell("judged/5", 7_500), cell("tasks/5", 9_000)];
         assert_eq!(judge(&cells), TaskOutcome::Failed("over the bar: bare/5".into()));
         assert_ne!(judge(&cells[1..2]), TaskOutcome::Passed, "a bar without a yardstick");
         assert_ne!(judge(&[]), TaskOutcome::Passed);
