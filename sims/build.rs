@@ -1,10 +1,10 @@
-//! Lists the scenarios that ship, so that they are embedded in the binary.
+//! Lists the built-in scenarios, so that they are embedded in the binary.
 
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
-/// Folders whose TOML files do not ship: example programs, and cases that were found in a checkout.
+/// Scenario folders that are not embedded in the binary: example programs and locally saved regressions.
 const LEFT_OUT: [&str; 2] = ["programs", "regressions"];
 
 fn main() -> io::Result<()> {

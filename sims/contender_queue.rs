@@ -1,4 +1,4 @@
-//! Derives tenures from the keys of contenders that have the lock in the order of their creation.
+//! Derives tenures for queue locks, in which each contender creates a key and the oldest key holds the lock.
 
 use crate::stores::classify_end;
 use crate::stores::log::{FirstReports, ReportedRow};
@@ -6,14 +6,13 @@ use fencepost_model::{Cast, LockId, Mode, NodeId, OpTag, RowChange, Slot, StoreE
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
 
-/// The common beginning of the keys of all contenders for a lock.
+/// The key prefix that all contenders for a lock share.
 pub(crate) fn prefix_of(lock: &str) -> Arc<str> {
     Arc::from(format!("{lock}/"))
 }
 
-/// Reads the key that was created first as a tenure of the acquire that created it, and the others as its
-/// queue. The value of a key is its fencing token. A tenure lasts as long as the session, so a grant has no
-/// length of its own.
+/// Treats the oldest key as the lock's holder, and the other keys as waiters. A key's value is its fencing
+/// token. Grants have no fixed length, because they last as long as the session.
 pub(crate) struct ContenderQueue {
     locks: Vec<Watched>,
     reports: FirstReports,
@@ -95,7 +94,7 @@ impl Watched {
                     changes.push(TenureChange::Waits { node, created_by, lock });
                 }
             }
-            // The session is about to end although it still had this much time.
+            // The holder's session is being ended early. Record that the lock was still promised for `left`.
             (RowChange::Changed { lives: Some(left), .. }, _) => {
                 let Some(place) = self.place_of(row.key).filter(|place| *place < self.holders) else {
                     return;

@@ -19,17 +19,17 @@ use fencepost_model::{SettingKind, SettingSpec, SettingValue, Settings, Span};
 const MILLISECOND: Span = Span::from_millis(1);
 pub(crate) const HOUR: Span = Span::from_secs(3600);
 
-/// A lease or an interval of renewal. Longer ones would outlast every run.
+/// The valid range of a lease or a renewal interval.
 pub(crate) const LEASE: SettingKind = span(MILLISECOND, crate::lease::LONGEST_LEASE);
-/// A part of a lease that may be empty.
+/// The valid range of a part of a lease, such as a safety margin. Includes zero.
 pub(crate) const PART_OF_LEASE: SettingKind = span(Span::ZERO, crate::lease::LONGEST_LEASE);
-/// A time-out, or a pause that is needed to let time pass.
+/// The valid range of a time-out, or of a pause that must not be zero.
 pub(crate) const TIMEOUT: SettingKind = span(MILLISECOND, HOUR);
-/// A pause that may be left out.
+/// The valid range of a pause that may be zero.
 pub(crate) const PAUSE: SettingKind = span(Span::ZERO, HOUR);
-/// A difference between clock rates, in parts per million.
+/// The valid range of clock drift, in parts per million.
 pub(crate) const DRIFT: SettingKind = number(0, 500_000);
-/// Servers of which a majority decides.
+/// The valid range of the number of servers in a cluster.
 pub(crate) const SERVERS: SettingKind = number(1, 9);
 
 pub(crate) const fn span(min: Span, max: Span) -> SettingKind {
@@ -106,7 +106,7 @@ pub(crate) const fn hyphenated<const N: usize>(field: &str) -> [u8; N] {
     name
 }
 
-/// The name in scenario files of the setting that a field holds.
+/// Converts a field name to the setting's name in scenario files: `retry_min` becomes `retry-min`.
 macro_rules! setting_name {
     ($field:ident) => {{
         const FIELD: &str = stringify!($field);
@@ -220,7 +220,7 @@ pub(crate) fn completed(settings: &Settings, specs: &[SettingSpec]) -> Settings 
     all
 }
 
-/// Declares a setting whose values are words. Each has a description, which users read.
+/// Declares an enum for a setting with named values. Each variant's doc comment is shown to users.
 macro_rules! words {
     (
         $(#[doc = $about:literal])+

@@ -1,8 +1,8 @@
-//! Data sheets for users' own locks that run on the servers that ship.
+//! Data sheets for users' own locks that run on the built-in servers.
 
 use fencepost_model::{Descriptor, SettingSpec};
 
-/// The settings of the servers, and those that every lock on Redis can obey.
+/// The settings that every user-written Redis lock has: those of the server, and the basic client settings.
 const BASIC: [&str; 9] = [
     "ttl",
     "max-hold",
@@ -22,8 +22,8 @@ pub(crate) const fn descriptor(shipped: Descriptor, about: &'static str) -> Desc
     Descriptor { about, defects: &[], ..shipped }
 }
 
-/// The same for a lock on Redis. Of `client_settings`, it has only the basic ones until its author
-/// adds others, because few locks do all that the shipped one can do.
+/// Like `descriptor`, for a lock on Redis. Keeps only the basic `client_settings`, because few locks support
+/// all features of the built-in one.
 pub(crate) fn redis_descriptor(
     shipped: Descriptor,
     about: &'static str,
@@ -53,8 +53,8 @@ pub(crate) fn leaked(specs: Vec<SettingSpec>) -> &'static [SettingSpec] {
     Box::leak(specs.into_boxed_slice())
 }
 
-/// Whether `sheet` is that of the lock that ships, and not of somebody's own on the same servers.
-/// Nobody knows what such a lock keeps outside a run, and the server may run Lua scripts for it.
+/// Whether `sheet` describes the built-in lock rather than a user's lock on the same servers. A user's lock
+/// may keep state outside the run, or use Lua scripts.
 pub(crate) fn is_shipped(sheet: &Descriptor, shipped: &Descriptor) -> bool {
     sheet.about == shipped.about
 }

@@ -25,9 +25,9 @@ impl StopsInTime {
         StopsInTime { assumptions, delay: reserve }
     }
 
-    /// The owner stops when it has heard nothing for some time: `silence` after the store last heard from
-    /// it, at the latest. A pause may delay both the last answer and the end of the wait, so only half of
-    /// the rest of the lease is claimed. `None` if there is no rest.
+    /// The owner stops at most `silence` after the store last heard from it. Only half of the remaining lease
+    /// is allowed for pauses, because a pause may delay both the last reply and the time-out. `None` if no
+    /// lease time remains.
     pub fn by_silence(ttl: Span, silence: Span, drift_allowance: u64) -> Option<StopsInTime> {
         let lease = ttl.saturating_sub(ttl.millionths(drift_allowance));
         let rest = Span(lease.saturating_sub(silence).0 / 2);
@@ -41,7 +41,7 @@ impl StopsInTime {
     }
 }
 
-/// The claims about a service whose locks belong to sessions on a log. They need no assumptions.
+/// The claims of a session-based lock service on a replicated log. They need no assumptions.
 pub(crate) fn of_service() -> Vec<Claim> {
     let of_service = [
         property_name::EXCLUSIVE_GRANT,
@@ -59,8 +59,8 @@ pub(crate) fn always(property: &'static str) -> Claim {
     Claim { property, alternatives: vec![vec![]] }
 }
 
-/// Returns the claims about beliefs and about operations at the resource. Without a way to stop in
-/// time, only those remain that the gate ensures by itself.
+/// Returns the claims about owners' beliefs and their operations at the resource. If `ways` is empty, returns
+/// only what the resource's gate ensures by itself.
 pub(crate) fn of_owners(ways: &[StopsInTime], gate: Gate) -> Vec<Claim> {
     let believes = ways.iter().map(|way| way.assumptions.clone()).collect();
     let claims = [
@@ -72,7 +72,7 @@ pub(crate) fn of_owners(ways: &[StopsInTime], gate: Gate) -> Vec<Claim> {
     claims.filter(|claim| !claim.alternatives.is_empty()).collect()
 }
 
-/// Writes that an owner sends before it stops must arrive before somebody else gets the lock.
+/// Assumptions under which an owner's last writes arrive before somebody else gets the lock.
 fn writes_in_time(ways: &[StopsInTime]) -> Vec<Alternative> {
     let arrives =
         |way: &StopsInTime| [&way.assumptions[..], &[at_most(Assumption::BoundedDelay, way.delay)]].concat();
@@ -80,14 +80,15 @@ fn writes_in_time(ways: &[StopsInTime]) -> Vec<Alternative> {
 }
 
 fn effect_kept(ways: &[StopsInTime], gate: Gate) -> Vec<Alternative> {
-    // The strict gate does not count reads, so an old write may follow a newer read.
+    // `TokenStrict` is not enough: it ignores reads, so a stale write may follow a newer owner's read.
     match gate.needs_tokens() && gate != Gate::TokenStrict {
         true => vec![vec![]],
         false => writes_in_time(ways),
     }
 }
 
-/// A write that is applied twice counts as two updates, unless the gate recognises the second one.
+/// Assumptions under which no update is lost. A duplicated write counts as two updates, unless the gate
+/// detects it.
 fn updates_kept(ways: &[StopsInTime], gate: Gate) -> Vec<Alternative> {
     let once = never(Assumption::NoLossOrDuplicate);
     match gate {

@@ -9,10 +9,10 @@ use std::time::Duration;
 
 const BINARY: &str = env!("CARGO_BIN_EXE_fencepost-under-test");
 
-/// Overrides the number of rounds: `FENCEPOST_ABORTED_ROUNDS=1000 cargo test aborted`.
+/// Overrides how many runs the test aborts: `FENCEPOST_ABORTED_ROUNDS=1000 cargo test aborted`.
 const ROUNDS: &str = "FENCEPOST_ABORTED_ROUNDS";
 
-/// All processes of a round inherit this variable, which identifies them.
+/// An environment variable that marks all processes of one aborted run, so that survivors can be found.
 const MARK: &str = "FENCEPOST_ABORTED_ROUND";
 
 /// Shell scripts that are hard to end: one ignores signals, one starts processes that leave their
@@ -24,7 +24,7 @@ const PROGRAMS: [&str; 4] = [
     "exec \"$0\" worker",
 ];
 
-/// How fencepost is ended. Ctrl-C twice means at once.
+/// The signal sequences that stop fencepost. A second Ctrl-C stops it immediately.
 const SIGNALS: [&[&str]; 3] = [&["KILL"], &["INT", "INT"], &["TERM"]];
 
 #[test]
@@ -34,7 +34,7 @@ fn an_aborted_try_leaves_nothing_behind() {
     for round in 0..rounds {
         let mark = format!("{}-{round}.", std::process::id());
         let mut aborted = start(PROGRAMS[round % PROGRAMS.len()], &mark, folder.path());
-        // Each round ends at another moment of a run.
+        // Abort each run at a different moment.
         sleep(20 + 37 * (round as u64 % 16));
         for signal in SIGNALS[round / PROGRAMS.len() % SIGNALS.len()] {
             let sent = Command::new("sh").args(["-c", &format!("kill -{signal} {}", aborted.id())]).status();
@@ -60,7 +60,7 @@ fn start(script: &str, mark: &str, folder: &Path) -> Child {
     command.spawn().expect("the binary runs")
 }
 
-/// The command lines of all processes of a round.
+/// The command lines of all processes whose environment contains `mark`.
 fn marked(mark: &str) -> Vec<String> {
     let mark = format!("{MARK}={mark}");
     let processes = std::fs::read_dir("/proc").expect("this is Linux").flatten().map(|entry| entry.path());

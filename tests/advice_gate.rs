@@ -32,7 +32,7 @@ fn a_weakened_setting_closes_the_gate_at_its_line() {
     assert_eq!(changes(&new, &old).len(), 1);
 }
 
-/// Without a floor, headroom that was enough for the user's own figures has to stay enough.
+/// Even without a `[floor]` section, CI fails if a change makes the lock too weak for the user's environment.
 #[test]
 fn what_is_not_enough_any_more_closes_the_gate() {
     let catalogue = fencepost::catalogue();
@@ -65,7 +65,7 @@ fn what_was_stopped_tells_no_room() {
     assert!(!told.contains("enough"), "{told}");
 }
 
-/// The search goes up to the floor, even if that lies far above all other figures.
+/// The search tests up to the tolerance that `[floor]` requires, even if it is far larger than the lease.
 #[test]
 fn a_high_floor_is_tried() {
     let catalogue = fencepost::catalogue();
@@ -79,7 +79,7 @@ fn a_high_floor_is_tried() {
     assert_eq!(floor("60s"), 0, "the store is not needed while the owner works");
 }
 
-/// The CI gate also points at `settings` beside a preset, at `obeys-deadline` and at `commit`.
+/// If `settings`, `obeys-deadline` or `commit` weakens the lock, the CI failure points at that line.
 #[test]
 fn every_key_that_weakens_is_pointed_at() {
     let catalogue = fencepost::catalogue();
@@ -109,7 +109,7 @@ fn every_key_that_weakens_is_pointed_at() {
     assert!(headroom_losses(&early, &early_advised, Some((&late, &late_advised))).is_empty());
 }
 
-/// For deaths the floor is the longest time that others may wait for the lock.
+/// `floor.death` is an upper limit: CI fails if taking over from a dead holder takes longer.
 #[test]
 fn a_death_has_a_floor_in_time() {
     let catalogue = fencepost::catalogue();

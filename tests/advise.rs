@@ -1,4 +1,4 @@
-//! Tests `fencepost advise`: known answers come out, and formula and search agree.
+//! Tests that `fencepost advise` gives the known answers, and that its formulas agree with its searches.
 //!
 //! The handling of failed renewals was read in the source of each library and observed with real
 //! clients.
@@ -35,7 +35,7 @@ fn safe_millis(advised: &AdviceResult, hazard: Hazard) -> u64 {
     }
 }
 
-/// The first line of the report is the answer itself.
+/// The first line of the report, which gives the verdict.
 fn headline(advice: &Advice, advised: &AdviceResult) -> String {
     let told = report::advice::told(advice, advised);
     told.split("\n\n").next().unwrap_or_default().replace('\n', " ")
@@ -60,7 +60,8 @@ fn the_answer_comes_first_and_the_rest_fits_80_columns() {
     }
 }
 
-/// A key that survives a restart still expires while the server is down.
+/// Even with persistence, only a short restart is tolerated, because the key expires while the server is
+/// down.
 #[test]
 fn a_restart_must_not_outlast_the_lease() {
     let catalogue = fencepost::catalogue();
@@ -111,8 +112,8 @@ fn work_that_stops_at_its_deadline_is_never_finished() {
     assert!(advised.long_work.is_some_and(|work| !work.does_harm()));
 }
 
-/// Without `holds` nobody can say whether a lease is long enough. A watchdog renews for work of any
-/// length, so there the worst case counts.
+/// If the file gives no hold times (`holds`), results that depend on them are "not known". For a lock with a
+/// watchdog, the worst case is assumed.
 #[test]
 fn without_holds_nothing_is_called_enough_that_depends_on_them() {
     let catalogue = fencepost::catalogue();
@@ -153,9 +154,8 @@ fn tolerated_outage(catalogue: &Catalogue, lock: &str) -> u64 {
     }
 }
 
-/// If a renewal thread ends at its first error, it has only the retries of that one command. A
-/// watchdog that goes on also has its next renewals. A refused connection uses up the retries
-/// sooner than a silent one.
+/// The tolerated outage reflects how each library retries a failed renewal, and whether it keeps renewing
+/// afterwards.
 #[test]
 fn renewal_fails_as_it_does_in_each_library() {
     let catalogue = fencepost::catalogue();
@@ -181,8 +181,8 @@ fn renewal_fails_as_it_does_in_each_library() {
     }
 }
 
-/// The reply to an acquire is lost. Without an expiry its key stays forever, since no owner knows
-/// about it.
+/// A lock without an expiry tolerates no lost acquire reply: no owner knows about the key, so it stays
+/// forever.
 #[test]
 fn a_lost_reply_locks_everybody_out_without_an_expiry() {
     let catalogue = fencepost::catalogue();
@@ -220,7 +220,7 @@ fn the_deployment_is_asked_for() {
     assert_eq!(room(", replicas = 0, persistence = 'aof-always'").0, Headroom::Unlimited);
 }
 
-/// If the lock fails on an ordinary day, the first line says why, and does not blame a pause.
+/// If the lock fails even without faults, the report's first line says why, and does not blame a pause.
 #[test]
 fn the_first_line_names_the_cause_and_not_a_fault() {
     let catalogue = fencepost::catalogue();
@@ -243,7 +243,7 @@ fn the_first_line_names_the_cause_and_not_a_fault() {
     }
 }
 
-/// Two machines run the same cron job. The first is done before the clock of the second gets there.
+/// The report warns that a short cron job can run twice: one machine may finish before the other starts.
 #[test]
 fn a_short_job_may_be_done_twice_under_any_lock() {
     let catalogue = fencepost::catalogue();
@@ -259,7 +259,7 @@ fn a_short_job_may_be_done_twice_under_any_lock() {
     assert!(!is_told("{ per-day = 144, max = '220ms' }", "gate = 'once-per-key'"));
 }
 
-/// Schedulers hold locks for a day or longer.
+/// `advise` handles very long leases, because schedulers hold locks for a day or more.
 #[test]
 fn a_lease_may_last_a_year() {
     let catalogue = fencepost::catalogue();
@@ -302,8 +302,8 @@ fn formula_and_search_agree_for_every_preset() {
     }
 }
 
-/// The formulas take into account what the gates refuse, and that an outage can delay the reply to
-/// an owner that ignores its deadline.
+/// Formulas and searches agree for every gate, including when an outage delays the reply to an owner that
+/// ignores its deadline.
 #[test]
 fn formula_and_search_agree_behind_every_gate() {
     let catalogue = fencepost::catalogue();
@@ -326,7 +326,7 @@ fn formula_and_search_agree_behind_every_gate() {
     }
 }
 
-/// A gate that is flawed on purpose has no formula. One that does not order updates is no help if
+/// `advise` gives no formula for a deliberately flawed gate. With `token-strict`, no pause is tolerated if
 /// the owner commits after its release.
 #[test]
 fn no_formula_rests_on_a_gate_that_does_not_hold() {
@@ -347,7 +347,8 @@ fn no_formula_rests_on_a_gate_that_does_not_hold() {
     assert_eq!(of("token-strict", "after-release"), Some(ToleratedAmount::Nothing));
 }
 
-/// The reply to an acquire is delayed, and an owner that ignores its deadline works past its lease.
+/// An owner that ignores its deadline tolerates only a short outage, because a delayed acquire reply makes it
+/// work past its lease.
 #[test]
 fn a_cut_holds_an_answer_back() {
     let catalogue = fencepost::catalogue();
@@ -412,7 +413,7 @@ fn a_hazard_without_any_headroom_gets_a_remedy() {
     assert_eq!(failover.remedy.as_ref().map(|remedy| remedy.change.option.as_str()), Some("persistence"));
 }
 
-/// Waiting for a replica is no promise, and the report says so, although no single fault shows it.
+/// The report says that `WAIT` does not guarantee a safe failover, although no single fault breaks the lock.
 #[test]
 fn a_copy_that_is_waited_for_is_no_promise() {
     let catalogue = fencepost::catalogue();

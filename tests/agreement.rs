@@ -1,10 +1,10 @@
 //! Tests that `advise` and `remedies` agree with each other, and formulas with searches. The advice
 //! files are generated from all presets and locks, deployments, gates, providers and figures.
 //!
-//! A normal test run checks a few files, with each hazard at every place. `ADVICE_FILES=10000` checks
-//! more files, and `ADVICE_FROM=500` starts at another one. `ADVICE_PLACES=8` tries only every eighth
-//! place, another one for each file, so that thousands of files take minutes instead of hours. With
-//! `--nocapture`, each result is printed as it comes.
+//! By default, a few files are checked, with each fault injected at every possible point.
+//! `ADVICE_FILES=10000` checks more files, and `ADVICE_FROM=500` sets the first one. `ADVICE_PLACES=8` tries
+//! only every eighth point, so that thousands of files take minutes instead of hours. With `--nocapture`,
+//! results are printed as they arrive.
 
 use crate::support::advice_files::generate_file;
 use fencepost::advise::{
@@ -22,7 +22,7 @@ use std::sync::Mutex;
 /// Number of files to check if `ADVICE_FILES` is not set.
 const FEW: u64 = 12;
 
-/// Whether a reader of this row would consider the lock safe under its hazard.
+/// Whether this result tells the user that the lock tolerates the hazard.
 fn is_fine(row: &HazardResult) -> bool {
     !matches!(
         row.headroom,
@@ -38,7 +38,8 @@ fn is_fine(row: &HazardResult) -> bool {
 fn contradictions(advised: &AdviceResult, remedies: &Remedies, is_sample: bool) -> Vec<String> {
     let mut wrong: Vec<String> = advised
         .disagreements()
-        // A few places may all be harmless, so they do not show that a formula promises too little.
+        // A sample may miss the harmful injection points, so it cannot show that a formula is too
+        // pessimistic.
         .filter(|row| !is_sample || row.agreement != Agreement::TooWeak)
         .map(|row| format!("{}: formula and search: {:?}, {:?}", row.hazard, row.formula, row.measured))
         .collect();
@@ -51,7 +52,7 @@ fn contradictions(advised: &AdviceResult, remedies: &Remedies, is_sample: bool) 
             wrong.push(format!("{hazard}: advise says {:?}, and remedies {cell:?}", row.headroom));
         }
     }
-    // Long work that nothing stops or refuses has to do harm in a run. Otherwise the lease is renewed after all.
+    // If the report says that unprotected work outlives the lease, some run must show the damage.
     let is_unshown = advised
         .long_work
         .as_ref()
@@ -59,7 +60,7 @@ fn contradictions(advised: &AdviceResult, remedies: &Remedies, is_sample: bool) 
     if is_unshown && as_it_is.gate == Gate::None {
         wrong.push("the answer is that the work outlives the lease, and no run shows it".to_owned());
     }
-    // `remedies` must call the lock enough exactly if `advise` finds nothing wrong.
+    // `remedies` must report the lock as sufficient if and only if `advise` finds nothing wrong.
     let is_too_long = advised.long_work.as_ref().is_some_and(|work| !work.is_harmless);
     let is_open = is_too_long || advised.rows.iter().any(|row| !is_fine(row));
     let is_safe = advised.is_safe();
@@ -81,7 +82,7 @@ fn contradictions(advised: &AdviceResult, remedies: &Remedies, is_sample: bool) 
     wrong
 }
 
-/// The files that the parser accepts, with their numbers, from number `from` on.
+/// The generated advice files that parse, with their numbers, starting at `from`.
 fn accepted_files(catalogue: &Catalogue, from: u64) -> impl Iterator<Item = (u64, Advice)> {
     (from..).filter_map(move |number| {
         let no_logs = |name: &str| Err(format!("there is no `{name}`"));
@@ -99,7 +100,7 @@ fn check_file(catalogue: &Catalogue, number: u64, advice: &Advice) -> Result<(),
     let sample =
         asked("ADVICE_PLACES").map(|nth| PlaceSample::Some { nth: nth as usize, from: number as usize });
     let text = generate_file(number);
-    // A sample may miss the places that do harm. So a difference counts only if a user would see it, too.
+    // A sample may miss the harmful injection points, so confirm any disagreement with a full search.
     match sample.map(|sample| compare(catalogue, &text, advice, sample)) {
         Some(Ok(())) => Ok(()),
         _ => compare(catalogue, &text, advice, PlaceSample::All),
@@ -110,7 +111,7 @@ fn compare(catalogue: &Catalogue, text: &str, advice: &Advice, places: PlaceSamp
     let how = AdviseOptions { runtime: Runtime::best(), jobs: NonZero::new(1), places };
     let stop = StopFlag::new();
     let advised = advise(catalogue, advice, how, &stop).map_err(|error| format!("{text}\n{error:?}"))?;
-    // Only the lock as it is matters, so the first change stops the search.
+    // Only the unchanged lock matters here, so stop before the first remedy is tried.
     let mut hear = |change: &RemedyChange| {
         if *change != RemedyChange::AsItIs {
             stop.raise();
@@ -166,7 +167,8 @@ fn the_files_cover_every_preset() {
     }
 }
 
-/// An outage of 3 s does harm here, and one of 45 s does none.
+/// `remedies` tests the fault size that `advise` found harmful. In this file, a 3 s outage does harm but a 45
+/// s outage does not.
 #[test]
 fn remedies_try_the_amount_that_did_harm() {
     let catalogue = fencepost::catalogue();

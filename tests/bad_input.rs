@@ -90,7 +90,7 @@ fn what_is_no_scenario_at_all_is_refused() {
     }
 }
 
-/// The file is not even read, because its length is reason enough.
+/// A 100 MB scenario file is rejected by its size, without being read.
 #[test]
 fn a_file_of_100_mb_is_refused_at_once() {
     let folder = folder();
@@ -123,7 +123,7 @@ fn what_is_not_there_is_named() {
     }
 }
 
-/// Naming a role that other locks have, but not this one, is not an error.
+/// A fault that targets a server role which this lock lacks is reported as "not offered", not as an error.
 #[test]
 fn a_known_role_that_a_lock_lacks_is_not_offered() {
     let folder = folder();

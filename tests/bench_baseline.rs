@@ -1,8 +1,9 @@
-//! Tests the simulation that is the baseline of the benches.
+//! Tests the minimal event loop that the benchmarks compare the simulator with.
 
 use crate::heap_loop::run;
 
-/// Every ratio in the results of the benches depends on this number.
+/// The benchmarks' reference loop delivers the expected number of messages. All reported ratios depend on
+/// that.
 #[test]
 fn message_counts_are_those_of_the_workload() {
     for (clients, expected) in [(5, 101_600), (100, 1_628_000)] {

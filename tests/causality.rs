@@ -1,5 +1,5 @@
-//! Tests that a change to a plan leaves alone everything that it cannot influence, drawn values
-//! included. Shrinking and the placing of faults depend on this.
+//! Tests that changing a plan does not affect unrelated events or random values. Shrinking and fault
+//! placement depend on this.
 
 use crate::support::{Run, ScriptedClient, ScriptedRun, plan_of_case, run_plan};
 use fencepost_model::{
@@ -16,8 +16,8 @@ fn recorded(plan: &Plan) -> RunResult {
 /// operation.
 type MessageName = (String, u16, u32, usize);
 
-/// The flight time of every message to a server that caused an event. A lost message would shift
-/// the positions of those after it.
+/// The latency of every message to a server that caused an event. A lost message would shift the positions of
+/// those after it.
 fn flights(result: &RunResult) -> BTreeMap<MessageName, Span> {
     let mut sends: BTreeMap<OpTag, Vec<(Instant, Instant)>> = BTreeMap::new();
     for event in &result.history {
@@ -77,8 +77,7 @@ fn fired(event: &Event) -> bool {
     matches!(event.kind, EventKind::World(WorldEvent::Fired { .. }))
 }
 
-/// Up to the last fault the history stays the same. After it, every message that both runs send
-/// still takes as long as before.
+/// Removing the last fault changes no event before it, and no latency of a message that both runs send.
 #[test]
 fn a_fault_less_changes_no_draw() {
     for name in CASES {
@@ -96,7 +95,7 @@ fn a_fault_less_changes_no_draw() {
     }
 }
 
-/// Nearly everything changes, but every message that both runs send still takes as long as before.
+/// Removing the first fault changes most of the run, but no latency of a message that both runs send.
 #[test]
 fn the_first_fault_less_changes_no_draw() {
     for name in CASES {
@@ -171,8 +170,7 @@ fn a_client_less_changes_no_draw_of_the_others() {
     }
 }
 
-/// The variants of a scenario are paired: if one lock draws more pauses between its attempts, the
-/// other draws stay the same.
+/// The variants of a scenario see the same latencies, even if one lock uses more random numbers.
 #[test]
 fn variants_meet_the_same_draws() {
     let plain = recorded(&plan_of_case("pause-past-lease/plain@3"));
@@ -182,8 +180,7 @@ fn variants_meet_the_same_draws() {
     assert!(same > 100, "only {same} messages to compare");
 }
 
-/// Control: with another seed most flight times differ. Many messages take the shortest possible
-/// time.
+/// Control: with a different seed, most latencies differ. Some still match because they are the minimum.
 #[test]
 fn the_comparison_finds_a_difference() {
     let (first, second) = (plan_of_case("smoke/redis@0"), plan_of_case("smoke/redis@1"));
@@ -219,7 +216,7 @@ fn side_by_side(clients: &[&str]) -> ScriptedRun {
     })
 }
 
-/// All lines about one client, its lock and its register, up to the calm tail.
+/// The history lines about one client, its lock and its register, before the run's final fault-free period.
 fn lines_about(client: &str, run: &Run) -> Vec<String> {
     let lines = run.lines(&[client, if client == "c1" { "orders" } else { "stock" }]);
     assert!(lines.len() > 200, "{}", run.all());

@@ -1,6 +1,6 @@
-//! Tests that nothing breaks inside the claims. The sound variants of the classics and the zoo run
-//! under random faults that are as large as their claims allow; `fencepost run claims --seeds
-//! 100000` runs many more.
+//! Tests that no lock violates a property while its assumptions hold. The correct variants in
+//! `scenarios/classics` and `scenarios/zoo` run under the largest random faults that their claims allow.
+//! `fencepost run claims --seeds 100000` runs many more seeds.
 
 use crate::support::{run_plan, shipped_scenarios};
 use fencepost_model::{Commit, Gate, SettingKind, SettingSpec, Span, Standing, Verdict};
@@ -10,8 +10,8 @@ use std::path::Path;
 
 const SEEDS: u64 = 60;
 
-/// The things that make two locks different here. The size of a setting does not count, only
-/// whether it is on. `reserve` is left out, because it only limits how large faults are drawn.
+/// Groups variants that are equivalent for this test. Numeric settings count only as on or off. `reserve` is
+/// ignored, because it only limits the size of the faults.
 #[derive(Debug, PartialEq, Eq)]
 struct Kind {
     lock: &'static str,

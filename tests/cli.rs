@@ -12,9 +12,9 @@ const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 fn command(args: &[&str]) -> Command {
     let mut command = Command::new(BINARY);
     command.args(args).current_dir(ROOT).env("NO_COLOR", "1").env_remove("COLUMNS");
-    // Otherwise hints say `cargo run`, because cargo started this test.
+    // Fix the command name in hints. They would otherwise say `cargo run`, because cargo started this test.
     command.env("FENCEPOST_COMMAND", "fencepost");
-    // The checkout may have a folder `reports/`, in which runs would be stored.
+    // Do not store runs, even if the checkout has a `reports/` folder.
     command.env("FENCEPOST_STORE", "never");
     command
 }

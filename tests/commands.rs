@@ -44,7 +44,7 @@ const PLACEHOLDERS: &[(&str, &str)] = &[
     ("NAME", "mine"),
     ("SHELL", "bash"),
 ];
-/// Commands that end with another exit code than 0 by design.
+/// Commands that are meant to exit with a non-zero code.
 const CODES: &[(&str, i32)] = &[
     ("run no-such-*", 4),
     ("run no-such-scenario", 254),
@@ -73,7 +73,7 @@ impl Sandbox {
         program.output().expect("the binary runs")
     }
 
-    /// Returns an error if the command ends with another exit code than expected.
+    /// Runs a command, and returns an error if its exit code is unexpected.
     fn check(&self, command: &str) -> Result<(), String> {
         let known = CODES.iter().find(|(other, _)| *other == command);
         let wanted = known.map_or(0, |(_, code)| *code);
@@ -194,7 +194,8 @@ fn every_command_of_a_page_does_what_it_should() {
                 Err(format!("`{command}` is of no kind that is tested: say in tests/commands.rs how it is"))
             }
             Some(words) if !done.insert(words.clone()) => Ok(()),
-            // A program of the reader, or arguments of another command. Other tests run programs.
+            // After ` -- ` come the reader's own program or another command's arguments. Other tests run
+            // programs.
             Some(words) if words.contains(" -- ") => {
                 place.check(&format!("{} --help", words.split(" -- ").next().unwrap_or_default()))
             }
@@ -208,7 +209,7 @@ fn every_command_of_a_page_does_what_it_should() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// Pages show the real output of their commands, with dots for omitted lines.
+/// The output shown in the documentation matches the real output. Dots stand for omitted lines.
 #[test]
 fn what_a_page_shows_is_what_comes_out() {
     let (place, mut shown) = (Sandbox::new(), 0);
@@ -233,7 +234,7 @@ fn what_a_page_shows_is_what_comes_out() {
     assert!(shown > 10, "{shown} lines of output stand on pages");
 }
 
-/// Each property, assumption, fault, lock and exit code has a command to try.
+/// `fencepost explain` suggests a working command for each property, assumption, fault, lock and exit code.
 #[test]
 fn what_explain_says_to_try_works() {
     let place = Sandbox::new();

@@ -1,4 +1,4 @@
-//! Tests that all scenarios of the comparison have the same locks, and the gallery has them all.
+//! Tests that all comparison scenarios use the same locks, and that the published report covers them all.
 
 use crate::support::shipped_scenarios;
 use fencepost::report::page::sections;
@@ -8,7 +8,7 @@ fn compared() -> Vec<Scenario> {
     shipped_scenarios().into_iter().filter(|scenario| scenario.path.contains("/comparison/")).collect()
 }
 
-/// Results can only be compared if each variant is the same in every scenario.
+/// All comparison scenarios define the same variants, so that their results are comparable.
 #[test]
 fn every_scenario_of_the_comparison_has_the_same_variants() {
     let scenarios = compared();
@@ -25,7 +25,7 @@ fn every_scenario_of_the_comparison_has_the_same_variants() {
     }
 }
 
-/// The numbers in the gallery may be out of date, but not its sections, scenarios and locks.
+/// The published report has all current sections, scenarios and locks. Its numbers may be out of date.
 #[test]
 fn the_gallery_has_the_shape_of_a_report_of_today() {
     let stale = "is not in reports/gallery: run `cargo xtask gallery`";

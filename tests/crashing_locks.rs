@@ -47,8 +47,8 @@ fn finding<'a>(told: &'a str, lock: &str) -> (u64, &'a str) {
     (seed.parse().expect("a seed"), lines.next().expect("a sentence").trim())
 }
 
-/// Checks that each lock is reported with a case that fails again, and the sound lock beside them
-/// as usual.
+/// Checks that each crashing lock is reported with a reproducible case, and that the correct lock gets its
+/// usual results.
 fn assert_reported(locks: &[(&str, &str)]) {
     let names: Vec<&str> = locks.iter().map(|(name, _)| *name).chain(["nothing"]).collect();
     let folder = folder(&names);
@@ -100,7 +100,7 @@ fn the_table_is_the_same_on_any_number_of_threads() {
     assert_eq!(told("1"), told("3"));
 }
 
-/// The plans of a search have no seeds, so the one that ends the process is kept in a file.
+/// A search saves the plan that crashed the process to a file, because no seed reproduces it.
 #[test]
 fn a_search_names_the_plan_that_ends_the_process() {
     for (lock, sentence) in
@@ -139,7 +139,7 @@ fn margins_assumptions_and_shrinking_name_the_plan_that_ends_the_process() {
     }
 }
 
-/// Checks that the command finished and named a plan that fails again.
+/// Checks that the command finished and named a plan that reproduces the failure.
 fn assert_plan_named(folder: &TempDir, lock: &str, sentence: &str, output: &Output) {
     let said = String::from_utf8_lossy(&output.stderr).into_owned();
     assert_eq!(output.status.code(), Some(1), "{said}");

@@ -13,9 +13,9 @@ use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::RunOptions;
 use std::collections::BTreeMap;
 
-/// Number of seeds within which every expected break has to happen.
+/// Number of seeds within which every expected violation must occur.
 const SEEDS: u64 = 60;
-/// Number of seeds to run in any case, to look for unexpected breaks.
+/// Minimum number of seeds to run, to look for unexpected violations.
 const AT_LEAST: u64 = 12;
 
 const GRANT: &str = property_name::EXCLUSIVE_GRANT;
@@ -25,9 +25,8 @@ const UPDATE: &str = property_name::NO_LOST_UPDATE;
 const STOPPED: &[Assumption] = &[BoundedPause, OwnerObeysDeadline];
 const REPLACED: &[Assumption] = &[SynchronousReplication];
 
-/// For each variant: the properties that break, and the assumptions that were exceeded. The first
-/// of them has to occur, and no others may. An empty list means that the lock does not claim the
-/// property.
+/// For each variant: the violated properties, and the assumptions that may be blamed. The first assumption
+/// must be blamed at least once. An empty list means that the lock does not claim the property.
 #[rustfmt::skip]
 const BLAMED: &[(&str, &[&str], &[Assumption])] = &[
     ("dead-holder/no-ttl", &[property_name::PROGRESS], &[]),
@@ -163,7 +162,8 @@ fn sweep(scenario: &Scenario, variant: &Variant) -> Found {
     found
 }
 
-/// Only variants with a planted defect may break something inside the claims.
+/// The built-in scenarios violate only what they expect. Only a planted defect may cause a violation while
+/// the lock's assumptions hold.
 #[test]
 fn shipped_scenarios_break_what_they_say_and_nothing_else() {
     for scenario in quick_scenarios() {
@@ -184,8 +184,8 @@ fn shipped_scenarios_break_what_they_say_and_nothing_else() {
     }
 }
 
-/// The test also fails for breaks that the table lacks, and for lines that no run confirms.
-/// Variants with a planted defect need no line.
+/// The violations in the classic scenarios match `BLAMED` exactly. Variants with a planted defect are
+/// skipped.
 #[test]
 fn the_classics_blame_the_right_assumption() {
     let mut unseen: Vec<(&str, &str)> = Vec::new();
@@ -215,7 +215,8 @@ fn the_classics_blame_the_right_assumption() {
     assert!(unseen.is_empty(), "no run shows what the table says: {unseen:?}");
 }
 
-/// A check that never fails may be blind. `well-behaved` is broken by the tests below.
+/// Some scenario violates each property, which shows that its checker works. `well-behaved` has its own tests
+/// below.
 #[test]
 fn every_property_has_been_seen_broken() {
     let scenarios = shipped_scenarios();
@@ -247,7 +248,7 @@ fn run_beside_sound_client(how: Misbehaviour) -> Run {
     if how == Misbehaviour::Floods { play.budget(400).run() } else { play.run() }
 }
 
-/// The finding names its owner, and the run goes on.
+/// Misbehaving lock code is reported with the name of its owner, and the run continues.
 #[test]
 fn misbehaving_code_is_a_finding_with_a_name() {
     let panicked = |text: &str| Finding::Panicked(text.to_owned());
@@ -269,9 +270,9 @@ fn misbehaving_code_is_a_finding_with_a_name() {
     }
 }
 
-/// Checks that the other client works to the end, the probe gets the lock, and other properties
-/// hold. `truthful` always breaks, because no store knows of the grants of these locks. `progress`
-/// breaks if an acquire never returns.
+/// Checks that the healthy client works to the end and the lock can still be acquired. Only two other
+/// properties may fail: `truthful`, because no store sees these grants, and `progress`, if an acquire never
+/// returns.
 fn assert_run_goes_on(run: &Run, how: Misbehaviour) {
     let spoilt = match how {
         Misbehaviour::NeverReturns => {
@@ -294,7 +295,7 @@ fn a_panic_in_a_task_ends_that_task_alone() {
     assert!(!run_beside_sound_client(Misbehaviour::Panics).has_line("c1: goes on"));
 }
 
-/// The server stays down, because nobody can say in which state it would restart.
+/// A server's panic is reported as a finding. The server stays down, because its state is unknown.
 #[test]
 fn a_server_that_panics_is_a_finding() {
     let run = run_beside_sound_client(Misbehaviour::BreaksServer);
@@ -305,7 +306,7 @@ fn a_server_that_panics_is_a_finding() {
     assert_run_goes_on(&run, Misbehaviour::BreaksServer);
 }
 
-/// The run ends when its budget is used up, which leaves `progress` unclear.
+/// A flood of messages is reported, and ends the run when its budget is used up. `progress` is then unclear.
 #[test]
 fn a_flood_ends_the_run_and_is_told() {
     let run = run_beside_sound_client(Misbehaviour::Floods);
@@ -315,7 +316,7 @@ fn a_flood_ends_the_run_and_is_told() {
     assert_eq!(*run.verdict(property_name::PROGRESS), Verdict::Unclear(UnclearReason::TailCutShort));
 }
 
-/// Control: the same clients with a sound lock.
+/// Control: with a correct lock, nothing is reported and all properties hold.
 #[test]
 fn the_twin_of_the_misbehaving_locks_is_silent() {
     let run = ScriptedRun::with_redis("ttl = '2s'")

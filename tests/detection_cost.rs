@@ -10,9 +10,9 @@ use std::path::Path;
 
 /// Lock, defect, strategy and number of runs on each line.
 const KNOWN: &str = include_str!("detection_cost.txt");
-/// The strategies to check. The systematic one would take too long for every commit.
+/// The strategies to check. The systematic one would take too long forevery commit.
 const GUARDED: [DetectionMethod; 2] = [DetectionMethod::AsWritten, DetectionMethod::Random];
-/// Largest number of runs for a defect that is not in the table yet.
+/// The run limit for a defect that is not yet listed in `detection_cost.txt`.
 const MOST: u64 = 2_000;
 
 /// A defect may take twice as many runs as in the table, plus sixteen. Otherwise the test fails and

@@ -1,4 +1,4 @@
-//! Tests that a run is always the same.
+//! Tests that runs are deterministic.
 //!
 //! The digests are checked in, so that builds can be compared with each other: `own_locks.rs` compares
 //! them with those of a release build without madsim.
@@ -10,7 +10,8 @@ use fencepost_sim::{FaultPlaceListing, RunBuffers, RunOptions, RunResult, Runtim
 use std::collections::BTreeSet;
 use std::thread;
 
-/// If one of these values changed, a plan would no longer describe the same run.
+/// Random draws and digests have fixed values. If they changed, saved plans would no longer reproduce their
+/// runs.
 #[test]
 fn draws_and_digests() {
     let key = DrawKey::new(7, 42);
@@ -22,7 +23,7 @@ fn draws_and_digests() {
     assert_eq!(digest.value(), 0xa8f7_c5c7_dda2_4da0, "{:#018x}", digest.value());
 }
 
-/// The benches compare this baseline across builds.
+/// The benchmarks' reference loop has a fixed digest, so that results are comparable across builds.
 #[test]
 fn the_yardstick() {
     let tally = heap_loop::run(5, 1_000_000_000, 7);
@@ -34,8 +35,8 @@ pub const DIGESTS: &str = include_str!("digests.txt");
 /// Number of seeds of each variant that are checked in.
 const CHECKED_IN: u64 = 3;
 
-/// After an intended change to the simulator or a lock this test fails and prints the new table.
-/// Put it into `tests/digests.txt`, and say in the commit message why the runs have changed.
+/// The built-in scenarios produce the digests in `tests/digests.txt`. After an intended change, replace that
+/// file with the table that this test prints, and explain why in the commit message.
 #[test]
 fn shipped_cases_have_the_digests_that_are_checked_in() {
     let line = |plan: Plan| format!("{} {:016x}", plan.case, run_plan(&plan, RunOptions::default()).digest);
@@ -47,7 +48,7 @@ fn shipped_cases_have_the_digests_that_are_checked_in() {
     assert_eq!(table.lines().count(), known.len(), "tests/digests.txt has other cases:\n{table}");
 }
 
-/// A table of identical digests would never show a difference.
+/// Most cases have distinct digests, which shows that a digest depends on its run.
 #[test]
 fn digests_differ_between_cases() {
     let mut digests: Vec<_> = DIGESTS.lines().filter_map(|line| line.split_once(' ')).collect();
@@ -86,7 +87,7 @@ fn as_text(result: &RunResult) -> String {
     format!("{:016x} {} {} {history} {judgement} {fates}", result.digest, result.steps, result.events)
 }
 
-/// A lock that reads a clock or a random generator of `std` would differ between the runtimes.
+/// Runs are identical with and without madsim. This catches locks that use a real clock or real randomness.
 #[test]
 fn both_runtimes_give_the_same_run() {
     for plan in first_plans(1) {
@@ -98,7 +99,7 @@ fn both_runtimes_give_the_same_run() {
     }
 }
 
-/// A run in the buffers of earlier ones is the same as a run on its own.
+/// Reusing the buffers of earlier runs does not change a run.
 #[test]
 fn what_a_run_leaves_behind_is_empty() {
     let mut spare = RunBuffers::default();
@@ -127,7 +128,7 @@ fn watching_changes_nothing() {
     }
 }
 
-/// Searches also record where faults could be placed, and the state at each place.
+/// Recording possible fault injection points for a search does not change the run.
 #[test]
 fn searching_changes_nothing() {
     for plan in first_plans(1).iter().step_by(10) {
@@ -146,7 +147,7 @@ fn earlier_runs_leave_nothing_behind() {
     for other in first_plans(4).iter().take(50) {
         run_plan(other, RunOptions::default());
     }
-    // These runs leave the most behind: panics, wakers and unfinished tasks.
+    // Run a plan that is likely to leak state, through panics, wakers and unfinished tasks.
     run_messy_plan();
     assert!(as_text(&run_plan(&plan, RECORDED)) == alone, "{} is another run after others", plan.case);
 }

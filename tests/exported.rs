@@ -18,7 +18,7 @@ const SHOWN: [&str; 4] = [
     property_name::FENCING,
 ];
 
-/// Judges a history by the model that the reader guesses from it.
+/// Parses and checks a history, with the lock model that the parser infers.
 fn judge_history(text: &str) -> Report {
     let mut reader = Reader::open(text.as_bytes(), None).expect("a history of ours can be opened");
     let model = reader.guess_model().expect("it can be read").expect("it says what it is a history of");

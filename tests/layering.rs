@@ -1,5 +1,5 @@
-//! Tests that each crate depends only on crates to its left in one fixed order. Dependencies of
-//! tests, build scripts and single platforms count too.
+//! Tests that each crate depends only on crates that precede it in a fixed order. This includes dev, build
+//! and platform-specific dependencies.
 
 use cargo_metadata::{Dependency, MetadataCommand, Package};
 
@@ -20,15 +20,15 @@ const LINE: [&str; 13] = [
     "fencepost-tests",
 ];
 
-/// Depends on no other crate here, and no other crate depends on it.
+/// The one crate that neither uses nor is used by another crate of the workspace.
 const OUTSIDE: &str = "xtask";
 
-/// The runtime under the simulator. One crate may depend on it, under one condition.
+/// The simulator's runtime. Only one crate may depend on it, and only behind a `cfg` condition.
 const RUNTIME: &str = "madsim";
 const RUNTIME_KEEPER: &str = "fencepost-sim";
 const RUNTIME_CONDITION: &str = "cfg(madsim)";
 
-/// What code that takes part in runs may not use: it would read real time or real random numbers.
+/// Crates that simulated code must not use, because they read real time or real randomness.
 const OUTSIDE_OF_RUNS: [&str; 2] = ["tokio", "rand"];
 
 #[derive(Clone, Debug)]
@@ -51,7 +51,7 @@ fn crates_name_only_crates_to_their_left() {
     assert!(edges.iter().any(|edge| edge.to == "fencepost-model"), "no edge was read: {edges:?}");
 }
 
-/// Without this test, a check that finds nothing would look like a clean project.
+/// The layering check detects every kind of forbidden dependency.
 #[test]
 fn every_kind_of_bad_edge_is_found() {
     let under = |condition: &str| Some(condition.to_owned());
@@ -75,7 +75,7 @@ fn every_kind_of_bad_edge_is_found() {
     assert!(unlisted_crate("fencepost-new").is_some_and(|problem| problem.contains("no place")));
 }
 
-/// A check that refuses everything would pass the test above.
+/// The layering check accepts allowed dependencies.
 #[test]
 fn good_edges_pass() {
     for (from, to, condition) in [
@@ -115,7 +115,7 @@ fn forbidden_because(edge: &Edge) -> Option<String> {
     (ours(to) && place(to) >= place(from)).then(|| format!("{from} names {to}, which stands to its right"))
 }
 
-/// An error message if the order has no place for this crate.
+/// Returns an error message if the crate is missing from the layer order.
 fn unlisted_crate(name: &str) -> Option<String> {
     let known = place(name).is_some() || name == OUTSIDE;
     (!known).then(|| format!("{name} has no place in the line of tests/layering.rs"))

@@ -1,4 +1,4 @@
-//! Runs real lock libraries, and compares their answers with those of the published survey.
+//! Runs real lock libraries, and compares their behaviour with the published results of `fencepost survey`.
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
@@ -9,7 +9,7 @@ use std::process::Command;
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 const PUBLISHED: &str = "reports/libraries";
 
-/// Returns the exit code and the messages.
+/// Runs `fencepost survey`, and returns its exit code and stderr.
 fn survey(out: &Path, arguments: &[&str]) -> (Option<i32>, String) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_fencepost-under-test"));
     command.args(["survey", "scenarios/programs", "--out"]).arg(out).args(arguments);
@@ -17,7 +17,8 @@ fn survey(out: &Path, arguments: &[&str]) -> (Option<i32>, String) {
     (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
 }
 
-/// `cargo xtask test` lists a project that it could not install, and then fails in CI.
+/// Whether the example project and `redis-server` are installed. In CI, `cargo xtask test` fails if a project
+/// is missing.
 fn is_installed(project: &str) -> bool {
     let list =
         fs::read_to_string(format!("{ROOT}/target/programs.json")).expect("run `cargo xtask programs` first");
@@ -40,7 +41,8 @@ fn copy_of_results() -> tempfile::TempDir {
     folder
 }
 
-/// Two libraries for each language that has two. Those that start quickly get more questions.
+/// Up to two libraries per language still behave as the published survey says. Those that start quickly get
+/// more checks.
 #[test]
 fn libraries_behave_as_published() {
     for (project, id, questions) in [

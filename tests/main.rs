@@ -42,6 +42,6 @@ mod workflows;
 mod world;
 mod wrong_answers;
 
-/// As in the `fencepost` binary.
+/// The same allocator as in the `fencepost` binary.
 #[global_allocator]
 static ALLOCATOR: fencepost_sim::RunAllocator = fencepost_sim::RunAllocator;

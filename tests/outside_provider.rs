@@ -38,8 +38,8 @@ fn with_provider(mut plan: Plan, gate: Gate, provider: Gate) -> Plan {
     plan
 }
 
-/// With a unique key for each job no update is lost and no job is done twice, whatever the locks
-/// and faults. Without keys both happen. A holder that was paused may still do a job of its own late.
+/// With an idempotency key for each job, no update is lost and no job runs twice, whatever the lock and
+/// faults. Without keys, both happen. A paused holder may still do its job late.
 #[test]
 fn a_unique_key_stops_double_effects_under_every_plan() {
     let (mut plans, mut sites) = (0, BTreeSet::new());

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use std::thread::sleep;
 use std::time::Duration;
 
-/// The Redis lock that ships, with a prefix on its keys.
+/// The built-in Redis lock, with a prefix on its keys.
 struct Prefixed(RedisLock<SimEnv, SimKeyValue>);
 
 impl Prefixed {
@@ -62,8 +62,8 @@ fn keys_of_another_name_are_read_where_the_lock_says_so() {
     fenced(redis::system(Prefixed::new).with_settings(&["fencing"]).keyed(KEYS)).assert_expected();
 }
 
-/// A projection that sees no grants must not make a lock look safe: `truthful` needs to see a grant
-/// for each owner that was granted the lock.
+/// If a lock's grants are not recognised in the store's events, it violates `truthful` instead of looking
+/// safe.
 #[test]
 fn grants_that_nobody_sees_are_no_pass() {
     let system = redis::system(RedisLock::new).with_settings(&["fencing"]);
@@ -78,7 +78,7 @@ fn grants_that_nobody_sees_are_no_pass() {
     }
 }
 
-/// Authors may replace the claims of a lock. This one claims nothing.
+/// A lock's author can replace its claims, here with none.
 #[test]
 fn a_data_sheet_can_be_replaced() {
     let modest = redis::system(Prefixed::new).keyed(KEYS).with_descriptor(|shipped| Descriptor {
@@ -92,8 +92,7 @@ fn a_data_sheet_can_be_replaced() {
     assert!(tried.row.properties().all(|(_, opinion)| opinion != Opinion::BrokeInsideClaims));
 }
 
-/// One bug breaks many scenarios. It is one difference all the same, with its cause and one command
-/// to see it.
+/// A bug that breaks many scenarios is reported once, with its cause and a command to reproduce it.
 #[test]
 fn a_bug_is_one_difference() {
     let careless = redis::system(|env, store, settings: RedisSettings| {
@@ -111,8 +110,8 @@ fn a_bug_is_one_difference() {
 /// The first steps of a newcomer: create a project from the template, outside the checkout, and run
 /// its tests and its command line.
 ///
-/// This is the only release build without madsim in the tests, so it also shows that neither changes
-/// a run.
+/// This is the tests' only release build without madsim, so it also checks that such a build produces the
+/// same runs.
 #[test]
 fn the_project_of_the_template_works_without_madsim() {
     let folder = tempfile::tempdir().expect("a folder");

@@ -33,8 +33,7 @@ fn a_command_that_was_sent_again_is_carried_out_once() {
     run.assert_all_hold();
 }
 
-/// The lock survives the loss of power at all members. The new leader counts the lease from the
-/// start.
+/// The lock survives a power cut at all members. The new leader restarts the lease's timer.
 #[test]
 fn a_power_cut_of_everybody_forgets_nothing() {
     let everybody = |play: ScriptedRun| {
@@ -69,7 +68,7 @@ fn a_power_cut_of_everybody_forgets_nothing() {
     run.assert_all_hold();
 }
 
-/// The order is that of their entries in the log.
+/// Waiters get the lock in the order of their log entries.
 #[test]
 fn waiters_are_served_in_their_order() {
     let mut play = ScriptedRun::with_raft("ttl = '8s'").clients(4).workload("patience = '9s'").length("20s");
@@ -141,7 +140,7 @@ fn a_leader_without_a_majority_grants_nothing() {
     run.assert_all_hold();
 }
 
-/// The member must then be able to replace another one that dies.
+/// A member that was down catches up from a snapshot, so the cluster survives the loss of another member.
 #[test]
 fn a_member_that_was_away_catches_up_by_a_snapshot() {
     let run = ScriptedRun::with_raft("ttl = '2s', snapshot-every = 8")
@@ -168,7 +167,7 @@ fn a_member_that_was_away_catches_up_by_a_snapshot() {
     run.assert_all_hold();
 }
 
-/// The member has to restart from the snapshot, and not from the log that the snapshot replaced.
+/// A member that restarts right after receiving a snapshot recovers from it, not from its old log.
 #[test]
 fn a_member_restarts_right_after_it_was_sent_a_snapshot() {
     let play = || {

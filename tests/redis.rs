@@ -27,7 +27,7 @@ fn an_unknown_acquire_is_cleaned_up() {
     run.assert_all_hold();
 }
 
-/// The reply comes after the time-out.
+/// If the reply to an acquire comes after the time-out, the client deletes the key.
 #[test]
 fn an_acquire_that_timed_out_is_cleaned_up() {
     let run = one_acquire("ttl = '8s', command-timeout = '200ms'")
@@ -38,8 +38,8 @@ fn an_acquire_that_timed_out_is_cleaned_up() {
     run.assert_all_hold();
 }
 
-/// The acquire is delayed, and its clean-up finds no key. If the clean-up stopped there, the late
-/// acquire would leave a key for a whole lease.
+/// A delayed acquire that arrives after its first clean-up is still removed, instead of blocking the lock for
+/// a whole lease.
 #[test]
 fn an_acquire_that_comes_after_its_clean_up_is_removed_too() {
     let run = one_acquire("ttl = '8s', command-timeout = '200ms'")
@@ -53,7 +53,7 @@ fn an_acquire_that_comes_after_its_clean_up_is_removed_too() {
     run.assert_all_hold();
 }
 
-/// The key stays until the lease ends.
+/// A killed client cannot clean up, so its key stays until the lease expires.
 #[test]
 fn the_dead_clean_nothing_up() {
     let run = one_acquire("ttl = '2s'").fault("at = '3ms 500us'\nkill = { who = 'c1' }").run();
@@ -72,8 +72,8 @@ fn an_unknown_release_is_tried_again() {
     run.assert_all_hold();
 }
 
-/// The release is sent when the store is back. Otherwise the lock would stay taken for the rest of
-/// its lease, although nobody holds it.
+/// A release that could not reach the store is retried when the store is back, so the lock is freed before
+/// its lease expires.
 #[test]
 fn a_release_without_a_store_is_made_up_for() {
     let run = one_acquire("ttl = '8s', persistence = 'aof-always'")
@@ -109,7 +109,7 @@ fn an_extension_keeps_the_key() {
     run.assert_all_hold();
 }
 
-/// Setting the key again would take the lock away from its next holder.
+/// An extension after the expiry fails, and does not recreate the key.
 #[test]
 fn a_late_extension_creates_nothing() {
     let run = ScriptedRun::with_redis("ttl = '1s'")
@@ -125,7 +125,7 @@ fn a_late_extension_creates_nothing() {
         run.lines(&["c1:"])[1..],
         ["1s 506ms c1: Err(Told)", "1s 508ms c1: Free", "1s 510ms c1: NotHeld"]
     );
-    // The second key belongs to the probe.
+    // The second key comes from the simulator's final check that the lock can be acquired.
     assert_eq!(run.times_of("orders created").len(), 2);
     run.assert_all_hold();
 }
@@ -173,8 +173,8 @@ fn a_restart_loses_what_was_in_memory_only() {
     kept.assert_all_hold();
 }
 
-/// One script sets the key and its fencing counter. If only one of the two survived a power cut, a
-/// token could be handed out twice.
+/// After a power cut, the key and its fencing counter both survive or are both lost. Otherwise a token could
+/// be issued twice.
 #[test]
 fn a_torn_log_has_all_of_a_script_or_nothing() {
     let lost = |seed| {
@@ -233,9 +233,8 @@ fn an_acquire_waits_as_long_as_its_owner() {
     assert!(refused <= Instant(2_110_000_000), "{refused:?}");
 }
 
-/// A client is paused until its lease has ended, tries again and gets the lock. Then the clean-up
-/// of its first attempt arrives. If both attempts used the same value, it would delete the key of a
-/// living owner.
+/// The late clean-up of a failed attempt does not delete the key of the next attempt, because each has its
+/// own value.
 #[test]
 fn the_clean_up_of_one_try_leaves_the_next_one_alone() {
     let mut retried = 0;
@@ -249,7 +248,7 @@ fn the_clean_up_of_one_try_leaves_the_next_one_alone() {
     assert!(retried > 0, "in no seed did the answer come too late to be used");
 }
 
-/// If both attempts counted as one tenure, that tenure would seem to have two tokens.
+/// Each attempt of an acquire is a separate tenure. Otherwise one tenure would seem to have two tokens.
 #[test]
 fn a_second_try_is_a_tenure_of_its_own() {
     let mut retried = 0;
@@ -287,8 +286,7 @@ fn retry_after_a_pause(seed: u64) -> ScriptedRun {
         })
 }
 
-/// A power cut undoes a release that was not synced. The store refuses everybody else again, so
-/// that counts as a grant, although nobody believes in it.
+/// If a power cut undoes an unsynced release, the restored key counts as a new grant to its original owner.
 #[test]
 fn a_released_key_that_comes_back_is_a_grant_to_its_maker() {
     let run = ScriptedRun::with_redis("ttl = '5s', persistence = 'aof-everysec'")

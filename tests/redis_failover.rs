@@ -33,7 +33,8 @@ fn broken_assumptions(run: &Run, property: &str) -> Vec<Assumption> {
     violations.map(|violation| excess(&violation.standing)).collect()
 }
 
-/// The replica's copy does not count as a grant.
+/// A replica applies each change one network delay after the primary. Its copy of the key does not count as a
+/// grant.
 #[test]
 fn a_replica_follows_one_flight_behind() {
     let run = two_clients("ttl = '5s', replicas = 1", [100, 9_000], "100ms").length("5s").run();
@@ -50,7 +51,7 @@ fn a_replica_follows_one_flight_behind() {
     run.assert_all_hold();
 }
 
-/// A replica with its own expiry would lose locks that its primary has extended.
+/// A replica does not expire keys by itself. Otherwise it could lose locks that its primary has extended.
 #[test]
 fn a_replica_expires_nothing_by_itself() {
     let cut = "at = '200ms'\npartition = { who = 'store', from = 'replica', hold = '3s' }";
@@ -62,8 +63,7 @@ fn a_replica_expires_nothing_by_itself() {
     assert!(expired.0 < 800_000_000 && copied.0 > 3_200_000_000, "{}", run.all());
 }
 
-/// The old primary may have looked for expired keys just before its demotion. It is cut off from
-/// the new one, which could tell it to delete them.
+/// A demoted primary stops expiring keys, even if an expiry cycle was already scheduled.
 #[test]
 fn a_primary_that_was_demoted_expires_nothing() {
     for ttl in (600..1_800).step_by(20) {
@@ -93,7 +93,7 @@ fn a_replica_that_lost_its_memory_copies_everything_again() {
     run.assert_all_hold();
 }
 
-/// The primary loses power right after its reply, when its last write is already under way.
+/// The lock survives a failover if the key was sent to the replica before the primary lost power.
 #[test]
 fn what_was_sent_before_the_end_is_kept() {
     for settings in [MANAGED, SENTINEL] {
@@ -105,8 +105,8 @@ fn what_was_sent_before_the_end_is_kept() {
     }
 }
 
-/// The primary is cut off from its replica, grants the lock and loses power. It comes back with
-/// everything on its disk, but has to discard that.
+/// A grant that was not replicated is lost in a failover. The old primary discards it too, although it is on
+/// its disk.
 #[test]
 fn what_was_not_copied_is_lost_and_the_old_primary_forgets_it() {
     for settings in [MANAGED, SENTINEL] {
@@ -185,8 +185,8 @@ fn a_wait_for_a_copy_costs_a_round_trip() {
     run.assert_all_hold();
 }
 
-/// The holder's renewals do not get through. Late replies to clean-ups of earlier attempts do not
-/// show that its lease is still renewed.
+/// A violation is blamed on failed renewals even if the holder still received late replies to earlier
+/// clean-ups.
 #[test]
 fn late_answers_to_clean_ups_are_no_signs_of_life() {
     let result = run_plan(&plan_of_case("failover-storm/managed-wait@2826"), RunOptions::default());

@@ -24,7 +24,7 @@ fn one_after_the_other(settings: &str, hold: &'static str) -> ScriptedRun {
         })
 }
 
-/// The script that deletes the key also publishes the release.
+/// A release wakes a waiting client, because the script that deletes the key also publishes a message.
 #[test]
 fn a_release_wakes_who_waits() {
     let run = one_after_the_other("ttl = '8s', wait-by = 'notify'", "500ms").run();
@@ -34,8 +34,8 @@ fn a_release_wakes_who_waits() {
     run.assert_all_hold();
 }
 
-/// The release comes before the subscription, so no message arrives. Without another attempt after
-/// the subscription, the client would wait for the whole lease.
+/// A client that subscribes just after the release still gets the lock promptly, because it retries after
+/// subscribing.
 #[test]
 fn a_release_before_the_subscription_is_not_missed() {
     let run = one_after_the_other("ttl = '8s', wait-by = 'notify'", "20ms").run();
@@ -45,7 +45,7 @@ fn a_release_before_the_subscription_is_not_missed() {
     run.assert_all_hold();
 }
 
-/// A waiting client knows how long the key lives, and asks again after that.
+/// If the release notification is lost, a waiting client retries when the key would have expired.
 #[test]
 fn a_message_that_is_lost_costs_the_rest_of_the_lease() {
     let run = one_after_the_other("ttl = '2s', wait-by = 'notify'", "500ms")
@@ -57,7 +57,7 @@ fn a_message_that_is_lost_costs_the_rest_of_the_lease() {
     run.assert_all_hold();
 }
 
-/// The waiting client notices the closed connection and subscribes again.
+/// After a server restart, a waiting client notices the closed connection and subscribes again.
 #[test]
 fn a_subscription_ends_with_the_server() {
     let run = one_after_the_other("ttl = '8s', wait-by = 'notify', persistence = 'aof-always'", "1s")
@@ -69,7 +69,8 @@ fn a_subscription_ends_with_the_server() {
     run.assert_all_hold();
 }
 
-/// The second release finds no key, so nobody can say who deleted it. No clean-up follows.
+/// An unanswered release is retried. The retry finds no key, so the outcome is unknown, and no clean-up
+/// follows.
 #[test]
 fn a_release_without_an_answer_is_sent_again() {
     let run = ScriptedRun::with_redis("ttl = '8s', command-retries = 2, command-retry-interval = '50ms'")
@@ -84,7 +85,7 @@ fn a_release_without_an_answer_is_sent_again() {
     run.assert_all_hold();
 }
 
-/// The renewal is sent again at once and not only when the next one is due.
+/// An unanswered renewal is retried immediately, without waiting for the next interval.
 #[test]
 fn a_renewal_without_an_answer_is_sent_again() {
     let settings = "ttl = '900ms', renew = '500ms', command-timeout = '100ms', deadline = false";

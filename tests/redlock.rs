@@ -27,8 +27,8 @@ fn votes(run: &Run) -> Vec<usize> {
     votes.into_values().collect()
 }
 
-/// The acquire waits for the time-out of a node without power. The machine of a killed process
-/// refuses connections at once.
+/// An acquire succeeds with one node down. A killed node refuses immediately, while one without power costs a
+/// time-out.
 #[test]
 fn a_majority_is_enough() {
     let dead = one_acquire("ttl = '8s'").fault("at = '0s'\nkill = { who = 'node-2' }").run();
@@ -39,7 +39,7 @@ fn a_majority_is_enough() {
     dark.assert_all_hold();
 }
 
-/// Each attempt wins one of three nodes, and removes its key there again.
+/// An acquire that wins only one of three nodes is refused, and deletes its key there.
 #[test]
 fn a_minority_is_not_enough() {
     let run = one_acquire("ttl = '8s'")
@@ -54,7 +54,7 @@ fn a_minority_is_not_enough() {
     run.assert_all_hold();
 }
 
-/// A node is asked after the one before it has answered or timed out.
+/// With `asks = 'in-turn'`, each node is asked after the previous one has answered or timed out.
 #[test]
 fn in_turn_a_node_waits_for_the_one_before() {
     let run =
@@ -63,8 +63,7 @@ fn in_turn_a_node_waits_for_the_one_before() {
     run.assert_all_hold();
 }
 
-/// One node has a key of the first attempt, and another has one of the second. Counted as one
-/// tenure, they would look like a grant that nobody made.
+/// Keys that two attempts left on different nodes are separate tenures, and do not add up to a majority.
 #[test]
 fn the_rests_of_two_tries_are_two_tenures() {
     let run = one_acquire("ttl = '8s'")
@@ -82,7 +81,7 @@ fn the_rests_of_two_tries_are_two_tenures() {
     run.assert_all_hold();
 }
 
-/// The process is paused and reads the replies after the lease has ended.
+/// An acquire is not granted if the client is paused and reads the replies only after the lease has expired.
 #[test]
 fn answers_that_are_read_too_late_win_nothing() {
     let run = ScriptedRun::with_redlock("ttl = '1s'")
@@ -111,7 +110,7 @@ fn slow_answers_shorten_the_validity() {
     assert!(run.has_line("c1: valid for 890ms"), "{}", run.all());
 }
 
-/// One node is cut off and keeps its shorter lease, which does not matter.
+/// An extension succeeds on a majority, even if one node is unreachable.
 #[test]
 fn a_majority_extends() {
     let run = ScriptedRun::with_redlock("ttl = '1s'")
@@ -136,8 +135,7 @@ fn a_majority_extends() {
     run.assert_all_hold();
 }
 
-/// The result is unknown, so the owner is not told that it has lost the lock, and its old lease
-/// stays valid.
+/// An extension without a majority has an unknown outcome, and leaves the old lease valid.
 #[test]
 fn an_extension_without_a_majority_changes_nothing() {
     let run = ScriptedRun::with_redlock("ttl = '1s'")
@@ -156,7 +154,7 @@ fn an_extension_without_a_majority_changes_nothing() {
     run.assert_all_hold();
 }
 
-/// The limit ensures that every tenure ends.
+/// An extension beyond the `extensions` limit fails, so that every tenure ends.
 #[test]
 fn extensions_are_limited() {
     let run = ScriptedRun::with_redlock("ttl = '1s', extensions = 1")
@@ -169,8 +167,8 @@ fn extensions_are_limited() {
     assert_eq!(run.message_times("extend").len(), 3);
 }
 
-/// A silent node answers nobody until the keys that it may have lost would have expired. If it
-/// answered at once, two clients could have the lock.
+/// With `persistence = 'silent'`, a restarted node ignores requests until its lost keys would have expired.
+/// Without that, two clients get the lock.
 #[test]
 fn a_silent_node_is_away_for_a_lease() {
     let restarted = |persistence: &str| {
@@ -197,7 +195,7 @@ fn a_silent_node_is_away_for_a_lease() {
     assert!(!forgetful.violations(property_name::EXCLUSIVE_GRANT).is_empty());
 }
 
-/// The release is repeated on that node until the acquire can no longer arrive.
+/// If a delayed acquire reaches a node after the release, a retry of the release deletes its key.
 #[test]
 fn a_vote_that_comes_after_the_release_is_removed_too() {
     let run = one_acquire("ttl = '8s'").fault("message = { kind = 'acquire', nth = 2, delay = '1s' }").run();

@@ -22,7 +22,7 @@ fn remedies_for(catalogue: &Catalogue, lock: &str) -> RemedyReport {
     let remedies = remedies.unwrap_or_else(|error| panic!("{error:?}"));
     let text = report::remedies::told(&advice, &advised, &remedies);
     assert!(text.lines().all(|line| line.chars().count() <= 80), "{text}");
-    // Sentences and cells are wrapped.
+    // Undo the report's line wrapping.
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
     RemedyReport { remedies, text }
 }
@@ -71,7 +71,7 @@ fn a_check_at_the_resource_cures_the_effect_and_not_the_belief() {
     }
 }
 
-/// A promoted replica may lack the last grants. In a replicated log a majority has every grant.
+/// Switching to the Raft lock prevents the double grant that a Redis failover causes.
 #[test]
 fn another_lock_cures_a_failover() {
     let catalogue = fencepost::catalogue();
@@ -100,8 +100,8 @@ fn an_expiry_cures_a_dead_holder_and_a_check_does_not() {
     assert!(told.row(is_gate(Gate::OncePerKey)).harm().contains(&property_name::PROGRESS));
 }
 
-/// No update is lost in any plan, even without a lock. If a single plan showed one, the report
-/// would not say that no lock is needed.
+/// With an idempotency key, no run loses an update even without a lock, so the report says that no lock is
+/// needed.
 #[test]
 fn with_a_unique_key_no_lock_is_needed() {
     let catalogue = fencepost::catalogue();
@@ -130,7 +130,7 @@ fn with_a_unique_key_no_lock_is_needed() {
     assert!(!report::remedies::markdown(&told.remedies).contains("You do not need this lock"));
 }
 
-/// Control: under the same faults updates are lost without a lock and without a check.
+/// Control: with no lock and no check at the resource, the injected faults do cause lost updates.
 #[test]
 fn bad_days_are_bad() {
     let catalogue = fencepost::catalogue();
@@ -186,7 +186,7 @@ fn no_other_lock_cures_a_commit_that_comes_too_late() {
     assert!(told.text.contains("the owner commits, then releases"), "{}", told.text);
 }
 
-/// Fencing tokens do not reach an outside provider, and another lock does not help either.
+/// Only an idempotency key protects an external provider; fencing tokens and other locks do not.
 #[test]
 fn a_provider_is_cured_by_a_key_and_by_nothing_else() {
     let catalogue = fencepost::catalogue();

@@ -1,4 +1,4 @@
-//! Tests that searches find planted defects, run every plan of a sound lock, and always repeat.
+//! Tests that searches find planted defects, exhaust all plans for a correct lock, and are deterministic.
 
 use crate::support::shipped_scenarios;
 use fencepost::margin::{Axis, ClaimedTolerance, MarginOptions, ThresholdPattern, margin, rates};
@@ -55,8 +55,8 @@ fn small_scenario(catalogue: &Catalogue, variant: &str) -> Scenario {
     scenario.unwrap_or_else(|mistakes| panic!("{}", mistakes.render(false)))
 }
 
-/// The defect sets the expiry by a second command, so an owner that dies in between leaves its key
-/// forever. Control: without the defect nothing breaks inside the claims.
+/// The search finds that a crash between `SETNX` and `EXPIRE` leaves the key forever. Without that defect, it
+/// finds no broken claim.
 #[test]
 fn a_planted_defect_is_found_and_its_twin_is_exhausted() {
     let catalogue = fencepost::catalogue();
@@ -84,7 +84,7 @@ fn found_breaks(progress: &SearchProgress) -> Vec<(&'static str, u64, u64)> {
     progress.findings.breaks.iter().map(|found| (found.property, found.runs, found.run)).collect()
 }
 
-/// Runs every plan with one deviation inside the claims.
+/// An exhaustive search finds no violation with any single fault that the lock claims to tolerate.
 #[test]
 fn two_owners_inside_the_claims_are_exhausted() {
     let (catalogue, two_owners) = (fencepost::catalogue(), scenario("two-owners"));
@@ -116,8 +116,8 @@ fn merging_loses_no_behaviour() {
     assert!(none == 0 && merged > 0 && less < runs, "{less} of {runs} runs, {merged} merged");
 }
 
-/// Plans that begin alike are run as branches of one run. Each has to be the run that its plan is by
-/// itself, also if the branch before it killed processes and lost messages.
+/// Plans with a common prefix run as branches of one run. Each branch gives the same result as its plan run
+/// alone, whatever faults earlier branches had.
 #[test]
 fn a_branch_is_the_run_of_its_plan() {
     let (catalogue, two_owners) = (fencepost::catalogue(), scenario("two-owners"));
@@ -150,7 +150,7 @@ fn a_branch_is_the_run_of_its_plan() {
     }
 }
 
-/// The state of a stopped search can be stored and continued.
+/// A search finds the same results with more threads, and when it is stopped and resumed.
 #[test]
 fn neither_threads_nor_a_stop_change_what_is_found() {
     let (catalogue, cold) = (fencepost::catalogue(), scenario("cold-start"));
@@ -173,7 +173,7 @@ fn neither_threads_nor_a_stop_change_what_is_found() {
     assert_eq!(told(&on), told(&alone));
 }
 
-/// The search gets only kinds of faults, and soon breaks every lock of this scenario.
+/// Given only the kinds of faults to try, the search quickly breaks every lock in the scenario.
 #[test]
 fn cold_starts_end_in_small_stories() {
     let (catalogue, cold) = (fencepost::catalogue(), scenario("cold-start"));
@@ -192,7 +192,7 @@ fn cold_starts_end_in_small_stories() {
     }
 }
 
-/// The tolerated drift is the allowance, plus the time until the next owner asks again.
+/// The measured tolerance of clock drift is at least the claimed one, and only slightly larger.
 #[test]
 fn a_margin_agrees_with_its_claim() {
     let (catalogue, drift) = (fencepost::catalogue(), scenario("margins-drift"));
@@ -225,7 +225,7 @@ fn what_cannot_be_tried_is_no_safety() {
     let measured = measured.unwrap_or_else(|message| panic!("{message}"));
     assert_eq!((measured.edges[0].shape.clone(), measured.runs), (ThresholdPattern::Untried, 0));
 
-    // A reserve as long as the lease would leave nothing to hold, and owners would ask forever.
+    // The search must start at a lease longer than the safety margin. Otherwise owners would retry forever.
     assert!(MarginOptions::of(Axis::Ttl, &field_of_calm).from > 50_000_000);
 
     let paused = scenario("pause-past-lease");
@@ -244,7 +244,7 @@ fn what_cannot_be_tried_is_no_safety() {
     assert_eq!(broken(1_000_000), 0, "pauses of a millisecond do not");
 }
 
-/// No single pause is necessary, because each of the others is enough.
+/// If any one of several pauses causes the violation, none is reported as necessary, and one as sufficient.
 #[test]
 fn a_violation_names_what_it_needs() {
     let catalogue = fencepost::catalogue();
@@ -260,7 +260,7 @@ fn a_violation_names_what_it_needs() {
     );
 }
 
-/// Every assumption behind the belief claim is shown to be needed, if a fault can exceed it.
+/// Each assumption of `exclusive-belief` is needed: a fault that exceeds it causes a violation.
 #[test]
 fn the_matrix_agrees_with_the_claims() {
     let (catalogue, scenario) = (fencepost::catalogue(), scenario("assumptions"));
@@ -276,7 +276,7 @@ fn the_matrix_agrees_with_the_claims() {
     assert_eq!(unshown, Vec::<String>::new());
 }
 
-/// A process that dies at a decision point in its own code must report nothing afterwards.
+/// A killed client reports nothing after its death, wherever in its code it was killed.
 #[test]
 fn nobody_believes_after_his_death() {
     let catalogue = fencepost::catalogue();

@@ -12,7 +12,7 @@ use fencepost::stores::kv::{Answer, Command, KeyValue, SimKeyValue};
 use fencepost::{Opinion, scenario};
 use std::sync::Arc;
 
-/// Takes the lock if there is none, or if its end has passed. Returns the new end in milliseconds.
+/// Takes the lock if it is free or has expired. Returns the new expiry in milliseconds.
 const ACQUIRE: &str = "\
     local time = redis.call('time') \
     local now = time[1] * 1000 + math.floor(time[2] / 1000) \
@@ -72,8 +72,8 @@ impl Lock for ServerTimeLock {
     }
 }
 
-/// Reads how long a lease is promised from the value of the key. `KNOWS_TIME` is false for a
-/// projection that takes the key for a promise without an end.
+/// Derives the length of a grant from the expiry stored in the key. If `KNOWS_TIME` is false, treats grants
+/// as unlimited.
 #[derive(Default)]
 struct EndInValue<const KNOWS_TIME: bool> {
     owner: Option<OpTag>,

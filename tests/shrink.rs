@@ -1,4 +1,4 @@
-//! Tests that a shrunk scenario is small, runs as it expects, and still breaks the same property.
+//! Tests that a shrunk scenario is small, meets its own expectations, and still violates the same property.
 
 use fencepost::report::shrunk;
 use fencepost::{
@@ -8,7 +8,8 @@ use fencepost::{
 use fencepost_sim::Runtime;
 use std::path::Path;
 
-/// A variant, the property to keep, and the largest number of faults that may remain.
+/// The variants to shrink, each with the property that must stay violated and the maximum number of remaining
+/// faults.
 const CASES: &[(&str, &str, usize)] = &[
     ("pause-past-lease/plain", "exclusive-effect", 1),
     ("pause-past-lease/plain", "exclusive-belief", 1),

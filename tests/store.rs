@@ -113,7 +113,7 @@ fn rows_counted_from_the_store_are_the_rows_of_the_sweep() {
     assert!(first.measures.is_some_and(|measures| !measures.grants.is_empty()), "measures were asked for");
 }
 
-/// If a lock ends its process, the store is started again and contains that finding.
+/// If a lock crashes its process, the stored results include that finding.
 #[test]
 fn a_run_that_does_not_come_back_is_stored_as_that() {
     let folder = tempfile::tempdir().expect("a folder");
@@ -176,7 +176,7 @@ fn parts_that_do_not_belong_together_are_told() {
     refused(&["one", "two"], "ran different texts of the scenario `trivial`");
 }
 
-/// A worker that is lost costs its part only: the commands that `merge` prints run what is missing.
+/// If parts of a distributed sweep are missing, `merge` prints the commands that run only those parts.
 #[test]
 fn missing_parts_are_named_with_the_commands_that_run_them() {
     let folder = tempfile::tempdir().expect("a folder");
@@ -213,7 +213,7 @@ fn missing_parts_are_named_with_the_commands_that_run_them() {
     assert!(!dir.join("merged").exists(), "nothing is left half done");
 }
 
-/// Makes a finished part look as if its worker was killed.
+/// Makes a finished part of a sweep look as if its worker had been killed.
 fn lose_worker(part: &Path) {
     let head = part.join("run.json");
     let text = fs::read_to_string(&head).expect("a head");
@@ -222,7 +222,7 @@ fn lose_worker(part: &Path) {
     fs::write(part.join("writing"), "1-1").expect("written");
 }
 
-/// A worker may only seem to be lost. If it comes back, it must not touch what its successor writes.
+/// A worker that was presumed dead and replaced cannot write to its successor's results.
 #[test]
 fn a_replaced_worker_writes_nothing_more() {
     let folder = tempfile::tempdir().expect("a folder");
@@ -265,7 +265,8 @@ fn another_format_is_refused_in_a_line() {
     assert!(first.ends_with("run.json` has format 77, and this build reads format 1"), "{refused}");
 }
 
-/// The stored runs and the missing ones must add up to what was asked for.
+/// A sweep killed at any moment leaves readable results, in which stored and missing runs add up to the
+/// requested number.
 #[cfg(unix)]
 #[test]
 fn killed_at_any_moment_it_can_be_read() {
@@ -320,7 +321,7 @@ fn what_cannot_be_written_is_said_before_anything_is_run() {
     assert!(exit == 254 && text.contains("is not empty"), "{text}");
 }
 
-/// A limit on the size of files simulates a full disk.
+/// A full disk, simulated by a file size limit, fails the run, and the results are not marked as complete.
 #[cfg(unix)]
 #[test]
 fn a_disk_that_fills_up_ends_the_run_and_nothing_passes_as_whole() {

@@ -24,7 +24,8 @@ fn fencepost(dir: &Path, args: &str) -> String {
     succeed(Command::new(BINARY).args(args.split(' ')).current_dir(dir).env_remove("FENCEPOST_STORE"))
 }
 
-/// A release with a program that starts the one under test. Packing that one takes seconds.
+/// Builds a fake release with a wrapper that starts the binary under test. Packing the real binary would take
+/// seconds.
 fn release(folder: &TempDir) -> String {
     let dir = folder.path().join("release");
     program(&dir, "fencepost", &format!("exec '{BINARY}' \"$@\""));
@@ -74,8 +75,8 @@ fn a_workflow_runs_a_program_under_faults() {
     assert!(output.contains("None of these faults did damage"), "{output}");
 }
 
-/// `cargo test` is replaced, because tests/own_locks.rs builds and tests the same project. Here it
-/// only finds out whether the project has everything that it depends on.
+/// The generated workflow for a Rust lock runs. A stub for `cargo test` only checks the dependencies, because
+/// `tests/own_locks.rs` already builds the project.
 #[test]
 fn a_workflow_tests_a_lock_in_rust() {
     let folder = tempfile::tempdir().expect("a folder");
@@ -96,7 +97,7 @@ fn a_workflow_tests_a_lock_in_rust() {
     assert!(output.contains("fencepost-sim v"), "{output}");
 }
 
-/// The arguments of a small sweep, whose runs are violations of several kinds.
+/// The arguments of a small sweep that produces several kinds of violations.
 const SWEEP: &str = "trivial --seeds 20";
 
 fn runs(dir: &Path) -> String {
@@ -113,7 +114,7 @@ fn a_sweep_on_github_gives_the_result_of_one_machine() {
     assert!(output.contains("3 parts merged") && output.contains(" 60 runs "), "{output}");
 }
 
-/// Executes the script as Slurm does for each task, without Slurm.
+/// The generated Slurm script, run locally for each task, gives the same result as a sweep on one machine.
 #[test]
 fn a_sweep_on_slurm_gives_the_result_of_one_machine() {
     let folder = tempfile::tempdir().expect("a folder");
@@ -133,7 +134,8 @@ fn a_sweep_on_slurm_gives_the_result_of_one_machine() {
     assert!(runs(&dir.join("merged")) == runs(&dir.join("whole")));
 }
 
-/// Executes the commands of the containers, without Kubernetes.
+/// The commands of the generated Kubernetes jobs, run locally, give the same result as a sweep on one
+/// machine.
 #[test]
 fn a_sweep_on_kubernetes_gives_the_result_of_one_machine() {
     let folder = tempfile::tempdir().expect("a folder");

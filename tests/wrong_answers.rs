@@ -9,7 +9,8 @@ use fencepost_model::property_name::NO_LOST_UPDATE;
 use fencepost_model::{Hazard, Quantity, Span, ToleratedAmount};
 use fencepost_sim::{RunOptions, Runtime};
 
-/// The outage is over before the work is. No late extension may stop the work in time.
+/// A leader that keeps working after failing to renew loses an update, even if the outage ends before the
+/// work does.
 #[test]
 fn a_leader_that_cannot_renew_and_goes_on_working_does_damage() {
     let loses_update = |obeys: bool| {
@@ -43,7 +44,7 @@ fn remedies_name_the_hazards_that_were_not_tested() {
     assert!(text.contains("Not tested, because the file gives no figure: a pause"), "{text}");
 }
 
-/// The advice for a preset, from a few of the places.
+/// Runs `advise` for a preset, trying only every 16th fault injection point.
 fn sampled(lock: &str, rest: &str) -> AdviceResult {
     let catalogue = fencepost::catalogue();
     let advice = parse_file(&catalogue, &format!("lock = {{ preset = {lock} }}\n{rest}"));
@@ -58,7 +59,7 @@ fn limit(advised: &AdviceResult, hazard: Hazard) -> ToleratedAmount {
     row.formula.as_ref().expect("there is a formula").limit
 }
 
-/// The number of seconds in a cell of the published survey of real libraries.
+/// A library's result in the published survey, in seconds.
 fn surveyed(id: &str, question: &str) -> f64 {
     let path = format!("{}/../reports/libraries/results/{id}.json", env!("CARGO_MANIFEST_DIR"));
     let result: serde_json::Value =
@@ -67,7 +68,8 @@ fn surveyed(id: &str, question: &str) -> f64 {
     text.trim_end_matches(" s").parse().expect("the answer is a time")
 }
 
-/// The survey rounds down to 0.1 s. A real waiter polls, and a real ZooKeeper waits for its next tick.
+/// `advise` is close to what was measured with real libraries, and never more optimistic. The comparison
+/// allows for the survey's rounding to 0.1 s.
 #[test]
 fn advice_is_close_to_what_real_libraries_did_and_never_more_hopeful() {
     let mut differences = Vec::new();

@@ -1,5 +1,5 @@
-//! Benchmarks of the simulator: its cost beside a plain heap loop with the same workload, and the
-//! number of very short judged runs with a fault that fit into a second.
+//! Benchmarks of the simulator: its overhead over a minimal event loop with the same workload, and how many
+//! very short runs it completes per second.
 
 #[path = "support/cell.rs"]
 mod cell;
@@ -12,11 +12,11 @@ use cell::Cell;
 use criterion::{BenchmarkId, Criterion, SamplingMode, Throughput, criterion_group, criterion_main};
 use std::time::Duration;
 
-/// As in the `fencepost` binary.
+/// The same allocator as in the `fencepost` binary.
 #[global_allocator]
 static ALLOCATOR: fencepost_sim::RunAllocator = fencepost_sim::RunAllocator;
 
-/// Number of clients and of virtual seconds, for each size.
+/// The benchmark sizes: number of clients, and seconds of virtual time.
 const SIZES: [(usize, u64); 3] = [(5, 20), (100, 2), (10_000, 1)];
 
 fn messages(criterion: &mut Criterion) {

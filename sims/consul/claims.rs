@@ -8,14 +8,15 @@ use fencepost_model::{Claim, ClaimContext, Gate, property_name};
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = ConsulSettings::of(context.settings);
     let mut claims = of_service();
-    // A deleted key starts again with its first token.
+    // Deleting a key resets its fencing tokens, so a gate that compares tokens gives no protection.
     let gate = if settings.deletes() && context.gate.needs_tokens() { Gate::None } else { context.gate };
     claims.retain(|claim| !settings.deletes() || claim.property != property_name::FENCING);
     claims.extend(of_owners(&ways_to_stop_in_time(&settings), gate));
     cap_write_delay(claims, context.workload)
 }
 
-/// The lock-delay gives an owner time to notice that its session has ended.
+/// How an owner can stop before the next one gets the lock: by noticing within the lock-delay that its
+/// session has ended.
 fn ways_to_stop_in_time(settings: &ConsulSettings) -> Vec<StopsInTime> {
     let silence = settings.longest_silence();
     let way = StopsInTime::by_silence(settings.lock_delay, silence, settings.drift_allowance);

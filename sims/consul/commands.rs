@@ -1,4 +1,4 @@
-//! The sessions of the lock, as Consul names their requests.
+//! Maps the generic session operations to Consul requests.
 
 use crate::session::{SessionId, SessionStore};
 use crate::stores::consul::{ConsulAnswer, ConsulCommand, ConsulQuery, ConsulView, Keys};

@@ -48,11 +48,12 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
     let (log, rules) = (settings.log(), settings.session_rules());
     let Bounds { hand_over, dead_holder, orphan } =
         progress_bounds(&log, &rules, settings.members, settings.command_timeout);
-    // A contender may have met the last lock-delay just before it was over.
+    // Worst case: a contender is refused just before the lock-delay ends, and then waits a full retry
+    // interval.
     let delayed = settings.lock_delay + settings.lock_delay.millionths(10_000) + settings.delayed_retry;
     Some(Bounds {
         hand_over: hand_over + delayed,
-        // The servers wait twice as long as they promise.
+        // Add another TTL, because Consul expires a session only after twice its TTL.
         dead_holder: dead_holder + rules.ttl + delayed,
         orphan: orphan + delayed,
     })

@@ -31,7 +31,7 @@ pub struct ConsulLock<E: Env, P> {
     shared: RefCell<Option<Rc<ConsulSession<E, P>>>>,
 }
 
-/// The session that has the key, and the task that watches over it.
+/// The session that holds the key, and the task that monitors the key.
 pub struct ConsulProof<E: Env, P: Members<Keys>> {
     pub(super) session: Rc<ConsulSession<E, P>>,
     pub(super) name: Arc<str>,

@@ -23,10 +23,10 @@ use fencepost_lock::Lock;
 use fencepost_model::Plan;
 use fencepost_sim::{SimEnv, SimSystem};
 
-/// Makes a system from your own lock on a simulated Consul. `make` builds the lock's code for one client
-/// process, written against [`Members`](crate::stores::log::Members) of [`Keys`].
+/// Sets up your own lock to run on a simulated Consul. `make` builds the lock's code for one client process,
+/// written against [`Members`](crate::stores::log::Members) of [`Keys`].
 ///
-/// Your lock has the settings of the lock that ships and is held to its claims, unless you state others with
+/// Your lock has the settings of the built-in lock and is held to its claims, unless you state others with
 /// [`SimSystem::with_descriptor`]. Its grants are read from the session that has locked the key `NAME`.
 pub fn system<L, F>(make: F) -> impl SimSystem
 where
@@ -37,7 +37,7 @@ where
     SessionSystem::<Keys, ConsulSettings, F>::new(make, sheet)
 }
 
-/// The lock that ships, with its defects.
+/// The built-in lock, whose defects scenarios can switch on.
 pub fn shipped() -> impl SimSystem {
     SessionSystem::<Keys, ConsulSettings, _>::new(ConsulLock::new, DESCRIPTOR)
 }

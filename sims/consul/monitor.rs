@@ -1,4 +1,4 @@
-//! The background work of a lock: signs of life of the node, and watching over the key.
+//! The lock's background tasks: sending the node's heartbeats, and monitoring the key.
 
 use super::ConsulSettings;
 use crate::session::SessionId;
@@ -10,8 +10,8 @@ use fencepost_model::Mono;
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// Shows the servers that the session's node lives, until the session is over. In a real cluster the agent of
-/// the node does this.
+/// Sends heartbeats for the session's node until the session ends. In a real cluster, the node's agent does
+/// this.
 pub(super) async fn show_life<E: Env, P: Members<Keys>>(
     env: E,
     log: LogClient<E, P, Keys>,

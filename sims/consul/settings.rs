@@ -64,12 +64,13 @@ impl ConsulSettings {
         self.behavior == EndOfSession::Delete
     }
 
-    /// Time between two signs of life of a node.
+    /// Time between two heartbeats of a node.
     pub fn life_interval(&self) -> Span {
         Span((self.node_check.0 / 3).max(1))
     }
 
-    /// Time between two of the messages whose absence ends a session first: signs of life, or renewals.
+    /// The interval of node heartbeats or of session renewals, whichever would time out first if the client
+    /// went silent.
     pub(super) fn decisive_interval(&self) -> Span {
         if self.node_check <= self.ttl.saturating_mul(2) {
             self.life_interval()
@@ -78,13 +79,13 @@ impl ConsulSettings {
         }
     }
 
-    /// Shortest time from the last sign of life of an owner to the end of its session.
+    /// Shortest time from the last heartbeat of an owner to the end of its session.
     pub fn session_lasts(&self) -> Span {
         self.ttl.saturating_mul(2).min(self.node_check)
     }
 
-    /// The longest time from the last moment at which the servers knew that a session has the key, until its
-    /// owner is told that they do not answer.
+    /// The longest time from the servers' last confirmation of the lock until the owner learns that they are
+    /// unreachable.
     pub fn longest_silence(&self) -> Span {
         let retries = (self.monitor_retry_time + self.monitor_timeout).saturating_mul(self.monitor_retries);
         self.command_timeout + self.monitor_timeout + retries
@@ -99,8 +100,8 @@ impl ConsulSettings {
         }
     }
 
-    /// The client renews a session after half of its time, and gives up when its time is over. That does not
-    /// tell the owner anything: the client watches over the key instead.
+    /// The client renews a session after half its TTL, and gives up after the full TTL. The owner learns of a
+    /// loss only from the task that monitors the key.
     pub(super) fn session_rules(&self) -> SessionRules {
         let silence =
             SilenceLimit { warning: None, end: self.ttl, renewal_checks: Span(1), end_checks: Span(1) };

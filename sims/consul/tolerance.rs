@@ -19,7 +19,8 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     // loss, or whose work is done before the delay is over.
     let mut tolerances = of(if settings.loss_notice { lasts } else { settings.session_lasts() }, renewed());
     for pause in tolerances.iter_mut().filter(|tolerance| tolerance.hazard == Hazard::Pause) {
-        // A sign of life that times out during the pause is not repeated before the next one is due.
+        // Subtract one interval: a heartbeat that times out during the pause is not retried until the next
+        // one is due.
         if let ToleratedAmount::UpTo(Quantity::Span(limit)) = &mut pause.limit {
             *limit = limit.saturating_sub(settings.decisive_interval());
             pause.arithmetic += &format!(" − {} for a skipped renewal", settings.decisive_interval());
@@ -44,7 +45,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
             }
         }
     }
-    // Whoever met the lock-delay comes back late.
+    // A contender that was refused during the lock-delay retries only after this pause.
     let retry = settings.delayed_retry;
     for tolerance in tolerances.iter_mut().filter(|tolerance| tolerance.hazard != Hazard::Death) {
         tolerance.uncounted += retry;

@@ -18,8 +18,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     cap_write_delay(claims, context.workload)
 }
 
-/// An owner can only know that it stops in time if it is told a deadline. The notice that a session is
-/// over comes too late: the Go client counts the lease from the answer, and looks once a second.
+/// How an owner can stop before its lease ends: only by a deadline. The Go client reports a lost session too
+/// late, because it times the lease from the reply and checks only once a second.
 fn ways_to_stop_in_time(settings: &EtcdSettings) -> Vec<StopsInTime> {
     let way = || StopsInTime::by_deadline(settings.reserve, settings.drift_allowance);
     settings.deadline.then(way).into_iter().collect()

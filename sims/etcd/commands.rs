@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 pub(super) use crate::contender_queue::prefix_of;
 
-/// A session is a lease.
+/// In etcd, a session is implemented as a lease.
 impl SessionStore for Keyspace {
     fn opened(answer: &EtcdAnswer) -> Option<SessionId> {
         match answer {
@@ -35,7 +35,7 @@ pub(super) fn key_of(prefix: &str, lease: LeaseId) -> Arc<str> {
     Arc::from(format!("{prefix}{lease:x}"))
 }
 
-/// The place of a key among those of all contenders.
+/// A contender's position in the lock's queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Place {
     /// Create revision of the key, which is also the fencing token.
@@ -43,7 +43,7 @@ pub(super) struct Place {
     pub is_first: bool,
 }
 
-/// Creates the key, unless the session has it already, and finds out which one is first.
+/// Creates the contender's key unless it exists, and fetches the oldest key, which holds the lock.
 pub(super) fn queue_up(prefix: &Arc<str>, key: &Arc<str>, lease: LeaseId) -> EtcdCommand {
     let first = KeyOperation::Get(KeySelection::First { prefix: prefix.clone() });
     let mine = KeyOperation::Get(KeySelection::Key(key.clone()));
@@ -54,14 +54,14 @@ pub(super) fn queue_up(prefix: &Arc<str>, key: &Arc<str>, lease: LeaseId) -> Etc
     })
 }
 
-/// The place that [`queue_up`] gave; `None` if the session is over.
+/// Reads the queue position from the reply to [`queue_up`]; `None` if the session has ended.
 pub(super) fn place(answer: EtcdAnswer) -> Option<Place> {
     let EtcdAnswer::Transacted { found, .. } = answer else { return None };
     let [Some(mine), Some(first)] = &found[..] else { return None };
     Some(Place { created: mine.created, is_first: mine.created == first.created })
 }
 
-/// Deletes the key if it is still the one of this create revision.
+/// Deletes the key if its create revision is still `created`.
 pub(super) fn delete(key: &Arc<str>, created: Revision) -> EtcdCommand {
     EtcdCommand::Transact(EtcdTransaction {
         when: KeyCondition::Created { key: key.clone(), at: created },

@@ -9,7 +9,7 @@ use crate::stores::log::Members;
 use fencepost_lock::{AcquireRequest, Env, Released, Reply};
 use std::rc::Rc;
 
-/// The defect `identity-per-session`.
+/// Implements the defect `identity-per-session`.
 impl<E: Env, P: Members<Keyspace>> EtcdLock<E, P> {
     /// Returns the session that all acquires of the process share. Its keys have the same name for all
     /// of them, so the second owner finds "its own" key and thinks that it has the lock.
@@ -27,7 +27,7 @@ impl<E: Env, P: Members<Keyspace>> EtcdLock<E, P> {
     }
 }
 
-/// The defect `unlock-by-name`.
+/// Implements the defect `unlock-by-name`.
 impl<E: Env, P: Members<Keyspace>> EtcdLock<E, P> {
     /// Deletes the key whatever its create revision is. If there is no answer, the program goes on,
     /// and repeats the deletion later. By then the session may have taken the lock again, with a key

@@ -44,7 +44,7 @@ pub struct EtcdProof<E: Env, P: Members<Keyspace>> {
     is_held: Cell<bool>,
 }
 
-/// An owner that drops its guard leaves the key to the lease.
+/// If the lock was not released, stops the keep-alives so that the key expires with its lease.
 impl<E: Env, P: Members<Keyspace>> Drop for EtcdProof<E, P> {
     fn drop(&mut self) {
         if self.is_held.get() {
@@ -82,7 +82,7 @@ impl<E: Env, P: Members<Keyspace>> EtcdLock<E, P> {
     }
 
     pub(super) fn give_back(&self, session: &Rc<EtcdSession<E, P>>) {
-        // A shared session may protect another lock, and never left the list.
+        // Keep a shared session alive, because it may hold another lock. It is still in `idle`.
         if !self.settings.has(EtcdDefect::IdentityPerSession) {
             session.rest();
             self.idle.borrow_mut().push(session.clone());

@@ -23,13 +23,12 @@ use fencepost_lock::Lock;
 use fencepost_model::Plan;
 use fencepost_sim::{SimEnv, SimSystem};
 
-/// Makes a system from your own lock on a simulated etcd. `make` builds the lock's code for one
-/// client process, written against [`Members`](crate::stores::log::Members) of a
-/// [`Keyspace`].
+/// Sets up your own lock to run on a simulated etcd. `make` builds the lock's code for one client process,
+/// written against [`Members`](crate::stores::log::Members) of a [`Keyspace`].
 ///
-/// Your lock has the settings of the lock that ships and is held to its claims, unless you state
-/// others with [`SimSystem::with_descriptor`]. Its grants are read from the keys below `NAME/`: the one
-/// with the smallest create revision holds the lock `NAME`.
+/// Your lock has the settings of the built-in lock and is held to its claims, unless you state others with
+/// [`SimSystem::with_descriptor`]. Its grants are read from the keys below `NAME/`: the one with the smallest
+/// create revision holds the lock `NAME`.
 pub fn system<L, F>(make: F) -> impl SimSystem
 where
     L: Lock,
@@ -39,7 +38,7 @@ where
     SessionSystem::<Keyspace, EtcdSettings, F>::new(make, sheet)
 }
 
-/// The lock that ships, with its defects.
+/// The built-in lock, whose defects scenarios can switch on.
 pub fn shipped() -> impl SimSystem {
     SessionSystem::<Keyspace, EtcdSettings, _>::new(EtcdLock::new, DESCRIPTOR)
 }

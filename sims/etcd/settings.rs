@@ -56,7 +56,7 @@ settings! {
 
 /// Interval at which etcd's Go client checks whether a keep-alive is due.
 const LOOKS_FOR_DUE: Span = Span::from_millis(500);
-/// Interval at which it checks whether a lease has expired.
+/// Interval at which etcd's Go client checks whether a lease has expired.
 const LOOKS_FOR_END: Span = Span::from_secs(1);
 
 impl EtcdSettings {

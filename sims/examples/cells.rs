@@ -28,16 +28,16 @@ use cell::Cell;
 use plans::Plans;
 use tiny::Tiny;
 
-/// As in the `fencepost` binary.
+/// The same allocator as in the `fencepost` binary.
 #[global_allocator]
 static ALLOCATOR: fencepost_sim::RunAllocator = fencepost_sim::RunAllocator;
 
-/// Number of clients and of virtual seconds, for each size: enough messages to make the cost of
-/// starting up negligible.
+/// The benchmark sizes: number of clients, and seconds of virtual time. Each is large enough to make the
+/// start-up cost negligible.
 const SIZES: [(usize, u64); 3] = [(5, 20), (100, 4), (10_000, 1)];
-/// The cell of very short runs, and their number.
+/// The name of the benchmark of very short runs, and its number of runs.
 const TINY: (&str, usize) = ("tiny/2", 2_000);
-/// The cell of plans. It runs the pairs that begin with every fortieth first deviation.
+/// The name of the systematic search's benchmark, and its sampling rate: one in 40 first faults.
 const PLANS: (&str, usize) = ("plans/2", 40);
 
 fn main() {

@@ -60,7 +60,8 @@ at = "10s"
 KIND = { who = "TARGET", restart-after = "8s" }
 "#;
 
-/// The role that dies, for each lock: the most important server, or any of several equal ones.
+/// The server role to kill, and the locks that it applies to: the leader or primary, or any of several equal
+/// servers.
 const DYING: [(&str, &[&str]); 3] = [
     ("store", &["redis", "redis-failover"]),
     ("node", &["redlock", "naive-quorum", "paxos"]),

@@ -22,14 +22,14 @@ pub(super) struct Candidate<E, P> {
     pub settings: Rc<KubernetesSettings>,
     pub name: Arc<str>,
     pub identity: u64,
-    /// All candidates of a process share what they have seen. Otherwise one that asks for a short time
-    /// only could never take the lease of a dead holder.
+    /// The last lease seen, shared by all candidates of a process. Otherwise a short-lived candidate would
+    /// never watch a dead holder's lease long enough to take it over.
     observed: Rc<Observed>,
 }
 
 impl<E: Env, P: Members<LeaseObjects>> Candidate<E, P> {
     pub fn new(lock: &KubernetesLock<E, P>, name: Arc<str>) -> Self {
-        // Zero means that nobody has the lease.
+        // The identity must not be zero, which means "no holder".
         let identity = lock.env.random() | 1;
         let (env, log, settings) = (lock.env.clone(), lock.log.clone(), lock.settings.clone());
         let observed = lock.observed.borrow_mut().entry(name.clone()).or_default().clone();
@@ -44,7 +44,7 @@ impl<E: Env, P: Members<LeaseObjects>> Candidate<E, P> {
     /// Takes the lease if it is free or has run out, or renews it. Returns whether that is confirmed.
     pub async fn acquire_or_renew(&self, purpose: Purpose, until: Mono) -> bool {
         let now = self.env.mono();
-        // The holder expects that nobody else has changed the lease.
+        // Fast path: the holder updates the lease without reading it first.
         if self.leads() && self.is_valid(now) && self.write(purpose, self.record(), until).await {
             return true;
         }
@@ -58,8 +58,7 @@ impl<E: Env, P: Members<LeaseObjects>> Candidate<E, P> {
         self.write(purpose, self.record(), until).await
     }
 
-    /// Gives the lease back, if this candidate still has it. Returns whether it had it; `None` if that is
-    /// not known.
+    /// Releases the lease. Returns whether this candidate still held it; `None` if that is unknown.
     pub async fn give_back(&self, until: Mono) -> Option<bool> {
         let free = || LeaseRecord { holder: None, duration: Span::from_secs(1), renewed: self.env.wall() };
         while self.env.mono() < until && self.read(Purpose::Release, until).await {
@@ -104,7 +103,7 @@ impl<E: Env, P: Members<LeaseObjects>> Candidate<E, P> {
         true
     }
 
-    /// Writes over the version that was last seen.
+    /// Updates the lease, provided that it has not changed since it was last seen.
     async fn write(&self, purpose: Purpose, record: LeaseRecord, until: Mono) -> bool {
         let replaces = self.observed.get().map(|(object, _)| object.version);
         let update = LeaseUpdate { name: self.name.clone(), replaces, record };

@@ -14,13 +14,13 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let always = [property_name::OWNERSHIP, property_name::PROGRESS, property_name::WELL_BEHAVED];
     let always = always.into_iter().chain(properties::NAMES);
     let mut claims: Vec<Claim> = always.map(|property| claim(property, vec![])).collect();
-    // A promise lasts for the renew deadline, and others wait for the whole lease.
+    // Grants are exclusive only if the holder's renew deadline, plus clock drift, fits within the lease.
     if settings.renew_deadline + settings.ttl.millionths(settings.drift_allowance) <= settings.ttl {
         claims.push(claim(property_name::EXCLUSIVE_GRANT, vec![rates]));
     }
     let ways = ways_to_stop_in_time(&settings);
-    // A holder that has lost the lease may get it again while it still tries to renew it. Then it gives
-    // back a newer tenure than the one that it knows of.
+    // Replies are truthful only if the holder stops in time. Otherwise a renewal may silently re-acquire a
+    // lost lease, and the release then ends a tenure that the owner does not know about.
     claims.extend(ways.iter().map(|way| claim(property_name::TRUTHFUL, way.assumptions.clone())));
     claims.extend(of_owners(&ways, context.gate));
     cap_write_delay(claims, context.workload)

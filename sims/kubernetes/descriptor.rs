@@ -25,7 +25,8 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     roles: &[("store", "an etcd server"), ("leader", "the leader of etcd at the time of the fault")],
     machines,
     quorum: |_| 1,
-    // `Expired` is missing on purpose: it is the end of the promised time that ends the promise.
+    // `Expired` is omitted on purpose: a takeover before the promised time has passed must count as a double
+    // grant.
     rightful_ends: &[EndReason::Released],
     claims,
     bounds,
@@ -39,9 +40,9 @@ fn machines(settings: &Settings) -> Vec<MachineSpec> {
 
 fn bounds(settings: &Settings) -> Option<Bounds> {
     let settings = KubernetesSettings::of(settings);
-    // Two elections with the longest time-out, because the votes of the first one were split.
+    // Worst case: a split vote forces a second election, and both take the longest time-out.
     let election = ELECTION_TIMEOUT.saturating_mul(4);
-    // A candidate that just missed the change, and whose next request fails.
+    // Worst case for noticing a change: a candidate just misses it, and its next request fails.
     let noticed = settings.poll().1.saturating_mul(3) + settings.command_timeout.saturating_mul(2) + election;
     // Others have to see the lease unchanged for its whole length.
     let run_out = noticed + settings.ttl + settings.ttl.millionths(10_000) + Span::from_secs(1);

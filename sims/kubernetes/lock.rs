@@ -53,7 +53,7 @@ impl<E: Env, P: Members<LeaseObjects>> Lock for KubernetesLock<E, P> {
             let (least, most) = self.settings.poll();
             let next = self.env.mono() + self.env.random_span(least, most);
             if next >= ask.wait_until {
-                // An update without an answer may still take effect. Then the lease runs out.
+                // An unanswered update may still take effect. Nobody renews that lease, so it expires.
                 return Acquired::Refused(Refusal::TimedOut);
             }
             self.env.sleep_until(next).await;

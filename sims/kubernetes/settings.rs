@@ -37,8 +37,8 @@ impl KubernetesSettings {
         (self.renew, self.renew + Span(self.renew.0 / 5 * 6))
     }
 
-    /// Longest time from the last update to the end of the holder's work: its answer may be late, then
-    /// come the pause before the next renewal and the attempts to renew.
+    /// The longest time that a holder keeps working after its last update: a slow reply, the pause before the
+    /// next renewal, and the failed attempts to renew.
     pub fn longest_without_update(&self) -> Span {
         self.command_timeout + self.renew + self.renew_deadline
     }

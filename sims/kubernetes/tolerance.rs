@@ -28,7 +28,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
                 }
             }
             Hazard::Death => {
-                // A candidate may see the last update late, and come late when the lease is over.
+                // Allow two poll intervals: one to see the last update, and one to notice the expiry.
                 let late =
                     poll.saturating_mul(2) + around.round_trip.saturating_mul(8) + Span::from_millis(200);
                 tolerance.limit = ToleratedAmount::UpTo(Quantity::Span(settings.ttl + late));

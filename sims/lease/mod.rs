@@ -1,5 +1,5 @@
-//! Formulas for how much of each hazard a lease tolerates when nothing else goes wrong. They are
-//! the same for every lock whose store ends the lease by its own clock.
+//! Formulas for how much of each hazard a lease tolerates when nothing else goes wrong. They are the same
+//! forevery lock whose store ends the lease by its own clock.
 
 mod renewals;
 
@@ -27,9 +27,9 @@ pub(crate) struct LeaseTiming {
     pub is_told_late: bool,
     /// Longest time from first sending an acquire to its grant. A later answer counts as a failure.
     pub acquire_timeout: Span,
-    /// Time-out of one copy of an acquire.
+    /// Time-out of a single acquire request.
     pub copy_timeout: Span,
-    /// The pause before each further copy of an acquire; empty if it is sent once.
+    /// The pause before each retry of an acquire request; empty if there are no retries.
     pub copy_pauses: Vec<Span>,
     /// Whether an acquire of unknown outcome is undone in the background.
     pub cleans_up: bool,
@@ -92,26 +92,25 @@ impl LeaseTiming {
         all
     }
 
-    /// The amount by which a search may exceed the formula, because the formula assumes the worst
-    /// case.
+    /// How much more of a hazard than its worst-case formula allows may still turn out harmless in a
+    /// simulation.
     fn uncounted(&self, hazard: Hazard) -> Span {
         match hazard {
-            // The notice may happen to come in time, and then no outage does harm.
+            // The owner may happen to learn of the loss in time, and then any outage is harmless.
             Hazard::Unreachable if self.is_told_late => Span::LONGEST,
             // Random pauses may be shorter than the longest ones.
             Hazard::Unreachable => self.renewals.as_ref().map_or(Span::ZERO, |renewals| {
                 renewals.pauses.iter().fold(renewals.interval, |sum, pause| sum + *pause)
             }),
-            // A step of one clock alone takes no majority away.
+            // A clock step on a single node cannot cost the holder its majority.
             Hazard::ClockStep if !self.has_single_clock => Span::LONGEST,
             Hazard::Death => self.retry,
             _ => Span::ZERO,
         }
     }
 
-    /// The longest time in a calm run from the start of the store's lease until the owner has
-    /// renewed it, finished its work or stopped at its deadline. Also returns the terms of this
-    /// time as text for the report.
+    /// The longest time, without faults, from the start of the lease until the owner renews it, finishes or
+    /// stops at its deadline. Also returns the calculation as text for the report.
     fn longest_unrenewed(&self) -> (Span, String) {
         let round_trip = self.round_trip;
         // Before the work is done there are the answer to the acquire, a read and a write.
@@ -131,20 +130,20 @@ impl LeaseTiming {
         all.min_by_key(|(stretch, _)| *stretch).expect("work takes some time")
     }
 
-    /// The largest harmless shift between the end of the lease and the owner's work, whether by a
-    /// pause of the owner or by a step of the clock that ends the lease.
+    /// The longest pause of the owner, or forward step of the server's clock, that does not make the lease
+    /// expire during the work.
     fn shift_tolerance(&self, ttl: Span) -> (ToleratedAmount, String) {
         (span(self.slack(ttl)), format!("ttl {ttl} − {} − 1ms", self.longest_unrenewed().1))
     }
 
-    /// The largest harmless step of a server's clock. A grant lasts until its release, also if the owner has
-    /// stopped at its deadline. So a deadline does not keep the servers from granting the lock twice.
+    /// The largest harmless step of a server's clock. Ignores the owner's deadline, which does not prevent
+    /// the server from granting the lock twice.
     fn step_tolerance(&self, ttl: Span) -> (ToleratedAmount, String) {
         LeaseTiming { validity: None, ..self.clone() }.shift_tolerance(ttl)
     }
 
-    /// The part of the lease that a calm run does not need. One millisecond is subtracted because
-    /// the store counts in whole milliseconds.
+    /// The part of the lease that a fault-free run does not need. One millisecond is subtracted because the
+    /// store counts in whole milliseconds.
     fn slack(&self, ttl: Span) -> Span {
         ttl.saturating_sub(self.longest_unrenewed().0 + Span::from_millis(1))
     }
@@ -168,9 +167,8 @@ impl LeaseTiming {
         Some((before.saturating_sub(round_trip), told))
     }
 
-    /// Times at which a delayed answer to an acquire can arrive, counted from when the acquire was
-    /// first sent. The answer comes with a further copy of the acquire, or with a retransmission,
-    /// whose time-outs double.
+    /// The times at which a delayed reply to an acquire can arrive, measured from the first request. Each is
+    /// the time of a retry or of a TCP retransmission.
     fn answer_times(&self) -> Vec<Span> {
         let next_copy = |sent: &mut Span, pause: &Span| {
             *sent = *sent + self.copy_timeout + *pause;
@@ -184,7 +182,7 @@ impl LeaseTiming {
         tries
     }
 
-    /// Times at which a connection transmits one copy of an acquire, until that copy times out.
+    /// The times at which a connection transmits and retransmits one acquire request, until it times out.
     fn transmission_times(&self) -> impl Iterator<Item = Span> {
         let fails_in = self.copy_timeout;
         transmissions(self.retransmit).take_while(move |after| *after < fails_in)
@@ -233,7 +231,7 @@ impl LeaseTiming {
         Tolerance { hazard, limit: span(limit), arithmetic, uncounted: self.uncounted(Hazard::Unreachable) }
     }
 
-    /// The time after a renewal that failed at first, within which the store has to get another one.
+    /// The time left for retries after the first failed renewal, before the lease expires.
     fn renewal_window(&self, renewals: &Renewals, ttl: Span) -> Span {
         ttl.saturating_sub(renewals.interval + self.round_trip.saturating_mul(self.renewal_round_trips))
     }

@@ -7,13 +7,13 @@ use fencepost_model::Span;
 #[derive(Clone)]
 pub(crate) struct Renewals {
     pub interval: Span,
-    /// Reaction to a renewal of which all copies have failed.
+    /// What the client does when a renewal and all its retries have failed.
     pub failed: FailedRenewal,
-    /// Time-out of one copy of a renewal.
+    /// Time-out of a single renewal request.
     pub copy_timeout: Span,
-    /// The pause before each further copy of a renewal; empty if it is sent once.
+    /// The pause before each retry of a renewal; empty if there are no retries.
     pub pauses: Vec<Span>,
-    /// Whether the client sends another copy after a failure to connect.
+    /// Whether the client retries after a failure to connect.
     pub retries_refused: bool,
     /// The first retransmission time-out of a connection; it doubles with every try.
     pub retransmit: Span,
@@ -56,7 +56,7 @@ impl Renewals {
             FailedRenewal::Stop => 0,
             _ => (window.0 / beat.0).saturating_sub(1),
         };
-        // The very first copy does not count.
+        // Subtract the first request, which is not a retry.
         let further = (whole * (self.pauses.len() as u64 + 1)).saturating_sub(1);
         let mut tries = Attempts { last: Span::ZERO, retries: further };
         let mut begins = beat.saturating_mul(whole);
@@ -80,7 +80,7 @@ impl Renewals {
         tries
     }
 
-    /// Time from the first copy of a failed renewal to the first copy of the next one.
+    /// Time from the start of a failed renewal to the start of the next one.
     fn cycle(&self, outage: Outage) -> Span {
         let copies = self.fails_in(outage).saturating_mul(self.pauses.len() as u64 + 1);
         let rest = match self.failed {
@@ -98,9 +98,8 @@ impl Renewals {
         }
     }
 
-    /// Time of the last attempt while connections are refused, if pauses take up to twice as long
-    /// as configured: clients draw them at random and need time to reconnect. The copies may then
-    /// last so long that the next renewal comes too late.
+    /// Time of the last attempt while connections are refused. Assumes that jitter and reconnecting may
+    /// double each pause, so that the retries may delay the next renewal beyond the lease.
     pub fn last_refused(&self, window: Span) -> Span {
         let slower = |parts: u64| {
             let pauses = self.pauses.iter().map(|pause| Span(pause.0 / 4 * parts)).collect();
@@ -110,8 +109,8 @@ impl Renewals {
         drawn.min(self.tries(window, Outage::Refused).last)
     }
 
-    /// Time of the last transmission within `window` of a copy that was sent at `sent`. A silent
-    /// connection retransmits by itself until the command times out.
+    /// Time of the last transmission, within `window`, of a request sent at `sent`. If packets are dropped
+    /// silently, TCP retransmits until the command times out.
     fn last_transmission(&self, sent: Span, window: Span, outage: Outage) -> Span {
         if outage != Outage::Silent {
             return sent;
@@ -151,14 +150,14 @@ mod tests {
         renewals.tries(Span::from_secs(20), outage).last.0 / 1_000_000
     }
 
-    /// Redisson sends five copies of 3 s with pauses of 1 s. The last one begins after 16 s, and
-    /// its connection retransmits 1.4 s later.
+    /// Redisson makes five attempts of 3 s with pauses of 1 s. The last one begins after 16 s, and its
+    /// connection retransmits 1.4 s later.
     #[test]
     fn copies_and_their_retransmissions_count() {
         let next = renewals(FailedRenewal::Next, 3_000, &[1_000; 4]);
         assert_eq!(last(&next, Outage::Silent), 17_400);
-        // If connections are refused, all copies have failed after 4 s, and the next renewal begins
-        // 10 s later.
+        // If connections are refused, all attempts have failed after 4 s, and the next renewal begins 10 s
+        // later.
         assert_eq!(last(&next, Outage::Refused), 18_000);
         assert_eq!(next.tries(Span::from_secs(20), Outage::Refused).retries, 9);
     }

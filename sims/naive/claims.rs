@@ -1,5 +1,5 @@
-//! The properties that the lock claims, and under which assumptions. They are few, and with
-//! `read-back` only that its code behaves.
+//! The properties that the lock claims, and under which assumptions. With `read-back`, it claims only
+//! `well-behaved`.
 
 use super::{NaiveSettings, VoteMethod};
 use crate::stores::kv::Persistence;
@@ -19,8 +19,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         claim(property_name::WELL_BEHAVED, vec![vec![]]),
     ];
     if settings.undo && !settings.fresh_name {
-        // All attempts have the same name, so the clean-up of one may remove votes that the next
-        // one has won.
+        // Claim nothing more: all attempts write the same value, so one attempt's clean-up may delete the
+        // next one's keys.
         return claims;
     }
     // An owner that gives up a write releases the lock, so the write has to arrive before that.
@@ -43,7 +43,7 @@ const fn at_most(span: Span) -> Bound {
     Bound { assumption: Assumption::BoundedDelay, limit: Quantity::Span(span) }
 }
 
-/// Assumptions under which nodes vote once: a node that forgets a name votes again.
+/// Assumptions under which no node votes for two clients at once, as it would after losing its key.
 fn kept(settings: &NaiveSettings) -> Alternative {
     match settings.persistence {
         Persistence::AofAlways => vec![],

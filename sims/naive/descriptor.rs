@@ -15,7 +15,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     quorum: |settings| NaiveSettings::of(settings).majority(),
     rightful_ends: &[EndReason::Released],
     claims,
-    // There is no bound: votes can be split for ever, and the name of a dead holder stays.
+    // Progress has no time limit: votes can stay split forever, and a dead holder's keys never expire.
     bounds: |_| None,
     ..Descriptor::EMPTY
 };

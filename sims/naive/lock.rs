@@ -9,7 +9,7 @@ use fencepost_model::{Refusal, Slot, Span, StoreValue};
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// The lock on a majority of names.
+/// A lock that a client holds while a majority of the nodes store its name.
 ///
 /// This is the lock that follows from one rule alone: two majorities have a node in common. A
 /// client puts its name on the nodes. If more than half of them have it, the client has the
@@ -37,14 +37,14 @@ impl<E: Env, P: KeyValue> NaiveLock<E, P> {
         NaiveLock { env, nodes: nodes.into(), settings: Rc::new(settings) }
     }
 
-    /// Sets the name on every node that has none. Returns an error unless a majority then has it.
+    /// Writes the client's name to every node that stores none. Fails unless a majority then stores it.
     async fn set_where_absent(&self, name: &Name) -> Result<(), Refusal> {
         let answers = self.ask_all(Purpose::Acquire, name.set_if_absent()).await;
         if answers.count(Answer::Ok) >= self.settings.majority() { Ok(()) } else { Err(too_few(&answers)) }
     }
 
-    /// Checks whether anybody has a majority. If not, writes the own name everywhere and reads it
-    /// back. Other clients can act between these steps, which is the flaw of this method.
+    /// Checks whether any client has a majority. If not, writes this client's name to all nodes and reads it
+    /// back. The flaw is that other clients can act between these steps.
     async fn write_and_read_back(&self, name: &Name) -> Result<(), Refusal> {
         let majority = self.settings.majority();
         let before = self.ask_all(Purpose::Acquire, name.read()).await;
@@ -66,7 +66,7 @@ impl<E: Env, P: KeyValue> NaiveLock<E, P> {
         }
     }
 
-    /// Draws a random pause between two attempts, so that contenders do not stay in step.
+    /// Draws a random pause between two attempts, so that contenders do not retry in lockstep.
     fn pause(&self) -> Span {
         self.env.random_span(self.settings.retry_min, self.settings.retry_max)
     }

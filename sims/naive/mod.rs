@@ -1,5 +1,5 @@
-//! The majority lock as people write it first: a name on more than half of several key-value
-//! stores, without clocks and without ballots. It shows that a majority alone is not enough.
+//! The naive majority lock: a client writes its name to more than half of several key-value stores, without
+//! clocks or ballots. It shows that a majority alone is not enough.
 
 mod claims;
 mod descriptor;

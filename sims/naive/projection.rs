@@ -1,4 +1,4 @@
-//! Derives tenures from the names that nodes have.
+//! Derives tenures from the client names that the nodes store.
 
 use fencepost_model::{
     Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, Slot, Span, StoreEvent, StoreValue,
@@ -7,11 +7,11 @@ use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// Number of past names that are remembered for each lock, with the acquires that wrote them. A
-/// node's log may bring one back.
+/// How many past values of each lock's key to remember, with the acquires that wrote them. A restart may
+/// restore one from the log.
 const REMEMBERED: usize = 64;
 
-/// Reads a name on a node as the node's promise to the acquire that wrote it, until the name is
+/// Treats a client name stored on a node as that node's grant to the acquire that wrote it, until the name is
 /// removed.
 pub(super) struct NaiveProjection {
     locks: Vec<Watched>,
@@ -22,17 +22,18 @@ struct Watched {
     key: Arc<str>,
     present: Vec<Present>,
     makers: VecDeque<(StoreValue, OpTag)>,
-    /// Number of times that a name was written which no other node had.
+    /// The counter for `Present::state`. It grows whenever a value is written that no other node stores.
     states: u64,
 }
 
-/// The name that a node has, and the acquire that wrote it.
+/// The client name that a node stores, and the acquire that wrote it.
 #[derive(Clone, Copy)]
 struct Present {
     node: NodeId,
     maker: OpTag,
     value: StoreValue,
-    /// The same number for all nodes that have the name, until none of them has it any more.
+    /// Groups the nodes that store the same value. A value that disappears from all nodes gets a new number
+    /// if it is written again.
     state: u64,
 }
 
@@ -80,7 +81,8 @@ impl Watched {
                 if before.is_some_and(|before| before.value == value) {
                     return;
                 }
-                // A name that was written without a command came back from the log.
+                // If no command wrote the value, a restart restored it from the log. Look up its original
+                // writer.
                 let Some(maker) = by.or_else(|| self.maker_of(value)) else { return };
                 self.present.retain(|at| at.node != node);
                 if let Some(Present { maker, .. }) = before {

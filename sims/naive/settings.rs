@@ -46,14 +46,14 @@ settings! {
 impl NaiveSettings {
     fn consistent(self) -> NaiveSettings {
         NaiveSettings {
-            // Votes that are kept must have the name of the next attempt.
+            // Without `undo`, the next attempt must write the same value to reuse the votes already won.
             fresh_name: self.undo && self.fresh_name,
             retry_max: self.retry_max.max(self.retry_min),
             ..self
         }
     }
 
-    /// Number of nodes that are a majority of all nodes, reachable or not.
+    /// The quorum size: a majority of all configured nodes, reachable or not.
     pub fn majority(&self) -> usize {
         self.nodes / 2 + 1
     }

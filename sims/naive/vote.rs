@@ -7,7 +7,7 @@ use fencepost_lock::{Env, Reply, join_all};
 use fencepost_model::StoreValue;
 use std::sync::Arc;
 
-/// A client's name under the key of a lock.
+/// A lock's key, and the value that identifies a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Name {
     pub key: Arc<str>,
@@ -15,7 +15,7 @@ pub(super) struct Name {
 }
 
 impl Name {
-    /// Sets the name if there is none. If this name is there already, it counts as set.
+    /// Writes the client's name if the key is absent. Also succeeds if the key already has this name.
     pub fn set_if_absent(&self) -> Command {
         let (key, value) = (self.key.clone(), self.value);
         Command::Eval(Script::SetIfAbsentOrEqual { key, value, lives: None, counter: None })
@@ -29,7 +29,7 @@ impl Name {
         Command::Get { key: self.key.clone() }
     }
 
-    /// Removes the name if it is this one.
+    /// Deletes the key if it still has this client's name.
     pub fn remove(&self) -> Command {
         Command::Eval(Script::DeleteIfEqual { key: self.key.clone(), value: self.value })
     }
@@ -54,7 +54,7 @@ impl Answers {
         self.0.iter().all(|reply| *reply == Reply::Refused)
     }
 
-    /// The name that at least `majority` nodes have, if there is one.
+    /// The client name that at least `majority` nodes store, if any.
     pub fn elected(&self, majority: usize) -> Option<StoreValue> {
         let values = self.0.iter().filter_map(|reply| match reply {
             Reply::Done(Answer::Value(value)) => Some(*value),
@@ -100,8 +100,8 @@ impl<E: Env, P: KeyValue> NaiveLock<E, P> {
     }
 }
 
-/// Votes that nodes may keep although nobody will use them. Dropping this takes them back in a task
-/// of its own, unless they are [settled](Votes::settled) or the settings say that votes are kept.
+/// Deletes an abandoned attempt's keys in the background when dropped, unless [settled](Votes::settled) was
+/// called or the setting `undo` is off.
 pub(super) struct Votes<E: Env, P: KeyValue> {
     lock: NaiveLock<E, P>,
     name: Name,

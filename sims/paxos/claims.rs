@@ -59,21 +59,22 @@ fn belief_kept(settings: &PaxosSettings) -> Alternative {
     [promise_kept(settings), stops].concat()
 }
 
-/// Writes that an owner sends while it believes must arrive before the lease is over.
+/// Assumptions under which an owner's last writes arrive before its lease expires.
 fn writes_in_time(settings: &PaxosSettings) -> Alternative {
     [belief_kept(settings), vec![at_most(Assumption::BoundedDelay, settings.reserve)]].concat()
 }
 
 fn effect_kept(settings: &PaxosSettings, gate: Gate) -> Vec<Alternative> {
     let mut alternatives = vec![writes_in_time(settings)];
-    // The strict gate does not count reads, so an old write may follow a newer read.
+    // `TokenStrict` is not enough: it ignores reads, so a stale write may follow a newer owner's read.
     if gate.needs_tokens() && gate != Gate::TokenStrict {
         alternatives.insert(0, remembered(settings));
     }
     alternatives
 }
 
-/// A write that is applied twice counts as two updates, unless the gate recognises the second one.
+/// Assumptions under which no update is lost. A duplicated write counts as two updates, unless the gate
+/// detects it.
 fn updates_kept(settings: &PaxosSettings, gate: Gate) -> Vec<Alternative> {
     let once = never(Assumption::NoLossOrDuplicate);
     match gate {

@@ -1,4 +1,4 @@
-//! Gives up claims in the background after the call that made them has ended.
+//! Withdraws an acquire's proposals in the background after the call has ended.
 
 use super::PaxosLock;
 use super::proposal::ProposalHistory;
@@ -7,9 +7,8 @@ use fencepost_lock::Env;
 use std::cell::Cell;
 use std::rc::Rc;
 
-/// A claim that nodes may keep although nobody will use it. Dropping this gives the claim up in a
-/// task of its own, unless it is [settled](CleanUp::settled). That covers unknown outcomes, and
-/// callers that drop the call at any await.
+/// Withdraws an acquire's proposals in the background when dropped, unless [settled](CleanUp::settled) was
+/// called. This covers unknown outcomes and cancelled calls.
 pub(super) struct CleanUp<E: Env, P: Registers> {
     lock: PaxosLock<E, P>,
     claim: Rc<ProposalHistory>,
@@ -21,7 +20,7 @@ impl<E: Env, P: Registers> CleanUp<E, P> {
         CleanUp { lock: lock.clone(), claim: claim.clone(), settled: false }
     }
 
-    /// Drops this without giving the claim up, because the outcome is known.
+    /// Cancels the clean-up, because the outcome is known.
     pub fn settled(mut self) {
         self.settled = true;
     }
@@ -36,8 +35,8 @@ impl<E: Env, P: Registers> Drop for CleanUp<E, P> {
     }
 }
 
-/// Repeats the attempt until it succeeds. Its larger ballot makes nodes reject a proposal of ours
-/// that is still under way.
+/// Retries withdrawing the proposals until it succeeds. The higher ballot makes nodes reject any of them that
+/// are still in flight.
 async fn give_up_at_last<E: Env, P: Registers>(lock: PaxosLock<E, P>, claim: Rc<ProposalHistory>) {
     for failures in 1.. {
         let outdated = Rc::new(Cell::new(false));

@@ -11,10 +11,10 @@ use fencepost_lock::{Env, Reply, Status};
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// The defect `adopts-nothing`.
+/// Implements the defect `adopts-nothing`.
 impl<E: Env, P: Registers> PaxosLock<E, P> {
-    /// Reads the register first and decides by that. It ignores what the promises say about the
-    /// register, which may have changed by then.
+    /// Decides from an earlier read of the register, which may be stale, and ignores the values in the
+    /// prepare replies.
     pub(super) async fn try_without_adopting(
         &self,
         claim: &Rc<ProposalHistory>,
@@ -33,7 +33,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
     }
 }
 
-/// The defect `ownership-read-one-node`.
+/// Implements the defect `ownership-read-one-node`.
 impl<E: Env, P: Registers> PaxosLock<E, P> {
     /// Asks only the first node. If that node knows of no holder or does not answer, the lock
     /// counts as free.

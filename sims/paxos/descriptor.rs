@@ -16,8 +16,8 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     roles: &[("node", "one of the servers")],
     machines,
     quorum: |settings| PaxosSettings::of(settings).majority(),
-    // `Expired` is missing on purpose: a contender's judgement that a lease is over ends no
-    // promise. The end of the promised time does.
+    // `Expired` is omitted on purpose: a grant lasts for its promised time, even if a contender considers it
+    // expired earlier.
     rightful_ends: &[EndReason::Released, EndReason::ReleasedElsewhere],
     claims,
     bounds,
@@ -53,9 +53,9 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
     let lease = settings.lease_expiry_wait();
     Some(Bounds {
         hand_over,
-        // The lease on a slow clock, from when a contender first sees it, and then a proposal.
+        // A contender waits out the lease on a slow clock, and then makes its proposal.
         dead_holder: lease + lease.millionths(10_000) + Span::from_secs(1) + hand_over,
-        // A release that has to be repeated a few times.
+        // Allows for a few retries of the release.
         orphan: pause.saturating_mul(2) + round.saturating_mul(6),
     })
 }

@@ -13,7 +13,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// The lock in a register that a majority of nodes keeps.
+/// A lock stored in a register that is replicated with Paxos.
 ///
 /// Source of the two phases: CASPaxos (D. Rystsov, 2018, arXiv 1802.07000). Each change of
 /// the register is a proposal of its own, and clients are the proposers. The version's number
@@ -69,14 +69,14 @@ pub(super) enum ReadResult {
     Silent,
 }
 
-/// The reason for a refusal after seeing somebody else's version. It is only `Held` if a majority
-/// shows that version.
+/// The refusal to report after seeing another holder: `Held` only if a majority of nodes confirmed that
+/// holder.
 const fn held(certain: bool) -> Refusal {
     if certain { Refusal::Held } else { Refusal::TimedOut }
 }
 
 impl PaxosProof {
-    /// Whether this content of a register belongs to the tenure.
+    /// Whether this register value was written by this tenure.
     pub(super) fn is_of(&self, content: Option<StoreValue>) -> bool {
         content == Some(self.content)
     }
@@ -106,8 +106,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         };
         let newest = promised.seen.version();
         if newest.content.is_some() && !claim.is_mine(newest.content) {
-            // The nodes that have promised accept nothing older any more, so this version counts as
-            // in sight.
+            // A majority now rejects older ballots, so it is safe to start timing this version's lease.
             let now = self.env.mono();
             let verdict = self.sights.borrow_mut().settled(&claim.key, newest, now, &self.settings);
             if verdict != LeaseJudgement::Over {
@@ -168,14 +167,14 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         (if verdict == LeaseJudgement::Wait { ReadResult::Held { certain } } else { ReadResult::Try }, newest)
     }
 
-    /// Draws a random pause, so that contenders do not stay in step. The more proposals have failed
-    /// in a row, the longer it may be.
+    /// Draws a random pause, so that contenders do not retry in lockstep. The more proposals have failed in a
+    /// row, the longer it may be.
     pub(super) fn pause(&self, failures: u32) -> Span {
         self.env.random_span(self.settings.retry_min, self.settings.longest_pause(failures))
     }
 
-    /// Pauses and reads the register until an attempt is worthwhile. Returns an error if the
-    /// caller's time would be up first. Updates the reason for a refusal on the way.
+    /// Polls the register until the lock may be free, and keeps the reason for a refusal up to date. Returns
+    /// an error if the caller's deadline would pass first.
     async fn wait(
         &self,
         claim: &ProposalHistory,
@@ -203,8 +202,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         let Promised { ballot, seen } = self.prepare(Purpose::Extend, key, |_| true).await?;
         let newest = seen.version();
         if !proof.is_of(newest.content) {
-            // Our old version must not come back, so a majority has to accept the one that followed
-            // it.
+            // The lock is lost. Propose the newer version again, so that our old one cannot reappear.
             self.propose(Purpose::Extend, key, ballot, newest, RetryMode::Once).await?;
             return Ok(Extended::NotHeld);
         }

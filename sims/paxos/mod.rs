@@ -28,11 +28,11 @@ use projection::PaxosProjection;
 use settings::Durability;
 use std::rc::Rc;
 
-/// Makes a system from your own lock on simulated nodes with registers. `make` builds the lock's
-/// code for one client process, written against [`Registers`](crate::stores::register::Registers).
+/// Sets up your own lock to run on simulated nodes with registers. `make` builds the lock's code for one
+/// client process, written against [`Registers`](crate::stores::register::Registers).
 ///
-/// Your lock has the settings of the lock that ships and is held to its claims, unless you state
-/// others with [`SimSystem::with_descriptor`].
+/// Your lock has the settings of the built-in lock and is held to its claims, unless you state others with
+/// [`SimSystem::with_descriptor`].
 pub fn system<L, F>(make: F) -> Paxos<F>
 where
     L: Lock,
@@ -44,7 +44,7 @@ where
     }
 }
 
-/// The lock that ships, with its defects.
+/// The built-in lock, whose defects scenarios can switch on.
 pub fn shipped() -> impl SimSystem {
     Paxos { make: PaxosLock::new, sheet: DESCRIPTOR }
 }

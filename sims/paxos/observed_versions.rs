@@ -13,7 +13,7 @@ use fencepost_model::{Mono, StoreValue};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Number of versions that are remembered for each register, the newest ones.
+/// How many recent versions to remember for each register.
 const REMEMBERED: usize = 8;
 
 /// The versions of other holders that a client has seen.
@@ -25,26 +25,27 @@ pub(super) struct ObservedVersions {
 #[derive(Clone, Copy)]
 struct ObservedVersion {
     version: Version,
-    /// When the version came in sight; `None` if it is not.
+    /// When this client started timing the version's lease; `None` until a majority has confirmed the
+    /// version.
     since: Option<Mono>,
-    /// Number of times that the version was seen on too few nodes.
+    /// How often the version was seen on only a minority of nodes.
     glimpses: u32,
 }
 
-/// The judgement on somebody else's version.
+/// Whether another holder's lease has expired.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum LeaseJudgement {
-    /// Its lease may still last.
+    /// The lease may still be valid.
     Wait,
-    /// Its lease is over.
+    /// The lease has expired.
     Over,
-    /// Too few nodes show the version, time and again. Only promises from a majority can settle
-    /// whether it is in sight.
+    /// The version was repeatedly seen on only a minority of nodes. A prepare phase is needed before its
+    /// lease can be timed.
     Unsettled,
 }
 
 impl ObservedVersions {
-    /// Records that a version is in sight, and judges its lease.
+    /// Records that a majority has confirmed a version, and returns whether its lease has expired.
     pub fn settled(
         &mut self,
         key: &Arc<str>,
@@ -57,7 +58,7 @@ impl ObservedVersions {
         if now >= since + lease.lease_expiry_wait() { LeaseJudgement::Over } else { LeaseJudgement::Wait }
     }
 
-    /// Records that a version was seen on too few nodes, and judges its lease.
+    /// Records that only a minority of nodes reported a version, and returns whether its lease has expired.
     pub fn glimpsed(
         &mut self,
         key: &Arc<str>,
@@ -134,7 +135,7 @@ mod tests {
         assert_eq!(sights.glimpsed(&key, version(1), at(8_000), &lease), LeaseJudgement::Over);
     }
 
-    /// With the defect, a holder that renews looks like one that has stopped.
+    /// With the defect `renewal-not-noticed`, a contender considers a renewed lease expired.
     #[test]
     fn a_contender_that_looks_at_the_holder_does_not_notice_renewals() {
         let (mut sights, key) = (ObservedVersions::default(), Arc::from("orders"));

@@ -8,12 +8,11 @@ use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// Number of past contents of a register that are remembered, with the acquires that made them.
+/// How many past values of a register to remember, with the acquires that wrote them.
 const REMEMBERED: usize = 256;
 
-/// Reads promises from accepted versions. A node that accepts a content from the acquire that made
-/// it, or from its extension, promises a full lease on the node's own clock. A version that
-/// somebody else has proposed again is only a copy, by which the node promises nothing.
+/// Derives grants from accepted versions. A node that accepts a value from its original proposer grants a
+/// full lease on its own clock. A value that another client proposes again adds no lease time.
 pub(super) struct PaxosProjection {
     locks: Vec<Watched>,
 }
@@ -43,17 +42,16 @@ struct Held {
     number: u64,
 }
 
-/// A content of a register, and the acquire that made it.
+/// A register value, and the acquire that first proposed it.
 struct KnownContent {
     content: StoreValue,
     maker: OpTag,
-    /// The number of its newest accepted version, and the nodes that accepted it.
+    /// The newest accepted version number with this value, and the nodes that accepted it.
     number: u64,
     accepted_by: Vec<NodeId>,
-    /// The number of its newest version that a majority accepted; `None` if it was promised to
-    /// nobody.
+    /// The newest version number with this value that a majority accepted; `None` if no majority ever did.
     chosen: Option<u64>,
-    /// The number of the version by which it was released; `None` if it was not released.
+    /// The number of the version that released the lock; `None` if it was not released.
     released_by: Option<u64>,
 }
 
@@ -145,7 +143,7 @@ impl Watched {
         }
     }
 
-    /// Handles a node's report that it accepted a version with a content.
+    /// Handles a node's report that it accepted a non-empty version.
     fn accepted(
         &mut self,
         node: NodeId,
@@ -186,8 +184,8 @@ impl Watched {
         self.made.iter().rev().find(|made| made.content == content).map(|made| made.maker)
     }
 
-    /// Whether a majority has accepted this version from its maker. Contenders count the lease from
-    /// when they saw that, so a later vote adds no time to it.
+    /// Whether a majority has accepted this version from its original proposer. Contenders time the lease
+    /// from then, so later votes do not extend it.
     fn is_chosen(&self, number: u64, content: StoreValue) -> bool {
         self.made.iter().any(|made| made.content == content && made.chosen == Some(number))
     }
@@ -219,22 +217,22 @@ impl Watched {
         }
     }
 
-    /// Handles a node's report that it accepted an empty version. If the acquire that made a
-    /// content has proposed it, or its guard, that is a release. From anybody else it is a copy.
+    /// Handles a node's report that it accepted an empty version. This is a release only if the holder itself
+    /// proposed it.
     fn released(&mut self, number: u64, by: Option<OpTag>) {
         let theirs = self.made.iter_mut().filter(|made| Some(made.maker) == by);
         theirs.for_each(|made| made.released_by = made.released_by.or(Some(number)));
     }
 
-    /// Returns the end of the promise for a version that the node has replaced by version `number`.
+    /// Returns the event that ends a node's grant, after the node replaced `held` with version `number`.
     fn gone(&self, node: NodeId, held: Held, number: u64, by: Option<OpTag>) -> TenureChange {
         let made = self.made.iter().rev().find(|made| made.content == held.content);
         let reason = match made {
             _ if by == Some(held.maker) => EndReason::Released,
             Some(made) if made.chosen.is_none() => EndReason::NeverPromised,
             Some(made) if made.released_by.is_some_and(|by| by <= number) => EndReason::ReleasedElsewhere,
-            // The proposer of a newer version than this node or a majority has had judged the lease
-            // to be over. If it missed a renewal, it wins no majority.
+            // The new version is newer than this node's or the majority's, so its proposer considered the
+            // lease expired. If it missed a renewal, it will not win a majority.
             Some(made) if made.chosen < Some(number) || held.number < number => EndReason::Expired,
             Some(_) => EndReason::Overwritten,
             None => EndReason::NeverPromised,

@@ -10,13 +10,12 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// The contents that one acquire has proposed. Its extensions and its release use the same claim.
+/// The register values that one acquire has proposed. Its extensions and its release share this history.
 pub(super) struct ProposalHistory {
     pub key: Arc<str>,
-    /// The contents of its proposals. A new one is drawn whenever somebody else's version came
-    /// between.
+    /// The proposed values. A new random one is used whenever another client has written in between.
     contents: RefCell<Vec<StoreValue>>,
-    /// The largest version number that it has proposed.
+    /// The highest version number proposed so far.
     number: Cell<u64>,
 }
 
@@ -25,13 +24,13 @@ impl ProposalHistory {
         Rc::new(ProposalHistory { key, contents: RefCell::new(Vec::new()), number: Cell::new(0) })
     }
 
-    /// Whether the claim has proposed this content.
+    /// Whether this acquire has proposed the value.
     pub fn is_mine(&self, content: Option<StoreValue>) -> bool {
         content.is_some_and(|content| self.contents.borrow().contains(&content))
     }
 
-    /// Returns the version that follows `version`. No two versions of a claim have the same number:
-    /// a contender that has seen one of them for a whole lease may not have seen the other.
+    /// Returns the version that follows `version`. An acquire never reuses a version number, because
+    /// contenders would mistake the new version for one whose lease has expired.
     pub fn next_version(&self, version: Version, content: Option<StoreValue>) -> Version {
         self.number.set(version.number.max(self.number.get()) + 1);
         Version { number: self.number.get(), content }
@@ -44,12 +43,12 @@ pub(super) struct Promised {
     pub seen: Seen,
 }
 
-/// The result of giving up a claim.
+/// The result of withdrawing an acquire's proposals.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum GiveUpResult {
-    /// A majority had the claim's version. The register is empty now.
+    /// A majority stored this acquire's value. The register is now empty.
     Released,
-    /// No majority had the claim's version.
+    /// No majority stored this acquire's value.
     NotHeld,
 }
 
@@ -59,7 +58,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         self.largest_number.set(self.largest_number.get().max(ballot.number));
     }
 
-    /// Draws a content that nobody else has, and adds it to the claim.
+    /// Draws a unique register value, and records it in `claim`.
     pub(super) fn fresh_content(&self, claim: &ProposalHistory) -> StoreValue {
         let content = StoreValue::Opaque(self.env.random());
         claim.contents.borrow_mut().push(content);
@@ -94,10 +93,9 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         self.send_accept(purpose, request, persistence).await
     }
 
-    /// Gives up a claim. If the newest version is its own or empty, an empty one follows. If it is
-    /// somebody else's, that version is proposed again, so that a majority has it and no node keeps
-    /// ours. The requests go on in the background until each node has answered or `outdated` is
-    /// set.
+    /// Withdraws an acquire's proposals by writing an empty version. If the newest version is another
+    /// client's, proposes that one again instead, so that no node keeps ours. Retries in the background until
+    /// each node has answered or `outdated` is set.
     pub(super) async fn give_up(
         &self,
         claim: &ProposalHistory,

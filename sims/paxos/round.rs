@@ -1,4 +1,4 @@
-//! A round of requests: every node is asked the same, and answers from a majority are enough.
+//! A round: the same request goes to every node, and replies from a majority are enough.
 
 use super::PaxosLock;
 use crate::stores::Purpose;
@@ -8,7 +8,7 @@ use fencepost_model::StoreValue;
 use std::cell::Cell;
 use std::rc::Rc;
 
-/// The reason for which a round failed.
+/// Why a request to all nodes did not win a majority.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Failure {
     /// Somebody else's ballot was larger.
@@ -54,12 +54,12 @@ impl Seen {
     }
 }
 
-/// Whether the requests of a round are sent again.
+/// Whether unanswered requests are retried.
 #[derive(Clone)]
 pub(super) enum RetryMode {
     /// Each node is asked once.
     Once,
-    /// Each node is asked until it has answered, or until the flag says that the round is outdated.
+    /// Each node is asked until it answers or the flag is set.
     UntilAnswered(Rc<Cell<bool>>),
 }
 

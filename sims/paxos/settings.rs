@@ -49,7 +49,7 @@ impl PaxosSettings {
         PaxosSettings { retry_max: self.retry_max.max(self.retry_min), ..self }
     }
 
-    /// Number of nodes that are a majority of all nodes, reachable or not.
+    /// The quorum size: a majority of all configured nodes, reachable or not.
     pub fn majority(&self) -> usize {
         self.nodes / 2 + 1
     }

@@ -128,7 +128,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ));
     }
     let ttl = negotiated(options);
-    // The client waits for its read time-out, and has sent the ping some time after the last answer.
+    // The read time-out runs from the last reply, so subtract the time until the next ping is sent.
     let silent_for = Span(ttl.0 / 3 * 2).saturating_sub(crate::zookeeper::ping_interval(ttl));
     let settings = vec![
         ("ttl", span_value(ttl)),

@@ -1,5 +1,4 @@
-//! Options for the servers that keep the keys. No library has them, but every deployment decides
-//! them.
+//! Preset options that describe how Redis is deployed, rather than how the client library is configured.
 
 use super::option::{count, misfit, word};
 use fencepost_model::{
@@ -46,7 +45,7 @@ pub(super) const SERVERS: PresetOption = count(
     "1: the lock `redis`, or `redis-failover` where it has replicas; otherwise `redlock` with as many `nodes`",
 );
 
-/// The lines of `redis.conf` that give an option of the deployment its value.
+/// The lines of `redis.conf` that set a deployment option.
 pub(super) fn deployment_code(options: &Settings, option: &str) -> Option<String> {
     let lines = match options.word("persistence") {
         "aof-always" => "appendfsync always",
@@ -71,8 +70,8 @@ pub(super) fn deployed(
     MappedSettings { lock: "redis-failover", settings }
 }
 
-/// Maps the settings to the lock `redlock`. Fails if the servers have replicas, which its model
-/// does not know.
+/// Maps the settings to the lock `redlock`. Fails if the servers have replicas, which that model does not
+/// support.
 pub(super) fn on_independent_servers(
     options: &Settings,
     mut settings: Vec<(&'static str, SettingValue)>,

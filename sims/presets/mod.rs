@@ -45,11 +45,11 @@ pub const ALL: &[Preset] = &[
     database_sessions::PYMYSQLLOCK,
 ];
 
-/// A difference of libraries whose client sends an acquire again.
+/// A `not_modelled` note for libraries that retry an acquire.
 const OWN_KEY: &str = "if the client retries an acquire whose first attempt succeeded, the library waits for its \
                        own key as if it were somebody else's; the model gives up and deletes the key";
 
-/// A difference of all libraries: after an acquire without an answer, the lock here does more.
+/// A `not_modelled` note for all libraries: unlike them, the model cleans up after an unanswered acquire.
 const AFTER_UNKNOWN: &str = "after an acquire without an answer, the library raises an error and the key stays \
                              until it expires; the model deletes it in the background";
 

@@ -5,7 +5,7 @@ use fencepost_model::{
     OptionConflict, PresetOption, SettingKind, SettingSpec, SettingValue, Settings, Span, VERSION,
 };
 
-/// Time-out of a client that has none: longer than any connection lives without an answer.
+/// Stands in for "no time-out": longer than any connection survives without a reply.
 pub(super) const NO_TIMEOUT: Span = Span::from_secs(3600);
 
 pub(super) const fn time(
@@ -30,7 +30,7 @@ pub(super) const fn count(
     PresetOption { spec: SettingSpec { name, kind, default, about }, mapped_to: becomes }
 }
 
-/// An option that is a share of something, in parts per million; at most a half.
+/// An option that is a fraction of at most one half, in parts per million.
 pub(super) const fn factor(
     name: &'static str,
     default: fn() -> SettingValue,
@@ -89,12 +89,12 @@ pub(super) const fn span_value(span: Span) -> SettingValue {
     SettingValue::Span(span)
 }
 
-/// The time of an option; `None` if it is zero.
+/// The value of a duration option; `None` if it is zero.
 pub(super) fn time_if_set(options: &Settings, name: &str) -> Option<Span> {
     Some(options.span(name)).filter(|span| *span > Span::ZERO)
 }
 
-/// A time as code that counts in seconds, such as Python's: `30` or `0.5`.
+/// Formats a duration in seconds for a code snippet: `30` or `0.5`.
 pub(super) fn seconds(span: Span) -> String {
     let millis = span.0.div_ceil(1_000_000);
     match millis % 1_000 {
@@ -103,7 +103,7 @@ pub(super) fn seconds(span: Span) -> String {
     }
 }
 
-/// A time as code that counts in whole milliseconds.
+/// Converts a duration to whole milliseconds for a code snippet.
 pub(super) fn millis(span: Span) -> u64 {
     span.0.div_ceil(1_000_000)
 }

@@ -82,7 +82,7 @@ fn code(options: &Settings, option: &str) -> Option<String> {
     }
 }
 
-/// The line that gives an option of the client its value.
+/// The line of Python that sets an option of the redis-py client.
 pub(super) fn client_code(options: &Settings, option: &str) -> Option<String> {
     match option {
         "socket_timeout" => {
@@ -157,16 +157,16 @@ pub(super) const CAP: PresetOption = time(
     "command-retry-interval = cap / 4",
 );
 
-/// A difference of every lock on this client.
+/// A `not_modelled` note for every lock that uses the redis-py client.
 pub(super) const PAUSES_GROW: &str = "the client's pauses between retries are random, up to a limit that doubles; \
                                       the model takes a quarter of each limit, to be on the safe side. With \
                                       redis-py 8.0.0 and a lease of 12 s, the real client survived an outage of 2.5 \
                                       s but not of 4 s; the model promises 1.3 s";
 
-/// Maps the client's options to settings, for every lock on this client.
+/// Maps the client's options to settings, forevery lock on this client.
 pub(super) fn client(options: &Settings) -> Vec<(&'static str, SettingValue)> {
     let quarter = |span: Span| Span(span.0 / 4);
-    // The library doubles `base` before the first pause already.
+    // The library doubles `base` even for the first pause.
     let first = quarter(options.span("base").saturating_mul(2));
     let connects_again = matches!(options.word(VERSION), "8" | "7.2");
     vec![

@@ -48,7 +48,7 @@ fn every_option_has_a_default_within_its_bounds_and_a_name_of_its_own() {
     }
 }
 
-/// Picks a value within the bounds: an end, the default, or one in between.
+/// Picks a valid value: the minimum, the maximum, the default, or one in between.
 fn drawn(kind: SettingKind, default: SettingValue, place: u64, which: Index) -> SettingValue {
     let within = |min: u64, max: u64| match which.index(4) {
         0 => min,
@@ -93,7 +93,7 @@ fn a_watchdog_renews_after_a_third() {
     assert!(mapped.settings.contains(&("wait", SettingValue::Number(1))));
 }
 
-/// The code has to work as it is pasted, so each time comes in the unit of its library.
+/// Suggested code gives durations in each library's own unit, so that it can be pasted unchanged.
 #[test]
 fn a_change_is_shown_as_code_of_the_library() {
     let fifty = Span::from_secs(50);

@@ -9,9 +9,8 @@ use fencepost_lock::{Env, Reply};
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// A tenure that the lock table may keep or queue although nobody will use it. Dropping this
-/// releases the tenure in a task of its own, unless it is [settled](CleanUp::settled). That covers
-/// unknown outcomes, and callers that drop the call at any await.
+/// Releases the lock or leaves its queue in the background when dropped, unless [settled](CleanUp::settled)
+/// was called. This covers unknown outcomes and cancelled calls.
 pub(super) struct CleanUp<E: Env, P: Members<LockTable>> {
     lock: RaftLock<E, P>,
     name: Arc<str>,
@@ -38,8 +37,8 @@ impl<E: Env, P: Members<LockTable>> Drop for CleanUp<E, P> {
     }
 }
 
-/// Sends releases until the log has answered. The release also makes the acquire void, in case a
-/// copy of that comes later.
+/// Retries the release until it is answered. It also cancels the acquire, in case a delayed request arrives
+/// later.
 async fn remove<E: Env, P: Members<LockTable>>(
     lock: RaftLock<E, P>,
     name: Arc<str>,

@@ -1,10 +1,10 @@
-//! The lock's commands in the log and their answers, and the queries that need no entry.
+//! The lock's commands and their replies, and the queries that bypass the log.
 
 use crate::stores::log::Name;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// A command in the log. A tenure has the name of its acquire.
+/// A command in the log. A tenure is identified by the `Name` of its acquire command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RaftCommand {
     /// Take the lock, or a place in its queue.
@@ -17,13 +17,13 @@ pub enum RaftCommand {
     Extend { lock: Arc<str>, tenure: Name },
     /// Take the lock once more, under the same tenure.
     Enter { lock: Arc<str>, tenure: Name },
-    /// Give back one of several holds.
+    /// Undo one `Enter`.
     Leave { lock: Arc<str>, tenure: Name },
     /// Release the lock, or leave its queue.
     Release {
         lock: Arc<str>,
         tenure: Name,
-        /// Number of holds to give back. A number that is too large gives back all of them.
+        /// How much to decrease the hold count. Any number above the count releases the lock completely.
         holds: u32,
     },
     /// End the lease of a tenure, unless it was extended since.
@@ -43,14 +43,14 @@ pub enum RaftOutcome {
     Granted {
         token: u64,
     },
-    /// Number of holds that the tenure has now.
+    /// The tenure's new hold count.
     Holds(u32),
     Queued,
     /// Another tenure has the lock.
     Held,
     /// The tenure has neither the lock nor a place in its queue, or not any more.
     NotHeld,
-    /// The tenure has given back the lock, a part of its holds, or its place in the queue.
+    /// The tenure has released the lock, decreased its hold count, or left the queue.
     Released,
 }
 
@@ -60,14 +60,14 @@ pub struct HolderQuery {
     pub lock: Arc<str>,
 }
 
-/// Request for an answer as soon as a tenure no longer waits.
+/// A watch that is answered when a waiter gets the lock or loses its place in the queue.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TurnWatch {
     pub lock: Arc<str>,
     pub tenure: Name,
 }
 
-/// The answer to a query or to a request to be told.
+/// The answer to a query or a watch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LockView {
     /// The tenure that holds the lock; `None` if the lock is free.
@@ -76,7 +76,7 @@ pub enum LockView {
     WaitsNoMore,
 }
 
-/// A state that ends after some time, unless it is renewed.
+/// Something that expires unless it is renewed: a lease, or a place in the queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Deadline {
     /// The lease of a tenure.

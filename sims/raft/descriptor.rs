@@ -19,9 +19,8 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     roles: &[("store", "one of the servers"), ("leader", "the leader at the time of the fault")],
     machines,
     quorum: |_| 1,
-    // `Expired` is missing on purpose. The leader proposes that entry when the promised time is
-    // over, and it is the end of that time that ends the promise. If leases are counted in log
-    // entries, their end follows no clock, and nobody was told when it would be.
+    // `Expired` is omitted on purpose: a grant lasts for its promised time, even if the leader expires it
+    // earlier. A lease counted in log entries has no end that the owner could foresee.
     rightful_ends: &[EndReason::Released],
     claims,
     bounds,
@@ -52,17 +51,17 @@ fn machines(settings: &Settings) -> Vec<MachineSpec> {
 
 fn bounds(settings: &Settings) -> Option<Bounds> {
     let settings = RaftSettings::of(settings);
-    // Two elections with the longest time-out, because the votes of the first one were split.
+    // Worst case: a split vote forces a second election, and both take the longest time-out.
     let election = settings.election_timeout.saturating_mul(4);
-    // Every member was asked once without success.
+    // Worst case for finding the leader: one failed request to every member.
     let found = (settings.command_timeout + settings.retry_max).saturating_mul(settings.members);
     let second = Span::from_secs(1);
-    // There is no bound if leases are counted in log entries: nobody knows how soon entries come.
+    // Progress has no time limit if leases are counted in log entries: nobody knows how soon entries come.
     settings.lease_entries().is_none().then(|| Bounds {
         hand_over: election + found + second,
-        // A new leader starts to count the lease again.
+        // A new leader restarts the lease's timer.
         dead_holder: election + settings.server_lease() + settings.ttl.millionths(10_000) + second,
-        // A clean-up that has to be repeated once.
+        // Allows for one retry of the clean-up.
         orphan: election + found.saturating_mul(2) + second,
     })
 }

@@ -16,10 +16,9 @@ use std::sync::Arc;
 
 /// The lock as a state machine on a replicated log.
 ///
-/// Every step is an entry of the log, so all members agree on who holds the lock and who
-/// comes next. The deadline counts from before the owner sent the command that granted or
-/// extended the tenure. The entry is younger than that, and no leader counts the lease from
-/// before its entry.
+/// Every operation is a log entry, so all members agree on who holds the lock and who is next. The owner
+/// times its lease from before it sent the command, and leaders only from the resulting entry. So the owner's
+/// deadline comes first.
 pub struct RaftLock<E, P> {
     pub(super) env: E,
     pub(super) log: LogClient<E, P, LockTable>,
@@ -32,8 +31,8 @@ impl<E: Clone, P: Clone> Clone for RaftLock<E, P> {
     }
 }
 
-/// Hold count of a tenure whose real count is unknown. It is far from both limits, because it may
-/// still be counted up and down.
+/// Placeholder for an unknown hold count. It is mid-range, so that it can still be incremented and
+/// decremented.
 const IN_DOUBT: u32 = u32::MAX / 2;
 
 /// The data that a client needs to extend and release a tenure.
@@ -41,8 +40,7 @@ pub struct RaftProof {
     lock: Arc<str>,
     /// The acquire, whose name is also the name of the tenure.
     tenure: Rc<PendingCommand>,
-    /// Number of times that the lock was taken and not given back; far too large if the number is
-    /// unknown.
+    /// The re-entrant hold count; close to `IN_DOUBT` if the real count is unknown.
     holds: Cell<u32>,
 }
 
@@ -115,8 +113,8 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
         }
     }
 
-    /// Waits in the queue. The turn may have come at any time, so the tenure is extended first, and
-    /// its deadline counts from before that.
+    /// Waits in the queue. The exact time of the grant is unknown, so this then extends the lease to get a
+    /// reliable deadline.
     async fn wait(
         &self,
         ask: &AcquireRequest,
@@ -165,7 +163,7 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
         }
     }
 
-    /// Draws a random pause between two polls, so that contenders do not stay in step.
+    /// Draws a random pause between two polls, so that contenders do not retry in lockstep.
     fn pause(&self) -> Span {
         self.env.random_span(self.settings.retry_min, self.settings.retry_max)
     }

@@ -28,11 +28,11 @@ use fencepost_sim::{ClientContext, Projection, Server, SimEnv, SimSystem};
 use projection::RaftProjection;
 use std::rc::Rc;
 
-/// Makes a system from your own lock on a simulated log. `make` builds the lock's code for one
-/// client process, written against [`Members`](crate::stores::log::Members).
+/// Sets up your own lock to run on a simulated log. `make` builds the lock's code for one client process,
+/// written against [`Members`](crate::stores::log::Members).
 ///
-/// Your lock has the settings of the lock that ships and is held to its claims, unless you state
-/// others with [`SimSystem::with_descriptor`].
+/// Your lock has the settings of the built-in lock and is held to its claims, unless you state others with
+/// [`SimSystem::with_descriptor`].
 pub fn system<L, F>(make: F) -> Raft<F>
 where
     L: Lock,
@@ -47,7 +47,7 @@ where
     }
 }
 
-/// The lock that ships, with its defects.
+/// The built-in lock, whose defects scenarios can switch on.
 pub fn shipped() -> impl SimSystem {
     Raft { make: RaftLock::new, sheet: DESCRIPTOR }
 }

@@ -1,4 +1,4 @@
-//! Derives tenures from what the members did to their rows.
+//! Derives tenures from the changes that the servers make to their lock tables.
 
 use super::table::{place_row, token_row};
 use crate::stores::classify_end;
@@ -9,7 +9,7 @@ use fencepost_model::{
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
 
-/// Reads every lock row that exists as a tenure of the acquire for which it was created.
+/// Treats each held lock in the lock table as a tenure of the acquire that it was granted to.
 pub(super) struct RaftProjection {
     locks: Vec<Watched>,
     reports: FirstReports,

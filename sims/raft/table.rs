@@ -20,7 +20,7 @@ type Locks = BTreeMap<Arc<str>, Lock>;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Lock {
     holder: Option<Holder>,
-    /// First come, first served.
+    /// The waiters, in order of arrival.
     queue: VecDeque<Name>,
 }
 
@@ -34,13 +34,13 @@ struct Holder {
     holds: u32,
 }
 
-/// The key of the row for a lock's fencing token.
+/// The key under which a lock's fencing token is reported in store events.
 pub(super) fn token_row(lock: &str) -> Arc<str> {
     Arc::from(format!("token:{lock}"))
 }
 
-/// The key of the row for the places in a lock's queue. The row is created and removed for each of
-/// them.
+/// The key under which a lock's queue is reported in store events: as created when a waiter joins, and as
+/// removed when one leaves.
 pub(super) fn place_row(lock: &str) -> Arc<str> {
     Arc::from(format!("place:{lock}"))
 }
@@ -64,7 +64,7 @@ impl LockTable {
         let Some(tenure) = entry.name else { return RaftOutcome::NotHeld };
         let state = self.locks.entry(lock.clone()).or_default();
         match &mut state.holder {
-            // This happens only if a copy of a command is carried out again.
+            // This happens only if a retried command is applied twice.
             Some(holder) if holder.tenure == tenure => {
                 holder.holds += u32::from(self.settings.reentrant);
                 RaftOutcome::Granted { token: holder.token }

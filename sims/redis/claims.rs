@@ -25,7 +25,7 @@ pub(crate) struct StoreAssumptions {
     pub settings: RedisSettings,
     /// Assumptions under which the store forgets nothing.
     pub forgets_nothing: Alternative,
-    /// Assumptions under which a key lives as long as promised, besides that no wall clock is set.
+    /// Assumptions under which a key does not expire early, in addition to the absence of wall-clock steps.
     pub expires_on_time: Alternative,
 }
 
@@ -72,7 +72,7 @@ impl StoreAssumptions {
         ways.map(|(way, _)| [self.promise_kept(), way].concat()).collect()
     }
 
-    /// Writes that an owner sends while it believes must arrive before the lease is over.
+    /// Assumptions under which an owner's last writes arrive before its lease expires.
     fn writes_in_time(&self) -> Vec<Alternative> {
         let delayed = |delay| vec![at_most(Assumption::BoundedDelay, delay)];
         if !self.settings.expiry {
@@ -84,15 +84,15 @@ impl StoreAssumptions {
 
     fn effect_kept(&self, gate: Gate) -> Vec<Alternative> {
         let mut alternatives = self.writes_in_time();
-        // The strict gate does not count reads, so an old write may follow a newer read.
+        // `TokenStrict` is not enough: it ignores reads, so a stale write may follow a newer owner's read.
         if self.settings.fencing && gate.needs_tokens() && gate != Gate::TokenStrict {
             alternatives.insert(0, self.forgets_nothing.clone());
         }
         alternatives
     }
 
-    /// A write that is applied twice counts as two updates, unless the gate recognises the second
-    /// one.
+    /// Assumptions under which no update is lost. A duplicated write counts as two updates, unless the gate
+    /// detects it.
     fn updates_kept(&self, gate: Gate) -> Vec<Alternative> {
         let once = never(Assumption::NoLossOrDuplicate);
         let mut alternatives = self.writes_in_time();
@@ -129,17 +129,17 @@ pub(crate) fn durable(settings: &RedisSettings) -> Alternative {
     }
 }
 
-/// Assumptions under which the lock of a dead holder becomes free. A key outlives its lease if the
-/// server's clock is set back or if the log brings the key back. So does a key that a delayed
-/// acquire sets after its clean-up has ended.
+/// Assumptions under which the lock of a dead holder becomes free. A key outlives its lease if the server's
+/// clock is set back or if a restart restores it from the log. So does a key that a delayed acquire sets
+/// after its clean-up has ended.
 fn comes_free(settings: &RedisSettings) -> Alternative {
     let mut bounds = durable(settings);
     bounds.extend([never(Assumption::NoWallStep), at_most(Assumption::BoundedDelay, settings.ttl)]);
     bounds
 }
 
-/// The ways in which an owner stops believing before the lease is over. Each comes with the longest
-/// delay that it allows for a message sent before that.
+/// The sets of assumptions under which an owner stops before its lease expires. Each comes with the longest
+/// safe delay for the owner's last message.
 fn ways_to_stop_in_time(settings: &RedisSettings) -> Vec<(Alternative, Span)> {
     let rates =
         Bound { assumption: Assumption::BoundedDrift, limit: Quantity::Ppm(settings.drift_allowance) };
@@ -159,8 +159,8 @@ fn ways_to_stop_in_time(settings: &RedisSettings) -> Vec<(Alternative, Span)> {
             if settings.loss_notice && is_timed && !settings.deadline {
                 ways.push((stops(settings.reserve).to_vec(), settings.reserve));
             }
-            // One renewal may fail after its whole time-out if the next one gets through. The lease
-            // began with whichever copy of the acquire arrived first.
+            // Allow for one renewal that times out. If the acquire was retried, the lease may have begun with
+            // its first request.
             let rest = every + settings.command_timeout;
             let limit = settings.validity().saturating_sub(every + settings.longest_acquire());
             let mut way = stops(limit).to_vec();
@@ -170,7 +170,8 @@ fn ways_to_stop_in_time(settings: &RedisSettings) -> Vec<(Alternative, Span)> {
             ways.push((way, rest));
         }
         None if !settings.deadline => {
-            // The lease began when the store set the key, the belief only when the answer arrived.
+            // Subtract the acquire's duration: the lease starts when the key is set, but the work only when
+            // the reply arrives.
             let limit = settings.validity().saturating_sub(settings.longest_acquire());
             ways.push((vec![at_most(Assumption::WorkWithinLease, limit), rates], settings.reserve));
         }

@@ -22,7 +22,7 @@ impl Entry {
         }
     }
 
-    /// Sets the key if it does not exist, or succeeds if an earlier copy of the command has set it.
+    /// Sets the key if it does not exist. Also succeeds if an earlier try of this command set it.
     pub(super) fn acquire_retry(&self, settings: &RedisSettings) -> Command {
         let (key, value, lives) = (self.key.clone(), self.value, settings.key_ttl());
         let counter = self.counter(settings);
@@ -63,13 +63,13 @@ impl Entry {
 
 /// Commands of a reentrant lock.
 impl Entry {
-    /// Takes the key once more and renews its lease, if it still has our value.
+    /// Increments the hold count and renews the lease, if the key still has our value.
     pub(super) fn enter(&self, settings: &RedisSettings) -> Command {
         let (key, value, lives) = (self.key.clone(), self.value, settings.key_ttl());
         Command::Eval(Script::IncrementHolds { key, value, lives })
     }
 
-    /// Gives back this many holds of the key, if it still has our value.
+    /// Decreases the hold count by `holds`, if the key still has our value.
     pub(super) fn give_back(&self, holds: u32, settings: &RedisSettings) -> Command {
         if !settings.reentrant {
             return self.release(settings);

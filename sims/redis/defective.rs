@@ -7,10 +7,10 @@ use crate::stores::kv::{Answer, Command, Entry, KeyValue, PubSub, Script};
 use fencepost_lock::{AcquireRequest, Acquired, Env, Reply, channel};
 use fencepost_model::StoreValue;
 
-/// The defect `setnx-then-expire`.
+/// Implements the defect `setnx-then-expire`.
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
-    /// Creates the key without an expiry, and sets the expiry with a second command. A client that
-    /// dies in between leaves the key for ever.
+    /// Creates the key without an expiry, and sets the expiry with a second command. A client that dies in
+    /// between leaves the key forever.
     pub(super) async fn set_then_expire(&self, entry: &Entry) -> Reply<Answer> {
         let set = self.send(Purpose::Acquire, entry.acquire(&self.settings)).await;
         if matches!(set, Reply::Done(Answer::Ok | Answer::Integer(_))) {
@@ -21,7 +21,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
     }
 }
 
-/// The defect `get-then-del-release`.
+/// Implements the defect `get-then-del-release`.
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
     /// Checks that the key has our value, and deletes it with a second command. By then it may
     /// belong to somebody else.
@@ -37,11 +37,11 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
     }
 }
 
-/// The defect `watchdog-outlives-unlock`.
+/// Implements the defect `watchdog-outlives-unlock`.
 impl<E: Env, P: PubSub> RedisLock<E, P> {
-    /// Runs the acquire, and everything that follows its answer, in a task of its own, as libraries
-    /// with callbacks do. A caller that gives up waiting finds no renewal to cancel yet; the answer
-    /// starts one afterwards.
+    /// Runs the acquire, and everything that follows its answer, in a separate task, as libraries with
+    /// callbacks do. A caller that gives up waiting finds no renewal to cancel yet; the answer starts one
+    /// afterwards.
     pub(super) async fn poll_detached(&self, ask: AcquireRequest) -> Acquired<RedisProof<E>> {
         let (answers, mut answer) = channel();
         let lock = self.clone();
@@ -50,7 +50,7 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
     }
 }
 
-/// The defect `wall-clock-expiry`.
+/// Implements the defect `wall-clock-expiry`.
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
     /// Returns a value that says when the lease ends by this client's wall clock.
     pub(super) fn end_by_wall_clock(&self) -> StoreValue {

@@ -19,8 +19,8 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     roles: &[("store", "the Redis process that keeps the key")],
     machines: |_| vec![MachineSpec { name: "redis".to_owned(), role: "store" }],
     quorum: |_| 1,
-    // `Expired` is missing on purpose: by its wall clock, the store may expire a key before the
-    // promised time is over. The end of the promised time itself always ends a promise.
+    // `Expired` is omitted on purpose: a grant lasts for its promised time, even if a wrong wall clock makes
+    // Redis expire the key earlier.
     rightful_ends: &[EndReason::Released],
     claims,
     bounds,
@@ -55,15 +55,15 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
     let poll = settings.retry_max.saturating_mul(2) + exchange.saturating_mul(2);
     settings.expiry.then(|| Bounds {
         hand_over: match settings.wait_by {
-            // A poll that just missed the release, a pause, and a poll that gets through.
+            // Worst case: a poll just misses the release, and the next one succeeds.
             WaitBy::Polling => poll,
             // If the message is lost, a waiter sleeps for the rest of the lease that it saw when it
             // last asked.
             WaitBy::Notice => poll + settings.ttl + settings.ttl.millionths(10_000),
         },
-        // The lease on a slow clock, the expiry cycle, and messages that are still under way.
+        // Allows for a slow server clock, Redis' expiry cycle, and messages still in flight.
         dead_holder: settings.ttl + settings.ttl.millionths(10_000) + Span::from_secs(1) + exchange,
-        // A clean-up that has to be repeated once.
+        // Allows for one retry of the clean-up.
         orphan: exchange.saturating_mul(2),
     })
 }

@@ -33,8 +33,8 @@ pub struct RedisLock<E, P> {
 /// The data that a client needs to extend and release a tenure.
 pub struct RedisProof<E: Env> {
     pub(super) held: Rc<TenureState>,
-    /// Send time of the last unanswered copy of the acquire, which may still reach the store;
-    /// `None` if every copy was answered.
+    /// When the last unanswered acquire request was sent. It may still reach the store. `None` if all
+    /// requests were answered.
     last_unanswered: Option<Mono>,
     watchdog: Option<Watchdog<E>>,
 }
@@ -69,8 +69,7 @@ pub(super) struct TenureState {
     pub entry: Entry,
     /// End of the lease as far as this client knows, even if the owner is told no deadline.
     pub until: Cell<Mono>,
-    /// Number of times that the lock was taken and not given back; far too large if the number is
-    /// unknown.
+    /// The re-entrant hold count; close to `IN_DOUBT` if the real count is unknown.
     pub holds: Cell<u32>,
 }
 
@@ -93,7 +92,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
     /// may set the entry was sent.
     fn clean_up(&self, entry: &Entry, sent_at: Mono) -> CleanUp<E, P> {
         let timeout = self.settings.command_timeout;
-        // During a lease of a day, a retry every half second would be far too many.
+        // Scale the retry interval with the lease, so that a day-long lease is not retried twice a second.
         let slowest = timeout.max(Span(self.settings.ttl.0 / 1_000));
         let pace = Pace { timeout, slowest, lease: self.settings.ttl };
         CleanUp::of(&self.env, &self.store, entry.release(&self.settings), sent_at, pace)
@@ -114,9 +113,9 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
         (self.settings.expiry && self.settings.deadline).then_some(until)
     }
 
-    /// Makes one attempt, with a value of its own: the clean-up of a failed attempt must not delete
-    /// the key that the next one sets. Returns an error if somebody else has the lock, the store
-    /// cannot be reached, or the answer came too late.
+    /// Makes one attempt, with a fresh random value: the clean-up of a failed attempt must not delete the key
+    /// that the next one sets. Returns an error if somebody else has the lock, the store cannot be reached,
+    /// or the answer came too late.
     pub(super) async fn try_acquire(&self, key: &Arc<str>) -> Result<Acquired<RedisProof<E>>, Denied> {
         let entry = Entry { key: key.clone(), value: self.fresh_value() };
         let sent_at = self.env.mono();
@@ -134,8 +133,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
                 clean_up.settled();
                 Err(Denied { refusal: Refusal::Held, remaining_ttl: rest })
             }
-            // The key is set, but may be lost with the primary, so this is no grant. The clean-up
-            // deletes it.
+            // Too few replicas have the key, so treat the acquire as failed. The clean-up deletes the key.
             Reply::Done(Answer::TooFewCopies) => Err(Refusal::TimedOut.into()),
             Reply::Done(answer) => {
                 let counts_from =
@@ -163,9 +161,8 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
         }
     }
 
-    /// Sends the acquire, and sends it again with the same value while its outcome is unknown, as
-    /// often as the settings allow. Also returns when the last unanswered copy was sent, which may
-    /// still be under way.
+    /// Sends the acquire, and retries it with the same value while its outcome is unknown, as often as the
+    /// settings allow. Also returns when the last unanswered request was sent.
     async fn set(&self, entry: &Entry, clean_up: &mut CleanUp<E, P>) -> (Reply<Answer>, Option<Mono>) {
         if self.settings.has(RedisDefect::SetnxThenExpire) {
             return (self.set_then_expire(entry).await, None);
@@ -205,7 +202,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
                 held.until.set(until);
                 Extended::Until(self.deadline(until))
             }
-            // The key lives on here, but may expire earlier on a replica that is promoted.
+            // The primary extended the key, but it may expire earlier on a promoted replica.
             Reply::Done(Answer::TooFewCopies) => Extended::Unknown,
             Reply::Done(_) => Extended::NotHeld,
             Reply::Refused => Extended::Unreachable,
@@ -213,7 +210,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
         }
     }
 
-    /// Gives back this many holds of the key. Also returns when the last unanswered copy was sent.
+    /// Decreases the key's hold count by `holds`. Also returns when the last unanswered request was sent.
     async fn remove(&self, entry: &Entry, holds: u32) -> (Reply<Answer>, Option<Mono>) {
         if self.settings.has(RedisDefect::GetThenDelRelease) {
             return (self.get_then_delete(entry).await, None);
@@ -265,7 +262,7 @@ impl<E: Env, P: PubSub> Lock for RedisLock<E, P> {
                 }
                 match commands::was_released(&answer, &self.settings) {
                     true => Released::Released,
-                    // The key is gone. An earlier copy deleted it, or it was gone before.
+                    // The key is gone, but it is unknown whether our earlier, unanswered request deleted it.
                     false if stray.is_some() => Released::Unknown,
                     false => Released::NotHeld,
                 }

@@ -32,13 +32,13 @@ use fencepost_model::{Cast, Descriptor, Plan};
 use fencepost_sim::{ClientContext, Projection, Server, SimEnv, SimSystem};
 use std::rc::Rc;
 
-/// Makes a system from your own lock on one simulated Redis. `make` builds the lock's code for one
-/// client process: a type that implements [`Lock`] on [`KeyValue`](crate::stores::kv::KeyValue). A
-/// closure `|env, store, settings| …` is enough.
+/// Sets up your own lock to run on one simulated Redis. `make` builds the lock's code for one client process:
+/// a type that implements [`Lock`] on [`KeyValue`](crate::stores::kv::KeyValue). A closure
+/// `|env, store, settings| …` is enough.
 ///
-/// Your lock has the basic settings of the lock that ships: see [`Redis::with_settings`]. It is held
-/// to the same claims, unless you state others with [`SimSystem::with_descriptor`]. Its grants are
-/// read from its keys: see [`Redis::keyed`].
+/// Your lock has the basic settings of the built-in lock: see [`Redis::with_settings`]. It is held to the
+/// same claims, unless you state others with [`SimSystem::with_descriptor`]. Its grants are read from its
+/// keys: see [`Redis::keyed`].
 pub fn system<L, F>(make: F) -> Redis<F>
 where
     L: Lock,
@@ -51,7 +51,7 @@ where
     }
 }
 
-/// The lock that ships, with its defects.
+/// The built-in lock, whose defects scenarios can switch on.
 pub fn shipped() -> impl SimSystem {
     Redis { make: RedisLock::new, sheet: DESCRIPTOR, keys: Keys::SHIPPED }
 }
@@ -64,7 +64,7 @@ pub struct Redis<F> {
 }
 
 impl<F> Redis<F> {
-    /// Sets the names of the lock's keys, if they differ from those of the lock that ships.
+    /// Sets the names of the lock's keys, if they differ from those of the built-in lock.
     ///
     /// A key that exists is a promise to the client that set it, for as long as the key lives. A
     /// new value in the key is a promise to the client that wrote it. A lock that keeps its state
@@ -84,7 +84,7 @@ impl<F> Redis<F> {
     ///
     /// # Panics
     ///
-    /// Panics if the lock that ships has no such setting.
+    /// Panics if the built-in lock has no such setting.
     #[must_use]
     #[track_caller]
     pub fn with_settings(self, names: &[&str]) -> Redis<F> {

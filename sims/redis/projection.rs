@@ -13,7 +13,7 @@ use std::sync::Arc;
 /// power cut may bring some of them back.
 const REMEMBERED: usize = 64;
 
-/// Reads every lock key that exists as a tenure of the acquire that created it.
+/// Treats each existing lock key as a tenure of the acquire that created it.
 pub(crate) struct RedisProjection {
     locks: Vec<Watched>,
 }
@@ -27,14 +27,14 @@ struct Watched {
     agreed: Option<Span>,
     /// The last acquire that incremented the counter, and its token.
     counted: Option<(OpTag, Token)>,
-    /// Tokens and the acquires that got them, newest last. A power cut may take the last ones back.
+    /// Tokens and the acquires that got them, newest last. A power cut may roll back the newest ones.
     tokens: VecDeque<(OpTag, Token)>,
-    /// Whether a restart lost counter values that had not been answered yet. The next value shows
-    /// which tokens are gone.
+    /// Whether a restart lost unacknowledged increments of the token counter. Its next value shows which
+    /// tokens were lost.
     fell_back: bool,
     /// The acquire that set the existing key, and the key's value; `None` if there is no key.
     present: Option<(OpTag, StoreValue)>,
-    /// Past values and the acquires that wrote them, newest last. The log may bring one back.
+    /// Past values and the acquires that wrote them, newest last. A restart may restore one from the log.
     makers: VecDeque<(StoreValue, OpTag)>,
 }
 
@@ -116,9 +116,8 @@ impl Watched {
         }
     }
 
-    /// Ends the tenures of all tokens after `last_kept`. They were promised to nobody, because the
-    /// power failed before they were answered. A tenure whose key still existed also ends with its
-    /// key, but one that was already gone ends only here.
+    /// Ends the tenures of all tokens after `last_kept`, which a power cut lost before any client received
+    /// them. This also covers tenures whose key was already gone.
     fn take_back(&mut self, node: NodeId, last_kept: Token, changes: &mut Vec<TenureChange>) {
         while let Some((created_by, _)) = self.tokens.back().filter(|(_, token)| *token > last_kept).copied()
         {
@@ -139,8 +138,8 @@ impl Watched {
                 if let Some(by) = by {
                     changes.push(self.granted(node, by, value, lives));
                 } else if let Some(maker) = self.maker_of(value) {
-                    // The key came back from the log. It belongs to the acquire that had set it,
-                    // and no new token was issued.
+                    // A restart restored the key from the log. It belongs to its original acquire, and gets
+                    // no new token.
                     self.counted = None;
                     changes.push(self.granted(node, maker, value, lives));
                 }
@@ -150,8 +149,8 @@ impl Watched {
                     changes.push(TenureChange::Gone { node, created_by, reason: EndReason::Overwritten });
                     changes.push(self.granted(node, by, value, lives));
                 }
-                // The value is the same, so the lease was extended. Without an operation, a restart
-                // has undone an extension that was never answered.
+                // Only the expiry changed: either a client extended the lease, or a restart undid an
+                // unacknowledged extension.
                 (Some((created_by, _)), _) => {
                     changes.push(TenureChange::Extended { node, created_by, promised: lives });
                 }

@@ -1,4 +1,4 @@
-//! Reentrancy: an owner takes a lock that it already holds once more, and gives it back.
+//! Re-entrancy: nested acquires and releases of a lock that the owner already holds.
 
 use super::lock::TenureState;
 use super::{RedisDefect, RedisLock};
@@ -6,13 +6,13 @@ use crate::stores::Purpose;
 use crate::stores::kv::{Answer, KeyValue};
 use fencepost_lock::{Env, ReentryResult, Reply};
 
-/// Hold count of a tenure whose real count is unknown. It is far from both limits, because it may
-/// still be counted up and down.
+/// Placeholder for an unknown hold count. It is mid-range, so that it can still be incremented and
+/// decremented.
 const IN_DOUBT: u32 = u32::MAX / 2;
 
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
-    /// Takes the lock once more if `by` is 1, and gives back one hold if it is -1. The command is
-    /// never sent again, because every copy would count.
+    /// Changes the hold count by `by`, which is 1 or -1. The command is not retried, because it is not
+    /// idempotent.
     pub(super) async fn count(&self, held: &TenureState, by: i32) -> ReentryResult {
         if !self.settings.reentrant {
             return ReentryResult::Unreachable;
@@ -30,7 +30,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
                 held.holds.set(held.holds.get().saturating_add_signed(by));
                 ReentryResult::Holds(holds as u32)
             }
-            // The store counted it, but the count may be lost with the primary.
+            // The hold count may have changed, or a failover may undo the change.
             Reply::Done(Answer::TooFewCopies) | Reply::Unknown => {
                 held.holds.set(IN_DOUBT);
                 ReentryResult::Unknown

@@ -6,24 +6,22 @@ use crate::stores::kv::{Answer, Command, KeyValue};
 use fencepost_lock::{Env, Reply};
 use fencepost_model::{Mono, Span};
 
-/// The outcome of a command, including all of its copies.
+/// The outcome of a command after all retries.
 pub(super) struct RetryOutcome {
-    /// The answer to the last copy; `Refused` only if no copy could be sent.
+    /// The reply to the last try; `Refused` only if nothing could be sent.
     pub reply: Reply<Answer>,
-    /// When the last copy was sent.
+    /// When the last try was sent.
     pub sent_at: Mono,
-    /// Send time of the last unanswered copy, which may still be under way; `None` if there is
-    /// none.
+    /// When the last unanswered try was sent, if any. It may still be in flight.
     pub last_unanswered: Option<Mono>,
 }
 
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
-    /// Sends a command, and sends it again up to `retries` times while it is not answered.
-    /// `command` is told whether an earlier copy may have been carried out. `again` is called
-    /// before each further copy.
+    /// Sends a command, and retries it up to `retries` times while it is unanswered. `command` is told
+    /// whether an earlier try may have been executed. `again` is called before each retry.
     ///
-    /// Every copy takes effect at the store whenever it arrives. So this is only safe for
-    /// commands that contain the value of the tenure.
+    /// Any try may reach the store late, so this is only safe for commands that contain the tenure's unique
+    /// value.
     pub(super) async fn send_with_retry(
         &self,
         purpose: Purpose,
@@ -45,7 +43,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
             match self.send(purpose, command(stray.is_some())).await {
                 reply @ Reply::Done(_) => return RetryOutcome { reply, sent_at, last_unanswered: stray },
                 Reply::Unknown => stray = Some(sent_at),
-                // This copy was not sent. The outcome of earlier copies stays unknown.
+                // This try was not sent. The outcome of earlier ones remains unknown.
                 Reply::Refused if !self.settings.refused_again => break,
                 Reply::Refused => {}
             }

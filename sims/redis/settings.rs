@@ -95,8 +95,8 @@ impl RedisSettings {
         self.ttl.saturating_sub(self.ttl.millionths(self.drift_allowance)).saturating_sub(self.reserve)
     }
 
-    /// Number of times that an unanswered acquire is sent again. It is zero for a reentrant lock,
-    /// where every copy would take the lock once more.
+    /// How often an unanswered acquire is retried. Zero for a re-entrant lock, where each retry could
+    /// increment the hold count.
     pub const fn acquire_retries(&self) -> u64 {
         if self.reentrant || !self.acquire_again { 0 } else { self.command_retries }
     }
@@ -116,7 +116,7 @@ impl RedisSettings {
         again.fold(self.command_timeout, |sum, copy| sum + copy)
     }
 
-    /// Pause before this copy of a command is sent. The first retry is copy 1.
+    /// The pause before retry number `copy`, starting at 1.
     pub fn pause_before(&self, copy: u64) -> Span {
         let longest = self.command_retry_interval;
         if self.command_retry_first == Span::ZERO {

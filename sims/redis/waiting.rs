@@ -8,15 +8,14 @@ use fencepost_lock::{AcquireRequest, Acquired, Either, Env, Reply, race};
 use fencepost_model::{Mono, Refusal, Span};
 use std::pin::Pin;
 
-/// A key expires only when the store's clock reads more than its expiry time, in whole
-/// milliseconds.
+/// Extra wait for a key to expire, because Redis keeps it through its last millisecond.
 const AFTER_EXPIRY: Span = Span::from_millis(1);
 
 /// The pending request for the next message of a subscription.
 type NextMessage = Pin<Box<dyn Future<Output = Reply<Answer>>>>;
 
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
-    /// Draws a random pause between two polls, so that contenders do not stay in step.
+    /// Draws a random pause between two polls, so that contenders do not retry in lockstep.
     fn pause(&self) -> Span {
         self.env.random_span(self.settings.retry_min, self.settings.retry_max)
     }

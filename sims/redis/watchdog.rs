@@ -74,8 +74,8 @@ impl<E: Env, P: KeyValue> Renewal<E, P> {
         self.lease.lose();
     }
 
-    /// Repeats a failed renewal until one fails after the end of the lease, and only then tells the
-    /// owner. There is no timer, so the owner keeps believing while a renewal waits for its answer.
+    /// Retries a failed renewal, and reports the loss only if it still fails after the lease has expired.
+    /// There is no timer, so the owner keeps working while a renewal waits for its reply.
     async fn repeat(&self) {
         let settings = &self.lock.settings;
         let ends_at = || self.held.until.get();
@@ -115,8 +115,8 @@ impl<E: Env, P: KeyValue> Renewal<E, P> {
         }
         let before = self.held.until.get();
         match self.lock.extend_lease(&self.held).await {
-            // A belief that ended at its deadline never reopens, so a late success counts as a
-            // loss.
+            // The owner has already stopped relying on the lock at its deadline, so a late success counts as
+            // a loss.
             Extended::Until(Some(_)) if self.lock.env.mono() >= before => RenewalResult::Gone,
             Extended::Until(deadline) => {
                 self.lease.renew(deadline);

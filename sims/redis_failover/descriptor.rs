@@ -12,7 +12,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     not_modelled: "what `redis` leaves out; time to send and load a snapshot, replicas of replicas, priorities, \
                  limits of replica lag (`min-replicas-to-write`); sentinels speak by datagrams and know each \
                  other from the beginning",
-    // Counters with epochs need a Redis module of one's own, so no library offers them.
+    // No library offers fencing tokens that survive a failover, because they need a custom Redis module.
     libraries: |settings| match FailoverSettings::of(settings) {
         settings if settings.replicas.fence_epoch => &[],
         settings => redis::libraries(&settings.redis),
@@ -28,11 +28,11 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     ],
     machines,
     quorum: |_| 1,
-    // `Expired` is missing on purpose, as for one Redis. State that a promotion rolls back ends no
-    // promise either.
+    // `Expired` and `RolledBack` are omitted on purpose: a grant lasts for its promised time, even if its key
+    // expires early or is lost in a failover.
     rightful_ends: &[EndReason::Released],
     claims,
-    // There is no bound: how long clients are without a primary depends on which messages the
+    // Progress has no time limit: how long clients are without a primary depends on which messages the
     // sentinels lose.
     bounds: |_| None,
     tolerances,

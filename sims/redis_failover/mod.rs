@@ -20,11 +20,11 @@ use fencepost_sim::{ClientContext, Projection, Server, SimEnv, SimSystem};
 use projection::FailoverProjection;
 use std::rc::Rc;
 
-/// Makes a system from your own lock on a simulated Redis with replicas. `make` builds the lock's
-/// code for one client process, as for one Redis: the lock does not see that its primary changes.
+/// Sets up your own lock to run on a simulated Redis with replicas. `make` builds the lock's code for one
+/// client process, as for one Redis: the lock does not see that its primary changes.
 ///
-/// Your lock has the basic settings of the lock that ships: see [`RedisFailover::with_settings`]. It
-/// is held to the same claims, unless you state others with [`SimSystem::with_descriptor`].
+/// Your lock has the basic settings of the built-in lock: see [`RedisFailover::with_settings`]. It is held to
+/// the same claims, unless you state others with [`SimSystem::with_descriptor`].
 pub fn system<L, F>(make: F) -> RedisFailover<F>
 where
     L: Lock,
@@ -41,7 +41,7 @@ where
     }
 }
 
-/// The lock that ships.
+/// The built-in lock.
 pub fn shipped() -> impl SimSystem {
     RedisFailover { make: RedisLock::new, sheet: DESCRIPTOR, keys: Keys::SHIPPED }
 }
@@ -54,23 +54,22 @@ pub struct RedisFailover<F> {
 }
 
 impl<F> RedisFailover<F> {
-    /// Sets the names of the lock's keys, if they differ from those of the locks that ship: see
+    /// Sets the names of the lock's keys, if they differ from those of the built-in locks: see
     /// [`Redis::keyed`](crate::redis::Redis::keyed).
     #[must_use]
     pub fn keyed(self, keys: Keys) -> RedisFailover<F> {
         RedisFailover { keys, ..self }
     }
 
-    /// Adds settings of the lock that ships which your lock obeys, too. Without this, it has only
-    /// the lease, its reserve and drift allowance, the time-out of commands, and the pauses between
-    /// attempts.
+    /// Declares which further settings of the built-in lock your lock supports. Without this, it has only the
+    /// lease, its reserve and drift allowance, the time-out of commands, and the pauses between attempts.
     ///
     /// A lock with the setting `fencing` issues tokens if that is on, one with `renew` renews in the
     /// background, and so on: `fencepost explain redis-failover` lists them.
     ///
     /// # Panics
     ///
-    /// Panics if the lock that ships has no such setting.
+    /// Panics if the built-in lock has no such setting.
     #[must_use]
     #[track_caller]
     pub fn with_settings(self, names: &[&str]) -> RedisFailover<F> {

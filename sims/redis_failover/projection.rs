@@ -1,11 +1,9 @@
 //! Derives tenures from what happened to the keys on a primary and its replicas.
 //!
-//! The state of the server that was promoted last counts. That server is called the *primary*
-//! here, and its changes are read as on one Redis. A replaced server that does not know it
-//! yet goes on granting. Such a grant is a promise once it is answered, but its state counts
-//! as rolled back from the beginning. When the primary dies, nothing ends at first: its state
-//! may come back with it or with the replica that is promoted. Only then is it clear what is
-//! lost.
+//! The most recently promoted server, called the *primary* here, is authoritative. Its changes are
+//! interpreted as on a single Redis. A replaced primary may keep granting locks; such a grant counts once it
+//! is answered, but its key is treated as rolled back from the start. No tenure ends when the primary dies,
+//! because only a restart or a promotion shows what was lost.
 
 use crate::redis::Keys;
 use crate::stores::classify_end;
@@ -29,8 +27,7 @@ pub(super) struct FailoverProjection {
 struct Watched {
     lock: LockId,
     key: Arc<str>,
-    /// Whether clients resend an unanswered acquire, which may then find the key that its first
-    /// copy has set.
+    /// Whether clients retry an unanswered acquire. A retry may find the key that the first request set.
     resends: bool,
     counter: Arc<str>,
     /// The key as each server has it.
@@ -43,11 +40,10 @@ struct Watched {
     /// A grant that only counts once it is answered: the server, the message that it has to answer,
     /// and the grant.
     awaited: Option<(NodeId, Message, TenureChange)>,
-    /// Whether the promoted server has a key that its predecessor did not have. The next event
-    /// about that key grants it again.
+    /// Whether the promoted server has a key that the old primary did not. The next event for that key is
+    /// reported as a new grant.
     comes_back: bool,
-    /// The predecessor, if the promoted server lacks its last extension and nobody had been told of
-    /// that extension.
+    /// The old primary, if its last lease extension was neither replicated nor acknowledged to the client.
     shortened: Option<NodeId>,
 }
 
@@ -73,7 +69,7 @@ struct Maker {
     attempt: OpTag,
     /// The message that set the key.
     message: Message,
-    /// Whether that message was answered.
+    /// Whether the server has answered the request that set the key.
     promised: bool,
     granted: TenureChange,
 }
@@ -186,8 +182,8 @@ impl Watched {
         }
     }
 
-    /// Handles a command that changed nothing. If the same acquire has set the key, this is another
-    /// copy of its command, and its answer promises the key, too.
+    /// Handles a command that changed nothing. If it is a retry of the acquire that set the key, its reply
+    /// also counts as the grant.
     fn found_again(&mut self, node: NodeId, by: Option<Message>) {
         let (Some(message), Some(held)) = (by, self.has.get(&node)) else { return };
         let attempt = message.0.of_attempt();
@@ -207,8 +203,8 @@ impl Watched {
     ) {
         self.set(node, value, None);
         let Some(message) = by else {
-            // The key came back from the log. It belongs to the acquire that had set it, and no new
-            // token was issued.
+            // A restart restored the key from the log. It belongs to its original acquire, and gets no new
+            // token.
             let maker = self.maker_of(value).map(|maker| maker.attempt).filter(|_| counts);
             changes.extend(maker.map(|attempt| self.granted(node, attempt, lives, None)));
             return;
@@ -282,7 +278,7 @@ impl Watched {
         }
     }
 
-    /// Handles the answer to a message, which promises what the message did.
+    /// Handles a server's reply. From now on, the client may rely on the grant or extension that it confirms.
     fn answered(&mut self, node: NodeId, message: Message, changes: &mut Vec<TenureChange>) {
         for maker in self.makers.iter_mut().filter(|maker| maker.message == message) {
             maker.promised = true;
@@ -296,8 +292,7 @@ impl Watched {
         }
     }
 
-    /// Handles a promotion: the state of the promoted server counts from now on, and everything
-    /// else is lost.
+    /// Handles a promotion: the promoted server's state becomes authoritative, and whatever it lacks is lost.
     fn promoted(&mut self, before: NodeId, node: NodeId, changes: &mut Vec<TenureChange>) {
         let (had, has) = (self.has.get(&before).copied(), self.has.get(&node).copied());
         self.comes_back = has.is_some();
@@ -308,7 +303,7 @@ impl Watched {
         let forgotten = self.makers.iter().filter(beyond);
         changes.extend(forgotten.map(|maker| gone(before, maker.attempt, EndReason::RolledBack)));
         if let Some(has) = has.filter(|has| had.is_none_or(|had| had.value != has.value)) {
-            // The change that had ended this key on the old primary is lost.
+            // The old primary had removed or replaced this key, but that change was not replicated.
             let maker = self.maker_of(has.value);
             changes.extend(maker.map(|maker| gone(before, maker.attempt, EndReason::RolledBack)));
         }

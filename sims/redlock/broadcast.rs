@@ -4,8 +4,8 @@ use super::RequestOrder;
 use fencepost_lock::join_all;
 use std::future::Future;
 
-/// Returns the answers in the order of the nodes. A request must not send or record anything before
-/// its future is first polled, because with `InTurn` it has to wait.
+/// Sends a request to every node, and returns the replies in node order. The futures must do nothing until
+/// they are polled, so that `InTurn` can run them one at a time.
 pub(super) async fn ask_all<F: Future>(
     asks: RequestOrder,
     questions: impl Iterator<Item = F>,

@@ -6,7 +6,7 @@ use fencepost_model::{
     Alternative, Assumption, Bound, Claim, ClaimContext, Gate, Quantity, Span, property_name,
 };
 
-/// There are no fencing tokens, so a gate that checks them does not help.
+/// Returns Redlock's claims. It issues no fencing tokens, so a gate that checks them does not help.
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = RedlockSettings::of(context.settings);
     let claim = |property, alternative| Claim { property, alternatives: vec![alternative] };
@@ -51,8 +51,8 @@ fn counts_right(settings: &RedlockSettings) -> [Bound; 2] {
     ]
 }
 
-/// Assumptions under which the lock's answers are true. If the owner's clock does not show how long
-/// the votes took, the first key may be gone before the last node votes.
+/// Assumptions under which the lock's replies are true. If the owner underestimates how long the acquire
+/// took, the first key may expire before the last node votes.
 fn answers_in_time(settings: &RedlockSettings) -> Alternative {
     counts_right(settings).to_vec()
 }
@@ -62,12 +62,13 @@ fn belief_kept(settings: &RedlockSettings) -> Alternative {
     [promise_kept(settings), stops.to_vec(), counts_right(settings).to_vec()].concat()
 }
 
-/// Writes that an owner sends while it believes must arrive before the lease is over.
+/// Assumptions under which an owner's last writes arrive before its lease expires.
 fn effect_kept(settings: &RedlockSettings) -> Alternative {
     [belief_kept(settings), vec![at_most(Assumption::BoundedDelay, settings.reserve)]].concat()
 }
 
-/// A write that is applied twice counts as two updates, unless the gate recognises the second one.
+/// Assumptions under which no update is lost. A duplicated write counts as two updates, unless the gate
+/// detects it.
 fn updates_kept(settings: &RedlockSettings, gate: Gate) -> Alternative {
     match gate {
         Gate::IfVersion | Gate::OncePerKey => vec![],
@@ -75,9 +76,9 @@ fn updates_kept(settings: &RedlockSettings, gate: Gate) -> Alternative {
     }
 }
 
-/// Assumptions under which the lock of a dead holder becomes free. A key outlives its lease if the
-/// node's clock is set back or if the log brings the key back. So does a key that a delayed acquire
-/// sets after its clean-up has ended.
+/// Assumptions under which the lock of a dead holder becomes free. A key outlives its lease if the node's
+/// clock is set back or if a restart restores it from the log. So does a key that a delayed acquire sets
+/// after its clean-up has ended.
 fn comes_free(settings: &RedlockSettings) -> Alternative {
     let mut bounds = match settings.persistence {
         NodePersistence::EverySecond => vec![never(Assumption::DurableNodes)],

@@ -16,8 +16,8 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     roles: &[("node", "one of the independent Redis processes that vote")],
     machines,
     quorum: |settings| RedlockSettings::of(settings).quorum() as usize,
-    // `Expired` is missing on purpose, as for one Redis: by its wall clock, a node may expire its
-    // key before the promised time is over.
+    // `Expired` is omitted on purpose: a grant lasts for its promised time, even if a wrong wall clock makes
+    // a node expire the key earlier.
     rightful_ends: &[EndReason::Released],
     claims,
     bounds,
@@ -36,22 +36,22 @@ fn machines(settings: &Settings) -> Vec<MachineSpec> {
     nodes.map(|number| MachineSpec { name: format!("node-{number}"), role: "node" }).collect()
 }
 
-/// Number of attempts in a row that contenders may spoil for each other.
+/// How many consecutive attempts may fail because contenders split the votes.
 const TRIES: u64 = 10;
 
-/// Returns `None` if all contenders retry after the same pause: then they may split the votes for
-/// ever.
+/// Returns the time limits for progress. `None` if retries have no jitter, because contenders may then split
+/// the votes forever.
 fn bounds(settings: &Settings) -> Option<Bounds> {
     let settings = RedlockSettings::of(settings);
-    // An attempt and its clean-up.
+    // Time for one attempt and its clean-up.
     let exchange = settings.node_timeout.saturating_mul(2);
     let asking = exchange.saturating_mul(settings.sequential_requests());
     settings.has_random_retries().then(|| Bounds {
         hand_over: (settings.retry_max + asking).saturating_mul(TRIES)
             + settings.silence().unwrap_or_default(),
-        // The lease on a slow clock, the expiry cycle, and messages that are still under way.
+        // Allows for a slow server clock, Redis' expiry cycle, and messages still in flight.
         dead_holder: settings.ttl + settings.ttl.millionths(10_000) + Span::from_secs(1) + exchange,
-        // A clean-up that tried just before its node came back.
+        // Worst case: a clean-up fails just before its node comes back, and waits for its next retry.
         orphan: settings.pace().slowest + exchange.saturating_mul(2),
     })
 }

@@ -44,8 +44,8 @@ enum NodeState {
     Unanswered(Mono),
 }
 
-/// The outcome of an acquire at one node. Dropping it deletes the key there, unless the clean-up is
-/// settled.
+/// The outcome of an acquire at one node. Dropping it deletes the key there, unless the clean-up was
+/// cancelled.
 struct NodeOutcome<E: Env, P: KeyValue> {
     vote: Vote,
     sent_at: Mono,
@@ -82,10 +82,9 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
         NodeOutcome { vote, sent_at, clean_up }
     }
 
-    /// Makes one attempt, with a value of its own: the clean-up of a failed attempt must not delete
-    /// the keys that the next one sets. An error means that the attempt won no majority or took too
-    /// long. Its keys are then deleted on all nodes that were asked, including those that refused
-    /// or did not answer.
+    /// Makes one attempt, with a fresh random value: the clean-up of a failed attempt must not delete the
+    /// keys that the next one sets. An error means that the attempt won no majority or took too long. Its
+    /// keys are then deleted on all nodes that were asked, including those that refused or did not answer.
     async fn try_acquire(&self, key: &Arc<str>) -> Result<Grant<RedlockProof>, Count> {
         let entry = Entry { key: key.clone(), value: StoreValue::Opaque(self.env.random()) };
         let began = self.env.mono();
@@ -125,8 +124,8 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
         self.env.random_span(self.settings.retry_min, self.settings.retry_max)
     }
 
-    /// Deletes the key on one node. If the acquire may still arrive there, the node's answer proves
-    /// nothing and counts as silence.
+    /// Deletes the key on one node. If a delayed acquire may still arrive there, the reply proves nothing and
+    /// counts as `Vote::Silent`.
     async fn give_back(&self, node: &P, entry: &Entry, kept: NodeState) -> Vote {
         let sent_at = if let NodeState::Unanswered(sent_at) = kept { sent_at } else { self.env.mono() };
         let mut clean_up = self.clean_up(node, entry, sent_at);

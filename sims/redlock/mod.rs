@@ -26,11 +26,11 @@ use fencepost_sim::{ClientContext, Projection, Server, SimEnv, SimSystem};
 use projection::RedlockProjection;
 use std::rc::Rc;
 
-/// Makes a system from your own lock on independent simulated Redis nodes. `make` builds the lock's
-/// code for one client process, with one port for each node.
+/// Sets up your own lock to run on independent simulated Redis nodes. `make` builds the lock's code for one
+/// client process, with one port for each node.
 ///
-/// Your lock has the settings of the lock that ships and is held to its claims, unless you state
-/// others with [`SimSystem::with_descriptor`].
+/// Your lock has the settings of the built-in lock and is held to its claims, unless you state others with
+/// [`SimSystem::with_descriptor`].
 pub fn system<L, F>(make: F) -> Redlock<F>
 where
     L: Lock,
@@ -43,7 +43,7 @@ where
     }
 }
 
-/// The lock that ships, with its defects.
+/// The built-in lock, whose defects scenarios can switch on.
 pub fn shipped() -> impl SimSystem {
     Redlock { make: RedlockLock::new, sheet: DESCRIPTOR, keys: Keys::SHIPPED }
 }
@@ -56,7 +56,7 @@ pub struct Redlock<F> {
 }
 
 impl<F> Redlock<F> {
-    /// Sets the names of the lock's keys, if they differ from those of the locks that ship: see
+    /// Sets the names of the lock's keys, if they differ from those of the built-in locks: see
     /// [`Redis::keyed`](crate::redis::Redis::keyed).
     #[must_use]
     pub fn keyed(self, keys: Keys) -> Redlock<F> {

@@ -4,9 +4,8 @@ use crate::redis::{Keys, RedisProjection};
 use fencepost_model::{Cast, NodeId, OpTag, ProcessId, ProcessRole, StoreEvent};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 
-/// Reads the key of each node as that node's promise. Keys with the same value on several nodes are
-/// one tenure. Every attempt of an acquire has its own value, so the remains of a failed attempt
-/// never form a majority with the next one.
+/// Treats each node's key as that node's grant, and keys with the same value as one tenure. Each attempt has
+/// its own value, so leftover keys never count towards the next attempt's majority.
 pub(super) struct RedlockProjection {
     nodes: Vec<(NodeId, RedisProjection)>,
 }

@@ -76,7 +76,7 @@ impl RedlockSettings {
         RedlockSettings { retry_max: self.retry_max.max(self.retry_min), ..self }
     }
 
-    /// Number of nodes that are a majority of all configured ones.
+    /// The quorum size: a majority of all configured nodes, reachable or not.
     pub const fn quorum(&self) -> u64 {
         self.nodes / 2 + 1
     }
@@ -108,8 +108,8 @@ impl RedlockSettings {
         self.node_timeout.saturating_mul(self.sequential_requests())
     }
 
-    /// Timing of the clean-up after an attempt. A node that stays away is asked less and less
-    /// often. Otherwise a client that keeps trying would ask it for all of its attempts at once.
+    /// Timing of the clean-up after an attempt. Retries back off, so that the clean-ups of many attempts do
+    /// not flood an unreachable node.
     pub fn pace(&self) -> Pace {
         let slowest = self.node_timeout.max(Span::from_secs(1)).max(Span(self.ttl.0 / 1_000));
         Pace { timeout: self.node_timeout, slowest, lease: self.ttl }

@@ -16,7 +16,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
         is_told_late: false,
         acquire_timeout: settings.longest_acquire().min(settings.validity()),
         copy_timeout: settings.node_timeout,
-        // Nodes that are asked in turn answer like copies that follow one another.
+        // Model sequential requests to the nodes as retries without pauses.
         copy_pauses: (1..settings.sequential_requests()).map(|_| Span::ZERO).collect(),
         cleans_up: true,
         hold: around.context.workload.hold.max(),

@@ -97,7 +97,7 @@ mod tests {
         settings(5).with(super::super::RedlockDefect::switches(&[defect.to_owned()]))
     }
 
-    /// If only the nodes that answered counted, a client that is cut off from most nodes would win.
+    /// An acquire needs a majority of all configured nodes, not only of those that answered.
     #[test]
     fn a_majority_is_one_of_all_that_are_configured() {
         let two_of_three = Count::of([Yes, Yes, No, Silent, Unasked]);

@@ -3,8 +3,7 @@
 use fencepost_lock::{Acquired, Env};
 use fencepost_model::{Mono, Refusal, Span};
 
-/// Makes one attempt after the other until one is decided, or until `until` has passed. An attempt returns
-/// an error if another one may help.
+/// Repeats an acquire attempt until it returns `Ok` or `until` has passed. An error means "try again".
 pub(crate) async fn repeat_attempts<E: Env, T>(
     env: &E,
     pause: Span,

@@ -5,9 +5,8 @@ use crate::stores::log::Members;
 use fencepost_lock::Env;
 use std::rc::Rc;
 
-/// A session whose key may exist although nobody will use it. Dropping this closes the session in a
-/// task of its own, unless it is [settled](CleanUp::settled). That covers unknown outcomes, and
-/// callers that drop the call at any await.
+/// Closes a session in the background when dropped, unless [settled](CleanUp::settled) was called. This
+/// removes keys left by unknown outcomes and cancelled calls.
 pub(crate) struct CleanUp<E: Env, P: Members<M>, M: SessionStore> {
     env: E,
     session: Option<Rc<Session<E, P, M>>>,

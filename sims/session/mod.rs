@@ -33,11 +33,12 @@ pub(crate) struct Session<E: Env, P, M: SessionStore> {
     renewals: LogClient<E, P, M>,
     rules: Rc<SessionRules>,
     pub id: SessionId,
-    /// When the last request was sent that opened the session or kept it alive.
+    /// When the last successful open or keep-alive request was sent.
     renewed: Cell<Mono>,
-    /// When that request was answered.
+    /// When the last successful open or keep-alive request was answered.
     answered: Cell<Mono>,
-    /// The leases of the owners' guards, which are told of renewals and of a loss, by fencing token.
+    /// The leases of the locks held in this session, by fencing token. They are notified of renewals and of a
+    /// loss.
     guards: RefCell<BTreeMap<u64, Lease>>,
     /// The task that keeps the session alive.
     task: RefCell<Option<E::Task>>,
@@ -45,8 +46,8 @@ pub(crate) struct Session<E: Env, P, M: SessionStore> {
 }
 
 impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
-    /// Opens a session with the command `opening`, through `log`. Its renewals go through `renewals`, which may ask another server.
-    /// A session without a client ends by itself.
+    /// Opens a session by sending `opening` through `log`. Keep-alives go through `renewals`, which may use
+    /// another server. An abandoned session expires by itself.
     pub async fn open(
         env: &E,
         (log, renewals): (&LogClient<E, P, M>, &LogClient<E, P, M>),
@@ -85,7 +86,7 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
         self.renewed.get() + self.rules.validity
     }
 
-    /// The deadline that owners are told; `None` if they are told none.
+    /// The deadline given to owners; `None` if the lock gives them none.
     pub fn deadline(&self) -> Option<Mono> {
         self.rules.tells_deadline.then(|| self.until())
     }
@@ -95,18 +96,19 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
         self.env.mono() >= self.until()
     }
 
-    /// Whether the client takes the session for lost. A program that ignores loss notices never does.
+    /// Whether the client considers the session lost. Always `false` if it has a `silence` limit but ignores
+    /// loss notices.
     pub fn is_given_up(&self) -> bool {
         let heeds = self.rules.silence.is_none() || self.rules.tells_loss;
         heeds && self.env.mono() >= self.gives_up_at()
     }
 
-    /// Whether the client no longer keeps the session alive, because it takes it for lost.
+    /// Whether the client considers the session lost and has stopped renewing it.
     pub fn has_ended(&self) -> bool {
         self.has_ended.get()
     }
 
-    /// Takes note that the servers said that the session is over.
+    /// Records that the servers reported the session as expired.
     pub fn expired(&self) {
         self.has_ended.set(true);
         self.tell_loss();
@@ -120,18 +122,18 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
         self.task.replace(Some(task));
     }
 
-    /// Lets the session run out, unless it is kept alive again before that.
+    /// Stops the keep-alives. The session expires unless they are restarted in time.
     pub fn rest(&self) {
         self.guards.take();
         self.task.take().iter().for_each(TaskHandle::cancel);
     }
 
-    /// Tells the guard of the tenure with this token of renewals, and of a loss.
+    /// Registers a held lock's lease, to be notified when the session is renewed or lost.
     pub fn protect(&self, token: u64, guard: &Lease) {
         self.guards.borrow_mut().insert(token, guard.clone());
     }
 
-    /// Ends what [`protect`](Session::protect) began.
+    /// Unregisters a lease that [`protect`](Session::protect) registered.
     pub fn forget(&self, token: u64) {
         self.guards.borrow_mut().remove(&token);
     }
@@ -159,7 +161,7 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
         }
     }
 
-    /// Keeps the session alive once. Asks one server after the other until `until`.
+    /// Sends one keep-alive, trying the servers in turn until the deadline `until`.
     pub async fn renew(&self, until: Mono) -> Extended {
         let sent_at = self.env.mono();
         match self.renewals.query(Purpose::Extend, M::keep_alive(self.id), until).await {
@@ -186,7 +188,7 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
         }
     }
 
-    /// When the client stops asking, and takes the session for lost.
+    /// When the client stops retrying and considers the session lost.
     fn gives_up_at(&self) -> Mono {
         match &self.rules.silence {
             None => self.until(),
@@ -194,7 +196,8 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
         }
     }
 
-    /// When owners are told that the servers are silent; `None` if they are told only of the end.
+    /// When owners are warned that the servers are not responding; `None` if the client gives no such
+    /// warning.
     fn silent_at(&self) -> Option<Mono> {
         let warning = self.rules.silence.as_ref()?.warning?;
         Some(self.answered.get() + warning)
@@ -204,7 +207,7 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
         self.silent_at().is_some_and(|at| self.env.mono() >= at)
     }
 
-    /// When a renewal without an answer changes something for the owners.
+    /// The deadline for a renewal: the time to warn the owners or, after that, to give up the session.
     fn waits_until(&self) -> Mono {
         self.silent_at().filter(|at| self.env.mono() < *at).unwrap_or_else(|| self.gives_up_at())
     }

@@ -1,8 +1,8 @@
-//! The times by which a client keeps its sessions.
+//! The intervals and time-outs of a client's sessions.
 
 use fencepost_model::{Mono, Span};
 
-/// How a client keeps its sessions alive, and when it takes them for lost.
+/// How a client keeps its sessions alive, and when it considers them lost.
 #[derive(Clone, Debug)]
 pub(crate) struct SessionRules {
     /// How long the servers keep a session after it was last kept alive.
@@ -14,22 +14,22 @@ pub(crate) struct SessionRules {
     pub tells_loss: bool,
     /// Time after which the next renewal is due.
     pub renewal: Span,
-    /// How the client notices a loss if it counts from the last answer; `None` if it counts `validity`
-    /// from the last renewal that it sent.
+    /// Time-outs measured from the last reply; `None` if the client instead measures `validity` from the last
+    /// renewal that it sent.
     pub silence: Option<SilenceLimit>,
-    /// Longest time for closing a session, before that is tried again.
+    /// Time-out of one attempt to close a session.
     pub call_timeout: Span,
     /// Pause after a failed attempt.
     pub retry: Span,
 }
 
-/// How long a client hears nothing before it draws conclusions.
+/// How long a client goes without a reply before it warns its owners or gives up the session.
 #[derive(Clone, Debug)]
 pub(crate) struct SilenceLimit {
     /// Time after which owners are told that they cannot rely on the session; `None` if they are only
     /// told of its end.
     pub warning: Option<Span>,
-    /// Time after which the session is taken for lost.
+    /// Time without a reply after which the session is considered lost.
     pub end: Span,
     /// Interval at which the client checks whether a renewal is due.
     pub renewal_checks: Span,
@@ -38,18 +38,18 @@ pub(crate) struct SilenceLimit {
 }
 
 impl SilenceLimit {
-    /// The first check for renewals after `due`.
+    /// When the client's periodic check notices a renewal that is due at `due`.
     pub fn next_check(&self, due: Mono) -> Mono {
         beat_after(due, self.renewal_checks)
     }
 
-    /// When a session is taken for lost of which nothing was heard since `answered`.
+    /// When a session is considered lost if its last reply arrived at `answered`.
     pub fn ends(&self, answered: Mono) -> Mono {
         beat_after(answered + self.end, self.end_checks)
     }
 }
 
-/// The first reading after `at` that is a multiple of `every`.
+/// The first multiple of `every` after `at`.
 const fn beat_after(at: Mono, every: Span) -> Mono {
     Mono((at.0 / every.0 + 1) * every.0)
 }

@@ -4,9 +4,9 @@ use crate::stores::log::StateMachine;
 
 pub(crate) type SessionId = u64;
 
-/// A state machine that keeps sessions, under whatever name.
+/// A state machine that supports sessions or their equivalent, such as etcd's leases.
 pub(crate) trait SessionStore: StateMachine {
-    /// The session that was opened; `None` if this is no answer to that.
+    /// The id of the newly opened session; `None` for any other kind of answer.
     fn opened(answer: &Self::Answer) -> Option<SessionId>;
 
     fn keep_alive(session: SessionId) -> Self::Query;

@@ -10,14 +10,14 @@ use fencepost_sim::{ClientContext, Projection, Server, SimEnv, SimSystem};
 use std::marker::PhantomData;
 use std::rc::Rc;
 
-/// The settings of such a lock.
+/// The settings of a session-based lock.
 pub(crate) trait SessionSettings: 'static {
     fn of_plan(plan: &Plan) -> Self;
     fn log(&self) -> LogSettings;
 }
 
-/// `M` is the state machine of the store, and `S` are the settings. `make` builds the lock's code for one
-/// client process.
+/// A session-based lock and its simulated servers. `M` is the store's state machine and `S` the settings.
+/// `make` builds the lock for one client process.
 pub(crate) struct SessionSystem<M, S, F> {
     make: F,
     sheet: Descriptor,

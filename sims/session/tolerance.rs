@@ -1,4 +1,4 @@
-//! How much of each hazard a lock tolerates that belongs to a session.
+//! How much of each hazard a session-based lock tolerates.
 
 use crate::lease::LeaseTiming;
 use fencepost_model::{Hazard, Quantity, Span, Tolerance, ToleratedAmount};
@@ -6,12 +6,12 @@ use fencepost_model::{Hazard, Quantity, Span, Tolerance, ToleratedAmount};
 /// Time until the end of a session is in the log of a majority, once the leader has noticed it.
 const COMMIT: Span = Span::from_millis(150);
 
-/// Most round trips until the next client knows that it has the lock: the servers agree on the end of the
-/// session, and the client is notified, looks at the queue and asks for the lock.
+/// The maximum number of round trips for a takeover: the servers commit the session's end, and the next
+/// client is notified, reads the queue and asks for the lock.
 const ROUND_TRIPS_TO_NEXT: u64 = 8;
 
-/// The tolerances of a lock with this timing, whose store keeps sessions on a log. A renewal may come
-/// sooner than it has to, by up to `early`.
+/// The tolerances of a session-based lock with this timing. Renewals may be sent up to `early` ahead of
+/// schedule.
 pub(crate) fn session_tolerances(
     timing: &LeaseTiming,
     ttl: Span,

@@ -2,8 +2,8 @@
 
 use fencepost_model::{EndReason, OpTag};
 
-/// The reason for the end of a tenure, as the store reports it and `by` caused it. Only a deletion under
-/// the tenure's own guard, or by the acquire that created it, is a release.
+/// Classifies a deletion as a release if the holder (`created_by`) made it, and otherwise as a removal by
+/// someone else. Other reasons are unchanged.
 pub(crate) fn classify_end(reason: EndReason, by: Option<OpTag>, created_by: OpTag) -> EndReason {
     match reason {
         EndReason::Deleted if by == Some(created_by) => EndReason::Released,

@@ -19,7 +19,7 @@ use std::sync::Arc;
 const TIMEOUT: Span = Span::from_millis(500);
 const PAUSE: Span = Span::from_millis(40);
 
-/// A lock whose server hands out tickets without checking: one to everybody, or none to anybody.
+/// A lock whose server either grants every acquire or refuses every acquire.
 #[derive(Clone, Copy, Debug)]
 pub struct FixedAnswer {
     generous: bool,
@@ -167,7 +167,7 @@ impl Lock for FixedAnswerLock {
     }
 }
 
-/// Reads every ticket that was not returned as a tenure.
+/// Treats every grant that has not been released as a tenure.
 struct FixedAnswerProjection {
     locks: Vec<Arc<str>>,
     tickets: BTreeMap<Arc<str>, OpTag>,

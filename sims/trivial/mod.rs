@@ -10,7 +10,7 @@ pub use none::NoLock;
 
 use fencepost_model::{Claim, ClaimContext, property_name};
 
-/// The trivial locks claim only that their code behaves.
+/// The trivial locks claim only `well-behaved`: their code does not panic, hang or spin.
 fn claims(_context: &ClaimContext<'_>) -> Vec<Claim> {
     vec![Claim { property: property_name::WELL_BEHAVED, alternatives: vec![vec![]] }]
 }

@@ -7,8 +7,8 @@ use fencepost_model::{Commit, LockId, Mode, Span};
 
 const MILLION: u64 = 1_000_000;
 
-/// Runs an owner: as many pieces of work as the plan says, with a pause before each. `work` runs
-/// once under each of the locks of a piece. A lost lock ends the piece.
+/// Runs an owner for as many iterations as the plan says. Each one pauses, takes its locks, and runs `work`
+/// under each of them. Losing a lock ends the iteration.
 pub(super) async fn run_owner<E, W>(owner: Owner<E>, work: W)
 where
     E: ObservedEnv,
@@ -81,8 +81,7 @@ pub(super) async fn give_back<E: ObservedEnv>(owner: &Owner<E>, guard: Guard<'_,
     guard.release().await;
 }
 
-/// Draws the locks that a piece of work takes, and their order. Draws nothing if there is no
-/// choice.
+/// Randomly chooses the locks to take next, and their order. Uses no random numbers if there is no choice.
 fn draw_order<E: ObservedEnv>(owner: &Owner<E>) -> Vec<LockId> {
     let count = owner.plan().locks.len();
     let mut locks: Vec<LockId> = (0..count).map(|index| LockId(index as u16)).collect();
@@ -127,8 +126,8 @@ pub(super) async fn work<E: ObservedEnv>(
     guard.work(span).await
 }
 
-/// Writes the version that was made from `parent`. If there is a provider, it does the job first,
-/// so that the register records what was done.
+/// Writes the version that follows `parent`. If there is an external provider, calls it first, so that the
+/// write records a completed job.
 pub(super) async fn update<E: ObservedEnv>(guard: &Guard<'_, E>, parent: u64) -> Result<(), LockLost> {
     guard.charge(parent).await?;
     guard.write(parent).await?;

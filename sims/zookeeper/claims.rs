@@ -19,8 +19,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     cap_write_delay(claims, context.workload)
 }
 
-/// A program that stops when the servers are silent does so before they end the session. `LOST` comes too
-/// late: the client waits for another session time-out, or for a server that says so.
+/// How an owner can stop before its session expires: only by stopping at Curator's `SUSPENDED`. `LOST` comes
+/// too late, after another session time-out or a server's report of the expiry.
 fn ways_to_stop_in_time(settings: &ZooKeeperSettings) -> Vec<StopsInTime> {
     let way = StopsInTime::by_silence(settings.ttl, settings.longest_silence(), settings.drift_allowance);
     way.filter(|_| settings.stop_at == StopAt::Suspended).into_iter().collect()

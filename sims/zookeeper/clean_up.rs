@@ -8,18 +8,18 @@ use fencepost_lock::{Env, Reply};
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// A node that may exist although nobody will use it.
+/// A znode that an abandoned acquire or a failed release may have left behind.
 pub(super) struct UnusedNode<E: Env, P: Members<Tree>> {
     pub client: Rc<Client<E, P>>,
     /// The session that created the node, if it exists.
     pub session: Rc<ZooKeeperSession<E, P>>,
     pub parent: Arc<str>,
-    /// The number in the node's name.
+    /// The random id in the znode's name, by which the client finds it.
     pub id: u64,
 }
 
-/// Dropping this deletes the node in a task of its own, unless it is [settled](CleanUp::settled). That
-/// covers unknown outcomes, and callers that drop the call at any await.
+/// Deletes the znode in the background when dropped, unless [settled](CleanUp::settled) was called. This
+/// covers unknown outcomes and cancelled calls.
 pub(super) struct CleanUp<E: Env, P: Members<Tree>>(Option<UnusedNode<E, P>>);
 
 impl<E: Env, P: Members<Tree>> CleanUp<E, P> {

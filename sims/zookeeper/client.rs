@@ -42,7 +42,7 @@ impl<E: Env, P: Members<Tree>> Client<E, P> {
         }
         let opening = ZooKeeperCommand::Open { timeout: self.settings.ttl };
         match Session::open(&self.env, (&self.log, &self.pings), &self.rules, opening, until).await {
-            // Another owner may have opened one meanwhile. Then this one ends by itself.
+            // If another owner has opened a session meanwhile, use that one and let ours expire.
             Reply::Done(opened) => Reply::Done(self.current().unwrap_or_else(|| {
                 opened.keep_alive();
                 self.session.replace(Some(opened.clone()));

@@ -1,4 +1,4 @@
-//! Queueing up: creating a node exactly once, although connections break.
+//! Joins a lock's queue by creating a znode exactly once, even if connections break.
 
 use super::ZooKeeperDefect;
 use super::clean_up::{CleanUp, UnusedNode};
@@ -82,7 +82,7 @@ impl<E: Env, P: Members<Tree>> Contender<E, P> {
         let find = |request| ZooKeeperCommand::Find { request, parent: parent.clone(), id };
         match self.client.send(Purpose::Acquire, session, until, find).await {
             Reply::Done(ZooKeeperAnswer::Found(found)) => {
-                // The node of an earlier session is about to be deleted with that session.
+                // Ignore a znode of an earlier session, because it is about to be deleted with that session.
                 let adopts_all = self.has(ZooKeeperDefect::AdoptsDyingNode);
                 Reply::Done(found.filter(|node| adopts_all || node.owner == session.id))
             }
@@ -97,8 +97,8 @@ impl<E: Env, P: Members<Tree>> Contender<E, P> {
         let (parent, id) = (self.parent.clone(), self.id);
         let unused =
             UnusedNode { client: self.client.clone(), session: session.clone(), parent: parent.clone(), id };
-        // In the same session, the new clean-up finds an earlier node, too. In another one, the old clean-up
-        // has to delete it.
+        // Cancel the earlier clean-up if it is for this session, because the new one covers its znode.
+        // Otherwise let it run.
         let earlier = self.clean_up.take().filter(|earlier| earlier.is_for(session));
         earlier.into_iter().for_each(CleanUp::settled);
         self.clean_up = (!self.has(ZooKeeperDefect::GhostAfterInterrupt)).then(|| CleanUp::of(unused));

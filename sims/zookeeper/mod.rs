@@ -26,12 +26,12 @@ use fencepost_lock::Lock;
 use fencepost_model::Plan;
 use fencepost_sim::{SimEnv, SimSystem};
 
-/// Makes a system from your own lock on a simulated ZooKeeper. `make` builds the lock's code for one
-/// client process, written against [`Members`](crate::stores::log::Members) of a [`Tree`].
+/// Sets up your own lock to run on a simulated ZooKeeper. `make` builds the lock's code for one client
+/// process, written against [`Members`](crate::stores::log::Members) of a [`Tree`].
 ///
-/// Your lock has the settings of the lock that ships and is held to its claims, unless you state
-/// others with [`SimSystem::with_descriptor`]. Its grants are read from the nodes below `NAME/`: the one
-/// that was created first holds the lock `NAME`.
+/// Your lock has the settings of the built-in lock and is held to its claims, unless you state others with
+/// [`SimSystem::with_descriptor`]. Its grants are read from the nodes below `NAME/`: the one that was created
+/// first holds the lock `NAME`.
 pub fn system<L, F>(make: F) -> impl SimSystem
 where
     L: Lock,
@@ -41,7 +41,7 @@ where
     SessionSystem::<Tree, ZooKeeperSettings, F>::new(make, sheet)
 }
 
-/// The lock that ships, with its defects.
+/// The built-in lock, whose defects scenarios can switch on.
 pub fn shipped() -> impl SimSystem {
     SessionSystem::<Tree, ZooKeeperSettings, _>::new(ZooKeeperLock::new, DESCRIPTOR)
 }

@@ -1,5 +1,5 @@
-//! The command line with locks whose code misbehaves, built as the author of a lock would build it.
-//! Some of them can be contained, others take their process down.
+//! A `fencepost` binary with deliberately misbehaving locks, built as a lock's author would build it. Some of
+//! them crash or hang their process.
 
 use fencepost::lock::{
     AcquireRequest, Acquired, AnyLock, Env, ErasedLock, Extended, Grant, Lease, Lock, Released, Status,
@@ -14,7 +14,7 @@ use std::process::ExitCode;
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// The behaviour of one acquire in four. The others are granted without asking any server.
+/// How one acquire in four misbehaves. The others are granted without asking any server.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Planted {
     Nothing,

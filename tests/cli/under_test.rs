@@ -1,6 +1,7 @@
-//! The `fencepost` binary again: cargo tells a test only the paths of binaries in its own package.
+//! A copy of the `fencepost` binary, because cargo gives tests only the paths of binaries in their own
+//! package.
 
-/// Searches and sweeps make very many runs, which this makes faster.
+/// A faster allocator, which speeds up searches and sweeps.
 #[global_allocator]
 static ALLOCATOR: fencepost::sim::RunAllocator = fencepost::sim::RunAllocator;
 

@@ -1,4 +1,4 @@
-//! Holds the models of stores against the real, unmodified servers, which run in virtual time.
+//! Compares the store models with real, unmodified servers, which run in virtual time.
 //!
 //! Generated sequences of commands go to both, with time passing between them. Starting a server and
 //! letting its time pass cost far more than a command, so many sequences run side by side on one server.

@@ -6,8 +6,8 @@ use fencepost_try::store::{ServerKind, ServerProcess, StoreLink, TestServer};
 use fencepost_try::tracer::Tracer;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A private server under the tracer. Dropping it ends the server. Every method returns when all of
-/// the server's threads wait, so whatever the server has not sent by then needs time or another command.
+/// A real server process that runs in virtual time, and is killed on drop. Each method returns once all
+/// server threads are idle, so further output needs more time or another command.
 pub struct RealServer {
     tracer: Tracer,
     process: ServerProcess,
@@ -16,7 +16,7 @@ pub struct RealServer {
 }
 
 impl RealServer {
-    /// Panics with the name of the package if the server is not installed.
+    /// Starts the server. Panics with the name of its package if it is not installed.
     pub fn start(kind: ServerKind) -> RealServer {
         let mut tracer = Tracer::new(None).expect("this machine allows tracing");
         let process =
@@ -80,7 +80,7 @@ impl RealServer {
         }
     }
 
-    /// Lets time pass from one deadline of the server to the next. A single leap would lose their order.
+    /// Advances virtual time timer by timer, so that the server's timers fire in order.
     pub fn pass(&mut self, span: Span) {
         let until = self.now() + span;
         while self.step(until) {}
@@ -88,14 +88,14 @@ impl RealServer {
         self.collect();
     }
 
-    /// Kills the server and starts it again, which takes some of its time and closes all connections.
+    /// Kills and restarts the server. This takes some virtual time and closes all connections.
     pub fn restart(&mut self, keeps_data: bool) {
         self.process.restart(&mut self.tracer, keeps_data).expect("the server starts again");
         self.open.clear();
         self.unread.clear();
     }
 
-    /// Handles the server's next deadline. Returns `false` if there is none until `limit`.
+    /// Advances to the server's next timer. Returns `false` if none is due by `limit`.
     fn step(&mut self, limit: Instant) -> bool {
         let Some(next) = self.process.next_deadline(&self.tracer).filter(|next| *next <= limit) else {
             return false;

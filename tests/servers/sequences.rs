@@ -1,8 +1,8 @@
-//! The number of sequences to generate, and the random choices that they are made of.
+//! Helpers for generating random command sequences.
 
 use fencepost_model::{Cause, DrawKey, DrawPurpose, Origin};
 
-/// The number of sequences for one server: `usual`, unless `FENCEPOST_SEQUENCES` says otherwise.
+/// How many command sequences to test on one server: `usual`, unless `FENCEPOST_SEQUENCES` is set.
 pub fn sequence_count(usual: u64) -> u64 {
     let wanted = std::env::var("FENCEPOST_SEQUENCES");
     wanted.map_or(usual, |count| count.parse().expect("FENCEPOST_SEQUENCES is a number"))

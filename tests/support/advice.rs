@@ -23,7 +23,7 @@ pub fn parse_file(catalogue: &Catalogue, text: &str) -> Advice {
     advice.unwrap_or_else(|mistakes| panic!("{}", mistakes.render(false)))
 }
 
-/// The advice for this file, with each hazard at every place.
+/// Runs `advise` on this file, injecting each fault at every possible point.
 pub fn advised(catalogue: &Catalogue, advice: &Advice) -> AdviceResult {
     let how = AdviseOptions { runtime: Runtime::best(), jobs: None, places: PlaceSample::All };
     advise(catalogue, advice, how, &StopFlag::new()).unwrap_or_else(|error| panic!("{error:?}"))

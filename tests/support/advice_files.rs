@@ -2,15 +2,15 @@
 
 use std::fmt::Write;
 
-/// Draws the same choices for the same file.
+/// Deterministic choices for one generated advice file.
 struct Draw {
-    /// The part of the combination's number that is not used yet.
+    /// The index of the file's combination of options. Each call of `in_turn` consumes one digit of it.
     combination: usize,
     state: u64,
 }
 
-/// Each preset for Redis is a kind of lock. The presets on a log have far fewer deployments, so they share
-/// one kind. The last kind is for the locks of the catalogue.
+/// The number of lock categories: one for each Redis preset, one for all consensus-based presets, and one for
+/// the built-in locks.
 const KINDS: usize = ON_REDIS.len() + 2;
 
 /// The number of combinations of lock, replicas, persistence, gate and provider.
@@ -53,7 +53,7 @@ const PROVIDERS: [&str; 3] = ["", "provider = 'none'", "provider = 'once-per-key
 
 const MEMBERS: [&str; 4] = ["", "members = 1", "members = 3", "members = 5"];
 
-/// A preset, and the choices for each of its relevant options. An empty text keeps the default.
+/// A preset, and the choices for each of its relevant options. An empty string keeps the default.
 type Choices = (&'static str, &'static [&'static [&'static str]]);
 
 const ON_REDIS: &[Choices] = &[

@@ -51,10 +51,10 @@ impl Runner<'_> {
             let (artifacts, name, path) = (self.artifacts.display(), with("name"), with("path"));
             output += &match action.split('@').next().unwrap_or_default() {
                 "" => self.script(&self.filled(step["run"].as_str().expect("a step runs or uses something"))),
-                // The repository is already there, and no cache is.
+                // Nothing to do: the repository is already copied, and there is no cache.
                 "actions/checkout" | "actions/cache" => String::new(),
                 "actions/upload-artifact" => {
-                    // Of a single folder, only the content is uploaded.
+                    // If the path is a single folder, upload only its contents.
                     let is_folder = self.place("work/repository").join(&path).is_dir();
                     let paths = if is_folder { format!("{path}/.") } else { path.replace('\n', " ") };
                     self.script(&format!("mkdir -p {artifacts}/{name}; cp -r {paths} {artifacts}/{name}"))
@@ -68,7 +68,7 @@ impl Runner<'_> {
         output
     }
 
-    /// Fills in the only expression that is used in steps.
+    /// Substitutes `${{ matrix.part }}`, the only supported expression.
     fn filled(&self, text: &str) -> String {
         let text = text.replace("${{ matrix.part }}", &self.part);
         assert!(!text.contains("${{"), "this runner knows no such expression: {text}");

@@ -7,7 +7,7 @@ use fencepost_model::{
 };
 use fencepost_sim::{FaultOutcome, RunResult};
 
-/// A finished run. Each event and each text of a script is a line with its exact time.
+/// A finished run, with a timestamped line of text for each event and each message that a test script logged.
 pub struct Run {
     pub result: RunResult,
     lines: Vec<(Instant, String)>,
@@ -55,7 +55,7 @@ impl Run {
         self.lines.iter().position(|(_, line)| line == text).expect("it is there")
     }
 
-    /// Selects events and returns something from each, with its time.
+    /// Applies `of` to every event, and returns the `Some` results with their times.
     pub fn select_events<T>(&self, of: impl Fn(&EventKind) -> Option<T>) -> Vec<(Instant, T)> {
         let events = self.result.history.iter();
         events.filter_map(|event| Some((event.at, of(&event.kind)?))).collect()
@@ -122,7 +122,7 @@ impl Run {
     }
 }
 
-/// The text of an event; `None` if it gets no line.
+/// Formats an event as a line of text; `None` if it is not shown.
 fn told(event: &Event, cast: &Cast, said: &[String]) -> Option<String> {
     let owner_of = |tag: &OpTag| cast.owner(tag.owner);
     Some(match &event.kind {

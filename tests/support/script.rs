@@ -17,9 +17,9 @@ pub type Lines = Arc<Mutex<Vec<String>>>;
 const ASK: MessageLabel = MessageLabel { ask: "status", answer: "status-reply" };
 /// Every test system has its server on the first machine.
 const SERVER: ProcessId = ProcessId(0);
-/// Marks events that stand for a line of text. No operation has this number.
+/// The reserved operation number that marks an event as a line logged by a script.
 const LINE: u32 = u32::MAX;
-/// Each machine has been up for an hour longer than the one before.
+/// One hour in nanoseconds. The uptimes of consecutive simulated machines differ by this much.
 const HOUR: u64 = 3_600_000_000_000;
 
 /// A client as its script sees it.
@@ -37,7 +37,7 @@ impl ScriptedClient {
         self.owner.env()
     }
 
-    /// Adds a line to the history. That takes no time and changes no drawn value.
+    /// Logs a line in the run's history, without affecting time or random values.
     pub fn say(&self, what: impl std::fmt::Display) {
         say(self.env(), &self.lines, &self.name, what);
     }
@@ -64,7 +64,7 @@ impl ScriptedClient {
         self.say_of(body, self.ask(body, patience).await);
     }
 
-    /// A connection of its own, which other requests do not use.
+    /// Creates a connection that other requests do not share.
     pub fn dedicated_connection(&self) -> DedicatedConnection {
         self.env().dedicated_connection(SERVER)
     }
@@ -123,7 +123,7 @@ fn say(env: &SimEnv, lines: &Lines, name: &str, what: impl std::fmt::Display) {
     env.report_held_back(OpTag { attempt: LINE, op: line, ..OpTag::default() });
 }
 
-/// The index of the line that an event stands for, if it does.
+/// The index of the logged line that this tag refers to; `None` for a real operation.
 pub fn line_of(tag: &OpTag) -> Option<usize> {
     (tag.attempt == LINE).then_some(tag.op as usize)
 }

@@ -11,8 +11,7 @@ use std::collections::BTreeMap;
 use std::future::Future;
 use std::sync::Arc;
 
-/// A calm run of ten seconds with one client, in which every message takes exactly 1 ms. Each
-/// method changes one of these things.
+/// Builds a test run. The default is ten seconds, one client, no faults, and a latency of exactly 1 ms.
 pub struct ScriptedRun {
     system: Box<dyn SimSystem>,
     seed: u64,
@@ -63,7 +62,7 @@ impl ScriptedRun {
         ScriptedRun { variant: format!("settings = {{ {settings} }}\n"), ..play }
     }
 
-    /// Uses the lock for a single Redis on a Redis that fails over.
+    /// Uses the Redis lock on a primary with replicas and failover.
     pub fn with_failover(settings: &str) -> ScriptedRun {
         let play = ScriptedRun::with(redis_failover::shipped());
         ScriptedRun { variant: format!("settings = {{ {settings} }}\n"), ..play }
@@ -112,7 +111,7 @@ impl ScriptedRun {
         ScriptedRun { clients, ..self }
     }
 
-    /// Sets the flight time of every message, as in a scenario file.
+    /// Sets the latency of every message, as in a scenario file.
     pub fn latency(mut self, law: &str) -> ScriptedRun {
         self.network = self.network.replace("latency = '1ms'", &format!("latency = {law}"));
         self

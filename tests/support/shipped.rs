@@ -1,4 +1,4 @@
-//! The scenarios that ship, and their cases.
+//! The built-in scenarios, and their cases.
 
 use fencepost::check::Rules;
 use fencepost_catalogue::catalogue;
@@ -57,7 +57,7 @@ pub fn plan_of_case(name: &str) -> Plan {
     scenario.plan(variant, seed.parse().expect("a seed is a number"))
 }
 
-/// Runs a plan of a scenario that ships.
+/// Runs a plan of a built-in scenario.
 pub fn run_plan(plan: &Plan, options: RunOptions) -> RunResult {
     let catalogue = catalogue();
     let system = catalogue.system(&plan.variant.lock).expect("the lock ships");

@@ -1,4 +1,4 @@
-//! Tests the exact times at which beliefs and promises end. Only the observer sees these events.
+//! Tests exactly when an owner stops believing that it holds a lock, and when the store's grant ends.
 
 use crate::support::{ScriptedClient, ScriptedRun};
 use fencepost_model::{Instant, property_name};
@@ -130,7 +130,7 @@ fn a_fast_clock_reaches_its_deadline_early() {
     assert_eq!(run.time_of("belief 0 ended: DeadlinePassed"), Instant(1_665_333_334));
 }
 
-/// A promise of 2 s is counted on the oscillator of the store, whatever its wall clock says.
+/// A 2 s grant is timed by the store's hardware clock: drift affects it, but wall-clock steps do not.
 #[test]
 fn a_promise_runs_out_by_the_stores_oscillator() {
     let ran_out =
@@ -141,7 +141,7 @@ fn a_promise_runs_out_by_the_stores_oscillator() {
     // The remaining 1.003 s take twice as long.
     assert_eq!(ran_out("at = '1s'\ndrift = { who = 'store', ppm = '-500000ppm' }"), Instant(3_006_000_000));
     assert_eq!(ran_out("at = '1s'\njump = { who = 'store', by = '+1h' }"), Instant(2_003_000_000));
-    // The oscillator also counts the time in which the machine is suspended.
+    // A grant keeps running out while the store's machine is suspended.
     assert_eq!(ran_out("at = '1s'\nsuspend = { who = 'store', hold = '5s' }"), Instant(2_003_000_000));
     assert_eq!(ran_out("at = '1s'\npause = { who = 'store', hold = '5s' }"), Instant(2_003_000_000));
 }
@@ -164,7 +164,7 @@ fn a_promise_ends_once() {
     assert_eq!(run.time_of("belief 0 ended: DeadlinePassed"), Instant(1_004_000_000 + DEADLINE_OF_2S.0));
 }
 
-/// The reply to the extension arrives when the belief has already ended.
+/// If the reply to an extension arrives after the owner's deadline, the lock still counts as lost.
 #[test]
 fn a_late_extension_reopens_nothing() {
     let run = ScriptedRun::with_redis("ttl = '2s'")
@@ -190,8 +190,8 @@ fn nobody_notices_the_observer() {
     assert_ne!(watched.result.digest, single_holder("ttl = '2s'", "3s").run().result.digest, "another run");
 }
 
-/// The owner is paused just before it reads its clock. Its code then sees that the lease is over, and
-/// gives up. But it does so only when it resumes: until then, it would have used the lock.
+/// An owner that is paused just before checking its deadline believes that it holds the lock until it
+/// resumes.
 #[test]
 fn a_belief_does_not_end_during_a_pause() {
     let mut overlaps = 0;

@@ -5,7 +5,7 @@ use fencepost_lock::Env;
 use fencepost_model::{Event, EventKind, Instant, Span, WorldEvent};
 use fencepost_sim::EPOCH;
 
-/// One client that sleeps once, and then reports how far its own clocks have gone.
+/// One client that sleeps once, and then reports how far its clocks have advanced.
 fn sleeper(span: &'static str) -> ScriptedRun {
     ScriptedRun::with_echo().client("c1", move |me: ScriptedClient| async move {
         let (mono, wall) = (me.env().mono(), me.env().wall());
@@ -27,7 +27,7 @@ fn a_sleep_takes_local_time() {
     let run = ScriptedRun::with_echo()
         .fault("at = '0s'\ndrift = { who = 'c1', ppm = '+1000ppm' }")
         .client("c1", |me: ScriptedClient| async move {
-            // The fault fires last at its instant, so the sleep has to begin later.
+            // Wait briefly first, because the drift at time 0 starts only after this code has run.
             me.sleep("1001us").await;
             me.say("lies down");
             me.sleep("1s").await;
@@ -59,8 +59,8 @@ fn a_drift_lasts_as_long_as_it_says() {
     assert!(run.has_line("c1: mono +2s"), "{}", run.all());
 }
 
-/// The newer drift counts as long as both last. The clock advances 1 s, 1.5 s, 0.5 s and 1.5 s,
-/// which makes 4.5 s in four seconds.
+/// While two drifts overlap, the newer one applies. The clock advances 1 s, 1.5 s, 0.5 s and 1.5 s, or 4.5 s
+/// in four seconds.
 #[test]
 fn a_drift_outlives_one_that_began_later() {
     let run = sleeper("4500ms")
@@ -70,8 +70,8 @@ fn a_drift_outlives_one_that_began_later() {
     assert_eq!(wake_up_time(&run), Instant(4_000_000_000));
 }
 
-/// When a drift ends, the newest of the others counts again, wherever the file has it. The clock
-/// advances 1 s, 0.5 s, 1.5 s, 1.1 s and 1.5 s.
+/// When a drift ends, the newest remaining one applies, whatever their order in the file. The clock advances
+/// 1 s, 0.5 s, 1.5 s, 1.1 s and 1.5 s.
 #[test]
 fn after_a_drift_the_newest_other_one_counts() {
     let run = sleeper("5600ms")
@@ -88,7 +88,7 @@ fn a_drift_elsewhere_changes_nothing_here() {
     assert_eq!(wake_up_time(&run), Instant(2_000_000_000));
 }
 
-/// Timers use the monotonic clock.
+/// A wall-clock step does not affect timers, which use the monotonic clock.
 #[test]
 fn a_step_of_the_wall_clock_moves_no_timer() {
     for (by, wall) in [("+1h", "c1: wall +1h 1s"), ("-1h", "c1: wall -59m 59s")] {
@@ -118,8 +118,8 @@ fn a_skew_is_there_before_the_run_begins() {
     assert_eq!(wall_of("-5s"), ["0s c1: -5000000000", "2s c1: -3000000000"]);
 }
 
-/// The monotonic clock of a suspended machine stands still, and its wall clock goes on. That is how
-/// a lease can outlive a closed laptop lid unnoticed.
+/// While a machine is suspended, its monotonic clock stops but its wall clock keeps running. So a lease can
+/// expire unnoticed.
 #[test]
 fn a_suspended_machine_sleeps_the_rest_after_it_wakes() {
     let run = sleeper("2s").fault("at = '500ms'\nsuspend = { who = 'c1', hold = '3s' }").run();
@@ -129,7 +129,7 @@ fn a_suspended_machine_sleeps_the_rest_after_it_wakes() {
     );
 }
 
-/// The clocks go on, so a timer that has become due fires when the process resumes.
+/// Clocks keep running while a process is paused, so an overdue timer fires when it resumes.
 #[test]
 fn a_paused_process_wakes_late_and_its_clocks_know() {
     let run = sleeper("2s").fault("at = '500ms'\npause = { who = 'c1', hold = '3s' }").run();
@@ -166,8 +166,8 @@ fn messages_wait_for_a_paused_server() {
     assert_eq!(run.lines(&["c1:"]), ["4ms c1: answered one", "1s 101ms c1: answered two"]);
 }
 
-/// When a paused client resumes, both a reply and its time-out are waiting. Real runtimes may
-/// handle either one first, and some bugs show only in one of these orders.
+/// If a reply and its time-out are both pending when a client resumes, either may be handled first, as in
+/// real runtimes.
 #[test]
 fn an_answer_and_its_time_out_wake_up_in_either_order() {
     let mut ends: Vec<String> = Vec::new();
@@ -184,7 +184,7 @@ fn an_answer_and_its_time_out_wake_up_in_either_order() {
     assert_eq!(ends, ["1s 10ms c1: answered late 50ms", "1s 10ms c1: late 50ms unknown"]);
 }
 
-/// The timers of a paused server wait as well.
+/// When a paused server resumes, it may handle an overdue timer and a pending message in either order.
 #[test]
 fn a_servers_timer_and_a_message_wake_up_in_either_order() {
     let mut orders: Vec<Vec<String>> = Vec::new();
@@ -210,8 +210,8 @@ fn a_servers_timer_and_a_message_wake_up_in_either_order() {
     assert_eq!(orders, [at_wake_up(timer, message), at_wake_up(message, timer)]);
 }
 
-/// The calm tail ends the pause early. A clock that is read meanwhile must not show the planned
-/// end.
+/// If the run's final fault-free period cuts a pause short, the clock shows the pause's actual end, not the
+/// planned one.
 #[test]
 fn a_clock_never_shows_what_the_calm_tail_prevents() {
     let run = ScriptedRun::with_echo()

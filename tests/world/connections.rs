@@ -6,7 +6,7 @@ use fencepost_lock::{join_all, race};
 
 const CLIENT_AND_STORE: &[&str] = &["c1:", "store:"];
 
-/// Start reading here. The second request uses the connection that is already open.
+/// The basic case: requests are answered, and the second one reuses the open connection.
 #[test]
 fn a_request_is_answered() {
     let run = ScriptedRun::with_echo()
@@ -26,7 +26,7 @@ fn a_request_is_answered() {
     );
 }
 
-/// If a client sent its requests one after the other, a slow reply would hold up all of them.
+/// Concurrent requests use separate connections, so a slow reply does not delay the others.
 #[test]
 fn requests_at_once_take_connections_of_their_own() {
     let run = ScriptedRun::with_echo()
@@ -40,7 +40,7 @@ fn requests_at_once_take_connections_of_their_own() {
     assert_eq!(run.lines(&["c1:"]), ["104ms c1: both answered"]);
 }
 
-/// Without the closed connection, the client would wait for its whole time-out.
+/// Killing a server closes its connections, so the client does not wait for its time-out.
 #[test]
 fn a_server_that_is_killed_closes_its_connections() {
     let run = ScriptedRun::with_echo()
@@ -50,7 +50,7 @@ fn a_server_that_is_killed_closes_its_connections() {
     assert_eq!(run.lines(CLIENT_AND_STORE)[..2], ["3ms store: heard quiet", "101ms c1: quiet unknown"]);
 }
 
-/// The client knows that nothing was sent, so it has nothing to clean up.
+/// A dead server refuses connections, so the client knows that its request was not sent.
 #[test]
 fn a_server_that_is_dead_refuses() {
     let run = ScriptedRun::with_echo()
@@ -87,9 +87,8 @@ fn asks_at_99_5_ms(patience: &'static str) -> ScriptedRun {
     })
 }
 
-/// A message under way is not lost in a partition but retransmitted at doubling intervals. The
-/// client has given up long before the server applies its request, which is how late writes come
-/// about.
+/// A request sent into a partition is retransmitted at doubling intervals, and arrives long after the client
+/// has given up. This is how late writes happen.
 #[test]
 fn a_cut_holds_back_what_is_under_way_and_the_server_gets_it_after_the_heal() {
     let run = asks_at_99_5_ms("500ms").fault("at = '100ms'\npartition = { who = 'c1', hold = '1s' }").run();
@@ -100,7 +99,7 @@ fn a_cut_holds_back_what_is_under_way_and_the_server_gets_it_after_the_heal() {
     );
 }
 
-/// If the server knew only the client, it would have to discard everything that belongs to it.
+/// A server learns which of a client's connections was closed, so it can keep the state of the others.
 #[test]
 fn a_server_learns_which_connection_is_gone() {
     let run = ScriptedRun::with_echo()
@@ -121,7 +120,7 @@ fn a_cut_only_delays_a_patient_caller() {
     );
 }
 
-/// `to` and `from` are seen from the target of the partition.
+/// A one-way partition blocks only one direction. `to` and `from` are relative to its target.
 #[test]
 fn a_one_way_cut_holds_back_one_way_only() {
     let cut = |who, direction| {
@@ -159,7 +158,7 @@ fn a_cut_from_one_machine_is_no_cut_from_another() {
     assert_eq!(run("store").lines(&["c1: answered two"]), ["1s 501ms 500us c1: answered two"]);
 }
 
-/// A partition from nobody would be reported as fired without any effect.
+/// A partition from the `holder` does not begin until somebody holds the lock.
 #[test]
 fn a_cut_from_the_holder_waits_for_a_holder() {
     let run = ScriptedRun::with_echo()
@@ -190,8 +189,8 @@ fn a_cut_that_lasts_longer_than_streams_try_breaks_the_connection() {
     assert_eq!(run.lines(CLIENT_AND_STORE)[2..], ["2s 99ms 500us c1: two unknown"]);
 }
 
-/// The server was restarted during the partition, and gave up telling the client so. Its answer to
-/// the next request is still a reset, for which the client does not have to wait.
+/// If a server restarted unnoticed during a long partition, the client's next request fails promptly with a
+/// reset.
 #[test]
 fn a_reset_arrives_after_a_message_that_was_given_up() {
     let run = ScriptedRun::with_echo()
@@ -220,7 +219,7 @@ fn a_caller_that_never_got_through_is_refused() {
     assert!(!run.has_line("store: heard hello"));
 }
 
-/// The reply arrives while the client waits for another one, and must not be taken for that.
+/// The late reply to a cancelled request is not mistaken for the reply to the next one.
 #[test]
 fn the_answer_to_a_dropped_request_reaches_nobody() {
     let run = ScriptedRun::with_echo()
@@ -243,7 +242,7 @@ fn the_answer_to_a_dropped_request_reaches_nobody() {
     );
 }
 
-/// A request on an old connection is answered with a reset, so its result is unknown.
+/// A restarted server resets old connections, so a request on one has an unknown outcome.
 #[test]
 fn a_restarted_server_resets_old_connections() {
     let run = ScriptedRun::with_echo()
@@ -266,8 +265,8 @@ fn a_restarted_server_resets_old_connections() {
     );
 }
 
-/// A store could take the end of an old connection for the end of a session opened since the
-/// restart.
+/// A restarted server is not notified when connections from before the restart close. It could mistake them
+/// for new sessions.
 #[test]
 fn a_new_life_is_not_told_of_the_ends_of_old_connections() {
     let run = ScriptedRun::with_echo()
@@ -332,8 +331,8 @@ fn a_delay_slows_the_messages_of_its_target() {
     assert_eq!(slow("to"), ["124ms c1: answered slow", "2s 126ms c1: answered quick"]);
 }
 
-/// The request and the end of its connection are sent 5 ms apart and take 1 to 50 ms. Without order
-/// in the stream, the end would often arrive first.
+/// A request always arrives before the close of its connection, although they are sent 5 ms apart with
+/// latencies of 1 to 50 ms.
 #[test]
 fn a_connection_keeps_its_order() {
     let mut caught_up = 0;

@@ -1,4 +1,4 @@
-//! Tests when faults fire, and at whom.
+//! Tests when faults fire, and which processes they hit.
 
 use crate::support::{Run, ScriptedClient, ScriptedRun, quick_scenarios, run_plan};
 use fencepost_model::{EventKind, Instant, Span, TraceEvent, WorldEvent};
@@ -27,7 +27,7 @@ fn one_holder(ttl: &str) -> ScriptedRun {
     )
 }
 
-/// The lease runs out before the store removes the key, and that removal does not count again.
+/// The `expired` trigger fires once per lease, and not again when the store removes the key.
 #[test]
 fn a_lease_expires_once() {
     let expires = |nth: u32| {
@@ -67,7 +67,7 @@ fn a_fault_follows_its_trigger() {
     }
 }
 
-/// The owner has the lock, but does nothing with it before the pause is over.
+/// A pause triggered by a grant begins at that instant, before the owner can use the lock.
 #[test]
 fn a_fault_fires_at_the_instant_of_its_trigger() {
     let run =
@@ -77,8 +77,8 @@ fn a_fault_fires_at_the_instant_of_its_trigger() {
     assert_eq!(run.times_of("c1: has it")[0], run.time_of("c1 goes on"));
 }
 
-/// In its first tenure a client has to open its connections, which it has in the second one. A pause
-/// still comes between the same two requests. It is shorter than the client's time-outs.
+/// A triggered pause falls between the same two requests in every tenure, whether or not connections are
+/// already open.
 #[test]
 fn a_fault_fires_at_the_same_point_of_every_tenure() {
     for (event, before, after) in [
@@ -131,7 +131,7 @@ fn two_holders() -> ScriptedRun {
     ScriptedRun::with_redis("ttl = '1s'").clients(2).client("c1", holder("0ms")).client("c2", holder("2s"))
 }
 
-/// The end of a lease belongs to an owner too. A fault that waits for it would else never fire.
+/// A fault's trigger can be restricted to one owner's events, including the expiry of its lease.
 #[test]
 fn a_trigger_can_be_one_owners_own() {
     for event in ["acquire-sent", "granted", "acquired", "released", "expired"] {
@@ -194,7 +194,7 @@ fn no_fault_fires_in_the_calm_tail() {
     assert_eq!(run.fired_at(0), Some(Instant(9_999_000_000)));
 }
 
-/// After a kill there is nothing left to pause.
+/// Simultaneous faults fire in file order, so a pause listed after a kill does not fire.
 #[test]
 fn faults_of_one_instant_fire_in_the_order_of_the_file() {
     let (kill, pause) =
@@ -267,8 +267,8 @@ fn fates_and_histories_agree_in_every_shipped_scenario() {
     assert!(fired > 50, "only {fired} faults fired");
 }
 
-/// One promise runs out and triggers a fault at that instant, and another runs out a moment later.
-/// If the observer reported the second end before the fault, time would go back.
+/// A fault triggered by one lease's expiry is recorded before a slightly later expiry, so events stay in time
+/// order.
 #[test]
 fn a_fault_that_follows_a_silent_end_comes_before_the_next_one() {
     let holder = |lock: u16, wait: &'static str| {

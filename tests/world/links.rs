@@ -19,7 +19,7 @@ fn send_words(words: &'static [(u64, &'static str)]) -> ScriptedRun {
     })
 }
 
-/// Start reading here: `a` opens a link, and then both servers write.
+/// The basic case: server `a` opens a link to `b`, both are notified, and both can send.
 #[test]
 fn both_ends_are_told_and_both_write() {
     let run = send_words(&[(10, "open"), (20, "hello"), (30, "echo back")]).run();
@@ -47,7 +47,8 @@ fn who_closes_is_told_nothing_and_the_other_end_is() {
     assert_eq!(run.lines(SERVERS)[2..], ["21ms b: hears shut", "22ms a: unlinked"], "by the acceptor");
 }
 
-/// If messages overtook each other, a replica could apply a deletion before the key is created.
+/// Messages on a link arrive once and in order. Otherwise a replica could apply a deletion before the key is
+/// created.
 #[test]
 fn messages_arrive_in_order_and_once() {
     const MANY: &[(u64, &str)] =
@@ -81,7 +82,7 @@ fn words(run: &Run, beginning: &str) -> Vec<String> {
 
 const CUT: &str = "at = '100ms'\npartition = { who = 'a', from = 'b', hold = '1s' }";
 
-/// The messages wait for the next retransmission.
+/// Messages sent during a partition arrive in order with the first retransmission after it.
 #[test]
 fn a_cut_holds_messages_back_and_they_arrive_after_it_in_order() {
     let run = send_words(&[(10, "open"), (150, "one"), (160, "two"), (1_200, "three")]).fault(CUT).run();
@@ -92,8 +93,8 @@ fn a_cut_holds_messages_back_and_they_arrive_after_it_in_order() {
     );
 }
 
-/// The writer is told, and none of its messages arrives, since a replica must not have gaps. The
-/// other server learns of it when it writes itself.
+/// A partition that outlasts all retransmissions breaks the link. Only the sender is notified, and none of
+/// its pending messages arrive.
 #[test]
 fn a_cut_that_lasts_longer_than_streams_try_breaks_the_link() {
     let run = send_words(&[(10, "open"), (150, "one"), (1_900, "two"), (3_000, "three")])
@@ -108,7 +109,7 @@ fn a_cut_that_lasts_longer_than_streams_try_breaks_the_link() {
 fn an_end_that_was_not_told_learns_of_it_when_it_writes() {
     let run = send_words(&[(10, "open"), (50, "echo back"), (1_000, "lost")])
         .network("give-up = '2s'")
-        // The echo is under way when the partition begins, and is given up before it ends.
+        // The echo is in flight when the partition begins, and is given up before it ends.
         .fault("at = '51ms 500us'\npartition = { who = 'a', from = 'b', hold = '2500ms' }")
         .run();
     // `lost` was written at 1 s. The retransmission at 4 s is the first one after the partition.
@@ -129,7 +130,7 @@ fn a_link_that_cannot_be_opened_is_given_up() {
     assert_eq!(run.lines(&["a:"])[..1], ["2s 150ms a: unlinked"]);
 }
 
-/// The links close after everything that was already sent, so the last write of a primary still
+/// A killed server's links close only after delivering what it had sent, so a primary's last write still
 /// reaches its replicas.
 #[test]
 fn a_kill_is_seen_behind_what_was_sent() {
@@ -147,8 +148,7 @@ fn a_dead_server_refuses_links() {
     assert_eq!(run.lines(SERVERS), ["102ms a: unlinked"]);
 }
 
-/// The other server learns of the power cut when the restarted server does not know the link, or
-/// when it gives up itself.
+/// A power cut does not close links. The peer notices only when it sends, through a reset or a time-out.
 #[test]
 fn a_power_cut_is_silence() {
     let cut = "at = '100ms'\npower-cut = { who = 'b', restart-after = '1s' }";
@@ -161,7 +161,8 @@ fn a_power_cut_is_silence() {
     assert_eq!(gives_up.lines(SERVERS)[2..], ["650ms a: unlinked"]);
 }
 
-/// Retransmissions after a power cut would bring a replica writes that the primary has forgotten.
+/// A machine that lost power retransmits nothing. Otherwise a replica could receive writes that the primary
+/// has lost.
 #[test]
 fn a_machine_that_lost_power_retransmits_nothing() {
     let run = |death: &str| {
@@ -187,7 +188,7 @@ fn a_stopped_server_hears_everything_when_it_goes_on() {
     );
 }
 
-/// The kernel of a paused process gives the link up, and the process learns of it when it resumes.
+/// If a link times out while a server is paused, the server is notified when it resumes.
 #[test]
 fn a_stopped_server_learns_late_that_its_link_was_given_up() {
     let run = send_words(&[(10, "open"), (150, "lost")])
@@ -217,7 +218,7 @@ fn slow_links_and_late_messages_keep_their_order() {
     assert_eq!(run.lines(SERVERS)[2..], ["151ms b: hears one"]);
 }
 
-/// The draws of each message depend on its cause, so other messages do not change its flight time.
+/// Extra traffic in one direction does not change the latencies of other messages.
 #[test]
 fn one_direction_moves_no_flight_of_the_other() {
     let flights = |run: &Run, kind: &str| -> Vec<u64> {

@@ -1,4 +1,4 @@
-//! Tests what simulated code experiences, as scripts with exact times.
+//! Tests the simulated clocks, networks and processes with scripted clients and exact times.
 
 mod beliefs;
 mod clocks;

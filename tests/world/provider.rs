@@ -1,5 +1,5 @@
-//! Tests the outside provider, which takes no part in transactions. The lock grants everybody at
-//! once.
+//! Tests the outside provider, which takes no part in transactions. The lock grants every acquire
+//! immediately.
 
 use crate::support::{Run, ScriptedClient, ScriptedRun};
 use fencepost_catalogue::trivial;
@@ -30,7 +30,7 @@ fn accepted_operations(run: &Run) -> Vec<(Access, u32)> {
     run.select_events(of).into_iter().map(|(_, done)| done).collect()
 }
 
-/// The resource and the provider share the sequence numbers of a tenure.
+/// A tenure numbers its operations at the resource and at the external provider in one sequence.
 #[test]
 fn the_provider_does_a_job_between_read_and_write() {
     let charge = Access::Charge { job: 0, number: 1 };
@@ -45,7 +45,7 @@ fn the_provider_does_a_job_between_read_and_write() {
     assert_eq!(accepted_operations(&run), [(read, 1), (charge, 2), (write, 3), (commit, 4)]);
 }
 
-/// The transaction is rolled back, but the job at the provider stays done.
+/// Killing the owner rolls back its transaction, but not the charge at the external provider.
 #[test]
 fn a_death_takes_nothing_back_that_the_provider_did() {
     let play = |fault: &str| one_client(Gate::None).commit(Commit::BeforeRelease).fault(fault);
@@ -69,7 +69,7 @@ fn a_provider_that_stands_still_holds_nobody_up_at_the_resource() {
     assert!(run.has_line("c1: read Ok(0)") && run.has_line("c1: charged Err(Unknown)"), "{}", run.all());
 }
 
-/// Messages to the provider have their own kind, so a fault can select one.
+/// A delayed charge causes a violation that is located at the provider, not at the resource.
 #[test]
 fn a_charge_that_comes_late_is_one_at_the_provider() {
     let late = "message = { kind = 'charge', nth = 1, delay = '3s' }";

@@ -1,4 +1,4 @@
-//! Tests death and restart, overlapping pauses, and the calm tail that ends all faults.
+//! Tests crashes, restarts, overlapping pauses, and the fault-free period at the end of a run.
 
 use crate::support::{ScriptedClient, ScriptedRun};
 use fencepost_lock::{Env, TaskHandle};
@@ -24,7 +24,7 @@ impl<F: FnMut()> Drop for OnDrop<F> {
     }
 }
 
-/// If a timer of the old process were left, the new one would work half a second too early.
+/// A restarted client runs its script from the start, and no timer of the old process fires.
 #[test]
 fn a_killed_client_starts_a_new_life() {
     let run = ScriptedRun::with_echo()
@@ -91,7 +91,7 @@ fn a_new_life_waits_for_the_lease_of_the_old_one() {
     run.assert_all_hold();
 }
 
-/// The incarnation of the owner in which a belief began.
+/// If the event starts a belief, returns the owner's restart count.
 fn started_in(event: &fencepost_model::Event) -> Option<u16> {
     match &event.kind {
         EventKind::Client(ClientEvent::BeliefStarted { tag, .. }) => Some(tag.incarnation),
@@ -99,8 +99,7 @@ fn started_in(event: &fencepost_model::Event) -> Option<u16> {
     }
 }
 
-/// If such a destructor had any effect, the clean-up of a lock would do things that a dead client
-/// cannot do.
+/// A killed client's destructors send nothing, because a real dead process could not clean up its lock.
 #[test]
 fn the_destructors_of_the_dead_send_nothing() {
     let dropped = Arc::new(AtomicBool::new(false));
@@ -131,7 +130,7 @@ fn the_destructors_of_the_dead_send_nothing() {
     assert_eq!(run.lines(&["store:"]), ["3ms store: heard one", "1s 1ms store: lost c1"]);
 }
 
-/// Control: the destructor does reach the store if the client is alive.
+/// Control: a message sent by a destructor does reach the store if the client is alive.
 #[test]
 fn the_destructors_of_the_living_do() {
     let run = ScriptedRun::with_echo()
@@ -202,7 +201,7 @@ fn a_paused_process_that_is_killed_and_restarted_runs() {
     assert_eq!(run.lines(&["c1:"])[..3], ["0s c1: life 0", "2s 500ms c1: life 1", "3s 500ms c1: works"]);
 }
 
-/// A pause from before the restart does not end a later one.
+/// The scheduled end of a pause from before a restart does not resume the new process from a later pause.
 #[test]
 fn a_pause_of_the_dead_wakes_nobody() {
     let run = ScriptedRun::with_echo()
@@ -242,7 +241,7 @@ fn overlapping_pauses_end_with_the_last() {
     );
 }
 
-/// Only the suspension stops the monotonic clock.
+/// When a pause and a suspension overlap, the monotonic clock stops only during the suspension.
 #[test]
 fn a_pause_and_a_suspension_overlap() {
     let works = |pause: &str, suspension: &str| {
@@ -289,7 +288,8 @@ fn the_calm_tail_heals_what_lasts() {
     }
 }
 
-/// The calm tail restarts dead servers but not dead clients, so a probe asks for the lock.
+/// The run's final fault-free period restarts dead servers but not dead clients. An extra client then checks
+/// that the lock can be acquired.
 #[test]
 fn the_calm_tail_starts_servers_and_asks() {
     let run = ScriptedRun::with_redis("ttl = '2s'")
@@ -303,7 +303,8 @@ fn the_calm_tail_starts_servers_and_asks() {
     run.assert_all_hold();
 }
 
-/// In the calm tail dead clients stay down, and servers are not restarted twice.
+/// Restarts scheduled for the run's final fault-free period are skipped: dead clients stay down, and servers
+/// restart only once.
 #[test]
 fn nobody_restarts_in_the_calm_tail_but_for_it() {
     let run = ScriptedRun::with_redis("ttl = '2s'")
@@ -315,7 +316,7 @@ fn nobody_restarts_in_the_calm_tail_but_for_it() {
     assert_eq!(run.times_of("c1 starts, life 1"), []);
 }
 
-/// If the task were not dropped at once, its request and connection would stay open.
+/// A cancelled task is dropped immediately, which closes the connection of its pending request.
 #[test]
 fn a_cancelled_task_is_dropped_where_it_waits() {
     let run = ScriptedRun::with_echo()
@@ -329,7 +330,7 @@ fn a_cancelled_task_is_dropped_where_it_waits() {
             task.cancel();
             me.sleep("100ms").await;
             me.say("goes on");
-            // Another task may have taken its slot by now, and must not be dropped.
+            // Cancelling again must not drop another task that has reused the slot.
             task.cancel();
             me.ask_and_say("hello", "1s").await;
         })
@@ -340,7 +341,7 @@ fn a_cancelled_task_is_dropped_where_it_waits() {
     );
 }
 
-/// The run goes on after the panic, and clients see a closed connection.
+/// A server that panics dies: clients see a closed connection, and the run continues.
 #[test]
 fn a_server_that_panics_is_dead() {
     let run = ScriptedRun::with_echo()

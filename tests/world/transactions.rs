@@ -1,4 +1,4 @@
-//! Tests transactions at the resource. The lock grants everybody at once, so owners wait only for
+//! Tests transactions at the resource. The lock grants every acquire immediately, so owners wait only for
 //! each other's rows.
 
 use crate::support::{ScriptedClient, ScriptedRun, plan_of_case, run_plan};
@@ -62,7 +62,7 @@ fn a_waiter_is_ruled_on_by_committed_data() {
     assert_eq!(updates, [(0, 1)]);
 }
 
-/// The machine closes the connections of its dead process.
+/// Killing an owner closes its connection, which rolls back its transaction and unlocks the row.
 #[test]
 fn the_row_of_a_killed_owner_is_freed() {
     let kill = "at = '1s'\nkill = { who = 'c1', restart-after = '5s' }";
@@ -72,7 +72,7 @@ fn the_row_of_a_killed_owner_is_freed() {
     assert_eq!(updates, [(0, 1)], "what the dead one had written was never there");
 }
 
-/// A paused owner may still go on.
+/// A paused owner keeps its row locked, so the next writer waits for its commit.
 #[test]
 fn the_row_of_a_paused_owner_stays_locked() {
     let (run, updates) = updates(two_writers().fault("at = '1s'\npause = { who = 'c1', hold = '3s' }"));
@@ -80,7 +80,8 @@ fn the_row_of_a_paused_owner_stays_locked() {
     assert_eq!(updates, [(0, 1), (0, 2)]);
 }
 
-/// Nobody closes the connection, so the second owner waits until it gives up.
+/// After an owner's power cut, nothing closes its connection. The row stays locked, and the next writer times
+/// out.
 #[test]
 fn the_row_of_an_owner_without_power_stays_locked() {
     let cut = "at = '1s'\npower-cut = { who = 'c1', restart-after = '8s' }";
@@ -89,7 +90,7 @@ fn the_row_of_an_owner_without_power_stays_locked() {
     assert_eq!(updates, []);
 }
 
-/// The client closes the connection, so the resource rolls back.
+/// After an unanswered operation, the client closes the connection, which rolls back the transaction.
 #[test]
 fn an_operation_without_an_answer_ends_the_transaction() {
     let late = "message = { kind = 'write-reply', nth = 1, delay = '9s' }";
@@ -99,7 +100,7 @@ fn an_operation_without_an_answer_ends_the_transaction() {
     assert_eq!(updates, [(0, 1)], "the second one's");
 }
 
-/// The deadline may pass before the write or before the commit.
+/// An owner whose deadline passes before its write or its commit commits nothing.
 #[test]
 fn an_owner_that_keeps_an_operation_back_commits_nothing() {
     let (mut held_back, mut committed) = (0, 0);

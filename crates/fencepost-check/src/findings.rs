@@ -3,7 +3,8 @@
 use crate::{LockState, assumptions};
 use fencepost_model::{Evidence, Instant, Standing, TenureId, UnclearReason, Verdict, Violation};
 
-/// Maximum number of violations. Those without exceeded assumptions are kept beyond it.
+/// The maximum number of violations to keep. Violations that no exceeded assumption excuses are exempt from
+/// this limit.
 const KEPT: usize = 8;
 
 /// The violations that one property has found. Only the first one is kept for each site and set of
@@ -58,7 +59,8 @@ impl Findings {
         }
     }
 
-    /// Further violations add nothing if the lock does not claim the property.
+    /// Whether further violations can be ignored: one is already recorded, and the lock does not claim the
+    /// property.
     fn is_settled(&self) -> bool {
         self.violations.first().is_some_and(|(_, violation)| violation.standing == Standing::NotClaimed)
     }
@@ -78,7 +80,7 @@ mod tests {
     use crate::Rules;
     use fencepost_model::{Cast, Claim, Finding, property_name::WELL_BEHAVED};
 
-    /// Eight excused violations came first. The one that is the lock's fault must still be told.
+    /// A violation that is the lock's fault is still reported after eight excused ones have filled the list.
     #[test]
     fn a_violation_inside_the_claims_is_never_crowded_out() {
         let claims = vec![Claim { property: WELL_BEHAVED, alternatives: vec![vec![]] }];

@@ -20,7 +20,7 @@ use fencepost_model::{
 
 const NAMES: [&str; 7] = ["a", "b", "c", "n1", "n2", "n3", "resource"];
 
-/// Builds a history. A time, lock, mode or other setting holds for everything that follows.
+/// Builds a history. A time, lock, mode or other setting applies to all events added after it.
 #[derive(Clone)]
 pub struct HistoryBuilder {
     cast: Cast,
@@ -254,7 +254,7 @@ impl HistoryBuilder {
         self.decided(tenure, Access::Commit { parent, version: parent + 1 }, instant(sent), true)
     }
 
-    /// The provider does the job that belongs to the update of a version.
+    /// The provider does a job for this tenure. `job` is the version of the data that the owner had read.
     pub fn charges(self, tenure: &str, job: u64) -> HistoryBuilder {
         let sent = self.now;
         self.decided(tenure, Access::Charge { job, number: job + 1 }, sent, true)

@@ -25,7 +25,7 @@ struct PropertyState {
     state: State,
 }
 
-/// A set of properties. Most events concern few of them, and the others must not cost anything.
+/// A bit set of properties, used to skip those that an event does not concern.
 #[derive(Clone, Copy)]
 struct PropertySet(u64);
 
@@ -61,13 +61,13 @@ impl Judge {
         }
     }
 
-    /// Makes the judge take measures as well.
+    /// Makes the judge also collect measurements, such as how long acquires take.
     pub fn with_measures(mut self) -> Judge {
         self.meter = Some(Meter::new(self.scene.cast()));
         self
     }
 
-    /// Events must come in the order of their numbers.
+    /// Processes the next event. Events must be passed in order.
     pub fn observe(&mut self, event: &Event) {
         let Some(teller) = EventSource::of(&event.kind) else { return };
         if let Some(meter) = &mut self.meter {
@@ -88,8 +88,8 @@ impl Judge {
         self.finish_measured(how, at).0
     }
 
-    /// Also returns the measures, if they were asked for. The caller must fill in the numbers of
-    /// messages and syncs, because no event reports them.
+    /// Returns the verdicts, and the measurements if they were requested. The caller must fill in the message
+    /// and sync counts, because no event reports them.
     pub fn finish_measured(mut self, how: EndOfRun, at: Instant) -> (Judgement, Option<Measures>) {
         self.scene.close(at);
         let end = RunEnd { how, at, n: self.scene.event() };
@@ -103,8 +103,8 @@ impl Judge {
         (judgement, measures)
     }
 
-    /// A property that panics is not asked again, and the others go on. A single `catch_unwind`
-    /// around the whole round is much cheaper than one for each property.
+    /// Calls `question` for each selected property. A property that panics is disabled, and the others
+    /// continue. One `catch_unwind` around the loop is much cheaper than one per property.
     fn ask(
         &mut self,
         mut places: PropertySet,
@@ -200,7 +200,7 @@ mod tests {
         }
     }
 
-    /// If one panic stopped the judge, a broken run could pass as correct.
+    /// A panic in one checker must not hide the violations that the others find.
     #[test]
     fn a_property_that_panics_is_unclear_and_the_others_go_on() {
         for (at_end, message) in [(false, "stumbled over event 0"), (true, "stumbled at 2.000s")] {

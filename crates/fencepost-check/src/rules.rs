@@ -9,8 +9,8 @@ use fencepost_model::{
 /// creates them once and shares them.
 #[derive(Clone, Debug)]
 pub struct Rules {
-    /// Reasons for the end of state that also end the promise. [`EndReason::NeverPromised`] always
-    /// does.
+    /// The reasons for which a server may drop a lock without breaking its promise.
+    /// [`EndReason::NeverPromised`] is always allowed.
     pub rightful_ends: &'static [EndReason],
     /// Number of nodes that must promise a lock for it to be granted.
     pub quorum: usize,
@@ -36,7 +36,7 @@ pub struct Rules {
     pub fault_names: Vec<&'static str>,
 }
 
-/// Extra length of the calm tail, so that a missed bound shows before the run ends.
+/// Extra time in the final fault-free period, so that a missed time limit is detected before the run ends.
 const SLACK: Span = Span::from_secs(1);
 
 /// The messages of one call that follow each other, each with a sync: three round trips.
@@ -87,8 +87,8 @@ impl Rules {
         }
     }
 
-    /// The length of the calm tail that is needed to judge progress: the time to remove a dead
-    /// holder or an orphan, and then the time for the hand-over.
+    /// How long the final fault-free period must be to judge progress: the time to remove a dead holder or an
+    /// orphan, plus the time for the hand-over.
     pub fn calm_tail_length(&self) -> Span {
         let bounds = self.bounds_in_force();
         bounds.dead_holder.max(bounds.orphan) + bounds.hand_over + SLACK
@@ -106,7 +106,7 @@ impl Rules {
         self.bounds.or(self.features.service_level?.bounds_before_failover)
     }
 
-    /// Whether a node's promise ends if its state ends for this reason.
+    /// Whether a node may drop a lock for this reason without breaking its promise.
     pub fn is_rightful(&self, reason: EndReason) -> bool {
         reason == EndReason::NeverPromised || self.rightful_ends.contains(&reason)
     }
@@ -249,7 +249,7 @@ mod tests {
         assert_eq!(Rules::of(&descriptor(own), &plan()).calm_tail_length(), Span::from_secs(12));
     }
 
-    /// The claim for both sites needs the assumptions of both.
+    /// The resource and the provider each have their own assumptions, and the combined claim needs both sets.
     #[test]
     fn each_site_is_judged_by_its_own_gate() {
         let claims = |context: &fencepost_model::ClaimContext<'_>| {
@@ -275,8 +275,8 @@ mod tests {
         assert!(rules(None).site_claims.is_empty());
     }
 
-    /// A duplicate of a write may arrive long after its owner has released the lock. Streams carry
-    /// no duplicates, and some gates recognise them.
+    /// Claims that rely on bounded delay must also assume no duplicates, unless streams are used or the gate
+    /// rejects them. A duplicated write may arrive long after the release.
     #[test]
     fn no_lease_keeps_the_copy_of_a_write_away() {
         let claims = |_: &fencepost_model::ClaimContext<'_>| {
@@ -325,7 +325,8 @@ mod tests {
         }
     }
 
-    /// Otherwise a panic would break no claim of a lock whose data sheet does not mention it.
+    /// `well-behaved` is claimed even if the data sheet omits it, so that a panic always counts against the
+    /// lock.
     #[test]
     fn every_lock_claims_to_be_well_behaved() {
         let rules = Rules::of(&descriptor(|_| None), &plan());

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 use std::time::Duration;
 
-/// A server that ends with the test.
+/// An S3 server that is stopped when the test ends.
 struct Server {
     process: Child,
     port: u16,

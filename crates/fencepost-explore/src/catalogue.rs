@@ -28,13 +28,13 @@ use std::sync::Arc;
 #[derive(Default)]
 pub struct Catalogue {
     systems: Vec<NamedSystem>,
-    /// The number of systems that ship with fencepost. Any systems after them are guests.
+    /// The number of built-in locks. Entries after them were added by the user.
     shipped: usize,
     workloads: Vec<Box<dyn Workload<SimEnv>>>,
     presets: Vec<Preset>,
     lock_lists: Vec<LockList>,
     scenarios: Vec<EmbeddedScenario>,
-    /// The file names of the scenarios, each of which identifies one.
+    /// The file names of the scenarios, which must be unique.
     scenario_names: BTreeSet<&'static OsStr>,
     plan_watch: Option<Arc<PlanMonitor>>,
 }

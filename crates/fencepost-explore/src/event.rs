@@ -22,7 +22,7 @@ pub enum RunEvent {
         done: u64,
         of: u64,
     },
-    /// A scenario and variant is complete. Rows come in the order of the selection.
+    /// All runs of one scenario variant are done. These events arrive in the order of the selection.
     Row(Box<Row>),
     /// A run gave a different digest when it was repeated.
     NotRepeated(NotRepeated),
@@ -40,7 +40,7 @@ pub struct Started {
     /// The number of variants in all scenarios together.
     pub rows: u64,
     pub runs: u64,
-    /// `None` for the seeds that each scenario declares.
+    /// The requested seeds; `None` uses those that each scenario declares.
     pub seeds: Option<Seeds>,
     /// The part of the sweep that is run here; `None` for all.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -71,11 +71,11 @@ pub struct Row {
     /// The part of the seeds that was run here; `None` for all.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub partition: Option<Partition>,
-    /// The worst status of anything in the row.
+    /// The worst status among the properties and `sometimes` conditions of this variant.
     pub status: RowStatus,
-    /// One opinion for each property, in the order of `tally.properties`.
+    /// How each property compares with its expectation, in the order of `tally.properties`.
     pub opinions: Vec<Opinion>,
-    /// One opinion for each word of `sometimes`, in the order of the file.
+    /// Whether each of the scenario's `sometimes` conditions occurred, in file order.
     pub sights: Vec<(String, SightOpinion)>,
     pub tally: RunCounts,
 }
@@ -97,11 +97,11 @@ pub struct Summary {
     pub runs: u64,
     pub virtual_time: Span,
     pub as_expected: u64,
-    /// Rows whose result depends on seeds that were not run.
+    /// The number of scenario variants whose result depends on seeds that were not run.
     pub deferred: u64,
     pub unclear: u64,
     pub unexpected: u64,
-    /// Rows in which fencepost itself panicked.
+    /// The number of scenario variants in which fencepost itself panicked.
     pub crashed: u64,
     pub repeated: u64,
     /// Repeated runs that gave a different digest.
@@ -162,7 +162,7 @@ impl Row {
         self.tally.properties.iter().zip(self.opinions.iter().copied())
     }
 
-    /// The case of one seed, as users type it.
+    /// The case id for a seed, as users type it: `scenario/variant@seed`.
     pub fn typed(&self, seed: u64) -> String {
         format!("{}/{}@{seed}", self.called, self.variant)
     }
@@ -203,8 +203,7 @@ impl Summary {
     }
 }
 
-/// The variant's defects, and its gates that are flawed on purpose: that of the resource and that of
-/// the provider.
+/// Lists the variant's planted defects, including deliberately flawed gates at the resource or the provider.
 pub(crate) fn planted_in(variant: &Variant) -> Vec<String> {
     let gates = [("gate", Some(variant.gate)), ("provider", variant.provider)];
     let flawed = gates.into_iter().filter_map(|(kind, gate)| {
@@ -238,7 +237,7 @@ mod tests {
     use fencepost_model::Gate;
     use std::path::Path;
 
-    /// Stored rows only have this list, and must be judged like the rows of a live sweep.
+    /// A flawed gate appears in the list of defects, because stored results are judged from that list alone.
     #[test]
     fn a_variant_with_a_flaw_has_something_in_its_list_of_defects() {
         let catalogue = testing::catalogue();

@@ -21,16 +21,16 @@ pub enum Opinion {
     Held,
     /// The lock does not offer the property. This never counts as a pass.
     NotOffered,
-    /// It broke, as the file expects.
+    /// The property broke, as the scenario expects.
     Expected,
-    /// It broke as the file expects, and the variant has a planted defect.
+    /// The property broke as expected, in a variant with a planted defect.
     Planted,
     /// It should have broken but did not, and not all declared seeds were run.
     Deferred,
     /// Some run gave no clear verdict.
     Unclear,
     CheckerPanicked,
-    /// It broke, which the file does not expect.
+    /// The property broke, although the scenario does not expect that.
     Broke,
     /// It broke inside the claims of the lock.
     BrokeInsideClaims,
@@ -50,12 +50,12 @@ impl Opinion {
     }
 }
 
-/// The result for one word of `sometimes`, over all runs.
+/// The result for one of a scenario's `sometimes` conditions, over all runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum SightOpinion {
     Seen,
-    /// The word stands for a fault that the lock does not offer.
+    /// The condition names a fault that does not apply to this lock.
     NotOffered,
     /// It never occurred, but not all declared seeds were run.
     Deferred,
@@ -72,7 +72,7 @@ impl SightOpinion {
     }
 }
 
-/// The status of one row: the worst of its parts. The variants are ordered from best to worst.
+/// The overall status of one scenario variant: the worst of its results. Ordered from best to worst.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum RowStatus {
@@ -155,7 +155,7 @@ impl Opinion {
 }
 
 impl SightOpinion {
-    /// `lacking`: the word stands for a fault that the lock does not offer.
+    /// Judges a `sometimes` condition. `lacking` means that it names a fault that does not apply to the lock.
     pub(crate) const fn of(seen: bool, lacking: bool, complete: bool) -> SightOpinion {
         match (seen, lacking, complete) {
             (true, ..) => SightOpinion::Seen,

@@ -1,14 +1,14 @@
-//! Runs a catalogue's guests (locks that no scenario file names) as variants of every scenario.
+//! Runs external locks (added by the user, and named in no scenario file) as variants of every scenario.
 
 use crate::{COMPARISON, Catalogue, Refused, ScenarioIndex, Selection, selection};
 use fencepost_scenario::{ExternalLock, Scenario, Vocabulary};
 use std::path::Path;
 
-/// Separates a guest's name from the variant whose place it takes, as in `mine-as-plain`.
+/// Separates an external lock's name from the variant that it replaces, as in `mine-as-plain`.
 pub(crate) const AS: &str = "-as-";
 
-/// Adds each guest to a scenario: under its own name, and in place of every variant without a
-/// defect. Invalid combinations are left out, such as a token gate for a lock without tokens.
+/// Adds each external lock to a scenario: under its own name, and in place of every variant without a defect.
+/// Skips invalid combinations, such as a token gate for a lock without tokens.
 pub(crate) fn add_external_locks(
     catalogue: &Catalogue,
     mut scenario: Scenario,

@@ -38,8 +38,8 @@ fn named<'a>(
     Ok((system, workload))
 }
 
-/// Runs the plans of one variant, one after the other, and reuses their memory. The rules are built
-/// again only if a plan has other kinds of faults than the one before.
+/// Runs the plans of one variant in sequence, and reuses their memory. The checking rules are rebuilt only
+/// when the kinds of faults change.
 #[derive(Default)]
 pub(crate) struct Runner {
     rules: Option<Arc<Rules>>,

@@ -24,7 +24,7 @@ pub fn exact_interval(hits: u64, runs: u64) -> Interval {
     Interval { low, high }
 }
 
-/// The share at which a condition changes that holds for small shares and fails for large ones.
+/// Bisects for the value between 0 and 1 at which `holds` changes from true to false.
 fn crossing(holds: impl Fn(f64) -> bool) -> f64 {
     let (mut low, mut high) = (0.0, 1.0);
     for _ in 0..50 {
@@ -82,7 +82,7 @@ mod tests {
         assert!((found.high - high).abs() < 5e-4, "{hits} of {runs}: {} and not {high}", found.high);
     }
 
-    /// Values from published tables.
+    /// The intervals match values from published tables.
     #[test]
     fn intervals_are_those_of_the_tables() {
         close(1, 10, 0.0025, 0.4450);

@@ -1,5 +1,5 @@
-//! Compares a user's own lock with a lock that ships. Both run the same plans, in every scenario
-//! that fits the own lock's data sheet, and only differences are kept.
+//! Compares a user's lock with a built-in one. Both run the same plans in every scenario that fits the user's
+//! lock, and only differences are kept.
 
 use crate::necessary::{FaultNeed, necessary};
 use crate::{
@@ -12,11 +12,11 @@ use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
 use std::collections::BTreeMap;
 
-/// The folders of scenarios that are compared. The others have no sound variants, or many clients.
+/// The scenario folders to compare in. The others have no defect-free variants, or too many clients.
 const SUITES: [&str; 4] = ["smoke", "classics", "zoo", "claims"];
 
-/// Causes before their effects: a lock that is released by a stranger is then granted twice. A
-/// difference is reported under the first of these properties that it concerns.
+/// Properties, with causes before their effects: a lock that a non-owner releases is then granted twice. A
+/// difference is reported under the first property that it affects.
 const CAUSES_FIRST: &[&str] = &[
     name::WELL_BEHAVED,
     name::OWNERSHIP,
@@ -43,9 +43,9 @@ const CAUSES_FIRST: &[&str] = &[
 pub struct ComparedLocks {
     pub lock: String,
     pub reference: String,
-    /// Each scenario has pairs of variants: one with the reference, and the same with the own lock.
+    /// Each scenario has pairs of variants: one with the reference lock, and the same with the user's lock.
     pub selection: Selection,
-    /// Settings that the own lock does not have, with the number of variants that use them.
+    /// Settings that the user's lock lacks, with the number of variants that were skipped for each.
     pub left_out: BTreeMap<String, u64>,
 }
 
@@ -55,19 +55,19 @@ pub struct LockComparison {
     pub pairs: u64,
     /// The differences, causes first. Each is a kind of failure that the reference does not have.
     pub differences: Vec<LockDifference>,
-    /// Runs that gave another result when they were repeated.
+    /// Runs that gave a different result when they were repeated.
     pub not_repeated: Vec<NotRepeated>,
-    /// The first panic of fencepost itself in each row.
+    /// The first panic of fencepost itself in each scenario variant.
     pub crashes: Vec<Crash>,
     pub summary: Summary,
 }
 
-/// One property that the own lock violates and the reference does not, or much less often.
+/// A property that the user's lock violates, and the reference lock never or much less often.
 pub struct LockDifference {
     pub property: &'static str,
-    /// The pairs that show it, the simplest one first.
+    /// The scenario variants that show the difference, simplest first.
     pub rows: Vec<DifferentRow>,
-    /// The faults that are needed in the first run of the first row; `None` if that is not known.
+    /// The faults that the first example's violation needs; `None` if unknown.
     pub needed: Option<Vec<FaultNeed>>,
 }
 
@@ -75,18 +75,18 @@ pub struct DifferentRow {
     /// The first run that shows the difference, as users type it.
     pub case: String,
     pub example: Example,
-    /// Runs in which the own lock violated the property, and those in which the reference did.
+    /// The number of runs that violated the property: with the user's lock, and with the reference.
     pub broken: [u64; 2],
     pub runs: u64,
-    /// The other properties that it violates and the reference does not.
+    /// Other properties that the user's lock violates and the reference does not.
     pub also: Vec<&'static str>,
     /// The number of kinds of faults that occurred.
     faults: usize,
 }
 
 impl ComparedLocks {
-    /// Finds the scenarios for a comparison. `None` stands for the only lock of the catalogue that
-    /// does not ship, and for the lock that ships for the same servers.
+    /// Finds the scenarios for a comparison. `lock` defaults to the catalogue's only external lock, and
+    /// `reference` to the built-in lock for the same servers.
     pub fn resolve(
         catalogue: &Catalogue,
         shelf: &ScenarioIndex,
@@ -157,8 +157,8 @@ impl ComparedLocks {
 }
 
 impl LockComparison {
-    /// [`Exit::Unexpected`] if the own lock is worse anywhere. Expectations of the scenarios do not
-    /// count here, apart from mistakes of fencepost itself.
+    /// [`Exit::Unexpected`] if the user's lock is worse anywhere. The scenarios' expectations are ignored,
+    /// but failures of fencepost itself are not.
     pub fn exit(&self) -> Exit {
         match self.summary.exit {
             exit @ (Exit::Internal | Exit::NotRepeated) => exit,
@@ -203,7 +203,7 @@ fn own_lock<'a>(catalogue: &'a Catalogue, asked: Option<&str>) -> Result<&'a str
     }
 }
 
-/// The lock to compare with: by default the one whose data sheet the own lock was made from.
+/// The lock to compare with: by default, the one from whose data sheet the user's lock was derived.
 fn reference_of<'a>(catalogue: &'a Catalogue, lock: &str, asked: Option<&str>) -> Result<&'a str, Refused> {
     let own: Vec<&str> = catalogue.external_locks().collect();
     let shipped = || catalogue.descriptors().map(|it| it.name).filter(|name| !own.contains(name));
@@ -239,8 +239,8 @@ fn check_service_level(catalogue: &Catalogue, lock: &str, reference: &str) -> Re
     }
 }
 
-/// The places of the variants with the reference, each followed by that of the own lock in its place.
-/// Variants that do not fit the own lock are counted in `left_out`.
+/// The indices of the variants that use the reference lock, each followed by its counterpart with the user's
+/// lock. Variants without a counterpart are counted in `left_out`.
 fn pairs(
     catalogue: &Catalogue,
     scenario: &Scenario,
@@ -259,14 +259,14 @@ fn pairs(
         let name = external_locks::stand_in(own, &variant.name);
         match scenario.variants.iter().position(|other| other.name == name) {
             Some(other) => pairs.extend([place, other]),
-            // A lock without tokens was not added where the resource checks them.
+            // There is no counterpart if the resource checks tokens and the user's lock has none.
             None => *left_out.entry("gate".to_owned()).or_default() += 1,
         }
     }
     pairs
 }
 
-/// A setting that the variant uses and the own lock does not have; `None` if the lock fits.
+/// A setting that the variant uses and the user's lock lacks; `None` if the lock fits.
 fn missing_setting(catalogue: &Catalogue, lock: &str, variant: &Variant) -> Option<String> {
     let own = catalogue.system(lock)?.descriptor().settings;
     let is_used = |name: &str, value: &SettingValue| {
@@ -281,8 +281,8 @@ fn rank(property: &str) -> usize {
     CAUSES_FIRST.iter().position(|known| *known == property).unwrap_or(CAUSES_FIRST.len())
 }
 
-/// The difference between two rows of the same scenario: the property that it concerns first, and
-/// the evidence. `None` if the own lock is as good as the reference.
+/// Compares the results of both locks in one scenario. Returns the first property that differs, with the
+/// evidence; `None` if the user's lock is no worse.
 fn difference(reference: &Row, own: &Row) -> Option<(&'static str, DifferentRow)> {
     let runs = own.tally.runs;
     let mut worse = Vec::new();

@@ -22,13 +22,13 @@ impl Partition {
     pub(crate) fn takes(self, mut lane: Digest, seed: u64) -> bool {
         lane.write(b"partition");
         lane.fold(seed);
-        // After one fold, the lowest bits only depend on those of the seed. The same is true for the
-        // hash that selects runs to repeat, so that one part of 8 would repeat them all.
+        // Mix once more. Otherwise the low bits would correlate with the hash that selects runs to repeat,
+        // and one part in 8 would get all repeats.
         lane.fold(0);
         lane.value() % self.of == self.part - 1
     }
 
-    /// Whether this part contains the thing with this name. Each name is in exactly one part.
+    /// Whether the item with this name is assigned to this part. Each name belongs to exactly one part.
     pub fn contains(self, name: &str) -> bool {
         let mut digest = Digest::default();
         digest.write(name.as_bytes());

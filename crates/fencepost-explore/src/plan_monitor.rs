@@ -19,7 +19,7 @@ pub struct PlanMonitor {
     places: Mutex<Places>,
 }
 
-/// One place for each run that is in progress at the same time.
+/// One slot for each concurrent run.
 #[derive(Default)]
 struct Places {
     all: Vec<Place>,
@@ -35,7 +35,7 @@ struct Place {
 #[derive(Clone, Debug)]
 pub struct ActivePlanCall {
     pub plan: Arc<Plan>,
-    /// The index of the run's place.
+    /// The index of the run's slot in the monitor.
     place: usize,
     number: u64,
 }
@@ -53,14 +53,14 @@ impl PlanMonitor {
         self
     }
 
-    /// The number of threads to use. It is 1 after a run has ended the process, so that the next
-    /// process meets the same plan first.
+    /// The number of threads to use. It is 1 after a run has crashed the process, so that the restarted
+    /// process reaches the same plan first.
     pub(crate) fn threads(&self, wanted: usize) -> usize {
         if self.is_careful() { 1 } else { wanted }
     }
 
-    /// Whether each plan has to be run by itself, after it was announced and compared with those
-    /// that are lost.
+    /// Whether plans must run one at a time, so that each can be announced and checked against those known to
+    /// hang or crash.
     pub(crate) fn is_careful(&self) -> bool {
         self.announce.is_some() || !self.lost.is_empty()
     }
@@ -75,7 +75,7 @@ impl PlanMonitor {
         places.all.iter().enumerate().filter_map(turn).collect()
     }
 
-    /// Watches a plan while `run` runs it. A plan that is known to be lost is not run.
+    /// Monitors a plan while `run` runs it. Skips plans that are known to hang or end the process.
     pub(crate) fn over(
         &self,
         plan: &Arc<Plan>,
@@ -115,7 +115,7 @@ impl PlanMonitor {
     fn take_place(&self, plan: &Arc<Plan>) -> usize {
         let mut places = self.places();
         let index = places.idle.pop().unwrap_or_else(|| {
-            // Leaked, because a pulse must outlive every thread that it follows.
+            // Leaked, because a heartbeat must outlive every thread that it monitors.
             places.all.push(Place { pulse: Box::leak(Box::default()), plan: None });
             places.all.len() - 1
         });
@@ -126,7 +126,7 @@ impl PlanMonitor {
     }
 
     fn places(&self) -> MutexGuard<'_, Places> {
-        // No panic can leave the places half changed, so a poisoned lock is safe to use.
+        // No panic can leave the slots half updated, so a poisoned mutex is safe to use.
         self.places.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

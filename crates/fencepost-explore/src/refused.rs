@@ -15,7 +15,7 @@ pub enum Refused {
     },
     /// Any other error.
     Bad {
-        /// A fragment that begins in lower case.
+        /// The error text: a sentence fragment that begins in lower case.
         message: String,
         help: String,
     },

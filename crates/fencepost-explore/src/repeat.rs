@@ -24,7 +24,7 @@ pub(crate) struct Repeats {
 struct Task {
     row: usize,
     sample: Sample,
-    /// Whether the run is a first violation, which is recorded and stored.
+    /// Whether the run is the first to show a kind of violation. Such runs are recorded and stored.
     is_first: bool,
 }
 
@@ -56,7 +56,7 @@ impl Repeats {
                     if let Some(watch) = self.options.watch {
                         watch.follow_this_thread(thread);
                     }
-                    // The next thread: a different one from the first run's, if there are two.
+                    // Repeat each run on the thread after the one that first ran it.
                     let mine = |task: &&Task| (task.sample.worker + 1) % threads == thread;
                     for task in self.tasks.iter().filter(mine) {
                         let seed = task.sample.seed;

@@ -214,6 +214,6 @@ pub(crate) fn status_of(plan: &Plan, scenario: Option<&Scenario>, result: &RunRe
         Seeds { from: plan.case.seed, to: plan.case.seed + 1 },
         tally,
     );
-    // A single run out of many decides nothing about the others.
+    // An expected violation need not occur in this one seed, so report `Ok` rather than `Deferred`.
     if scenario.seeds > 1 && row.status == RowStatus::Deferred { RowStatus::Ok } else { row.status }
 }

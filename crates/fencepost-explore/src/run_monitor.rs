@@ -1,4 +1,4 @@
-//! Shows another thread which runs a sweep is doing.
+//! Lets another thread see which runs of a sweep are in progress.
 //!
 //! A run whose code never returns, or ends the process, cannot be reported by its own sweep. So a
 //! sweep announces its runs in advance: each run in the [`RunMonitor`], and each chunk of runs to a
@@ -28,10 +28,10 @@ pub(crate) fn violation_by(finding: &Finding) -> Violation {
     Violation { at: Instant::START, event: 0, evidence, standing: Standing::Inside }
 }
 
-/// Called with a thread, a row and the seeds that the thread is about to run.
+/// Called with a thread number, the index of a scenario variant, and the seeds that are about to run.
 type Announce = dyn Fn(usize, usize, Seeds) + Send + Sync;
 
-/// The runs that the threads of a sweep are doing.
+/// Tracks the current run of each thread of a sweep.
 pub struct RunMonitor {
     slots: Vec<Slot>,
     announce: Box<Announce>,
@@ -60,8 +60,8 @@ impl RunMonitor {
         RunMonitor { slots: (0..threads).map(|_| Slot::default()).collect(), announce: Box::new(announce) }
     }
 
-    /// The calls to code under test that have not returned yet, at most one for each thread. If a
-    /// later look shows an equal [`ActiveCall`], the call has lasted the whole time.
+    /// The calls to code under test that have not returned yet, at most one per thread. If a later poll
+    /// returns an equal [`ActiveCall`], that call has been running ever since.
     pub fn active_calls(&self) -> impl Iterator<Item = ActiveCall> + '_ {
         self.slots.iter().enumerate().filter_map(|(thread, slot)| {
             let number = slot.pulse.current_call()?;

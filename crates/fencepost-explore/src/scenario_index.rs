@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 /// The scenario folder of a checkout.
 pub const SCENARIO_FOLDER: &str = "scenarios";
 
-/// Example programs in the scenario folder. Skipped, because their TOML files are no scenarios.
+/// The subfolder with example programs. It is skipped, because its TOML files are not scenarios.
 const PROGRAMS: &str = "programs";
 
 /// The scenarios that can be named without a path: those on disk, then the other built-in ones.
@@ -45,7 +45,7 @@ impl ScenarioIndex {
     pub fn open(catalogue: &Catalogue, root: &Path) -> io::Result<ScenarioIndex> {
         let mut sources = if root.is_dir() { under(root, root)? } else { Vec::new() };
         let mut hiding = Vec::new();
-        // If two files on disk have the same id, the first one counts.
+        // If two files on disk have the same id, the first one wins.
         let on_disk: BTreeMap<String, usize> =
             sources.iter().enumerate().rev().map(|(index, source)| (source.id.clone(), index)).collect();
         for embedded in catalogue.scenarios() {

@@ -25,9 +25,9 @@ pub struct RunRequest {
 /// The scenarios and variants to run, in the order in which tables show them.
 #[derive(Clone, Default)]
 pub struct Selection {
-    /// Each has at least one variant.
+    /// The selected scenarios, each with at least one variant.
     pub scenarios: Vec<SelectedScenario>,
-    /// Runs known to hang or end the process. They are reported, and the rest of their row is
+    /// Runs known to hang or end the process. They are reported, and later seeds of the same variant are
     /// skipped.
     pub fatal_runs: Vec<FatalRun>,
 }
@@ -136,7 +136,7 @@ fn both(left: Option<Vec<String>>, right: Option<Vec<String>>) -> Option<Vec<Str
     Some([left?, right?].concat())
 }
 
-/// Finds the scenarios for one word, on disk first if it looks like a path.
+/// Finds the scenarios for one command-line argument. Looks on disk first if it resembles a path.
 fn find(shelf: &ScenarioIndex, word: &str) -> Result<Vec<Pick>, Refused> {
     let word = word.trim_end_matches('/');
     let is_path = word.contains(['/', '\\']) || word.ends_with(".toml") || word == "." || word == "..";
@@ -225,7 +225,7 @@ fn fitting(shelf: &ScenarioIndex, glob: &str) -> Vec<Pick> {
     shelf.sources().iter().filter(fit).map(|source| Pick { source: source.clone(), variants: None }).collect()
 }
 
-/// Case ids begin with the file stem, so no two files of a selection may share it.
+/// Fails if two selected files have the same stem, because case ids begin with it.
 fn one_of_each_id(picks: &[Pick]) -> Result<(), Refused> {
     for (index, pick) in picks.iter().enumerate() {
         if let Some(other) = picks[..index].iter().find(|other| other.source.id == pick.source.id) {
@@ -241,7 +241,7 @@ fn one_of_each_id(picks: &[Pick]) -> Result<(), Refused> {
 
 /// Parses every file, so that the errors in all of them are reported together.
 ///
-/// `by_lock` means that the user chose locks by name, so guests are included.
+/// `by_lock` means that the user chose locks by name, so external locks are included.
 fn read_all(
     catalogue: &Catalogue,
     shelf: &ScenarioIndex,
@@ -267,7 +267,7 @@ fn read_all(
     if mistakes.is_empty() { Ok(chosen) } else { Err(Refused::Mistakes(mistakes)) }
 }
 
-/// Parses one file and adds the catalogue's guests.
+/// Parses one file and adds the catalogue's external locks as variants.
 pub(crate) fn read(
     catalogue: &Catalogue,
     source: &ScenarioSource,

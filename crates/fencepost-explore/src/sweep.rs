@@ -25,7 +25,7 @@ const TICK: Duration = Duration::from_millis(100);
 
 #[derive(Clone, Copy, Debug)]
 pub struct SweepOptions {
-    /// `None` for the seeds that each scenario declares.
+    /// The seeds to run; `None` uses those that each scenario declares.
     pub seeds: Option<Seeds>,
     /// The part of the runs to do here; `None` for all.
     pub partition: Option<Partition>,
@@ -122,7 +122,7 @@ pub fn find_fatal_run(
     }
 }
 
-/// Stores the runs that are known to hang or to end the process, each at its place.
+/// Stores the runs that are known to hang or end the process, each after the other runs of its variant.
 fn tell_lost(work: &SweepWork<'_>, store: &Store) {
     for (place, lane) in work.lanes.iter().enumerate() {
         if let Some(lost) = lane.lost {
@@ -221,7 +221,7 @@ impl Counter<'_> {
         }
     }
 
-    /// Runs these seeds of a lane. Returns their counts, and their lines for the store.
+    /// Runs these seeds of one scenario variant. Returns their counts, and their lines for the store.
     fn count(&self, lane: &RowWork<'_>, seeds: Seeds) -> (RunCounts, Vec<u8>) {
         let (mut tally, mut lines, mut runner) = (RunCounts::default(), Vec::new(), Runner::default());
         for seed in (seeds.from..seeds.to).filter(|seed| lane.is_here(*seed)) {
@@ -271,7 +271,7 @@ struct SweepReporter<'a, 'b> {
 impl SweepReporter<'_, '_> {
     /// Reports progress, and rows as they are completed, until every thread has ended.
     fn listen(&mut self, finished: &Receiver<usize>, counts: &[Mutex<Counted>], done: &AtomicU64) {
-        // No thread ever completes a row that has nothing to run.
+        // Mark rows without runs as done, because no thread will report them.
         let mut is_done: Vec<bool> = self.work.lanes.iter().map(|lane| lane.runs() == 0).collect();
         let of = self.work.runs();
         loop {

@@ -30,7 +30,7 @@ pub(crate) struct RowWork<'a> {
 
 pub(crate) struct SweepWork<'a> {
     pub lanes: Vec<RowWork<'a>>,
-    /// The number of the first chunk of each lane, followed by the total number of chunks.
+    /// The number of the first chunk of each scenario variant, followed by the total number of chunks.
     starts: Vec<u64>,
 }
 
@@ -61,12 +61,12 @@ impl<'a> SweepWork<'a> {
         self.lanes.iter().map(RowWork::runs).sum()
     }
 
-    /// The number of the first chunk after a lane.
+    /// The number of the first chunk after those of the scenario variant with index `lane`.
     pub fn after(&self, lane: usize) -> u64 {
         self.starts[lane + 1]
     }
 
-    /// The lane and the seeds of a chunk; `None` after the last chunk.
+    /// The index of a chunk's scenario variant, and its seeds; `None` after the last chunk.
     pub fn chunk(&self, number: u64) -> Option<(usize, Seeds)> {
         let lane = self.starts.partition_point(|start| *start <= number) - 1;
         let seeds = self.lanes.get(lane)?.seeds;

@@ -18,7 +18,7 @@ pub struct RunCounts {
     /// Runs that were completed.
     pub runs: u64,
     pub properties: Vec<PropertyTally>,
-    /// The number of runs in which each word of `sometimes` occurred.
+    /// The number of runs in which each `sometimes` condition occurred.
     pub seen: Vec<(String, u64)>,
     /// One entry for each kind of fault. Sorted only once the row is complete.
     pub faults: Vec<FaultTally>,
@@ -35,7 +35,7 @@ pub struct RunCounts {
     pub digest: u64,
     /// Runs in which fencepost itself panicked.
     pub crashes: u64,
-    /// The one with the smallest seed.
+    /// The crash with the smallest seed.
     pub first_crash: Option<Crash>,
     /// The seed of a run that hangs or ends the process. It is not in `runs`, and later seeds were
     /// skipped.
@@ -71,7 +71,7 @@ pub struct PropertyTally {
 pub struct StandingTally {
     pub standing: StandingKind,
     pub runs: u64,
-    /// The one with the smallest seed.
+    /// The violation with the smallest seed.
     pub example: Example,
 }
 
@@ -249,7 +249,7 @@ impl RunCounts {
         }
     }
 
-    /// The number of runs in which a word of `sometimes` occurred.
+    /// The number of runs in which a `sometimes` condition occurred.
     pub fn seen(&self, word: &str) -> u64 {
         self.seen.iter().find(|(known, _)| known == word).map_or(0, |(_, runs)| *runs)
     }
@@ -282,7 +282,7 @@ impl PropertyTally {
             Verdict::Violated(violations) => {
                 self.broken += 1;
                 keep_first(&mut self.first, Some(sample.seed), |seed| *seed);
-                // Two violations may differ only in measured values. They count once.
+                // Count violations only once if they differ only in measured values.
                 let kinds: Vec<_> = violations.iter().map(|one| StandingKind::of(&one.standing)).collect();
                 for (place, (violation, kind)) in violations.iter().zip(&kinds).enumerate() {
                     if !kinds[..place].contains(kind) {
@@ -350,7 +350,7 @@ mod tests {
     use super::*;
     use fencepost_model::{Evidence, LockId};
 
-    /// One run of a thread: `seed` breaks a property inside the claims, and fencepost panics in the next
+    /// Sample counts in which `seed` breaks a property inside the claims, and fencepost panics in the next
     /// run.
     fn counts(seed: u64) -> RunCounts {
         let evidence = Evidence::NoHandOver { lock: LockId(0), since: Instant(seed), bound: Span(1) };
@@ -380,7 +380,7 @@ mod tests {
         }
     }
 
-    /// Threads finish in any order. Numbers are added, and the example with the smallest seed is kept.
+    /// Merging in any order adds the counts and keeps the example with the smallest seed.
     #[test]
     fn merged_counts_do_not_depend_on_the_order() {
         for order in [[4, 9, 6], [9, 6, 4], [6, 4, 9]] {

@@ -66,7 +66,7 @@ pub(crate) fn catalogue() -> Catalogue {
         .with_scenario("classics/long-pause.toml", PAUSE)
 }
 
-/// The result of a search for one hazard. The file gives no amount of it.
+/// A search result for a hazard whose size the advice file does not state.
 pub(crate) fn row(hazard: Hazard, measured: MeasuredTolerance, headroom: Headroom) -> HazardResult {
     HazardResult {
         hazard,
@@ -91,7 +91,7 @@ pub(crate) fn plan_of(fault: &str, seed: u64) -> Plan {
     planned(&text, seed)
 }
 
-/// A plan with five clients, a pause that comes again and again, and one that comes once.
+/// A plan with five clients, one recurring pause and one single pause.
 pub(crate) fn plan(seed: u64) -> Plan {
     let text = "title = 'Five'\nlocks = ['stub']\nlength = '1m'\n[clients]\ncount = 5\n\
                 [[fault]]\nevery = '2s'\npause = { who = 'c1', hold = '1s' }\n\

@@ -38,7 +38,7 @@ fn text(shape: Shape) -> String {
             .unwrap();
     };
     names.iter().for_each(|name| line(*name, "acquiring", None));
-    // Both calls below pass odd numbers, so the remainder has to be odd, such as 37 of 50.
+    // `is_unknown` is only called with odd numbers, so the remainder it looks for must be odd too.
     let is_unknown = |made: usize| unknown > 0 && made % (200 / unknown) == 37 % (200 / unknown);
     while made < calls {
         let turn = (made / 2) % clients;

@@ -57,7 +57,7 @@ pub enum Atom {
     #[default]
     Nil,
     Int(i64),
-    /// Any other value, as the number of its text.
+    /// Any other value, as the id of its interned text.
     Word(u32),
 }
 
@@ -75,7 +75,8 @@ pub enum CallValue {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HistoryEvent {
     pub stamp: Stamp,
-    /// `None` for an invocation, and for a completion that was recorded without one.
+    /// When the completed call began. `None` for an invocation, and for a completion that was recorded
+    /// without one.
     pub invoked: Option<Stamp>,
     /// The lock, register or set.
     pub key: ObjectId,

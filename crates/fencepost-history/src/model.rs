@@ -13,12 +13,12 @@ pub enum Model {
     OwnedMutex,
     /// An owned lock with increasing tokens.
     Fenced,
-    /// Its owner may take it again, up to this depth.
+    /// A lock that its owner may acquire again, up to this depth.
     Reentrant(NonZero<u32>),
     ReentrantFenced(NonZero<u32>),
-    /// This many permits, which only an owner that has one may return.
+    /// A semaphore with this many permits, which only their holders may return.
     Semaphore(NonZero<u32>),
-    /// This many permits, which anybody may return.
+    /// A semaphore with this many permits, which anybody may return.
     OwnerlessSemaphore(NonZero<u32>),
     Rw,
     CasRegister,
@@ -45,7 +45,7 @@ impl Model {
 }
 
 impl Model {
-    /// Lines of the service or the resource are allowed in every history.
+    /// Whether this model allows the action. Observations by the service or the resource are always allowed.
     pub const fn has_call(self, action: Action) -> bool {
         match action {
             _ if action.is_observation() => true,

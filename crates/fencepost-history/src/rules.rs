@@ -31,7 +31,7 @@ pub struct HistoryRules {
 }
 
 impl HistoryRules {
-    /// The lease is unknown, and events happened in the order of the lines.
+    /// The default rules for a model: the lease is unknown, and events happened in the order of the lines.
     pub const fn of(model: Model) -> HistoryRules {
         HistoryRules {
             model,

@@ -9,7 +9,7 @@ pub enum HistoryVerdict {
     Holds,
     Violated(CounterExample),
     Unclear(Uncertainty),
-    /// The history has nothing that the property is about.
+    /// The history contains nothing that the property applies to.
     NotOffered,
 }
 
@@ -35,7 +35,7 @@ pub struct CitedEvent {
 pub enum ViolationKind {
     Overlap {
         certainty: Certainty,
-        /// Duration of the overlap; `None` if the times do not tell.
+        /// The duration of the overlap; `None` if the timestamps do not determine it.
         lasted: Option<Span>,
     },
     /// An owner took a lock that it already had, which the model does not allow.
@@ -76,14 +76,14 @@ pub enum Uncertainty {
     SilentOwner(CounterExample),
     /// The clock error may explain the overlap, or the start of a release was not logged.
     Possible(CounterExample),
-    /// An owner went on after an unknown outcome, or had two calls at once. Only a search of the
-    /// whole history can decide.
+    /// An owner made further calls after an unknown outcome, or two calls at once. Only a search of the whole
+    /// history can decide.
     NeedsSearch(CounterExample),
     Budget {
-        /// Number of steps that it may take.
+        /// The search's step limit.
         steps: u64,
     },
-    /// No element of a set was stable, so none could be missed.
+    /// The last read of the set saw none of its elements, so there was nothing to check.
     NothingKnown,
 }
 
@@ -145,7 +145,7 @@ impl HistoryVerdict {
         }
     }
 
-    /// Of two equally bad verdicts, the one that shows earlier in the history counts.
+    /// Returns the worse verdict. On a tie, returns the one that occurs earlier in the history.
     #[must_use]
     pub fn worse(self, other: HistoryVerdict) -> HistoryVerdict {
         let key = |opinion: &HistoryVerdict| (opinion.rank(), std::cmp::Reverse(opinion.first()));

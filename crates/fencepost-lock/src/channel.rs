@@ -64,7 +64,7 @@ struct Queue<T> {
     waiting: Option<Waker>,
 }
 
-/// Creates a channel without a capacity limit. A client's tasks share one memory anyway.
+/// Creates an unbounded channel between the tasks of one client.
 pub fn channel<T>() -> (Sender<T>, Receiver<T>) {
     let queue = Rc::new(RefCell::new(Queue { values: VecDeque::new(), senders: 1, waiting: None }));
     (Sender { queue: queue.clone() }, Receiver { queue })

@@ -38,7 +38,7 @@ pub trait Env: Clone + 'static {
     fn spawn(&self, task: impl Future<Output = ()> + 'static) -> Self::Task;
 }
 
-/// A task that was started with [`Env::spawn`]. It goes on if this handle is dropped.
+/// A task that was started with [`Env::spawn`]. It keeps running if this handle is dropped.
 pub trait TaskHandle {
     /// Drops the task's future at its next await. Has no effect on a finished task.
     fn cancel(&self);
@@ -54,15 +54,16 @@ pub trait ObservedEnv: Env {
     /// operation number of the acquire to which the guard belongs; `None` without a guard.
     fn begin(&self, owner: OwnerId, call: Call, lock: LockId, attempt: Option<u32>) -> OpTag;
 
-    /// Returns a tag for an operation at the resource, under the guard of `attempt`.
+    /// Returns the tag that identifies a new operation at the resource. `attempt` is the operation number of
+    /// the acquire that got the lock.
     fn tag_operation(&self, owner: OwnerId, attempt: u32) -> OpTag;
 
     /// Reports that a call returned to the owner's code. After a granted acquire, the owner thinks
     /// that it holds the lock; then the new tenure is returned.
     fn end(&self, tag: OpTag, call: Call, lock: LockId, mode: Mode, outcome: Outcome) -> Option<TenureId>;
 
-    /// Waits as long as a fault stops the owner's process. Code cannot be stopped between two awaits,
-    /// so a call waits here where a fault may have stopped it.
+    /// Waits while a fault keeps the owner's process paused. The simulator can pause code only at an await,
+    /// so calls await this wherever a pause may have begun.
     fn while_stopped(&self) -> impl Future<Output = ()>;
 
     /// Runs `work` as part of an operation: its messages and the tasks that it spawns carry the
@@ -77,7 +78,7 @@ pub trait ObservedEnv: Env {
     /// Like [`ObservedEnv::run_tagged`], for an acquire that may be cancelled. Returns `None` if it was.
     fn run_cancellable<F: Future>(&self, tag: OpTag, work: F) -> impl Future<Output = Option<F::Output>>;
 
-    /// Reports that the owner's code learned of a loss.
+    /// Reports that the owner has learned that its lock is lost.
     fn report_loss(&self, tenure: TenureId);
 
     /// Reports that the owner's code learned of a later deadline.
@@ -89,10 +90,10 @@ pub trait ObservedEnv: Env {
     /// Reports that a guard was dropped without a release.
     fn report_abandoned(&self, tenure: TenureId);
 
-    /// Whether owners may begin a new tenure. They may not in the calm tail.
+    /// Whether owners may take a lock again; `false` during the fault-free period at the end of a run.
     fn may_begin(&self) -> bool;
 
-    /// Draws a time from the plan for the owner's next operation.
+    /// Draws the duration of the owner's next hold or pause, as the plan specifies.
     fn draw(&self, owner: OwnerId, what: DrawnTime) -> Span;
 
     /// Returns a connection to the resource for the exclusive use of one transaction, which ends
@@ -110,11 +111,11 @@ pub trait ObservedEnv: Env {
     ) -> impl Future<Output = Reply<ResourceReply>>;
 }
 
-/// A time that an owner draws from its plan.
+/// A kind of random duration that the plan specifies for an owner.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DrawnTime {
-    /// The time that it works under the lock.
+    /// How long the owner works while it holds the lock.
     Hold,
-    /// The pause before its next tenure.
+    /// How long the owner waits before its next acquire.
     Think,
 }

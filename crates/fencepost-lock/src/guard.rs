@@ -108,8 +108,8 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
         }
     }
 
-    /// Has the provider do the job that belongs to the update of version `job`. No transaction can
-    /// undo it. Does nothing if there is no provider.
+    /// Asks the external provider, such as a payment service, to do a job. `job` is the register version that
+    /// the owner read. A rollback cannot undo this. Does nothing if there is no provider.
     pub async fn charge(&self, job: u64) -> Result<(), LockLost> {
         if self.owner.plan.provider.is_none() {
             return Ok(());
@@ -137,7 +137,7 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
         }
     }
 
-    /// An operation outside the guard's transaction.
+    /// Sends an operation that takes effect immediately, even if the guard has a transaction.
     async fn operate_outside_transaction(&self, act: ResourceOperation) -> Result<ResourceReply, LockLost> {
         let (lock, token, sequence) = (self.lock, self.token, self.next_sequence());
         let request = ResourceRequest { lock, act, token, sequence, transaction: None };
@@ -180,7 +180,8 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
         };
         env.end(tag, Call::Extend, self.lock, self.mode, outcome);
         match extended {
-            // A late success is a loss, because a belief that has ended never starts again.
+            // The owner has already stopped relying on the lock at its deadline, so a late success counts as
+            // a loss.
             Extended::Until(_) if too_late => {
                 self.lease.lose();
                 Err(LockLost::DeadlinePassed)
@@ -197,8 +198,7 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
         }
     }
 
-    /// Enters the lock once more, under the same tenure. [`Guard::leave`] has to give this hold
-    /// back.
+    /// Re-enters the lock within the same tenure. Each call needs a matching [`Guard::leave`].
     pub async fn enter(&mut self) -> Result<(), LockLost> {
         let entered = self.owner.lock.enter(self.proof.clone());
         if let Some(token) = self.count(Call::Enter, entered).await? {
@@ -214,7 +214,7 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
         self.owner.acquire_beside(self.lock, mode, Some(self.proof.clone())).await
     }
 
-    /// Gives back one hold that [`Guard::enter`] took.
+    /// Undoes one [`Guard::enter`].
     pub async fn leave(&mut self) -> Result<(), LockLost> {
         let left = self.owner.lock.leave(self.proof.clone());
         self.count(Call::Leave, left).await.map(drop)
@@ -259,8 +259,8 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
             while self.owner.env.mono() + every < until {
                 self.wait_until(self.owner.env.mono() + every).await?;
                 match self.extend().await {
-                    // Renewal gives up at the deadline, as in leader election. An owner that ignores its
-                    // deadline must not be saved by a later answer that the lock is lost.
+                    // Stop renewing at the deadline, as leader election does. Otherwise a later "lock lost"
+                    // reply would stop an owner that is meant to work past its deadline.
                     Err(LockLost::Unknown) if !self.owner.plan.obeys_deadline && self.has_expired() => break,
                     Err(LockLost::Unknown) | Ok(()) => {}
                     Err(lost) => return Err(lost),

@@ -22,7 +22,7 @@ struct Shared {
 
 type Listener = Box<dyn Fn(LeaseChange)>;
 
-/// A change that the listener of a lease is told of.
+/// A change to a lease, as reported to its listener.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LeaseChange {
     /// The new deadline; `None` if there is none.
@@ -48,8 +48,8 @@ impl Lease {
         self.shared.lost.get()
     }
 
-    /// Sets the deadline without telling the listener, after a call that the observer already knows
-    /// of.
+    /// Sets the deadline without notifying the listener. Use this if the change has already been reported as
+    /// the result of a call.
     pub(crate) fn set_deadline(&self, deadline: Option<Mono>) {
         self.shared.deadline.set(deadline);
     }

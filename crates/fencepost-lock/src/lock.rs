@@ -12,7 +12,7 @@ use std::sync::Arc;
 pub struct AcquireRequest {
     pub name: Arc<str>,
     pub mode: Mode,
-    /// The owner waits until then, on its own monotonic clock.
+    /// When the owner stops waiting for the lock, on its own monotonic clock.
     pub wait_until: Mono,
     /// The proof of a tenure of the same lock that the owner holds, as for a downgrade; usually `None`.
     pub held: Option<AnyProof>,
@@ -20,9 +20,8 @@ pub struct AcquireRequest {
 
 /// The client side of a lock algorithm, as it runs in one client process.
 ///
-/// The caller may drop every call at every await. A call that may have changed something at the
-/// store then has to undo it, in a task of its own ([`Env::spawn`](crate::Env::spawn)) that the
-/// drop starts.
+/// The caller may drop any call at any await. If the call may have changed the store, dropping it must start
+/// a background task ([`Env::spawn`](crate::Env::spawn)) that undoes the change.
 pub trait Lock: 'static {
     /// The data that the algorithm needs to extend and release a tenure.
     type Proof: 'static;
@@ -39,14 +38,14 @@ pub trait Lock: 'static {
         async { ReentryResult::Unreachable }
     }
 
-    /// Gives back one of several holds of a re-entrant lock.
+    /// Undoes one `enter` of a re-entrant lock.
     fn leave(&self, _proof: &Self::Proof) -> impl Future<Output = ReentryResult> {
         async { ReentryResult::Unreachable }
     }
 
     fn release(&self, proof: &Self::Proof) -> impl Future<Output = Released>;
 
-    /// Asks who holds the lock. With a proof, also tells whether it is that tenure.
+    /// Asks who holds the lock. Given a proof, also reports whether the proof belongs to the holder.
     fn status(&self, name: Arc<str>, proof: Option<&Self::Proof>) -> impl Future<Output = Status>;
 }
 
@@ -87,12 +86,12 @@ pub enum Extended {
     Unknown,
 }
 
-/// The result of an enter or a leave.
+/// The result of `Lock::enter` or `Lock::leave` on a re-entrant lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReentryResult {
-    /// The caller now has this many holds.
+    /// The caller's new hold count.
     Holds(u32),
-    /// The same for an enter that returns the fencing token again. It has to be that of the grant.
+    /// The new hold count, and a fencing token that must equal the one from the original grant.
     HoldsWithToken(u32, Token),
     NotHeld,
     /// No request was sent to the store, or the lock is not re-entrant.
@@ -114,13 +113,13 @@ pub enum Released {
 pub enum Status {
     Free,
     Held {
-        /// Whether it is the tenure that was asked about.
+        /// Whether the proof passed to `status` belongs to the holder.
         by_me: bool,
     },
     Unknown,
 }
 
-/// A proof whose type only its lock knows.
+/// A type-erased `Lock::Proof`: the data that a lock needs to extend and release a tenure.
 pub type AnyProof = Rc<dyn Any>;
 
 /// A [`Lock`] whose type is erased, so that every workload runs on every lock.

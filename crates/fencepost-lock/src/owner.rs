@@ -19,7 +19,7 @@ pub struct Owner<E: ObservedEnv> {
 /// The reason why an acquire returned no guard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AcquireError {
-    /// A definite no.
+    /// The lock was definitely not granted.
     Refused(Refusal),
     /// The store may have granted the lock. The lock's own code undoes that.
     Unknown,
@@ -47,7 +47,7 @@ impl<E: ObservedEnv> Owner<E> {
         &self.plan
     }
 
-    /// Whether the owner may begin a new tenure. It may not in the calm tail.
+    /// Whether the owner may take a lock again; `false` during the fault-free period at the end of a run.
     pub fn may_begin(&self) -> bool {
         self.env.may_begin()
     }
@@ -60,7 +60,7 @@ impl<E: ObservedEnv> Owner<E> {
         }
     }
 
-    /// Draws from the plan how long the work of the next tenure takes.
+    /// Draws how long the owner will hold the lock next, as the plan specifies.
     pub fn draw_hold(&self) -> Span {
         self.env.draw(self.id, DrawnTime::Hold)
     }
@@ -103,14 +103,12 @@ impl<E: ObservedEnv> Owner<E> {
         result
     }
 
-    /// Asks who holds a lock. Without a guard, it cannot be told whether the caller does; use
-    /// [`Guard::status`] for that.
+    /// Asks who holds a lock. To find out whether the caller does, use [`Guard::status`].
     pub async fn status(&self, lock: LockId) -> Status {
         self.ask_status(lock, None).await
     }
 
-    /// Asks who holds a lock. `guard` is the attempt, the tenure and the proof of a guard, if there
-    /// is one.
+    /// Asks who holds a lock. `guard` identifies the caller's own tenure, if it has one.
     pub(crate) async fn ask_status(&self, lock: LockId, guard: Option<(u32, TenureId, AnyProof)>) -> Status {
         let (attempt, tenure, proof) = match guard {
             Some((attempt, tenure, proof)) => (Some(attempt), Some(tenure), Some(proof)),

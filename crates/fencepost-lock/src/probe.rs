@@ -1,4 +1,4 @@
-//! The probe of the calm tail. It checks that a lock can still be acquired when nobody uses it.
+//! The probe: an extra owner that checks, after all faults have ended, that the lock can still be acquired.
 
 use crate::{ObservedEnv, Owner};
 use fencepost_model::{LockId, Mode, Span};

@@ -12,7 +12,7 @@ use std::cell::Cell;
 pub struct Transaction<E: ObservedEnv> {
     env: E,
     owner: OwnerId,
-    /// The acquire under whose guard it runs.
+    /// The acquire that got the lock for this transaction.
     tag: OpTag,
     tenure: TenureId,
     lock: LockId,
@@ -84,7 +84,8 @@ impl<E: ObservedEnv> Transaction<E> {
         self.sequence.get()
     }
 
-    /// An unknown outcome closes the connection, which ends the transaction.
+    /// Sends an operation within the transaction. An unknown outcome closes the connection, which ends the
+    /// transaction.
     pub(crate) async fn operate(&self, act: ResourceOperation) -> Result<ResourceReply, LockLost> {
         if self.state.get() == State::Over {
             return Err(LockLost::Unknown);

@@ -25,17 +25,17 @@ pub enum Access {
         /// The version that the write creates, or the current one if the write was refused.
         version: u64,
     },
-    /// Commits everything that a transaction wrote. The gate has already checked those writes, so a
-    /// commit never counts as a late operation. It is what counts as the update.
+    /// Commits a transaction's writes, which counts as one update. A commit never counts as a stale write,
+    /// because the gate has already checked the writes.
     Commit {
         /// The version on which the transaction's first write was based.
         parent: u64,
         /// The version that is now current.
         version: u64,
     },
-    /// Has the provider do a job, such as charging a card.
+    /// Asks the external provider to do a job, such as charging a card.
     Charge {
-        /// Identifies the job: the register version on which the accompanying update is based.
+        /// Identifies the job by the version of the data that the owner had read from the resource.
         job: u64,
         /// The number of jobs that the provider has done, this one included if it was accepted.
         number: u64,

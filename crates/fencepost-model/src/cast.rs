@@ -25,7 +25,7 @@ pub struct MachineEntry {
     pub name: Arc<str>,
     /// The initial rate error of its oscillator in parts per million; positive if it runs fast.
     pub ppm: i32,
-    /// The lead of its wall clock over true time when the run begins, in nanoseconds.
+    /// How far its wall clock is ahead of true time when the run begins, in nanoseconds.
     pub wall_offset: i64,
 }
 
@@ -45,7 +45,8 @@ pub enum ProcessRole {
     Server,
     /// Runs the resource that the lock protects, or the external provider.
     Resource,
-    /// Asks for each lock in the calm tail, to check that it can still be acquired.
+    /// Requests each lock in the fault-free period at the end of a run, to check that it can still be
+    /// acquired.
     Probe,
 }
 
@@ -61,22 +62,18 @@ pub struct LockEntry {
 }
 
 impl Cast {
-    /// The name of an owner.
     pub fn owner(&self, owner: OwnerId) -> &str {
         &self.owners[owner.index()].name
     }
 
-    /// The name of a process.
     pub fn process(&self, process: ProcessId) -> &str {
         &self.processes[process.index()].name
     }
 
-    /// The name of a machine.
     pub fn machine(&self, machine: MachineId) -> &str {
         &self.machines[machine.index()].name
     }
 
-    /// The name of a lock.
     pub fn lock(&self, lock: LockId) -> &str {
         &self.locks[lock.index()].name
     }

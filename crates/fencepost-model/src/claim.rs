@@ -67,7 +67,7 @@ pub enum Quantity {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Bound {
     pub assumption: Assumption,
-    /// The largest measured value that still keeps the assumption.
+    /// The largest measured value that still satisfies the assumption.
     pub limit: Quantity,
 }
 
@@ -79,7 +79,7 @@ pub type Alternative = Vec<Bound>;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Claim {
     pub property: &'static str,
-    /// Each of them is sufficient.
+    /// The property must hold if any one of these sets of assumptions is satisfied.
     pub alternatives: Vec<Alternative>,
 }
 
@@ -101,16 +101,15 @@ pub enum Standing {
     /// All assumptions of some alternative were kept, so the claim is wrong. Always unexpected,
     /// unless a planted defect is switched on.
     Inside,
-    /// Every alternative has an exceeded assumption. Holds the first one of each, without
-    /// duplicates.
+    /// The run exceeded an assumption in each of the claim's alternatives. Lists the first such assumption of
+    /// each, without duplicates.
     Outside(Vec<Exceeded>),
     /// The lock does not claim this property under these settings.
     NotClaimed,
 }
 
 impl Assumption {
-    /// Whether the assumption is about when things happen, and not about what is kept, lost or
-    /// refused.
+    /// Whether the assumption is about timing, as opposed to data being stored, lost or rejected.
     pub const fn is_about_timing(self) -> bool {
         matches!(
             self,

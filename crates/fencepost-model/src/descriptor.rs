@@ -12,8 +12,7 @@ pub struct Descriptor {
     pub about: &'static str,
     /// Real behaviour that the models leave out, for reports.
     pub not_modelled: &'static str,
-    /// Libraries and products that do the same under these settings. Empty if there is none to
-    /// install.
+    /// Real libraries and products that implement this lock with these settings. May be empty.
     pub libraries: fn(&Settings) -> &'static [&'static str],
     pub features: fn(&Settings) -> Features,
     pub settings: &'static [SettingSpec],
@@ -25,8 +24,8 @@ pub struct Descriptor {
     pub machines: fn(&Settings) -> Vec<MachineSpec>,
     /// The number of nodes that have to grant the lock before an owner holds it.
     pub quorum: fn(&Settings) -> usize,
-    /// The reasons why lock state may disappear without breaking a promise. The end of the promised
-    /// duration always ends a promise.
+    /// The reasons for which a server may drop a lock without breaking its promise to the owner. Reaching the
+    /// end of the promised lease is always allowed.
     pub rightful_ends: &'static [EndReason],
     /// The properties that it claims, with the assumptions behind each.
     pub claims: fn(&ClaimContext<'_>) -> Vec<Claim>,
@@ -125,10 +124,10 @@ pub struct MachineSpec {
     pub role: &'static str,
 }
 
-/// Time limits that a lock states for its progress in the calm tail.
+/// The time limits within which a lock promises to make progress once all faults are over.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bounds {
-    /// From when a lock is free and asked for until somebody is granted it.
+    /// The longest time that a free lock may be requested before somebody is granted it.
     pub hand_over: Span,
     /// The longest time that the service may keep a tenure whose owner is dead.
     pub dead_holder: Span,

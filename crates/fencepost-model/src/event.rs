@@ -7,8 +7,8 @@ use crate::{
 use serde::Serialize;
 use std::sync::Arc;
 
-/// An event of a run. Events at one instant begin with those that only the observer sees, such as
-/// the end of a lease.
+/// An event of a run. Among events at the same instant, those that only the observer sees, such as a lease
+/// expiring, come first.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Event {
     /// The position in the total order of events, from 0.
@@ -22,12 +22,12 @@ pub struct Event {
 #[derive(Clone, Debug, PartialEq, Hash, Serialize)]
 #[serde(tag = "from", rename_all = "kebab-case")]
 pub enum EventKind {
-    /// From the instrumented handle of an owner, or about its belief that it holds the lock.
+    /// An owner's call to the lock, or a change in whether the owner thinks it holds the lock.
     Client(ClientEvent),
-    /// From a server, in terms of its store. Servers know nothing of locks.
+    /// A change in a server's data store. Servers know nothing about locks.
     Store(StoreEvent),
-    /// About grants. The system's projection derives them from store events; the observer adds
-    /// those that time alone causes.
+    /// A change in what the lock service has granted, derived from store events or caused by a lease running
+    /// out.
     Tenure(TenureEvent),
     /// From the resource that the lock protects, or from the provider.
     Resource(ResourceEvent),
@@ -104,7 +104,7 @@ pub enum Outcome {
     Counted {
         holds: u32,
     },
-    /// For enter: the same, if the lock returns the fencing token again.
+    /// Like `Counted`, for a lock that returns the fencing token again on re-entry.
     CountedWithToken {
         holds: u32,
         token: Token,
@@ -181,7 +181,7 @@ pub enum ClientEvent {
     },
     /// The code of the lock or the workload misbehaved.
     Misbehaved {
-        /// `None` if no owner's code did it, but a server's.
+        /// The owner whose code misbehaved; `None` if it was a server's code.
         owner: Option<OwnerId>,
         finding: Finding,
     },
@@ -223,10 +223,10 @@ pub enum RowChange {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum EndReason {
-    /// Released under this tenure's own guard, or by the acquire that created it.
+    /// Released by the tenure's own holder, or undone by the acquire that created it.
     Released,
-    /// Deleted by a command, as the store reports it. The projection finds out whose command it
-    /// was.
+    /// Deleted by a command. The store does not know whose command it was; the system's `Projection` works
+    /// that out.
     Deleted,
     /// Removed by an operation of another tenure.
     RemovedByOther,
@@ -234,9 +234,9 @@ pub enum EndReason {
     Overwritten,
     /// Its time to live ran out on the store's clock.
     Expired,
-    /// Its session ended, as the service's contract says.
+    /// Its session ended, in a way that the service documents.
     SessionEnded,
-    /// Removed by an administrator, as the service's contract says.
+    /// Removed by an administrator, in a way that the service documents.
     Forced,
     Evicted,
     /// The store restarted without it.
@@ -245,13 +245,13 @@ pub enum EndReason {
     LostInFailover,
     /// Rolled back by a resync.
     RolledBack,
-    /// Lost before the reply that would have promised it had left the node.
+    /// Lost before the node had sent the reply granting the lock, so nobody was promised anything.
     NeverPromised,
     /// Released at another node. The state that replaced it here was created after that release.
     ReleasedElsewhere,
 }
 
-/// Events of servers, in terms of their store.
+/// Events that servers report about their data stores.
 #[derive(Clone, Debug, PartialEq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case", tag = "event")]
 pub enum StoreEvent {
@@ -319,14 +319,13 @@ pub enum TenureEvent {
         /// Counted from now; `None` if the grant lasts until the lock is released.
         promised: Option<Span>,
     },
-    /// A node no longer has the state behind its grant, rightfully or not.
+    /// A node no longer stores the lock that it granted, whether it was released, expired or lost.
     Gone { tenure: TenureId, node: NodeId, reason: EndReason },
     /// The promised duration ran out on the node's oscillator, whatever its wall clock says.
     PromiseEnded { tenure: TenureId, node: NodeId },
     /// The service put an acquire into its queue of waiters.
     Waits { tag: OpTag, lock: LockId, node: NodeId },
-    /// An acquire left the queue without a grant, because its owner withdrew it or was no longer
-    /// heard of.
+    /// An acquire left the queue without a grant, because its owner withdrew it or stopped responding.
     WaitsNoMore { tag: OpTag, lock: LockId, node: NodeId },
 }
 
@@ -371,11 +370,11 @@ pub enum WorldEvent {
         target: Arc<str>,
         lasts: Disturbance,
     },
-    /// A fault that lasts for a while is over.
+    /// A temporary fault has ended.
     Healed {
         fault: FaultId,
     },
-    /// Its clocks go on and its messages wait.
+    /// A process was paused. Its clocks keep running, and incoming messages are queued.
     Paused {
         process: ProcessId,
     },
@@ -412,7 +411,7 @@ pub enum WorldEvent {
     },
     /// The calm tail began: all faults are over, and servers that were down start again.
     CalmTail,
-    /// A probe asks for the lock in the calm tail.
+    /// A probe requests the lock after all faults have ended, to check that it can still be acquired.
     Probing {
         owner: OwnerId,
         lock: LockId,

@@ -20,7 +20,7 @@ pub enum Placement {
     At(Span),
     On(Trigger),
     AtPoint(Point),
-    /// At a message that the fault chooses itself (see [`Fault::Message`]).
+    /// When the message selected by the fault is sent (see [`Fault::Message`]).
     WithMessage,
 }
 
@@ -31,7 +31,7 @@ pub struct Trigger {
     pub event: TriggerEvent,
     /// The name of the owner concerned, or of its client; `None` for any.
     pub owner: Option<String>,
-    /// The occurrence of the event that counts, from 1.
+    /// Which occurrence of the event triggers the fault, counting from 1.
     pub nth: u32,
     /// The time between the event and the fault.
     pub after: Span,
@@ -46,7 +46,7 @@ pub struct Point {
     pub message: Option<String>,
     /// The name of the process or owner; `None` for any.
     pub who: Option<String>,
-    /// The position among the matching points, from 1.
+    /// Which of the matching decision points triggers the fault, counting from 1.
     pub nth: u32,
 }
 
@@ -147,19 +147,21 @@ pub enum Fault<Who = Target, Time = Span, Offset = i64> {
     /// Kills a process. Its peers see the connection close; the machine and its clocks go on.
     Kill {
         who: Who,
-        /// When it starts again. `None` means in the calm tail for servers, and never for clients.
+        /// The delay until it restarts. With `None`, a server restarts when all faults end, and a client
+        /// never does.
         restart_after: Option<Time>,
     },
     /// Cuts the power of a machine. Unsynced writes are lost or torn, peers hear nothing, and the
     /// monotonic clock starts again.
     PowerCut {
         who: Who,
-        /// When it starts again. `None` means in the calm tail for servers, and never for clients.
+        /// The delay until it restarts. With `None`, a server restarts when all faults end, and a client
+        /// never does.
         restart_after: Option<Time>,
     },
     /// Kills a process and starts it again at once.
     Restart { who: Who },
-    /// Stops a process for a while. Clocks go on and messages wait.
+    /// Stops a process for a while. Its clocks keep running, and incoming messages are queued.
     Pause { who: Who, hold: Time },
     /// Suspends a machine for a while. Nothing runs and its monotonic clock stands still, but its
     /// wall clock goes on.
@@ -184,7 +186,7 @@ pub enum Fault<Who = Target, Time = Span, Offset = i64> {
         who: Who,
         /// The rate error in parts per million; positive if it runs fast.
         ppm: i32,
-        /// `None` if it lasts until the calm tail.
+        /// How long the drift lasts; `None` means until all faults end.
         hold: Option<Time>,
     },
     /// Slows down the machine's disk: every sync takes longer, or hangs.
@@ -269,7 +271,7 @@ impl<Who, Time, Offset> Fault<Who, Time, Offset> {
         }
     }
 
-    /// The target; `None` for a chosen message.
+    /// The fault's target; `None` if the fault affects a single message.
     pub fn target(&self) -> Option<&Who> {
         match self {
             Fault::Kill { who, .. }
@@ -293,7 +295,7 @@ impl<Who, Time, Offset> Fault<Who, Time, Offset> {
         }
     }
 
-    /// The target, so that it can be replaced; `None` for a chosen message.
+    /// Mutable access to the fault's target; `None` if the fault affects a single message.
     pub fn target_mut(&mut self) -> Option<&mut Who> {
         match self {
             Fault::Kill { who, .. }

@@ -13,7 +13,7 @@ pub enum Finding {
     Spun,
     /// The run's budget of steps or bytes was used up; says by how much.
     Flooded(String),
-    /// This call had not returned when the calm tail ended.
+    /// This call had still not returned at the end of the run, after all faults were over.
     NeverReturned(String),
     /// A server of the lock's system panicked, with this message.
     ServerPanicked(String),

@@ -27,8 +27,7 @@ named! {
 }
 
 impl Hazard {
-    /// Whether the hazard only makes things happen earlier or later. The others lose data or an
-    /// owner.
+    /// Whether the hazard only affects timing, as opposed to losing data or killing an owner.
     pub const fn is_about_timing(self) -> bool {
         !matches!(self, Hazard::Failover | Hazard::Death)
     }
@@ -51,7 +50,7 @@ pub struct Tolerance {
     pub limit: ToleratedAmount,
     /// The calculation with its numbers, such as `ttl 30s − renewal every 10s`.
     pub arithmetic: String,
-    /// An additional amount that may do no harm either, but on which the formula does not rely.
+    /// An extra margin that may also be harmless, but that the formula does not rely on.
     pub uncounted: Span,
 }
 

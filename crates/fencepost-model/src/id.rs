@@ -45,14 +45,14 @@ pub struct OpTag {
     pub owner: OwnerId,
     /// Counts the restarts of the owner's process.
     pub incarnation: u16,
-    /// The number (`op`) of the acquire under whose guard this operation runs. An acquire has its
-    /// own number here.
+    /// The `op` of the acquire that obtained the lock for this operation. For an acquire, this is its own
+    /// `op`.
     pub attempt: u32,
     /// The operation's number within the incarnation, from 1.
     pub op: u32,
 }
 
-/// Two words instead of four, because most events have a tag.
+/// Packs the four fields into two words for speed, because most events carry a tag.
 impl Hash for OpTag {
     #[inline]
     fn hash<H: Hasher>(&self, state: &mut H) {
@@ -66,7 +66,7 @@ impl OpTag {
         self.attempt == self.op
     }
 
-    /// The tag of the acquire under whose guard this operation runs.
+    /// The tag of the acquire that obtained the lock for this operation.
     pub const fn of_attempt(&self) -> OpTag {
         OpTag { op: self.attempt, ..*self }
     }

@@ -51,7 +51,7 @@ impl Gate {
         !matches!(self, Gate::None | Gate::OncePerKey | Gate::IfVersion)
     }
 
-    /// Whether a read raises the highest token seen. Such a read also writes to the resource.
+    /// Whether reads also raise the highest token that the resource has seen.
     pub const fn counts_reads(self) -> bool {
         matches!(self, Gate::Token | Gate::TokenSeq | Gate::TokenTwoStep)
     }

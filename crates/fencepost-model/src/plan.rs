@@ -43,7 +43,7 @@ pub struct Plan {
     pub workload: WorkloadPlan,
     /// In the order of the scenario file.
     pub faults: Vec<PlannedFault>,
-    /// The time in which owners start new work and faults may fire. The calm tail follows.
+    /// How long owners start new work and faults may fire. A fault-free period, the calm tail, follows.
     pub length: Span,
     /// The time limit of `progress` for a lock that states none of its own.
     pub progress_bound: Span,
@@ -72,7 +72,7 @@ pub struct MachinePlan {
     pub name: String,
     /// Its part in the system, such as `store`, `client` or `resource`.
     pub role: String,
-    /// The lead of its wall clock over true time, in nanoseconds.
+    /// How far its wall clock is ahead of true time, in nanoseconds.
     pub wall_offset: i64,
     /// The rate error of its oscillator in parts per million; positive if it runs fast.
     pub ppm: i32,
@@ -97,7 +97,7 @@ pub struct DiskPlan {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct NetworkPlan {
-    /// One way.
+    /// The one-way latency of a message.
     pub latency: Distribution,
     /// The first retransmission time-out of a stream. It doubles with every attempt (RFC 6298).
     pub retransmit: Span,

@@ -21,7 +21,7 @@ pub const NO_LOST_UPDATE: &str = "no-lost-update";
 /// Violated if the lock's code panics, loops without letting time pass, floods the run with work,
 /// or never returns.
 pub const WELL_BEHAVED: &str = "well-behaved";
-/// Violated if, in the calm tail, a free lock is not granted or a dead holder is not removed within
+/// Violated if, once all faults are over, a free lock is not granted or a dead holder is not removed within
 /// the time limit.
 pub const PROGRESS: &str = "progress";
 /// Violated if nobody holds a lock and nobody gets it, although no fault is in force.

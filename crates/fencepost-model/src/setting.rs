@@ -103,9 +103,9 @@ impl Settings {
         self.0.values.iter().find(|(known, _)| known == name).map(|(_, value)| value)
     }
 
-    /// Converts the settings with `read`, usually into a struct of the system's own. The first
-    /// result is cached for all clones, because every process of every run needs it and reading
-    /// takes as long as a message. Later calls that ask for another type are not cached.
+    /// Converts the settings with `read`, usually into a system-specific struct. The first result is cached
+    /// for all clones, because every process of every run needs it. Later calls that ask for another type are
+    /// not cached.
     pub fn parse_cached<T: Clone + Send + Sync + 'static>(&self, read: impl Fn(&Settings) -> T) -> T {
         let kept = self.0.reading.get_or_init(|| Box::new(read(self)));
         kept.downcast_ref().cloned().unwrap_or_else(|| read(self))

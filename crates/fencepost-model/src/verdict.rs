@@ -22,7 +22,7 @@ pub enum Verdict {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum UnclearReason {
-    /// A budget ended the run before the calm tail was over.
+    /// The run used up its budget before its final fault-free period was over.
     TailCutShort,
     NobodyAsked,
     /// The checker panicked, with this message.
@@ -116,7 +116,7 @@ pub enum Evidence {
     /// Nobody ran a scheduled job.
     MissedJob { job: u64, due: Instant },
     Misbehaviour {
-        /// `None` if no owner's code did it, but a server's.
+        /// The owner whose code misbehaved; `None` if it was a server's code.
         owner: Option<OwnerId>,
         finding: Finding,
     },
@@ -154,7 +154,7 @@ pub enum Evidence {
         lock: LockId,
         tenure: TenureId,
         owner: OwnerId,
-        /// When the time began that counts against `bound`.
+        /// The start of the period that is compared with `bound`.
         since: Instant,
         /// The longest time that the service may keep it.
         bound: Span,
@@ -215,7 +215,7 @@ pub enum Evidence {
         lock: LockId,
         tenure: TenureId,
         owner: OwnerId,
-        /// When the time began that counts against `bound`.
+        /// The start of the period that is compared with `bound`.
         since: Instant,
         /// The longest time that the service may keep it.
         bound: Span,
@@ -255,7 +255,7 @@ pub struct PropertyReport {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum EndOfRun {
-    /// The calm tail was over, or nothing was left to do in it.
+    /// The run reached the end of its final fault-free period, or had nothing left to do in it.
     Complete,
     OutOfBudget,
 }

@@ -32,11 +32,10 @@ impl Descriptor {
     /// release. This assumption is not needed if the gate refuses the second update, or lets nobody
     /// read before the first one is committed.
     ///
-    /// A lock cannot keep an owner from repeating a job that the provider did for the last owner,
-    /// if that was recorded nowhere. So owners are assumed to record their jobs, unless the
-    /// provider recognises each job by a key. A provider with keys also does no job late, as long
-    /// as the resource loses no update. The key is the version that the owner had read, and a
-    /// newer version exists only after that job is done.
+    /// A lock cannot stop an owner from repeating a job that the provider did for the previous owner, if that
+    /// job was never recorded. So owners are assumed to record their jobs, unless the provider uses
+    /// idempotency keys. Such keys also prevent stale jobs, as long as the resource loses no update. The key
+    /// is the version that the owner read, and a newer version exists only after that job is done.
     pub fn claims_at(&self, site: Site, context: &ClaimContext<'_>) -> Vec<Claim> {
         match (site, context.workload.provider) {
             (Site::Resource, _) => self.claims_at_resource(context),
@@ -45,9 +44,9 @@ impl Descriptor {
         }
     }
 
-    /// The claims of the descriptor for this gate. If messages can be duplicated, the copy of a
-    /// write may arrive long after its owner released the lock. Neither a lease nor a limit on
-    /// delays prevents that.
+    /// The descriptor's claims for this gate. If duplicated writes can get through, claims that rely on
+    /// bounded delay also assume that there are no duplicates: a duplicate may arrive long after its owner
+    /// released the lock.
     fn claims_behind_gate(&self, context: &ClaimContext<'_>) -> Vec<Claim> {
         let mut claims = (self.claims)(context);
         // Only a check of the job's name keeps two owners from running it one after the other.
@@ -89,7 +88,7 @@ impl Descriptor {
         let mut claims = self.claims_behind_gate(&ClaimContext { gate, ..*context });
         claims.retain(|claim| property_name::is_operation_property(claim.property));
         if gate != Gate::OncePerKey {
-            // The last assumption of the list, because any other exceeded one explains more.
+            // Add this assumption last, because any other exceeded assumption explains a violation better.
             let records = never(Assumption::OwnerRecords);
             alternatives_of(property_name::NO_LOST_UPDATE, &mut claims)
                 .for_each(|bounds| bounds.push(records));
@@ -123,7 +122,7 @@ impl Descriptor {
         // A gate does not help if nobody can get the lock any more, so `Nothing` stays.
         let is_gated = |stand: &Tolerance| match (stand.hazard, stand.limit) {
             (_, ToleratedAmount::Nothing) => false,
-            // A failover that loses nothing only takes time.
+            // A failover that loses no data is just a delay.
             (Hazard::Failover, ToleratedAmount::UpTo(_)) => true,
             (hazard, _) => hazard.is_about_timing(),
         };

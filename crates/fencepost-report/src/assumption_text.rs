@@ -49,7 +49,7 @@ fn is_zero(limit: Quantity) -> bool {
     matches!(limit, Quantity::Span(Span::ZERO) | Quantity::Ppm(0) | Quantity::Times(0))
 }
 
-/// The measured value. With a limit, both are exact, because they may be close to each other.
+/// Formats the measured value. If there is a limit, both are printed unrounded, because they may be close.
 fn size(measured: Quantity, limit: Quantity) -> String {
     match measured {
         _ if !is_zero(limit) => format!("{measured}, limit {limit}"),
@@ -77,7 +77,7 @@ mod tests {
         assert_eq!(exceeded(&[pause(2_093, 2_050)]), "c5 was paused for too long (2.093s, limit 2.050s)");
     }
 
-    /// Two alternatives of a claim may rest on the same assumption.
+    /// An exceeded assumption is mentioned once, even if several alternatives of a claim depend on it.
     #[test]
     fn the_same_fact_is_told_once() {
         let deadline = Exceeded {

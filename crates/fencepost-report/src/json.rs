@@ -14,8 +14,8 @@ pub fn line(event: &RunEvent) -> Option<String> {
     Some(format!("{value}\n"))
 }
 
-/// Adds a case and a sentence to each example violation. The evidence itself refers to owners and
-/// locks by number, which means nothing without the cast.
+/// Adds a case id and a description to each example violation, because the raw evidence refers to owners and
+/// locks only by number.
 fn told(row: &Row, mut value: Value) -> Value {
     for (place, property) in row.tally.properties.iter().enumerate() {
         for (number, standing) in property.standings.iter().enumerate() {
@@ -32,7 +32,7 @@ fn told(row: &Row, mut value: Value) -> Value {
 /// Format version of the output of [`replay`].
 pub const REPLAY_FORMAT: u32 = 1;
 
-/// Formats a replay as JSON Lines: format number, plan and cast, then events, then verdicts.
+/// Formats a replay as JSON Lines: format version, plan and participants, then events, then verdicts.
 pub fn replay(replayed: &Replayed) -> String {
     let result = &replayed.result;
     let head = json!({

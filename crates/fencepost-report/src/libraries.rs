@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LibraryWorker {
-    /// The name of its files in the survey.
+    /// The base name of this program's files in the survey.
     pub id: String,
     pub library: String,
     pub version: String,
@@ -23,14 +23,14 @@ pub struct LibraryWorker {
     pub repository: String,
     pub settings: String,
     pub command: Vec<String>,
-    /// The path of the program's text, from the folder of its project.
+    /// The path of the source file, relative to its project folder.
     pub source: String,
     pub store: SurveyedStore,
     /// The lease or session time-out; `None` if there is none, or if it can be seen in Redis.
     pub lease: Option<Span>,
     /// The same program with the library's fencing token; `None` if the library gives none.
     pub fenced: Option<Vec<String>>,
-    /// The value that serves as that token.
+    /// Which of the library's values serves as the fencing token.
     pub token: Option<String>,
     #[serde(default)]
     pub issue: Vec<KnownIssue>,
@@ -49,7 +49,7 @@ pub enum SurveyedStore {
     Mysql,
 }
 
-/// A thread in the library's own tracker. It is cited only if a run shows the defect.
+/// An issue in the library's own tracker. It is cited only if a run shows the defect.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct KnownIssue {
@@ -64,30 +64,30 @@ pub struct OmittedLibrary {
     pub reason: String,
 }
 
-/// Everything that was recorded for one worker.
+/// Everything that was recorded for one library's test program.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LibraryResult {
     pub worker: LibraryWorker,
     /// The folder in which its commands run.
     pub folder: String,
-    /// The text of the program.
+    /// The source code of the program.
     pub program: String,
     /// The name and version of the server.
     pub server: String,
     pub date: String,
     pub answers: BTreeMap<SurveyQuestion, SurveyAnswer>,
-    /// For each defect, the run with the shortest story that shows it.
+    /// For each defect, the run that shows it in the fewest steps.
     pub defects: BTreeMap<LibraryDefect, SurveyRun>,
 }
 
-/// A cell of the table.
+/// One library's answer to one survey question.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SurveyAnswer {
     pub grade: SurveyGrade,
     pub text: String,
-    /// The runs behind it, the worst first. Empty if the question does not apply.
+    /// The runs that support the answer, worst first. Empty if the question does not apply.
     pub runs: Vec<SurveyRun>,
-    /// Whether the worst run told the same story a second time; `None` if it was not repeated.
+    /// Whether the worst run had the same steps when it was repeated; `None` if it was not repeated.
     pub repeats: Option<bool>,
 }
 
@@ -96,7 +96,7 @@ pub struct SurveyRun {
     /// The fault and its result, in a sentence each.
     pub summary: String,
     pub command: String,
-    /// Empty if only the summary is shown.
+    /// The steps of the run. Empty if only the summary is shown.
     pub story: Vec<Moment>,
 }
 
@@ -108,7 +108,7 @@ pub enum SurveyGrade {
     Fine,
     /// Work failed or had to wait, and no data were damaged.
     Disrupted,
-    /// Two holders worked at once, or nobody could go on.
+    /// Two holders worked at once, or nobody could make progress.
     Broken,
 }
 
@@ -162,7 +162,7 @@ fn kebab_name(variant: impl Serialize) -> String {
     serde_json::to_string(&variant).expect("a variant is written as a string").replace('"', "")
 }
 
-/// Behaviour that a library could avoid. The limits that all leases have are not among these.
+/// Faulty behaviour that a library could avoid, as opposed to the limitations of all leases.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum LibraryDefect {
@@ -217,7 +217,7 @@ impl LibraryDefect {
 }
 
 impl SurveyAnswer {
-    /// The text with a mark, so that its grade does not depend on colour.
+    /// The answer with a symbol for its grade, so that colour is not the only cue.
     fn marked(&self) -> maud::Markup {
         let (class, mark) = match self.grade {
             SurveyGrade::NotTried => ("aside", ""),

@@ -1,4 +1,4 @@
-//! Formats the comparison of a user's own lock with a lock that ships.
+//! Formats the comparison of a user's lock with a built-in one.
 
 use crate::formatting::{counted, thousands};
 use crate::paint::{BAD, COMMAND, GOOD, HEAD, MUTED, paint};
@@ -8,7 +8,7 @@ use crate::sentence;
 use fencepost_explore::{ComparedLocks, DifferentRow, LockComparison, LockDifference};
 use fencepost_model::property_name::plain_description;
 
-/// With fewer runs, a rare failure may stay unseen.
+/// With fewer runs than this, a rare failure may go unnoticed.
 const MANY_RUNS: u64 = 200;
 /// Width of the first column.
 const LABEL: usize = 11;

@@ -42,7 +42,7 @@ pub fn to_text(case: &str, necessary: &Necessary) -> String {
     text
 }
 
-/// Rounds a size if it is a time.
+/// Rounds the size of a fault if it is a duration.
 fn rounded(size: &str) -> String {
     size.parse().map_or_else(|_| size.to_owned(), in_words)
 }

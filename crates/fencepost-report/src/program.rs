@@ -17,9 +17,9 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Program {
     pub command: String,
-    /// The number of copies, and the store that answered them.
+    /// Says how many copies of the program ran, and against which store.
     pub setting: String,
-    /// The locks that the copies took without faults, and whether anything went wrong.
+    /// Describes the fault-free run: which locks the program took, and whether anything went wrong.
     pub calm: String,
     /// Everything that went wrong, most severe first.
     pub findings: Vec<Found>,
@@ -29,7 +29,7 @@ pub struct Program {
     pub advised: Option<String>,
     /// The kinds of faults that were tried.
     pub tried: Vec<String>,
-    /// Faults that this run of the program gave no occasion for, and how to include them.
+    /// Faults that could not be tried with this program or setup, and how to include them.
     pub untried: Option<String>,
     /// Problems that prevented a clear verdict, each with advice.
     pub unclear: Vec<String>,
@@ -40,11 +40,11 @@ pub struct Program {
 /// One kind of thing that went wrong.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Found {
-    /// Whether data was damaged. Other findings are only worth knowing.
+    /// Whether data was damaged. Other findings are informational.
     pub is_harm: bool,
-    /// Whether it points to a bug of the lock, and is therefore shown even beside damage.
+    /// Whether the finding suggests a bug in the lock, and is therefore shown even if there is also damage.
     pub is_notable: bool,
-    /// A sentence without a full stop.
+    /// Describes the finding in a sentence without a full stop.
     pub what: String,
     /// The faults that led to it, each with the number of places where it was injected.
     pub after: Vec<String>,
@@ -58,7 +58,7 @@ pub struct Found {
     pub cure: Option<&'static str>,
 }
 
-/// One line of a story.
+/// One step in the timeline of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Moment {
     /// Seconds of virtual time.

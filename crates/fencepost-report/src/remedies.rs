@@ -68,7 +68,7 @@ pub fn told(advice: &Advice, advised: &AdviceResult, remedies: &Remedies) -> Str
     text
 }
 
-/// Returns the indexes of hazards that break something or leave doubt.
+/// Returns the indexes of hazards that break a property, or that the lock is not known to tolerate.
 fn columns(remedies: &Remedies) -> Vec<usize> {
     let is_clean = |cell: &HazardOutcome| cell.broken.is_empty() && cell.doubt.is_none();
     let breaks = |nth: &usize| remedies.rows.iter().any(|row| !is_clean(&row.cells[*nth]));
@@ -140,7 +140,7 @@ fn harm(remedies: &Remedies, row: &RemedyResult) -> String {
     }
 }
 
-/// Messages for a piece of work: of one client alone, and of several that contend.
+/// The messages per piece of work: for a single client, and for several competing ones.
 fn messages(row: &RemedyResult) -> [String; 2] {
     row.costs.each_ref().map(|cost| quotient(cost.messages, cost.pieces))
 }

@@ -259,7 +259,7 @@ pub fn why(why: &UnclearReason) -> String {
     }
 }
 
-/// Makes text from outside safe to print on one line, and limits its length.
+/// Makes untrusted text safe to print on one line, and limits its length.
 fn one_line(text: &str) -> String {
     const LONGEST: usize = 200;
     let shown: String = text.chars().take(LONGEST).map(|c| if c.is_control() { ' ' } else { c }).collect();

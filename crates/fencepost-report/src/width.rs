@@ -4,9 +4,9 @@
 pub const DEFAULT: usize = TEXT;
 /// Width of prose and tables.
 pub const TEXT: usize = 80;
-/// Narrower diagrams would be unreadable.
+/// The minimum width in columns. Narrower diagrams would be unreadable.
 const NARROWEST: usize = 60;
-/// Longer lines are hard to follow.
+/// The maximum width in columns. Longer lines are hard to follow.
 const WIDEST: usize = 240;
 
 /// Returns the width for a value of `COLUMNS`. The real width of the terminal is ignored on

@@ -12,16 +12,16 @@ pub struct RedisDatabase {
     /// The wall clock when the current command began, in milliseconds since the epoch.
     pub now: i64,
     changes: Changes,
-    /// Number of random numbers that were drawn so far.
+    /// How many random numbers have been drawn so far.
     draws: u32,
 }
 
 /// The keys that have changed.
 #[derive(Clone, Debug, Default)]
 struct Changes {
-    /// In the order of their changes, some more than once.
+    /// The changed keys in order of change, possibly with duplicates.
     keys: Vec<Bytes>,
-    /// Number of these keys about which tracking clients have been told.
+    /// How many of `keys` have been reported to clients that use `CLIENT TRACKING`.
     told: usize,
 }
 
@@ -34,7 +34,7 @@ pub struct DatabaseEntry {
 }
 
 impl RedisDatabase {
-    /// The entry of a key, unless it has expired. Expired keys are removed here, as Redis does it.
+    /// The entry of a key, unless it has expired. Like Redis, this removes an expired key on access.
     pub fn entry(&mut self, key: &[u8]) -> Option<&DatabaseEntry> {
         if is_expired(self.entries.get(key)?.expires_at, self.now) {
             self.remove(key);
@@ -133,7 +133,7 @@ impl RedisDatabase {
         self.entries.keys()
     }
 
-    /// Marks these keys as changed, but not for clients that track keys.
+    /// Marks these keys as changed, without notifying clients that use `CLIENT TRACKING`.
     pub fn touch(&mut self, keys: &[Bytes]) {
         self.changes.keys.extend_from_slice(keys);
         self.changes.told = self.changes.keys.len();
@@ -150,7 +150,7 @@ impl RedisDatabase {
         std::mem::take(&mut self.changes).keys
     }
 
-    /// The changed keys about which tracking clients have not been told yet.
+    /// The changed keys that have not yet been reported to clients that use `CLIENT TRACKING`.
     pub fn untold(&mut self) -> &[Bytes] {
         let told = std::mem::replace(&mut self.changes.told, self.changes.keys.len());
         &self.changes.keys[told..]
@@ -164,7 +164,7 @@ impl RedisDatabase {
         });
     }
 
-    /// The last millisecond of the key that expires next.
+    /// The earliest expiry of any key, in milliseconds since the epoch.
     pub fn next_expiry(&self) -> Option<i64> {
         self.entries.values().filter_map(|entry| entry.expires_at).min()
     }

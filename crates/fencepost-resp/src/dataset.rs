@@ -51,7 +51,7 @@ impl Dataset {
     }
 
     pub fn swap(&mut self, first: usize, second: usize) {
-        // Each key is gone from one database and new in the other.
+        // A swap changes every key in both databases, so mark them all.
         let both = [first, second];
         let keys: Vec<Bytes> = both.iter().flat_map(|it| self.databases[*it].keys().cloned()).collect();
         self.databases.swap(first, second);

@@ -20,7 +20,7 @@ pub fn matches(pattern: &[u8], text: &[u8]) -> bool {
     }
 }
 
-/// Whether a byte is in the class whose text begins here, and the pattern after the class.
+/// Matches a byte against a character class such as `[a-z]`. Also returns the rest of the pattern.
 fn in_class(class: &[u8], byte: u8) -> (bool, &[u8]) {
     let (is_negated, mut rest) = match class {
         [b'^', rest @ ..] => (true, rest),

@@ -6,17 +6,17 @@ use super::reply::Bytes;
 use rustc_apfloat::ieee::X87DoubleExtended;
 use rustc_apfloat::{Float, Round};
 
-/// The reason why there is no sum.
+/// Why two numbers could not be added.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Error {
-    /// The first text is not a number.
+    /// The first operand is not a number.
     First,
-    /// The second text is not a number.
+    /// The second operand is not a number.
     Second,
     Infinite,
 }
 
-/// The sum of two numbers. The numbers and the sum are text.
+/// Adds two numbers given as text, and returns the sum as text.
 pub fn sum(first: &[u8], second: &[u8]) -> Result<Bytes, Error> {
     let (first, second) = (parse(first).ok_or(Error::First)?, parse(second).ok_or(Error::Second)?);
     let sum = (first + second).value;
@@ -24,7 +24,7 @@ pub fn sum(first: &[u8], second: &[u8]) -> Result<Bytes, Error> {
 }
 
 fn parse(text: &[u8]) -> Option<X87DoubleExtended> {
-    // The same texts are numbers, whatever the precision.
+    // Validate with the 64-bit parser, because the syntax is the same.
     let short = super::number::parse_double(text)?;
     if short.is_infinite() {
         let infinity = X87DoubleExtended::INFINITY;
@@ -35,14 +35,14 @@ fn parse(text: &[u8]) -> Option<X87DoubleExtended> {
     Some(parsed.value)
 }
 
-/// The number with 17 decimals, without the zeros at its end.
+/// Formats the number with 17 decimal places, without trailing zeros.
 fn format(number: X87DoubleExtended) -> String {
     const SCALE: u128 = 10_u128.pow(17);
     let bits = number.to_bits();
     let (sign, exponent, mantissa) = (bits >> 79 & 1, (bits >> 64 & 0x7fff) as i32 - 16383 - 63, bits as u64);
     let sign = if sign == 1 && mantissa != 0 { "-" } else { "" };
     if exponent >= 0 {
-        // A whole number. From 2^127 on its last digits are not exact.
+        // The number is an integer. At 2^127 and above, its last digits are inexact.
         let whole = u128::from(mantissa).checked_shl(exponent as u32).filter(|_| exponent < 64);
         let rounded = || format!("{:.0}", mantissa as f64 * 2_f64.powi(exponent));
         return format!("{sign}{}", whole.map_or_else(rounded, |whole| whole.to_string()));

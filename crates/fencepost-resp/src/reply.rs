@@ -4,7 +4,7 @@ use super::number::format_double;
 use std::borrow::Cow;
 use std::io::Write as _;
 
-/// A string of the protocol: any bytes.
+/// A Redis string, which may contain any bytes.
 pub type Bytes = Vec<u8>;
 
 pub type CommandResult = Result<RespReply, Failure>;
@@ -44,7 +44,7 @@ pub enum RespReply {
     /// Pairs in their order: in version 2 of the protocol one flat array, in version 3 an array of pairs.
     Pairs(Vec<(RespReply, RespReply)>),
     Set(Vec<RespReply>),
-    /// A message that answers no request.
+    /// An unsolicited message, such as one for a subscriber.
     Push(Vec<RespReply>),
     /// Several replies to one command, as for `SUBSCRIBE a b`. Empty if the command is not
     /// answered.
@@ -86,7 +86,7 @@ impl RespReply {
         RespReply::Integer(count as i64)
     }
 
-    /// Appends the reply in the form in which it is sent.
+    /// Appends the reply to `out` in wire format.
     pub fn encode(&self, protocol: Protocol, out: &mut Vec<u8>) {
         let three = protocol == Protocol::Resp3;
         match self {

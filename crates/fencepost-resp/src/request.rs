@@ -1,4 +1,4 @@
-//! Reads commands from the bytes of a client: arrays of strings, and lines as typed by a person.
+//! Parses commands from a client's input: RESP arrays, and inline commands as typed by a person.
 
 use super::number::parse_integer;
 use super::reply::{Bytes, Failure};
@@ -61,7 +61,7 @@ impl<'a> Reader<'a> {
         words(line).map(Some).ok_or_else(|| protocol_error("unbalanced quotes in request"))
     }
 
-    /// The next line without its end. `None` if it is not complete yet.
+    /// The next line, without its line ending. `None` if it is not complete yet.
     fn line(&mut self, too_long: &str) -> Result<Option<&'a [u8]>, Failure> {
         let rest = &self.input[self.at..];
         let Some(end) = rest.iter().position(|byte| *byte == b'\r').filter(|end| end + 1 < rest.len()) else {

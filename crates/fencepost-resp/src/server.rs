@@ -67,8 +67,8 @@ impl RespServer {
         self.dataset.disconnect(connection);
     }
 
-    /// Whether the connection is open. The server closes it after `QUIT` and after bytes that are
-    /// not the protocol. Replies that it sent before still have to be delivered.
+    /// Whether the connection is open. The server closes it after `QUIT` or a protocol error. The caller
+    /// still has to deliver earlier replies.
     pub fn is_open(&self, connection: ClientId) -> bool {
         self.sessions.contains_key(&connection)
     }
@@ -91,7 +91,7 @@ impl RespServer {
         let is_tracked = !self.dataset.tracking.trackers.is_empty();
         let databases = self.dataset.databases.iter().filter(|_| is_tracked);
         let deadlines = timeouts.chain(databases.filter_map(RedisDatabase::next_expiry));
-        // The wait and the key both end when their last millisecond is over.
+        // A time-out or an expiry takes effect only after its last millisecond, so add one.
         deadlines.min().map(|last| Wall(last.saturating_add(1).saturating_mul(1_000_000)))
     }
 
@@ -118,7 +118,7 @@ impl RespServer {
         &self.missing
     }
 
-    /// Records that the model lacks something that a real server may have.
+    /// Records that a client used a Redis feature that the model lacks.
     pub(super) fn record_missing(&mut self, what: impl Into<String>) {
         *self.missing.entry(what.into()).or_default() += 1;
     }
@@ -279,7 +279,7 @@ impl RespServer {
         }
     }
 
-    /// Runs a command and returns its reply, without the protocol.
+    /// Runs a parsed command and returns its reply, not yet encoded.
     pub(super) fn run_words(&mut self, connection: ClientId, words: &[Bytes]) -> RespReply {
         let outcome = match self.admit(connection, words) {
             Ok((command, arguments)) => self.run(connection, command, arguments),
@@ -344,7 +344,7 @@ impl RespServer {
         }
     }
 
-    /// Does what is left to do at the end of a call. Returns everything that the server sends.
+    /// Resumes unblocked connections and sends pending invalidations. Returns all output of the server.
     fn end_turn(&mut self) -> ServerOutput {
         self.resume();
         for (connection, keys) in self.dataset.tracking.take_broadcasts() {

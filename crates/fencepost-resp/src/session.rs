@@ -17,7 +17,7 @@ pub struct ClientSession {
     pub transaction: Option<QueuedCommands>,
     /// The keys that must not change before `EXEC`, each with the number of its database.
     pub watched: Vec<(usize, Bytes)>,
-    /// Whether one of them has changed.
+    /// Whether a key under `WATCH` has changed.
     pub watch_failed: bool,
     /// The blocking command that the client waits for.
     pub blocked: Option<Blocked>,
@@ -60,7 +60,6 @@ impl ClientSession {
         }
     }
 
-    /// Forgets the watched keys.
     pub fn unwatch(&mut self) {
         self.watched.clear();
         self.watch_failed = false;

@@ -1,4 +1,4 @@
-//! Runs single commands for a server that keeps its keys itself.
+//! Runs individual Redis commands on keys that the caller stores.
 
 use super::database::{DatabaseEntry, RedisDatabase};
 use super::reply::{Bytes, RespReply};
@@ -9,8 +9,7 @@ use fencepost_model::Wall;
 use std::collections::BTreeMap;
 use std::mem::take;
 
-/// Commands and scripts without connections. Only loaded scripts are kept from one command to the
-/// next.
+/// Runs commands and scripts without a client connection. Only loaded scripts persist between commands.
 pub struct SingleCommands {
     server: RespServer,
     client: ClientId,
@@ -23,12 +22,12 @@ pub struct CommandEffect {
     pub changed: Vec<Bytes>,
     /// All keys as they are after the command.
     pub entries: BTreeMap<Bytes, DatabaseEntry>,
-    /// The subscribers to whom the command published a message, by their place in the list.
+    /// The subscribers that the command published a message to, as indexes into the `channels` passed to
+    /// `run`.
     pub messages: Vec<usize>,
 }
 
-/// Says why a command cannot be run on its own, if that is so. A command that waits, and one that
-/// concerns a connection, would need the real protocol.
+/// Returns an error if the command blocks or uses connection state, so that `SingleCommands` cannot run it.
 pub fn check_single_command(words: &[Bytes]) -> Result<(), String> {
     let Some(name) = words.first().map(|name| String::from_utf8_lossy(name).into_owned()) else {
         return Err("a Redis command needs at least its name".to_owned());

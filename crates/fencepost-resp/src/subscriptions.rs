@@ -16,7 +16,7 @@ pub enum SubscriptionKind {
     ShardChannel,
 }
 
-/// The subscribers of every channel, in the order in which they came.
+/// The subscribers of every channel, in the order in which they subscribed.
 #[derive(Clone, Debug, Default)]
 pub struct Subscriptions(BTreeMap<(SubscriptionKind, Bytes), Vec<ClientId>>);
 
@@ -56,7 +56,7 @@ impl Subscriptions {
         own.filter(|((kind, _), _)| *kind == topic).map(|((_, name), _)| name.clone()).collect()
     }
 
-    /// The names that have subscribers, each with their number.
+    /// The channels or patterns that have subscribers, each with its subscriber count.
     pub fn all(&self, topic: SubscriptionKind) -> impl Iterator<Item = (&Bytes, usize)> {
         let of_topic = self.0.iter().filter(move |((kind, _), _)| *kind == topic);
         of_topic.map(|((_, name), subscribers)| (name, subscribers.len()))

@@ -43,7 +43,7 @@ pub struct CommandSpec {
     pub name: &'static str,
     /// Number of words, including the name. A negative number is a minimum.
     pub arity: i8,
-    /// Separated by spaces.
+    /// The flags that `COMMAND` reports, separated by spaces.
     pub flags: &'static str,
     /// Position of the first and the last key among the words, and the distance between two keys.
     pub keys: (i64, i64, i64),
@@ -54,13 +54,13 @@ pub struct CommandSpec {
 /// without the name of the command.
 #[derive(Clone, Copy, Debug)]
 pub enum Handler {
-    /// The keys of the selected database.
+    /// Accesses the keys of the selected database.
     Keys(fn(&mut RedisDatabase, &[Bytes]) -> CommandResult),
-    /// All databases and the subscriptions.
+    /// Accesses all databases and the subscriptions.
     Dataset(fn(&mut Dataset, &mut Caller, &[Bytes]) -> CommandResult),
-    /// Keys of the selected database. The command waits if they do not have what it wants.
+    /// Accesses the keys of the selected database, and may block until they have data.
     Blocking(fn(&[Bytes]) -> Result<BlockingCommand, Failure>),
-    /// The connection, or the whole server.
+    /// Accesses the connection or the whole server.
     Server(fn(&mut RespServer, ClientId, &[Bytes]) -> CommandResult),
 }
 
@@ -80,7 +80,7 @@ pub struct NotFound {
     pub name: String,
     /// The model lacks the command, so a real server may know it.
     pub is_missing: bool,
-    /// The command exists, but with another number of arguments.
+    /// The command exists, but takes a different number of arguments.
     pub has_wrong_arity: bool,
     failure: Failure,
 }
@@ -165,12 +165,12 @@ impl CommandSpec {
         ["client", "command", "config", "object", "pubsub", "script"].contains(&self.name)
     }
 
-    /// Whether a client with a subscription may send it in version 2 of the protocol.
+    /// Whether a subscribed RESP2 client may send this command.
     pub fn is_for_subscribers(&self) -> bool {
         self.name.ends_with("subscribe") || ["ping", "quit", "reset"].contains(&self.name)
     }
 
-    /// Whether it runs at once between `MULTI` and `EXEC`, instead of being queued.
+    /// Whether this command runs immediately between `MULTI` and `EXEC`, instead of being queued.
     pub fn runs_in_transaction(&self) -> bool {
         ["multi", "exec", "discard", "watch", "quit", "reset"].contains(&self.name)
     }

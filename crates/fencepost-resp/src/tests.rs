@@ -124,8 +124,7 @@ fn a_script_without_an_end_is_stopped() {
     assert_eq!(bench.send(client, "EVAL \"return 1\" 0"), ":1");
 }
 
-/// In Redis some of these replies are random or have an arbitrary order. Here they are the same in
-/// every run.
+/// Replies that are random or unordered in real Redis are deterministic in the model.
 #[test]
 fn the_same_commands_get_the_same_bytes() {
     let run = || {

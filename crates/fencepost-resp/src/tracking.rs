@@ -13,18 +13,18 @@ pub struct Tracker {
     pub redirect: Option<ClientId>,
     /// Whether the client gets no messages about its own changes.
     pub skips_own: bool,
-    /// Whether `CLIENT CACHING` has marked the next command as an exception.
+    /// Whether `CLIENT CACHING` has opted the next command in or out of tracking.
     pub is_exception: bool,
 }
 
-/// The keys about whose changes a client is told.
+/// Which keys a client gets invalidation messages for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TrackingMode {
-    /// Keys that it has read. After each message it has to read the key again to get another one.
+    /// Keys that the client has read. After an invalidation, it must read the key again to keep tracking it.
     Read,
-    /// Keys that it has read after `CLIENT CACHING YES`.
+    /// Keys that the client has read after `CLIENT CACHING YES`.
     OptIn,
-    /// Keys that it has read, except after `CLIENT CACHING NO`.
+    /// Keys that the client has read, except after `CLIENT CACHING NO`.
     OptOut,
     /// All keys that begin with one of these prefixes.
     Prefixes(Vec<Bytes>),
@@ -36,14 +36,14 @@ pub struct Tracking {
     /// The clients that have read each key since its last change. As in Redis, keys with the same
     /// name in different databases are not told apart.
     readers: BTreeMap<Bytes, BTreeSet<ClientId>>,
-    /// Messages to readers.
+    /// Pending invalidations for clients that have read a changed key.
     messages: Vec<Invalidation>,
-    /// Changed keys about which clients with prefixes are not told yet, each with the client that
-    /// changed it first.
+    /// Changed keys not yet reported to clients that track by prefix, each with the client that changed it
+    /// first.
     changed: BTreeMap<Bytes, Option<ClientId>>,
 }
 
-/// A client, and the changed keys of which it is told; `None` stands for all keys.
+/// A client and the changed keys to report to it; `None` means all keys.
 pub type Invalidation = (ClientId, Option<Vec<Bytes>>);
 
 impl Tracking {
@@ -55,7 +55,7 @@ impl Tracking {
         });
     }
 
-    /// Ends the exception of `CLIENT CACHING`, after the command for which it was made.
+    /// Resets `CLIENT CACHING`, which applies to one command only.
     pub fn end_exception(&mut self, connection: ClientId) {
         if let Some(tracker) = self.trackers.get_mut(&connection) {
             tracker.is_exception = false;

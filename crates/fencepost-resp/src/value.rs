@@ -24,7 +24,7 @@ pub type Set = BTreeSet<Bytes>;
 /// small.
 pub type Hash = IndexMap<Bytes, Bytes>;
 
-/// A type of value.
+/// A Redis data type, such as string, list or hash.
 pub trait Kind: Default + Into<Value> {
     /// The value, if it is of this type.
     fn of(value: &Value) -> Option<&Self>;
@@ -89,7 +89,7 @@ impl Value {
         once(self.type_name().as_bytes().to_vec()).chain(content).collect()
     }
 
-    /// Restores a value from its strings. `None` if they are not those of a value.
+    /// Restores a value from the output of `to_strings`. `None` if the input is malformed.
     pub fn of_strings<'a>(mut strings: impl Iterator<Item = &'a [u8]>) -> Option<Value> {
         let type_name = strings.next()?;
         let content: Vec<Bytes> = strings.map(<[u8]>::to_vec).collect();

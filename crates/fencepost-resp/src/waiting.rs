@@ -8,10 +8,10 @@ use super::value::{Kind, Value};
 use std::fmt;
 use std::rc::Rc;
 
-/// Takes what the command wants from this key. `None` if the key has nothing.
+/// Tries to complete a blocking command with data from one key. Returns `None` if the key has no data.
 pub type Serve = Rc<dyn Fn(&mut RedisDatabase, &[u8]) -> Result<Option<RespReply>, Failure>>;
 
-/// A blocking command.
+/// A parsed command that may wait for data, such as `BLPOP`.
 #[derive(Clone)]
 pub struct BlockingCommand {
     pub keys: Vec<Bytes>,
@@ -56,7 +56,7 @@ impl BlockingCommand {
         Ok(None)
     }
 
-    /// Returns the reply of the command if it does not wait.
+    /// Runs the command without blocking, and returns its reply.
     pub fn try_once(self, database: &mut RedisDatabase) -> CommandResult {
         Ok(self.serve_first(database)?.unwrap_or(self.on_timeout))
     }

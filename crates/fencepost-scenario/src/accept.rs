@@ -13,9 +13,9 @@ pub struct ExpectationChange {
 /// An expectation for a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NewExpectation {
-    /// It is violated in at least one of the declared runs.
+    /// The property is violated in at least one of the scenario's runs.
     Broken,
-    /// It may be violated, although the declared runs do not show it.
+    /// The property may be violated, although none of the scenario's runs shows it.
     MayBreak,
     Held,
 }

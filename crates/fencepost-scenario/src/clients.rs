@@ -6,7 +6,7 @@ use crate::target::client_number;
 
 /// The default number of clients.
 const USUAL: u64 = 5;
-/// The most owners of one scenario. Each owner has a name in every plan.
+/// The maximum number of owners in a scenario. Every plan stores a name for each.
 const MOST_OWNERS: u64 = 1_000_000;
 
 /// The numbers of the clients that take part, in rising order, and the number of owners in each.

@@ -23,7 +23,7 @@ pub(crate) struct Draft {
     pub(crate) progress_bound: Span,
     pub(crate) budget: Budget,
     pub(crate) faults: Vec<FaultDraft>,
-    /// Another scenario's run whose draws are repeated; `None` if the scenario has its own.
+    /// The run of another scenario whose random values this one reuses; `None` if it draws its own.
     pub(crate) drawn_as: Option<DrawnAs>,
 }
 
@@ -63,7 +63,7 @@ pub(crate) enum Placing {
 /// The kind of fault with its target, before values are drawn.
 pub(crate) type FaultAction = Fault<TargetSpec, Distribution, SignedLaw>;
 
-/// The kind and the target of a fault, as the first part of its identity.
+/// The fault's kind and target, which start the name that seeds its random draws.
 pub(crate) fn identity(what: &FaultAction) -> String {
     let target = match what {
         Fault::Message { kind, .. } => kind.as_str(),

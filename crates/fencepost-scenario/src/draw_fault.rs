@@ -1,4 +1,4 @@
-//! Draws the faults of a plan. Each random value depends only on its own name.
+//! Draws the faults of a plan. Each random value is keyed by a name, so it is independent of the others.
 
 use crate::draft::{FaultDraft, Placing};
 use crate::draw::cause;
@@ -164,8 +164,8 @@ impl FaultDraws<'_> {
     }
 }
 
-/// The name of the process or owner in which a decision point lies. If the variant lacks this part,
-/// no process has that name and the point never occurs.
+/// The name of the process or owner that an `at-point` fault targets. If the variant lacks that role, the
+/// name matches no process and the fault never fires.
 fn name_of(target: Target) -> String {
     match target {
         Target::Named(name) | Target::Lacking(name) => name,
@@ -177,7 +177,7 @@ fn name_of(target: Target) -> String {
 /// The role of the server that leads the others.
 pub(crate) const LEADER: &str = "leader";
 
-/// The names of the draws for the other side of a partition. Their number limits the attempts.
+/// The names of the random draws for picking the other side of a partition, one per attempt.
 const TRIES: [&str; 8] = ["from", "from-2", "from-3", "from-4", "from-5", "from-6", "from-7", "from-8"];
 
 struct Values<'a> {

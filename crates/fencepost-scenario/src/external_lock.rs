@@ -27,7 +27,8 @@ pub struct ExternalLock {
     pub may_break: Vec<String>,
     /// Properties that it must violate in at least one run.
     pub broken: Vec<String>,
-    /// Whether it may violate whatever a sound variant may: for comparisons, not for tests.
+    /// Whether it may violate any property that a variant without planted bugs may violate. Meant for
+    /// comparisons, not tests.
     pub lenient: bool,
 }
 
@@ -96,7 +97,7 @@ impl Scenario {
         mistake(guest, "unknown-variant", message, &format!("its variants are: {}", words::list(&names)))
     }
 
-    /// The properties that it may violate; none if all faults stay inside the claims.
+    /// The properties that the external lock may violate; empty for a scenario with `within = "claims"`.
     fn may_break(
         &self,
         guest: &ExternalLock,
@@ -132,7 +133,7 @@ fn text(guest: &ExternalLock) -> String {
     format!("[variant.{name}]\nlock = {lock}\nsettings = {{ {} }}\n", settings.join(", "))
 }
 
-/// The name in error messages, where other errors have the path of a file.
+/// The name that error messages show in place of a file path.
 fn path(guest: &ExternalLock) -> String {
     format!("the guest `{}`", guest.name)
 }
@@ -169,7 +170,8 @@ fn read(guest: &ExternalLock, vocabulary: &Vocabulary) -> Result<Variant, Diagno
     Ok(variant)
 }
 
-/// Its own settings come first, then values that all variants in `beside` share, then defaults.
+/// Merges the external lock's settings. Its own take precedence, then values on which the variants in
+/// `beside` agree, then defaults.
 fn merged(variant: &Variant, beside: &[&Variant], guest: &ExternalLock) -> Settings {
     let mut settings = variant.settings.clone();
     for spec in variant.descriptor.settings {

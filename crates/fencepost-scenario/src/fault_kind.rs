@@ -33,11 +33,12 @@ pub(crate) fn what(
     let mut reader = Reader { section, kind, targets, datagrams, mistakes };
     let what = match kind {
         "message" => reader.message(),
-        // All parts are read, so that all errors are found. An invalid part has reported an error,
-        // so it does not matter which value replaces it.
+        // Read every key, so that all errors are found. An invalid value has already been reported, so any
+        // placeholder will do.
         _ => {
             let who = reader.who();
-            // Datagrams between servers do not help a fault at a client or the resource.
+            // Datagrams between servers only make this fault valid if it targets a server. For other targets,
+            // check the workload's transport.
             if of_datagrams && targets.server_datagrams && !matches!(who, Some(TargetSpec::Part(_)) | None) {
                 target_rules::check_transport(kind, fault.key_span(kind), datagrams, reader.mistakes);
             }

@@ -49,7 +49,8 @@ pub(crate) fn kinds(top: &Section<'_>) -> Vec<&'static str> {
     KINDS.iter().copied().filter(|kind| has(kind)).collect()
 }
 
-/// Adds the most occurrences of a fault to `planned`, and reports the fault that is too many.
+/// Adds the maximum number of times that a fault can fire to `planned`. Reports the fault that takes the
+/// total over the limit.
 fn count_planned(
     planned: u64,
     draft: &FaultDraft,

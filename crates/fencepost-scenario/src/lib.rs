@@ -17,7 +17,7 @@
 //! assert!(told.contains("calm.toml:2:10"), "{told}");
 //! ```
 //!
-//! A [`ExternalLock`] is an external lock that is added to a scenario whose file does not name it.
+//! An [`ExternalLock`] adds a lock to a scenario whose file does not name it.
 //!
 //! An advice file describes one lock and the environment in which it runs. [`parse_advice`] reads
 //! it, and [`parse_gc_log`] reads the garbage collection logs that it names.

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Limits {
     smallest: BTreeMap<Assumption, Quantity>,
-    /// The smallest reserve that pauses and delays use up together; `None` if they share none.
+    /// The smallest safety margin that pauses and delays share; `None` if they share none.
     shared: Option<Span>,
 }
 
@@ -36,7 +36,8 @@ impl Limits {
         }
     }
 
-    /// `None` if no claim rests on the assumption. Panics if its limit is not a length of time.
+    /// The time limit of an assumption; `None` if no claim depends on it. Panics if its limit is not a
+    /// duration.
     pub(crate) fn span(&self, assumption: Assumption) -> Option<Span> {
         self.smallest.get(&assumption).map(|limit| match limit {
             Quantity::Span(span) => *span,
@@ -51,7 +52,7 @@ impl Limits {
         })
     }
 
-    /// The number of times that something may happen. Otherwise like [`span`](Limits::span).
+    /// Like [`span`](Limits::span), for an assumption whose limit is a count.
     pub(crate) fn times(&self, assumption: Assumption) -> Option<u64> {
         self.smallest.get(&assumption).map(|limit| match limit {
             Quantity::Times(times) => *times,
@@ -74,8 +75,8 @@ impl Limits {
     }
 }
 
-/// The reserve that pauses and delays share in this alternative. They share one if both have the
-/// same limit: then their measured values are added before they are compared.
+/// The safety margin that pauses and delays share in this set of assumptions. They share one if both have the
+/// same limit; their sum is then compared with it.
 fn shared_reserve(alternative: &Alternative) -> Option<Span> {
     let limit =
         |assumption| alternative.iter().find(|bound| bound.assumption == assumption).map(|bound| bound.limit);

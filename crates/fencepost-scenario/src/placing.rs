@@ -8,7 +8,7 @@ use crate::target::{TargetSpec, Targets};
 use crate::{Diagnostics, MESSAGE_KINDS, words};
 use fencepost_model::{Distribution, PointKind, Span, TriggerEvent};
 
-/// The most faults in one plan.
+/// The maximum number of faults in one plan.
 pub(crate) const MOST_FAULTS: u64 = 10_000;
 
 /// Whether the kind of fault determines when it fires.
@@ -147,8 +147,8 @@ fn point_message(kind: Option<PointKind>, word: &Word<'_>, mistakes: &mut Diagno
     Some(word.text.to_owned())
 }
 
-/// Reads the process or owner in which a decision point lies, and checks that such a point can
-/// occur there. Clients send, read clocks and wake; servers sync; all of them receive messages.
+/// Reads the process or owner that an `at-point` fault targets, and checks that this kind of point can occur
+/// there. Clients send, read clocks and wake; servers sync; all of them receive messages.
 fn point_who(
     kind: Option<PointKind>,
     word: &Word<'_>,
@@ -181,7 +181,7 @@ impl Placing {
         }
     }
 
-    /// The word for this placing in the names of random draws.
+    /// The keyword for this timing, used in the name that seeds the fault's random draws.
     pub(crate) const fn word(&self) -> &'static str {
         match self {
             Placing::At(_) => "at",

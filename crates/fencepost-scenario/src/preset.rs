@@ -11,7 +11,7 @@ use fencepost_model::{
 use std::ops::Range;
 use toml::de::DeValue;
 
-/// The key that names the library. The options stand in the same table.
+/// The key that names the library. The library's options go in the same table.
 pub(crate) const PRESET: &str = "preset";
 
 /// The preset that a variant uses, with its options.

@@ -7,18 +7,17 @@ use crate::times::{signed, time};
 use std::ops::{Range, RangeInclusive};
 use toml::de::DeValue;
 
-/// A quantile: its key, its rank in parts per million, and its value in nanoseconds.
+/// A quantile: its key, its cumulative probability in parts per million, and its value in nanoseconds.
 pub(crate) type Point = (&'static str, u32, i64);
 
-/// The rank of the largest value, in parts per million.
+/// A probability of 1, in parts per million.
 pub(crate) const WHOLE: u32 = 1_000_000;
 
 pub(crate) fn has_quantiles(section: &Section<'_>) -> bool {
     QUANTILES.iter().any(|(key, _)| section.get(key.name).is_some())
 }
 
-/// Reads the quantiles of a table, from `min` at rank 0 up to `max`. Messages call the table
-/// `name`.
+/// Reads the quantiles of a table, from `min` to `max`. `name` is the table's name in error messages.
 ///
 /// Without `min` the smallest value is 0, or the lower bound if that is larger. The smallest given
 /// quantile would be wrong: a median says that half of all values are below it.
@@ -62,7 +61,7 @@ pub(crate) fn points(
     Some(points)
 }
 
-/// Reports a quantile that is smaller than a quantile of lower rank.
+/// Reports quantiles that are out of order, such as a p99 below the p50.
 fn falls(
     name: &str,
     before: &Point,

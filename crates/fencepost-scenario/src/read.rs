@@ -84,7 +84,7 @@ pub(crate) fn ppm(
     within(name, number, &bounds, &words, value, mistakes)
 }
 
-/// Reads a share of all in parts per million, from text such as `5%` or `50000ppm`.
+/// Reads a fraction such as `5%` or `50000ppm`, in parts per million.
 pub(crate) fn rate(name: &str, value: &Value<'_>, mistakes: &mut Diagnostics) -> Option<u32> {
     let words = "\"0%\" to \"100%\", or \"0ppm\" to \"1000000ppm\"";
     let DeValue::String(text) = value.get_ref() else {

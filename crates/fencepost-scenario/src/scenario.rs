@@ -25,14 +25,14 @@ pub struct Scenario {
     pub about: String,
     /// A few words on what prevents the failure. Empty if the file does not say it.
     pub cure: String,
-    /// The number of declared runs for each variant. Their seeds start at 0.
+    /// The number of runs that the file asks for per variant. Seeds start at 0.
     pub seeds: u64,
-    /// The most runs of each variant, even if more are requested; `None` if there is no limit.
+    /// The maximum number of runs per variant, even if more are requested; `None` if there is no limit.
     pub seeds_max: Option<u64>,
     /// The variants of the file, in its order, followed by external locks that were added.
     pub variants: Vec<Variant>,
-    /// Whether faults are limited so that they stay inside every claim of a variant. Then only a
-    /// planted variant may violate a property.
+    /// Whether faults are limited to what each variant claims to tolerate. If so, only a variant with a
+    /// planted bug may violate a property.
     pub within_claims: bool,
     pub expect: Expectations,
     /// A digest of the text. Files with the same digest describe the same runs.

@@ -65,7 +65,8 @@ fn table(table: &TableSpec, vocabulary: &Vocabulary) -> Value {
     })
 }
 
-/// Editors ignore everything beside a `$ref`, so a reference is wrapped in `allOf`.
+/// The schema of a key, with its description. A `$ref` is wrapped in `allOf`, because editors ignore its
+/// sibling keywords.
 fn described(key: &KeySpec, vocabulary: &Vocabulary) -> Value {
     let default = match key.default {
         "required" | "absent" | "defaults" => String::new(),
@@ -201,7 +202,8 @@ fn ends_and_quantiles(end: &str) -> Value {
     })
 }
 
-/// The settings of all locks. Only reading the file shows whether the chosen lock has them.
+/// The schema for the settings of all locks combined. Only the parser checks that a setting belongs to the
+/// chosen lock.
 fn settings(vocabulary: &Vocabulary) -> Value {
     let mut kinds: BTreeMap<&str, Vec<Value>> = BTreeMap::new();
     for system in &vocabulary.systems {

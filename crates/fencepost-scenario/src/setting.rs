@@ -4,7 +4,7 @@ use crate::section::{Value, wrong_type};
 use crate::{Diagnostics, read, times};
 use fencepost_model::{SettingKind, SettingSpec, SettingValue, Span};
 
-/// Numbers may be written as text in parts per million, such as `200ppm`.
+/// Reads the value of a setting. Numbers may also be written in parts per million, such as `200ppm`.
 pub(crate) fn setting_value(
     spec: &SettingSpec,
     value: &Value<'_>,

@@ -6,7 +6,7 @@ use crate::variants::Variants;
 use crate::{Diagnostics, Variant, Vocabulary};
 use fencepost_model::{Descriptor, MachineSpec, Settings, Site, Target};
 
-/// The most important server of any lock, so that one fault can hit every lock of a comparison.
+/// The target name for any lock's main server, so that one fault applies to every lock in a comparison.
 pub(crate) const SERVER: &str = "server";
 
 /// The highest number in the name of a client.
@@ -15,7 +15,7 @@ const MOST_CLIENTS: u32 = 100_000;
 /// A target as the file names it, before it is resolved for a variant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum TargetSpec {
-    /// The owner that last began to believe that it holds the lock, when the fault fires.
+    /// The newest owner that thinks it holds the lock when the fault fires.
     Holder,
     /// A client that is drawn at random.
     AnyClient,
@@ -56,7 +56,7 @@ impl Targets {
         let speak = |variant: &Variant| (variant.descriptor.features)(&variant.settings).datagrams;
         let server_datagrams = variants.whole.iter().any(speak);
         let provider = variants.whole.iter().any(|variant| variant.provider.is_some());
-        // An invalid variant may have a provider.
+        // Accept `provider` as a target if any variant is invalid, because that variant may have one.
         let provider = provider || !variants.broken.is_empty();
         Targets { clients, roles, machines, provider, server_datagrams }
     }
@@ -99,8 +99,8 @@ impl Targets {
         self.named("unknown-client", "client", named, word, mistakes).map(TargetSpec::Machine)
     }
 
-    /// Reads the process or owner in which a decision point lies. Unlike [`who`](Targets::who),
-    /// this does not replace an owner by its client.
+    /// Reads the process or owner that an `at-point` fault targets. Unlike [`who`](Targets::who), this does
+    /// not replace an owner with its client.
     pub(crate) fn point_in(&self, word: &Word<'_>, mistakes: &mut Diagnostics) -> Option<TargetSpec> {
         let who = self.who(word, mistakes)?;
         Some(if Targets::is_owner(word.text) { TargetSpec::Machine(word.text.to_owned()) } else { who })
@@ -165,14 +165,15 @@ fn client_and_owner(word: &str) -> Option<(u64, u64)> {
     Some((number(client)?, number(owner)?))
 }
 
-/// A number from 1 up, without sign or leading zeros, so that every name has one spelling.
+/// Parses a positive integer without sign or leading zeros, so that every name has one spelling.
 fn number(digits: &str) -> Option<u64> {
     let plain = digits.bytes().all(|byte| byte.is_ascii_digit()) && !digits.starts_with('0');
     digits.parse().ok().filter(|_| plain)
 }
 
 impl TargetSpec {
-    /// Finds the target among the machines of a variant. If several fit, `rank` selects one.
+    /// Finds the target among the machines of a variant. If several match, the random number `rank` selects
+    /// one.
     pub(crate) fn resolve(&self, clients: &Clients, machines: &[MachineSpec], rank: u64) -> Target {
         match self {
             TargetSpec::Holder => Target::Holder,
@@ -194,7 +195,7 @@ impl TargetSpec {
         *self == TargetSpec::Provider || *self == TargetSpec::Machine(Site::Resource.name().to_owned())
     }
 
-    /// The word for this target in the names of random draws.
+    /// The keyword for this target, used in the name that seeds the fault's random draws.
     pub(crate) fn word(&self) -> &str {
         match self {
             TargetSpec::Holder => "holder",
@@ -205,8 +206,8 @@ impl TargetSpec {
     }
 }
 
-/// Selects a number below `several` by `rank`. If `several` grows or shrinks by one, as few choices
-/// as possible change: this is jump consistent hashing (Lamping and Veach, 2014), in integers.
+/// Maps the random number `rank` to a number below `several`. Uses jump consistent hashing (Lamping and
+/// Veach, 2014), so that changing `several` by one changes as few results as possible.
 fn one_of(several: u32, rank: u64) -> u32 {
     let (mut state, mut chosen, mut next) = (rank, 0, 0u64);
     while next < u64::from(several) {

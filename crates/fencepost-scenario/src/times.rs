@@ -80,7 +80,7 @@ pub(crate) fn signed(nanos: i64) -> String {
 enum Shape {
     /// The smallest and the largest value, and the mean if the file gives one.
     Ends { min: i64, mean: Option<i64>, max: i64 },
-    /// Quantiles as pairs of rank, in parts per million, and value.
+    /// Quantiles as pairs of cumulative probability, in parts per million, and value.
     Points(Vec<(u32, i64)>),
 }
 
@@ -142,7 +142,7 @@ impl Shape {
         }
     }
 
-    /// The distribution of the distance from the smallest value, plus `start`.
+    /// Builds the distribution, shifted so that its minimum is `start`.
     fn law(&self, start: u64) -> Distribution {
         let above = |nanos: i64| Span(start + nanos.abs_diff(self.min()));
         match self {

@@ -31,7 +31,7 @@ pub(crate) const ADVICE: FileKind = FileKind {
     page: "an advice file is a TOML file: see scenarios/advice.md",
 };
 
-/// TOML's own parser stops at 80 nested brackets, so deep nesting cannot exhaust the stack.
+/// Parses a TOML document. The parser stops at 80 nested brackets, so deep nesting cannot overflow the stack.
 pub(crate) fn document<'a>(
     path: &str,
     text: &'a str,

@@ -208,7 +208,7 @@ fn defect(variant: &mut Variant, word: &Word<'_>, mistakes: &mut Diagnostics) {
     }
 }
 
-/// `settled` says whether the settings are valid.
+/// Reads a variant's `gate`, `provider` and `commit`. `settled` says whether its settings are valid.
 fn surroundings(variant: &mut Variant, section: &Section<'_>, settled: bool, mistakes: &mut Diagnostics) {
     if let Some(word) = section.word("gate", mistakes) {
         variant.gate = gate(variant, &word, settled, mistakes).unwrap_or_default();
@@ -233,7 +233,8 @@ fn fits_provider(gate: Gate, word: &Word<'_>, mistakes: &mut Diagnostics) -> boo
     gate.fits_provider()
 }
 
-/// Only if the settings are valid (`settled`) is it known whether the lock has tokens.
+/// Reads a gate, and reports an error if it needs tokens that the lock does not issue. That check is skipped
+/// unless the settings are valid (`settled`).
 fn gate(variant: &Variant, word: &Word<'_>, settled: bool, mistakes: &mut Diagnostics) -> Option<Gate> {
     let gate = word.one_of(Gate::ALL, "unknown-gate", "the gates are", mistakes)?;
     if settled && gate.needs_tokens() && !variant.has_tokens() {
@@ -247,7 +248,7 @@ fn gate(variant: &Variant, word: &Word<'_>, settled: bool, mistakes: &mut Diagno
     Some(gate)
 }
 
-/// Reads the lock of an advice file. Its top has the keys that `[variant.NAME]` has in a scenario.
+/// Reads the lock of an advice file, whose top level has the same keys as a scenario's `[variant.NAME]`.
 pub(crate) fn advised(
     top: &Section<'_>,
     vocabulary: &Vocabulary,

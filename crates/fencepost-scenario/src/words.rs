@@ -55,19 +55,19 @@ pub(crate) const DIRECTIONS: [(&str, Direction); 3] =
 
 pub(crate) const NAMES: &str = "names have 1 to 64 letters, digits, `-`, `_` and `.`";
 
-/// The longest part of a user's word that a message repeats, in characters.
+/// The maximum number of characters of user input that an error message quotes.
 const SHOWN: usize = 60;
-/// The most words that a message lists.
+/// The maximum number of words that an error message lists.
 const LISTED: usize = 24;
 /// Longer words get no suggestion: the cost grows with the product of both lengths.
 const COMPARED: usize = 48;
 
-/// Puts a word of the user in backticks, shortened and with control characters escaped.
+/// Puts user input in backticks, truncated and with control characters escaped.
 pub(crate) fn quote(word: &str) -> String {
     format!("`{}`", clip(word))
 }
 
-/// Shortens text of the user and escapes its control characters.
+/// Truncates user input and escapes its control characters.
 pub(crate) fn clip(text: &str) -> String {
     clip_to(text, SHOWN)
 }
@@ -97,7 +97,8 @@ pub(crate) fn list(words: &[&str]) -> String {
     }
 }
 
-/// The candidate that `word` is probably a misspelling, the beginning or another part of.
+/// The candidate that the user probably meant: one with a similar spelling, or one that starts with or
+/// contains `word`.
 pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let letters = word.chars().take(COMPARED + 1).count();
     if letters > COMPARED {
@@ -106,7 +107,7 @@ pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
     let candidates: Vec<&str> = candidates.into_iter().collect();
     let near = |candidate: &&'a str| (strsim::osa_distance(word, candidate), *candidate);
     let (steps, candidate) = candidates.iter().map(near).min()?;
-    // A candidate that shares no letter with the word was not meant.
+    // Do not suggest a candidate that requires changing every letter of the word.
     if steps <= (letters / 3).max(1) && steps < letters {
         return Some(candidate);
     }

@@ -56,7 +56,7 @@ pub(crate) struct Top {
     pub(crate) drawn_as: Option<DrawnAs>,
 }
 
-/// A run of another scenario. The runs of this file repeat it and the runs after it.
+/// The value of `drawn-as`: another scenario whose random values this file reuses, starting at a given seed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct DrawnAs {
     pub(crate) scenario: String,
@@ -86,7 +86,7 @@ pub(crate) fn top(section: &Section<'_>, mistakes: &mut Diagnostics) -> Top {
     }
 }
 
-/// Reads the number of declared runs, and reports an error if it is larger than `seeds-max`.
+/// Reads `seeds`, the number of runs, and reports an error if it is larger than `seeds-max`.
 fn seeds(section: &Section<'_>, most: Option<u64>, mistakes: &mut Diagnostics) -> u64 {
     let Some(value) = section.get("seeds") else { return most.unwrap_or(100).min(100) };
     let seeds = section.count("seeds", mistakes).unwrap_or(100);

@@ -1,6 +1,5 @@
-//! Runs many plans that begin alike as one. They only differ in their last fault. What they have in
-//! common is run once; where a plan leaves it, the run is saved, and it goes back there when that
-//! plan is over.
+//! Runs many plans that differ only in their last fault. Their common prefix is run once. Where a plan
+//! diverges, the run is saved, and it is restored when that plan has finished.
 //!
 //! Only a program that uses [`RunAllocator`](crate::RunAllocator) can do that, and only with systems
 //! that keep nothing outside a run: see [`SimSystem::is_self_contained`].
@@ -23,8 +22,8 @@ use std::mem::forget;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-/// The number of branches after which it counts whether most of them violate something. They have to
-/// be run again by themselves, so it is then faster to run all others like that at once.
+/// After this many branches, stop branching if most of them violate a property. Such plans must be rerun
+/// separately anyway, so sharing a prefix saves no time.
 const WASTED: usize = 16;
 
 /// A plan with one more fault, at a decision point or a message.
@@ -32,25 +31,25 @@ const WASTED: usize = 16;
 pub struct Branch {
     /// The step of the run in which the fault fires. See [`FaultPlace::step`](crate::FaultPlace::step).
     pub step: u64,
-    /// The number of matching places that the run passes before that step.
+    /// How many decision points or messages that match the fault occur before `step`.
     pub passed: u32,
     pub fault: PlannedFault,
 }
 
-/// The result of a branch: the same as that of its whole plan.
+/// The result of a branch, identical to that of running its plan from the start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BranchResult {
     pub digest: u64,
     pub ended_at: Instant,
     pub fingerprint: u64,
     pub smallest_gap: Option<Span>,
-    /// Whether every property holds or is not offered. If not, the plan has to be run by itself,
-    /// because nothing else is known about the violation.
+    /// Whether every property holds or is not offered. If not, the plan must be rerun separately to get the
+    /// details.
     pub all_hold: bool,
 }
 
 impl BranchResult {
-    /// The part of a run's result that a branch has, too.
+    /// Extracts the fields that a branch reports from a full run's result.
     pub fn of(result: &RunResult) -> BranchResult {
         let holds = |verdict: &Verdict| matches!(verdict, Verdict::Holds | Verdict::NotOffered);
         BranchResult {
@@ -63,15 +62,14 @@ impl BranchResult {
     }
 }
 
-/// Runs the plan with each of these faults added, which are in the order of their steps. Calls
-/// `begin` before each branch, and ends if it returns `false`.
+/// Runs the plan once for each branch, with that branch's fault added. Branches must be sorted by step. Calls
+/// `begin` before each branch, and stops if it returns `false`.
 ///
-/// Returns the results in order. There are fewer than branches if the run ends before the step of a
-/// branch, if most plans violate a property, if fencepost itself panics, or if the program cannot save
-/// runs. The other plans have to be run by themselves.
+/// Returns the results in order. Stops early if the run ends before a branch's step, if most plans violate a
+/// property, if fencepost itself panics, or if the program cannot save runs. The remaining plans must then be
+/// run separately.
 ///
-/// Run a plan of this system by itself before, so that everything is there that is created at its
-/// first use and kept outside runs.
+/// Run one plan of this system normally first, so that lazily initialised global state already exists.
 pub fn run_branches(
     topology: &Topology,
     plan: &Plan,
@@ -86,25 +84,26 @@ pub fn run_branches(
     quiet_panics();
     let _active = region.enter();
     let run = || {
-        // No reference count of a value outside may change, so the run has its own copies.
+        // Deep-copy the inputs: restoring a snapshot would not undo changes to reference counts outside the
+        // memory region.
         let plan = Arc::new(own_copy(plan));
         let topology = Topology::of(Arc::new(Rules::clone(topology.rules())), &plan);
         let subject = Subject { topology: &topology, plan: &plan, system, workload };
         run_trunk(&subject, &mut region, branches, begin, &mut results);
     };
-    // The message of a panic is in the region, so it is not dropped.
+    // Leak the panic payload instead of dropping it, because it was allocated in the run's memory region.
     catch_unwind(AssertUnwindSafe(run)).unwrap_or_else(forget);
     results
 }
 
-/// A copy of a plan that shares nothing with it.
+/// Returns a deep copy of a plan.
 fn own_copy(plan: &Plan) -> Plan {
     let mut copy = plan.clone();
     copy.variant.settings = Settings::from(BTreeMap::from(plan.variant.settings.clone()));
     copy
 }
 
-/// Runs what the branches have in common, and each branch from where it leaves that.
+/// Runs the common prefix of the branches, and each branch from the step where it diverges.
 fn run_trunk(
     subject: &Subject<'_>,
     region: &mut Region,
@@ -116,8 +115,8 @@ fn run_trunk(
     let servers = subject.servers();
     let start_client = |env: &SimEnv, role| subject.start_client(env, role, &servers);
     Runtime::Bare.run(subject.plan.key, |clock| {
-        // Both are reached through pointers only, because the compiler does not know that their
-        // content changes when the run goes back.
+        // Access the world and the plan only through raw pointers, because the compiler does not know that
+        // restoring a snapshot changes them.
         let world = subject.world(&mut RunBuffers::default(), options, &start_client, clock);
         let world = Box::into_raw(Box::new(world));
         let plan = Box::into_raw(Box::new(Some(Plan::clone(subject.plan))));
@@ -156,7 +155,7 @@ fn run_trunk(
     });
 }
 
-/// Adds the branch's fault, and runs to the end. Leaves the world as it is then.
+/// Adds the branch's fault and runs to the end. The caller restores the world afterwards.
 #[inline(never)]
 fn run_branch(
     world: &mut World<'_>,
@@ -177,7 +176,7 @@ fn run_branch(
     }
     let result = conclude(&mut world.shared.state.borrow_mut(), end);
     let of_branch = BranchResult::of(&result);
-    // Dropping it would be a waste, because the run goes back anyway.
+    // No need to drop it: restoring the snapshot reclaims its memory.
     forget(result);
     of_branch
 }

@@ -1,5 +1,5 @@
-//! The memory of a run, which the next run on the same thread uses again. A search makes hundreds
-//! of thousands of runs. Without this, each of them would allocate all of its tables anew.
+//! Buffers that successive runs on a thread reuse. A search makes hundreds of thousands of runs, each of
+//! which would otherwise allocate all of its tables again.
 
 use crate::client::Clients;
 use crate::fault::Faults;

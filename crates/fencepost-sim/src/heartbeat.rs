@@ -29,7 +29,7 @@ impl Heartbeat {
     }
 
     fn beat(&self) {
-        // No other thread writes it.
+        // A separate load and store is safe, because no other thread writes the counter.
         self.0.store(self.0.load(Ordering::Relaxed) + 1, Ordering::Relaxed);
     }
 }

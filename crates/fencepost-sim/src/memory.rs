@@ -18,10 +18,10 @@ use std::ptr::{copy_nonoverlapping, null_mut};
 
 /// Blocks up to this size are small. The future of a lock's call is one of the largest.
 const SMALL: usize = 2040;
-/// The alignment of all blocks in lists, which is that of the system's allocator.
+/// The alignment of all blocks in the free lists, the same as the system allocator's.
 const ALIGN: usize = 16;
 const CLASSES: usize = SMALL / ALIGN + 1;
-/// The largest number of blocks in a list. More are returned to the system.
+/// The maximum length of a free list. Further blocks are returned to the system allocator.
 const MOST: u32 = 256;
 /// The size of a region. Only the part that is used takes memory.
 const REGION: usize = 1 << 28;
@@ -34,7 +34,7 @@ pub struct RunAllocator;
 #[repr(C)]
 struct Pool {
     small: [List; CLASSES],
-    /// Larger blocks, by the power of two that their size is. Only used in a region.
+    /// Free lists for larger blocks, indexed by the base-2 logarithm of their size. Only used in a `Region`.
     large: [*mut Block; usize::BITS as usize],
     /// Where the unused part of the region begins and where it ends. Both are 0 outside a region.
     next: usize,
@@ -78,9 +78,9 @@ impl Drop for Activation {
     }
 }
 
-/// Keeps the small blocks of this thread in lists, as long as there is such a value.
+/// A guard that caches this thread's small allocations in free lists while any instance is alive.
 pub(crate) struct SmallBlocks {
-    /// The lists belong to one thread.
+    /// Makes the type `!Send`, because the free lists are thread-local.
     _of_thread: PhantomData<*mut ()>,
 }
 
@@ -114,8 +114,8 @@ impl Drop for SmallBlocks {
     }
 }
 
-/// The class of a small block; `None` for others. Sizes are rounded to what the system's allocator
-/// hands out anyway.
+/// The size class of a small block; `None` for other blocks. Sizes are rounded up to what the system
+/// allocator would hand out anyway.
 #[inline]
 fn class_of(layout: Layout) -> Option<usize> {
     (layout.size() <= SMALL && layout.align() <= ALIGN).then(|| (layout.size() + 7) / ALIGN)
@@ -178,8 +178,8 @@ impl Pool {
         unsafe { System.alloc(layout) }
     }
 
-    /// Takes a block from the unused part of the region. If that is too small, the block is the
-    /// system's.
+    /// Allocates a block from the unused part of the region. Falls back to the system allocator if it does
+    /// not fit.
     fn cut(&mut self, size: usize, layout: Layout) -> *mut u8 {
         if layout.align() > ALIGN || self.end - self.next < size {
             self.has_escaped = true;
@@ -239,7 +239,7 @@ unsafe impl GlobalAlloc for RunAllocator {
         let pool = unsafe { active.as_mut() };
         if let Some(pool) = pool {
             if pool.is_region() {
-                // Blocks from outside are kept, because the run may go back to when it had them.
+                // Never free a block from outside the region: a restored snapshot may still use it.
                 if pool.contains(block) {
                     match class {
                         Some(class) => pool.small[class].push(block),
@@ -297,14 +297,14 @@ unsafe impl GlobalAlloc for RunAllocator {
     }
 }
 
-/// Memory for a run that can go back.
+/// An arena that holds all memory of a run, so that the run can be saved and restored.
 ///
-/// Callers have to keep three rules. Everything that changes between [`Region::save`] and
-/// [`Region::restore`] is in the region, and not on the stack. Nothing outside refers to anything in
-/// it. And reference counts of values outside do not change, so the run has its own copies.
+/// Callers must follow three rules. Everything that changes between [`Region::save`] and [`Region::restore`]
+/// must be in the region, not on the stack. Nothing outside may refer to anything inside. Reference counts of
+/// outside values must not change, so the run needs its own copies.
 pub(crate) struct Region {
     start: *mut Pool,
-    /// The content of the region when it was saved, with the gaps between its values.
+    /// The last snapshot of the region, including uninitialised padding.
     saved: Vec<MaybeUninit<u8>>,
 }
 
@@ -339,19 +339,19 @@ impl Region {
         Some(Region { start, saved: Vec::new() })
     }
 
-    /// Puts everything into the region that this thread allocates until the result is dropped.
+    /// Directs this thread's allocations into the region until the returned guard is dropped.
     #[must_use]
     pub fn enter(&self) -> Activation {
         Activation::of(self.start)
     }
 
-    /// Does `work` outside the region, from inside it.
+    /// Runs `work` with its allocations temporarily placed outside the region.
     pub fn outside<T>(work: impl FnOnce() -> T) -> T {
         let _active = Activation::of(null_mut());
         work()
     }
 
-    /// Whether something of the run is not in the region. It then cannot go back.
+    /// Whether an allocation did not fit into the region. If so, the run cannot be restored.
     pub fn has_escaped(&self) -> bool {
         // SAFETY: the pool is valid as long as the region.
         unsafe { (*self.start).has_escaped }

@@ -1,4 +1,4 @@
-//! Contains panics in code under test. They are reported as findings and never crash the simulator.
+//! Catches panics in code under test. They are reported as findings and never crash the simulator.
 
 use crate::client::Spinning;
 use crate::heartbeat;
@@ -47,7 +47,8 @@ pub(crate) fn quiet_panics() {
         let before = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |info| {
             if !CONTAINED.get() {
-                // Whatever a backtrace keeps for the next one must not be lost with a region.
+                // Run the previous hook outside the run's memory region, because backtraces cache data that
+                // outlives it.
                 Region::outside(|| before(info));
             }
         }));

@@ -22,9 +22,9 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// The role of the machines behind the lock: those of the resource and of the provider.
+/// The role of the machines that run the protected resource and the provider.
 pub const RESOURCE: &str = "resource";
-/// The name of the machine and process that asks for locks in the calm tail.
+/// The name of the machine and process that checks at the end of a run that locks can still be acquired.
 pub const PROBE: &str = "probe";
 
 #[derive(Clone, Copy, Debug)]
@@ -41,8 +41,8 @@ pub struct RunOptions {
     /// Whether to calculate [`RunResult::fingerprint`] and [`RunResult::smallest_gap`], which a search
     /// needs. This changes neither the digest nor a verdict.
     pub compare: bool,
-    /// Whether the calm tail begins as soon as all clients have finished, if that is before the planned
-    /// time. Servers would only talk to each other in between.
+    /// Whether the final fault-free period begins as soon as all clients have finished. This skips time in
+    /// which servers would only talk to each other.
     pub early_tail: bool,
     /// Whether to list the places where a fault could be injected. This changes neither the digest
     /// nor a verdict.
@@ -66,7 +66,7 @@ impl Default for RunOptions {
 #[derive(Clone, Debug)]
 pub struct RunResult {
     pub cast: Arc<Cast>,
-    /// Covers everything that happened.
+    /// A digest of everything that happened in the run.
     pub digest: u64,
     /// Empty if the run was not judged.
     pub judgement: Judgement,
@@ -84,8 +84,7 @@ pub struct RunResult {
     pub events: u64,
     /// Empty if the run was not recorded.
     pub history: Vec<Event>,
-    /// The places before the calm tail where a fault could be injected; empty if nobody asked for
-    /// them.
+    /// The places where a fault could be injected; empty unless `RunOptions::places` requests them.
     pub places: Vec<FaultPlace>,
     /// A digest of the run's behaviour without its times, if that was asked for. Runs with the same
     /// fingerprint did the same things in the same order.
@@ -167,7 +166,8 @@ fn run_at(
 /// Schedules everything that is known before the run begins.
 fn schedule_beginning(state: &mut WorldState, topology: &Topology) {
     let workload = &state.plan.workload;
-    // A call made just before the tail may wait as long as the owner's patience allows.
+    // The final fault-free period must outlast an acquire that starts just before it and waits for its full
+    // time-out.
     let tail = topology.rules.calm_tail_length().max(workload.patience + Span::from_secs(1));
     let tail_begins = Instant::START + state.plan.length;
     state.place_faults();

@@ -1,4 +1,4 @@
-//! The two runtimes that can be under the simulator.
+//! The two runtimes that the simulator can run on.
 //!
 //! With *madsim*, the whole run is one task inside a madsim runtime. Libraries may read `std`
 //! clocks, `getrandom` and hash seeds without our knowledge; all of these are then virtual, and the
@@ -7,7 +7,7 @@
 
 use fencepost_model::{DrawKey, Instant};
 
-/// The runtime under the simulator.
+/// The runtime that the simulator runs on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Runtime {
@@ -27,7 +27,7 @@ impl Runtime {
         matches!(self, Runtime::Bare) || cfg!(madsim)
     }
 
-    /// The name in the headers of runs.
+    /// The runtime's name, as recorded with a run.
     pub const fn word(self) -> &'static str {
         match self {
             Runtime::Madsim => "madsim",
@@ -61,7 +61,7 @@ fn on_madsim<T>(_key: DrawKey, _work: impl FnOnce(RuntimeClock) -> T) -> T {
     )
 }
 
-/// The runtime under one run. It moves that runtime's clock along with true time.
+/// Keeps the underlying runtime's clock in step with simulated time.
 pub(crate) struct RuntimeClock {
     #[cfg(madsim)]
     clock: Option<madsim::time::TimeHandle>,
@@ -78,8 +78,8 @@ impl RuntimeClock {
         }
     }
 
-    /// Moves the clock underneath to `now`. Only called before code that may read it, because it
-    /// takes time.
+    /// Advances the runtime's clock to `now`. This is slow, so it is only called before code that may read
+    /// that clock.
     #[inline]
     pub fn advance_to(&mut self, now: Instant) {
         #[cfg(madsim)]

@@ -30,9 +30,9 @@ pub trait SimSystem: Send + Sync {
     /// Creates the projection that derives tenures from the servers' events.
     fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection>;
 
-    /// Whether the code of the lock and of its servers keeps everything that it creates in the run:
-    /// nothing in statics, in thread-locals or in libraries that do. A search can then go back in a
-    /// run instead of beginning anew, which is about twice as fast.
+    /// Whether the lock and its servers keep no state in statics or thread-locals, directly or through
+    /// libraries. A search can then restore a snapshot instead of restarting the run, which is about twice as
+    /// fast.
     fn is_self_contained(&self) -> bool {
         false
     }
@@ -76,11 +76,10 @@ pub trait Projection {
     /// created its state. `wall` is for locks that store times, such as the end of a lease.
     fn project(&mut self, event: &StoreEvent, wall: &WallClocks<'_>, changes: &mut Vec<TenureChange>);
 
-    /// Distinguishes the states that one operation created. This is called for each grant.
+    /// Returns an id that distinguishes the lock entries created by one operation. Called for each grant.
     ///
-    /// An acquire that asks several nodes, fails, and tries again creates several states. States
-    /// with the same number belong to one tenure, others to different tenures. A lock that only has
-    /// one state at a time, on one node, does not need this.
+    /// An acquire that asks several nodes, fails, and retries creates several entries. Entries with the same
+    /// id belong to one tenure. A lock that only has one entry at a time, on one node, does not need this.
     fn state(&self, _node: NodeId, _created_by: OpTag) -> u64 {
         0
     }

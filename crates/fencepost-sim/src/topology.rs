@@ -23,7 +23,8 @@ pub struct Topology {
 }
 
 impl Topology {
-    /// The rules are passed in, because more plans can share them than can share the rest.
+    /// Builds the topology of a plan. The rules are passed in, so that plans with different topologies can
+    /// share them.
     pub fn of(rules: Arc<Rules>, plan: &Arc<Plan>) -> Topology {
         let cast = cast_of(plan);
         Topology {

@@ -6,8 +6,7 @@ use std::cell::{Cell, RefCell};
 use std::task::{RawWaker, RawWakerVTable, Waker};
 
 thread_local! {
-    /// Whether the list may contain anything. This is checked after every step, and is hardly ever
-    /// true.
+    /// Whether any task may have been woken. This is checked after every step, and is rarely true.
     static ANY: Cell<bool> = const { Cell::new(false) };
     static WOKEN: RefCell<Woken> = const { RefCell::new(Woken { run: 0, tasks: Vec::new() }) };
 }
@@ -30,7 +29,7 @@ fn wake(data: *const ()) {
     WOKEN.with_borrow_mut(|woken| {
         if woken.run == run {
             if woken.tasks.len() == woken.tasks.capacity() {
-                // The list outlives the run, so it must not be in a region that the run goes back in.
+                // The list outlives the run, so allocate it outside the run's memory region.
                 Region::outside(|| woken.tasks.reserve(64));
             }
             woken.tasks.push(task);

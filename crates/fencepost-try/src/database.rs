@@ -24,7 +24,7 @@ pub struct DatabaseSession {
     owes_answer: bool,
 }
 
-/// The number of moments to wait. The database may be silent while another copy locks a row.
+/// How many short sleeps to wait for an answer. None may come while another client holds a row lock.
 const PATIENCE: usize = 500;
 
 impl DatabaseSession {
@@ -52,7 +52,7 @@ impl DatabaseSession {
         Ok(self.answer(PATIENCE))
     }
 
-    /// Returns an answer that had to wait for another copy. Empty if there is none yet.
+    /// Returns the answer to a request that another client had blocked. Empty if there is none yet.
     pub fn late_answer(&mut self) -> Vec<u8> {
         if self.owes_answer { self.answer(PATIENCE / 10) } else { Vec::new() }
     }

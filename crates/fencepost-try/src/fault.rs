@@ -8,9 +8,9 @@ use std::str::FromStr;
 /// something that the store sent. A fault can only make a difference at such a moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct FaultMoment {
-    /// The index of the copy, from 0.
+    /// The 0-based index of the program copy.
     pub copy: usize,
-    /// The number of the place within this copy, from 1.
+    /// The 1-based position among this program copy's sends and receives.
     pub number: u64,
 }
 
@@ -18,9 +18,8 @@ pub struct FaultMoment {
 pub enum InjectedFault {
     /// The program stops for this long, while time goes on for everything else.
     Pause(Span),
-    /// Work takes this much longer: the thread that is about to send something comes to that later,
-    /// while all other threads go on. A program with one thread stands still, as with
-    /// [`InjectedFault::Pause`].
+    /// The work takes this much longer: the thread that is about to send is delayed, while the others
+    /// continue. For a single-threaded program, this equals [`InjectedFault::Pause`].
     SlowWork(Span),
     /// The connection breaks. A command that was about to be sent never arrives, and the reply to a
     /// command that was executed is lost.
@@ -37,8 +36,8 @@ pub enum InjectedFault {
     SetClock(i64),
     /// The store's wall clock is moved by this many nanoseconds; back if negative.
     SetStoreClock(i64),
-    /// The replica of Redis gets no more changes. A moment later the primary dies, and the replica
-    /// takes over.
+    /// Replication to the Redis replica stops. Shortly afterwards, the primary dies and the replica takes
+    /// over.
     Failover,
     /// The store stops and starts again.
     Restart {
@@ -54,7 +53,7 @@ pub struct PlacedFault {
 }
 
 impl InjectedFault {
-    /// Whether it happens to a server, and not to a copy.
+    /// Whether the fault affects a server rather than the program under test.
     pub const fn affects_server(&self) -> bool {
         matches!(
             self,

@@ -21,7 +21,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub enum ProgramFinding {
     /// The user's own check failed. Contains the last line that it printed.
     CheckFailed(String),
-    /// A copy overwrote what another copy had written in the meantime.
+    /// A copy of the program overwrote what another copy had written in the meantime.
     LostUpdate {
         /// The key that was overwritten.
         key: String,
@@ -36,38 +36,39 @@ pub enum ProgramFinding {
         /// The value after a run without faults.
         expected: Option<String>,
     },
-    /// A job was done several times, according to the lines that the copies print.
+    /// A job was done several times, according to the lines that the program copies print.
     DoneAgain { job: String, times: usize },
-    /// All copies ended successfully, but this job was not done. It is done without faults.
+    /// Every copy of the program succeeded, but none did this job, which the fault-free run does.
     NotDone(String),
-    /// The store gives the lock to nobody any more, because its holder does not know that it has it.
+    /// Nobody can get the lock any more, because its holder does not know that it holds it.
     Stuck,
     /// The programs did not end, although they do without a fault.
     NeverEnds,
-    /// Like `Stuck`, but only for this time. That is no damage: a dead holder causes the same wait.
+    /// Like `Stuck`, but only for this long. It does not count as damage, because a dead holder causes the
+    /// same wait.
     Blocked(Span),
-    /// A copy removed the lock while another copy held it, so a third one could have taken it.
+    /// A copy of the program removed the lock while another copy held it, so a third one could have taken it.
     RemovedForeignLock,
-    /// A copy wrote to this key after another copy had held the lock. Only the user can say whether
-    /// that is wrong.
+    /// A copy of the program wrote to this key after another copy had held the lock. Only the user can say
+    /// whether that is wrong.
     LateWrite(String),
-    /// A copy executed this statement in a database after another copy had held the lock. Only the
-    /// user can say whether the data are right.
+    /// A copy of the program executed this statement in a database after another copy had held the lock. Only
+    /// the user can say whether the data are right.
     LateStatement(String),
-    /// A copy printed this line, which means that it did its work, after another copy had held the
-    /// lock. Only the user can say whether that is wrong.
+    /// A copy of the program printed this line, which means that it did its work, after another copy had held
+    /// the lock. Only the user can say whether that is wrong.
     LateWork(String),
-    /// The fault destroyed this key of the program, so the data say nothing about the lock.
+    /// The fault itself destroyed this data key, so the final data cannot be used to judge the lock.
     DataDestroyed(String),
-    /// A copy ended without ever having held the lock.
+    /// A copy of the program ended without ever having held the lock.
     GaveUp,
-    /// Two copies believed at the same time that they held the lock.
+    /// Two copies of the program believed at the same time that they held the lock.
     Overlap,
 }
 
 impl ProgramFinding {
-    /// Whether the finding means damage. With every lock that has a lease, two owners can believe
-    /// in it after a long pause. This does no harm if the resource checks for itself.
+    /// Whether the finding means damage. With any lease, two owners can both think they hold the lock after a
+    /// long pause. That is harmless if the resource checks writes itself.
     pub const fn is_harm(&self) -> bool {
         matches!(
             self,
@@ -95,8 +96,8 @@ impl JudgedRun {
         self.findings.iter().any(ProgramFinding::is_harm)
     }
 
-    /// The time at which the lease of the first copy ended, if it still worked and nobody else took the
-    /// lock until it had finished. Otherwise `None`.
+    /// When the first program copy's lease expired during its work, provided that nobody else took the lock
+    /// before it finished. Otherwise `None`.
     pub fn unprotected_since(&self) -> Option<Instant> {
         let (mut held, mut free) = (BTreeSet::new(), None);
         for event in &self.history.events {
@@ -121,7 +122,7 @@ impl JudgedRun {
         free
     }
 
-    /// Whether a copy prolonged the lease of a lock that it held.
+    /// Whether the program renewed the lease of a lock that it held.
     pub fn has_renewals(&self) -> bool {
         let is_renewal =
             |event: &Event| matches!(event.kind, EventKind::Tenure(TenureEvent::Extended { .. }));
@@ -132,7 +133,8 @@ impl JudgedRun {
 /// A lock counts as stuck if nobody can get it for longer than this.
 const BRIEFLY: Span = Span::from_secs(2);
 
-/// Judges a run and compares it with `calm`, a run without faults; `None` if this is that run.
+/// Judges a run and compares it with the fault-free run `calm`. Pass `None` to judge the fault-free run
+/// itself.
 pub fn judge(outcome: &RunOutcome, locks: &Locks, copies: usize, calm: Option<&RunOutcome>) -> JudgedRun {
     let history = History::of(&outcome.log, locks, copies);
     let mut judge = Judge::new(history.cast.clone(), Rules::default());
@@ -146,7 +148,7 @@ pub fn judge(outcome: &RunOutcome, locks: &Locks, copies: usize, calm: Option<&R
     let lost = violations(property_name::NO_LOST_UPDATE);
     findings
         .extend(lost.iter().filter_map(|violation| lost_update(violation, &history, outcome, calm, locks)));
-    // A copy that never got the lock has done nothing, and need not have.
+    // Skip the comparison if a copy of the program gave up on the lock, because its work is rightly missing.
     let comparable = calm.filter(|_| !gave_up(outcome, locks, copies));
     let late = violations(property_name::EXCLUSIVE_EFFECT);
     let writes = late.iter().filter_map(|late| history.writes.get(&late.event));
@@ -206,11 +208,11 @@ fn lost_update(
         differences.iter().any(|difference| difference.key == *key)
     };
     let text = |data: &BTreeMap<StoreKey, LoggedValue>| data.get(key).map(LoggedValue::text);
-    // If a copy was killed, the run cannot be expected to end with the same data.
+    // If a copy of the program was killed, the run cannot be expected to end with the same data.
     let comparable = calm.filter(|_| all_finished(outcome));
     let (expected, value) = (comparable.and_then(|calm| text(&calm.data)), text(&outcome.data));
-    // A script may have checked the old value first, and a mark such as `done` may be set twice.
-    // Then the data are right in the end.
+    // It is not a lost update if the final value is right: a script may have checked the old value, or a flag
+    // such as `done` was set twice.
     let is_right = value.is_some() && value == expected;
     if is_right || *is_checked && !differs() {
         return None;
@@ -224,7 +226,7 @@ fn all_finished(outcome: &RunOutcome) -> bool {
     outcome.end == StopReason::Complete && !outcome.log.iter().any(killed)
 }
 
-/// Whether a copy has ever had a lock.
+/// Whether a copy of the program has ever had a lock.
 pub(crate) fn took(outcome: &RunOutcome, locks: &Locks, copy: usize) -> bool {
     outcome.log.iter().any(|entry| match &entry.what {
         Observation::Executed { copy: by, keys, .. } if *by == copy => {
@@ -234,9 +236,9 @@ pub(crate) fn took(outcome: &RunOutcome, locks: &Locks, copy: usize) -> bool {
     })
 }
 
-/// Whether a copy ended without ever having held a lock, although the fault did not affect it.
+/// Whether a copy of the program ended without ever having held a lock, although the fault did not affect it.
 pub(crate) fn gave_up(outcome: &RunOutcome, locks: &Locks, copies: usize) -> bool {
-    // A copy that the fault affects may end with an error. All others only had to wait longer.
+    // A copy of the program that the fault affects may end with an error. All others only had to wait longer.
     let is_struck = |copy: usize| {
         outcome.log.iter().any(|entry| match entry.what {
             Observation::FaultInjected {
@@ -251,7 +253,8 @@ pub(crate) fn gave_up(outcome: &RunOutcome, locks: &Locks, copies: usize) -> boo
     others.any(|copy| matches!(outcome.ended(copy), Some(Ended::Code(_))) && !took(outcome, locks, copy))
 }
 
-/// The longest time for which nobody could get a lock, because a copy had taken it without knowing.
+/// The longest time for which nobody could get a lock, because a copy of the program had taken it without
+/// knowing.
 fn stuck(outcome: &RunOutcome, locks: &Locks, copies: usize) -> Option<ProgramFinding> {
     let times =
         locks.leases.keys().flat_map(|key| (0..copies).filter_map(move |copy| keep_away(outcome, key, copy)));
@@ -261,9 +264,9 @@ fn stuck(outcome: &RunOutcome, locks: &Locks, copies: usize) -> Option<ProgramFi
     }
 }
 
-/// The time for which others tried in vain to get a lock that this copy had taken without knowing.
-/// The inner `None` means until the end of the run. Time after the end of the copy does not count:
-/// then the lock stays taken until its lease expires, as intended.
+/// How long others were blocked by a lock that this program copy had taken without knowing. The inner `None`
+/// means until the end of the run. Time after the copy exits is excluded, because waiting for the lease to
+/// expire is then intended.
 fn keep_away(outcome: &RunOutcome, lock: &StoreKey, copy: usize) -> Option<Option<Span>> {
     let mut unknown: Option<usize> = None;
     let (mut since, mut longest) = (None::<Instant>, None::<Span>);

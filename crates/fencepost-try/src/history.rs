@@ -1,9 +1,9 @@
-//! Converts the log of a run into the events that the judge knows from simulated runs.
+//! Converts the log of a run into the events that the checkers use for simulated runs.
 //!
-//! The store grants a lock when its key appears. The promise ends with the lease, or when the key
-//! is deleted. A copy believes that it holds the lock from the moment when it sees the answer, or
-//! prints a line that says so, until it sends the command that releases it. Reads and writes of all
-//! other keys are effects, and so are lines that the user has named.
+//! The store grants a lock when its key appears. The promise ends with the lease, or when the key is deleted.
+//! A copy of the program believes that it holds the lock from the moment when it sees the answer, or prints a
+//! line that says so, until it sends the command that releases it. Reads and writes of all other keys are
+//! effects, and so are lines that the user has named.
 
 mod effects;
 
@@ -24,14 +24,13 @@ const STORE: ProcessId = ProcessId(0);
 
 #[derive(Clone, Debug)]
 pub struct History {
-    /// The store, the copies and their locks.
+    /// The store, the program copies and their locks.
     pub cast: Arc<Cast>,
     pub events: Vec<Event>,
     pub writes: BTreeMap<u64, ObservedWrite>,
     /// Statements that changed a database.
     pub statements: BTreeMap<u64, String>,
-    /// Lines that mean that work was done, without the name of a job. All three maps use the number
-    /// of the event as their key.
+    /// Printed lines that report finished work without naming a job, keyed by event number.
     pub lines: BTreeMap<u64, String>,
 }
 
@@ -50,17 +49,18 @@ struct Tenure {
     by: CommandId,
     expires: Option<Instant>,
     is_promised: bool,
-    /// Whether the copy has seen that it got the lock, and has not given it back.
+    /// Whether the program copy has seen that it got the lock, and has not given it back.
     is_held: bool,
     held_from: Instant,
-    /// Whether the judge was told that the copy believes in its lock.
+    /// Whether a `BeliefStarted` event was emitted for this tenure, and the belief has not ended.
     is_believed: bool,
 }
 
 #[derive(Clone, Copy)]
 struct Sending {
     at: Instant,
-    /// The index of the tenure under which it was sent. That tenure may end before it is executed.
+    /// The index of the tenure under which the command was sent. That tenure may end before the command is
+    /// executed.
     under: Option<usize>,
 }
 
@@ -69,7 +69,7 @@ struct Datum {
     version: u64,
     /// The time of each change, with the version before it.
     changes: Vec<(Instant, u64)>,
-    /// The version that each copy last read or wrote since it got its lock.
+    /// The version that each copy of the program last read or wrote since it got its lock.
     known: BTreeMap<usize, u64>,
 }
 
@@ -192,7 +192,8 @@ impl Writer<'_> {
                 LineMeaning::Inside => self.enters(*copy, at),
                 LineMeaning::Outside => self.leaves(*copy, at),
                 LineMeaning::Effect { job } => {
-                    // If the job has a name, it is wrong to do it twice, and not to do it late.
+                    // A named job is wrong only if it is done twice, so lateness is reported only for unnamed
+                    // work.
                     let line = job.is_none().then_some(line.as_str());
                     self.says_it_is_done(*copy, line, at);
                 }
@@ -234,7 +235,7 @@ impl Writer<'_> {
         self.tell(at, EventKind::World(world));
     }
 
-    /// Ends the promise early if the store has lost the key of a lock.
+    /// Ends the grant early if the store has lost the lock's key.
     fn vanishes(&mut self, key: &StoreKey, at: Instant) {
         if let Some(lock) = self.locks.leases.keys().position(|lock| lock == key) {
             self.end_promise(LockId(lock as u16), at);
@@ -248,7 +249,7 @@ impl Writer<'_> {
         }
     }
 
-    /// The tenure that the store has promised and not yet ended.
+    /// The tenure whose grant of this lock is still in force.
     fn standing(&mut self, lock: LockId) -> Option<&mut Tenure> {
         self.tenures.iter_mut().rev().find(|tenure| tenure.lock == lock && tenure.is_promised)
     }
@@ -268,7 +269,7 @@ impl Writer<'_> {
             if let (Some((id, holder)), Some(_)) = (holder, &change.before) {
                 self.standing(lock).expect("it stands").is_promised = false;
                 let reason = if holder == copy { EndReason::Released } else { EndReason::RemovedByOther };
-                // A transaction cannot be recognised as a release when it is sent.
+                // End the belief now: a release inside a transaction cannot be recognised when it is sent.
                 self.stop_believing(copy, at, BeliefEnd::Released);
                 self.tell(at, gone(id, reason));
             }
@@ -285,7 +286,7 @@ impl Writer<'_> {
                 return self
                     .tell(at, EventKind::Tenure(TenureEvent::Extended { tenure: id, node, promised }));
             }
-            // The store lost the key, or another copy overwrote it: now two owners have a promise.
+            // The store lost the key, or another client overwrote it: the lock is now granted twice.
         }
         self.grant(copy, command, lock, after.expires, at);
     }
@@ -316,13 +317,13 @@ impl Writer<'_> {
         self.tell(at, EventKind::Tenure(granted));
     }
 
-    /// The newest tenure that a copy holds, as far as it knows.
+    /// The newest tenure that a copy of the program holds, as far as it knows.
     fn held_by(&self, copy: usize) -> Option<usize> {
         self.tenures.iter().rposition(|tenure| tenure.copy == copy && tenure.is_held)
     }
 
-    /// A copy sees the answer to a command. If the command took a lock, the copy holds it from now
-    /// on, and believes so unless it prints a line for that.
+    /// Handles a reply reaching a program copy. If the command took a lock, the copy now holds it. Its belief
+    /// starts too, unless a printed line marks that.
     fn sees_grant(&mut self, copy: usize, command: CommandId, at: Instant) {
         for tenure in self.tenures.iter_mut().filter(|tenure| tenure.by == command) {
             (tenure.is_held, tenure.held_from) = (true, at);
@@ -332,7 +333,8 @@ impl Writer<'_> {
         }
     }
 
-    /// A copy prints that it is in the critical section. If grants cannot be seen, this counts as one.
+    /// Handles a line that says that the program entered the critical section. If grants are not observable,
+    /// the line also counts as a grant.
     fn enters(&mut self, copy: usize, at: Instant) {
         if self.locks.is_by_lines() && self.held_by(copy).is_none_or(|held| !self.tenures[held].is_believed) {
             self.stop_believing(copy, at, BeliefEnd::Released);
@@ -345,7 +347,8 @@ impl Writer<'_> {
         self.believe(copy, at);
     }
 
-    /// A copy prints that it has left the critical section. Later writes still belong to its tenure.
+    /// Handles a line that says that the program left the critical section. Later writes still belong to that
+    /// tenure.
     fn leaves(&mut self, copy: usize, at: Instant) {
         let Some(held) = self.held_by(copy).map(|index| &mut self.tenures[index]) else { return };
         if std::mem::take(&mut held.is_believed) {
@@ -354,7 +357,7 @@ impl Writer<'_> {
         }
     }
 
-    /// The copy believes from now on that it has every lock that it holds.
+    /// Starts a belief for every lock that this program copy holds.
     fn believe(&mut self, copy: usize, at: Instant) {
         let held = self.tenures.iter_mut();
         let held = held.filter(|tenure| tenure.copy == copy && tenure.is_held && !tenure.is_believed);

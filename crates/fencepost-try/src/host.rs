@@ -1,4 +1,4 @@
-//! The interface between a run and what executes its programs: the tracer, or real time.
+//! The interface between a run and the host that executes its programs, in virtual or real time.
 
 use fencepost_model::{Instant, Span};
 use std::ffi::OsString;
@@ -28,7 +28,7 @@ impl ProgramCommand {
         ProgramCommand { program: (&words[0]).into(), arguments, environment: Vec::new(), folder: None }
     }
 
-    /// Lets the program start later than everything else.
+    /// Delays the start of the program by this long.
     pub fn start_after(&mut self, time: Span) {
         let seconds = format!("{}.{:09}", time.0 / 1_000_000_000, time.0 % 1_000_000_000);
         let program = std::mem::replace(&mut self.program, "sh".into());
@@ -37,16 +37,16 @@ impl ProgramCommand {
     }
 }
 
-/// The number of a program, in the order of their start.
+/// Identifies a program by the order in which it was started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ProgramId(pub(crate) usize);
 
 #[derive(Debug)]
 pub struct StartedProgram {
     pub program: ProgramId,
-    /// Reading never blocks.
+    /// The program's standard output, non-blocking.
     pub output: File,
-    /// Reading never blocks.
+    /// The program's standard error, non-blocking.
     pub errors: File,
 }
 
@@ -74,7 +74,7 @@ pub struct Socket {
 
 #[derive(Debug)]
 pub struct IncomingConnection {
-    /// The end that belongs to fencepost.
+    /// Fencepost's end of the connection.
     pub client: TcpStream,
     /// The program's own end; `None` if it is not known.
     pub socket: Option<Socket>,
@@ -85,11 +85,11 @@ pub struct IncomingConnection {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Traffic {
     pub sent: u64,
-    /// This includes bytes that the program has not read yet.
+    /// The bytes received, including those that the program has not read yet.
     pub received: u64,
 }
 
-/// The number of [`moment`]s to wait for bytes between two sockets of this machine.
+/// How many short sleeps ([`moment`]) to wait at most for data to pass between two local sockets.
 pub const MAX_MOMENTS: usize = 1_000;
 
 /// Sleeps for a short real time, so that other processes can run.
@@ -98,22 +98,22 @@ pub fn moment() {
     std::thread::sleep(Duration::from_micros(50));
 }
 
-/// Something that could not be controlled. The result of the run may therefore be misleading.
+/// Behaviour of a program that fencepost could not control, and that may make the result misleading.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Trouble {
-    /// It uses a system call whose time only the kernel controls.
+    /// The program uses a system call that cannot be run in virtual time.
     Call(&'static str),
-    /// It tried to connect to a server that is not part of the run, and was refused.
+    /// The program tried to connect to a server that is not part of the run, and was refused.
     Refused(SocketAddr),
-    /// The same for a server behind the Unix socket with this path.
+    /// The program tried to connect to an outside server through the Unix socket at this path.
     UnixSocket(String),
-    /// It encrypts its traffic with the store.
+    /// The program encrypts its traffic with the store.
     Tls,
-    /// It printed more than could be kept, and the user has named lines that count.
+    /// Excess output was dropped, so lines that match the user's patterns may have been missed.
     LostOutput,
-    /// This process is not part of the run, connected to the store's port, and was refused.
+    /// This process, which is not part of the run, connected to the store's port and was refused.
     UnknownProcess(String),
-    /// It sent a command that the model of the store does not know, although a real store may.
+    /// The program sent a command that the Redis model does not support, although real Redis may.
     UnknownCommand(String),
 }
 
@@ -136,9 +136,8 @@ pub trait Host {
     /// Moves time forward to this instant. Virtual time jumps, real time has to pass.
     fn advance(&mut self, to: Instant);
 
-    /// Lets the programs work, in virtual time until all of them wait. `meanwhile` is called from
-    /// time to time, to empty pipes. Returns false if a program worked for too long without
-    /// waiting.
+    /// Lets the programs run; in virtual time, until all are blocked. Calls `meanwhile` periodically to drain
+    /// pipes. Returns false if a program ran for too long without blocking.
     fn settle(&mut self, meanwhile: &mut dyn FnMut()) -> io::Result<bool>;
 
     /// Lets the next [`Host::settle`] watch only these programs, which saves most of its time.
@@ -152,7 +151,7 @@ pub trait Host {
     /// Waits until a server has answered, or until it is clear that it will not answer now.
     fn await_answer(&mut self, has_answered: &mut dyn FnMut() -> bool) -> io::Result<()>;
 
-    /// Waits a moment for an answer that is due since `since`. Returns false if none will come.
+    /// Waits briefly for an answer that has been due since `since`. Returns false if none will come.
     fn may_answer_yet(&mut self, since: Instant) -> io::Result<bool>;
 
     /// Starts a program. Its connections to these ports are returned by [`Host::accept`].
@@ -184,22 +183,23 @@ pub trait Host {
         false
     }
 
-    /// `None` if the program still runs.
+    /// How the program ended; `None` if it is still running.
     fn ended_by(&self, program: ProgramId) -> Option<Ended>;
 
     /// Kills a program with all of its processes.
     fn kill(&mut self, program: ProgramId);
 
-    /// The number of places that the program has reached. See [`Place`](crate::fault::FaultMoment).
+    /// The number of injection points that the program has reached. See
+    /// [`FaultMoment`](crate::fault::FaultMoment).
     fn places(&self, program: ProgramId) -> u64;
 
-    /// Counts a place at which the program is about to see something. Returns its number.
+    /// Counts the injection point just before the program receives something, and returns its number.
     fn reaches_place(&mut self, program: ProgramId) -> u64;
 
-    /// Stops the program before its first send at or after this place. `None` cancels this.
+    /// Stops the program before its first send at or after this injection point. `None` cancels this.
     fn hold_from(&mut self, program: ProgramId, place: Option<u64>);
 
-    /// Whether commands of a program may go on to the store. If not, ask again later.
+    /// Whether a program's commands may be forwarded to the store. If not, ask again later.
     fn lets_pass(&mut self, program: ProgramId, commands: &[Vec<u8>]) -> bool;
 
     /// The port and the first bytes of what the program is about to send, if it is stopped before that.

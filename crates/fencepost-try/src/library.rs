@@ -37,7 +37,7 @@ pub const KNOWN: [LockLibrary; 5] = [
     LockLibrary {
         preset: "node-redlock",
         lease: "duration",
-        // `using` of version 5 does, but nothing tells it from a program that calls `extend`.
+        // Version 5 renews in `using`, but that is indistinguishable from a program that calls `extend`.
         renewal: None,
         script: "-- Return the number of entries added.",
     },

@@ -13,13 +13,13 @@ pub struct Locks {
     pub leases: BTreeMap<StoreKey, Option<Span>>,
     /// The signatures of the commands that released a lock.
     releases: BTreeSet<Vec<Vec<u8>>>,
-    /// Whether a copy took a lock more than once.
+    /// Whether a copy of the program took a lock more than once.
     pub was_taken_again: bool,
     /// Whether the program prints a line when it is in the critical section.
     pub are_lines_inside: bool,
     /// The kind of server that keeps the locks.
     pub store: ServerKind,
-    /// The indices of these servers.
+    /// The indices of the servers that store the locks.
     pub servers: Vec<usize>,
 }
 
@@ -30,7 +30,7 @@ struct Candidate {
     takers: BTreeSet<usize>,
     servers: BTreeSet<usize>,
     was_taken_again: bool,
-    /// Whether another copy tried in vain to change the key while it was taken.
+    /// Whether another copy of the program failed to change the key while it was held.
     was_refused: bool,
     was_freed: bool,
     lease: Option<Span>,
@@ -40,7 +40,7 @@ struct Candidate {
 impl Locks {
     /// Learns from the log of a run. If `names` is not empty, only these keys can be locks.
     ///
-    /// A lock is a key that one copy creates, that another tries in vain to change, and that is
+    /// A lock is a key that one copy of the program creates, that another fails to change, and that is
     /// deleted or expires.
     pub fn learn(log: &[LogEntry], names: &[String]) -> Locks {
         let mut candidates: BTreeMap<StoreKey, Candidate> = BTreeMap::new();
@@ -71,8 +71,8 @@ impl Locks {
         locks
     }
 
-    /// If no key of Redis is a lock, takes the lock to be in the first server of another kind, provided
-    /// that the program says when it holds it.
+    /// If no Redis key is a lock, assumes that the lock is in the first non-Redis server. This requires the
+    /// program to print when it holds the lock.
     pub fn or_by_lines(mut self, log: &[LogEntry], setup: &Setup, lease: Option<Span>) -> Locks {
         let other = setup.servers.iter().position(|(kind, _)| *kind != ServerKind::Redis);
         let is_told = self.are_lines_inside && setup.lines.has_outside();
@@ -108,7 +108,7 @@ impl Candidate {
         self.lease = self.lease.max(expires.map(|expires| round(expires.since(entry.at))));
         match (&change.before, &change.after) {
             (None, Some(_)) => {
-                // It was taken before and is gone, so its lease has ended.
+                // If the key was held before and has since vanished, its lease expired.
                 self.was_freed |= !self.takers.is_empty();
                 self.was_taken_again |= !self.takers.insert(copy);
                 self.holder = Some(copy);

@@ -18,7 +18,7 @@ pub type CommandId = usize;
 pub enum Observation {
     Sent {
         copy: usize,
-        /// The number of the place at which the copy sent it.
+        /// The number of the injection point at which the command was sent.
         place: u64,
         /// The index of the server; `None` for the user's own database.
         server: Option<usize>,
@@ -27,7 +27,7 @@ pub enum Observation {
     },
     /// The store executed a command.
     Executed {
-        /// The copy that sent the command.
+        /// The program copy that sent the command.
         copy: usize,
         command: CommandId,
         server: usize,
@@ -50,7 +50,7 @@ pub enum Observation {
     /// The store answered a command, and the program sees the answer now.
     Answered {
         copy: usize,
-        /// The number of the place at which the copy sees it.
+        /// The number of the injection point at which the program receives the answer.
         place: u64,
         /// The command that was answered; `None` for a message that the store sent by itself.
         command: Option<CommandId>,
@@ -67,12 +67,12 @@ pub enum Observation {
     },
     /// A fault was injected.
     FaultInjected {
-        /// The copy at whose place this happened.
+        /// The program copy that reached the injection point.
         copy: usize,
-        /// The number of that place.
+        /// The number of the injection point within that program copy.
         place: u64,
         fault: InjectedFault,
-        /// The next action of the copy.
+        /// What the program was about to do.
         about: NextAction,
     },
     /// The effect of a fault ended.
@@ -85,7 +85,7 @@ pub enum Observation {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NextAction {
     Send(Vec<Vec<u8>>),
-    /// `None` for a message that the store sends by itself.
+    /// Receive the reply to this command, or an unsolicited message if `None`.
     See(Option<CommandId>),
 }
 
@@ -117,7 +117,8 @@ pub struct LoggedValue {
 }
 
 impl LogEntry {
-    /// The copy that prints here that it is in the critical section; `None` for every other entry.
+    /// If this entry is a printed line about entering the critical section, the index of the program copy
+    /// that printed it.
     pub fn enters(&self) -> Option<usize> {
         match self.what {
             Observation::Printed { copy, meaning: LineMeaning::Inside, .. } => Some(copy),
@@ -125,7 +126,7 @@ impl LogEntry {
         }
     }
 
-    /// Counts its times from `start` on.
+    /// Makes all times in the entry relative to `start`.
     pub(crate) fn count_from(&mut self, start: Instant) {
         self.at.0 = self.at.0.saturating_sub(start.0);
         let Observation::Executed { keys, .. } = &mut self.what else { return };

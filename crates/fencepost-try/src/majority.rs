@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 /// The value of one key on each server.
 type Values = BTreeMap<usize, Option<LoggedValue>>;
 
-/// Replaces the values of such keys on single servers by those of the majority.
+/// For keys that exist on several servers, replaces each server's value in the log with the majority's.
 pub fn combine(log: &mut Vec<LogEntry>) {
     let mut shared = BTreeMap::<StoreKey, Values>::new();
     for entry in log.iter() {

@@ -14,7 +14,8 @@ use fencepost_model::Span;
 /// stop.
 pub type Obstacle = (String, String);
 
-/// Redis wakes up ten times in each virtual second, and programs that wait for a lock do so too.
+/// The longest lease that can be tested. Longer ones are too slow, because Redis and waiting programs wake up
+/// ten times per virtual second.
 const LONGEST_LEASE: Span = Span::from_secs(3600);
 
 /// The usual ports of servers, with their names and the options that start them.
@@ -145,7 +146,8 @@ pub(crate) fn is_sent(log: &[LogEntry], name: &str) -> bool {
     )
 }
 
-/// A pattern that matches no line would count nothing, and nobody would notice.
+/// Reports an `--inside`, `--outside` or `--effect` pattern that matched no line, which would otherwise go
+/// unnoticed.
 fn without_line(outcome: &RunOutcome, copies: usize, lines: &LinePatterns) -> Option<Obstacle> {
     let printed = |is_it: fn(&LineMeaning) -> bool| {
         outcome

@@ -1,4 +1,5 @@
-//! Lines of output that mean something for the lock, as the user describes them.
+//! Matches a program's output against the user's patterns for entering the critical section, leaving it, and
+//! finishing work.
 
 use regex::Regex;
 
@@ -14,11 +15,11 @@ pub struct LinePatterns {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LineMeaning {
     Nothing,
-    /// The copy is in the critical section.
+    /// The program has entered the critical section.
     Inside,
-    /// The copy has left the critical section.
+    /// The program has left the critical section.
     Outside,
-    /// The copy has done what the lock protects.
+    /// The program has done the work that the lock protects.
     Effect {
         /// The name of the job; `None` if the pattern has no group for it.
         job: Option<String>,
@@ -72,8 +73,8 @@ impl LinePatterns {
     }
 }
 
-/// Whether a line can stand for what a program says at its end. The indented lines of a stack trace
-/// cannot, nor can the version that Node prints after one.
+/// Whether a line is suitable as a program's final message. Indented stack trace lines are not, nor is the
+/// version that Node prints after them.
 pub fn is_message(line: &str) -> bool {
     line.contains(char::is_alphanumeric)
         && !line.starts_with(char::is_whitespace)

@@ -1,4 +1,4 @@
-//! Chooses the places and the faults to try, based on a run without faults.
+//! Chooses which faults to inject and where, based on a fault-free run.
 
 use crate::fault::{FaultMoment, InjectedFault, PlacedFault};
 use crate::locks::Locks;
@@ -7,12 +7,11 @@ use crate::store::{ServerKind, keys_of};
 use fencepost_model::{Instant, Span};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A place at which a copy asks for the lock or holds it.
+/// An injection point at which the program is requesting or holding the lock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CandidatePlace {
     pub place: FaultMoment,
-    /// The command that is about to be sent or, without `is_send`, whose answer is about to be
-    /// seen.
+    /// The command that is about to be sent if `is_send` is set, or else whose reply is about to arrive.
     pub command: CommandId,
     pub is_send: bool,
     /// Whether the command writes data that the lock protects.
@@ -21,7 +20,7 @@ pub struct CandidatePlace {
     pub takes_lock: bool,
     /// Whether the command names the lock, or goes to the server of a lock that is not in Redis.
     pub concerns_lock: bool,
-    /// Whether it changes the lock. If the lock is not in Redis, every request to its server may.
+    /// Whether the command changes the lock. If the lock is not in Redis, any request to its server might.
     pub changes_lock: bool,
     pub at: Instant,
 }
@@ -75,7 +74,7 @@ impl InjectedFault {
     }
 }
 
-/// Requests within this time belong to one try to get a lock.
+/// Requests within this time count as a single attempt to acquire a lock.
 const ONE_TRY: Span = Span::from_millis(50);
 pub(crate) const OUTAGE: Span = Span::from_secs(3);
 /// The length of a pause if no lock has a lease.
@@ -102,7 +101,7 @@ struct Roles {
     lock: BTreeSet<CommandId>,
     changes: BTreeSet<CommandId>,
     takes: BTreeSet<CommandId>,
-    /// Further tries and heartbeats of a copy that waits. It is in the same situation at each.
+    /// Retries and heartbeats of a waiting program. A fault would have the same effect at each of them.
     waits: BTreeSet<CommandId>,
     reads: BTreeSet<CommandId>,
     writes: BTreeSet<CommandId>,
@@ -143,7 +142,8 @@ impl Roles {
         roles
     }
 
-    /// The last request to the lock's server before a copy enters its critical section takes the lock.
+    /// Classifies commands by printed lines: the last request to the lock's server before the critical
+    /// section is the acquire.
     fn add_by_lines(&mut self, log: &[LogEntry], locks: &Locks) {
         let mut asked = BTreeMap::<usize, Vec<(Instant, CommandId)>>::new();
         for entry in log {
@@ -164,7 +164,7 @@ impl Roles {
     }
 }
 
-/// Finds the places of a run at which a fault can matter.
+/// Finds the points of a run at which a fault can make a difference.
 pub fn spots(log: &[LogEntry], locks: &Locks) -> Vec<CandidatePlace> {
     let Roles { lock, changes, takes, waits, reads, writes } = Roles::of(log, locks);
     let (mut spots, mut interested) = (Vec::new(), BTreeMap::<usize, bool>::new());
@@ -184,7 +184,7 @@ pub fn spots(log: &[LogEntry], locks: &Locks) -> Vec<CandidatePlace> {
         let [writes_data, reads_data, takes_lock, concerns_lock, changes_lock] =
             [&writes, &reads, &takes, &lock, &changes].map(|role| role.contains(&command));
         let (place, at) = (FaultMoment { copy, number: place }, entry.at);
-        // Commands that are sent together share a place. The one that matters most stands for it.
+        // Pipelined commands share an injection point. The most important one represents it.
         if writes_data || takes_lock || changes_lock && !locks.is_by_lines() {
             spots.pop_if(|last: &mut CandidatePlace| last.place == place);
         }
@@ -220,7 +220,8 @@ pub fn plan(spots: &[CandidatePlace], locks: &Locks, kinds: &[FaultType]) -> Vec
                 FaultType::Cut => struck.push((spot, InjectedFault::Cut)),
                 FaultType::Kill => struck.push((spot, InjectedFault::Kill)),
                 FaultType::SlowWork if write => struck.push((spot, InjectedFault::SlowWork(long))),
-                // At a read, the work lies ahead, so another copy has time to take the lock.
+                // Also restart at reads: the work is still ahead, so another copy of the program has time to
+                // take the lock.
                 FaultType::Restart if write || read => {
                     let restarts =
                         [false, true].map(|keeps_data| (spot, InjectedFault::Restart { keeps_data }));

@@ -13,7 +13,7 @@ use std::collections::VecDeque;
 use std::io::{Read, Write};
 use std::net::TcpStream;
 
-/// The time after which TCP sends data again for the first time, on Linux and in a fast network.
+/// TCP's first retransmission time-out, on Linux with a fast network.
 const FIRST_RETRANSMISSION: Span = Span::from_millis(200);
 
 /// The length at which lines are split.
@@ -24,18 +24,18 @@ pub const MOST_OUTPUT: usize = 100 * LONGEST_LINE;
 #[derive(Debug)]
 pub struct ProgramCopy {
     pub program: ProgramId,
-    /// Output that nobody has taken yet.
+    /// Output that has not been consumed yet.
     pub output: ProgramOutput,
     pub connections: Vec<ProgramConnection>,
-    /// The whole copy stands still until then.
+    /// All threads of the program are paused until this time.
     pub paused_until: Instant,
-    /// The thread that was stopped before it sends something stays there until then.
+    /// A thread that was stopped before a send stays stopped until this time.
     pub held_until: Instant,
-    /// Nothing gets through between the copy and the store until then.
+    /// All traffic between the program and the store is dropped until this time.
     pub silent_until: Instant,
-    /// The number of bytes that it has printed.
+    /// The number of bytes that the program has printed.
     pub printed: usize,
-    /// How the copy ended; `None` until this is recorded in the log.
+    /// How the program ended; `None` until this is recorded in the log.
     pub ended: Option<Ended>,
 }
 
@@ -52,13 +52,13 @@ pub struct ProgramConnection {
     pub sql: SqlSession,
     /// Commands without an answer, the oldest first.
     pub unanswered: VecDeque<CommandId>,
-    /// The next time at which lost data are sent again, if something was lost.
+    /// The time of the next retransmission, if data was lost.
     sends_again: Instant,
     sent: Vec<u8>,
     /// The program's own socket, and the traffic through it that was seen so far.
     socket: Option<Socket>,
     seen: Traffic,
-    /// The number of places of the program at the last look. Each send adds one.
+    /// The program's count of injection points at the last check. Each send adds one.
     places: u64,
 }
 
@@ -67,7 +67,7 @@ pub struct ProgramConnection {
 pub struct ProgramOutput {
     streams: [std::fs::File; 2],
     partial: [Vec<u8>; 2],
-    /// Lines that nobody has taken yet, and their length in bytes.
+    /// Lines that have not been consumed yet.
     lines: Vec<String>,
     kept: usize,
     /// Whether lines were dropped, because the program printed too much without waiting.
@@ -110,8 +110,8 @@ impl ProgramCopy {
 }
 
 impl ProgramConnection {
-    /// The time at which data get through that are sent now. While they are lost, until
-    /// `silent_until`, TCP sends them again after pauses that double.
+    /// The time at which data sent now gets through. Until `silent_until` it is lost, and TCP retransmits it
+    /// with exponential back-off.
     pub fn gets_through(&mut self, now: Instant, silent_until: Instant) -> Instant {
         if self.sends_again <= now && now < silent_until {
             let mut pause = FIRST_RETRANSMISSION;
@@ -127,7 +127,7 @@ impl ProgramConnection {
     /// Returns the commands that the program has sent completely, and whether it has closed the
     /// connection. Commands that the host holds back are returned by a later call.
     ///
-    /// Everything that was sent to another server than Redis is returned as one request.
+    /// For servers other than Redis, all data is returned as one request.
     pub fn receive(
         &mut self,
         host: &mut dyn Host,

@@ -26,7 +26,7 @@ pub struct Results<'a> {
     pub options: String,
     /// The store, such as `Redis 7.0.15`.
     pub store: String,
-    /// Whether a check of the user examined the data after each run.
+    /// Whether the user's own check examined the data after each run.
     pub is_checked: bool,
     /// The purpose of the lock, in whose words findings are described.
     pub use_case: Option<UseCase>,
@@ -39,7 +39,7 @@ pub struct Results<'a> {
     pairs: usize,
     /// The faults whose longest harmless duration can be searched for.
     pub harmful: Vec<HarmfulFault>,
-    /// Whether a copy renewed its lock while its work took longer than usual.
+    /// Whether a copy of the program renewed its lock while its work took longer than usual.
     renews_if_slow: bool,
     unclear: BTreeMap<String, ()>,
 }
@@ -51,12 +51,12 @@ pub struct AdvisedLimit {
     pub longest: Option<Span>,
     /// The settings, such as `redis-py with timeout = "30s"`.
     pub settings: String,
-    /// How the library was found out, such as `recognised by its scripts`.
+    /// How the library was identified, such as `recognised by its scripts`.
     pub reason: &'static str,
 }
 
 impl AdvisedLimit {
-    /// Compares it with what the program tolerates.
+    /// Compares the computed limit with the tolerance that was measured for the program.
     fn compared(&self, found: FaultTolerance) -> String {
         let AdvisedLimit { longest, settings, reason } = self;
         let computed = longest.map_or_else(|| "no limit".to_owned(), time);
@@ -155,7 +155,7 @@ impl<'a> Results<'a> {
         let advised = tolerance.and_then(|it| Some(self.advised.as_ref()?.compared(it)));
         let tolerance = tolerance.map(|it| {
             let (safe, harmful) = (lasting(it.kind, it.safe), time(it.harmful));
-            // Pauses are tried first, so all of them were if any other fault was.
+            // Kinds of faults are tried in order, so this kind is complete once a later one was tried.
             let are_all_tried =
                 is_complete || self.tried.iter().any(|planned| planned.fault.kind() > it.kind);
             let place = match are_all_tried {
@@ -190,7 +190,7 @@ impl<'a> Results<'a> {
             ProgramFinding::LateWork(_) => {
                 "put the name of the job into `--effect` as a group `(…)`, or check the result with `--after COMMAND`"
             }
-            // Without an effect, nobody sees what two copies do in the critical section.
+            // If the program's work is not observable, it is unknown whether the overlap did damage.
             ProgramFinding::Overlap if !self.has_effects() => {
                 "their work is not visible here, so check it with `--after COMMAND`, or name the line that means \
                  that it is done with `--effect REGEX`"
@@ -200,7 +200,7 @@ impl<'a> Results<'a> {
         Some(format!("{what}; {ask}"))
     }
 
-    /// Whether the work of the copies can be observed: in Redis, in a database or in their output.
+    /// Whether the work of the program copies can be observed: in Redis, in a database or in their output.
     fn has_effects(&self) -> bool {
         let is_effect = |entry: &LogEntry| {
             matches!(entry.what, Observation::Printed { meaning: LineMeaning::Effect { .. }, .. })
@@ -283,7 +283,7 @@ impl<'a> Results<'a> {
         kinds.chain((self.pairs > 0).then(|| format!("{} pairs of faults", self.pairs))).collect()
     }
 
-    /// Faults for which the run without faults gave no occasion.
+    /// Describes the faults that could not be tried with this program or setup; `None` if there are none.
     fn untried(&self) -> Option<String> {
         let has_renewals = !self.renews_if_slow || self.calm.judged.has_renewals();
         let renewal = "No fault was tried during a renewal of the lock, because the work ended before the first one. Let it \

@@ -19,16 +19,16 @@ use fencepost_model::{Instant, Span};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
-/// A pipe with this many bytes may be full, so that the program waits for room in it.
+/// A pipe that holds this many bytes may be full, and may be blocking the program.
 const FULL_PIPE: usize = 32 * 1024;
-/// The number of full pipes in a row after which a program counts as one that never waits.
+/// After filling its output pipe this many times in a row, a program is considered to print endlessly.
 const MOST_PIPES: usize = 4096;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StopReason {
     Complete,
     OutOfTime,
-    /// The same, while a program did nothing but read the clock in a loop.
+    /// The time limit was reached while a program did nothing but read the clock in a loop.
     EndlessLoop,
     /// A program worked or printed for too long without waiting.
     Busy,
@@ -44,11 +44,11 @@ pub struct RunOutcome {
     pub ended_at: Instant,
     /// The content of the store.
     pub data: BTreeMap<StoreKey, LoggedValue>,
-    /// Everything that could not be controlled, with the index of the copy.
+    /// Everything that could not be controlled, with the index of the program copy.
     pub troubles: Vec<(usize, Trouble)>,
     /// The last line that the user's check printed, if it failed; otherwise `None`.
     pub failed_check: Option<String>,
-    /// The most connections that one copy has opened.
+    /// The most connections that one copy of the program has opened.
     pub connections: usize,
 }
 
@@ -68,12 +68,12 @@ enum Message {
         connection: usize,
         /// `None` if the store has closed the connection.
         bytes: Option<Vec<u8>>,
-        /// The place at which a fault has delayed the reply; otherwise `None`.
+        /// The injection point at which a fault delayed the reply, if any.
         delayed_at: Option<u64>,
     },
-    /// A fault begins that had to let an answer through first.
+    /// Starts a fault that was postponed until a reply had been delivered.
     StartOf(PlacedFault, NextAction),
-    /// The time of this fault is over.
+    /// Ends a fault whose duration has elapsed.
     EndOf(PlacedFault),
 }
 
@@ -96,7 +96,7 @@ struct Run<'a> {
     faults: Vec<PlacedFault>,
     databases: BTreeSet<u32>,
     deadline: Instant,
-    /// The copy whose next command the store answers with an error.
+    /// The program copy whose next command the store answers with an error.
     failing: Option<usize>,
 }
 
@@ -195,7 +195,7 @@ impl Run<'_> {
             self.host.advance(at);
             let faults = self.faults.len();
             let woken = self.happen(who)?;
-            // A fault may affect anybody.
+            // Watch only the woken programs, unless a fault was injected, which may affect any of them.
             if self.faults.len() == faults {
                 self.host.narrow(woken);
             }
@@ -263,7 +263,7 @@ impl Run<'_> {
         self.log.push(LogEntry { at: self.host.now(), what });
     }
 
-    /// Records what the copies and servers have done. Returns whether a copy can continue at once.
+    /// Records what the program copies and servers have done. Returns whether a copy can continue at once.
     fn collect(&mut self) -> io::Result<bool> {
         let mut goes_on = false;
         for copy in 0..self.copies.len() {
@@ -292,7 +292,8 @@ impl Run<'_> {
         Ok(goes_on)
     }
 
-    /// Records a line, unless the copy has printed very much and the line means nothing.
+    /// Logs a printed line. Once the program has printed too much, only lines that match the user's patterns
+    /// are kept.
     fn printed(&mut self, copy: usize, line: String) {
         self.copies[copy].printed += line.len() + 1;
         let meaning = self.setup.lines.meaning(&line);
@@ -377,7 +378,7 @@ impl Run<'_> {
     }
 }
 
-/// The source of the next event. Their order decides between events at the same time.
+/// The source of the next event. The order of the variants breaks ties between simultaneous events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Next {
     Message,
@@ -394,7 +395,7 @@ impl RunOutcome {
             .map(|entry| entry.at)
     }
 
-    /// How a copy ended; `None` if it was still running.
+    /// How a copy of the program ended; `None` if it was still running.
     pub fn ended(&self, copy: usize) -> Option<Ended> {
         self.log.iter().find_map(|entry| match entry.what {
             Observation::Ended { copy: of, how } if of == copy => Some(how),

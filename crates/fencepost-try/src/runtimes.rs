@@ -6,8 +6,8 @@ use std::ffi::OsString;
 /// Java prints a line that begins like this if it finds options in the environment.
 pub const JAVA_NOTE: &str = "Picked up JAVA_TOOL_OPTIONS";
 
-/// - Compiling for speed takes half of the processor time of a run that lasts a second.
-/// - Performance data are kept in a file, which a killed program would leave behind.
+/// Turns off the JVM's optimising compiler, which takes half the CPU time of a one-second run. Also turns off
+/// the performance data file, which a killed program would leave behind.
 const JAVA_OPTIONS: &str = "-XX:TieredStopAtLevel=1 -XX:-UsePerfData";
 
 /// The environment of a program: that of fencepost, the settings for runtimes, and `own`.
@@ -18,7 +18,7 @@ pub fn environment(own: &[(OsString, OsString)]) -> BTreeMap<OsString, OsString>
         java.push(" ");
     }
     java.push(JAVA_OPTIONS);
-    // Otherwise Python prints nothing before its end, unless somebody watches its terminal.
+    // Otherwise Python buffers its output when it is not writing to a terminal.
     all.insert("PYTHONUNBUFFERED".into(), "1".into());
     all.extend(own.iter().cloned());
     all

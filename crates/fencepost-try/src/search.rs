@@ -1,4 +1,4 @@
-//! Runs a program without faults, and then with one fault or one pair of faults after the other.
+//! Runs a program without faults, then with each fault or pair of faults in turn.
 
 use crate::fault::PlacedFault;
 use crate::finding::{JudgedRun, gave_up, judge, took};
@@ -26,7 +26,7 @@ pub struct FaultSearch {
     /// The lease or session time-out of a lock that is not in Redis; `None` if it is not known.
     pub lease: Option<Span>,
     pub kinds: Vec<FaultType>,
-    /// The number of runs at the same time. Each has its own processor.
+    /// The number of parallel runs. Each has its own processor.
     pub jobs: usize,
     /// Whether the programs run in real time, one run at a time.
     pub real_time: bool,
@@ -37,12 +37,12 @@ pub struct FaultSearch {
 pub struct FaultFreeRun {
     /// The setup of this run and of all runs with faults.
     pub setup: Setup,
-    /// Whether the copies start one after another, because they do not wait for the lock.
+    /// Whether the program copies start one after another, because they do not wait for the lock.
     pub is_apart: bool,
     pub outcome: RunOutcome,
     pub locks: Locks,
     pub judged: JudgedRun,
-    /// The places at which a fault can matter.
+    /// The injection points at which a fault can make a difference.
     pub spots: Vec<CandidatePlace>,
 }
 
@@ -54,13 +54,13 @@ pub struct FaultRun {
     pub judged: JudgedRun,
 }
 
-/// The virtual time for a run of a program that takes its lock again and again, and never ends.
+/// The virtual time limit for a program that takes its lock in an endless loop.
 const ENDLESS_LIMIT: Span = Span::from_secs(60);
 
-/// The time after the end of a lease at which the next copy starts, if they start one after another.
+/// With staggered starts, the next copy of the program starts this long after the previous one's lease ends.
 const AFTER_LEASE: Span = Span::from_millis(20);
 
-/// The time after which a sentinel has promoted the replica, so that a new copy finds a primary.
+/// The time after which a sentinel has promoted the replica, so that a new program copy finds a primary.
 const PROMOTION: Span = Span::from_secs(4);
 
 /// A program with this many connections probably has a pool.
@@ -89,11 +89,12 @@ impl FaultSearch {
         if gave_up(&calm.outcome, &calm.locks, self.setup.copies.len())
             && let Some(apart) = calm.locks.longest_lease().and_then(|lease| self.apart(&self.setup, lease))
         {
-            // Nobody is refused in this run, which would show that a key is a lock.
+            // Reuse the known locks: a staggered run has no contention from which to learn them.
             let locks = Some(calm.locks);
             calm = FaultFreeRun { is_apart: true, ..self.calm_run(apart, locks, job)? };
         }
-        // Threads fill a pool in a different order in each run. A head start keeps the order of the copies.
+        // Threads fill a connection pool in a different order in each run. Stagger the program copies to keep
+        // their order stable.
         if calm.outcome.connections >= POOL
             && calm.setup.stagger == Span::ZERO
             && !self.real_time
@@ -118,8 +119,8 @@ impl FaultSearch {
         Ok(FaultFreeRun { setup, is_apart: false, outcome, locks, judged, spots })
     }
 
-    /// The same setup, but each copy starts this much later than the one before it. `None` in real
-    /// time, where that would take too long.
+    /// The same setup, but each copy of the program starts this much later than the one before it. `None` in
+    /// real time, where that would take too long.
     ///
     /// Many programs wait for a lock for a shorter time than the lease, or do not notice its end. If all
     /// copies start together, nobody may take the lock over. In production, there is always a next job.
@@ -143,7 +144,7 @@ impl FaultSearch {
         plan
     }
 
-    /// Adds a second fault to those of a run, at each later place of that run.
+    /// Pairs the faults of a run with a second fault at each later injection point of that run.
     pub fn second_faults(&self, calm: &FaultFreeRun, first: &FaultRun) -> Vec<Vec<PlacedFault>> {
         let mut spots = spots(&first.outcome.log, &calm.locks);
         let struck = first.outcome.fault_at();
@@ -159,11 +160,11 @@ impl FaultSearch {
     /// Runs the program with these faults. Jobs with different numbers use different processors.
     pub fn attempt(&self, calm: &FaultFreeRun, faults: &[PlacedFault], job: usize) -> io::Result<FaultRun> {
         let limit = match calm.outcome.end {
-            // Enough for several leases, one after another.
+            // Allow time for several consecutive leases.
             StopReason::Complete => {
                 Span(calm.outcome.ended_at.0).saturating_mul(2) + long_pause(&calm.locks).saturating_mul(5)
             }
-            // It would not end before any limit.
+            // The program never ends, so a higher limit would not help.
             _ => self.estimated_run_time(calm),
         };
         let limit = faults
@@ -177,8 +178,8 @@ impl FaultSearch {
             Ok::<_, io::Error>(FaultRun { faults: faults.to_vec(), outcome, judged })
         };
         let first = attempt(&calm.setup)?;
-        // If grants cannot be seen, the lock may have been free from the fault on. Nobody can ask
-        // for it during an outage.
+        // If grants are not observable, assume that the lock may have been free since the fault, or since the
+        // end of an outage.
         let outage =
             faults.iter().find(|it| it.fault.kind() == FaultType::Refuse).and_then(|it| it.fault.length());
         let reachable = first.outcome.fault_at().map(|at| at + outage.unwrap_or(Span::ZERO));
@@ -215,7 +216,8 @@ fn in_virtual_time(job: usize) -> io::Result<Box<dyn Host>> {
     let allowed = sched_getaffinity(nix::unistd::Pid::this())?;
     let allowed = (0..CpuSet::count()).filter(|processor| allowed.is_set(*processor) == Ok(true));
     let allowed: Vec<usize> = allowed.collect();
-    // Counts from the processor of the first run, so that several fencepost processes use different ones.
+    // Start numbering at the first run's processor, so that concurrent fencepost processes use different
+    // ones.
     static FIRST: OnceLock<usize> = OnceLock::new();
     let here = || sched_getcpu().ok().and_then(|here| allowed.iter().position(|it| *it == here));
     let first = *FIRST.get_or_init(|| here().unwrap_or(0));
@@ -229,7 +231,7 @@ fn in_virtual_time(_: usize) -> io::Result<Box<dyn Host>> {
 }
 
 impl FaultFreeRun {
-    /// The longest time for which a copy believed that it had a lock.
+    /// The longest time for which a copy of the program believed that it had a lock.
     pub fn longest_hold(&self) -> Option<Span> {
         let events = &self.judged.history.events;
         let ends = events.iter().filter_map(|event| match &event.kind {
@@ -252,7 +254,7 @@ impl From<FaultFreeRun> for FaultRun {
 }
 
 impl FaultRun {
-    /// Whether the run reached the places of all its faults. In real time, runs may differ.
+    /// Whether all planned faults were injected. In real time, a run may never reach an injection point.
     pub fn was_struck(&self) -> bool {
         let injected =
             self.outcome.log.iter().filter(|entry| matches!(entry.what, Observation::FaultInjected { .. }));

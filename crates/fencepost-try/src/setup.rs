@@ -14,7 +14,7 @@ pub const USUAL_LIMIT: Span = Span::from_secs(300);
 pub struct Setup {
     /// The copies of the program, or different programs.
     pub copies: Vec<ProgramCommand>,
-    /// Each copy starts this much later than the one before it.
+    /// Each copy of the program starts this much later than the one before it.
     pub stagger: Span,
     /// The servers to start, each with the port on which programs expect it. The first is a Redis.
     pub servers: Vec<(ServerKind, u16)>,
@@ -38,7 +38,7 @@ pub struct Setup {
 }
 
 impl Setup {
-    /// These programs, with one `redis-server` behind its usual port.
+    /// A setup with these programs and one `redis-server` on the default port.
     pub fn new(copies: Vec<ProgramCommand>) -> Setup {
         Setup {
             copies,
@@ -56,19 +56,19 @@ impl Setup {
         }
     }
 
-    /// All ports to which programs may connect. That of the first Redis comes first.
+    /// All ports to which programs may connect, starting with the first Redis server's.
     pub fn ports(&self) -> Vec<u16> {
         let servers = self.servers.iter().map(|(_, port)| *port);
         let replicas = self.replication.iter().flat_map(Replication::ports);
         servers.chain(replicas).chain(self.databases.iter().map(|database| database.port)).collect()
     }
 
-    /// The user's own database behind a port; `None` if one of our servers answers there.
+    /// The user's own database on this port; `None` if one of fencepost's servers answers there.
     pub(crate) fn database_at(&self, port: u16) -> Option<&DatabaseRoute> {
         self.databases.iter().find(|database| database.port == port)
     }
 
-    /// The index of the server behind a port; `None` for the user's own database.
+    /// The index of the server on this port; `None` for the user's own database.
     pub(crate) fn server_at(&self, port: u16) -> Option<usize> {
         // The ports of a replica and of a sentinel belong to the first server.
         let server = self.servers.iter().position(|(_, of)| *of == port).unwrap_or(0);

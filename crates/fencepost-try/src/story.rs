@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoryEvent {
     pub at: Instant,
-    /// The subject: `redis`, or a copy such as `w1`.
+    /// The subject: `redis`, or a copy of the program such as `w1`.
     pub who: String,
     /// The rest of the sentence, such as `reads stock: 5`.
     pub text: String,
@@ -52,7 +52,8 @@ struct Story<'a> {
     late: BTreeSet<(Instant, &'a String)>,
     /// The jobs that were done so far.
     done: BTreeSet<&'a String>,
-    /// The line of each copy that best explains why it failed, unless the story contains it already.
+    /// The line of each copy of the program that best explains why it failed, unless the story contains it
+    /// already.
     last_printed: BTreeMap<usize, &'a String>,
     holders: BTreeMap<&'a StoreKey, usize>,
     now: Instant,
@@ -60,7 +61,7 @@ struct Story<'a> {
 }
 
 impl<'a> Story<'a> {
-    /// Adds a line. Of equal lines in a row, such as renewals, only the last one stays.
+    /// Adds a line. Of consecutive identical lines, such as renewals, only the last is kept.
     fn tell(&mut self, who: String, text: String, wrong: Option<&'static str>) {
         self.lines.pop_if(|last| last.who == who && last.text == text && last.wrong.is_none());
         self.lines.push(StoryEvent { at: self.now, who, text, wrong });
@@ -85,7 +86,7 @@ impl<'a> Story<'a> {
             Observation::Vanished { key, .. } => {
                 self.tell("redis".to_owned(), format!("has lost {}", key.text()), None)
             }
-            // A copy that waits for a lock in a database may send hundreds of these.
+            // Skip queries that change nothing: a program that polls for a database lock may send hundreds.
             Observation::Queried { changed: 0, .. } if self.locks.is_by_lines() => {}
             Observation::Queried { copy, statement, changed, .. } => {
                 let changed = if *changed > 0 { format!(" ({changed} changed)") } else { String::new() };
@@ -152,8 +153,8 @@ impl<'a> Story<'a> {
     }
 }
 
-/// The keys with data of the program. Libraries ask for keys that never exist, and keep keys of their
-/// own, which they change when they release a lock.
+/// The keys that hold the program's data. Excludes keys that never exist, and a library's internal keys,
+/// which change when it releases a lock.
 fn data_keys<'a>(outcome: &'a RunOutcome, locks: &Locks) -> BTreeSet<&'a StoreKey> {
     let words = commands(&outcome.log);
     let (mut existing, mut of_library) = (BTreeSet::new(), BTreeSet::new());
@@ -170,12 +171,12 @@ fn data_keys<'a>(outcome: &'a RunOutcome, locks: &Locks) -> BTreeSet<&'a StoreKe
     existing.difference(&of_library).copied().collect()
 }
 
-/// The name of a copy, such as `w1` for copy 0.
+/// The name of a program copy, such as `w1` for copy 0.
 pub fn name(copy: usize) -> String {
     format!("w{}", copy + 1)
 }
 
-/// The commands that overwrote another copy's update.
+/// The commands that overwrote another program copy's update.
 fn harmful(judged: &JudgedRun) -> BTreeSet<CommandId> {
     if !judged.findings.iter().any(|finding| matches!(finding, ProgramFinding::LostUpdate { .. })) {
         return BTreeSet::new();
@@ -188,7 +189,7 @@ fn harmful(judged: &JudgedRun) -> BTreeSet<CommandId> {
     late.collect()
 }
 
-/// Lines about work that came after the work of a later owner of the lock, with their times.
+/// Printed lines that report work finished after that of a newer owner, with their times.
 fn late_lines(judged: &JudgedRun) -> BTreeSet<(Instant, &String)> {
     let late = judged.judgement.of(property_name::EXCLUSIVE_EFFECT).map_or(&[][..], Verdict::violations);
     let line =
@@ -209,7 +210,7 @@ fn data_line(change: &KeyChange) -> String {
     }
 }
 
-/// Describes what happens to the copy or the server that a fault affects.
+/// Describes what happens to the program copy or the server that a fault affects.
 pub fn fault_line(fault: InjectedFault, store: ServerKind) -> String {
     match fault {
         InjectedFault::Pause(length) => format!("is paused for {}", time(length)),

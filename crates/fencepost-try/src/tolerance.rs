@@ -1,4 +1,4 @@
-//! Finds the longest pause or outage that a program tolerates at the worst of its places.
+//! Finds the longest pause or outage that a program tolerates at its most vulnerable point.
 
 use crate::fault::{FaultMoment, PlacedFault};
 use crate::places::FaultType;
@@ -14,7 +14,7 @@ pub struct FaultTolerance {
     pub safe: Span,
     /// The shortest fault that did harm.
     pub harmful: Span,
-    /// The place of that fault.
+    /// The injection point of the shortest harmful fault.
     pub place: FaultMoment,
     /// Whether `safe` was also tried at all other places where a longer fault did harm.
     pub is_everywhere: bool,
@@ -22,7 +22,7 @@ pub struct FaultTolerance {
 
 /// The search for a [`FaultTolerance`] ends once its two values are this close.
 const PRECISION: Span = Span::from_millis(20);
-/// The same for outages. Clients try again at moments that they draw, so more would say nothing.
+/// The precision of the search for outages. It is coarser, because clients retry after random delays.
 const OUTAGE_PRECISION: Span = Span::from_millis(100);
 
 /// A fault with a duration that did harm by itself.
@@ -68,7 +68,7 @@ impl FaultSearch {
             tried += 1;
             match self.attempt(calm, &[planned], job) {
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => Ok(None),
-                // A run that missed the place says nothing.
+                // A run that never reached the injection point is inconclusive.
                 run => run.map(|run| run.was_struck().then(|| run.judged.is_harmed())),
             }
         })
@@ -78,7 +78,8 @@ impl FaultSearch {
 /// Says whether a fault does harm; `None` ends the search.
 type Probe<'a> = dyn FnMut(PlacedFault) -> io::Result<Option<bool>> + 'a;
 
-/// Bisects at the most promising place, and again wherever the length that was safe there does harm.
+/// Bisects the fault's duration at the most promising injection point. Repeats this at any other point where
+/// the resulting safe duration does harm.
 fn shortest_harmful(harmful: &[HarmfulFault], probe: &mut Probe<'_>) -> io::Result<Option<FaultTolerance>> {
     let kind = harmful.iter().map(|it| it.planned.fault.kind()).min();
     let mut places: Vec<_> =
@@ -108,7 +109,7 @@ fn bisect(
     let (kind, place) = (planned.fault.kind(), planned.place);
     let mut found = FaultTolerance { kind, safe: Span::ZERO, harmful: length, place, is_everywhere: false };
     let precision = if kind == FaultType::Pause { PRECISION } else { OUTAGE_PRECISION };
-    // Lengths are rounded to milliseconds, so that a printed length repeats its run.
+    // Round durations to milliseconds, so that the printed value reproduces the run.
     let rounded = |nanos: u64| Span::from_millis(Span(nanos).as_millis());
     // Harm may begin a little earlier than the guess, if the next owner was slow to notice the free lock.
     let around = |guess: Span| {
@@ -143,7 +144,7 @@ mod tests {
     #[test]
     fn the_worst_place_counts_even_if_it_is_not_the_first() {
         let length = Span::from_secs(31);
-        // Each place tolerates as many seconds as its number says.
+        // In this test, injection point number n tolerates n seconds.
         let harmful = [29, 10, 20].map(|number| {
             let planned =
                 PlacedFault { place: FaultMoment { copy: 0, number }, fault: InjectedFault::Pause(length) };

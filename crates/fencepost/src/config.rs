@@ -43,7 +43,7 @@ struct Profile {
     verbose: Option<bool>,
 }
 
-/// Completes the options of a run with those of its profile.
+/// Fills in the options missing from the command line with those of the profile.
 pub(crate) fn with_profile(args: &RunArgs) -> Result<RunArgs, Refused> {
     let text = match std::fs::read_to_string(CONFIG) {
         Ok(text) => text,
@@ -98,7 +98,7 @@ fn mistake(path: &str, text: &str, error: &toml::de::Error) -> Refused {
 }
 
 impl Profile {
-    /// Returns the typed options, completed with those of the profile.
+    /// Merges the profile into the command-line options, which take precedence.
     fn under(self, typed: &RunArgs) -> RunArgs {
         let mut args = typed.clone();
         args.seeds = args.seeds.or(self.seeds);

@@ -13,7 +13,7 @@ const GROUPS: &[(&str, &[&str])] = &[
     ("Shells and editors", &["completions", "schema"]),
 ];
 
-/// Returns the command line. It differs from the derived one only in its help.
+/// Returns the clap command, with a custom help text in place of the derived one.
 pub(crate) fn command() -> Command {
     let command = Cli::command();
     let mut groups = String::new();

@@ -138,7 +138,7 @@ fn run_supervised(catalogue: Catalogue, command: &Command) -> ExitCode {
             print_stderr("  help: no single run causes this; did somebody stop the process?\n");
             Exit::Internal.into()
         }
-        // Without a second process, everything is done in this one.
+        // If no child process can be started, run the command in this one.
         (Err(_), _) => dispatch(catalogue, command, &Supervision::default()).into(),
     }
 }

@@ -1,6 +1,6 @@
 //! The `fencepost` binary: the command line with the built-in locks.
 
-/// Searches and sweeps make very many runs, which this makes faster.
+/// An allocator that speeds up the many short runs of searches and sweeps.
 #[global_allocator]
 static ALLOCATOR: fencepost::sim::RunAllocator = fencepost::sim::RunAllocator;
 

@@ -4,7 +4,7 @@ use crate::typed_command::as_typed;
 use fencepost_explore::Exit;
 use std::io::{ErrorKind, Write};
 
-/// Standard output. Once its reader has gone, nothing more is printed.
+/// Standard output. Once the pipe is closed, nothing more is printed.
 pub(crate) struct Output {
     stream: anstream::AutoStream<std::io::Stdout>,
     closed: bool,
@@ -15,13 +15,13 @@ impl Output {
         Output { stream: anstream::AutoStream::auto(std::io::stdout()), closed: false }
     }
 
-    /// Prints text for people, with commands as this user can type them.
+    /// Prints text for people. Suggested commands are adapted to how the user started fencepost.
     pub fn print(&mut self, text: &str) {
         self.print_data(&as_typed(text));
     }
 
-    /// Prints text for other programs, unchanged. If the output cannot be written, for example
-    /// because the disk is full, the process ends. A reader that has gone (`| head`) is no error.
+    /// Prints text for other programs, unchanged. Exits if writing fails, for example on a full disk. A
+    /// closed pipe (`| head`) is not an error.
     pub fn print_data(&mut self, text: &str) {
         if self.closed || text.is_empty() {
             return;

@@ -5,8 +5,8 @@ use std::fs::File;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-/// A temporary file next to its final path, so that nobody ever sees half of it. If it is dropped
-/// without being kept, it is deleted.
+/// A temporary file next to its final path, so that readers never see partial content. It is deleted if
+/// dropped without `save`.
 pub(crate) struct OutputFile<'a> {
     path: &'a Path,
     beside: PathBuf,
@@ -43,7 +43,7 @@ impl<'a> OutputFile<'a> {
 
 impl Drop for OutputFile<'_> {
     fn drop(&mut self) {
-        // After `keep`, there is no such file any more.
+        // Ignore errors: after `save`, the temporary file no longer exists.
         let _ = std::fs::remove_file(&self.beside);
     }
 }

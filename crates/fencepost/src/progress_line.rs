@@ -2,7 +2,7 @@
 
 use indicatif::{ProgressBar, ProgressDrawTarget};
 
-/// A line that is overwritten again and again. It is hidden if standard error is not a terminal.
+/// A status line that is updated in place. It is hidden if standard error is not a terminal.
 pub(crate) struct ProgressLine {
     bar: ProgressBar,
 }

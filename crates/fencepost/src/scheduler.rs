@@ -1,5 +1,5 @@
-//! Takes the part of the work from the scheduler that has started this process: a Slurm array, an
-//! indexed job on Kubernetes, or a parallel job of a CI server.
+//! Determines which part of the work to run from the scheduler that started this process: a Slurm array, an
+//! indexed Kubernetes job, or a parallel CI job.
 
 use crate::output::print_stderr;
 use fencepost_explore::{Partition, Refused};
@@ -7,12 +7,12 @@ use std::str::FromStr;
 
 /// The value of `--partition`.
 ///
-/// Variables alone never select a part. Many jobs have them for other reasons, and a part must not
-/// pass for the whole.
+/// Environment variables select a part only with `auto`. Many jobs set them for other reasons, and a partial
+/// run must not be mistaken for a complete one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PartitionArg {
     Part(Partition),
-    /// The part that the scheduler assigns. The number of parts is here if it was given.
+    /// The part that the scheduler assigns. Holds the N of `auto/N`, if given.
     Auto(Option<u64>),
 }
 
@@ -22,7 +22,7 @@ struct Scheduler {
     index: &'static str,
     /// The index of the first process.
     first: u64,
-    /// `None` if no variable has the number of all parts.
+    /// The variable with the total number of parts, if there is one.
     total: Option<&'static str>,
 }
 
@@ -39,7 +39,8 @@ const SCHEDULERS: [Scheduler; 6] = [
         first: 0,
         total: Some("BUILDKITE_PARALLEL_JOB_COUNT"),
     },
-    // For all others, such as `strategy.job-index` and `strategy.job-total` of GitHub Actions.
+    // Generic variables for other schedulers. On GitHub Actions, set them from `strategy.job-index` and
+    // `strategy.job-total`.
     Scheduler {
         name: "the CI server",
         index: "FENCEPOST_JOB_INDEX",
@@ -54,7 +55,7 @@ impl FromStr for PartitionArg {
     fn from_str(text: &str) -> Result<PartitionArg, String> {
         match text.split_once('/') {
             None if text == "auto" => Ok(PartitionArg::Auto(None)),
-            // `1/N` is a valid part exactly if N is a valid number of parts.
+            // Validate the number of parts by parsing `1/N`.
             Some(("auto", of)) => {
                 format!("1/{of}").parse().map(|part: Partition| PartitionArg::Auto(Some(part.of)))
             }
@@ -120,7 +121,7 @@ impl Scheduler {
         };
         let counted = total.map(number).transpose()?;
         let at = match (variable(index), counted) {
-            // GitLab numbers no job that has no others beside it.
+            // GitLab sets no index for a job that is not parallel.
             (None, Some(1)) => *first,
             _ => number(index)?,
         };

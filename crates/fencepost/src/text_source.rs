@@ -1,5 +1,5 @@
-//! Reads text files as people have them: gzipped, with a byte-order mark, or in UTF-16, which
-//! PowerShell writes when a command's output is redirected.
+//! Reads text files that may be gzipped, have a byte-order mark, or be in UTF-16, which PowerShell writes for
+//! redirected output.
 
 use flate2::bufread::MultiGzDecoder;
 use std::io::{self, BufRead, BufReader, Cursor, Error, ErrorKind, Read};

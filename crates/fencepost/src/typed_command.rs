@@ -1,8 +1,8 @@
-//! Commands in hints, as this user can type them.
+//! Adapts the commands in hints to how the user started fencepost.
 //!
-//! All texts of the project write commands as `fencepost run classics`. Whoever started the program
-//! with `cargo run --release -- …` has no `fencepost` to type. So everything that is printed for
-//! people passes through [`as_typed`]. Files and output for other programs do not.
+//! Messages write commands as `fencepost run classics`, but a user of `cargo run --release -- …` has no
+//! `fencepost` to type. So all output for people passes through [`as_typed`]. Files and output for other
+//! programs do not.
 
 use crate::args::Cli;
 use clap::CommandFactory;
@@ -13,7 +13,7 @@ use std::sync::OnceLock;
 
 /// Variable that says how to start this program. Wrappers can set it: `docker run fencepost`.
 pub(crate) const COMMAND: &str = "FENCEPOST_COMMAND";
-/// The name that texts use.
+/// The program name as messages spell it, before it is rewritten.
 const NAME: &str = "fencepost";
 
 /// Rewrites commands such as `fencepost run classics` so that they can be pasted.

@@ -30,7 +30,7 @@ const PACKAGE: &str = "fencepost-catalogue";
 const CELLS: &str = "cells";
 const BASELINE: &str = "heap";
 
-/// The most instructions per message that an engine may use, as a multiple of the baseline.
+/// The limit on each engine's instructions per message, as a multiple of those of the `heap` engine.
 const LIMITS: [(&str, f64); 2] = [("bare", 6.0), ("judged", 7.5)];
 
 pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
@@ -124,7 +124,7 @@ impl Cell {
         self.instructions as f64 / self.messages as f64
     }
 
-    /// The instructions per message as a multiple of the baseline with the same number of clients.
+    /// The instructions per message, relative to the `heap` engine with the same number of clients.
     fn ratio(&self, cells: &[Cell]) -> Option<f64> {
         let (_, clients) = self.name.split_once('/')?;
         let yardstick = cells.iter().find(|cell| cell.name == format!("{BASELINE}/{clients}"))?;
@@ -145,7 +145,7 @@ fn count_all(root: &Path) -> io::Result<Vec<Cell>> {
     names.lines().map(|name| count(&program, &profiles, name)).collect()
 }
 
-/// The profile is kept, so that it shows where the instructions were spent.
+/// Runs one benchmark under callgrind and counts its instructions. The profile is kept for inspection.
 fn count(program: &PathBuf, profiles: &Path, name: &str) -> io::Result<Cell> {
     let profile = profiles.join(name.replace('/', "-")).with_extension("out");
     println!("callgrind {name}");
@@ -197,7 +197,7 @@ fn table(cells: &[Cell]) -> String {
     head + &cells.iter().map(row).collect::<String>()
 }
 
-/// Fails if a cell exceeds its limit, or if a cell with a limit has no baseline.
+/// Fails if a benchmark exceeds its limit, or has a limit but no `heap` benchmark to compare with.
 fn judge(cells: &[Cell]) -> TaskOutcome {
     let over = |cell: &&Cell| cell.bar().is_some_and(|bar| cell.ratio(cells).is_none_or(|ratio| ratio > bar));
     let names: Vec<&str> = cells.iter().filter(over).map(|cell| cell.name.as_str()).collect();

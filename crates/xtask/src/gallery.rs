@@ -9,7 +9,7 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
-/// The number of seeds for each row.
+/// The number of seeds for each row of the report's tables.
 const SEEDS: &str = "8";
 
 /// The saved output of `fencepost teeth --format json`, which takes minutes to create.

@@ -17,7 +17,8 @@ struct Row {
     tests: TestResults,
 }
 
-/// Runs the gate. After a failed step the others still run, unless the workspace does not compile.
+/// Runs all steps of `cargo xtask test`. After a failed step the others still run, unless the workspace does
+/// not compile.
 pub fn run(root: &Path, quick: bool) -> TaskOutcome {
     let mut rows: Vec<Row> = Vec::new();
     let mut compiled = true;

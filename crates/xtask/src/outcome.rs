@@ -27,7 +27,7 @@ impl TaskOutcome {
         }
     }
 
-    /// The explanation that is printed after the word.
+    /// The explanation that is printed after the outcome's name.
     pub fn note(&self) -> String {
         match self {
             TaskOutcome::Passed => String::new(),

@@ -51,7 +51,7 @@ pub fn target(root: &Path) -> PathBuf {
     root.join(std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| OsString::from("target")))
 }
 
-/// Runs a command, shows both of its outputs as one, in order, and passes every line to `read`.
+/// Runs a command, prints its stdout and stderr interleaved, and passes every line to `read`.
 ///
 /// Fails if the program cannot be started or its output cannot be read.
 pub fn stream(command: Command, read: impl FnMut(&str)) -> io::Result<ExitStatus> {
@@ -66,7 +66,7 @@ fn stream_to(
     let (output, input) = io::pipe()?;
     command.stdin(Stdio::null()).stdout(input.try_clone()?).stderr(input);
     let mut child = command.spawn()?;
-    // The command holds our ends of the pipe. The pipe only ends when they are closed.
+    // Close the command's copies of the pipe's write end, or reading would never reach end of file.
     drop(command);
     let mut output = BufReader::new(output);
     let mut line = Vec::new();

@@ -1,4 +1,4 @@
-//! The steps of the gate, in the order in which they run.
+//! The steps of `cargo xtask test`, in the order in which they run.
 
 use crate::process::BuildRuntime;
 
@@ -26,7 +26,6 @@ pub enum Prerequisite {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Inclusion {
-    /// Always.
     Always,
     /// Only without `--quick`.
     NotQuick,

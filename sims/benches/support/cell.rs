@@ -55,7 +55,7 @@ impl Cell {
         Cell { plan, catalogue }
     }
 
-    /// Runs it and returns the number of delivered messages.
+    /// Runs the benchmark and returns the number of delivered messages.
     pub fn run(&self, judge: bool) -> u64 {
         let system: &dyn SimSystem = self.catalogue.system("redis").expect("it ships");
         let options = RunOptions { judge, ..RunOptions::default() };

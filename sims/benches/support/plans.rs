@@ -1,5 +1,5 @@
-//! Plans of the systematic search, as `explore two-owners --strategy systematic` makes them: two
-//! owners on one Redis, with pairs of deviations from a calm run.
+//! Benchmarks the search of `explore two-owners --strategy systematic`: two owners on one Redis, with two
+//! faults injected into each run.
 
 use fencepost_catalogue::catalogue;
 use fencepost_explore::search::{SearchTarget, Strategy, SystematicOptions, SystematicStrategy};
@@ -22,12 +22,12 @@ impl Plans {
         Plans { catalogue, scenario }
     }
 
-    /// Takes every `every`-th first deviation and runs all pairs that begin with it. Returns the
-    /// number of plans.
+    /// Runs a sample of the two-fault plans: one in `every` first faults, combined with all second faults.
+    /// Returns the number of plans.
     pub fn run(&self, every: usize) -> u64 {
         let field = SearchTarget::new(&self.catalogue, &self.scenario, "redis", Runtime::best())
             .expect("it is there");
-        // Merging is off, because it needs a recorded run of every first deviation beforehand.
+        // Do not merge equivalent plans: that would first need a recorded run for every single fault.
         let options = SystematicOptions { merge: false, ..SystematicOptions::default() };
         let search = SystematicStrategy::new(&field, options).expect("the calm run");
         let (_, firsts) = search.size();

@@ -21,7 +21,7 @@ const TEXT: &str = r#"
     pause = { who = "holder", hold = { min = "50ms", max = "200ms" } }
 "#;
 
-/// Runs the scenario above with one seed after the other.
+/// Runs the tiny benchmark scenario with consecutive seeds.
 pub struct Tiny {
     catalogue: Catalogue,
     scenario: Scenario,

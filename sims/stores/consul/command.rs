@@ -8,9 +8,9 @@ pub type SessionId = u64;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionOptions {
-    /// How long the session lasts at least after its last renewal. The servers wait twice as long.
+    /// The session's minimum lifetime after its last renewal. Consul expires it only after twice this time.
     pub ttl: Span,
-    /// Time without a sign of life of the node after which its health check fails, and ends the session.
+    /// Time without a heartbeat after which the node's health check fails and the session ends.
     pub check: Span,
     /// How long nobody gets the locks of a session that has ended without releasing them.
     pub lock_delay: Span,
@@ -18,7 +18,7 @@ pub struct SessionOptions {
     pub deletes: bool,
 }
 
-/// A key, as far as locks need it.
+/// The fields of a Consul key that locks use.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ConsulKey {
     /// The session that has locked the key.
@@ -37,7 +37,7 @@ pub enum ConsulCommand {
     Destroy {
         session: SessionId,
     },
-    /// End what this deadline was about. Only leaders propose this.
+    /// End the session or lock-delay whose deadline has passed. Only leaders propose this.
     End(ConsulDeadline),
     /// Lock the key for a session (`?acquire=`).
     Acquire {
@@ -57,14 +57,14 @@ pub enum ConsulCommand {
     },
 }
 
-/// Something that ends after a time.
+/// A timer that ends a session or a lock-delay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum ConsulDeadline {
     /// The session was not renewed.
     Ttl(SessionId),
     /// The health check of the session's node fails.
     Check(SessionId),
-    /// The lock-delay that began with this change is over.
+    /// The lock-delay that began at this log index is over.
     Delay(u64),
 }
 
@@ -76,9 +76,9 @@ pub enum ConsulAnswer {
     },
     /// A session or a lock-delay has ended.
     Ended,
-    /// The session does not exist, or no longer. Nothing was changed.
+    /// The session does not exist or has ended. Nothing was changed.
     NoSession,
-    /// The session has the key now, or had it before.
+    /// The session now holds the key, or already held it.
     Acquired(ConsulKey),
     /// Another session has the key.
     Held,
@@ -100,7 +100,7 @@ pub enum ConsulQuery {
     Renew {
         session: SessionId,
     },
-    /// A sign of life of the session's node.
+    /// A heartbeat from the session's node.
     Alive {
         session: SessionId,
     },
@@ -121,7 +121,7 @@ pub enum ConsulView {
     Key(ConsulKey),
     Folder(ConsulFolder),
     Alive,
-    /// The session does not exist, or no longer.
+    /// The session does not exist or has ended.
     NoSession,
 }
 

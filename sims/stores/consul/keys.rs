@@ -15,13 +15,14 @@ use std::sync::Arc;
 pub struct Keys {
     keys: BTreeMap<Arc<str>, ConsulKey>,
     sessions: BTreeMap<SessionId, SessionOptions>,
-    /// By the change that began it: the key, and how long nobody gets it.
+    /// The active lock-delays, by the log index at which they began: the key and the duration.
     delays: BTreeMap<u64, (Arc<str>, Span)>,
     /// The values of those keys that have one.
     lists: Vec<(Arc<str>, Vec<SessionId>)>,
 }
 
-/// The lock on a key is reported as a row of its own, because the key stays when the lock ends.
+/// The name under which a session's lock on a key is reported in store events. It differs from the key, which
+/// outlives the lock.
 fn row_of(key: &str, session: SessionId) -> Arc<str> {
     Arc::from(format!("{key}/{session:x}"))
 }
@@ -84,7 +85,7 @@ impl Keys {
         ConsulAnswer::Ended
     }
 
-    /// Ends a lock-delay. Those who wait for the key learn of it, because the key counts as changed.
+    /// Ends a lock-delay, and marks the key as changed to wake blocking queries.
     fn end_delay(&mut self, index: u64, began: u64) -> ConsulAnswer {
         if let Some((key, _)) = self.delays.remove(&began)
             && let Some(entry) = self.keys.get_mut(&key)
@@ -194,7 +195,7 @@ impl StateMachine for Keys {
 
     fn deadlines(&self) -> Vec<(ConsulDeadline, Span)> {
         let of_session = |(id, options): (&SessionId, &SessionOptions)| {
-            // The contract is that a session lasts for `ttl` at least.
+            // Consul guarantees only `ttl`, but expires the session after twice that.
             [
                 (ConsulDeadline::Ttl(*id), options.ttl.saturating_mul(2)),
                 (ConsulDeadline::Check(*id), options.check),
@@ -280,7 +281,8 @@ mod tests {
         assert_eq!(lock_index(apply(&mut keys, 12, acquire(1))), 3);
     }
 
-    /// As seen with Consul 1.7.3, where the session had the behaviour `delete`.
+    /// With the session behaviour `delete`, the next holder's `LockIndex` restarts at 1, as observed with
+    /// Consul 1.7.3.
     #[test]
     fn the_lock_index_starts_again_with_a_new_key() {
         let mut keys = Keys::default();

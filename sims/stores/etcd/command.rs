@@ -90,7 +90,7 @@ pub enum EtcdAnswer {
     Granted { lease: LeaseId },
     /// The lease and its keys are gone.
     Revoked,
-    /// The lease does not exist, or no longer. Nothing was changed.
+    /// The lease does not exist or has ended. Nothing was changed.
     NoLease,
     Transacted {
         /// Whether the condition held.
@@ -106,13 +106,13 @@ pub enum EtcdAnswer {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EtcdQuery {
     Get(KeySelection),
-    /// Count the lease anew.
+    /// Restart the lease's TTL.
     KeepAlive {
         lease: LeaseId,
     },
 }
 
-/// Request for an answer as soon as a key is deleted.
+/// A watch that is answered when a key is deleted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyDeletion {
     pub key: Arc<str>,
@@ -125,9 +125,9 @@ pub struct KeyDeletion {
 pub enum EtcdView {
     /// The selected key; `None` if there is none.
     Found(Option<EtcdKey>),
-    /// The lease lives, for a full `ttl` from now.
+    /// The lease was renewed for a full `ttl`.
     Alive,
-    /// The lease does not exist, or no longer.
+    /// The lease does not exist or has ended.
     NoLease,
     /// The watched key is gone.
     Deleted,

@@ -228,7 +228,7 @@ mod tests {
         assert_eq!(apply(&mut store, 7, EtcdCommand::Expire { lease: 1 }), EtcdAnswer::NoLease);
     }
 
-    /// Another key of the same name has another create revision.
+    /// A watch reports a key's deletion even if a key of the same name has been created since.
     #[test]
     fn a_watch_is_about_one_life_of_a_key() {
         let mut store = store();

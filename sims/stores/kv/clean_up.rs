@@ -5,9 +5,8 @@ use crate::stores::Purpose;
 use fencepost_lock::{Env, Reply};
 use fencepost_model::{Mono, Span};
 
-/// A value that a server may keep under a key although nobody will use it. Unless it is
-/// [settled](CleanUp::settled), dropping this starts a task that removes the value. So it also
-/// works if the outcome is unknown or if the caller drops the call at any await.
+/// Removes a possibly orphaned value from a server in the background when dropped, unless
+/// [settled](CleanUp::settled) was called. This covers unknown outcomes and cancelled calls.
 pub struct CleanUp<E: Env, P: KeyValue> {
     /// The removal that is still to be done; `None` if there is nothing to remove.
     undo: Option<Undo<E, P>>,
@@ -35,8 +34,7 @@ pub struct Pace {
 }
 
 impl<E: Env, P: KeyValue> CleanUp<E, P> {
-    /// Watches over the value that a command sent at `sent_at` may set at `server`. `removal`
-    /// removes it.
+    /// Creates the clean-up for a command sent to `server` at `sent_at`. `removal` undoes that command.
     pub fn of(env: &E, server: &P, removal: Command, sent_at: Mono, pace: Pace) -> Self {
         let (env, server) = (env.clone(), server.clone());
         CleanUp { undo: Some(Undo { env, server, removal, sent_at: Some(sent_at), pace }) }
@@ -57,12 +55,12 @@ impl<E: Env, P: KeyValue> CleanUp<E, P> {
         }
     }
 
-    /// Drops the removal, because the command had no effect and never will.
+    /// Cancels the clean-up, because the command had no effect and never will.
     pub fn forget(&mut self) {
         self.undo = None;
     }
 
-    /// Drops the removal, because the outcome is known.
+    /// Cancels the clean-up, because the outcome is known.
     pub fn settled(mut self) {
         self.forget();
     }

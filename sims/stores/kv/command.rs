@@ -1,4 +1,4 @@
-//! The commands of the port, and their answers.
+//! The commands that locks send to a key-value server, and their replies.
 
 use fencepost_model::{Span, StoreValue};
 use std::sync::Arc;
@@ -20,9 +20,9 @@ pub enum Command {
     Get { key: Arc<str> },
     /// `DEL key`: [`Answer::Integer`] with the number of keys that were removed.
     Delete { key: Arc<str> },
-    /// One of the scripts that ship. `EVAL` with your own text is [`Command::script`].
+    /// A built-in script. To run your own Lua code, use [`Command::script`].
     Eval(Script),
-    /// A command in the words in which a client library sends it: see [`Command::redis`].
+    /// Any Redis command, as its name and arguments: see [`Command::redis`].
     Redis(Arc<[Vec<u8>]>),
 }
 
@@ -33,13 +33,12 @@ pub enum Script {
     /// Sets an absent key and increments a counter: [`Answer::Integer`] with the counter, or
     /// [`Answer::Nil`] if the key exists.
     SetIfAbsentAndCount { key: Arc<str>, value: StoreValue, lives: Option<Span>, counter: Arc<str> },
-    /// Does the same as `SET NX`, or as [`Script::SetIfAbsentAndCount`] if there is a counter, for
-    /// a command that is sent again. If the key already has this value, an earlier copy has set it,
-    /// and that counts as success.
+    /// A retry-safe `SET NX`, or [`Script::SetIfAbsentAndCount`] if there is a counter. Also succeeds if an
+    /// earlier try has already set the key to this value.
     SetIfAbsentOrEqual {
         key: Arc<str>,
         value: StoreValue,
-        /// Not renewed if an earlier copy has set the key.
+        /// The time to live. It is not renewed if the key already has this value.
         lives: Option<Span>,
         counter: Option<Arc<str>>,
     },
@@ -48,7 +47,7 @@ pub enum Script {
     SetOrReturnTtl {
         key: Arc<str>,
         value: StoreValue,
-        /// Not renewed if an earlier copy has set the key.
+        /// The time to live. It is not renewed if the key already has this value.
         lives: Option<Span>,
         counter: Option<Arc<str>>,
     },
@@ -71,7 +70,7 @@ pub enum Script {
     DecrementHolds {
         key: Arc<str>,
         value: StoreValue,
-        /// Number of holds to give back. A number above the current count gives back all of them.
+        /// How much to decrease the hold count. It stops at zero.
         holds: u32,
         /// The new time to live if holds remain; `None` leaves the expiry as it is.
         lives: Option<Span>,
@@ -104,7 +103,7 @@ pub struct KeyLimit {
 }
 
 impl Command {
-    /// Any command of Redis, in the words in which a client library sends it.
+    /// Builds any Redis command from its name and arguments.
     ///
     /// ```
     /// use fencepost_catalogue::stores::kv::Command;

@@ -20,11 +20,11 @@ const GO_ON_AT: usize = 5;
 #[derive(Clone, Debug, Default)]
 pub struct Keyspace {
     rows: Rows,
-    /// Number of rows that have an expiry.
+    /// Number of keys that have an expiry.
     expiring: usize,
     /// The last key that the expiry cycle has looked at; `None` if it begins again with the first.
     cursor: Option<Arc<str>>,
-    /// All counters continue above this number.
+    /// The lower limit for counters, raised at a failover to keep fencing tokens increasing.
     counter_floor: i64,
     changes: Vec<(Arc<str>, RowChange)>,
 }
@@ -33,10 +33,9 @@ pub struct Keyspace {
 #[derive(Clone, Debug, PartialEq)]
 pub struct KeyState {
     pub value: StoreValue,
-    /// The value as Redis stores it, if `value` only identifies it: a longer text, or a collection.
+    /// The full Redis value, for a text or a collection that does not fit into `value`.
     pub(super) content: Option<Arc<Value>>,
-    /// The hold count: how often the owner of the value has taken it. Redis stores it in a hash
-    /// with one field.
+    /// The hold count of a re-entrant lock. Redis stores it in a hash with one field.
     pub holds: u32,
     /// The last millisecond in which the key exists, on the wall clock; `None` if it does not
     /// expire.
@@ -48,8 +47,8 @@ impl KeyState {
         is_expired(self.expires_at, now)
     }
 
-    /// The change to report when a server finds this row at `now`. `changed` means that the row was
-    /// known, but with a different content.
+    /// The event to report when a server loads or replicates this key at `now`. `changed` means that the key
+    /// already existed.
     pub(super) fn found(&self, now: i64, changed: bool) -> RowChange {
         let value = self.value;
         let lives = self.expires_at.map(|at| Span::from_millis(at.saturating_sub(now).max(0) as u64));
@@ -177,7 +176,7 @@ impl Keyspace {
         has_room
     }
 
-    /// Runs one turn of the cycle that removes expired keys which nobody touches.
+    /// Runs Redis' active expiry cycle once, which removes expired keys that nobody accesses.
     pub fn expire_some(&mut self, now: i64) {
         loop {
             let from = self.cursor.take().map_or(Bound::Unbounded, Bound::Excluded);
@@ -209,7 +208,7 @@ impl Keyspace {
         }
     }
 
-    /// Whether any key has an expiry, so that the cycle has something to do.
+    /// Whether any key has an expiry.
     pub fn has_expiring_keys(&self) -> bool {
         self.expiring > 0
     }
@@ -221,18 +220,18 @@ impl Keyspace {
         self.rows.values().filter(|_| few).filter_map(|row| row.expires_at).min()
     }
 
-    /// The row of a key, expired or not.
+    /// The state of a key, even if it has expired.
     pub fn row(&self, key: &str) -> Option<&KeyState> {
         self.rows.get(key)
     }
 
-    /// All rows, expired or not.
+    /// All keys with their states, including expired ones.
     pub(super) fn rows(&self) -> &Rows {
         &self.rows
     }
 
-    /// Replaces the rows in memory, which are lost, by those that the next start will find. Reports
-    /// every row that is lost; `why` gives the reason.
+    /// Replaces the keys in memory with those that survive a crash. Reports every lost key; `why` gives the
+    /// reason.
     pub(super) fn replace_after_crash(&mut self, rows: Rows, why: impl Fn(&Arc<str>) -> EndReason) {
         for (key, row) in &self.rows {
             if rows.get(key).is_none_or(|kept| kept.value != row.value) {
@@ -244,7 +243,7 @@ impl Keyspace {
         self.rows = rows;
     }
 
-    /// Takes over the row of another server; `None` removes the key.
+    /// Applies a key's state received from the primary; `None` removes the key.
     pub(super) fn copy(&mut self, key: &Arc<str>, row: Option<KeyState>, now: i64) {
         let Some(row) = row else { return self.remove(key, EndReason::Deleted) };
         self.expiring += usize::from(row.expires_at.is_some());
@@ -253,7 +252,7 @@ impl Keyspace {
         self.changes.push((key.clone(), row.found(now, before.is_some())));
     }
 
-    /// Takes over all rows of another server, and removes every other key.
+    /// Replaces all keys with those of the primary.
     pub(super) fn copy_all(&mut self, rows: &Rows, now: i64) {
         let surplus: Vec<_> = self.rows.keys().filter(|key| !rows.contains_key(*key)).cloned().collect();
         surplus.iter().for_each(|key| self.copy(key, None, now));
@@ -264,8 +263,7 @@ impl Keyspace {
         }
     }
 
-    /// Makes all counters continue above the numbers of earlier epochs. Each epoch has 2^32
-    /// numbers.
+    /// Makes all counters continue above the values of earlier failover epochs. Each epoch has 2^32 values.
     pub(super) fn count_from(&mut self, epoch: u64) {
         self.counter_floor = self.counter_floor.max((epoch as i64) << 32);
     }
@@ -305,8 +303,7 @@ impl Keyspace {
         Answer::Ok
     }
 
-    /// Increments the counter before it sets the key, so that whoever is told of the key can know
-    /// the count.
+    /// Increments the counter and then sets the key, so that the fencing token is reported before the grant.
     fn count_and_set(
         &mut self,
         counter: Option<&Arc<str>>,

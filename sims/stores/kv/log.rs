@@ -1,9 +1,8 @@
 //! The append-only file, in which a server keeps its keys on disk.
 //!
-//! A record gives the new state of a row, or says that it is gone. An expiry is stored as an
-//! absolute wall-clock time. The records of one command form one transaction, as Redis wraps the
-//! effects of a script in `MULTI` and `EXEC`. Transactions and records have their length before
-//! them, so a file that ends inside one is recognised. An incomplete transaction at the end is
+//! A record holds a key's new state or its deletion. An expiry is stored as an absolute wall-clock time. The
+//! records of one command form one transaction, just as Redis wraps a script's effects in `MULTI` and `EXEC`.
+//! Transactions and records are length-prefixed, so an incomplete transaction at the end is detected and
 //! dropped (`aof-load-truncated yes`).
 
 use super::keyspace::KeyState;
@@ -17,18 +16,18 @@ pub(super) type Rows = BTreeMap<Arc<str>, KeyState>;
 const GONE: u8 = 0;
 const INTEGER: u8 = 1;
 const OPAQUE: u8 = 2;
-/// Length in bytes of a transaction of one row with a short key.
+/// Typical size in bytes of a transaction that changes one short key.
 const USUAL: usize = 64;
-/// Added to the kind of a value with a hold count other than 1. The count follows the expiry.
+/// Flag in a record's type byte: a hold count other than 1 follows the expiry.
 const COUNTED: u8 = 16;
-/// Added to the kind of a value that is more than a number. Its strings follow.
+/// Flag in a record's type byte: the value is a text or a collection, whose strings follow.
 const FULL: u8 = 32;
 
-/// Appends the new state of these rows as one transaction; a row is `None` if it is gone. Appends
-/// nothing if there are no rows.
+/// Appends the new states of these keys as one transaction; `None` means deleted. Does nothing if there are
+/// no keys.
 pub(super) fn append<'a>(log: &mut Vec<u8>, rows: impl Iterator<Item = (&'a str, Option<&'a KeyState>)>) {
     let start = log.len();
-    // Reserve the space of a usual command at once, not record by record.
+    // Allocate once for a typical command, instead of once per record.
     log.reserve(USUAL);
     framed(log, |log| rows.for_each(|(key, row)| framed(log, |log| record(log, key, row))));
     if log.len() == start + 4 {
@@ -36,7 +35,7 @@ pub(super) fn append<'a>(log: &mut Vec<u8>, rows: impl Iterator<Item = (&'a str,
     }
 }
 
-/// Appends what `write` appends, with its length before it.
+/// Appends the output of `write` with a length prefix.
 fn framed(log: &mut Vec<u8>, write: impl FnOnce(&mut Vec<u8>)) {
     let start = log.len();
     log.extend_from_slice(&[0; 4]);
@@ -70,14 +69,14 @@ fn record(log: &mut Vec<u8>, key: &str, row: Option<&KeyState>) {
     log.extend_from_slice(key.as_bytes());
 }
 
-/// The shortest file from which these rows can be restored.
+/// Builds a compacted log that restores exactly these keys.
 pub(super) fn rewritten(rows: &Rows) -> Vec<u8> {
     let mut log = Vec::new();
     rows.iter().for_each(|(key, row)| append(&mut log, std::iter::once((&**key, Some(row)))));
     log
 }
 
-/// Loads a file. Also returns the length of its whole transactions, in bytes.
+/// Loads a log. Also returns the total length of its complete transactions, in bytes.
 pub(super) fn load(log: &[u8]) -> (Rows, usize) {
     let mut rows = Rows::new();
     for (key, row) in records(log) {
@@ -90,12 +89,12 @@ pub(super) fn load(log: &[u8]) -> (Rows, usize) {
     (rows, whole)
 }
 
-/// The records of all whole transactions: each key with its new row, or `None` if it is gone.
+/// The records of all complete transactions: each key with its new state, or `None` if it was deleted.
 pub(super) fn records(log: &[u8]) -> impl Iterator<Item = (&str, Option<KeyState>)> {
     frames(log).flat_map(|transaction| frames(transaction).map_while(read))
 }
 
-/// The parts that have their length before them and are whole, from the beginning.
+/// Iterates over length-prefixed frames, stopping at the first incomplete one.
 fn frames(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     let mut at = 0;
     std::iter::from_fn(move || {
@@ -106,7 +105,7 @@ fn frames(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     })
 }
 
-/// Reads one record, without its length.
+/// Parses one record whose length prefix has been removed.
 fn read(record: &[u8]) -> Option<(&str, Option<KeyState>)> {
     let (row, key) = match record.first()? {
         &GONE => (None, record.get(1..)?),
@@ -173,7 +172,8 @@ mod tests {
         assert_eq!(load(&log).1, log.len());
     }
 
-    /// If only the counter or only the key were in the file, a token could be handed out twice.
+    /// A truncated log has both the counter and the key that a script wrote, or neither. Otherwise a token
+    /// could be issued twice.
     #[test]
     fn a_script_is_in_the_log_as_a_whole_or_not_at_all() {
         let script = Script::SetIfAbsentAndCount {
@@ -224,8 +224,8 @@ mod tests {
     }
 
     proptest! {
-        /// Loading a file gives the rows that were in memory. A file that is cut anywhere gives the
-        /// rows of an earlier moment.
+        /// Replaying a log restores the keys in memory. A log truncated at any point restores an earlier
+        /// state.
         #[test]
         fn replay_equals_state(commands in proptest::collection::vec(command(), 0..40), cut: usize) {
             let (keys, log, ends) = play(&commands);

@@ -1,4 +1,4 @@
-//! The port through which a lock uses a key-value server.
+//! The interface through which a lock uses a key-value server.
 
 use super::{Answer, Command, SubscriptionRequest};
 use crate::stores::Purpose;
@@ -39,7 +39,7 @@ pub trait SubscriptionConnection: 'static {
     ) -> impl Future<Output = Reply<Answer>> + 'static;
 }
 
-/// The port in the simulated world: a stream to one server.
+/// A simulated connection to one key-value server.
 #[derive(Clone)]
 pub struct SimKeyValue {
     env: SimEnv,

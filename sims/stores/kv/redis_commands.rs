@@ -1,4 +1,4 @@
-//! Runs commands in Redis' own words, Lua scripts among them, on the keys of the simulated server.
+//! Runs arbitrary Redis commands, including Lua scripts, on the keys of the simulated server.
 //!
 //! The commands are those of [`resp`](fencepost_resp). What they change is reported like any
 //! other change, so persistence, replicas and projections work for them too.
@@ -32,7 +32,7 @@ impl KvServer {
     }
 }
 
-/// The keys that a script is given; none for other commands.
+/// The `KEYS` of a script; empty for other commands.
 fn keys_of_script(words: &[Vec<u8>]) -> &[Vec<u8>] {
     let count = words.get(2).and_then(|count| std::str::from_utf8(count).ok()?.parse::<usize>().ok());
     let is_script = words[0].to_ascii_lowercase().starts_with(b"eval");
@@ -50,8 +50,8 @@ impl Keyspace {
         self.rows().iter().map(|(key, row)| (key.as_bytes().to_vec(), entry(row))).collect()
     }
 
-    /// Takes over the changed keys from `entries`. Counters come first, so that whoever is told of a
-    /// lock's key already knows its token.
+    /// Copies the changed keys from `entries`. Counters come first, so that a fencing token is reported
+    /// before its grant.
     fn take_over(&mut self, changed: &[Vec<u8>], mut entries: BTreeMap<Vec<u8>, DatabaseEntry>, now: i64) {
         let mut rows: Vec<(Arc<str>, Option<KeyState>)> = Vec::new();
         for key in changed {
@@ -85,7 +85,7 @@ impl KeyState {
         }
     }
 
-    /// The row of an entry. `before` is the row that the key had.
+    /// Converts a Redis database entry. `before` is the key's previous state.
     fn of_entry(entry: DatabaseEntry, before: Option<&KeyState>) -> KeyState {
         let expires_at = entry.expires_at;
         if let Some(before) = before.filter(|before| before.redis_value() == entry.value) {
@@ -101,7 +101,7 @@ impl KeyState {
     }
 }
 
-/// The text that stands for a number in Redis.
+/// Formats a value as a Redis string: integers in decimal, opaque values in hexadecimal.
 pub(super) fn text_of(value: StoreValue) -> Vec<u8> {
     match value {
         StoreValue::Integer(number) => number.to_string().into_bytes(),
@@ -109,7 +109,7 @@ pub(super) fn text_of(value: StoreValue) -> Vec<u8> {
     }
 }
 
-/// The number that has exactly this text; `None` if there is none.
+/// The inverse of `text_of`; `None` if no value has exactly this text.
 fn value_of(text: &[u8]) -> Option<StoreValue> {
     let text = std::str::from_utf8(text).ok()?;
     let number = text.parse().ok().map(StoreValue::Integer);
@@ -117,8 +117,8 @@ fn value_of(text: &[u8]) -> Option<StoreValue> {
     values.into_iter().find(|value| text_of(*value) == text.as_bytes())
 }
 
-/// A number that identifies the owner in a value. It leaves out whole numbers in a hash, such as
-/// Redisson's hold count, and scores, because they change while the owner stays the same.
+/// Hashes a value to identify the lock's owner. Ignores scores and integer hash values, such as Redisson's
+/// hold count, because they change while the owner stays the same.
 fn identity(value: &Value) -> StoreValue {
     let is_number = |text: &Vec<u8>| matches!(value_of(text), Some(StoreValue::Integer(_)));
     let strings: Vec<Vec<u8>> = match value {

@@ -1,5 +1,5 @@
-//! The scripts that ship are Rust code, because Lua would slow the simulator down. Here is their text
-//! in Lua, and the proof that both do the same.
+//! Lua versions of the built-in scripts, and tests that both behave the same. The simulator uses the Rust
+//! versions, which are faster.
 
 use super::redis_commands::text_of;
 use super::{Answer, Command, Eviction, KvServer, Persistence, Script};
@@ -58,7 +58,7 @@ const DECREMENT_HOLDS: &str = "\
     if ARGV[4] then redis.call('publish', ARGV[4], '0') end \
     return 0";
 
-/// The same script, as a client library sends it.
+/// The `EVAL` command with the Lua version of a built-in script.
 fn in_lua(script: &Script) -> Command {
     let value = |value: &StoreValue| String::from_utf8(text_of(*value)).expect("text");
     let millis = |lives: &Span| lives.as_millis().to_string();
@@ -146,7 +146,7 @@ fn in_lua(script: &Script) -> Command {
     }
 }
 
-/// The answer as a client of a real server gets it.
+/// Converts an answer to the form that a real server would send.
 fn as_real(answer: Answer) -> Answer {
     match answer {
         Answer::TimeToLive(lives) => {
@@ -169,7 +169,7 @@ impl Twins {
         Twins { rust: server(), lua: server() }
     }
 
-    /// Runs a script on both, and checks that answers, changes and keys are the same.
+    /// Runs a script in Rust and in Lua, and checks that answers, changes and keys are the same.
     fn run(&mut self, script: &Script, now: i64) -> Answer {
         let Command::Redis(words) = in_lua(script) else { unreachable!("a script in Lua has words") };
         let answer = as_real(self.rust.keys.execute(&Command::Eval(script.clone()), now));
@@ -222,7 +222,7 @@ proptest! {
     }
 }
 
-/// In Redis, a lock that counts its holds is a hash. Here it is a number beside the value.
+/// The Rust and Lua scripts agree on hold counts, although only Lua stores them in a hash.
 #[test]
 fn holds_are_counted_the_same_in_rust_and_in_lua() {
     let (key, value): (Arc<str>, _) = (Arc::from("orders"), StoreValue::Opaque(1));

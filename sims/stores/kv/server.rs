@@ -74,24 +74,24 @@ pub(super) enum ReplicationEvent {
 pub struct KvServer {
     persistence: Persistence,
     eviction: Eviction,
-    /// Time after a restart in which it answers nobody; `None` if it answers at once.
+    /// How long the server ignores requests after a restart; `None` if it answers immediately.
     silence: Option<Span>,
-    /// Whether it has restarted and answers nobody yet.
+    /// Whether the server is still ignoring requests after a restart.
     is_silent: bool,
     pub(super) keys: Keyspace,
-    /// Its part in the replication; `None` if it is not replicated.
+    /// The replication state; `None` for a standalone server.
     pub(super) replication: Option<Box<Replication>>,
-    /// Whether counters begin a new epoch when the server is promoted.
+    /// Whether a promotion makes counters jump above all earlier values, to keep fencing tokens increasing.
     pub(super) counts_in_epochs: bool,
     pub(super) subscriptions: Subscriptions,
-    /// Runs commands in Redis' own words, and scripts.
+    /// Runs arbitrary Redis commands and Lua scripts.
     pub(super) redis_commands: RedisCommands,
     /// Answers that are sent at the end of this turn of the event loop.
     pub(super) answers: Vec<(ReplyTo, Answer)>,
     records: Vec<u8>,
     /// Keys that the current step has changed; empty between two steps.
     changed: Vec<Arc<str>>,
-    /// Keys with records that no answer has promised yet.
+    /// Keys with logged changes that have not been acknowledged to a client yet.
     unacknowledged: Vec<Arc<str>>,
     /// Whether the event loop waits for a sync. Meanwhile, `inputs` are queued.
     waits_for_sync: bool,
@@ -101,10 +101,10 @@ pub struct KvServer {
     cycle_armed: bool,
     sync_armed: bool,
     sync_runs: bool,
-    /// Whether the last death lost something that had been promised.
+    /// Whether the last crash lost acknowledged writes.
     lost_rows: bool,
-    /// Keys that the next start will find in the log, but which memory had with another content or
-    /// not at all. The flag says that only the expiry differs.
+    /// Keys whose state in the log differed from memory at the last crash. The flag is `true` if only the
+    /// expiry differs.
     recovered: Vec<(Arc<str>, bool)>,
 }
 
@@ -188,8 +188,8 @@ impl KvServer {
         self.arm_cycle(world);
     }
 
-    /// Executes a command. If it wrote something and copies are asked for, its answer waits for
-    /// them.
+    /// Executes a command. If it wrote something and uses `WAIT`, the reply is delayed until replicas
+    /// acknowledge the write.
     fn execute(
         &mut self,
         world: &mut ServerContext<'_>,
@@ -203,7 +203,7 @@ impl KvServer {
             _ => self.keys.execute(command, world.wall().as_millis()),
         };
         if let Some(channel) = command.published(&answer) {
-            // Redis, too, sends messages to subscribers together with the answers of the turn.
+            // Like Redis, send published messages together with the replies of this event loop iteration.
             self.answers.extend(self.subscriptions.publish(channel));
         }
         let offset = |server: &KvServer| server.replication.as_ref().map(|replication| replication.offset());
@@ -252,7 +252,7 @@ impl KvServer {
         self.changed.clear();
     }
 
-    /// Ends a turn: writes the log, syncs it if the settings ask for that, and sends the answers.
+    /// Ends an event loop iteration: writes the log, syncs it if so configured, and sends the replies.
     fn end_turn(&mut self, world: &mut ServerContext<'_>) {
         if !self.records.is_empty() {
             self.write_log(world);
@@ -268,8 +268,8 @@ impl KvServer {
     fn answer(&mut self, world: &mut ServerContext<'_>) {
         for (to, answer) in self.answers.drain(..) {
             let promises_nothing = matches!(answer, Answer::ReadOnly | Answer::TooFewCopies);
-            // Some answers are no sign that a lease is being renewed: a late answer to the clean-up
-            // of an earlier try, or a message that somebody else's release has published.
+            // Replies to releases and subscriptions must not count as evidence that a client's renewals get
+            // through.
             let no_sign = [Purpose::Release, Purpose::Subscribe, Purpose::Listen];
             if promises_nothing || no_sign.iter().any(|purpose| to.label() == purpose.label().answer) {
                 world.reply_without_effect(&to, answer);
@@ -298,8 +298,8 @@ impl KvServer {
     pub(super) fn arm_cycle(&mut self, world: &mut ServerContext<'_>) {
         if !self.cycle_armed && !self.is_replica() && self.keys.has_expiring_keys() {
             self.cycle_armed = true;
-            // Keys that live for hours are checked only after a thousandth of their remaining life.
-            // A client that asks for an expired key is told so in any case.
+            // To save events, wait a thousandth of the remaining TTL if keys live for hours. An expired key
+            // is still removed on access.
             let lives = self.keys.next_expiry().unwrap_or_default() - world.wall().as_millis();
             let cycles = if lives > LONG_LIFE { lives as u64 / 100_000 } else { 1 };
             arm(world, CYCLE.saturating_mul(cycles), CYCLE_TIMER);
@@ -413,7 +413,7 @@ impl Server for KvServer {
         }
         self.unacknowledged.clear();
         self.answer(world);
-        // Inputs that came meanwhile are handled in one turn, with one sync.
+        // Handle all inputs that arrived during the sync as one batch, with one more sync.
         for input in std::mem::take(&mut self.inputs) {
             match &input {
                 Input::Command(from, ..) | Input::Listening(from, _) => world.on_behalf_of(from),
@@ -439,8 +439,8 @@ impl Server for KvServer {
             |key: &Arc<str>, row: &KeyState| memory.get(key).is_some_and(|it| it.value == row.value);
         for (key, row) in rows.iter().filter(|(key, row)| memory.get(*key) != Some(*row)) {
             let changed = same_value(key, row);
-            // If an extension was promised and then lost, the promise still stands, so the shorter
-            // life is not reported.
+            // Do not report the shorter expiry if an acknowledged extension was lost: the owner is still owed
+            // that time.
             if !changed || !is_promised(key) {
                 self.recovered.push((key.clone(), changed));
             }

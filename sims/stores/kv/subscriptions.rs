@@ -33,7 +33,7 @@ struct Subscriber {
 }
 
 impl Subscriber {
-    /// Takes a message. Returns the answer if the client is waiting for it.
+    /// Delivers a message to this subscriber. Returns the reply if the client is waiting for one.
     fn deliver(&mut self) -> Option<(ReplyTo, Answer)> {
         let asks = self.asks.take();
         self.unread += u32::from(asks.is_none());

@@ -10,7 +10,7 @@ pub enum LogRequest<C, Q, W> {
     Propose(Proposal<C>),
     /// Answer from the newest state.
     Query(Q),
-    /// Answer once this has happened.
+    /// Answer when the watched event has happened.
     Watch(W),
 }
 
@@ -22,11 +22,11 @@ pub(super) type LogRequestOf<M> =
 pub enum LogAnswer<A, V> {
     /// A session was opened, with this number.
     Opened(u64),
-    /// The command was applied, now or when an earlier copy arrived.
+    /// The command was applied, now or on an earlier try.
     Done(A),
-    /// The command will not be applied: the client has made it void or has given it up.
+    /// The command will not be applied, because the client has cancelled or abandoned it.
     Void,
-    /// The members do not know the session, or no longer do.
+    /// The session is unknown or has been dropped.
     NoSession,
     /// The answer to a query or a watch.
     View(V),
@@ -53,7 +53,7 @@ pub enum Proposal<C> {
         name: Name,
         /// The client has the answers to all commands of its session before this number.
         acked: u64,
-        /// Number of an earlier command that must not be applied any more, if it has not been yet.
+        /// The sequence number of an earlier command to cancel, unless it has already been applied.
         void: Option<u64>,
         command: C,
     },
@@ -61,7 +61,7 @@ pub enum Proposal<C> {
     Own(C),
     /// A client's command without a session. It is applied each time it arrives.
     Plain {
-        /// Tells the observer whose command it is. No other command has this name.
+        /// A unique id, used to attribute the command's effects to its sender.
         name: Name,
         command: C,
     },

@@ -1,4 +1,4 @@
-//! The client of a log. It finds the leader, and has each command applied once.
+//! The client of a replicated log. It finds the leader, and retries commands without applying them twice.
 
 use super::ask::{LogAnswer, LogAnswerOf, LogRequest, LogRequestOf, Proposal};
 use super::port::Members;
@@ -16,8 +16,8 @@ use std::rc::Rc;
 pub enum CommandOutcome<A> {
     /// The command was applied, once.
     Done(A),
-    /// The command was not applied and never will be: it was made void, or its session had ended
-    /// before it was first sent.
+    /// The command was not applied and never will be: it was cancelled, or its session had ended before it
+    /// was first sent.
     NotApplied,
 }
 
@@ -43,15 +43,15 @@ struct State {
     open: RefCell<BTreeSet<u64>>,
 }
 
-/// The number of a command that may still be sent again. Dropping this promises that it will not
-/// be, so that the members can forget the answer.
+/// The sequence number of a command that may still be retried. Dropping this allows the servers to discard
+/// the cached reply.
 pub struct PendingCommand {
     name: Name,
     state: Rc<State>,
 }
 
 impl PendingCommand {
-    /// The name under which the command is sent.
+    /// The command's unique id: its session and sequence number.
     pub fn name(&self) -> Name {
         self.name
     }
@@ -99,9 +99,8 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
         Reply::Done(PendingCommand { name: Name { session, sequence }, state: self.state.clone() })
     }
 
-    /// Has a command applied once, however often it has to be sent. Returns when the result is
-    /// known or `until` has passed. `void` is an earlier command of the session that must not be
-    /// applied any more.
+    /// Sends a command, and retries until the result is known or `until` has passed. It is applied at most
+    /// once. `void` is an earlier command of the session to cancel.
     pub async fn call(
         &self,
         purpose: Purpose,
@@ -121,7 +120,7 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
                 if self.state.session.get() == Some(name.session) {
                     self.state.session.set(None);
                 }
-                // An earlier copy may have been applied before the session ended.
+                // An earlier try may have been applied before the session ended.
                 if was_sent { Reply::Unknown } else { Reply::Done(CommandOutcome::NotApplied) }
             }
             Reply::Done(_) => Reply::Done(CommandOutcome::NotApplied),
@@ -130,8 +129,8 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
         }
     }
 
-    /// Has a command applied at most once, without a session. It is never sent again if a member may
-    /// have acted on it. After `Unknown`, it may have been applied, or may still be.
+    /// Sends a command without a session. It is not retried if a member may have acted on it, so it is
+    /// applied at most once. After `Unknown`, it may have been applied, or may still be.
     pub async fn send(&self, purpose: Purpose, command: M::Command, until: Mono) -> Reply<M::Answer> {
         let name = Name { session: self.env.random(), sequence: 0 };
         match self.ask(purpose, &LogRequest::Propose(Proposal::Plain { name, command }), until).await {
@@ -161,7 +160,8 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
         }
     }
 
-    /// Waits for the watched event for as long as a member does. Returns `None` if it has not happened yet.
+    /// Waits for the watched event until the server's watch time-out. Returns `None` if it has not happened
+    /// yet.
     pub async fn watch_once(
         &self,
         purpose: Purpose,
@@ -179,8 +179,8 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
         self.ask_leader(purpose, ask, until, &mut false).await
     }
 
-    /// Asks one member after the other until a leader has answered. `Refused` means that no member
-    /// has acted on the request. `was_sent` is set if a member may have acted on an earlier copy.
+    /// Tries the members in turn until a leader answers. `Refused` means that no member acted on the request.
+    /// `was_sent` is set if a member may have acted on an earlier try.
     async fn ask_leader(
         &self,
         purpose: Purpose,
@@ -206,7 +206,7 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
                 return Reply::Unknown;
             }
             hops += 1;
-            // Pause if no leader is known, or if the members send us in a circle.
+            // Pause if no leader is known, or if the members keep redirecting to each other.
             if hint.is_none() || hops > 2 {
                 self.env.sleep_until(until.min(self.env.mono() + self.pause)).await;
             }

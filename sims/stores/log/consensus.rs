@@ -1,8 +1,7 @@
-//! The core of the protocol, with election time-outs that are the same whenever a run is repeated.
+//! Wraps a node of the `raft` crate, and makes its election time-outs deterministic.
 //!
-//! The `raft` crate draws a random election time-out whenever it starts over, from a thread's
-//! generator that is seeded by the kernel. Here the time-out is computed from a drawn value and the
-//! term. It is set after every call that may have drawn one, before anything reads the crate's own.
+//! The `raft` crate randomises its election time-out at every reset, with a generator seeded by the kernel.
+//! This wrapper overwrites it after every such call, with a value computed from the run's seed and the term.
 
 use super::LogSettings;
 use super::storage::LogStorage;
@@ -17,8 +16,7 @@ pub(super) struct Consensus {
 }
 
 impl Consensus {
-    /// Creates the core of member `id` from its log. `drawn` are random bits that decide its
-    /// election time-outs.
+    /// Creates the Raft node of member `id` from its log. `drawn` seeds its election time-outs.
     pub fn new(id: u64, storage: LogStorage, settings: &LogSettings, drawn: u64) -> Consensus {
         let election_ticks = settings.election_ticks();
         let config = Config {
@@ -47,7 +45,8 @@ impl Consensus {
         self.node.raft.set_randomized_election_timeout(self.election_ticks + rank as usize);
     }
 
-    /// Calls the core, and sets the election time-out again in case the call has drawn one.
+    /// Calls the Raft node, and then restores the deterministic election time-out, which the call may have
+    /// randomised.
     fn then<T>(&mut self, act: impl FnOnce(&mut RawNode<LogStorage>) -> T) -> T {
         let result = act(&mut self.node);
         self.set_election_timeout();
@@ -84,12 +83,12 @@ impl Consensus {
         self.then(|node| node.read_index(context));
     }
 
-    /// The work that is to be done now; `None` if there is none.
+    /// Raft's pending messages, writes and committed entries; `None` if there are none.
     pub fn ready(&mut self) -> Option<Ready> {
         self.node.has_ready().then(|| self.node.ready())
     }
 
-    /// Reports that all of `ready` was done, and is on the disk where it has to be.
+    /// Tells Raft that `ready` has been processed and, where required, synced to disk.
     pub fn advance(&mut self, ready: Ready) -> raft::LightReady {
         self.then(|node| node.advance_append(ready))
     }

@@ -1,16 +1,16 @@
-//! Deadlines of the state machine, such as the end of a lease, as the leader counts them.
+//! The leader's timers for deadlines of the state machine, such as lease expiries.
 //!
-//! A leader begins to count when it applies the command that set the deadline or, if it became
-//! leader later, when it begins to serve. It counts by its own monotonic clock. A new leader never
-//! begins earlier than the one before it, so nothing ends early.
+//! A leader starts a timer when it applies the command that set the deadline, or when it takes office. It
+//! uses its own monotonic clock. A new leader never starts a timer earlier than its predecessor did, so
+//! nothing expires early.
 
 use fencepost_model::{Mono, Span};
 use std::collections::BTreeMap;
 
-/// The deadlines that a leader is counting.
+/// A leader's running timers, one for each deadline.
 pub(super) struct Deadlines<D> {
     running: BTreeMap<D, Running>,
-    /// Index of the last log entry whose deadlines are counted; `None` before this member counts any.
+    /// The log index up to which timers have been started; `None` if this member has not started any yet.
     pub counted: Option<u64>,
 }
 
@@ -18,8 +18,7 @@ pub(super) struct Deadlines<D> {
 struct Running {
     since: Mono,
     lasts: Span,
-    /// When the command that ends it was last proposed. A proposal may be lost, and is then
-    /// repeated.
+    /// When the expiry command was last proposed. It is proposed again if it gets lost.
     proposed: Option<Mono>,
 }
 
@@ -28,8 +27,8 @@ impl<D: Copy + Ord> Deadlines<D> {
         Deadlines { running: BTreeMap::new(), counted: None }
     }
 
-    /// Takes over the machine's current deadlines. New ones begin to run at `now`; missing ones are
-    /// dropped.
+    /// Syncs the timers with the state machine's deadlines: starts new ones at `now`, and drops those not in
+    /// `wanted`.
     pub fn see(&mut self, wanted: Vec<(D, Span)>, now: Mono) {
         let mut before = std::mem::take(&mut self.running);
         let fresh = |lasts| Running { since: now, lasts, proposed: None };
@@ -46,8 +45,8 @@ impl<D: Copy + Ord> Deadlines<D> {
         }
     }
 
-    /// Starts a deadline again from `now`. Returns `false` if it has passed: its end may already be
-    /// under way, so it is too late.
+    /// Restarts a timer at `now`. Returns `false` if it has run out, because its expiry may already have been
+    /// proposed.
     pub fn renew(&mut self, deadline: D, now: Mono) -> bool {
         let runs = self.left(deadline, now).is_some();
         if runs {
@@ -56,15 +55,15 @@ impl<D: Copy + Ord> Deadlines<D> {
         runs
     }
 
-    /// The time until a deadline passes; `None` if it has passed or is not counted here.
+    /// The time until a deadline passes; `None` if it has passed or has no timer here.
     pub fn left(&self, deadline: D, now: Mono) -> Option<Span> {
         let running = self.running.get(&deadline)?;
         let ends = running.since + running.lasts;
         (now < ends).then(|| ends.since(now))
     }
 
-    /// Returns the deadlines that have passed and whose end is to be proposed now. After a
-    /// proposal, a deadline is left out until `patience` has passed.
+    /// Returns the passed deadlines whose expiry should be proposed now. Each is returned again only after
+    /// `patience`.
     pub fn take_expired(&mut self, now: Mono, patience: Span) -> Vec<D> {
         let due = |running: &Running| {
             now >= running.since + running.lasts && running.proposed.is_none_or(|at| now >= at + patience)
@@ -115,7 +114,7 @@ mod tests {
         assert!(deadlines.take_expired(at(11), SECOND).is_empty(), "it began anew, and was put off");
     }
 
-    /// By then its end may have been proposed, and may be applied after the renewal.
+    /// A passed deadline cannot be renewed, because its expiry may already have been proposed.
     #[test]
     fn a_deadline_that_has_passed_is_not_renewed() {
         let mut deadlines = Deadlines::new();

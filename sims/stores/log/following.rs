@@ -1,8 +1,8 @@
 //! Renewals that a follower answers for its leader, as in ZooKeeper.
 //!
-//! The follower passes each renewal on, but does not wait for the leader. If it is cut off, it answers
-//! until the leader has confirmed nothing for one election time-out. Meanwhile the leader may end what the
-//! client takes for renewed.
+//! The follower forwards each renewal, but does not wait for the leader. If it is partitioned, it keeps
+//! answering for one election time-out after the leader's last confirmation. Meanwhile the leader may expire
+//! a session that the client believes renewed.
 
 use super::ask::LogAnswerOf;
 use super::{LogServer, StateMachine};
@@ -18,11 +18,11 @@ pub(super) enum Renewal<D> {
     Confirmed { sent: Mono },
 }
 
-/// State that a member keeps only while it follows.
+/// State that a member keeps only while it is a follower.
 pub(super) struct FollowerState<Q> {
-    /// When the last renewal was sent that the leader has confirmed; `None` if it has confirmed none.
+    /// The send time of the latest renewal that the leader confirmed; `None` if there is none.
     confirmed: Option<Mono>,
-    /// Renewals that wait until the leader confirms one.
+    /// Renewal requests whose replies wait for the leader's next confirmation.
     waiting: Vec<(ReplyTo, Q)>,
 }
 

@@ -33,7 +33,7 @@ pub(super) fn write(world: &mut ServerContext<'_>, state: Option<&HardState>, en
     }
 }
 
-/// Rewrites the file, as short as it can be.
+/// Rewrites the log file in compacted form.
 pub(super) fn rewrite(world: &mut ServerContext<'_>, storage: &LogStorage) {
     world.disk().replace(FILE, shortest(storage));
 }
@@ -72,7 +72,7 @@ mod tests {
         LogStorage::recovered(vec![1, 2, 3], record::load(&shortest(storage)).0)
     }
 
-    /// A member that forgot its vote would vote twice in one term.
+    /// A vote survives a compaction and a restart. Otherwise a member could vote twice in one term.
     #[test]
     fn a_vote_survives_a_compaction_and_a_restart() {
         let mut storage = voted();

@@ -11,16 +11,16 @@ use std::collections::BTreeMap;
 pub(super) struct LeaderState<M: StateMachine> {
     /// By log index: the term of the proposal, and the client that waits for it.
     proposals: BTreeMap<u64, (u64, ReplyTo)>,
-    /// Reads that wait for the next round.
+    /// Reads that wait for the next leadership check to begin.
     early: Vec<(ReplyTo, M::Query)>,
-    /// Rounds in which a majority is being asked whether this member still leads, by number.
+    /// Leadership checks that await a majority's confirmation, by number.
     rounds: BTreeMap<u64, Round<M::Query>>,
     rounds_begun: u64,
     /// Confirmed reads, each with the log index that has to be applied before it is answered.
     confirmed: Vec<(u64, ReplyTo, M::Query)>,
     watches: Vec<Watcher<M::Watch>>,
     pub deadlines: Deadlines<M::Deadline>,
-    /// The time in which the other members elect nobody else.
+    /// The leader lease: the period in which the other members will not elect another leader.
     lease: Option<Lease>,
 }
 
@@ -98,13 +98,13 @@ impl<M: StateMachine> LeaderState<M> {
         None
     }
 
-    /// Keeps a read until a majority has confirmed that this member leads.
+    /// Queues a read until a majority confirms that this member is still the leader.
     pub fn reads(&mut self, from: ReplyTo, query: M::Query) {
         self.early.push((from, query));
     }
 
-    /// Begins a round for all waiting reads, or for the lease alone. Returns the context to ask the
-    /// majority with, or `None` if no round is needed.
+    /// Begins a leadership check for the waiting reads, or just to renew the leader lease. Returns the
+    /// context for Raft's read index request; `None` if no check is needed.
     pub fn begin_round(&mut self, now: Clocks, for_lease: bool) -> Option<Vec<u8>> {
         if self.early.is_empty() && !for_lease {
             return None;
@@ -115,8 +115,8 @@ impl<M: StateMachine> LeaderState<M> {
         Some(self.rounds_begun.to_le_bytes().to_vec())
     }
 
-    /// Takes a majority's confirmation. The reads of the round may be answered once the log is
-    /// applied up to `index`. The lease counts from when the round began.
+    /// Handles a majority's confirmation of leadership. The waiting reads may be answered once the log is
+    /// applied up to `index`. The leader lease runs from the start of the check.
     pub fn round_confirmed(&mut self, context: &[u8], index: u64, settings: &LogSettings) {
         let Some(round) = context.try_into().ok().map(u64::from_le_bytes) else { return };
         let Some(Round { begun, reads }) = self.rounds.remove(&round) else { return };
@@ -132,8 +132,8 @@ impl<M: StateMachine> LeaderState<M> {
         self.lease.is_some_and(|lease| lease.lasts(now))
     }
 
-    /// Answers the confirmed reads whose log index has been applied. A read that renews a deadline
-    /// is answered only before the deadline passes or after its end was applied.
+    /// Answers the confirmed reads whose log index has been applied. A renewal that comes too late is
+    /// answered only after the expiry has been applied.
     pub fn answer_reads(&mut self, world: &mut ServerContext<'_>, machine: &M, applied: u64, now: Mono) {
         for (index, from, query) in std::mem::take(&mut self.confirmed) {
             let is_renewed = |deadlines: &mut Deadlines<M::Deadline>| {

@@ -5,14 +5,14 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::sync::Arc;
 
-/// The permanent name of a command: its session, and its number there.
+/// The unique id of a command, which stays the same across retries: its session and sequence number.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize,
 )]
 pub struct Name {
     /// The session of one incarnation of a client process.
     pub session: u64,
-    /// The command's number in the session, from 1.
+    /// The command's number in the session, starting at 1.
     pub sequence: u64,
 }
 
@@ -20,10 +20,10 @@ pub struct Name {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AppliedEntry {
     pub index: u64,
-    /// The command's name; `None` if a leader proposed it itself.
+    /// The command's id; `None` if a leader proposed it itself.
     pub name: Option<Name>,
-    /// If the command ends a deadline that has not passed: the time that was left, as this member
-    /// counts it. Members disagree about it, so only reports may depend on it.
+    /// If the command expires something early: the time left on this member's timer. It differs between
+    /// members, so it must not affect the replicated state.
     pub too_early: Option<Span>,
 }
 
@@ -42,7 +42,7 @@ pub trait StateMachine: 'static {
     /// Something that ends after a time, such as a lease.
     type Deadline: Copy + Ord + 'static;
 
-    /// Applies a command, and adds the row changes that it caused to `told`.
+    /// Applies a command, and records the changes to keys in `told`.
     fn apply(&mut self, entry: AppliedEntry, command: Self::Command, told: &mut RowChanges) -> Self::Answer;
 
     fn query(&self, query: &Self::Query) -> Self::View;
@@ -50,13 +50,11 @@ pub trait StateMachine: 'static {
     /// Answers a watch; `None` if its event has not happened yet.
     fn watch(&self, watch: &Self::Watch) -> Option<Self::View>;
 
-    /// The deadline that starts again when a client asks for this watch, because that shows it is
-    /// alive.
+    /// The deadline to restart when a client sends this watch, which shows that the client is alive.
     fn deadline_restarted_by(&self, watch: &Self::Watch) -> Option<Self::Deadline>;
 
-    /// All current deadlines, each with its duration. The leader counts from when it first saw the
-    /// deadline, by its own monotonic clock; a new leader counts anew. A deadline that is moved
-    /// must change its value.
+    /// All current deadlines, each with its duration. Each leader starts a timer when it first sees a
+    /// deadline. To restart the timer, return a different `Deadline` value.
     fn deadlines(&self) -> Vec<(Self::Deadline, Span)>;
 
     /// The deadline that starts again when this query is answered, because it shows that the client
@@ -70,7 +68,7 @@ pub trait StateMachine: 'static {
         false
     }
 
-    /// The deadline that this command ends, if a leader proposed it.
+    /// The deadline whose expiry this command applies, if any.
     fn ended_by(&self, _command: &Self::Command) -> Option<Self::Deadline> {
         None
     }
@@ -81,43 +79,43 @@ pub trait StateMachine: 'static {
     /// The whole state as bytes.
     fn snapshot(&self) -> Vec<u8>;
 
-    /// Restores the state from the bytes of a snapshot. No bytes give the initial state.
+    /// Restores the state from a snapshot. An empty snapshot gives the initial state.
     fn restore(&mut self, snapshot: &[u8]);
 }
 
-/// The row changes that a command caused, for the observer.
+/// The changes that a command made to keys, to be reported as store events.
 #[derive(Debug, Default)]
 pub struct RowChanges {
     pub(super) rows: Vec<(ChangedBy, Arc<str>, RowChange)>,
 }
 
-/// The command on whose behalf a row changed.
+/// The command that a change to a key is attributed to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ChangedBy {
     /// The command that is being applied.
     Current,
-    /// An earlier command, which the current one completed.
+    /// An earlier command that takes effect only now, such as a queued acquire.
     Earlier(Name),
 }
 
 impl RowChanges {
-    /// Adds a row that the current command changed.
+    /// Records a change that the current command made to a key.
     pub fn row(&mut self, key: &Arc<str>, change: RowChange) {
         self.rows.push((ChangedBy::Current, key.clone(), change));
     }
 
-    /// Adds a row that was deleted because its session ended. `too_early` is the time that the session
-    /// still had, as the leader counts it; `None` if its time was over or its client closed it.
+    /// Records that a key was deleted because its session ended. `too_early` is the time left on the
+    /// session's timer; `None` if it had run out or the client closed the session.
     pub fn ended_with_session(&mut self, key: &Arc<str>, value: StoreValue, too_early: Option<Span>) {
         if too_early.is_some() {
             self.row(key, RowChange::Changed { value, lives: too_early });
         }
-        // The contract allows a session to end only after its time.
+        // Report a premature end as `Expired`, so that it does not count as a legitimate end of the grant.
         let reason = too_early.map_or(EndReason::SessionEnded, |_| EndReason::Expired);
         self.row(key, RowChange::Removed { reason });
     }
 
-    /// Adds a row that changed on behalf of the earlier command `name`.
+    /// Records a change to a key, attributed to the earlier command `name`.
     pub fn row_of(&mut self, name: Name, key: &Arc<str>, change: RowChange) {
         self.rows.push((ChangedBy::Earlier(name), key.clone(), change));
     }

@@ -1,4 +1,4 @@
-//! The port through which a client talks to the members of a log.
+//! The interface through which a client talks to the members of a log.
 
 use super::StateMachine;
 use super::ask::{LogAnswerOf, LogRequestOf};
@@ -23,13 +23,13 @@ pub trait Members<M: StateMachine>: Clone + 'static {
     ) -> impl Future<Output = Reply<LogAnswerOf<M>>> + 'static;
 }
 
-/// Returns the processes of the members. Each machine runs one, which has the machine's number.
+/// Returns the members' processes. Each server machine runs one, with the same id as the machine.
 pub(crate) fn members_of(plan: &Plan) -> Vec<ProcessId> {
     let theirs = plan.machines.iter().enumerate().filter(|(_, machine)| machine.role == "store");
     theirs.map(|(index, _)| ProcessId(index as u32)).collect()
 }
 
-/// The port in the simulated world: a stream to each member.
+/// Simulated connections to all members of a replicated log.
 #[derive(Clone)]
 pub struct SimMembers {
     env: SimEnv,

@@ -1,5 +1,5 @@
-//! The records of a member's log file. Each has its length before it, so a file that ends inside a
-//! record is recognised. The torn record is dropped, because no answer depended on it.
+//! The records of a member's log file. They are length-prefixed, so a torn record at the end is detected. It
+//! is dropped, because no reply depended on it.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,9 +7,9 @@ use serde::{Deserialize, Serialize};
 pub(super) enum Record {
     /// Sets term, vote and commit index.
     State(State),
-    /// Adds an entry. Existing entries from its index on are dropped.
+    /// Adds an entry. Existing entries at or after its index are dropped.
     Entry(Stored),
-    /// The state of the machine at one log index.
+    /// A snapshot of the state machine at one log index.
     Snapshot(Taken),
     /// The log begins after this index. Everything up to there is gone.
     Start { index: u64, term: u64 },
@@ -42,7 +42,7 @@ pub(super) struct Taken {
 pub(super) struct Recovered {
     pub state: State,
     pub snapshot: Taken,
-    /// Index and term of the last entry before the first one here.
+    /// Index and term of the last entry that compaction has dropped.
     pub start: (u64, u64),
     pub entries: Vec<Stored>,
 }
@@ -53,7 +53,7 @@ pub(super) fn append(file: &mut Vec<u8>, record: &Record) {
     file.extend_from_slice(&bytes);
 }
 
-/// Reads a file. Also returns the length of its whole records, in bytes.
+/// Reads a file. Also returns the length of its complete records, in bytes.
 pub(super) fn load(file: &[u8]) -> (Recovered, usize) {
     let (mut recovered, mut whole) = (Recovered::default(), 0);
     while let Some(length) = file.get(whole..whole + 4) {
@@ -128,7 +128,7 @@ mod tests {
     }
 
     proptest! {
-        /// A file that is cut anywhere gives the records before the cut, and their length.
+        /// Loading a truncated file returns its complete records and their total length.
         #[test]
         fn a_torn_tail_is_dropped_and_the_rest_kept(entries in 1_usize..20, cut: usize) {
             let records: Vec<_> = (1..=entries as u64).map(|index| entry(index, index / 3)).collect();

@@ -1,29 +1,28 @@
-//! Selects the reports of members that tell what the service did.
+//! Deduplicates the changes that the members of a replicated log report.
 //!
-//! Every member carries out every entry and reports it. The first report of an entry counts, because
-//! its rows are those of the service. Later reports are copies if the member carried out the same
-//! entry. A member that carries out a different entry at the same index has a state of its own, and
-//! what it grants counts as granted.
+//! Every member applies and reports every entry, so only the first report is kept. If a member applies a
+//! different entry at the same index, its state has diverged. That report is kept too, so that its grants are
+//! checked.
 
 use fencepost_model::{Cast, LogChange, NodeId, OpTag, RowChange, StoreEvent};
 use std::collections::BTreeSet;
 
-/// A change of a row of the service.
+/// A change to a key of the replicated store.
 pub(crate) struct ReportedRow<'a> {
     pub node: NodeId,
     pub key: &'a str,
     pub change: RowChange,
-    /// The acquire that caused it, by its own call or by one under its guard; `None` if a member did it by itself.
+    /// The acquire whose tenure caused the change; `None` if a server made it by itself.
     pub by: Option<OpTag>,
 }
 
-/// Follows the members' reports, and tells which rows count.
+/// Filters store events, keeping only the changes from the first member that applies each log entry.
 pub(crate) struct FirstReports {
     /// For each index of the log, the digest of the entry that was first carried out there.
     entries: Vec<Option<u64>>,
-    /// Indexes and digests of the other entries, which exist only if members disagree.
+    /// Indexes and digests of entries that differ from the first one applied at their index.
     others: BTreeSet<(u64, u64)>,
-    /// For each server, whether the rows that it reports now count.
+    /// For each server, whether it was the first to apply its current entry.
     first: Vec<bool>,
 }
 
@@ -36,7 +35,7 @@ impl FirstReports {
         }
     }
 
-    /// Takes in an event. Returns the change of a row, if it counts.
+    /// Returns the change to a key that an event reports, unless another member has already reported it.
     pub fn row<'a>(&mut self, event: &'a StoreEvent) -> Option<ReportedRow<'a>> {
         match event {
             StoreEvent::Log { node, change: LogChange::Applied { index, digest, .. } } => {
@@ -69,7 +68,7 @@ impl FirstReports {
 mod tests {
     use super::*;
 
-    /// Members that disagree carry out entries A and B at the same index. Each counts once.
+    /// If members apply different entries at the same index, each entry is reported exactly once.
     #[test]
     fn an_entry_counts_once_though_another_one_came_between() {
         let mut reports = FirstReports::new(&Cast::default());

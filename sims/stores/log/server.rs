@@ -1,10 +1,9 @@
 //! A member of the log in the simulated world.
 //!
-//! It has one loop, like a member with one thread. The loop takes an input, lets the core decide,
-//! writes, waits for the disk, and only then sends the messages that promise what was written.
-//! Meanwhile it takes no input, so a stuck disk silences a leader, and the others elect a new one.
-//! The messages with which a leader replicates entries may leave before its own disk is done
-//! (Ongaro's dissertation, section 10.2.1).
+//! It runs a single-threaded loop: take an input, pass it to Raft, write, wait for the sync, and only then
+//! acknowledge. It takes no input while it waits, so a stuck disk silences a leader, and the others elect a
+//! new one. A leader may send entries to its followers before its own sync is done (Ongaro's dissertation,
+//! section 10.2.1).
 
 use super::ask::{LogAnswerOf, LogRequest, LogRequestOf, Proposal};
 use super::consensus::Consensus;
@@ -38,9 +37,9 @@ pub struct LogServer<M: StateMachine> {
     place: usize,
     pub(super) machine: M,
     pub(super) sessions: Sessions<M::Answer>,
-    /// `None` while the process is down.
+    /// The Raft node; `None` while the process is down.
     core: Option<Consensus>,
-    /// Work that waits for the disk. While there is some, inputs are queued.
+    /// The Raft output that is being synced to disk. Meanwhile, inputs are queued.
     writing: Option<Ready>,
     inputs: VecDeque<Input<M>>,
     pub(super) leading: LeaderState<M>,
@@ -51,8 +50,8 @@ pub struct LogServer<M: StateMachine> {
     elected: u64,
     /// For each member that was sent a snapshot: the ticks since then without an answer.
     snapshots_sent: BTreeMap<u64, usize>,
-    /// After a restart, this member gives no vote until then: it may have promised a leader not to
-    /// vote.
+    /// A restarted member does not vote before this time, because a leader lease that it confirmed may still
+    /// be valid.
     no_vote_until: Option<Mono>,
 }
 
@@ -183,9 +182,8 @@ impl<M: StateMachine> LogServer<M> {
         place.filter(|place| *place != self.place)
     }
 
-    /// Whether to ignore a message because it asks for a vote. Before a restart, this member may
-    /// have promised a leader with a lease not to vote. It does not remember that, so it gives no
-    /// vote until the lease is over.
+    /// Whether this is a vote request that must be ignored. A restarted member does not vote until any leader
+    /// lease that it may have confirmed has expired.
     fn ignores_vote_request(&self, world: &mut ServerContext<'_>, message: &Message) -> bool {
         let asks_for_vote =
             matches!(message.get_msg_type(), MessageType::MsgRequestVote | MessageType::MsgRequestPreVote);
@@ -210,8 +208,8 @@ impl<M: StateMachine> LogServer<M> {
         }
     }
 
-    /// Tells the core which snapshots have probably been lost. Without this it would wait for their
-    /// answer for ever.
+    /// Tells Raft which snapshots have probably been lost. Otherwise it would wait forever for their
+    /// acknowledgement.
     fn report_lost_snapshots(&mut self) {
         let awaiting = self.core().awaiting_snapshot();
         self.snapshots_sent.retain(|member, _| awaiting.contains(member));
@@ -245,7 +243,7 @@ impl<M: StateMachine> LogServer<M> {
         }
     }
 
-    /// Takes over the machine's deadlines, if entries were applied since the last time.
+    /// Updates the timers from the state machine's deadlines, if new entries have been applied.
     fn count_deadlines(&mut self, now: Mono) {
         let deadlines = &mut self.leading.deadlines;
         match deadlines.counted.replace(self.applied) {
@@ -293,7 +291,7 @@ impl<M: StateMachine> LogServer<M> {
         self.written(world, ready);
     }
 
-    /// Continues once `ready` is on the disk: sends the messages that promise it.
+    /// Continues once `ready` is on disk, by sending the messages that had to wait for the sync.
     fn written(&mut self, world: &mut ServerContext<'_>, mut ready: Ready) {
         self.send(world, ready.take_persisted_messages());
         let mut light = self.core().advance(ready);
@@ -344,7 +342,7 @@ fn clocks(world: &mut ServerContext<'_>) -> Clocks {
     Clocks { mono: world.mono(), wall: world.wall() }
 }
 
-/// Names of the messages between members, by which faults choose them.
+/// The name by which a scenario's faults select this kind of Raft message.
 fn label(kind: MessageType) -> &'static str {
     match kind {
         MessageType::MsgAppend => "append",

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 /// Largest number of sessions that are kept.
 const SESSIONS: usize = 1024;
-/// Largest number of answers that are kept for a client that never says that it has them.
+/// The maximum number of cached replies for a client that never acknowledges them.
 const ANSWERS: usize = 256;
 
 /// The sessions, which are part of the replicated state.
@@ -27,19 +27,18 @@ struct Session<A> {
     used: u64,
     /// Commands below this number are settled, and their answers are forgotten.
     settled: u64,
-    /// Answers that may be asked for again, by command number; `None` for a command that was made
-    /// void.
+    /// Cached replies for retries, by sequence number; `None` for a cancelled command.
     answers: BTreeMap<u64, Option<A>>,
 }
 
-/// The decision whether a command is to be applied.
+/// Whether to apply a command or to skip it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum CommandDecision<A> {
     /// The command is new.
     Apply,
     /// The command was applied before, with this answer.
     AlreadyApplied(A),
-    /// The command was made void, or its client no longer waits for it.
+    /// The command was cancelled, or its client no longer waits for it.
     Void,
     NoSession,
 }
@@ -78,7 +77,7 @@ impl<A: Clone> Sessions<A> {
         match session.answers.get(&name.sequence) {
             Some(Some(answer)) => CommandDecision::AlreadyApplied(answer.clone()),
             Some(None) => CommandDecision::Void,
-            // A late copy of a command whose answer the client has, or which it has given up.
+            // A late duplicate of a command that the client has already completed or abandoned.
             None if name.sequence < settled => CommandDecision::Void,
             None => CommandDecision::Apply,
         }

@@ -13,7 +13,7 @@ words! {
     }
 }
 
-/// Settings of a log, the same for every member.
+/// Settings of a log, the same forevery member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogSettings {
     /// Time between two heartbeats of a leader.
@@ -43,7 +43,7 @@ pub struct LogDefects {
     pub reads_from_memory: bool,
     /// A command that was sent again is applied again.
     pub forgets_sessions: bool,
-    /// A deposed leader goes on counting deadlines, and proposes their end to the new leader.
+    /// A deposed leader keeps its timers running, and proposes expiries to the new leader.
     pub deposed_goes_on: bool,
     /// A leader renews deadlines while it waits for its disk, although another leader may have been
     /// elected.

@@ -9,7 +9,7 @@ use raft::{Error, GetEntriesContext, RaftState, Result, Storage, StorageError};
 pub(super) struct LogStorage {
     voters: Vec<u64>,
     state: HardState,
-    /// Index and term of the last entry before the first one here.
+    /// Index and term of the last entry that compaction has dropped.
     start: (u64, u64),
     entries: Vec<Entry>,
     snapshot: Taken,
@@ -44,7 +44,7 @@ impl LogStorage {
         self.state.commit = commit;
     }
 
-    /// Appends entries. Existing entries from the first new index on are dropped.
+    /// Appends entries. Existing entries at or after the first new index are dropped.
     pub fn append(&mut self, entries: &[Entry]) {
         let Some(first) = entries.first() else { return };
         assert!(first.index > self.start.0, "an entry before the log");
@@ -77,7 +77,7 @@ impl LogStorage {
         &self.snapshot
     }
 
-    /// Index and term of the last entry before the first one here.
+    /// Index and term of the last entry that compaction has dropped.
     pub fn start(&self) -> (u64, u64) {
         self.start
     }

@@ -1,4 +1,4 @@
-//! The acceptor of the protocol, which decides how a node answers a request.
+//! The Paxos acceptor, which decides how a node answers a request.
 
 use super::{AcceptedVersion, Ballot, RegisterAnswer, RegisterRequest};
 use std::collections::BTreeMap;
@@ -25,7 +25,7 @@ impl RegisterState {
 pub enum BallotCheck {
     /// The node accepts nothing under a smaller ballot than it has promised.
     Enforced,
-    /// The node accepts everything, like a store that only writes.
+    /// The node accepts every write, whatever its ballot.
     Ignored,
 }
 
@@ -149,7 +149,7 @@ mod tests {
         assert_eq!(node.execute(&accept(2, 20)).0, RegisterAnswer::Accepted);
     }
 
-    /// A store that ignores ballots has this defect: a late write replaces a newer one.
+    /// A node that ignores ballots lets a late write replace a newer one.
     #[test]
     fn a_node_that_ignores_ballots_takes_what_comes() {
         let mut node = Acceptor::new(BallotCheck::Ignored);

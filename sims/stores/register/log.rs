@@ -1,5 +1,5 @@
-//! The log of a node on disk. Each record gives the new state of one register, and has its length
-//! before it. So a log that ends inside a record is recognised, and the torn record is dropped.
+//! A node's log on disk. Each record holds the new state of one register. Records are length-prefixed, so a
+//! torn record at the end is detected and dropped.
 
 use super::{AcceptedVersion, Acceptor, Ballot, RegisterState, Version};
 use fencepost_model::StoreValue;
@@ -11,7 +11,7 @@ const EMPTY: u8 = 1;
 const INTEGER: u8 = 2;
 const OPAQUE: u8 = 3;
 
-/// Length in bytes of a record before its key: one for the kind, and six numbers of eight.
+/// Size of a record's header: one type byte and six 8-byte numbers.
 const HEAD: usize = 1 + 6 * 8;
 
 /// Appends the new state of a register.
@@ -40,7 +40,7 @@ pub(super) fn rewritten(acceptor: &Acceptor) -> Vec<u8> {
     log
 }
 
-/// Loads a log. Also returns the length of its whole records, in bytes.
+/// Loads a log. Also returns the length of its complete records, in bytes.
 pub(super) fn load(log: &[u8]) -> (BTreeMap<Arc<str>, RegisterState>, usize) {
     let (mut registers, mut whole) = (BTreeMap::new(), 0);
     while let Some(length) = bytes::<4>(log, whole).map(u32::from_le_bytes) {
@@ -52,7 +52,7 @@ pub(super) fn load(log: &[u8]) -> (BTreeMap<Arc<str>, RegisterState>, usize) {
     (registers, whole)
 }
 
-/// Reads one record, without its length.
+/// Parses one record whose length prefix has been removed.
 fn read(record: &[u8]) -> Option<(&str, RegisterState)> {
     let field = |index: usize| bytes(record, 1 + index * 8).map(u64::from_le_bytes);
     let ballot = |index| Some(Ballot { number: field(index)?, tie_breaker: field(index + 1)? });
@@ -98,8 +98,8 @@ mod tests {
     }
 
     proptest! {
-        /// Loading a log gives the registers that were in memory. A log that is cut anywhere gives
-        /// those of an earlier moment.
+        /// Replaying a log restores the registers in memory. A log truncated at any point restores an earlier
+        /// state.
         #[test]
         fn replay_equals_state(requests in proptest::collection::vec(request(), 0..30), cut: usize) {
             let mut acceptor = Acceptor::new(BallotCheck::Enforced);

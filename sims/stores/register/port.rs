@@ -1,4 +1,4 @@
-//! The port through which a lock uses one node.
+//! The interface through which a lock uses one node.
 
 use super::{AcceptedVersion, Ballot, Version};
 use crate::stores::Purpose;
@@ -49,7 +49,7 @@ pub trait Registers: Clone + 'static {
     ) -> impl Future<Output = Reply<RegisterAnswer>> + 'static;
 }
 
-/// The port in the simulated world: a stream to one server.
+/// A simulated connection to one register server.
 #[derive(Clone)]
 pub struct SimRegisters {
     env: SimEnv,

@@ -16,7 +16,7 @@ const REWRITE_MIN: usize = 4096;
 pub enum SyncPolicy {
     /// Nothing: a restarted node is empty.
     None,
-    /// Promises. Accepted versions are written, but synced only with the next promise.
+    /// Only promises are synced. Accepted versions are written, but synced with the next promise.
     PromisesOnly,
     /// Promises and accepted versions.
     Always,
@@ -40,14 +40,14 @@ pub struct RegisterServer {
     ballots: BallotCheck,
     /// The current state, including changes that are still being synced.
     acceptor: Acceptor,
-    /// The state that others may know of, without these changes.
+    /// The state that clients may have seen, without the changes that are still being synced.
     visible: Acceptor,
     turn: Vec<Done>,
     waits_for_sync: bool,
     inputs: VecDeque<(ReplyTo, RegisterRequest)>,
     log_length: usize,
     log_length_rewritten: usize,
-    /// Whether the last death lost something that others may know of.
+    /// Whether the last crash lost state that clients may have seen.
     lost: bool,
 }
 
@@ -83,7 +83,7 @@ impl RegisterServer {
             }
     }
 
-    /// Ends a turn: writes the log, syncs it if necessary, and answers.
+    /// Ends a batch of requests: writes the log, syncs it if necessary, and replies.
     fn end_turn(&mut self, world: &mut ServerContext<'_>) {
         if self.durability != SyncPolicy::None {
             self.write_log(world);
@@ -109,7 +109,7 @@ impl RegisterServer {
         }
     }
 
-    /// Reports and answers everything that was done in this turn.
+    /// Reports the changes of the current batch of requests, and sends their replies.
     fn answer(&mut self, world: &mut ServerContext<'_>) {
         for done in std::mem::take(&mut self.turn) {
             world.on_behalf_of(&done.from);
@@ -139,8 +139,8 @@ impl RegisterServer {
     }
 }
 
-/// Reports a newly accepted version: first its number, in a row of its own, and then its content.
-/// An empty version in an empty register is reported as an attempt.
+/// Reports a newly accepted version: first its number, under a separate key, and then its value. Clearing an
+/// empty register is reported as `Attempted`.
 fn tell_accepted(
     world: &mut ServerContext<'_>,
     key: &Arc<str>,
@@ -179,8 +179,8 @@ impl Server for RegisterServer {
         world.report_up(boot == StartKind::Again && std::mem::take(&mut self.lost));
         self.acceptor = Acceptor::new(self.ballots);
         registers.iter().for_each(|(key, register)| self.acceptor.set(key, *register));
-        // Versions that reached the disk before anybody was told of them take effect now, on behalf
-        // of whoever sent them.
+        // Report versions that reached the disk but were not acknowledged before the crash. They are
+        // attributed to their original senders.
         for done in std::mem::take(&mut self.turn) {
             world.on_behalf_of(&done.from);
             self.tell(world, &done);

@@ -2,11 +2,11 @@
 
 use fencepost_model::StoreValue;
 
-/// The right of one proposer to write once. Ballots are ordered by number. No two are equal,
-/// because each one also has a random number.
+/// A Paxos ballot, which lets one proposer write once. Ballots are ordered by number, with a random
+/// tie-breaker.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Ballot {
-    /// Larger than every number that the proposer knew.
+    /// Higher than every ballot number that the proposer has seen.
     pub number: u64,
     /// A random number, drawn anew for each ballot.
     pub tie_breaker: u64,

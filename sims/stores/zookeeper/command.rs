@@ -4,19 +4,19 @@ use fencepost_model::Span;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// Number of a change. Later changes have larger numbers.
+/// A ZooKeeper transaction id. Later changes have larger ids.
 pub type Zxid = u64;
 
 pub type SessionId = u64;
 
-/// A request of a session, and its place in the order in which the session sent its requests.
+/// Identifies a request by its session and its sequence number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RequestId {
     pub session: SessionId,
     pub xid: u64,
 }
 
-/// The name of a sequential node. Its parent gives each child another number.
+/// The path of a sequential znode. Each child of a parent gets a different number.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct NodePath {
     pub parent: Arc<str>,
@@ -38,7 +38,7 @@ pub struct Znode {
 /// A request that goes through the log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ZooKeeperCommand {
-    /// Open a session that ends `timeout` after the last sign of life.
+    /// Open a session that expires `timeout` after the client was last heard from.
     Open {
         timeout: Span,
     },
@@ -46,7 +46,7 @@ pub enum ZooKeeperCommand {
     Close {
         session: SessionId,
     },
-    /// End a session without a sign of life, and delete its nodes. Only leaders propose this.
+    /// End a session that has timed out, and delete its nodes. Only leaders propose this.
     Expire {
         session: SessionId,
     },
@@ -84,7 +84,7 @@ pub enum ZooKeeperAnswer {
     /// A later request of the session has been carried out already, over a newer connection. Nothing
     /// was done.
     SessionMoved,
-    /// The session does not exist, or no longer. Nothing was done.
+    /// The session does not exist or has ended. Nothing was done.
     SessionExpired,
 }
 
@@ -94,8 +94,7 @@ pub enum ZooKeeperQuery {
     Ping {
         session: SessionId,
     },
-    /// The place of a node among the children of its parent: `getChildren`. Like every request, it is a
-    /// sign of life of the session that sends it.
+    /// Find a znode's position among its siblings (`getChildren`). This also keeps the session alive.
     Place {
         session: SessionId,
         path: NodePath,
@@ -105,7 +104,7 @@ pub enum ZooKeeperQuery {
         session: SessionId,
         parent: Arc<str>,
     },
-    /// The first child.
+    /// Get the child with the lowest sequence number.
     First {
         parent: Arc<str>,
     },
@@ -114,9 +113,9 @@ pub enum ZooKeeperQuery {
 /// The answer to a query or to a watch.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ZooKeeperView {
-    /// The session lives, for a full time-out from now.
+    /// The session was renewed for a full time-out.
     Alive,
-    /// The session does not exist, or no longer.
+    /// The session does not exist or has ended.
     SessionExpired,
     /// The node does not exist.
     NoNode,

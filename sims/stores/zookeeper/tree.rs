@@ -21,7 +21,7 @@ pub struct Tree {
 struct Parent {
     /// The number that the next child gets.
     next: u64,
-    /// By number.
+    /// The children, by sequence number.
     children: BTreeMap<u64, Znode>,
 }
 
@@ -32,7 +32,7 @@ struct OpenSession {
     last: u64,
 }
 
-/// The name of a node as Curator writes it, with the number that Curator finds it by.
+/// A znode's name in Curator's format, including the id by which the client recognises it.
 fn name_of(node: &Znode) -> Arc<str> {
     Arc::from(format!("{}/_c_{:x}-lock-{:010}", node.path.parent, node.id, node.path.sequence))
 }
@@ -42,7 +42,8 @@ const fn value_of(node: &Znode) -> StoreValue {
 }
 
 impl Tree {
-    /// Takes note of a request. Returns an error if it comes too late to be carried out.
+    /// Records a request as its session's latest. Fails if the session has ended or a newer request has
+    /// overtaken it.
     fn accept(&mut self, request: RequestId) -> Result<(), ZooKeeperAnswer> {
         let session = self.sessions.get_mut(&request.session).ok_or(ZooKeeperAnswer::SessionExpired)?;
         if request.xid <= session.last {
@@ -190,7 +191,7 @@ impl StateMachine for Tree {
         self.sessions.contains_key(session).then_some(*session)
     }
 
-    /// A server answers the pings of its clients by itself.
+    /// Followers answer pings without waiting for the leader.
     fn is_answered_by_followers(&self, query: &ZooKeeperQuery) -> bool {
         matches!(query, ZooKeeperQuery::Ping { .. })
     }

@@ -5,7 +5,7 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 
-/// The values for each word. Keys mostly have the type that the command expects.
+/// The values for each template placeholder. Keys mostly have the type that the command expects.
 const WORDS: &[(&str, &[&str])] = &[
     ("$s", &["s", "s", "s", "r", "n", "l"]),
     ("$n", &["n", "n", "n", "m", "s"]),
@@ -50,7 +50,7 @@ fn fill(template: &str, choices: &[Index], cut: u8) -> Vec<String> {
         known.map_or(word, |(_, words)| words[choice.index(words.len())]).replace('~', " ")
     };
     let mut words: Vec<String> = template.split(' ').zip(choices.iter().cycle()).map(word).collect();
-    // One command in forty lacks its last word.
+    // Drop the last word of one command in forty, to test error handling.
     if cut == 0 && words.len() > 1 && !["SLEEP", "UNSUBSCRIBE", "PUNSUBSCRIBE"].contains(&words[0].as_str()) {
         words.pop();
     }

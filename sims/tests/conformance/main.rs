@@ -15,7 +15,7 @@ use proptest::collection::vec;
 use proptest::test_runner::{Config, RngAlgorithm, TestCaseError, TestError, TestRng, TestRunner};
 use std::cell::RefCell;
 
-/// Sends generated sequences of commands on few keys, each command by one of the clients.
+/// Sends random command sequences from several clients to Redis and the model, and compares the replies.
 #[track_caller]
 fn same_replies_to_generated(templates: &'static str, clients: usize, cases: u32) {
     let cases =

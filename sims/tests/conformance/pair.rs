@@ -38,7 +38,7 @@ impl RealAndModel {
         self.connections = (0..connections).map(|client| self.connect_as(client)).collect();
     }
 
-    /// Connects to the model until the connection has the number that the real server gave this client.
+    /// Opens connections to the model until one gets the client id that the real server gave this client.
     fn connect_as(&mut self, client: usize) -> ClientId {
         self.clients[client].send(&encode(&["CLIENT", "ID"]));
         let reply = String::from_utf8(self.clients[client].reply()).expect("a number");

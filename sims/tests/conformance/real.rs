@@ -10,7 +10,7 @@ use std::time::Duration;
 /// The longest time to wait for a reply.
 const PATIENCE: Duration = Duration::from_secs(10);
 
-/// A running `redis-server`. Dropping this ends it.
+/// A running `redis-server`, which is killed on drop.
 pub struct RealRedis {
     process: Child,
     folder: tempfile::TempDir,
@@ -47,7 +47,7 @@ impl RealRedis {
 
 impl Drop for RealRedis {
     fn drop(&mut self) {
-        // It has nothing to save.
+        // Killing the server is fine, because it has no data to save.
         let _ = self.process.kill();
         let _ = self.process.wait();
     }

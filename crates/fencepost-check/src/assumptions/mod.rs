@@ -213,7 +213,7 @@ impl<'a> Scope<'a> {
         Measure { amount: Quantity::Span(span), by }
     }
 
-    /// The sum over the tenures. The first one that contributes names the cause.
+    /// Sums the counts that `of` returns for the tenures. The cause is taken from the first non-zero count.
     fn all(&self, of: fn(&Scope<'_>, TenureId) -> Option<(u64, ExcessCause)>) -> Measure {
         let measured = self.tenures.iter().filter_map(|tenure| of(self, *tenure));
         let none = (0, ExcessCause::Nobody);
@@ -245,7 +245,7 @@ impl<'a> Scope<'a> {
 
 type OfTenure = fn(&Scope<'_>, TenureId) -> Option<(Span, ExcessCause)>;
 
-/// The assumptions that use up the same reserve of time, with their measures.
+/// The assumptions that share the safety margin before a deadline, each with the function that measures it.
 const RESERVE_MEASURES: [(Assumption, OfTenure); 3] = [
     (Assumption::BoundedPause, owner::stopped),
     (Assumption::BoundedDelay, link::longest_flight),
@@ -257,7 +257,7 @@ fn part(of: Assumption) -> OfTenure {
     known.map_or(owner::stopped, |(_, measure)| *measure)
 }
 
-/// The assumptions of the alternative that share a reserve with this bound, itself included.
+/// The assumptions in `alternative` that share a safety margin with `bound`, including its own.
 fn sharers_of_reserve(bound: &Bound, alternative: &Alternative) -> Vec<Assumption> {
     let draws = |assumption| RESERVE_MEASURES.iter().any(|(on, _)| *on == assumption);
     if !draws(bound.assumption) {
@@ -267,8 +267,8 @@ fn sharers_of_reserve(bound: &Bound, alternative: &Alternative) -> Vec<Assumptio
     alternative.iter().filter(shares).map(|other| other.assumption).collect()
 }
 
-/// Panics if the limit has another unit. That is a bug in the lock's descriptor, not a user's
-/// mistake.
+/// Whether `measured` is above `limit`. Panics if their units differ, which is a bug in the lock's
+/// descriptor.
 fn exceeds(measured: Quantity, limit: Quantity) -> bool {
     match (measured, limit) {
         (Quantity::Span(measured), Quantity::Span(limit)) => measured > limit,

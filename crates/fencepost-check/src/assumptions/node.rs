@@ -1,4 +1,4 @@
-//! Measures how nodes lost or changed the state behind their promises.
+//! Measures how often servers lost or changed the data of locks that they had granted.
 
 use super::{ExcessCause, Measure, Scope};
 use crate::NodePromise;
@@ -42,7 +42,8 @@ pub(super) fn forced(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCaus
     count(scope, id, |promise| promise.forced)
 }
 
-/// The sum over the nodes that promised the tenure. The last one that contributes is the cause.
+/// Sums `of` over the nodes that granted the tenure. The last node with a non-zero count is reported as the
+/// cause.
 fn count(scope: &Scope<'_>, id: TenureId, of: fn(&NodePromise) -> u32) -> Option<(u64, ExcessCause)> {
     let promises = || scope.scene.tenure(id).into_iter().flat_map(|tenure| tenure.promises.iter());
     let by = promises().filter(|promise| of(promise) > 0).last()?;

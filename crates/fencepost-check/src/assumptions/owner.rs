@@ -9,21 +9,22 @@ pub(super) fn stopped(scope: &Scope<'_>, tenure: TenureId) -> Option<(Span, Exce
     Some((scope.scene.longest_pause_past_deadline(tenure), ExcessCause::Process(process)))
 }
 
-/// A belief that outlives its deadline counts only if owners ignore deadlines, and if the process
-/// was running.
+/// Counts the operations sent after the deadline. Adds one if the workload ignores deadlines and the owner
+/// kept running past its deadline, still thinking that it held the lock.
 pub(super) fn disobeyed(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCause)> {
     let tenure = scope.scene.tenure(id)?;
     let outlived = !scope.scene.rules().obeys_deadline && ran_past_deadline(scope, id).is_some();
     Some((u64::from(tenure.sent_late) + u64::from(outlived), ExcessCause::Owner(tenure.owner())))
 }
 
-/// The next owner may read before such a commit is visible.
+/// Counts the commits sent after the release. The next owner may read before they are visible.
 pub(super) fn committed_late(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCause)> {
     let tenure = scope.scene.tenure(id)?;
     Some((u64::from(tenure.committed_late), ExcessCause::Owner(tenure.owner())))
 }
 
-/// A job done by the current event does not count, because the owner could not record it yet.
+/// Counts 1 if the owner stopped holding the lock without recording a job that the provider did. A job done
+/// in the current event is ignored, because it could not have been recorded yet.
 pub(super) fn left_unrecorded(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCause)> {
     let tenure = scope.scene.tenure(id)?;
     let is_left = tenure.unrecorded_job.is_some_and(|event| event < scope.scene.event());
@@ -39,8 +40,8 @@ fn ran_past_deadline(scope: &Scope<'_>, id: TenureId) -> Option<Span> {
     (ran > Span::ZERO).then_some(ran)
 }
 
-/// The lease runs from the promise, so an owner that sleeps before the answer arrives also gets its
-/// deadline too late.
+/// How long the owner's machine was suspended since the grant. Time before the reply arrived counts too,
+/// because the lease was already running.
 pub(super) fn suspended(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
     let tenure = scope.scene.tenure(id)?;
     let machine = scope.scene.machine_of(scope.scene.process_of(tenure.owner())?)?;
@@ -49,8 +50,8 @@ pub(super) fn suspended(scope: &Scope<'_>, id: TenureId) -> Option<(Span, Excess
     Some((suspensions.total(from, scope.to), ExcessCause::Machine(machine)))
 }
 
-/// The suspended time before the point from which [`stopped`] counts. The two are added, so nothing
-/// may count twice.
+/// How long the owner's machine was suspended between the grant and the deadline. Later suspensions are left
+/// out, because [`stopped`] already counts them.
 pub(super) fn suspended_before_deadline(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
     let tenure = scope.scene.tenure(id)?;
     let belief = &tenure.belief;
@@ -63,7 +64,8 @@ pub(super) fn suspended_before_deadline(scope: &Scope<'_>, id: TenureId) -> Opti
     Some((suspensions.total(from.min(until), until), ExcessCause::Machine(machine)))
 }
 
-/// An answer counts from when the store gives it. A late arrival is a matter of delay.
+/// The longest time that the holder went without an answer from the store. Answers count when they are sent;
+/// their travel time falls under bounded delay.
 pub(super) fn unanswered(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
     let tenure = scope.scene.tenure(id)?;
     let attempt = scope.scene.attempt(tenure.attempt)?;
@@ -71,14 +73,15 @@ pub(super) fn unanswered(scope: &Scope<'_>, id: TenureId) -> Option<(Span, Exces
     Some((attempt.longest_silence.max(still_waiting), ExcessCause::Owner(tenure.owner())))
 }
 
-/// A message that was sent before the end of the belief is a matter of delay.
+/// How long the owner thought it held the lock. Messages still in flight after that fall under bounded delay.
 pub(super) fn worked(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
     let tenure = scope.scene.tenure(id)?;
     let lasted = end_of_belief(scope, id)?.since(tenure.belief.since?);
     Some((lasted, ExcessCause::Owner(tenure.owner())))
 }
 
-/// The time of the violation if the belief is still open; `None` if there never was one.
+/// When the owner stopped thinking that it held the lock, or the time of the violation if it still does.
+/// `None` if it never thought so.
 fn end_of_belief(scope: &Scope<'_>, id: TenureId) -> Option<Instant> {
     let belief = scope.scene.tenure(id)?.belief;
     belief.since?;

@@ -120,7 +120,7 @@ fn owner_obeys_its_deadline() {
     assert_inside(&story("3s"), EXCLUSIVE_EFFECT);
 }
 
-/// A commit that was sent before the release and arrives later is a matter of delay.
+/// Only a commit sent after the release breaks the assumption, not one that merely arrives after it.
 #[test]
 fn owner_commits_before_it_releases() {
     let story = |sent| {
@@ -159,7 +159,8 @@ fn owner_records_what_was_done_outside() {
     assert_inside(&story(None, false), NO_LOST_UPDATE);
 }
 
-/// The owner had no time to record the job that causes the violation.
+/// The job that causes the violation does not count as unrecorded, because its owner had no time to record
+/// it.
 #[test]
 fn a_job_that_has_just_been_done_is_still_to_be_recorded() {
     let claimed = HistoryBuilder::new().claim(NO_LOST_UPDATE, &[&[(OwnerRecords, NEVER)]]);
@@ -180,7 +181,7 @@ fn a_deadline_that_was_moved_binds_nobody() {
     assert_inside(&story(true), EXCLUSIVE_EFFECT);
 }
 
-/// An owner that was paused the whole time could not have looked at its deadline.
+/// Holding on past the deadline breaks the assumption only if the owner ignores deadlines and was not paused.
 #[test]
 fn a_belief_that_outlives_its_deadline() {
     let story = |obeys: bool, paused: bool| {
@@ -208,8 +209,8 @@ fn monotonic_clock_counts_suspended_time() {
     assert_inside(&story("c"), EXCLUSIVE_BELIEF);
 }
 
-/// The lease runs from the promise. An owner that sleeps before the answer arrives computes its
-/// deadline on a clock that stood still, although it was never suspended while it believed.
+/// A suspension between the grant and its reply counts. The lease is already running, while the clock from
+/// which the owner computes its deadline is stopped.
 #[test]
 fn time_suspended_before_the_answer_was_heard_counts() {
     let story = |granted: &str, woken: &str| {
@@ -241,7 +242,7 @@ fn renewals_get_through() {
     assert_inside(&story(&["22s", "25s"]), EXCLUSIVE_BELIEF);
 }
 
-/// Work ends with the belief, even if the violation happens much later.
+/// The work is measured until the owner releases the lock, even if the violation happens much later.
 #[test]
 fn work_within_the_lease() {
     let story = |released: &str| {
@@ -283,7 +284,7 @@ fn a_late_acquire_is_a_delay_of_its_own_attempt() {
     assert_inside(&story("a2"), EXCLUSIVE_GRANT);
 }
 
-/// Pause and delay use up the same reserve: each is within the limit, but their sum is not.
+/// Pause and delay share one safety margin: each is within the limit, but their sum is not.
 #[test]
 fn pause_and_delay_are_added() {
     let bounds = |pause, delay| [(BoundedPause, for_(pause)), (BoundedDelay, for_(delay))];
@@ -300,8 +301,8 @@ fn pause_and_delay_are_added() {
     assert_inside(&story("3s", "3100ms"), EXCLUSIVE_EFFECT);
 }
 
-/// A machine that slept gets its deadline too late, and may then be paused past it. A suspension
-/// after the deadline already counts as a pause.
+/// A suspension before the deadline is added to a pause after it. A suspension after the deadline counts only
+/// once, as a pause.
 #[test]
 fn pause_and_suspension_are_added() {
     let bounds = |limit| [(BoundedPause, for_(limit)), (MonotonicCountsSuspension, for_(limit))];
@@ -333,7 +334,7 @@ fn the_sum_is_compared_in_the_place_of_its_larger_part() {
     assert_eq!(broken(&story(false), EXCLUSIVE_EFFECT).0, BoundedDelay);
 }
 
-/// Each tenure has its own reserve.
+/// Each tenure has its own safety margin.
 #[test]
 fn pause_and_delay_of_different_tenures_are_not_added() {
     let bounds = [(BoundedPause, for_("3s")), (BoundedDelay, for_("3s"))];
@@ -402,7 +403,7 @@ fn the_earlier_acquire_opens_the_window() {
     assert_eq!(broken(&judged, EXCLUSIVE_GRANT).0, NoWallStep);
 }
 
-/// A step before the window does not count as a step, but the skew that it left behind does.
+/// A clock step before the acquire still counts as skew, but only on a node that granted the lock.
 #[test]
 fn bounded_skew() {
     let story = |machine: &str| {
@@ -414,7 +415,8 @@ fn bounded_skew() {
     assert_inside(&story("n3"), EXCLUSIVE_GRANT);
 }
 
-/// One clock is set a second before the other. Only in between do they differ.
+/// Both clocks jump by 30 s, one second apart. The skew during that second is measured, whichever jumps
+/// first.
 #[test]
 fn a_skew_that_is_over_counts_whichever_clock_was_first() {
     for [first, second] in [["n1", "n2"], ["n2", "n1"]] {
@@ -432,7 +434,7 @@ fn a_restart_before_the_acquire_excuses_nothing() {
     assert_inside(&story.at("5s").granted("b1").judged(), EXCLUSIVE_GRANT);
 }
 
-/// "At most once" is kept by one step, and not by two.
+/// With a limit of one clock step, one step satisfies the assumption and two exceed it.
 #[test]
 fn a_limit_may_be_reached() {
     let steps = |times: u64| {
@@ -456,7 +458,8 @@ fn durable_nodes() {
     assert_inside(&story("n2"), EXCLUSIVE_GRANT);
 }
 
-/// Each reason exceeds its own assumption and no other.
+/// Eviction, forced release, failover and rollback each break the matching assumption. An overwrite breaks
+/// none of them.
 #[test]
 fn ends_of_state() {
     let story = |reason, assumption| {
@@ -475,7 +478,8 @@ fn ends_of_state() {
     }
 }
 
-/// If this did not count, split brain would be inside every claim.
+/// A grant by a replaced primary breaks the assumption of synchronous replication. Otherwise split brain
+/// would always be blamed on the lock.
 #[test]
 fn what_a_replaced_primary_does_is_not_replicated() {
     let story = |node: &str| {
@@ -531,7 +535,8 @@ fn every_alternative_must_be_broken() {
     assert_eq!(broken(&same, EXCLUSIVE_GRANT).0, NoEviction, "what is equal is told once");
 }
 
-/// The lease runs from the promise, so such an owner also renews too late.
+/// For a lock without a deadline, a pause between the grant and its reply counts, because it delays the first
+/// renewal.
 #[test]
 fn a_stop_before_the_answer_counts_without_a_deadline() {
     let story = |limit| {

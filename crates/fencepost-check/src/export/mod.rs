@@ -47,7 +47,7 @@ struct Line {
     what: LineContent,
     shared: bool,
     token: Option<u64>,
-    /// The rank of the tenure.
+    /// The tenure's position in the order of grants.
     tenure: Option<u32>,
 }
 
@@ -184,7 +184,7 @@ impl TenureFacts {
                 _ => {}
             }
         }
-        // A token that nobody received may be issued again.
+        // Leave out tokens that nobody received, because they may be issued again.
         minted.retain(|tenure, _| !promised_to_nobody.contains(tenure));
         let tenures = scene.tenures().map(|(id, tenure)| {
             let minted = minted.get(&id).copied();

@@ -12,7 +12,7 @@ impl HistoryBuilder {
         self.returns(tenure, Call::Acquire, Outcome::Refused { reason: Refusal::Held })
     }
 
-    /// Calls are made under the tenure's guard, unless it is an acquire.
+    /// The tenure's owner starts a call.
     pub fn invokes(self, tenure: &str, call: Call) -> HistoryBuilder {
         let tag = self.tag_of(tenure, call);
         self.call_begins(tag, call)
@@ -23,7 +23,7 @@ impl HistoryBuilder {
         self.call_ends(tag, call, outcome)
     }
 
-    /// An owner asks for the status without a guard: `a7` is its operation 7.
+    /// An owner asks for the lock's status without holding it. `a7` means operation 7 of owner `a`.
     pub fn looks(self, operation: &str) -> HistoryBuilder {
         let tag = self.tag(operation);
         self.call_begins(tag, Call::Status)
@@ -44,7 +44,8 @@ impl HistoryBuilder {
         self.client(ClientEvent::Returned { tag, call, lock, outcome })
     }
 
-    /// An acquire has the number of its attempt, and every other call one of its own.
+    /// The tag that identifies a call. An acquire uses the attempt's number; other calls get a distinct
+    /// number derived from it.
     fn tag_of(&self, tenure: &str, call: Call) -> OpTag {
         let attempt = self.tag(tenure);
         let op = if call == Call::Acquire { attempt.op } else { 100 * attempt.op + call as u32 };

@@ -1,26 +1,26 @@
-//! The measures of one run, in the form in which they are stored.
+//! The measurements of one run, in their stored form.
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Times and durations are whole microseconds; times count from the start of the run. The calm tail
-/// is not measured.
+/// The measurements of one run, excluding its final fault-free period. Times and durations are whole
+/// microseconds; times count from the start of the run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 pub struct Measures {
-    /// When the calm tail began.
+    /// When measuring stopped, which is when the final fault-free period began.
     pub until_us: u64,
-    /// Number of owners, without those of probes.
+    /// The number of owners, excluding the probes that test the lock at the end of the run.
     pub owners: u32,
     /// Every granted acquire, in the order in which the owners got the replies.
     pub grants: Vec<GrantTaken>,
     /// Acquires that were refused, except for those counted in `gave_up`.
     pub refused: u64,
-    /// Acquires that ended because the caller's patience ran out, or because the caller dropped
-    /// them.
+    /// Acquires that timed out or were cancelled by the caller.
     pub gave_up: u64,
     pub unknown: u64,
-    /// Time from a call of release to the next owner's belief, if somebody was waiting at the call.
+    /// Times from a release call until the next owner learned that it had the lock, if somebody was already
+    /// waiting.
     pub hand_overs_us: Vec<u64>,
     pub recoveries: Vec<Recovery>,
     pub time: TimeShares,
@@ -45,7 +45,7 @@ pub struct GrantTaken {
     /// When the owner got the reply.
     pub at_us: u64,
     pub took_us: u64,
-    /// The owner's number in the cast.
+    /// The owner's index in `Cast::owners`.
     pub owner: u32,
     /// Whether a fault was in force at any time during the call.
     pub under_fault: bool,
@@ -66,7 +66,7 @@ pub struct Recovery {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Death {
-    /// It was killed. Its machine went on and closed its connections.
+    /// The process was killed. Its machine stayed up and closed its connections.
     Kill,
     /// Its machine lost power, and its peers saw only silence.
     PowerCut,
@@ -82,8 +82,8 @@ pub enum Bereft {
     Server,
 }
 
-/// Time in each state, summed over all locks. The three add up to the measured time, once for each
-/// lock.
+/// How long locks were held, free or blocked, summed over all locks. The total is the measured time
+/// multiplied by the number of locks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct TimeShares {
@@ -95,8 +95,8 @@ pub struct TimeShares {
     pub blocked_us: u64,
 }
 
-/// The period in which a fault was in force. A death lasts until the process is back or, for a
-/// client, until somebody has the lock again.
+/// The period in which a fault was active. A crash lasts until the server is back or, for a client, until
+/// somebody has the lock again.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Window {
@@ -106,7 +106,7 @@ pub struct Window {
     /// The target of the fault, as the run resolved it.
     pub target: String,
     pub from_us: u64,
-    /// The same as `from_us` for a fault that happens at once.
+    /// Equal to `from_us` for an instantaneous fault.
     pub until_us: u64,
 }
 

@@ -44,14 +44,15 @@ impl Meter {
         }
     }
 
-    /// Takes in an event before `scene` does.
+    /// Processes an event before it is applied to `scene`.
     pub fn before(&mut self, event: &Event, scene: &LockState) {
         if scene.calm_tail_start().is_none() {
             self.recoveries.before(event, scene);
         }
     }
 
-    /// Takes in an event after `scene` has done so. Measuring ends when the calm tail begins.
+    /// Processes an event after it was applied to `scene`. Measuring stops when the final fault-free period
+    /// begins.
     pub fn observe(&mut self, event: &Event, scene: &LockState) {
         if scene.calm_tail_start().is_some() {
             return;

@@ -1,6 +1,6 @@
-//! Measures a run beside judging it: how long acquires took, how soon the lock was handed over, how
-//! evenly it was shared, and what faults cost. Measures are taken from the same events as verdicts,
-//! and only on request. No verdict depends on them.
+//! Collects measurements while a run is judged: how long acquires took, how soon the lock was handed over,
+//! how evenly it was shared, and what faults cost. They come from the same events as the verdicts, and are
+//! only collected on request. No verdict depends on them.
 //!
 //! All values are integers, so the same run gives the same bytes.
 

@@ -18,7 +18,8 @@ impl Overlaps {
         Overlaps { since: vec![None; locks], lengths_us: Vec::new() }
     }
 
-    /// `open` returns the tenures of a lock whose intervals are open now.
+    /// Starts or ends an overlap after a grant or belief has changed. `open` returns the tenures of a lock
+    /// that currently have one.
     pub fn note(
         &mut self,
         change: Option<(TenureId, Boundary)>,
@@ -44,7 +45,7 @@ impl Overlaps {
     }
 }
 
-/// Compares all pairs, because there are few.
+/// Whether any two of these tenures conflict. There are few enough to compare all pairs.
 fn conflict(open: &[TenureId], scene: &LockState) -> bool {
     let tenures = || open.iter().filter_map(|tenure| scene.tenure(*tenure));
     tenures().enumerate().any(|(place, one)| tenures().skip(place + 1).any(|other| one.conflicts(other)))

@@ -1,4 +1,4 @@
-//! Measures the time from a death until somebody had the lock again.
+//! Measures the time from a crash until somebody has the lock again.
 
 use super::{Bereft, Death, Recovery};
 use crate::LockState;
@@ -6,7 +6,7 @@ use fencepost_model::{
     Event, EventKind, Instant, LockId, MachineId, OwnerId, ProcessId, ProcessRole, TenureId, WorldEvent,
 };
 
-/// Tracks deaths, and the tenures that begin after them.
+/// Tracks crashes, and when the lock is next acquired after each.
 ///
 /// A recovery ends when a new tenure begins: at its grant or at its belief, whichever comes first.
 /// So a reply that was on its way when its server died does not end it. If another tenure outlives
@@ -30,7 +30,7 @@ struct Open {
 }
 
 impl RecoveryTracker {
-    /// Takes in an event before `scene` does, while a dying owner still counts as a holder.
+    /// Processes an event before it is applied to `scene`, while a dying owner still counts as a holder.
     pub fn before(&mut self, event: &Event, scene: &LockState) {
         match event.kind {
             EventKind::World(WorldEvent::PowerLost { machine }) => self.powerless = Some(machine),

@@ -62,7 +62,7 @@ fn acquires_that_came_to_nothing_are_told_apart() {
     assert_eq!(measured.grants, [], "the calm tail is not measured");
 }
 
-/// The death of a holder lasts until the waiting owner has the lock.
+/// Recovery from a holder's crash is measured until the waiting owner gets the lock.
 #[test]
 fn a_dead_holder_is_told_from_a_dead_server() {
     let story = fires(one_holds_and_one_waits().at("3s"), "kill", "a").killed("a");
@@ -93,7 +93,7 @@ fn a_server_without_power_is_missed_until_the_next_grant() {
     assert_eq!(again.recoveries[0].took_us, Some(4_000_000));
 }
 
-/// Its machine lost power once. Later only its process is killed.
+/// A power cut and a later kill of the same server are each reported with their own cause.
 #[test]
 fn each_death_has_its_own_cause() {
     let n1 = ProcessId(3);
@@ -104,7 +104,7 @@ fn each_death_has_its_own_cause() {
     assert_eq!(deaths, [Death::PowerCut, Death::Kill]);
 }
 
-/// A restart is reported separately, because the scenario does not choose the length of its outage.
+/// A process that comes back immediately is reported as a restart, not as a kill.
 #[test]
 fn who_is_back_at_once_was_restarted() {
     let story = fires(handed_on().at("6s"), "restart", "n1").killed("n1");
@@ -116,7 +116,7 @@ fn who_is_back_at_once_was_restarted() {
     );
 }
 
-/// This includes the death of a client that held nothing.
+/// A clock jump has no duration, and neither does killing a client that holds no lock.
 #[test]
 fn what_is_over_at_once_is_in_force_for_an_instant() {
     for (word, target) in [("kill", "c"), ("jump", "n1")] {

@@ -5,9 +5,9 @@ use super::recoveries::RecoveryTracker;
 use crate::LockState;
 use fencepost_model::{Event, EventKind, FaultId, Instant, ProcessId, ProcessRole, WorldEvent};
 
-/// Most faults have an event for their end. The death of a server ends when it starts again. The
-/// death of a client ends when somebody has the lock again, or at once if the client held nothing.
-/// A fault that happens at once, such as a clock that is set, lasts for an instant.
+/// Tracks when each fault is active. Most faults report their own end. A server crash ends at the restart. A
+/// client crash ends when somebody has the lock again, or immediately if the client held nothing. An
+/// instantaneous fault, such as a clock jump, has no duration.
 #[derive(Debug, Default)]
 pub struct FaultWindows {
     told: Vec<Window>,
@@ -18,7 +18,7 @@ pub struct FaultWindows {
 
 #[derive(Debug)]
 struct Open {
-    /// Index into `told`.
+    /// The index of this fault's window in `FaultWindows::told`.
     place: usize,
     ends: Ends,
 }
@@ -30,13 +30,13 @@ enum Ends {
     Recovered(ProcessId),
 }
 
-/// Faults that have an event for their end.
+/// The kinds of fault whose end is reported by an event.
 const LASTING: [&str; 9] =
     ["pause", "suspend", "partition", "delay", "loss", "duplicate", "reorder", "drift", "stall"];
 const DEADLY: [&str; 3] = ["kill", "power-cut", "restart"];
 
 impl FaultWindows {
-    /// Takes in an event, after `scene` and `recoveries` have done so.
+    /// Processes an event after it was applied to `scene` and `recoveries`.
     pub fn note(&mut self, event: &Event, scene: &LockState, recoveries: &RecoveryTracker) {
         match &event.kind {
             EventKind::World(WorldEvent::Fired { fault, target, .. }) => self.fired(*fault, target, scene),
@@ -46,8 +46,8 @@ impl FaultWindows {
             }
             _ => {}
         }
-        // The death of a process is reported after its fault. Only the event after that shows
-        // whether it left a lock behind.
+        // Do not close a crash's window on a world event. The death is reported after its fault, so only a
+        // later event shows whether the process left a lock behind.
         let recovered =
             |open: &Open| matches!(open.ends, Ends::Recovered(process) if !recoveries.is_open(process));
         if !matches!(event.kind, EventKind::World(_)) {

@@ -49,7 +49,8 @@ impl Property for DeadlockFree {
         property_name::DEADLOCK_FREE
     }
 
-    /// Any event may be the first one after the bound has passed.
+    /// With two or more locks, subscribes to all events, because any of them may be the first after a cycle's
+    /// time limit.
     fn subscribes_to(&self, _: EventSource, cast: &Cast) -> bool {
         cast.locks.len() >= 2 || cast.use_case.is_some_and(UseCase::asks_again)
     }
@@ -145,7 +146,8 @@ impl PendingAcquire {
         scene.attempt(self.tag).is_some_and(|attempt| attempt.open)
     }
 
-    /// The attempts that have been granted the lock. Empty once this acquire is one of them.
+    /// The acquires of other owners that hold the lock which this acquire waits for. Empty once it has been
+    /// granted or has returned.
     fn holders(self, scene: &LockState) -> impl Iterator<Item = OpTag> {
         let granted = if self.is_open(scene) { scene.granted(self.lock) } else { &[] };
         let tenures = || granted.iter().filter_map(|id| scene.tenure(*id));
@@ -266,8 +268,8 @@ mod tests {
         assert_eq!(circle(&asked.at("2s").lock(1).granted("b1").at("20s").judged()).1, instant("2s").0);
     }
 
-    /// State that an owner left behind is an orphan, and a lock that it was just granted is its
-    /// own.
+    /// An owner does not deadlock on a lock left by its own earlier attempt, or on one that it was just
+    /// granted.
     #[test]
     fn nobody_waits_for_itself() {
         let left = has(story(), 0, "a1").at("2s").lock(0).asks("a2");
@@ -276,7 +278,8 @@ mod tests {
         granted.judged().holds(DEADLOCK_FREE);
     }
 
-    /// `a` restarts and asks for lock 1, while its former incarnation still keeps lock 0 from `b`.
+    /// `a` restarts and waits for `b`, which waits for a lock that `a` held before the crash. That is not a
+    /// deadlock.
     #[test]
     fn nobody_waits_in_a_circle_through_the_dead() {
         let died = has(has(story(), 0, "a1"), 1, "b1").at("2s").killed("a").started("a", 1);

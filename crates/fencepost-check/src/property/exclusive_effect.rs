@@ -1,9 +1,8 @@
 //! `exclusive-effect`: the resource accepts no write of an older tenure after an operation of a
 //! newer one.
 //!
-//! Operations of the newer tenure count as soon as they are accepted, reads included. Only
-//! conflicting tenures are compared. The newer one is the one with the higher rank; tokens do not
-//! matter.
+//! Operations of the newer tenure count as soon as they are accepted, reads included. Only conflicting
+//! tenures are compared. The newer one is the one that was granted later; tokens do not matter.
 //!
 //! A write in a transaction is an operation when the gate accepts it. The commit only makes
 //! accepted writes visible. It is not an operation of its own, so it is never too late.
@@ -75,7 +74,8 @@ impl ExclusiveEffect {
         if matches!(access, Access::Commit { .. }) {
             return None;
         }
-        // An operation needs a guard, and a guard needs a grant or a belief. So there is a rank.
+        // The tenure always has a `rank` (its position in the order of grants), because an operation requires
+        // a successful acquire.
         let (tenure, rank) = scene.tenure(id).and_then(|tenure| Some((tenure, tenure.rank?)))?;
         let site = access.site();
         let marks = self.marks_of(tenure, site);
@@ -108,7 +108,7 @@ impl ExclusiveEffect {
 }
 
 impl Marks {
-    /// The newest mark that conflicts with an operation in this mode.
+    /// The newest recorded operation that conflicts with an operation in this mode.
     fn conflicting(&self, mode: Mode) -> Option<Mark> {
         let shared = self.shared.filter(|_| mode.conflicts(Mode::Shared));
         shared.into_iter().chain(self.other).max_by_key(|mark| mark.rank)
@@ -150,7 +150,8 @@ mod tests {
         story.judged().holds(EXCLUSIVE_EFFECT);
     }
 
-    /// Otherwise an old tenure could overwrite data that a newer one has already read.
+    /// An older tenure's write after a newer tenure's read is a violation. An older tenure's late read is
+    /// not.
     #[test]
     fn a_read_raises_the_mark_and_an_old_read_breaks_nothing() {
         let judged = two_tenures().at("3s").reads("b1", 0).writes("a1", 0).judged();
@@ -214,7 +215,8 @@ mod tests {
         assert_eq!(same.violations(EXCLUSIVE_EFFECT).len(), 1);
     }
 
-    /// The commit only makes visible what the gate accepted before.
+    /// A transaction's write can be stale, but its commit cannot: it only makes visible what the gate has
+    /// already accepted.
     #[test]
     fn a_commit_comes_late_for_nothing_but_a_write_of_a_transaction_may() {
         let story = || two_tenures().at("3s");

@@ -1,14 +1,14 @@
 //! `exclusive-grant`: the service does not grant a lock to two owners at once.
 //!
-//! A grant stands while enough nodes promise it. Losing state does not end a promise. So a service
-//! that loses its state and grants the lock again is caught here, although the second grant looks
-//! right to the service itself.
+//! A grant is valid while enough nodes promise it. Losing data does not end a promise. So a service that
+//! loses its data and grants the lock again is caught here, although the second grant looks right to the
+//! service itself.
 
 use super::{EventSource, Property, overlap};
 use crate::{Findings, LockState, Rules};
 use fencepost_model::{Cast, Event, TenureId, property_name};
 
-/// No two conflicting grants stand at once.
+/// No two conflicting grants are valid at the same time.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ExclusiveGrant;
 
@@ -141,7 +141,8 @@ mod tests {
         assert_eq!(permits().granted("b1").judged().violations(EXCLUSIVE_GRANT).len(), 1);
     }
 
-    /// A store whose clock was set back may extend state beyond its promise.
+    /// Extending a lock that is still stored after its lease renews the grant. This can happen if the store's
+    /// clock was set back.
     #[test]
     fn an_extension_of_present_state_promises_again() {
         let story = || store().at("1s").granted("a1").at("5s").promise_ends("a1").at("6s").extended("a1");
@@ -156,7 +157,7 @@ mod tests {
         story.judged().holds(EXCLUSIVE_GRANT);
     }
 
-    /// With a single store, this includes the promise of the old primary.
+    /// A release processed by the promoted replica also ends the old primary's grant.
     #[test]
     fn a_release_processed_after_a_failover_ends_the_promise() {
         let story = || store().at("1s").granted("a1").at("2s").promoted("n2");
@@ -167,7 +168,7 @@ mod tests {
         assert_eq!(lost.violations(EXCLUSIVE_GRANT).len(), 1);
     }
 
-    /// It may process a release without knowing that it was replaced.
+    /// A release processed by the old primary does not end the grant on the new one.
     #[test]
     fn a_primary_that_was_replaced_ends_only_its_own_promise() {
         let story = || store().at("1s").granted("a1").at("2s").promoted("n2").extended_on("a1", "n2");
@@ -219,9 +220,8 @@ mod tests {
             twin.granted_on("b1", "n2", None).granted_on("b1", "n3", None).judged().holds(EXCLUSIVE_GRANT);
         }
 
-        /// The next version was made on top of the release, so nodes that see only that version end
-        /// their promises, too. Otherwise an owner that dies while it releases the lock would seem
-        /// to hold on.
+        /// A node that misses a release but sees the version written after it also ends its grant. Otherwise
+        /// an owner that dies during a release would appear to keep the lock.
         #[test]
         fn what_follows_a_release_elsewhere_ends_the_promise() {
             let three = || {

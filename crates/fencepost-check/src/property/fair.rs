@@ -64,8 +64,8 @@ impl Property for Fair {
     }
 }
 
-/// Gives up the first place of a waiter. It has another one if it has queued up again before the service
-/// removed its first place.
+/// Removes a waiter's first entry from the queue. It may have a second one, if it queued again before the
+/// service removed the first.
 fn leave(queue: &mut Vec<(OpTag, Instant)>, waiter: OpTag) {
     if let Some(place) = queue.iter().position(|(other, _)| *other == waiter) {
         queue.remove(place);

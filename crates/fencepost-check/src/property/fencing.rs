@@ -1,10 +1,10 @@
 //! `fencing`: successive tenures have increasing tokens.
 //!
-//! A tenure's token comes with its grant or with its belief, and a reentrant lock may repeat it. It is judged once, when the tenure has
-//! both a rank and a token. A tenure that never won its quorum has no rank and does not count.
-//! Tokens are compared by rank: an owner that learns its token late, after a newer one, still
-//! counts as the older one. A token may be issued again if its grant was lost before the reply was
-//! sent, because nobody received it.
+//! A tenure's token comes with its grant or with its belief, and a reentrant lock may repeat it. It is judged
+//! once, when both the token and the tenure's position in the order of grants are known. A tenure that never
+//! won its quorum does not count. An owner that learns its token late, after a newer one, still counts as the
+//! older one. A token may be issued again if its grant was lost before the reply was sent, because nobody
+//! received it.
 
 use super::{EventSource, Property};
 use crate::{Findings, LockState, Rules, Tenure};
@@ -23,7 +23,7 @@ pub struct Fencing {
 struct Mark {
     newest_rank: u32,
     largest: Ranked,
-    /// The largest token before that, in case `largest` turns out to have been promised to nobody.
+    /// The previous largest token, in case it turns out that no owner received `largest`.
     second: Option<Ranked>,
 }
 
@@ -90,7 +90,7 @@ fn ranked(id: TenureId, scene: &LockState) -> Option<(&Tenure, Ranked)> {
 }
 
 impl Fencing {
-    /// Removes the token of a tenure that was promised to nobody.
+    /// Forgets the token of a tenure whose grant was lost before the reply was sent.
     fn forget(&mut self, tenure: TenureId) {
         self.marks.retain_mut(|(_, mark)| {
             if mark.largest.tenure == tenure {
@@ -246,7 +246,7 @@ mod tests {
         assert_eq!(minted_again(EndReason::LostInRestart).violations(FENCING).len(), 1);
     }
 
-    /// The grant of 2 reached nobody. So 2 may come again, but 1 belongs to an earlier tenure.
+    /// Nobody received token 2, so it may be issued again. Reissuing token 1 is still a violation.
     #[test]
     fn a_token_that_was_promised_to_nobody_uncovers_the_one_before() {
         let next = |token| {

@@ -114,22 +114,22 @@ pub trait Property {
         true
     }
 
-    /// `scene` already includes the event.
+    /// Checks one event, which has already been applied to `scene`.
     fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings);
 
-    /// Judges what shows only at the end of the run.
+    /// Reports violations that can only be detected at the end of the run.
     fn finish(&mut self, _end: &RunEnd, _scene: &LockState, _findings: &mut Findings) {}
 }
 
 /// The source of an event; see [`EventKind`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EventSource {
-    /// An owner's handle, or the observer of beliefs.
+    /// An owner's calls, and changes in whether it thinks it holds the lock.
     Client,
     /// A server. Its events do not change the state of tenures or locks; the tenure events that are
     /// derived from them do.
     Store,
-    /// The projection of store events, or the observer of promises.
+    /// Changes in what the service has granted, including leases that run out.
     Tenure,
     Resource,
     /// The simulated machines, clocks and faults.
@@ -145,7 +145,7 @@ impl EventSource {
         EventSource::World,
     ];
 
-    /// `None` for a trace, which no property gets.
+    /// The source of an event; `None` for trace events, which properties never see.
     pub const fn of(event: &EventKind) -> Option<EventSource> {
         match event {
             EventKind::Client(_) => Some(EventSource::Client),

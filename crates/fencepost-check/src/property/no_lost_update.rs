@@ -1,8 +1,8 @@
 //! `no-lost-update`: no two accepted writes start from the same version. Otherwise the first one's
 //! update is lost.
 //!
-//! A write that is applied twice counts as two updates. A transaction is one update, made when it
-//! is committed. If it is rolled back, it is none.
+//! A write that is applied twice counts as two updates. A transaction counts as one update when it is
+//! committed, and not at all if it is rolled back.
 //!
 //! For a provider, the property says that no job is done twice. A job is identified by the version
 //! that the accompanying update starts from.

@@ -4,7 +4,8 @@ use crate::state::Boundary;
 use crate::{Findings, LockState};
 use fencepost_model::{Evidence, TenureId};
 
-/// `open` returns the tenures of the same lock whose intervals are open.
+/// Reports overlaps when a grant or belief starts, and closes them when it ends. `open` returns the tenures
+/// of the same lock that currently have one.
 ///
 /// Intervals do not include their end. If one ends and another starts at the same instant, the end
 /// has the smaller event number. So whatever is still open at a start overlaps.

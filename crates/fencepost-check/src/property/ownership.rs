@@ -38,7 +38,8 @@ impl Property for Ownership {
     }
 }
 
-/// A store may clear an expired lease away during any operation, which does not count.
+/// Whether this reason means that a client's operation ended the tenure. Expiry does not, even if the store
+/// notices it during an operation.
 fn is_of_an_operation(reason: EndReason) -> bool {
     matches!(
         reason,
@@ -46,8 +47,8 @@ fn is_of_an_operation(reason: EndReason) -> bool {
     )
 }
 
-/// The tag of the store's row decides whose operation it was. The reason does not: a projection may
-/// believe a server that calls it a release.
+/// Reports a violation if another tenure's operation ended or extended this one. This goes by who sent the
+/// operation, not by the reason that the server gives.
 fn judge(id: TenureId, node: NodeId, ended: bool, scene: &LockState, findings: &mut Findings) {
     let (Some(tenure), Some(by)) = (scene.tenure(id), scene.operation_behind(node)) else { return };
     if by.of_attempt() != tenure.attempt {
@@ -113,7 +114,7 @@ mod tests {
         assert!(is_foreign(&story.processed("a1", "n1", "2s").extended("a1").judged(), false));
     }
 
-    /// A store removes expired keys when any operation touches them.
+    /// An operation is not blamed for an expiry or a loss that the store merely notices while handling it.
     #[test]
     fn what_only_comes_to_light_by_an_operation_is_not_its_doing() {
         for reason in [

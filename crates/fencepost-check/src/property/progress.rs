@@ -1,6 +1,6 @@
-//! `progress`: in the calm tail, three bounds are kept. A free lock that somebody asks for is
-//! granted within the first. A dead owner's tenure is removed within the second, and a tenure that
-//! its living owner does not want or know of within the third.
+//! `progress`: three time limits apply in the calm tail, the fault-free period at the end of a run. They
+//! limit how long it takes to grant a free lock, to remove a dead owner's tenure, and to remove a tenure that
+//! its living owner does not want or know of.
 //!
 //! *Hand-over*: the wait begins when the service keeps no state of the lock on any node and a
 //! living owner asks for it. It ends with a grant or a belief, or when nobody asks any more. State
@@ -28,7 +28,7 @@ use fencepost_model::{
     BeliefEnd, Cast, EndOfRun, Event, Evidence, Instant, LockId, TenureId, UnclearReason, property_name,
 };
 
-/// All three bounds are kept in the calm tail.
+/// Once all faults are over, free locks are granted and abandoned locks are freed in time.
 #[derive(Clone, Debug, Default)]
 pub struct Progress {
     /// For each [`LockId`], since when it has been free and asked for.
@@ -117,7 +117,8 @@ impl Progress {
     }
 }
 
-/// The state appeared at `appeared`, and the calm tail began at `tail`.
+/// Reports a tenure that the service kept too long after its owner died or gave it up. `appeared` is when the
+/// service stored it, and `tail` is when all faults ended.
 fn judge_kept(id: TenureId, appeared: Instant, tail: Instant, scene: &LockState, findings: &mut Findings) {
     let Some(tenure) = scene.tenure(id) else { return };
     let (lock, owner) = (tenure.lock, tenure.owner());
@@ -135,8 +136,8 @@ fn judge_kept(id: TenureId, appeared: Instant, tail: Instant, scene: &LockState,
     }
 }
 
-/// Since when the living owner has neither believed in the tenure nor had an open call for it.
-/// `None` if it still does, or if its belief ended without a release.
+/// Since when a living owner has had no use for the tenure. `None` if it thinks it holds the lock, has an
+/// open call for it, or stopped holding it without a release.
 fn unwanted_since(tenure: &Tenure, scene: &LockState) -> Option<Instant> {
     let gave_it_back = tenure.belief.end_reason == Some(BeliefEnd::Released);
     let never_heard_of_it = tenure.belief.since.is_none();

@@ -78,7 +78,7 @@ impl Reentrant {
         let Some(holds) = self.holds.get_mut(&attempt) else { return };
         match (call, outcome) {
             (Call::Extend | Call::Status, _) => return,
-            // Without a guard, its owner makes no further calls under this attempt.
+            // The owner did not get the lock, so it makes no further calls under this attempt.
             (Call::Acquire, Outcome::Unknown | Outcome::Refused { .. }) => {
                 self.holds.remove(&attempt);
                 return;

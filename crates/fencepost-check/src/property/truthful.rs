@@ -32,9 +32,9 @@ use fencepost_model::{
 /// that began it, and what was true since then follows from the latest changes.
 #[derive(Clone, Debug, Default)]
 pub struct Truthful {
-    /// For each [`OwnerId`].
+    /// The open calls, indexed by [`OwnerId`].
     calls: Vec<Vec<OpenCall>>,
-    /// For each [`LockId`].
+    /// When each lock was held, indexed by [`LockId`].
     locks: Vec<Held>,
 }
 
@@ -51,8 +51,8 @@ struct OpenCall {
 #[derive(Clone, Copy, Debug, Default)]
 struct Held {
     by_anybody: Presence,
-    /// The last tenures that are gone, from two different attempts, the newest first. So at least
-    /// one of them belongs to another attempt than the caller's.
+    /// The last two tenures that ended, from different acquires, newest first. So at least one of them is not
+    /// from the caller's own acquire.
     gone: [Option<Gone>; 2],
 }
 
@@ -138,7 +138,7 @@ impl Truthful {
         let own = open.own.and_then(|id| scene.tenure(id)).map(|tenure| tenure.presence).unwrap_or_default();
         let had_own = own.was_there(open.event);
         match outcome {
-            // A tenure is recorded for an acquire only while its call is open.
+            // `own` is set only if the store granted the lock while this acquire was open.
             Outcome::Granted { .. } => open.own.is_some(),
             Outcome::Extended { .. }
             | Outcome::Counted { .. }
@@ -266,8 +266,8 @@ mod tests {
         majority.returns("a1", Call::Acquire, GRANTED).judged().holds(TRUTHFUL);
     }
 
-    /// After a restart, nodes may stay silent until their promises have run out. Such a lock tells
-    /// the truth, although the majority never had the state at the same time.
+    /// "Granted" is true if a majority's votes were valid at the same time, even if one node had already lost
+    /// its vote in a restart.
     #[test]
     fn a_grant_is_true_where_the_promises_of_a_majority_stood() {
         let first = || {
@@ -291,7 +291,7 @@ mod tests {
         lost_meanwhile.returns("a1", Call::Extend, EXTENDED).judged().holds(TRUTHFUL);
     }
 
-    /// The guard's own tenure was gone during the whole call.
+    /// "Extended" is false if the lock had been lost and the call merely recreated it.
     #[test]
     fn an_extension_that_creates_the_state_again_is_false() {
         let extend = a_lost_it().at("3s").invokes("a1", Call::Extend);
@@ -316,7 +316,8 @@ mod tests {
         is_false(&said(release(a_has_it())), Outcome::NotHeld);
         said(release(a_lost_it())).holds(TRUTHFUL);
         said(release(a_lost_it()).granted("b1")).holds(TRUTHFUL);
-        // If a release is processed twice, the second reply is also true.
+        // "Not held" is also true if the lock went away during the call, as when a release is processed
+        // twice.
         said(release(a_has_it()).gone("a1", EndReason::Released)).holds(TRUTHFUL);
         let extend = a_has_it().at("3s").invokes("a1", Call::Extend);
         is_false(&extend.returns("a1", Call::Extend, Outcome::NotHeld).judged(), Outcome::NotHeld);
@@ -337,13 +338,14 @@ mod tests {
     fn a_refusal_for_what_one_has_oneself_is_false() {
         let own = || HistoryBuilder::new().at("3s").asks("b1").granted("b1");
         is_false(&own().returns("b1", Call::Acquire, HELD).judged(), HELD);
-        // Another owner had the lock during the call, before the caller.
+        // "Held" is true if another owner had the lock earlier during the call.
         let other = a_has_it().at("3s").asks("b1").gone("a1", EndReason::Released);
         let own = other.granted("b1").gone("b1", EndReason::Released);
         own.returns("b1", Call::Acquire, HELD).judged().holds(TRUTHFUL);
     }
 
-    /// The owner did not get the lock by its earlier attempt.
+    /// "Held" is true if the lock was left by the same owner's earlier acquire, whose outcome it never
+    /// learned.
     #[test]
     fn an_earlier_attempt_of_ones_own_is_another() {
         let left = HistoryBuilder::new().at("1s").asks("a1").granted("a1").returns(
@@ -411,7 +413,8 @@ mod tests {
         is_false(&again.at("3s").returns("a1", Call::Acquire, GRANTED).judged(), GRANTED);
     }
 
-    /// A lock that answers from memory is truthful only as long as the store forgets nothing.
+    /// A false "extended" is excused if the store lost the lock in a restart and the claim assumes durable
+    /// nodes.
     #[test]
     fn what_was_done_to_the_tenure_excuses_what_was_said_of_it() {
         let extended = |story: HistoryBuilder| {
@@ -431,7 +434,8 @@ mod tests {
         judged.holds(EXCLUSIVE_GRANT);
     }
 
-    /// `b`'s own attempt was granted and lost twice during the call. `a` had the lock before that.
+    /// "Held" is true because `a` had the lock during `b`'s call, even though `b` was then granted it and
+    /// lost it twice.
     #[test]
     fn who_had_the_lock_is_remembered_behind_the_callers_own_tenures() {
         let lost = |story: HistoryBuilder| story.granted("b1").gone("b1", EndReason::Evicted);

@@ -6,9 +6,9 @@ use fencepost_model::TenureId;
 pub struct LockTenures {
     pub granted: Vec<TenureId>,
     pub believed: Vec<TenureId>,
-    /// Tenures with state on at least one node.
+    /// Tenures that are stored on at least one node.
     pub kept: Vec<TenureId>,
-    /// Tenures with state on as many nodes as a grant needs.
+    /// Tenures that are stored on a quorum of nodes.
     pub present: Vec<TenureId>,
     pub open_acquires: u32,
     /// Number of owners that keep asking until they get the lock.
@@ -28,7 +28,8 @@ impl LockTenures {
     }
 }
 
-/// The lists are short, because they contain current tenures only.
+/// Adds the tenure to the list if `on`, and removes it otherwise. The lists are short enough for a linear
+/// search.
 pub fn set(list: &mut Vec<TenureId>, tenure: TenureId, on: bool) {
     match (list.iter().position(|listed| *listed == tenure), on) {
         (None, true) => list.push(tenure),

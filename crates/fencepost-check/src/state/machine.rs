@@ -65,7 +65,7 @@ impl MachineClocks {
 mod tests {
     use super::*;
 
-    /// Otherwise a violation at the very instant of the change would be blamed on nothing.
+    /// A clock change applies from its own instant, so that it can explain a violation at that same instant.
     #[test]
     fn a_clock_is_changed_from_the_instant_of_the_change_on() {
         let mut clocks = MachineClocks { ppm: 7, wall_offset: 100, ..MachineClocks::default() };

@@ -27,8 +27,8 @@ use std::sync::Arc;
 
 /// The state of a run after the current event.
 ///
-/// Tenures must be numbered densely from 0, as the observer of a run does it. An importer of other
-/// histories has to do the same.
+/// Tenures must be numbered consecutively from 0, as the simulator does. An importer of other histories has
+/// to do the same.
 #[derive(Debug)]
 pub struct LockState {
     cast: Arc<Cast>,
@@ -37,7 +37,8 @@ pub struct LockState {
     event: u64,
     changes: Changes,
     tenures: Vec<Option<Tenure>>,
-    /// All locks share one counter, because ranks are compared only within a lock and slot.
+    /// The counter that numbers tenures in the order of their grants. All locks share it, because the numbers
+    /// are only compared within a lock and slot.
     ranked: u32,
     locks: Vec<LockTenures>,
     owners: Vec<OwnerAttempts>,
@@ -55,9 +56,9 @@ pub(crate) struct Changes {
     pub belief: Option<(TenureId, Boundary)>,
     /// A tenure whose state appeared or disappeared, and the time at which it had appeared.
     pub kept: Option<(TenureId, Boundary, Instant)>,
-    /// A tenure that gained or lost state on as many nodes as a grant needs.
+    /// A tenure that has just started or stopped being stored on a quorum of nodes.
     pub present: Option<(TenureId, Boundary)>,
-    /// A tenure that got its rank, and the tenure that was the newest of the lock before.
+    /// A tenure that has just become the newest of its lock, and the previous newest one.
     pub ranked: Option<(TenureId, Option<TenureId>)>,
     /// Locks whose tenures or waiting owners may have changed.
     pub touched: ChangedLocks,
@@ -121,7 +122,7 @@ impl LockState {
         self.event
     }
 
-    /// When the calm tail began; `None` before that.
+    /// When the final fault-free period began; `None` before that.
     pub const fn calm_tail_start(&self) -> Option<Instant> {
         self.tail
     }
@@ -144,13 +145,12 @@ impl LockState {
         self.locks.get(lock.index()).map_or(&[], |lock| &lock.believed)
     }
 
-    /// The tenures of a lock with state on at least one node, whether it is still promised or not.
+    /// The tenures of a lock that are stored on at least one node, even if their lease is over.
     pub fn on_some_node(&self, lock: LockId) -> &[TenureId] {
         self.locks.get(lock.index()).map_or(&[], |lock| &lock.kept)
     }
 
-    /// The tenures of a lock with state on as many nodes as a grant needs, whether it is still
-    /// promised or not.
+    /// The tenures of a lock that are stored on a quorum of nodes, even if their lease is over.
     pub fn on_enough_nodes(&self, lock: LockId) -> &[TenureId] {
         self.locks.get(lock.index()).map_or(&[], |lock| &lock.present)
     }
@@ -176,7 +176,7 @@ impl LockState {
         self.locks.get(lock.index()).map_or(0, |lock| lock.open_acquires)
     }
 
-    /// When the incarnation of the owner that sent this operation ended; `None` if it still lives.
+    /// When the owner that sent this operation died; `None` if it is still alive.
     pub fn death_of(&self, tag: OpTag) -> Option<Instant> {
         self.process(self.process_of(tag.owner)?)?.death_of(tag.incarnation)
     }
@@ -196,13 +196,13 @@ impl LockState {
         self.tenures().filter(move |(_, tenure)| tenure.attempt == tag.of_attempt()).map(|(id, _)| id)
     }
 
-    /// The tenure that the guard of this operation was opened with.
+    /// The tenure under which this operation runs.
     pub fn tenure_of_guard(&self, tag: OpTag) -> Option<TenureId> {
         self.attempt(tag)?.guards
     }
 
-    /// Since when no acquire or release of this operation's attempt has been open; `None` while one
-    /// is. An attempt that was forgotten has been idle since the start of the run.
+    /// When the last acquire or release of this operation's attempt returned; `None` while one is open.
+    /// Returns the start of the run if the attempt is no longer tracked.
     pub(crate) fn idle_since(&self, tag: OpTag) -> Option<Instant> {
         self.attempt(tag).map_or(Some(Instant::START), AcquireAttempt::idle_since)
     }

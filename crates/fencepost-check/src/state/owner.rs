@@ -6,7 +6,7 @@ use fencepost_model::{Instant, LockId, OpTag, ProcessId, Span, TenureId};
 #[derive(Clone, Debug, Default)]
 pub struct OwnerAttempts {
     attempts: Vec<AcquireAttempt>,
-    /// The lock that it keeps asking for until it gets it.
+    /// The lock that this owner keeps requesting until it gets it, if the owner is a probe.
     pub probing: Option<LockId>,
     /// Periods in which the lock's tasks hung. For renewals and loss notices, they are pauses.
     pub background_hangs: Periods,
@@ -19,20 +19,20 @@ pub struct AcquireAttempt {
     pub invoked: Instant,
     /// Whether the acquire has not returned.
     pub open: bool,
-    /// Whether a release under its guard has not returned.
+    /// Whether a release for this attempt is still open.
     releasing: bool,
     pub(crate) release_called: Option<Instant>,
-    /// When its acquire or a release under its guard last returned.
+    /// When this attempt's acquire or release last returned.
     returned: Instant,
-    /// The tenure that its guard was opened with.
+    /// The tenure that the owner obtained through this attempt.
     pub guards: Option<TenureId>,
     /// Whether it was definitely refused, so that nothing more is expected of it.
     refused: bool,
     /// The longest time from sending to processing of any of its messages.
     pub longest_delay: Span,
-    /// The node that processed that message; `None` for the resource.
+    /// The node that processed the message with the longest delay; `None` for the resource.
     pub flight_to: Option<ProcessId>,
-    /// When the store last answered it, or first promised the tenure that it believes in.
+    /// When the store last answered this attempt, or when it granted the lock.
     pub heard: Instant,
     /// The longest time without an answer since its belief started.
     pub longest_silence: Span,
@@ -63,7 +63,7 @@ impl OwnerAttempts {
         });
     }
 
-    /// Returns the lock if the acquire was open.
+    /// Records that an acquire returned. Returns its lock if the acquire was still open.
     pub fn returned(&mut self, tag: OpTag, refused: bool, at: Instant) -> Option<LockId> {
         let attempt = self.attempt_mut(tag)?;
         attempt.refused = refused;
@@ -91,7 +91,8 @@ impl OwnerAttempts {
         self.attempts.iter_mut().rev().find(|attempt| attempt.is(tag))
     }
 
-    /// An attempt of unknown outcome is kept, because it may still become a tenure.
+    /// Drops refused attempts, except for the most recent ones. An attempt of unknown outcome is kept,
+    /// because it may still be granted.
     fn forget_refused(&mut self) {
         let recent = self.attempts.len() - REMEMBERED;
         let mut index = 0;
@@ -103,7 +104,7 @@ impl OwnerAttempts {
 }
 
 impl AcquireAttempt {
-    /// Whether the operation is this attempt, or runs under its guard.
+    /// Whether the operation is this acquire, or runs under the lock that it obtained.
     fn is(&self, tag: OpTag) -> bool {
         self.tag.attempt == tag.attempt && self.tag.incarnation == tag.incarnation
     }
@@ -118,7 +119,7 @@ impl AcquireAttempt {
         self.returned = at;
     }
 
-    /// Since when neither its acquire nor a release under its guard is open; `None` while one is.
+    /// When this attempt's last acquire or release returned; `None` while one is open.
     pub fn idle_since(&self) -> Option<Instant> {
         (!self.open && !self.releasing).then_some(self.returned)
     }
@@ -135,7 +136,8 @@ impl AcquireAttempt {
         self.heard = at;
     }
 
-    /// The time without an answer counts from the promise, because the answer may have been late.
+    /// Starts measuring the time without an answer from the store. It counts from the grant, because the
+    /// reply may have been delayed.
     pub fn believed(&mut self, promised: Instant) {
         self.longest_silence = Span::ZERO;
         self.heard = promised;
@@ -165,7 +167,8 @@ mod tests {
         assert_eq!(owner.attempt(tag(998)).map(|attempt| attempt.invoked), Some(Instant(998)));
     }
 
-    /// The longest silence counts, even if answers come quickly again. A new belief starts afresh.
+    /// The longest gap between the store's answers is kept, even if later gaps are short. It is reset when
+    /// the owner gets the lock.
     #[test]
     fn the_longest_silence_of_a_belief_is_kept() {
         let mut owner = OwnerAttempts::default();

@@ -1,4 +1,4 @@
-//! Tells whether something was present at some instant since an earlier event.
+//! Tracks whether a store held a tenure or a lock at any time since a given event.
 
 /// Whether something is present, and when that last changed. This is enough to tell what was true
 /// at some instant since an earlier event, and costs nothing for each open call.

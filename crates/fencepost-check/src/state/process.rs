@@ -74,7 +74,7 @@ mod tests {
         assert_eq!(process.death_of(1), Some(Instant(9)), "a new life ends the one before it");
     }
 
-    /// Otherwise the next incarnation would seem to stand still for ever.
+    /// Killing a paused process ends the pause. Otherwise it would still appear paused after its restart.
     #[test]
     fn a_pause_ends_with_the_process() {
         let mut process = ProcessState::default();

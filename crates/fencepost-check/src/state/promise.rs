@@ -15,7 +15,7 @@ pub struct NodePromise {
     pub node: NodeId,
     /// Whether the promise still stands.
     pub stands: bool,
-    /// Whether the node still has the state behind it.
+    /// Whether the node still stores the lock.
     pub kept: bool,
     pub(crate) session_ended: bool,
     pub(crate) evicted: u32,
@@ -52,7 +52,8 @@ impl Promises {
         promise.kept = true;
     }
 
-    /// A promoted replica may extend a tenure that it never granted.
+    /// Renews a node's promise if it still stores the lock. Creates one for a promoted replica that extends a
+    /// tenure which it never granted.
     pub(crate) fn extended(&mut self, node: NodeId) {
         if let Some(promise) = self.iter_mut().find(|promise| promise.node == node) {
             promise.stands |= promise.kept;
@@ -61,8 +62,8 @@ impl Promises {
         }
     }
 
-    /// If `so`, counts a change by a replaced server that does not know that it was replaced. The
-    /// new primary lacks this change.
+    /// If `so` is true, records a change made by an old primary after a failover. The new primary does not
+    /// have this change.
     pub(crate) fn note_replaced_primary(&mut self, node: NodeId, so: bool) {
         if so {
             self.of(node).unreplicated += 1;
@@ -75,8 +76,8 @@ impl Promises {
         }
     }
 
-    /// `everywhere` means that the system has a single state of each lock, on its current primary.
-    /// Then the state of all nodes is gone, and a rightful end also ends all their promises.
+    /// Records that a node no longer stores the lock, which ends its promise if `rightful`. With
+    /// `everywhere`, this applies to all nodes, as when the current primary reports it.
     pub(crate) fn gone(&mut self, node: NodeId, reason: EndReason, rightful: bool, everywhere: bool) {
         let told_by = self.of(node);
         match reason {

@@ -14,8 +14,8 @@ pub struct Tenure {
     /// The permit, if the lock is a semaphore.
     pub slot: Slot,
     pub mode: Mode,
-    /// The rank of a newer tenure is higher than that of every older one of the same lock and slot.
-    /// It is given when the grant or the belief starts, whichever comes first; `None` before that.
+    /// The tenure's position in the order of grants: newer tenures of a lock and slot have higher numbers.
+    /// Assigned when the grant or the belief starts, whichever comes first; `None` before that.
     pub rank: Option<u32>,
     pub token: Option<Token>,
     pub promises: Promises,
@@ -24,19 +24,19 @@ pub struct Tenure {
     pub granted: bool,
     /// Whether a node lost its state for another reason than the end of the lease.
     pub(crate) was_removed: bool,
-    /// Since when at least one node has state of it; `None` if none has.
+    /// Since when at least one node has stored it; `None` if none does.
     pub kept_since: Option<Instant>,
-    /// Whether as many nodes as a grant needs have state of it.
+    /// Whether a quorum of nodes stores it.
     pub(crate) presence: Presence,
     pub belief: Belief,
-    /// Number of operations under its guard that were sent after its deadline.
+    /// The number of its operations that were sent after its deadline.
     pub(crate) sent_late: u32,
-    /// Number of commits under its guard that were sent after its release was called.
+    /// The number of its commits that were sent after release was called.
     pub(crate) committed_late: u32,
-    /// The event of a job that the provider did under its guard and that is not recorded at the
-    /// resource yet.
+    /// The event number of a job that the provider did for this tenure and that is not yet recorded at the
+    /// resource.
     pub(crate) unrecorded_job: Option<u64>,
-    /// Number of operations under its guard that reached the resource again.
+    /// The number of its operations that reached the resource as duplicates.
     pub(crate) duplicates: u32,
     /// The first 64 sequence numbers that reached the resource, as a bit mask.
     decided: u64,
@@ -46,7 +46,7 @@ pub struct Tenure {
 /// The period in which an owner thinks that it holds the lock.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Belief {
-    /// `None` if the owner never believed it.
+    /// When the owner began to think that it held the lock; `None` if it never did.
     pub since: Option<Instant>,
     /// When the owner was last told of an extension.
     pub(crate) extended: Option<Instant>,

@@ -10,7 +10,7 @@ use fencepost_model::{
 };
 
 impl LockState {
-    /// Takes in one event, before any property sees it.
+    /// Applies one event, before any property sees it.
     pub(crate) fn take(&mut self, event: &Event) {
         self.now = event.at;
         self.event = event.n;
@@ -350,7 +350,7 @@ impl LockState {
         self.changes.touched = ChangedLocks::All;
     }
 
-    /// Ends the open acquires of an owner whose code is gone, for one incarnation or for all.
+    /// Ends the open acquires of an owner that is no longer running, for one incarnation or for all.
     fn stop_asking(&mut self, id: OwnerId, incarnation: Option<u16>) {
         self.changes.touched = ChangedLocks::All;
         self.stop_probing(id, None);

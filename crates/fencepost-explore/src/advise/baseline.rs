@@ -1,4 +1,4 @@
-//! The fault-free run into which hazards are put: two clients with the user's lock and timings.
+//! The fault-free run into which hazards are injected: two clients with the user's lock and timings.
 
 use super::hazard::WORST_DRIFT;
 use super::missing::{ends_under_work, lease_of, span_of};
@@ -6,7 +6,7 @@ use fencepost_model::{SettingValue, Span};
 use fencepost_scenario::{Advice, TimeSample};
 use std::fmt::Write;
 
-/// The figures of a day without faults. Some are assumed, if the file does not give them.
+/// The timings of the fault-free run. Defaults replace those that the advice file leaves out.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BaselineFigures {
     /// The longest that the lock is held; `None` if the file does not say.
@@ -17,7 +17,7 @@ pub struct BaselineFigures {
     pub assumed: Vec<String>,
 }
 
-/// The round trip if the file gives none: within a data centre.
+/// The default round-trip time, typical of a single data centre.
 const ROUND_TRIP: Span = Span::from_millis(5);
 
 /// The longest simulated work for a lock without a lease.
@@ -47,8 +47,8 @@ impl BaselineFigures {
         BaselineFigures { hold, round_trip, assumed }
     }
 
-    /// The working time of an owner in a run. It exceeds the lease by a quarter at most, because
-    /// longer work would only repeat renewals.
+    /// How long an owner works in a simulated run. Capped at 1.25 leases, because longer work would only
+    /// repeat renewals.
     pub(crate) fn work(&self, advice: &Advice) -> Span {
         let Some(lease) = blocked_for(advice) else {
             return self.hold.unwrap_or(Span::from_secs(1)).min(LONGEST_WORK);
@@ -66,7 +66,7 @@ impl BaselineFigures {
     pub(super) fn text(&self, advice: &Advice) -> String {
         let work = self.work(advice);
         let lease = blocked_for(advice).unwrap_or(Span::from_secs(1));
-        // Nobody gets the lock before the first election, which may take longer than a lease.
+        // Allow time for the first election: nobody gets the lock before it, and it may outlast a lease.
         let election = span_of(&advice.variant, "election-timeout").unwrap_or_default();
         let length = (work + lease + election).saturating_mul(3);
         let title = advice.title.as_deref().unwrap_or("A lock with settings of its own");

@@ -5,7 +5,8 @@ use crate::margin::Axis;
 use fencepost_model::{Gate, Hazard, property_name};
 use fencepost_scenario::{Environment, Variant};
 
-/// The axes to search; the worst result counts. Empty for a death, which is measured differently.
+/// The fault parameters to vary for a hazard; the worst result is used. Empty for the holder's death, which
+/// is measured differently.
 pub(super) fn axes(hazard: Hazard, variant: &Variant) -> &'static [Axis] {
     match hazard {
         Hazard::Pause => &[Axis::PauseHold],
@@ -22,7 +23,8 @@ pub(super) fn axes(hazard: Hazard, variant: &Variant) -> &'static [Axis] {
     }
 }
 
-/// The user's amount of the hazard, in the unit of its axis; `None` if the file gives none.
+/// The size of the hazard that the user states in the advice file, in the unit of its axis; `None` if not
+/// stated.
 pub(super) fn yours(hazard: Hazard, environment: &Environment, variant: &Variant) -> Option<u64> {
     let clock = environment.clock.as_ref();
     let failover = environment.failover.as_ref();
@@ -40,8 +42,7 @@ pub(super) fn yours(hazard: Hazard, environment: &Environment, variant: &Variant
     }
 }
 
-/// The drift if the file gives none, in parts per million. The clock of a computer that works is off
-/// by less than a tenth of it.
+/// The default clock drift, in parts per million. A healthy clock drifts by less than a tenth of this.
 pub(super) const WORST_DRIFT: u64 = 1_000;
 
 /// The key under `[environment]` that states the amount of a hazard, if there is one.
@@ -55,9 +56,8 @@ pub const fn environment_key(hazard: Hazard) -> Option<&'static str> {
     }
 }
 
-/// The properties whose violation does harm behind this gate. Some gates recognise writes by their
-/// job, or by the version that they were made from. These gates do not care who writes, or in which
-/// order.
+/// The properties whose violation does harm despite this gate. Gates that check a write's job or base version
+/// do not care who writes, or in which order.
 pub(crate) fn harmful_properties(gate: Gate) -> &'static [&'static str] {
     match gate {
         Gate::None => &[
@@ -72,15 +72,15 @@ pub(crate) fn harmful_properties(gate: Gate) -> &'static [&'static str] {
     }
 }
 
-/// The properties that this hazard can be blamed for. A lock that stays taken counts as harm only
-/// for hazards that can cause it. All others merely delay those who wait.
+/// The properties that this hazard can be blamed for. `progress` is included only for hazards that can leave
+/// the lock stuck; the others merely delay waiters.
 pub(super) fn blamed(hazard: Hazard, properties: &[&'static str]) -> Vec<&'static str> {
     let is_stuck = matches!(hazard, Hazard::Unreachable | Hazard::LostReply | Hazard::Death);
     properties.iter().copied().filter(|property| is_stuck || *property != property_name::PROGRESS).collect()
 }
 
-/// Whether less of a fault may do harm where more of it does none. That happens where clients retry,
-/// because their pauses may end at an unlucky moment.
+/// Whether a smaller fault can do harm although a larger one does not. This happens when clients retry,
+/// because a retry may come at an unlucky moment.
 pub(super) const fn has_gaps(axis: Axis) -> bool {
     matches!(
         axis,
@@ -88,7 +88,7 @@ pub(super) const fn has_gaps(axis: Axis) -> bool {
     )
 }
 
-/// The amounts to try for a hazard of this size, in rising order.
+/// The fault sizes to try for a hazard of size `yours`, in ascending order.
 pub(super) fn amounts(axis: Axis, yours: u64) -> Vec<u64> {
     let parts: &[u64] = if has_gaps(axis) { &[4, 2, 1] } else { &[1] };
     parts.iter().map(|part| yours / part).filter(|amount| *amount > 0).collect()

@@ -6,13 +6,13 @@ use fencepost_model::{Hazard, Quantity, ToleratedAmount};
 /// The amount of a hazard that does no harm according to the search, in the unit of its axis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MeasuredTolerance {
-    /// The lock has nothing that the hazard could affect.
+    /// The hazard does not apply to this lock.
     NotTried,
     /// No amount that was tried did harm.
     Everything { tried: u64 },
     /// The smallest amount that was tried did harm.
     Nothing,
-    /// Safe up to the amount `safe`, harmful from `breaks` on.
+    /// Safe up to `safe`, harmful at `breaks` and above.
     UpTo { safe: u64, breaks: u64 },
     /// The lock of a dead holder was unavailable for this long at most, in nanoseconds.
     Within(u64),
@@ -37,26 +37,26 @@ impl MeasuredTolerance {
 pub enum Headroom {
     /// The answer depends on something that the file does not say.
     NotKnown(MissingFigure),
-    /// The lock breaks without this hazard, on an ordinary day.
+    /// The lock breaks even without any fault.
     BrokenAnyway,
     /// The file gives no amount for the hazard.
     NotAsked,
-    /// The lock has nothing that the hazard could affect.
+    /// The hazard does not apply to this lock.
     NotTried,
     /// No amount that was tried does harm.
     Unlimited,
     /// The formula promises no tolerance, but this hazard alone did no harm.
     NotPromised,
-    /// This much more would do no harm.
+    /// The hazard could grow by this much without doing harm.
     Left(u64),
     /// The user's amount exceeds the tolerance by this much.
     Short(u64),
-    /// Any amount of it does harm.
+    /// Any amount of the hazard does harm.
     None,
 }
 
-/// Computes the headroom for the user's amount `yours`. If the formula promises no tolerance and a
-/// run shows harm, smaller amounts that did no harm count for nothing.
+/// Computes the headroom for the user's amount `yours`. If the formula promises no tolerance and a run shows
+/// harm, there is no headroom, even if smaller amounts were harmless.
 pub(super) fn room(
     measured: MeasuredTolerance,
     limit: Option<ToleratedAmount>,
@@ -83,12 +83,12 @@ pub(super) fn room(
     }
 }
 
-/// The relation between the formula and the search.
+/// How the tolerance from the lock's formula compares with the one that the search measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Agreement {
     /// There is no formula, or nothing was measured.
     NoFormula,
-    /// They give the same number, within the accuracy of the search.
+    /// Formula and search give the same tolerance, within the accuracy of the search.
     Agree,
     /// The formula promises no tolerance, but one fault alone did no harm: it takes two.
     NotShown,
@@ -98,7 +98,7 @@ pub enum Agreement {
     TooWeak,
 }
 
-/// The smaller of formula and search, whether or not they agree.
+/// Caps the measured tolerance at the limit that the formula gives.
 pub(super) fn weaker(limit: Option<ToleratedAmount>, measured: MeasuredTolerance) -> MeasuredTolerance {
     let Some(ToleratedAmount::UpTo(limit)) = limit else { return measured };
     let limit = amount(limit);
@@ -154,7 +154,8 @@ pub(super) fn agreement(
     }
 }
 
-/// For a death, the formula gives the longest possible wait, so the search may find less.
+/// Compares formula and search for the holder's death. The formula gives the longest possible wait, so the
+/// search may measure less.
 fn death(limit: ToleratedAmount, measured: MeasuredTolerance, slack: u64) -> Agreement {
     match (limit, measured) {
         (ToleratedAmount::Nothing, MeasuredTolerance::Never) => Agreement::Agree,
@@ -223,7 +224,7 @@ mod tests {
         assert_eq!(of_death(limit(2_000), MeasuredTolerance::Never), Agreement::TooStrong);
     }
 
-    /// A threshold of exactly the promised size keeps the promise.
+    /// Formula and search agree if harm begins exactly at the promised limit, but not a nanosecond earlier.
     #[test]
     fn a_promise_is_kept_up_to_its_last_nanosecond() {
         let to = |safe, breaks| MeasuredTolerance::UpTo { safe, breaks };

@@ -21,21 +21,21 @@ pub struct LongWork {
     /// The property that breaks without any fault, and the run that shows it. `None` if the owner
     /// stops in time, or the resource refuses its late writes.
     pub harm: Option<(&'static str, FailingRun)>,
-    /// Whether the work is completed all the same. The resource accepts the first result of each job,
-    /// so others only repeat it in vain.
+    /// Whether the work is still completed correctly. The resource accepts only the first result of each job,
+    /// so duplicates merely waste effort.
     pub is_harmless: bool,
     /// Changes of a single option that would help.
     pub cures: Vec<SuggestedChange>,
 }
 
 impl LongWork {
-    /// Whether this does harm without any fault.
+    /// Whether the long work does harm even without a fault.
     pub fn does_harm(&self) -> bool {
         self.harm.is_some()
     }
 }
 
-/// A suggested lease is longer than the work by one part in this many.
+/// A suggested lease exceeds the duration of the work by `1 / SPARE` of that duration.
 const SPARE: u64 = 4;
 
 /// Checks whether the work outlives its lease. `None` if it does not.
@@ -56,7 +56,7 @@ pub(crate) fn long_work(study: &Study<'_>) -> Result<Option<LongWork>, String> {
     Ok(Some(LongWork { hold, lease, stops, harm, is_harmless, cures: cures(advice, hold) }))
 }
 
-/// Options that renew the lock, then the smallest change that makes the lease long enough.
+/// Suggests option changes that turn on renewal, then the smallest change that makes the lease long enough.
 fn cures(advice: &Advice, hold: Span) -> Vec<SuggestedChange> {
     let outlasts = |settings: &Settings, hold: Span| {
         let variant = Variant { settings: settings.clone(), ..advice.variant.clone() };

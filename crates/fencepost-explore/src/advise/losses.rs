@@ -1,5 +1,5 @@
-//! Estimates yearly losses from the user's own figures: how often a hazard exceeds the tolerance
-//! while there is something to lose. Rates of simulated runs are not used.
+//! Estimates yearly losses from the user's own figures: how often a hazard exceeds the tolerance while the
+//! lock is held. Failure rates of simulated runs are not used.
 
 use super::{HazardResult, MeasuredTolerance};
 use crate::margin::Axis;
@@ -12,21 +12,21 @@ pub struct ExpectedLoss {
     pub hazard: Hazard,
     /// The tolerance. Larger amounts do harm.
     pub beyond: Span,
-    /// The frequency of larger amounts.
+    /// How often the hazard exceeds the tolerance.
     pub tail: HazardFrequency,
-    /// The share of the time in which there is something to lose, in parts per million. The hazard
-    /// does harm equally often, if it is as likely at these times as at others.
+    /// The share of the time in which a held lock is at risk, in parts per million. The estimate assumes that
+    /// the hazard is as likely then as at any other time.
     pub held: Option<u64>,
-    /// Whether `held` ends when a replica has the grant, instead of with the release.
+    /// Whether `held` covers only the time until a grant is replicated, rather than until the release.
     pub unreplicated: bool,
-    /// The most losses in a year, in thousandths; `None` if the figures are not sufficient.
+    /// An upper bound on losses per year, in thousandths; `None` if the user's figures are insufficient.
     pub per_year: Option<u64>,
 }
 
 /// The frequency of a hazard that exceeds the lock's tolerance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HazardFrequency {
-    /// Never seen in this time: fewer than three in such a time, with 95 % confidence.
+    /// Never observed during `over`. With 95 % confidence, it occurs fewer than three times in such a period.
     NotSeen { over: Span },
     /// It was never seen, but the length of the observation is unknown.
     NotSeenAnyTime,
@@ -37,13 +37,13 @@ pub enum HazardFrequency {
         /// The length of the observation, if known.
         over: Option<Span>,
     },
-    /// This many times in a year.
+    /// It occurs this many times per year.
     Yearly(u64),
 }
 
 impl HazardFrequency {
-    /// The length of the observation, if it is too short for an estimate for a year. Load follows the
-    /// week: backups, releases and weekends are missing in a shorter log.
+    /// Returns the observation period if it is too short for a yearly estimate. A log of less than a week may
+    /// miss backups, releases and weekends.
     pub fn too_short(self) -> Option<Span> {
         match self {
             HazardFrequency::NotSeen { over } | HazardFrequency::Share { over: Some(over), .. } => {
@@ -58,7 +58,7 @@ const DAY: u128 = 24 * 3600 * 1_000_000_000;
 const YEAR: u128 = 365 * DAY;
 const MILLION: u128 = 1_000_000;
 
-/// The expected losses for the hazards of these rows.
+/// Estimates the losses from each hazard in `rows`.
 pub(super) fn losses(advice: &Advice, rows: &[HazardResult]) -> Vec<ExpectedLoss> {
     rows.iter().filter_map(|row| of_row(advice, row)).collect()
 }
@@ -82,7 +82,8 @@ fn of_row(advice: &Advice, row: &HazardResult) -> Option<ExpectedLoss> {
     Some(ExpectedLoss { hazard: row.hazard, beyond, tail, held, unreplicated: false, per_year })
 }
 
-/// A failover loses only locks that no replica has yet. A restart loses every lock that is held.
+/// Estimates the losses from failovers. A failover loses only unreplicated locks; a restart loses every lock
+/// that is held.
 fn failover(advice: &Advice, row: &HazardResult, beyond: Span) -> Option<ExpectedLoss> {
     let times = advice.environment.failover.as_ref()?.per_year?;
     let per_day = advice.environment.holds.as_ref().and_then(|holds| holds.per_day);
@@ -110,13 +111,13 @@ fn tail(sample: &TimeSample, beyond: Span) -> HazardFrequency {
     if sample.max <= beyond {
         return sample.over.map_or(HazardFrequency::NotSeenAnyTime, |over| HazardFrequency::NotSeen { over });
     }
-    // The highest quantile that is still safe. At most the samples above it do harm.
+    // Find the highest quantile that is still safe. Only samples above it can do harm.
     let safe = sample.points.iter().rev().find(|(name, value)| *value <= beyond && *name != "max");
     let below = safe.and_then(|(name, _)| ppm_of(name)).unwrap_or(0);
     HazardFrequency::Share { ppm: MILLION as u64 - below, count: sample.count, over: sample.over }
 }
 
-/// The quantile `p999` as parts per million: its digits are those of a fraction.
+/// Converts the name of a quantile to parts per million: `p999` becomes 999,000.
 fn ppm_of(name: &str) -> Option<u64> {
     let digits = name.strip_prefix('p')?;
     let fraction: u64 = digits.parse().ok()?;
@@ -129,7 +130,7 @@ fn held(advice: &Advice) -> Option<u64> {
     Some(share(u128::from(holds.per_day?) * u128::from(mean(&holds.sample.law).0)))
 }
 
-/// This much of a day in parts per million, at most the whole day.
+/// Converts nanoseconds per day to parts per million, capped at 100 %.
 fn share(nanos: u128) -> u64 {
     (nanos * MILLION / DAY).min(MILLION) as u64
 }
@@ -149,7 +150,8 @@ fn yearly(tail: HazardFrequency, held: u64) -> Option<u64> {
         return None;
     }
     let times = |millionths: u128, over: Span| {
-        // Events in `over` (in millionths), scaled to a year, times the share that meets a holder.
+        // Scale the events in `over` (in millionths) to a year, and multiply by the share of time that the
+        // lock is held.
         Some((millionths * YEAR / u128::from(over.0.max(1)) * u128::from(held) / MILLION / 1_000) as u64)
     };
     match tail {
@@ -174,7 +176,8 @@ mod tests {
         assert_eq!(ppm_of("max"), None);
     }
 
-    /// One of a hundred pauses exceeded the tolerance. Of a thousand in a month, that is ten.
+    /// Yearly losses follow from quantiles: if p99 is safe, up to ten of a thousand pauses per month exceed
+    /// the tolerance.
     #[test]
     fn quantiles_tell_how_often_a_year() {
         let month = Span(30 * DAY as u64);
@@ -194,7 +197,7 @@ mod tests {
         };
         let tail = tail(&sample, seconds(5));
         assert_eq!(tail, HazardFrequency::Share { ppm: 10_000, count: Some(1_000), over: Some(month) });
-        // 121.666 in a year, and something can be lost half of the time.
+        // 121.666 long pauses per year, and the lock is held half of the time.
         assert_eq!(yearly(tail, 500_000), Some(60_833));
         assert_eq!(yearly(HazardFrequency::Yearly(4), 500_000), Some(2_000));
         let unlimited = HazardFrequency::Share { ppm: 10_000, count: None, over: Some(month) };
@@ -208,7 +211,7 @@ mod tests {
         let month = Span(30 * DAY as u64);
         // If the lock is always held: 36.5 in a year of 365 days.
         assert_eq!(yearly(HazardFrequency::NotSeen { over: month }, 1_000_000), Some(36_500));
-        // If it is held a tenth of the time: a tenth of them.
+        // If the lock is held a tenth of the time, losses drop to a tenth.
         assert_eq!(yearly(HazardFrequency::NotSeen { over: month }, 100_000), Some(3_650));
         assert_eq!(yearly(HazardFrequency::NotSeenAnyTime, 1_000_000), None);
     }

@@ -4,7 +4,7 @@ use super::baseline::BaselineFigures;
 use fencepost_model::{Hazard, SettingKind, SettingValue, Span};
 use fencepost_scenario::{Advice, Variant};
 
-/// A figure without which an answer would be a guess.
+/// A figure that the advice depends on, but that the advice file leaves out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MissingFigure {
     /// The time for which the lock is held: `holds`.
@@ -13,7 +13,7 @@ pub enum MissingFigure {
     Deployment,
 }
 
-/// The missing keys about the deployment of the store, if a failover cannot be judged without them.
+/// The keys about the store's deployment that the advice file lacks, and that are needed to judge a failover.
 pub fn deployment(advice: &Advice) -> Vec<&'static str> {
     let variant = &advice.variant;
     let is_said = |key: &str| {
@@ -34,7 +34,7 @@ pub fn deployment(advice: &Advice) -> Vec<&'static str> {
     if variant.settings.get("mount").is_some() && !is_said("mount") {
         return vec!["mount"];
     }
-    // If one answer shows that a failover loses locks, the others do not matter.
+    // If the known settings already show that a failover loses locks, ask for no others.
     let is_lost = has_replicas(variant) || is_said("persistence") && forgets("persistence");
     if is_lost || variant.settings.get("persistence").is_none() {
         return Vec::new();
@@ -54,12 +54,13 @@ pub fn deployment(advice: &Advice) -> Vec<&'static str> {
     keys
 }
 
-/// Whether a replica can take over with its own copy.
+/// Whether the store has a replica that can take over.
 pub(crate) fn has_replicas(variant: &Variant) -> bool {
     (variant.descriptor.machines)(&variant.settings).iter().any(|machine| machine.role == "replica")
 }
 
-/// The missing figure for this hazard. `is_settled`: the length of the work does not matter.
+/// The figure that is still needed to judge this hazard, if any. `is_settled` means that the hold time cannot
+/// change the result.
 pub(super) fn missing(
     advice: &Advice,
     calm: &BaselineFigures,

@@ -1,8 +1,7 @@
 //! Advice on a lock's settings: how large a hazard it tolerates, and how much headroom is left.
 //!
-//! Each tolerance is determined twice: by the formula in the lock's descriptor, and by a search
-//! that puts the hazard at every place of a fault-free run. If the two differ, the smaller one
-//! counts.
+//! Each tolerance is determined twice: by the formula in the lock's descriptor, and by a search that injects
+//! the hazard at every point of a fault-free run. If the two differ, the smaller one is used.
 
 mod baseline;
 mod hazard;
@@ -49,11 +48,11 @@ use std::num::NonZero;
 pub struct AdviceResult {
     /// The figures for the fault-free run, including those that were assumed.
     pub calm: BaselineFigures,
-    /// The scenario of the fault-free run. Every run that shows harm is written as a run of it.
+    /// The scenario of the fault-free run. Runs that show harm are saved as variations of it.
     pub scenario: Scenario,
     /// Set if the work outlives its lease.
     pub long_work: Option<LongWork>,
-    /// One row for each hazard. If it was stopped early, only the completed rows.
+    /// One result per hazard. If the search was stopped early, unfinished hazards are missing.
     pub rows: Vec<HazardResult>,
     /// The expected losses, as far as the user's figures allow an estimate.
     pub losses: Vec<ExpectedLoss>,
@@ -65,9 +64,9 @@ pub struct AdviceResult {
 #[derive(Clone, Debug)]
 pub struct HazardResult {
     pub hazard: Hazard,
-    /// The axis on which its amounts are measured; `None` for a death.
+    /// The quantity in which the hazard is measured; `None` for the holder's death.
     pub axis: Option<Axis>,
-    /// The tolerance by the descriptor's formula, with the arithmetic.
+    /// The tolerance according to the lock's formula, with its derivation.
     pub formula: Option<Tolerance>,
     /// The tolerance that the search found.
     pub searched: MeasuredTolerance,
@@ -78,7 +77,7 @@ pub struct HazardResult {
     pub user_amount: Option<u64>,
     /// The headroom: the tolerance minus the user's amount.
     pub headroom: Headroom,
-    /// The number of ways in which the hazard was put into the fault-free run.
+    /// The number of points in the fault-free run at which the hazard was injected.
     pub placements: usize,
     /// The property that breaks first, and a run that shows it.
     pub witness: Option<(&'static str, FailingRun)>,
@@ -99,7 +98,7 @@ impl AdviceResult {
             ),
             _ => None,
         };
-        // Processes die more often than anything else happens.
+        // On a tie, prefer the holder's death, which is the most common hazard.
         let rank = |row: &&HazardResult| (need(row), row.hazard != Hazard::Death);
         self.rows.iter().filter(|row| need(row).is_some()).min_by_key(rank)
     }
@@ -119,7 +118,7 @@ impl AdviceResult {
         (!self.stopped && !is_unknown).then_some(true)
     }
 
-    /// The changes of options that help, each option with the largest value that a hazard needs.
+    /// The option changes that help. If several hazards suggest the same option, the largest value is used.
     pub fn suggested_changes(&self) -> Vec<SuggestedChange> {
         let cures = self.long_work.iter().flat_map(|work| work.cures.clone());
         let remedies = self.rows.iter().filter_map(|row| Some(row.remedy.as_ref()?.change.clone()));
@@ -127,7 +126,7 @@ impl AdviceResult {
         for change in cures.chain(remedies) {
             let known = largest.iter_mut().find(|known| known.option == change.option);
             match known.map(|known| (&mut known.then, &change.then)) {
-                // Leaving an option out helps more than any value of it.
+                // Keep a zero: it means omitting the option, which helps more than any value.
                 Some((SettingValue::Span(Span::ZERO), _)) => {}
                 Some((SettingValue::Span(then), SettingValue::Span(more))) => *then = (*then).max(*more),
                 Some(_) => {}
@@ -152,8 +151,8 @@ pub struct AdviseOptions {
     pub places: PlaceSample,
 }
 
-/// The tolerance for a hazard by the formula of the lock, without any run. `None` if there is no
-/// formula for it.
+/// Computes the tolerance for a hazard from the lock's formula, without simulating. `None` if there is no
+/// formula.
 pub fn formula(
     catalogue: &Catalogue,
     advice: &Advice,

@@ -3,7 +3,7 @@
 use fencepost_model::{SettingKind, SettingSpec, SettingValue, Settings, Span};
 use fencepost_scenario::Advice;
 
-/// An option whose value is a time.
+/// An option whose value is a duration.
 pub(crate) struct TimeOption {
     pub name: String,
     pub now: Span,
@@ -19,7 +19,7 @@ pub struct SuggestedChange {
     pub then: SettingValue,
 }
 
-/// Options that say where the lock is stored. Changing them changes no setting of the lock.
+/// Options that describe the store's deployment rather than the lock itself.
 const OF_DEPLOYMENT: [&str; 4] = ["servers", "replicas", "promotion", "persistence"];
 
 /// The options of the file: those of the library if it names one, or else the settings of the lock.
@@ -68,7 +68,7 @@ pub(crate) fn with_option(advice: &Advice, option: &str, value: SettingValue) ->
         specs.iter().find(|spec| spec.name == name)?.kind.check(&value).ok()?;
         settings.set(name, value);
     }
-    // Settings that the file gives beside the preset override it.
+    // Explicit settings in the file override those of the preset.
     let said =
         variant.settings.iter().filter(|(name, _)| advice.places.of(&format!("settings.{name}")).is_some());
     said.for_each(|(name, value)| settings.set(name, value.clone()));

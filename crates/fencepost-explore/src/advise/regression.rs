@@ -13,15 +13,15 @@ pub struct HeadroomLoss {
     /// The tolerance with the old settings, if they are known.
     pub before: Option<MeasuredTolerance>,
     pub now: MeasuredTolerance,
-    /// Line number, from 1, of the changed option that caused it, or else of the floor.
+    /// The 1-based line to blame in the advice file: the changed option, or else the `[floor]` entry.
     pub line: usize,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HeadroomLossReason {
-    /// It is below the floor in the file.
+    /// The tolerance is below the minimum that the advice file sets under `[floor]`.
     BelowFloor(LeastTolerance),
-    /// It was sufficient for the user's amount of the hazard, or promised, but no longer is.
+    /// The headroom dropped a level: from sufficient to uncertain, or from either to too little.
     NotEnoughAnyMore,
 }
 
@@ -34,7 +34,8 @@ pub struct OptionDifference {
     pub now: Option<SettingValue>,
 }
 
-/// Lists the hazards for which the new advice is below its floor, or worse than the old advice.
+/// Lists the hazards whose tolerance is below the minimum in `[floor]`, or whose headroom is no longer
+/// sufficient compared with `old`.
 pub fn headroom_losses(
     advice: &Advice,
     advised: &AdviceResult,
@@ -85,8 +86,8 @@ const fn rank(room: Headroom) -> u8 {
     }
 }
 
-/// Whether the tolerance satisfies the floor. Three results never do: nothing was tried, the
-/// formula promises nothing, or a death does harm, even if the lock is free soon afterwards.
+/// Whether the tolerance meets the required minimum. It never does if nothing was tried, the formula promises
+/// nothing, or the holder's death does harm.
 fn keeps(row: &HazardResult, least: LeastTolerance) -> bool {
     if matches!(
         row.headroom,
@@ -135,7 +136,7 @@ fn chosen(advice: &Advice) -> BTreeMap<String, SettingValue> {
     };
     match &variant.preset {
         Some(preset) => {
-            // A setting beside a preset overrides the option of the same name.
+            // An explicit setting overrides the preset's option of the same name.
             take(&preset.options, &|_| true);
             take(&variant.settings, &|name| advice.places.of(&format!("settings.{name}")).is_some());
         }
@@ -175,7 +176,7 @@ mod tests {
         assert!(!keeps_it(MeasuredTolerance::UpTo { safe: 99, breaks: 100 }));
         assert!(keeps_it(MeasuredTolerance::Everything { tried: 100 }));
         assert!(!keeps_it(MeasuredTolerance::Everything { tried: 99 }), "more was not tried");
-        // For a death, the floor is the longest time that others may wait.
+        // For the holder's death, the required value is an upper limit on how long others wait.
         assert!(keeps_it(MeasuredTolerance::Within(100)) && !keeps_it(MeasuredTolerance::Within(101)));
         assert!(!keeps_it(MeasuredTolerance::Never) && !keeps_it(MeasuredTolerance::NotTried));
     }

@@ -19,10 +19,10 @@ pub struct Remedy {
     pub confirmed: bool,
 }
 
-/// With this persistence, a server that starts again has lost nothing.
+/// The persistence mode with which a server loses no data when it restarts.
 const DURABLE: &str = "aof-always";
 
-/// The needed tolerance: the user's amount plus the wanted headroom, by default the same again.
+/// The required tolerance: the user's amount plus the desired headroom. By default, twice the user's amount.
 fn wanted(study: &Study<'_>, row: &HazardResult) -> Option<u64> {
     let yours = row.user_amount?;
     let more = match row.hazard {
@@ -79,7 +79,7 @@ pub(super) fn remedy(study: &Study<'_>, row: &HazardResult) -> Result<Option<Rem
     Ok(Some(Remedy { change, tolerance, confirmed }))
 }
 
-/// Makes the store sync to disk before it answers. `None` if it does, or cannot.
+/// Suggests that the store sync to disk before it answers. `None` if it already does, or cannot.
 fn durable(advice: &Advice) -> Option<SuggestedChange> {
     let chosen = advice.variant.preset.as_ref().map(|chosen| &chosen.options);
     let now = chosen.unwrap_or(&advice.variant.settings).get("persistence")?.clone();

@@ -1,12 +1,12 @@
-//! Selects the places at which hazards are tried.
+//! Selects the points of a run at which hazards are injected.
 
-/// The places at which a hazard is tried.
+/// Which injection points of a run are tried: all of them, or a sample.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum PlaceSample {
     #[default]
     All,
-    /// Only every `nth` place, beginning with number `from`. Tests use this to compare thousands of
-    /// advice files, which together cover all places. Remedies then measure no costs.
+    /// Only every `nth` injection point, starting at index `from`. Tests use this to check thousands of
+    /// advice files, which together cover all points. The costs of remedies are then not measured.
     Some { nth: usize, from: usize },
 }
 
@@ -20,8 +20,8 @@ impl PlaceSample {
     }
 }
 
-/// Keeps about `most` of these places, spread over all of them. They are not spread evenly, because places
-/// repeat with each renewal, and an even step may always meet the same kind.
+/// Keeps about `most` of these injection points, at irregular intervals. The points repeat with each renewal,
+/// so a fixed stride might always pick the same kind.
 pub(super) fn thin_out<T>(mut places: Vec<T>, most: u64) -> Vec<T> {
     const GOLDEN_RATIO: u64 = 0x9e37_79b9_7f4a_7c15;
     let count = places.len() as u64;

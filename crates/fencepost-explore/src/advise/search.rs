@@ -15,11 +15,11 @@ use std::sync::Arc;
 /// The property that broke, and the run that shows it.
 pub(super) type Harm = (&'static str, FailingRun);
 
-/// The number of steps that a search may take to try one amount at all places. If the runs are so long that
-/// it would take more, some places are left out.
+/// The budget of simulation steps for trying one amount at all injection points. If the runs would exceed it,
+/// some points are skipped.
 const MOST_STEPS: u64 = 250_000;
 
-/// Puts a hazard at every place around the first holder of a fault-free run.
+/// Injects a hazard at every point of a fault-free run that involves the first holder.
 pub(crate) struct HazardSearch<'a> {
     target: SearchTarget<'a>,
     axis: Axis,
@@ -30,12 +30,13 @@ pub(crate) struct HazardSearch<'a> {
     threads: usize,
     sample: PlaceSample,
     stop: &'a StopFlag,
-    /// The placement that did harm last. It is tried first, because it usually does harm again.
+    /// The injection point that did harm most recently. It is tried first, because it usually does harm
+    /// again.
     suspect: Option<usize>,
     pub runs: u64,
-    /// Number of places at which the hazard was tried.
+    /// The number of points at which the hazard was injected.
     pub placements: usize,
-    /// Whether places were left out because the runs are long. Then harm may have been missed.
+    /// Whether injection points were skipped because the runs are long. If so, harm may have been missed.
     pub is_partial: bool,
 }
 
@@ -65,7 +66,7 @@ impl<'a> HazardSearch<'a> {
         })
     }
 
-    /// Finds the smallest of these rising amounts that does harm, and narrows the threshold down.
+    /// Finds the smallest of these ascending amounts that does harm, then bisects for the threshold.
     pub fn tolerance(
         &mut self,
         amounts: &[u64],
@@ -82,7 +83,8 @@ impl<'a> HazardSearch<'a> {
         threshold(amounts, resolution, |amount| self.harm_at(amount, harm))
     }
 
-    /// Whether none of these amounts does harm at any place. `None` if there is no such place.
+    /// Whether all these amounts are harmless at every injection point. `None` if there is nowhere to inject
+    /// the hazard.
     pub fn is_harmless(&mut self, amounts: &[u64], harm: &[&'static str]) -> Result<Option<bool>, String> {
         let mut is_tried = false;
         for amount in amounts {
@@ -118,7 +120,7 @@ impl<'a> HazardSearch<'a> {
         all
     }
 
-    /// The first placement at which this amount breaks one of the properties in `harm`.
+    /// Finds the first injection point at which this amount breaks one of the properties in `harm`.
     fn harm_at(&mut self, amount: u64, harm: &[&'static str]) -> Result<Option<Harm>, String> {
         let placements = self.placements(amount);
         if let Some(suspect) = self.suspect.and_then(|nth| placements.get(nth)) {
@@ -131,8 +133,8 @@ impl<'a> HazardSearch<'a> {
         let parts = in_parts(&placements, self.threads, |part| {
             try_all(&self.target, &self.calm, part, harm, self.stop)
         })?;
-        // The first placement that does harm counts, whichever thread found it first. So neither
-        // the result nor the number of runs depends on the number of threads.
+        // Use the first harmful injection point in list order, so that neither the result nor the number of
+        // runs depends on the threads.
         let mut runs = 0;
         for part in parts {
             runs += part.runs;
@@ -147,7 +149,7 @@ impl<'a> HazardSearch<'a> {
     }
 }
 
-/// The client that gets the lock first in a recorded run. Faults are put around it.
+/// The client that gets the lock first in a recorded run. Faults are injected at points that involve it.
 pub(super) fn first_holder(run: &RunResult) -> String {
     let first = run.history.iter().find_map(|event| match &event.kind {
         EventKind::Client(ClientEvent::BeliefStarted { tag, .. }) => Some(run.cast.process_of(tag.owner)),
@@ -160,8 +162,8 @@ fn first_of(mut broken: Broken, harm: &[&'static str]) -> Option<Harm> {
     harm.iter().find_map(|property| Some((*property, broken.remove(property)?)))
 }
 
-/// Finds the smallest of these rising amounts that does harm, and bisects between it and the one
-/// before. Larger amounts do not matter, even if some of them do no harm.
+/// Finds the smallest of these ascending amounts that does harm, and bisects between it and the previous one.
+/// Larger amounts are ignored, even harmless ones.
 fn threshold<W>(
     amounts: &[u64],
     resolution: u64,
@@ -194,7 +196,7 @@ mod tests {
         threshold(amounts, 1, |amount| Ok(is_harmful(amount).then_some(amount))).expect("it cannot fail")
     }
 
-    /// As a fault grows, harm may appear, disappear and appear again. The first threshold counts.
+    /// If harm appears, disappears and reappears as a fault grows, the search reports the lowest threshold.
     #[test]
     fn of_several_stretches_of_harm_the_first_counts() {
         let is_harmful = |amount| (13..20).contains(&amount) || amount >= 40;

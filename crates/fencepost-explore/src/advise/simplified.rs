@@ -4,19 +4,20 @@ use super::missing::lease_of;
 use fencepost_model::{Descriptor, SettingValue, Settings, Span};
 use fencepost_scenario::{Advice, Variant};
 
-/// With a longer lease, the heartbeats between servers are made rarer. Otherwise a run of hours
-/// would consist of little else.
+/// For leases longer than this, servers send heartbeats less often. Otherwise heartbeats would dominate a run
+/// of several hours.
 const LONG_LEASE: Span = Span::from_secs(60);
 
-/// With a longer lease, the search leaves out the replicas. They exchange messages every second, and a
-/// run of days would have millions of them.
+/// For leases longer than this, the search leaves out the replicas. They exchange messages every second,
+/// which makes millions in a run of days.
 pub(super) const LONGEST_REPLICATED: Span = Span::from_secs(3_600);
 
-/// The settings for heartbeats and failovers, and how many of each make up a long lease.
+/// Heartbeat and failover settings, each with a divisor. For a long lease, the setting is raised to lease /
+/// divisor.
 const HEARTBEATS: [(&str, u64); 5] =
     [("heartbeat", 400), ("election-timeout", 80), ("detect", 40), ("promote", 40), ("redirect", 80)];
 
-/// The same lock on a replicated log with a single member; `None` if it is not on one.
+/// Reduces the lock's replicated log to a single member; `None` if the lock uses no such log.
 pub(super) fn on_one_member(advice: &Advice) -> Option<Advice> {
     let mut alone = advice.clone();
     let settings = &mut alone.variant.settings;
@@ -37,8 +38,8 @@ pub(super) fn without_replicas(variant: &Variant, descriptor: Descriptor) -> Var
     Variant { descriptor, settings, ..variant.clone() }
 }
 
-/// The same lock with rarer heartbeats, if its lease is long. Sentinels have a fixed heartbeat, so a
-/// hosted service takes their place.
+/// Slows down heartbeats if the lease is long. Sentinels have a fixed heartbeat, so managed failover replaces
+/// them.
 pub(super) fn with_rare_heartbeats(mut advice: Advice) -> Advice {
     let Some(lease) = lease_of(&advice.variant).filter(|lease| *lease > LONG_LEASE) else { return advice };
     let settings = &mut advice.variant.settings;

@@ -1,4 +1,4 @@
-//! One lock in its fault-free run, and the search for each hazard's tolerance.
+//! Sets up the fault-free run of one lock, and measures its tolerance for each hazard.
 
 use super::baseline::BaselineFigures;
 use super::hazard::{amounts, axes, blamed, harmful_properties, has_gaps, reach, yours};
@@ -19,7 +19,7 @@ use fencepost_model::{
 use fencepost_scenario::{Advice, LeastTolerance, Scenario, Variant, parse};
 use std::collections::BTreeSet;
 
-/// A lock in its fault-free run.
+/// A lock with its fault-free run, ready for hazards to be injected.
 pub(crate) struct Study<'a> {
     pub catalogue: &'a Catalogue,
     pub advice: Advice,
@@ -32,16 +32,16 @@ pub(crate) struct Study<'a> {
     alone: Option<Scenario>,
     /// Treats the deployment as known, even if the file does not state it.
     pub is_deployed: bool,
-    /// The tolerance of a failover by the formula, if the search leaves out the replicas.
+    /// The failover tolerance according to the formula. Set only if the search leaves out the replicas.
     failover: Option<Tolerance>,
 }
 
 /// The effect of a hazard on a lock.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HazardOutcome {
-    /// Number of places at which the hazard was tried; 0 if it cannot affect the lock.
+    /// The number of points at which the hazard was injected; 0 if it cannot affect the lock.
     pub placements: usize,
-    /// The properties that broke in any of them.
+    /// The properties that broke at any injection point.
     pub broken: BTreeSet<&'static str>,
     /// Why the lock may not tolerate the hazard, even if nothing broke.
     pub doubt: Option<ToleranceDoubt>,
@@ -61,12 +61,12 @@ impl HazardOutcome {
 pub enum ToleranceDoubt {
     /// The answer depends on something that the file does not say.
     NotKnown(MissingFigure),
-    /// The amount exceeds the tolerance by the lock's formula.
+    /// The amount exceeds what the lock's formula promises to tolerate.
     NotPromised,
 }
 
-/// The number of times that a competing client asks within one lease of the search. It asks often,
-/// because in reality somebody new may come at any moment.
+/// How often a competing client asks for the lock per lease. The rate is high, because in production a new
+/// client may arrive at any moment.
 const ASKS_PER_LEASE: u64 = 100;
 
 /// The maximum number of times that a client asks for a dead holder's lock within one lease. With a
@@ -126,7 +126,8 @@ impl<'a> Study<'a> {
         &self.advice.variant
     }
 
-    /// The fault-free run. `members_fail`: whether it is for faults that take away members of a log.
+    /// Prepares the fault-free run for a search. Unless `members_fail` is set, a replicated log is reduced to
+    /// one member.
     fn field(&self, members_fail: bool) -> Result<SearchTarget<'_>, String> {
         let scenario = self.alone.as_ref().filter(|_| !members_fail).unwrap_or(&self.scenario);
         SearchTarget::new(self.catalogue, scenario, &self.variant().name, self.options.runtime)
@@ -134,7 +135,7 @@ impl<'a> Study<'a> {
             .map_err(|refused| refused.to_string())
     }
 
-    /// The tolerance of each hazard by the descriptor's formulas, for the real length of the work.
+    /// The tolerance for each hazard according to the lock's formulas, using the real duration of the work.
     pub fn stands(&self) -> Vec<Tolerance> {
         let Plan { mut workload, network, .. } = self.scenario.plan(&self.variant().name, 0);
         workload.hold = Distribution::constant(self.calm.hold.unwrap_or(Span::LONGEST));
@@ -194,7 +195,7 @@ impl<'a> Study<'a> {
         };
         row.agreement = agreement(hazard, limit, row.measured, self.slack(&row));
         if is_partial && row.agreement == Agreement::TooWeak {
-            // The places that do harm may be among those that were left out.
+            // Do not blame the formula: the search may have skipped the harmful injection points.
             row.agreement = Agreement::Agree;
         }
         row.searched = row.measured;
@@ -202,7 +203,7 @@ impl<'a> Study<'a> {
         if let (Hazard::Death, Agreement::Agree | Agreement::TooWeak, Some(ToleratedAmount::UpTo(wait))) =
             (hazard, row.agreement, limit)
         {
-            // For a wait, the longer time is the cautious one.
+            // Report the formula's longer wait, to be on the safe side.
             row.measured = MeasuredTolerance::Within(amount(wait));
         }
         row.headroom = room(row.measured, limit, row.agreement, yours);
@@ -212,7 +213,7 @@ impl<'a> Study<'a> {
         Ok((row, runs))
     }
 
-    /// Searches for the tolerance. Returns the number of runs, and whether places were left out.
+    /// Searches for the tolerance. Returns the number of runs, and whether injection points were skipped.
     fn measure(&self, row: &mut HazardResult, harm: &'static [&'static str]) -> Result<(u64, bool), String> {
         let (mut runs, mut is_partial, harm) = (0, false, blamed(row.hazard, harm));
         for axis in axes(row.hazard, self.variant()) {
@@ -220,11 +221,12 @@ impl<'a> Study<'a> {
             let mut search = self.search(*axis)?;
             let found = search.tolerance(&amounts, resolution, &harm)?;
             let (measured, witness) = match (found.0, limit_of(row)) {
-                // The formula has promised too much. A coarse threshold would hide by how much.
+                // The formula promises too much. Search again at a finer resolution to show by how much.
                 (MeasuredTolerance::UpTo { breaks, .. }, Some(limit)) if breaks <= limit => {
                     search.tolerance(&amounts, resolution.min(breaks / 50).max(1), &harm)?
                 }
-                // A short outage may delay an answer that a longer one makes fail.
+                // Also try a medium outage: it may deliver a reply late, where a longer one just fails the
+                // request.
                 (MeasuredTolerance::Everything { .. }, Some(limit)) if *axis == Axis::CutHold => {
                     let beyond = limit.saturating_add(limit / 2);
                     match search.is_harmless(&[beyond], &harm)? {
@@ -244,8 +246,8 @@ impl<'a> Study<'a> {
         Ok((runs, is_partial))
     }
 
-    /// The amounts to try, in rising order, and the resolution of the threshold. They include the
-    /// ones in the file, and those just within and just beyond the formula's tolerance.
+    /// The amounts to try, in ascending order, and the resolution of the threshold. The amounts include those
+    /// in the advice file, and those on either side of the formula's limit.
     fn amounts(&self, row: &HazardResult, axis: Axis) -> (Vec<u64>, u64) {
         let limit = limit_of(row);
         let floor = self.advice.floor.iter().find(|floor| floor.hazard == row.hazard);
@@ -264,7 +266,7 @@ impl<'a> Study<'a> {
                 if has_gaps(axis) {
                     all.extend([to / 128, limit / 2]);
                 } else {
-                    // If this much does no harm, less does none either.
+                    // Skip amounts below the limit: if the limit is harmless, so are they.
                     all.retain(|amount| *amount >= limit.min(to));
                 }
             }
@@ -316,7 +318,7 @@ impl<'a> Study<'a> {
         for axis in axes(hazard, self.variant()) {
             let mut search = self.search(*axis)?;
             let mut amounts = amounts(*axis, yours);
-            // With a formula, exceeding it raises a doubt anyway.
+            // Retry the amount that did harm before, unless a formula already flags excessive amounts.
             amounts.extend(harmful.filter(|harmful| limit.is_none() && *harmful < yours));
             let broken = search.broken(&amounts)?;
             outcome.placements += search.placements;
@@ -356,7 +358,7 @@ impl<'a> Study<'a> {
         missing(&self.advice, &self.calm, hazard, is_settled).filter(|_| !is_known)
     }
 
-    /// Kills the first holder at each of its places, and checks the properties in `harm`.
+    /// Kills the first holder at each injection point in turn, and checks the properties in `harm`.
     pub fn killed(&self, harm: &'static [&'static str]) -> Result<TakeOver, String> {
         let field = self.field(false)?;
         let (mut settings, mut later) = (field.variant.settings.clone(), Span::ZERO);
@@ -392,7 +394,7 @@ impl<'a> Study<'a> {
         Ok(placements as u64)
     }
 
-    /// The interval at which a competing client of the search asks.
+    /// The interval at which competing clients ask for the lock during the search.
     fn asks(&self) -> Span {
         let lease = lease_of(self.variant()).unwrap_or(Span::from_secs(10));
         Span((lease.0 / ASKS_PER_LEASE).max(1_000_000))
@@ -437,7 +439,7 @@ impl<'a> Study<'a> {
     }
 }
 
-/// The tolerance by the formula, if that is a number.
+/// The tolerance according to the formula, if it is a finite amount.
 fn limit_of(row: &HazardResult) -> Option<u64> {
     match row.formula.as_ref()?.limit {
         ToleratedAmount::UpTo(limit) => Some(amount(limit)),

@@ -26,8 +26,8 @@ pub struct TakeOver {
     pub harm: BTreeMap<&'static str, FailingRun>,
 }
 
-/// Kills the first holder at each of its places in the fault-free run. Measures how long the others
-/// wait, and checks the properties in `harm`.
+/// Kills the first holder at each point of the fault-free run in turn. Measures how long the others wait, and
+/// checks the properties in `harm`.
 pub(super) fn take_over(
     field: &SearchTarget<'_>,
     harm: &'static [&'static str],
@@ -87,7 +87,8 @@ impl TakeOver {
     }
 }
 
-/// Kills a client for good, at each of its places in a recorded run.
+/// One fault list for each of the client's injection points in a recorded run. Each kills the client there
+/// permanently.
 fn deaths(seen: &RunResult, client: &str) -> Vec<Vec<PlannedFault>> {
     let places = NamedPlaces::of(seen).around(client).under_a_leader(seen);
     let own = places.points().filter(|place| place.role == ProcessRole::Client);
@@ -124,7 +125,7 @@ fn waited(run: &RunResult, client: &str) -> Waited {
             EventKind::Client(ClientEvent::BeliefStarted { tag, .. }) if of_client(tag.owner) => holds = true,
             EventKind::Client(ClientEvent::BeliefStarted { tag, .. }) => {
                 let Some(died) = died else { return Waited::NotLeftBehind };
-                // If everybody else had finished, nobody waited until the next one asked.
+                // Measure from the death or from the next holder's request, whichever came later.
                 let since = asked.get(&tag.owner).map_or(died, |asked| died.max(*asked));
                 return Waited::For(event.at.since(since));
             }
@@ -144,7 +145,7 @@ fn waited(run: &RunResult, client: &str) -> Waited {
 mod tests {
     use super::*;
 
-    /// The longest wait counts, and a single one in vain outweighs all others.
+    /// Merging keeps the longest wait, and a wait that never ends outranks all others.
     #[test]
     fn the_worst_death_counts() {
         let waited = |seconds: Option<u64>| TakeOver {

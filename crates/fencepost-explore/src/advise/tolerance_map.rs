@@ -8,7 +8,7 @@ use crate::{Catalogue, Refused, ReplayError, StopFlag};
 use fencepost_model::{Hazard, SettingValue, Settings, Span, ToleratedAmount};
 use fencepost_scenario::Advice;
 
-/// The number of values for each option.
+/// The number of values to try for each option.
 const VALUES: usize = 7;
 
 #[derive(Clone, Debug)]
@@ -60,7 +60,7 @@ pub fn sweep(
         for value in values(&knobs[across]) {
             let turned = [Some((across, value)), down.zip(*row)];
             let settings = with(advice, &knobs, &turned);
-            // A combination that the lock does not accept has no cell either.
+            // Treat settings that the lock rejects as an invalid combination, too.
             let study = settings.and_then(|settings| study.with(settings).ok());
             let cell = study.map_or(Ok(ToleranceCell::Misfit), |study| cell(&study, hazard));
             line.push(cell.map_err(ReplayError::Internal)?);
@@ -84,7 +84,7 @@ fn unknown(name: &str, knobs: &[TimeOption]) -> Refused {
     }
 }
 
-/// Values around the present one. Each is half as large again as the one before.
+/// Values to try around the option's current one. Each is 1.5 times the previous one.
 fn values(knob: &TimeOption) -> Vec<Span> {
     let middle = if knob.now == Span::ZERO { Span::from_secs(1) } else { knob.now };
     let mut value = Span(middle.0 * 8 / 27);

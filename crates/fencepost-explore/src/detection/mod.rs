@@ -1,4 +1,4 @@
-//! Tests whether the searches find defects that are known.
+//! Tests whether the searches find deliberately planted defects.
 //!
 //! For every defect of every lock, some scenario has a variant with the defect and a twin without
 //! it. A strategy has *caught* the defect if the first variant breaks something inside its claims,
@@ -128,7 +128,8 @@ pub fn search_for_defect(
     }
 }
 
-/// Searches the twins of a planted variant. Returns variant, property and run of each false alarm.
+/// Searches the scenario's variants that do not have the defect. Returns the variant, property and run of
+/// each false alarm.
 pub fn false_alarms(
     catalogue: &Catalogue,
     planted: &PlantedDefect,
@@ -147,8 +148,8 @@ pub fn false_alarms(
         let options = SearchOptions { jobs: budget.jobs, runs: Some(budget.runs), until: None };
         let mut progress = SearchProgress::default();
         search(&field, &*strategy, options, &mut progress, stop, hear);
-        // The search strategies may go beyond the faults that the file foresees, and so exceed the
-        // claims. For them, only a violation inside the claims is a false alarm.
+        // Searches may inject more faults than the scenario specifies, and so exceed the claims. For them,
+        // only a violation inside the claims is a false alarm.
         let is_alarm = |found: &&FoundViolation| match way {
             DetectionMethod::AsWritten => found.is_unexpected(&field),
             DetectionMethod::Random | DetectionMethod::Systematic => found.standing == StandingKind::Inside,

@@ -80,7 +80,8 @@ impl Axis {
         }
     }
 
-    /// The field with this value of the setting; unchanged if the axis is a kind of fault.
+    /// Returns the search target with this axis's setting at `value`; unchanged if the axis is a kind of
+    /// fault.
     pub(super) fn tuned<'a>(self, field: &SearchTarget<'a>, value: u64) -> SearchTarget<'a> {
         let mut settings = field.variant.settings.clone();
         if let Some(name) = self.setting() {
@@ -89,7 +90,7 @@ impl Axis {
         field.with_settings(settings)
     }
 
-    /// Every way to put a fault of this size into the fault-free run.
+    /// Lists every way to inject a fault of this size into the fault-free run.
     pub(super) fn placements(
         self,
         calm: &Plan,
@@ -218,8 +219,8 @@ fn cut_off(calm: &Plan, place: &Placement, who: &str, hold: Span) -> Vec<Planned
     servers.enumerate().map(cut).collect()
 }
 
-/// Places for faults at servers: each message that the server receives, and each message that a
-/// client receives, because it tells an owner how to continue.
+/// Injection points for server faults: each message that the server or a client receives. The latter matter
+/// because they determine an owner's next step.
 fn at_servers<'a>(
     places: &'a NamedPlaces<'a>,
     run: &'a RunResult,
@@ -266,7 +267,7 @@ fn down(who: &str, hold: u64, power: bool) -> Fault {
     if power { Fault::PowerCut { who, restart_after } } else { Fault::Kill { who, restart_after } }
 }
 
-/// Just before each deadline of a holder, with its process: a pause does most harm there.
+/// The times just before each holder's deadline, where a pause does most harm, with the holder's process.
 fn before_deadlines(run: &RunResult) -> Vec<(Span, String)> {
     let owner_of = |tenure| {
         run.history.iter().find_map(|event| match &event.kind {
@@ -341,7 +342,7 @@ fn lag(calm: &Plan, by: Span) -> Vec<PlannedFault> {
     replicas.map(late).collect()
 }
 
-/// Kills a server for good, at each message that it receives.
+/// One fault for each message that a server receives, which kills that server permanently.
 pub(super) fn deaths(run: &RunResult) -> Vec<PlannedFault> {
     let places = NamedPlaces::of(run);
     let handed = places.points().filter(|place| is_handed_to_server(place.role, &place.place.what));

@@ -1,9 +1,9 @@
 //! Measures margins: the largest fault that a lock tolerates, and the smallest that breaks it.
 //!
-//! The fault has a fixed size, and is put at each place of the fault-free run in turn. Nothing else
-//! goes wrong. A grid of sizes is tried first, because a lock that is safe at one size may break at
-//! a smaller one. Wherever the verdict changes, the threshold is bisected. The result is shown
-//! beside the lock's own claim. Over many seeds there is no margin, only a rate.
+//! A single fault of a fixed size is injected at each point of the fault-free run in turn. A grid of sizes is
+//! tried first, because a lock that is safe at one size may break at a smaller one. Wherever the verdict
+//! changes, the threshold is bisected. The result is shown next to the lock's own claim. Running many seeds
+//! gives a failure rate rather than a margin.
 
 mod axis;
 mod rate;
@@ -36,7 +36,7 @@ pub struct MarginOptions {
     pub resolution: u64,
     /// The fault, with its size, against which a setting is tested.
     pub against: Option<(Axis, u64)>,
-    /// Only places that involve this client are used; `None` for all places.
+    /// Restricts injection points to those that involve this client; `None` uses all.
     pub around: Option<String>,
     pub seed: u64,
     /// The number of threads; `None` for one per CPU.
@@ -44,8 +44,8 @@ pub struct MarginOptions {
 }
 
 impl MarginOptions {
-    /// The default range: up to four leases, or 5 % of drift, in twenty steps. A lease stays longer
-    /// than its reserve; otherwise nobody could hold the lock, and owners would ask for ever.
+    /// The default range: up to four leases, or 5 % of drift, in twenty steps. The lease always exceeds the
+    /// `reserve` setting, because otherwise nobody could hold the lock.
     pub fn of(axis: Axis, field: &SearchTarget<'_>) -> MarginOptions {
         let lease = field.lease().0;
         let reserve = field.span("reserve").map_or(0, |reserve| reserve.0);
@@ -75,7 +75,7 @@ impl MarginOptions {
 pub struct Margin {
     pub axis: Axis,
     pub options: MarginOptions,
-    /// Number of places at which the fault was tried; the largest, if it differs between values.
+    /// The number of points at which the fault was injected; the maximum over all values.
     pub placements: usize,
     pub runs: u64,
     /// The values of the grid, each with the properties that broke.
@@ -85,7 +85,7 @@ pub struct Margin {
     pub stopped: bool,
 }
 
-/// The properties that broke at one value, each with the first placement that broke it.
+/// The properties that broke at one value, each with the first run that broke it.
 pub(crate) type Broken = BTreeMap<&'static str, FailingRun>;
 
 /// Measures the margin of a lock along an axis. Fails if fencepost itself panics.
@@ -165,7 +165,7 @@ pub(crate) struct Scale<'a> {
 }
 
 impl Scale<'_> {
-    /// The properties that break at this value, over all placements.
+    /// The properties that break at this value, at any injection point.
     fn broken_at(&mut self, value: u64) -> Result<&Broken, String> {
         if !self.known.contains_key(&value) {
             let broken = self.measure(value)?;
@@ -193,7 +193,7 @@ impl Scale<'_> {
         self.runs += placements.len() as u64;
         let threads = self.field.threads(threads(self.options.jobs));
         let parts = in_parts(&placements, threads, |part| try_all(&field, calm, part, &[], self.stop))?;
-        // The witness is the first placement that breaks a property, whichever thread ran it.
+        // For each property, keep the first failing run in list order, whichever thread ran it.
         let mut broken = Broken::new();
         for part in parts {
             part.broken.into_iter().for_each(|(property, witness)| {
@@ -209,7 +209,7 @@ impl Scale<'_> {
             return ClaimedTolerance::NotClaimed;
         };
         let Some(assumption) = self.axis.assumption() else { return ClaimedTolerance::Silent };
-        // One alternative is enough, so the most generous limit counts.
+        // A claim applies if any of its alternative sets of assumptions holds, so use the largest limit.
         let limits = claim.alternatives.iter().map(|alternative| {
             let bound = alternative.iter().find(|bound| bound.assumption == assumption);
             bound.map(|bound| match bound.limit {
@@ -225,7 +225,7 @@ impl Scale<'_> {
     }
 }
 
-/// Every way to put a fault of this size into a recorded run; `around` limits it to one client.
+/// Lists every way to inject a fault of this size into a recorded run; `around` limits it to one client.
 pub(crate) fn placements_of(
     axis: Axis,
     calm: &Plan,
@@ -236,7 +236,7 @@ pub(crate) fn placements_of(
     axis.placements(calm, seen, around, size)
 }
 
-/// Kills a server for good, at each message that it receives in this run.
+/// One fault for each message that a server receives in this run, which kills that server permanently.
 pub(crate) fn deaths_of(seen: &RunResult) -> Vec<PlannedFault> {
     axis::deaths(seen)
 }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Rate {
     pub value: u64,
-    /// Runs that had a fault of the axis's kind. Others say nothing about the value.
+    /// The number of runs that contained the kind of fault being varied. Other runs are ignored.
     pub runs: u64,
     /// Number of runs that broke each property, for those that broke.
     pub broken: BTreeMap<&'static str, u64>,

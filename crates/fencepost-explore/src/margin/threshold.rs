@@ -24,12 +24,12 @@ pub enum ThresholdPattern {
     Untried,
     Safe,
     Broken,
-    /// Safe up to the value `safe`, broken from `breaks` on.
+    /// Safe up to `safe`, broken at `breaks` and above.
     Below {
         safe: u64,
         breaks: u64,
     },
-    /// Broken up to the value `breaks`, safe from `safe` on.
+    /// Broken up to `breaks`, safe at `safe` and above.
     Above {
         breaks: u64,
         safe: u64,
@@ -52,7 +52,7 @@ impl FailingRun {
     }
 }
 
-/// Finds the edges of these properties, by bisection wherever the verdict changes along the grid.
+/// Finds the thresholds of these properties, by bisecting wherever the verdict changes along the grid.
 pub(super) fn edges(
     scale: &mut Scale<'_>,
     grid: &[u64],
@@ -113,8 +113,8 @@ fn pattern(
     })
 }
 
-/// A value in the middle between two others that differ by more than the resolution. It is a multiple
-/// of the resolution if possible, because further digits mean nothing.
+/// The midpoint of two values that differ by more than the resolution, rounded to a multiple of the
+/// resolution if possible.
 pub(crate) fn between(low: u64, high: u64, resolution: u64) -> u64 {
     let half = low + (high - low) / 2;
     let round = half - half % resolution.max(1);
@@ -156,7 +156,7 @@ mod tests {
         assert_eq!(pattern_of(&[0, 100], 1, |_| true), (ThresholdPattern::Broken, 2));
     }
 
-    /// Where a connection is given up, longer outages may be harmless again.
+    /// If only a middle range of values breaks the lock, both ends of that range are reported.
     #[test]
     fn every_change_of_the_verdict_is_told() {
         let (found, _) = pattern_of(&[0, 50, 100], 1, |value| (20..70).contains(&value));

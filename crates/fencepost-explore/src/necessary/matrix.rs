@@ -1,8 +1,8 @@
 //! Computes by simulation which assumptions each property of a lock needs.
 //!
-//! Every plan with a few deviations is run, far beyond what the claims allow. In addition,
-//! oscillators drift far, work outlasts the lease, and owners ignore their deadlines. Each
-//! violation blames the assumptions that were exceeded.
+//! Every plan with a few faults is run, with sizes far beyond what the claims allow. In addition, clocks
+//! drift heavily, work outlasts the lease, and owners ignore their deadlines. Each violation is attributed to
+//! the assumptions that were exceeded.
 
 use crate::margin::{Axis, deaths_of, placements_of};
 use crate::search::{
@@ -16,7 +16,7 @@ use fencepost_model::{
 use fencepost_sim::RESOURCE;
 use std::sync::Arc;
 
-/// The drift of oscillators in parts per million, beyond any allowance.
+/// A clock drift larger than any lock allows for, in parts per million.
 const FAR_OFF: u64 = 450_000;
 
 /// The results for one lock.
@@ -52,12 +52,12 @@ impl AssumptionResult {
     }
 }
 
-/// Computes the matrix from every plan with at most this many deviations.
+/// Computes which properties need which assumptions, from every plan with at most `deviations` faults.
 pub fn matrix(field: &SearchTarget<'_>, deviations: usize, stop: &StopFlag) -> Result<Matrix, String> {
     matrix_with_progress(field, deviations, stop, &mut |_| {})
 }
 
-/// Like [`matrix`], and reports the progress of each search to `hear` again and again.
+/// Like [`matrix`], but also reports each search's progress to `hear` periodically.
 pub fn matrix_with_progress(
     field: &SearchTarget<'_>,
     deviations: usize,
@@ -77,7 +77,7 @@ pub fn matrix_with_progress(
             break;
         }
     }
-    // Only owners that work beyond their lease notice if it ends too soon.
+    // Use the workload that outlasts the lease, because only it reveals a lease that ends early.
     let [.., without_end] = &bases;
     leaderless(without_end, &mut findings, stop)?;
     Ok(Matrix::of(field, findings, stop.is_raised()))
@@ -98,8 +98,8 @@ fn bases<'a>(field: &SearchTarget<'a>) -> [SearchTarget<'a>; 4] {
     ]
 }
 
-/// Tries faults that are larger than any in the menu of a search: oscillators that drift far,
-/// replicas that lag far behind, and clock steps that are longer than a run.
+/// Tries faults larger than those of an ordinary search: heavy clock drift, long replication lag, and clock
+/// steps longer than a run.
 fn far_beyond(
     field: &SearchTarget<'_>,
     findings: &mut SearchFindings,
@@ -145,7 +145,7 @@ fn leaderless(
     Ok(())
 }
 
-/// From this place on, one server's oscillator is slow, and those of the others are fast.
+/// Faults that slow down one server's clock and speed up the others, starting at `place`.
 fn drifts_around(calm: &Plan, slow: &str, place: &Placement, ppm: i32) -> Vec<PlannedFault> {
     let servers =
         calm.machines.iter().filter(|machine| !matches!(machine.role.as_str(), "client" | RESOURCE));

@@ -18,7 +18,7 @@ use fencepost_sim::{FaultOutcome, RunResult, Runtime};
 use size::{resized, size_of, told};
 use std::sync::Arc;
 
-/// The smallest size is determined to within this fraction of the original size.
+/// The smallest sufficient size of a fault is found to within `1 / PART` of its original size.
 const PART: u64 = 256;
 
 #[derive(Clone, Debug)]
@@ -93,7 +93,7 @@ fn needed(
     Ok(Necessary { kept, faults, enough, runs })
 }
 
-/// Runs the plan with other faults.
+/// Reruns a plan with modified faults, to see whether the violation remains.
 struct Trial<'a> {
     field: &'a SearchTarget<'a>,
     plan: &'a Plan,
@@ -109,7 +109,7 @@ impl Trial<'_> {
         Ok(self.kept.violation(&result).is_some())
     }
 
-    /// The plan with as few faults as remain after removing one after the other.
+    /// Removes faults one at a time as long as the violation remains, and returns the reduced plan.
     fn enough(&mut self) -> Result<Plan, String> {
         let mut least = self.plan.clone();
         for place in (0..least.faults.len()).rev() {

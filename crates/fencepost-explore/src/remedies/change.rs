@@ -97,7 +97,7 @@ fn other_options(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, 
         let changed = with_settings(advice, with_option(advice, &change.option, change.then.clone())?);
         Some((RemedyChange::Option(change), changed))
     };
-    // `Durable` tries this one.
+    // Skip `persistence`, which the `Durable` remedy already covers.
     let all = advised.suggested_changes().into_iter().filter(|change| change.option != "persistence");
     all.filter_map(turn).collect()
 }
@@ -167,7 +167,8 @@ fn long_enough(advice: &Advice, advised: &AdviceResult) -> Span {
     Span(twice.0.div_ceil(SECOND) * SECOND)
 }
 
-/// Other checks at the resource and the provider; by token only if the lock can issue tokens.
+/// Remedies that change the gate at the resource or the provider. Token gates are included only if the lock
+/// can issue tokens.
 fn gates(advice: &Advice) -> Vec<(RemedyChange, Advice)> {
     let variant = &advice.variant;
     let mut all = Vec::new();

@@ -1,4 +1,5 @@
-//! Clients that compete for one lock: the cost of their work, and losses when many things go wrong.
+//! Simulates clients that compete for one lock, to measure the cost of their work and the damage under many
+//! faults.
 
 use super::REPORTED_PROPERTIES;
 use crate::advise::{AdviseOptions, BaselineFigures, PlaceSample, lock};
@@ -21,7 +22,7 @@ const CALM_RUNS: u64 = 3;
 /// The number of plans with many faults.
 const BAD_DAYS: u64 = 200;
 
-/// The longest simulated work. Longer work would only add more polls by those who wait.
+/// The longest simulated work. Longer work would only add more polling by waiters.
 const LONGEST_WORK: Span = Span::from_secs(2);
 
 /// The cost of the work if nothing goes wrong, over all fault-free runs.
@@ -75,7 +76,8 @@ impl<'a> Contention<'a> {
     pub fn cost(&self) -> Result<WorkCost, String> {
         let field = self.field()?;
         let mut cost = WorkCost { pieces: 0, messages: 0, syncs: 0, in_vain: 0 };
-        // A sample of places serves to compare verdicts, and these runs would take most of its time.
+        // Skip the measurement when tests sample injection points: they only compare verdicts, and these runs
+        // are slow.
         let runs = if self.options.places == PlaceSample::All { CALM_RUNS } else { 0 };
         for seed in 0..runs {
             let run = field.history(&Arc::new(field.fault_free_plan(seed)))?;
@@ -115,7 +117,7 @@ fn begins(kind: &EventKind, cast: &Cast) -> bool {
     cast.processes[cast.process_of(tag.owner).index()].role == ProcessRole::Client
 }
 
-/// Whether the resource accepted a write that everybody sees, or the commit of one.
+/// Whether the resource accepted a write that is visible at once, or a commit.
 fn is_done(kind: &EventKind) -> bool {
     let EventKind::Resource(ResourceEvent::Decided { access, accepted: true, .. }) = kind else {
         return false;

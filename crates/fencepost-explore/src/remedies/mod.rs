@@ -1,8 +1,8 @@
 //! Tries remedies for a lock: repeats the same hazards with one thing changed at a time, and
 //! reports what still breaks and what the change costs.
 //!
-//! Each change is tested at every place of its own fault-free run, because a change that only moves
-//! the failure elsewhere cures nothing.
+//! Each change is tested at every point of its own fault-free run, because a change that only moves the
+//! failure elsewhere is no remedy.
 
 mod change;
 mod contention;
@@ -30,7 +30,7 @@ pub const REPORTED_PROPERTIES: [&str; 5] = [
 ];
 
 pub struct Remedies {
-    /// The hazards that were tried, each with its amount in the unit of its axis; 0 for a death.
+    /// The hazards that were tried, each with its size in the unit of its axis; 0 for the holder's death.
     pub hazards: Vec<(Hazard, u64)>,
     /// First the unchanged lock, then one row for each completed change.
     pub rows: Vec<RemedyResult>,
@@ -113,7 +113,7 @@ pub fn remedies(
         }
         hear(&change);
         let row = match asked.row(change, &advice, &hazards) {
-            // The lock does not accept this combination of settings, so nobody can make the change.
+            // Skip a change whose combination of settings the lock rejects.
             Err(ReplayError::Refused(_)) if !rows.is_empty() => continue,
             row => row?,
         };

@@ -1,20 +1,20 @@
-//! Limits the deviations of a search to what the claims allow: how large each may be, and whether
-//! it fits beside the others. The answers are cached. Most deviations differ only in their place,
-//! which is a point of the run or a message but never a time, so the claims treat them alike.
+//! Limits the faults of a search (its deviations) to what the lock's claims allow, in size and in
+//! combination. Results are cached, because most faults differ only in their injection point, which does not
+//! matter to the claims.
 
 use fencepost_model::{Fault, Plan, PlannedFault};
 use fencepost_scenario::ClaimLimits;
 use std::sync::Arc;
 
-/// The limits set by the claims, for plans that already have certain deviations.
+/// The limits that the lock's claims set on adding a fault to a plan.
 pub(super) struct DeviationLimits<'a> {
     /// `None` if the search need not stay inside the claims.
     within: Option<&'a ClaimLimits>,
     /// A copy of the plan, whose faults are reduced to what the claims allow.
     scratch: Plan,
-    /// The cache of `shaped`: a deviation, and what the claims leave of it.
+    /// Cache for `shaped`: each fault with its capped form, or `None` if the claims forbid it.
     shapes: Vec<(Fault, Option<Fault>)>,
-    /// The cache of `has_room`: a deviation, and whether it fits beside the others.
+    /// Cache for `has_room`: each fault, and whether the claims allow it in addition to the others.
     fits: Vec<(Fault, bool)>,
 }
 
@@ -23,8 +23,8 @@ impl<'a> DeviationLimits<'a> {
         DeviationLimits { within, scratch: (**plan).clone(), shapes: Vec::new(), fits: Vec::new() }
     }
 
-    /// Reduces a deviation to what the claims allow if the plan has `of` such deviations, so that
-    /// adding one never changes the others. `None` if they do not allow it at all.
+    /// Caps a fault as if the plan had `of` faults of the same kind, so that adding one never changes the
+    /// others. `None` if the claims forbid it.
     pub fn shaped(&mut self, fault: PlannedFault, of: usize) -> Option<PlannedFault> {
         let Some(within) = self.within else { return Some(fault) };
         let left = match self.shapes.iter().find(|(known, _)| are_alike(known, &fault.what)) {
@@ -41,7 +41,8 @@ impl<'a> DeviationLimits<'a> {
         Some(PlannedFault { what: of_size(fault.what, left?), ..fault })
     }
 
-    /// Whether the claims allow the last fault beside the others, which are the same in every call.
+    /// Whether the claims allow the last fault in addition to the others, which must be the same in every
+    /// call.
     pub fn has_room(&mut self, faults: &[PlannedFault]) -> bool {
         let (Some(within), Some(last)) = (self.within, faults.last()) else { return true };
         if let Some((_, fits)) = self.fits.iter().find(|(known, _)| are_alike(known, &last.what)) {

@@ -13,11 +13,13 @@ use std::sync::Arc;
 pub struct SearchFindings {
     pub runs: u64,
     pub virtual_time: Span,
-    /// Fingerprints: runs with the same one did the same things in the same order.
+    /// Fingerprints of the distinct behaviours seen. Runs share one if they did the same things in the same
+    /// order.
     pub behaviours: BTreeSet<u64>,
-    /// The shortest time between two beliefs in one lock, and the plan that showed it.
+    /// The closest near miss: the shortest gap between two owners' beliefs that they hold a lock, with its
+    /// plan.
     pub nearest: Option<(Span, Arc<Plan>)>,
-    /// Violations by property and standing, in the order in which they were found.
+    /// Violations, grouped by property and relation to the claims, in order of discovery.
     pub breaks: Vec<FoundViolation>,
     /// The first run without a clear verdict on some property, and that property.
     pub unclear: Option<(&'static str, Arc<Plan>)>,
@@ -26,7 +28,7 @@ pub struct SearchFindings {
     pub first_crash: Option<Crash>,
     /// Subtrees that were skipped, because an earlier run had reached the same state.
     pub merged: u64,
-    /// Deviations that were skipped, because the claims do not allow them at all.
+    /// The number of faults that were skipped because the claims forbid them.
     pub outside: u64,
 }
 
@@ -34,14 +36,14 @@ pub struct SearchFindings {
 #[derive(Clone, Debug)]
 pub struct FoundViolation {
     pub property: &'static str,
-    /// Whether they are inside the claims, and if not, which assumptions were exceeded.
+    /// Whether the violations are inside the claims, and if not, which assumptions were exceeded.
     pub standing: StandingKind,
-    /// The number of runs that showed one.
+    /// The number of runs with such a violation.
     pub runs: u64,
-    /// The number of the first such run, counted from 1.
+    /// The 1-based number of the first run with this violation.
     pub run: u64,
     pub plan: Arc<Plan>,
-    /// The violation in the first such run.
+    /// The violation as it occurred in the first run that showed it.
     pub violation: Violation,
     /// The names for the numeric ids in the violation.
     pub cast: Arc<Cast>,
@@ -173,7 +175,7 @@ mod tests {
     use crate::testing::plan;
     use fencepost_model::{Evidence, LockId, Standing};
 
-    /// Ten runs, of which the third broke something, and came this close to two holders.
+    /// Findings of ten runs, with a first violation in the third and a closest near miss of `gap`.
     fn findings(behaviours: &[u64], gap: u64) -> SearchFindings {
         let plan = Arc::new(plan(gap));
         let evidence = Evidence::NoHandOver { lock: LockId(0), since: Instant::START, bound: Span(1) };

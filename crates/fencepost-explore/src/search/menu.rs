@@ -1,4 +1,4 @@
-//! The finite list of deviations that a search can put at a place of a run.
+//! The finite list of faults (deviations) that a search can inject at a point of a run.
 
 use super::SearchTarget;
 use super::named_places::Named;
@@ -24,14 +24,14 @@ pub enum Deviation {
     /// A store runs out of memory and evicts a key.
     Eviction,
     Cancel,
-    /// An oscillator runs at another rate, from the first action of its process on.
+    /// A clock runs fast or slow, starting with the first action of its process.
     Drift,
     /// The work of a holder stops, while its process goes on.
     Hang,
 }
 
 impl Deviation {
-    /// Every kind with its name, its choices, and the faults of a scenario file that ask for it.
+    /// Every kind with its name, a description of its choices, and the scenario faults that enable it.
     pub const ALL: &'static [(Deviation, &'static str, &'static str, &'static [&'static str])] = &[
         (
             Deviation::Lateness,
@@ -96,7 +96,8 @@ impl Menu {
             kinds => kinds.contains(deviation),
         });
         let calm = field.fault_free_plan(0);
-        // A little more than the time, because clocks and message delays may hide a smaller excess.
+        // Overshoot each duration a little, because clock errors and message delays could hide a smaller
+        // excess.
         let beyond = |span: Span| span + Span(span.0 / 8) + Span(calm.network.latency.max().0 * 2);
         Menu {
             kinds: asked.map(|(deviation, ..)| *deviation).collect(),
@@ -115,7 +116,7 @@ impl Menu {
         lines
     }
 
-    /// Every deviation that can be put at this place, in a fixed order.
+    /// Every fault that can be injected at this point, in a fixed order.
     pub fn at(&self, place: &Named<'_>) -> Vec<(Deviation, PlannedFault)> {
         let mut choices = Vec::new();
         match &place.place.what {

@@ -41,9 +41,9 @@ const TICK: Duration = Duration::from_millis(100);
 pub struct SearchOptions {
     /// The number of threads; `None` for one per CPU.
     pub jobs: Option<NonZero<usize>>,
-    /// The maximum number of runs. The unit in which it is reached is completed.
+    /// The maximum number of runs. The batch that reaches it is still completed.
     pub runs: Option<u64>,
-    /// The search stops after the first unit with a violation that satisfies this condition.
+    /// Stops the search after the first batch of runs with a violation that satisfies this condition.
     pub until: Option<fn(&SearchTarget<'_>, &FoundViolation) -> bool>,
 }
 
@@ -53,21 +53,21 @@ pub enum SearchEnd {
     RunsSpent,
     /// [`SearchOptions::until`] was satisfied, or a run hangs or ends the process.
     Broken,
-    /// Something outside stopped it, such as a time limit or the user.
+    /// The search was stopped from outside, for example by a time limit or the user.
     Stopped,
 }
 
-/// The progress of a search. The findings cover all units before `unit`.
+/// The progress of a search. The findings cover all batches of runs before number `unit`.
 #[derive(Clone, Debug, Default)]
 pub struct SearchProgress {
     pub unit: u64,
     pub findings: SearchFindings,
-    /// The number of new behaviours in about the last thousand runs, and the number of these runs.
+    /// The number of new behaviours in recent runs, and the number of those runs (about a thousand).
     pub lately: (u64, u64),
 }
 
-/// Continues the search from `progress`, and reports to `hear` again and again. No run starts after
-/// `stop` is raised; everything that was found by then is kept.
+/// Continues the search from `progress`, and reports to `hear` periodically. No run starts after `stop` is
+/// raised; the findings so far are kept.
 pub fn search(
     field: &SearchTarget<'_>,
     strategy: &dyn Strategy,
@@ -107,7 +107,7 @@ pub fn search(
     })
 }
 
-/// Merges the findings of the units, in order.
+/// Merges the findings of the work units in order, whichever thread finishes first.
 struct Merger<'a> {
     field: &'a SearchTarget<'a>,
     strategy: &'a dyn Strategy,

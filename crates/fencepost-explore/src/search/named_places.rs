@@ -11,27 +11,27 @@ use std::collections::BTreeMap;
 /// Messages that servers exchange periodically, whatever else happens.
 const STEADY: &[&str] = &["heartbeat", "heartbeat-reply", "ping", "pong", "hello"];
 
-/// A place, with the names by which a plan refers to it.
+/// A point at which a fault can be injected, with the names by which a plan refers to it.
 pub struct Named<'a> {
     pub place: &'a FaultPlace,
     /// The process of a decision point, or the sender of a message.
     pub process: &'a str,
     pub role: ProcessRole,
-    /// The owner whose operation it belongs to.
+    /// The owner whose operation this point belongs to.
     pub owner: Option<&'a str>,
     /// The client that sends or receives the message, if one does.
     pub client: Option<&'a str>,
-    /// Its number among the places of the same name, from 1.
+    /// The 1-based position among the injection points of the same name.
     pub nth: u32,
-    /// The number of places of the same name that the run passes before this step.
+    /// The number of injection points of the same name in earlier simulation steps.
     pub passed: u32,
-    /// Whether it is the first of its kind in its process.
+    /// Whether this is the first point of its kind in its process.
     pub is_first: bool,
     /// The delay that makes a message arrive just after the receiver's next one, if there is one.
     pub past_neighbour: Option<Span>,
-    /// Whether it is in a client, or at a message to or from one.
+    /// Whether the point is in a client, or at a message to or from one.
     pub is_client_visible: bool,
-    /// Whether it repeats an earlier place of the same period: a heartbeat, or the reply to one.
+    /// Whether this is a heartbeat or heartbeat reply, and the process already had one in the same period.
     pub is_repeated: bool,
 }
 
@@ -78,18 +78,18 @@ fn deliveries(places: &[FaultPlace]) -> BTreeMap<ProcessId, Vec<Instant>> {
     all
 }
 
-/// Numbers the places that have the same name.
+/// Numbers the injection points that have the same name.
 struct Namer<'a> {
     cast: &'a Cast,
     points: BTreeMap<(PointKind, ProcessId, Option<&'a str>), Count>,
     messages: BTreeMap<(&'a str, Option<ProcessId>), Count>,
 }
 
-/// Counts the places of one name.
+/// Counts the injection points of one name.
 #[derive(Clone, Copy, Default)]
 struct Count {
     all: u32,
-    /// The step of the last place, and the number of places before that step.
+    /// The simulation step of the latest point. `passed` is the count before that step.
     step: u64,
     passed: u32,
 }
@@ -159,11 +159,11 @@ impl<'a> Namer<'a> {
     }
 }
 
-/// Detects the places that only repeat an earlier heartbeat.
+/// Detects injection points that only repeat an earlier heartbeat.
 struct Steady<'a> {
     /// The shortest time between two messages of a kind, from the same sender to the same receiver.
     periods: BTreeMap<&'a str, Span>,
-    /// The last place that was no repetition, by process and by whether it sent or received.
+    /// The time of the last heartbeat that was not a repeat, by process and direction (`true` for sent).
     counted: BTreeMap<(ProcessId, bool), Instant>,
 }
 
@@ -214,8 +214,8 @@ impl<'a> NamedPlaces<'a> {
         self.0.iter().filter(is_point).filter(|place| !place.is_repeated)
     }
 
-    /// Keeps only the places that involve this client: its own, those of messages that it sends or
-    /// receives, and those of its operations on servers.
+    /// Keeps only the injection points that involve this client: in its process, at its messages, and in its
+    /// operations on servers.
     #[must_use]
     pub fn around(mut self, client: &str) -> NamedPlaces<'a> {
         let is_of = |owner: &str| owner.strip_prefix(client).is_some_and(|rest| rest.starts_with('.'));
@@ -225,8 +225,8 @@ impl<'a> NamedPlaces<'a> {
         self
     }
 
-    /// Drops the places before the servers had their first leader. Until then, clients only ask again
-    /// and again who leads.
+    /// Drops the injection points before the first leader election. Until then, clients only keep asking who
+    /// the leader is.
     #[must_use]
     pub fn under_a_leader(mut self, run: &RunResult) -> NamedPlaces<'a> {
         let is_elected = |event: &&Event| {
@@ -237,7 +237,7 @@ impl<'a> NamedPlaces<'a> {
         self
     }
 
-    /// One fault for each message, which does this to it.
+    /// One fault per message, which applies `upset` to that message. Repeated heartbeats are skipped.
     pub fn messages(&self, upset: PacketFault) -> impl Iterator<Item = Fault> + '_ {
         self.0.iter().filter(|place| !place.is_repeated).filter_map(move |place| {
             let FaultPlaceKind::Sent { label, .. } = place.place.what else { return None };

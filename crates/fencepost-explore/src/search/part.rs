@@ -3,7 +3,7 @@
 use super::{SearchFindings, SearchTarget, Strategy};
 use crate::{Partition, StopFlag};
 
-/// Does every N-th unit of another strategy. So all parts together do exactly the whole search.
+/// Runs every N-th work unit of another strategy, so that N parts together cover the search exactly once.
 pub struct PartialStrategy {
     pub whole: Box<dyn Strategy>,
     pub partition: Partition,
@@ -34,7 +34,7 @@ impl Strategy for PartialStrategy {
 mod tests {
     use super::*;
 
-    /// A strategy without plans that has this many units.
+    /// A stub strategy with this many empty work units.
     struct Units(u64);
 
     impl Strategy for Units {

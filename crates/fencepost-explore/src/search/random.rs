@@ -10,14 +10,14 @@ use fencepost_model::{Cause, Digest, DrawPurpose, Origin, Placement, Plan, Span,
 use std::hash::Hasher;
 use std::sync::Arc;
 
-/// The number of runs in a unit.
+/// The number of runs in one unit of work.
 const RUNS: u64 = 4;
 
 /// Tries one plan for each seed, with a configuration of its own.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct RandomStrategy {
     pub from: u64,
-    /// Runs the plans as the file draws them, without reducing their configuration.
+    /// Runs the scenario's plans unchanged, without randomly reducing them.
     pub as_written: bool,
 }
 
@@ -116,7 +116,7 @@ mod tests {
 
     const SEEDS: u64 = 600;
 
-    /// Each size comes up about equally often, and what is left fits together.
+    /// All lengths and client counts are drawn about equally often, and each reduced plan stays consistent.
     #[test]
     fn every_part_of_the_configuration_is_drawn() {
         let (mut lengths, mut clients) = ([0; 3], [0; 4]);
@@ -136,7 +136,7 @@ mod tests {
                 assert!(matches!(fault.place, Placement::At(at) if at < drawn.length), "{fault:?}");
                 assert!(matches!(fault.what.target(), Some(Target::Named(name)) if names.contains(&**name)));
             }
-            // The first fault of the file comes again and again. It is left out as a whole, or not at all.
+            // The first fault is recurring. Its occurrences must be all kept or all dropped.
             let repeated = |plan: &Plan| {
                 let early = |fault: &&fencepost_model::PlannedFault| {
                     fault.name.starts_with("1.")

@@ -81,7 +81,7 @@ impl SearchState {
         }
     }
 
-    /// Writes the file as a whole: under another name first, which then replaces the old file.
+    /// Writes the file atomically, by renaming a temporary file.
     pub fn write(&self, path: &Path) -> io::Result<()> {
         if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
             fs::create_dir_all(folder)?;

@@ -3,8 +3,8 @@
 use super::{SearchFindings, SearchTarget};
 use crate::StopFlag;
 
-/// A way to search. A unit must always consist of the same plans, for the same field and options.
-/// So threads can share units, and a stopped search can continue at the next one.
+/// A way to search, divided into numbered units of work. For the same target and options, a unit must always
+/// contain the same plans. This lets threads divide the work, and a stopped search resume.
 pub trait Strategy: Sync {
     /// The name of the strategy, as it is shown to users.
     fn word(&self) -> &'static str;
@@ -12,7 +12,7 @@ pub trait Strategy: Sync {
     /// Describes what is tried, in lines for the user.
     fn bounds(&self) -> Vec<String>;
 
-    /// The number of units; `None` if there is no end.
+    /// The number of work units; `None` if the search is unbounded.
     fn units(&self) -> Option<u64>;
 
     /// Runs every plan of a unit; `None` if `stop` was raised before the end.

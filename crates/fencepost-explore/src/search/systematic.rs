@@ -1,8 +1,8 @@
 //! The systematic strategy: tries every plan with few deviations from the fault-free run.
 //!
-//! A deviation is put at a place by name. So a plan with two deviations is a plan with one, and a
-//! second one at a place that its run reaches: at the first deviation, or after it. Plans with
-//! fewer deviations come first.
+//! A deviation is a fault that is injected at a named point of a run (a place). A plan with two deviations
+//! extends a plan with one: the second is injected at or after the first. Plans with fewer deviations come
+//! first.
 //!
 //! One reduction saves runs. Suppose that a run with a deviation reaches the same state as an
 //! earlier run, which had at least as many deviations to come. Then both continue alike, and
@@ -22,17 +22,17 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
-/// The number of runs in a unit, as long as plans have only one deviation.
+/// The number of runs per work unit, for plans with a single fault.
 const RUNS: usize = 16;
-/// Of so many plans that were run as branches, one is run by itself as well, and compared.
+/// One in this many plans that branch off a shared run is also run from the start, as a cross-check.
 const CHECKED: usize = 100;
 
-/// The places at which deviations are put.
+/// The points of a run at which faults are injected.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum PlaceScope {
     #[default]
     All,
-    /// Only places that involve a client.
+    /// Only injection points that involve a client.
     Clients,
 }
 
@@ -40,7 +40,7 @@ pub enum PlaceScope {
 pub struct SystematicOptions {
     pub deviations: usize,
     pub reach: PlaceScope,
-    /// If empty: the kinds that the scenario's faults ask for, or all if it has no fault.
+    /// The kinds of faults to try. If empty, those in the scenario, or all kinds if it has no faults.
     pub kinds: Vec<Deviation>,
     /// The seed of the fault-free run.
     pub seed: u64,
@@ -59,40 +59,40 @@ pub struct SystematicStrategy {
     options: SystematicOptions,
     menu: Menu,
     horizon: fencepost_model::Span,
-    /// The plan without deviations.
+    /// The fault-free plan.
     calm: Plan,
     stage: Topology,
     first: Level,
     /// The limits set by the claims, if the search has to stay inside them.
     within: Option<ClaimLimits>,
-    /// For each plan with one deviation, the place where trying further ones ends: see `ends()`.
+    /// For each single-fault plan, the point after which no further faults are tried: see `ends()`.
     ends: OnceLock<Vec<usize>>,
 }
 
-/// The deviations that can be put into one run.
+/// The faults that can be added to one run.
 struct Level {
-    /// Sorted by place, and at each place in the order of the menu.
+    /// Sorted by injection point, then in the order of `Menu::at`.
     steps: Vec<Step>,
     places: usize,
-    /// A digest of the state at each place.
+    /// A digest of the simulation's state at each injection point.
     states: Vec<u64>,
-    /// The number of deviations that the claims do not allow at all.
+    /// The number of faults that were skipped because the claims forbid them.
     outside: u64,
 }
 
-/// A deviation, and its place in the run that it is put into.
+/// A fault, and the point of the run at which it is injected.
 #[derive(Clone)]
 struct Step {
     place: usize,
     choice: usize,
-    /// The step of the run in which the place lies, and the number of places of the same name before
-    /// that step.
+    /// The simulation step of the injection point, and the number of points of the same name before that
+    /// step.
     at: (u64, u32),
     fault: PlannedFault,
 }
 
 impl SystematicStrategy {
-    /// Lists what can be put into the fault-free run. Fails if fencepost itself panics.
+    /// Lists the faults that can be injected into the fault-free run. Fails if fencepost itself panics.
     pub fn new(field: &SearchTarget<'_>, options: SystematicOptions) -> Result<SystematicStrategy, String> {
         let menu = Menu::of(field, &options.kinds);
         let calm = field.fault_free_plan(options.seed);
@@ -113,12 +113,12 @@ impl SystematicStrategy {
         })
     }
 
-    /// The number of places of the fault-free run, and of deviations that can be put there.
+    /// The number of injection points in the fault-free run, and the number of faults to try at them.
     pub fn size(&self) -> (usize, usize) {
         (self.first.places, self.first.steps.len())
     }
 
-    /// The number of units with plans of one deviation.
+    /// The number of work units that contain the single-fault plans.
     fn chunks(&self) -> u64 {
         self.first.steps.len().div_ceil(RUNS) as u64
     }
@@ -205,8 +205,8 @@ impl SystematicStrategy {
         Some(())
     }
 
-    /// For each plan with one deviation, the first place from which its run continues like an
-    /// earlier one; `usize::MAX` if there is none.
+    /// For each single-fault plan, the first point from which its run continues like an earlier one;
+    /// `usize::MAX` if there is none.
     fn ends(&self, field: &SearchTarget<'_>) -> &[usize] {
         self.ends.get_or_init(|| {
             let mut met: BTreeSet<u64> = self.first.states.iter().copied().collect();
@@ -228,7 +228,8 @@ impl SystematicStrategy {
 }
 
 impl Level {
-    /// Lists what can be put into a recorded run, at the places in this range that count.
+    /// Lists the faults that can be injected into a recorded run, at the eligible points in the range
+    /// `places`.
     fn of(
         result: &RunResult,
         (menu, options): (&Menu, &SystematicOptions),
@@ -246,7 +247,7 @@ impl Level {
             let first = level.steps.len();
             for (choice, (_, fault)) in menu.at(named).into_iter().enumerate() {
                 match room.shaped(fault, options.deviations) {
-                    // Deviations that the claims reduce to the same size are the same.
+                    // Skip duplicates: the claims may cap different faults to the same size.
                     Some(fault) if level.steps[first..].iter().any(|step| step.fault == fault) => {}
                     Some(fault) => {
                         let at = (named.place.step, named.passed);

@@ -20,13 +20,15 @@ pub struct SearchTarget<'a> {
     /// Replaces the workload of the scenario.
     workload_plan: Option<WorkloadPlan>,
     runtime: Runtime,
-    /// See [`RunOptions::early_tail`].
+    /// Whether the final fault-free period begins as soon as all clients have finished: see
+    /// [`RunOptions::early_tail`].
     early_tail: bool,
     system: &'a dyn SimSystem,
     workload: &'a dyn Workload<SimEnv>,
     rules: Arc<Rules>,
     watch: Option<&'a PlanMonitor>,
-    /// Whether the lock ships. The code of others may keep something outside a run.
+    /// Whether the lock is built in. External locks may keep state outside a run, so their runs cannot be
+    /// branched.
     is_shipped: bool,
 }
 
@@ -60,13 +62,13 @@ impl<'a> SearchTarget<'a> {
         })
     }
 
-    /// The same field with other settings, which must not change the number of machines.
+    /// Returns this target with other settings, which must not change the number of machines.
     pub fn with_settings(&self, settings: Settings) -> SearchTarget<'a> {
         let variant = Variant { settings, ..self.variant.clone() };
         self.like(variant, self.workload_plan.clone())
     }
 
-    /// The same field, whose runs end soon after their clients have finished.
+    /// Makes runs end soon after their clients have finished.
     pub fn with_early_tail(self) -> SearchTarget<'a> {
         SearchTarget { early_tail: true, ..self }
     }
@@ -83,7 +85,7 @@ impl<'a> SearchTarget<'a> {
         field
     }
 
-    /// The plan for this seed, with the settings and the workload of this field.
+    /// The plan for this seed, with this target's settings and workload.
     pub fn plan(&self, seed: u64) -> Plan {
         let mut plan = self.scenario.plan(&self.variant.name, seed);
         plan.variant.settings = self.variant.settings.clone();
@@ -127,35 +129,38 @@ impl<'a> SearchTarget<'a> {
         has.then(|| self.variant.settings.span(name))
     }
 
-    /// The number of threads for running plans: `wanted`, or fewer if a plan watch demands it.
+    /// The number of threads for running plans: `wanted`, or fewer if the plan monitor requires it.
     pub(crate) fn threads(&self, wanted: usize) -> usize {
         self.watch.map_or(wanted, |watch| watch.threads(wanted))
     }
 
-    /// Everything that this plan shares with all plans that differ from it only in their faults.
+    /// Builds the machines, processes and owners of a plan. Plans that differ only in their faults can share
+    /// them.
     pub fn topology(&self, plan: &Arc<Plan>) -> Topology {
         Topology::of(self.rules.clone(), plan)
     }
 
-    /// Runs a plan. `record` keeps its history and places. Fails if fencepost itself panics.
+    /// Runs a plan. `record` keeps its history and injection points. Fails if fencepost itself panics.
     pub fn run(&self, plan: &Arc<Plan>, record: bool) -> Result<RunResult, String> {
         let options = self.options(record);
         self.watched(plan, || self.run_here(&self.topology(plan), &mut RunBuffers::default(), plan, options))
     }
 
-    /// Runs a plan and keeps its history, but not its places. That is several times faster.
+    /// Runs a plan and records only its history, which is several times faster than also recording injection
+    /// points.
     pub fn history(&self, plan: &Arc<Plan>) -> Result<RunResult, String> {
         let options = RunOptions { places: FaultPlaceListing::Off, ..self.options(true) };
         self.watched(plan, || self.run_here(&self.topology(plan), &mut RunBuffers::default(), plan, options))
     }
 
-    /// Runs a plan and keeps its history and places, without the costly digest of the state at each place.
+    /// Runs a plan and records its history and injection points, without the costly state digest at each
+    /// point.
     pub fn history_with_places(&self, plan: &Arc<Plan>) -> Result<RunResult, String> {
         let options = RunOptions { places: FaultPlaceListing::Listed, ..self.options(true) };
         self.watched(plan, || self.run_here(&self.topology(plan), &mut RunBuffers::default(), plan, options))
     }
 
-    /// Runs a plan that shares this stage, and reuses the memory of the run before it.
+    /// Runs a plan on an existing topology, and reuses the memory of the previous run.
     pub fn run_on(
         &self,
         stage: &Topology,
@@ -166,9 +171,9 @@ impl<'a> SearchTarget<'a> {
         self.watched(plan, || self.run_here(stage, spare, plan, options))
     }
 
-    /// Runs plans that are the same as `trunk` but for one more fault each. What they have in common
-    /// is run once. Returns the results in order; the plans without a result have to be run by
-    /// themselves. Ends early if `stop` returns `true`.
+    /// Runs plans that each add one fault to `trunk`, simulating their common prefix only once. Returns the
+    /// results in order; the caller must run plans without a result separately. Ends early if `stop` returns
+    /// `true`.
     pub fn run_branches(
         &self,
         topology: &Topology,
@@ -193,7 +198,7 @@ impl<'a> SearchTarget<'a> {
         }
     }
 
-    /// Runs a plan only to list its places. Nothing is judged.
+    /// Runs a plan only to list its injection points. Nothing is judged.
     pub fn places_on(
         &self,
         stage: &Topology,

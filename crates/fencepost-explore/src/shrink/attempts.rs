@@ -23,7 +23,7 @@ pub(super) struct Attempts<'a> {
     twins: Vec<(Twin, Vec<&'static str>)>,
     pub tried: u64,
     pub succeeded: u64,
-    /// Attempts in this round to remove a part, all of which lost the violation.
+    /// The number of removals tried in this round of shrinking that made the violation disappear.
     pub vain_removals: u64,
 }
 
@@ -50,7 +50,7 @@ impl<'a> Attempts<'a> {
         }
     }
 
-    /// Whether the user or the maximum number of attempts ends the search.
+    /// Whether the user has stopped the shrinking, or the limit on attempts is reached.
     pub fn are_over(&self) -> bool {
         self.stop.is_raised() || self.tried >= MOST
     }
@@ -59,13 +59,14 @@ impl<'a> Attempts<'a> {
         &self.kept
     }
 
-    /// `None` if the story is no valid scenario, such as when a fault names a removed client.
+    /// The plan of a draft; `None` if the draft is invalid, for example because a fault names a removed
+    /// client.
     pub fn plan_of(&self, story: &ScenarioDraft) -> Option<Plan> {
         let scenario = parse(&self.case.scenario, "shrunk.toml", &story.text(&[]), &self.vocabulary).ok()?;
         Some(scenario.plan(&self.case.variant, 0))
     }
 
-    /// Runs a story. Returns the result only if it still shows the violation.
+    /// Runs a draft scenario. Returns the result only if it still shows the violation.
     pub fn run(&self, story: &ScenarioDraft) -> Option<RunResult> {
         let plan = self.plan_of(story)?;
         let result = run_guarded(self.catalogue, &plan, self.runtime, false).ok()?;
@@ -119,7 +120,7 @@ impl<'a> Attempts<'a> {
         result
     }
 
-    /// Runs the final story once more, with recording. Fails if fencepost itself panics.
+    /// Runs the final draft once more, with recording. Fails if fencepost itself panics.
     pub fn conclude(&self, story: &ScenarioDraft) -> Result<(Plan, RunResult), String> {
         let plan = self.plan_of(story).ok_or("the smallest story is no scenario any more")?;
         let result = run_guarded(self.catalogue, &plan, self.runtime, true)?;

@@ -53,7 +53,7 @@ pub struct Shrunk {
     pub successes: u64,
     /// Attempts in the last round to remove a fault, client or owner, all of which failed.
     pub vain_removals: u64,
-    /// Whether it was stopped before nothing more could be removed.
+    /// Whether shrinking was interrupted before it finished.
     pub stopped: bool,
     /// Changes with which the smallest run keeps the property, such as "without the bug".
     pub holds: Vec<String>,
@@ -248,7 +248,8 @@ fn symptom(evidence: &Evidence) -> (Discriminant<Evidence>, u8) {
     (discriminant(evidence), case)
 }
 
-/// Whether one of two overlapping tenures belongs to the probe.
+/// Whether one of two overlapping tenures belongs to the probe, the client that requests every lock at the
+/// end of a run.
 fn has_probe(violation: &Violation, cast: &Cast) -> bool {
     let is_probe = |owner: OwnerId| cast.processes[cast.process_of(owner).index()].role == ProcessRole::Probe;
     match violation.evidence {

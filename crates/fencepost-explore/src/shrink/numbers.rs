@@ -5,7 +5,7 @@ use fencepost_model::{Fault, PacketFault, Placement, PlannedFault, Span};
 const MILLISECOND: u64 = 1_000_000;
 const SECOND: u64 = 1_000 * MILLISECOND;
 
-/// Every time in a fault, as a reference that can be changed.
+/// Mutable references to all times and durations in a fault.
 pub(super) fn times_of(fault: &mut PlannedFault) -> Vec<&mut Span> {
     let mut times = Vec::new();
     match &mut fault.place {
@@ -40,7 +40,7 @@ pub(super) fn times_of(fault: &mut PlannedFault) -> Vec<&mut Span> {
     times
 }
 
-/// The step by which a fault sets a clock, as a reference that can be changed.
+/// A mutable reference to the size of a clock step; `None` for other faults.
 pub(super) fn step_of(fault: &mut PlannedFault) -> Option<&mut i64> {
     match &mut fault.what {
         Fault::Skew { by, .. } | Fault::Jump { by, .. } => Some(by),
@@ -48,10 +48,9 @@ pub(super) fn step_of(fault: &mut PlannedFault) -> Option<&mut i64> {
     }
 }
 
-/// The values to try instead of a time, beginning with the smallest: zero, and 1, 2 and 5 times
-/// each power of ten from a millisecond on. The time itself follows, rounded down and up to whole
-/// seconds, tenths, hundredths and thousandths. No value ever leads back to the time that it
-/// replaces, so repeated shrinking ends.
+/// Candidates to replace a time, smallest first: zero, then 1, 2 and 5 times each power of ten, starting at a
+/// millisecond. Then comes the time itself, rounded down and up to seconds, tenths, hundredths and
+/// thousandths. No candidate leads back to the original, so shrinking terminates.
 pub(super) fn rounder(time: Span) -> Vec<Span> {
     let mut tries = Vec::new();
     let mut try_out = |nanos: u64| {

@@ -1,4 +1,4 @@
-//! The passes of shrinking: each one suggests smaller stories to try.
+//! The passes of shrinking: each one proposes smaller scenarios to try.
 
 use super::attempts::Attempts;
 use super::numbers::{rounder, step_of, times_of};
@@ -7,13 +7,13 @@ use fencepost_model::{Fault, Instant, Placement, Plan, PlannedFault, SettingValu
 use fencepost_sim::{FaultOutcome, RunResult};
 use toml::Value;
 
-/// Maximum number of rounds. Each pass may make further steps possible for the others.
+/// How often the list of passes is repeated at most. One pass may enable further steps in the others.
 const ROUNDS: usize = 8;
 
-/// Derives smaller stories from a story, beginning with the smallest.
+/// Derives smaller scenarios from a draft, smallest first.
 type Pass = fn(&ScenarioDraft, &Seen<'_>) -> Vec<ScenarioDraft>;
 
-/// Sorted by how much they help the reader.
+/// All passes. Those that make a scenario easiest to read come first.
 const PASSES: &[(Kind, Pass)] = &[
     (Kind::Edit, ends_early),
     (Kind::Edit, without_idle_faults),
@@ -38,7 +38,7 @@ enum Kind {
     Edit,
 }
 
-/// The facts about the last run of the current story.
+/// Observations from the last run of the current draft.
 struct Seen<'a> {
     fates: &'a [FaultOutcome],
     /// The time of the violation.
@@ -46,7 +46,7 @@ struct Seen<'a> {
     plan: &'a Plan,
 }
 
-/// Shrinks a story until no pass can make it smaller.
+/// Shrinks a draft scenario until no pass can make it smaller.
 pub(super) fn smallest(
     mut story: ScenarioDraft,
     mut run: RunResult,
@@ -65,7 +65,7 @@ pub(super) fn smallest(
     story
 }
 
-/// Repeats one pass as long as it makes the story smaller.
+/// Repeats one pass as long as it makes the scenario smaller.
 fn exhaust(
     mut story: ScenarioDraft,
     mut run: RunResult,
@@ -171,7 +171,7 @@ fn fewer_owners(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     (1..story.owners).map(|owners| ScenarioDraft { owners, ..story.clone() }).collect()
 }
 
-/// Reduces the settings that are a number of servers.
+/// Reduces settings that specify a number of servers.
 fn fewer_servers(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     let mut fewer = Vec::new();
     for (place, (name, value)) in story.settings.iter().enumerate() {
@@ -197,7 +197,7 @@ fn fewer_operations(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraf
     tried.map(|count| story.with("workload", "per-owner", Some(Value::Integer(count)))).collect()
 }
 
-/// Removes what owners do in addition to taking the lock.
+/// Removes optional behaviour from the workload, such as extending the lock or asking for its status.
 fn without_habits(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     let habits = ["extend-every", "ask-status", "takes"];
     let there = habits.into_iter().filter(|key| story.get("workload", key).is_some());
@@ -240,7 +240,7 @@ fn constants(story: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     simpler
 }
 
-/// Shortens one time of one fault, beginning with the smallest value.
+/// Shortens one duration of one fault at a time, trying the smallest value first.
 fn shorter_times(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     let mut shorter = Vec::new();
     for place in 0..story.faults.len() {
@@ -281,7 +281,7 @@ fn smaller_steps(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> 
     smaller
 }
 
-/// Renumbers the clients from `c1` on. This also changes the random draws, which follow from names.
+/// Renumbers the clients, starting at `c1`. This also changes the random draws, which depend on names.
 fn counted_from_one(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     let names: Vec<String> = (1..=story.clients.len()).map(|number| format!("c{number}")).collect();
     if names == story.clients {
@@ -304,7 +304,7 @@ fn rename(fault: &mut PlannedFault, old: &str, new: &str) {
     }
 }
 
-/// Every name in a fault, as a reference that can be changed.
+/// Mutable references to all names in a fault.
 fn names_in(fault: &mut PlannedFault) -> Vec<&mut String> {
     let mut names = Vec::new();
     match &mut fault.place {

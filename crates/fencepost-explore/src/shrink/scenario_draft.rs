@@ -6,7 +6,7 @@ use fencepost_scenario::{Scenario, parse, write_fault};
 use std::fmt::Write;
 use toml::{Table, Value};
 
-/// The tables that are copied from the scenario, in the order of files.
+/// The TOML tables that are copied from the scenario, in the order in which they are written.
 const TABLES: [&str; 5] = ["network", "disk", "clock", "workload", "budget"];
 
 /// A run as a scenario file.
@@ -46,7 +46,7 @@ impl ScenarioDraft {
         parse(&plan.case.scenario, "story.toml", &text, &catalogue.vocabulary()).ok().map(|_| text)
     }
 
-    /// The story of a plan that was drawn from this scenario.
+    /// Builds a draft from a plan that was generated from this scenario.
     pub(super) fn of(plan: &Plan, scenario: &Scenario) -> ScenarioDraft {
         let mut file: Table = scenario.text().parse().expect("a scenario is TOML");
         merge_workload(&mut file, &plan.case.variant);
@@ -79,7 +79,7 @@ impl ScenarioDraft {
         self.tables.iter().find(|(name, _)| *name == table)?.1.get(key)
     }
 
-    /// The same story with another value for a key, or without the key.
+    /// Returns the draft with a key set to `value`, or removed if that is `None`.
     pub(super) fn with(&self, table: &'static str, key: &str, value: Option<Value>) -> ScenarioDraft {
         let mut story = self.clone();
         if !story.tables.iter().any(|(name, _)| *name == table) {
@@ -140,7 +140,7 @@ impl ScenarioDraft {
         format!("\n[clients]\n{who}\n{owners}")
     }
 
-    /// The table of the variant under test.
+    /// The TOML table for the variant under test.
     fn what(&self) -> String {
         let mut text = format!("\n[variant.{}]\nlock = \"{}\"\n", self.variant, self.lock);
         if !self.settings.is_empty() {
@@ -183,7 +183,7 @@ fn merge_workload(file: &mut Table, variant: &str) -> Option<()> {
     Some(())
 }
 
-/// The case whose random draws the run has: its own, or the one that its scenario repeats.
+/// The case that seeds the run's random draws: the scenario's `drawn-as`, or else the run's own case.
 fn drawn_as(case: &CaseId, file: &Table) -> String {
     let other = file.get("drawn-as").and_then(Value::as_str).and_then(|other| other.rsplit_once('@'));
     match other.and_then(|(scenario, seed)| Some((scenario, seed.parse::<u64>().ok()?))) {

@@ -9,7 +9,7 @@ pub struct RunSize {
     pub clients: usize,
     /// Processes of the lock's servers.
     pub servers: usize,
-    /// Acquires of the owners, without those of the probe in the calm tail.
+    /// The number of acquire calls, excluding those of the final progress probe.
     pub operations: usize,
     /// Faults that fired.
     pub faults: usize,

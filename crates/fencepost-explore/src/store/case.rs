@@ -1,4 +1,5 @@
-//! Case folders: each has one of a sweep's first violations, with everything to examine it.
+//! Case folders. Each holds the first run of a sweep that showed a kind of violation, with everything needed
+//! to examine it.
 
 use super::files::{CaseHead, STORE_FORMAT, StoredViolation, case_folder};
 use super::read::{CASE_FILE, CASES};

@@ -25,7 +25,7 @@ pub fn is_safety(property: &str) -> bool {
     !LIVENESS.contains(&property)
 }
 
-/// The level of a property in one row, from best to worst.
+/// How badly a property broke in one scenario variant, from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum BreakLevel {
     Held,
@@ -35,10 +35,10 @@ pub enum BreakLevel {
     Inside,
 }
 
-/// The change of one property in one row.
+/// How the result for one property of one scenario variant changed between two sweeps.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PropertyChange {
-    /// The first run that shows the new level, as users type it; `None` if the property held.
+    /// The case id of the first run that shows the new result; `None` if the property held.
     pub case: Option<String>,
     pub scenario: String,
     pub variant: String,
@@ -50,12 +50,12 @@ pub struct PropertyChange {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ChangeKind {
-    /// The level rose, from the first value to the second.
+    /// The result got worse, from the first level to the second.
     Worse(BreakLevel, BreakLevel),
-    /// The level rose, but the older sweep did not run the seed that shows it.
+    /// The result got worse, but the older sweep did not run the seed that shows it.
     Uncovered(BreakLevel, BreakLevel),
     Better(BreakLevel, BreakLevel),
-    /// The level is the same, but another number of runs broke the property.
+    /// The severity is unchanged, but a different number of runs broke the property.
     Moved,
 }
 
@@ -63,9 +63,9 @@ pub enum ChangeKind {
 pub struct Comparison {
     /// The changed properties, in the order of the newer sweep.
     pub changes: Vec<PropertyChange>,
-    /// Rows that only the older sweep has.
+    /// Scenario variants that only the older sweep has.
     pub gone: Vec<String>,
-    /// Rows that only the newer sweep has.
+    /// Scenario variants that only the newer sweep has.
     pub new: Vec<String>,
     /// Scenarios whose text has changed.
     pub edited: Vec<String>,
@@ -133,7 +133,7 @@ fn change(before: &StoredRow, now: &StoredRow, property: &StoredProperty) -> Opt
     })
 }
 
-/// The level of a property, and the first run that shows it.
+/// How badly a property broke, and the first seed that shows it.
 fn step(property: &StoredProperty) -> (BreakLevel, Option<u64>) {
     let inside = property.standings.iter().find(|one| one.standing == StandingKind::Inside);
     match (inside, property.first) {

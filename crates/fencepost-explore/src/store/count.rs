@@ -1,4 +1,5 @@
-//! Counts stored runs into rows, and compares them with what the scenarios expect.
+//! Aggregates stored runs into one row per scenario variant, and compares each with the scenario's
+//! expectations.
 
 use super::files::{Finished, Head, RowHead, ScenarioHead, StoredFault, StoredRun, StoredViolation};
 use crate::expectation::{Counts, Wanted};
@@ -15,7 +16,7 @@ use std::collections::BTreeMap;
 pub struct StoredRow {
     pub head: RowHead,
     pub of: ScenarioHead,
-    /// The worst status of anything in the row.
+    /// The worst status among the properties and `sometimes` conditions of this variant.
     pub status: RowStatus,
     pub properties: Vec<StoredProperty>,
     pub sights: Vec<(String, SightOpinion)>,
@@ -33,7 +34,7 @@ pub struct StoredRow {
     pub lost: Option<u64>,
     /// The number of requested seeds for which nothing is stored.
     pub missing: u64,
-    /// Whether other seeds of the row were run elsewhere.
+    /// Whether other seeds of this variant were run in another part of the sweep.
     pub partial: bool,
 }
 
@@ -69,7 +70,7 @@ pub struct StoredExample {
     pub violation: StoredViolation,
 }
 
-/// The requested runs that a row lacks.
+/// The requested runs of one scenario variant that are not stored.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MissingRuns {
     pub scenario: String,
@@ -94,7 +95,7 @@ impl RowCounter {
         RowCounter { rows, places: head.rows.iter().enumerate().map(place).collect(), last: 0 }
     }
 
-    /// Counts one run. Returns the index of its row; `None` if the head has no such row.
+    /// Counts one run. Returns the index of its scenario variant; `None` if `run.json` does not list it.
     pub fn add(&mut self, run: &StoredRun) -> Option<usize> {
         let is_of = |row: &StoredRow| row.head.scenario == run.scenario && row.head.variant == run.variant;
         if !self.rows.get(self.last).is_some_and(is_of) {
@@ -238,7 +239,7 @@ impl StoredRow {
         !self.head.defects.is_empty()
     }
 
-    /// The line of the scenario file that names a property or a word of `sometimes`; 1 if unknown.
+    /// The line of the scenario file that names a property or a `sometimes` condition; 1 if unknown.
     pub fn line_of(&self, word: &str) -> usize {
         self.head.expect.lines.get(word).copied().unwrap_or(1)
     }
@@ -337,7 +338,7 @@ impl StoredFault {
 }
 
 impl Summary {
-    /// The totals of stored rows, without repeated runs and whether the sweep was stopped.
+    /// Sums up stored rows. The counts of repeated runs and the `stopped` flag are left unset.
     pub fn of_stored(rows: &[StoredRow]) -> Summary {
         let mut summary = Summary { exit: Exit::AsExpected, ..Summary::default() };
         for row in rows {
@@ -350,7 +351,7 @@ impl Summary {
         self.close(end.repeated, end.not_repeated.len() as u64, end.stopped);
     }
 
-    /// Adds what another summary of the same sweep knows about its end.
+    /// Takes the counts of repeated runs and the `stopped` flag from another summary of the same sweep.
     pub fn take_runs(&mut self, other: &Summary) {
         self.close(other.repeated, other.not_repeated, other.stopped);
     }

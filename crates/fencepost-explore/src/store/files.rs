@@ -8,8 +8,8 @@
 //!                a first violation, complete in itself: see [`CaseHead`]
 //! ```
 //!
-//! Rows are not stored. Whoever reads them counts and judges the runs. So parts that were run on
-//! several machines become one sweep once their runs are together.
+//! Aggregated results are not stored; readers compute them from the runs. So parts from several machines can
+//! be merged by combining their runs.
 //!
 //! The format number changes only if an old reader would misread a new folder. It stays the same
 //! for a new field that old readers can ignore and new readers can do without.
@@ -51,7 +51,7 @@ pub struct Asked {
     pub what: Vec<String>,
     pub lock: Option<String>,
     pub scenario: Option<String>,
-    /// `None` for the seeds that each scenario declares.
+    /// The requested seeds; `None` uses those that each scenario declares.
     pub seeds: Option<Seeds>,
 }
 
@@ -114,13 +114,13 @@ pub struct StoredExpect {
     /// Properties that must break in some run.
     pub broken: Vec<String>,
     pub may_break: Vec<String>,
-    /// Words for what must occur in some run.
+    /// Conditions that must occur in at least one run.
     pub sometimes: Vec<String>,
-    /// The line of the scenario file, from 1, that names a property or a word of `sometimes`.
+    /// The 1-based line of the scenario file that names each property or `sometimes` condition.
     pub lines: BTreeMap<String, usize>,
 }
 
-/// The end of a sweep.
+/// How a sweep ended.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Finished {
@@ -153,7 +153,7 @@ pub struct StoredRun {
     pub unclear: Vec<StoredUnclear>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_offered: Vec<String>,
-    /// The words of `sometimes` that occurred.
+    /// The scenario's `sometimes` conditions that occurred in this run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub seen: Vec<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -164,7 +164,7 @@ pub struct StoredRun {
     /// The panic message, if fencepost itself panicked in the run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub crash: Option<String>,
-    /// Set if the run hangs or ends the process. No later seed of its row was run.
+    /// Set if the run hangs or ends the process. No later seed of its variant was run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lost: Option<Finding>,
 }

@@ -1,4 +1,4 @@
-//! Finds stored runs in the folder `reports`, where the link `latest` leads to the newest one.
+//! Finds stored runs in the folder `reports`, where the link `latest` points to the newest one.
 
 use super::files::STORE_FORMAT;
 use super::read::{RUN_FILE, StoredSweep, cannot_read};
@@ -61,7 +61,7 @@ pub(crate) fn is_folder_name(name: &str) -> bool {
     name.len() > shape.len() && name.chars().zip(shape.chars()).all(fits)
 }
 
-/// Makes `latest` lead to the folder of this name. The link is never missing in between.
+/// Atomically points the link `latest` to the folder of this name.
 pub fn point_latest(reports: &Path, name: &str) -> Result<(), Refused> {
     let latest = reports.join(LATEST);
     if fs::symlink_metadata(&latest).is_ok_and(|found| !found.is_symlink()) {
@@ -84,7 +84,7 @@ fn link(reports: &Path, name: &str, latest: &Path) -> std::io::Result<()> {
 
 #[cfg(not(unix))]
 fn link(_: &Path, _: &str, _: &Path) -> std::io::Result<()> {
-    // Links need special rights here. Readers use the folder with the newest name instead.
+    // Symlinks need special privileges on this platform. Readers use the folder with the newest name instead.
     Ok(())
 }
 

@@ -6,7 +6,8 @@ use super::text_renderer::TextRenderer;
 use crate::{Opinion, PropertyTally, Row};
 
 impl StoredRow {
-    /// The same as if the row was counted from stored runs. Panics if the head lacks the row.
+    /// Converts a live result to the row that counting its stored runs would give. Panics if `head` does not
+    /// list its variant.
     pub fn of(row: &Row, head: &Head, pen: &dyn TextRenderer) -> StoredRow {
         let is_it = |one: &&super::RowHead| one.scenario == row.scenario && one.variant == row.variant;
         let row_head = head.rows.iter().find(is_it).expect("the head is of the same selection");

@@ -1,4 +1,4 @@
-//! Creates the head of a stored sweep, which says what will be run.
+//! Creates the header of a stored sweep (`run.json`), which says what will be run.
 
 use super::files::{Asked, Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect};
 use crate::event::planted_in;
@@ -9,8 +9,8 @@ use fencepost_scenario::Variant;
 use fencepost_sim::Runtime;
 
 impl Head {
-    /// The head for a sweep over a selection. `started` is the wall-clock time as in RFC 3339. It
-    /// is passed in, because this crate reads no clock.
+    /// The header for a sweep over a selection. `started` is the wall-clock time in RFC 3339 format. It is
+    /// passed in, because this crate reads no clock.
     pub fn of(
         catalogue: &Catalogue,
         selection: &Selection,

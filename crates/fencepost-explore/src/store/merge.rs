@@ -23,7 +23,7 @@ pub fn merge(parts: &[StoredSweep], out: &Path, token: &str) -> Result<StoredSwe
     let parts = complete(parts)?;
     begin(out, token)?;
     write_whole(&parts, out).inspect_err(|_| {
-        // The first error is the one to report.
+        // Ignore a failed clean-up, so that the original error is reported.
         let _ = fs::remove_dir_all(out);
     })?;
     StoredSweep::open(out)
@@ -32,7 +32,7 @@ pub fn merge(parts: &[StoredSweep], out: &Path, token: &str) -> Result<StoredSwe
 fn write_whole(parts: &[&StoredSweep], out: &Path) -> Result<(), Refused> {
     let started = parts.iter().map(|part| part.head.started.clone()).min().unwrap_or_default();
     let head = Head { partition: None, started, finished: None, ..parts[0].head.clone() };
-    // The head is written last: until then, the folder is no stored run.
+    // Write `run.json` last, so that an incomplete folder is not mistaken for a stored run.
     let joined = join(parts, &head, out)?;
     place(&out.join(RUN_FILE), &json(&Head { finished: Some(joined), ..head }))?;
     let marker = out.join(WRITING);
@@ -88,7 +88,7 @@ fn differing(ends: &[&Finished], head: &Head) -> Vec<NotRepeated> {
     all
 }
 
-/// The first violation for each row, property and standing: its scenario, variant and seed.
+/// The scenario, variant and seed of the first run with each kind of violation in each row.
 fn first_violations(rows: &[StoredRow]) -> BTreeSet<(String, String, u64)> {
     let mut firsts = BTreeSet::new();
     for row in rows {
@@ -99,7 +99,8 @@ fn first_violations(rows: &[StoredRow]) -> BTreeSet<(String, String, u64)> {
     firsts
 }
 
-/// Copies the cases of first violations, except those that are the first only in their part.
+/// Copies the case folders of violations that are the first of their kind in the whole sweep, not just in
+/// their part.
 fn copy_cases(
     parts: &[&StoredSweep],
     firsts: &BTreeSet<(String, String, u64)>,
@@ -133,7 +134,7 @@ struct InOrder {
     read: Vec<u64>,
     places: BTreeMap<(String, String), usize>,
     last: Option<(usize, u64)>,
-    /// The row of a run that hung or ended the process. One machine would not have continued it.
+    /// The row in which a run hung or ended the process. Its later runs are dropped, as on a single machine.
     lost: Option<usize>,
 }
 
@@ -147,8 +148,7 @@ impl InOrder {
         Ok(InOrder { parts: parts?, read, places, last: None, lost: None })
     }
 
-    /// Fails if a part has fewer or more runs than it had when it was finished: a copy of it may
-    /// have been cut off.
+    /// Fails if a part's number of runs differs from the recorded one, as after a truncated copy.
     fn check_counts(&self, parts: &[&StoredSweep]) -> Result<(), Refused> {
         for (part, read) in parts.iter().zip(&self.read) {
             let Head { finished: Some(finished), partition: Some(number), .. } = &part.head else { continue };

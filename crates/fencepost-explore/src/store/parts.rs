@@ -58,7 +58,7 @@ pub(super) fn complete(parts: &[StoredSweep]) -> Result<Vec<&StoredSweep>, Refus
                 let message = format!("`{}` and `{name}` are both part {part}", other.dir.display());
                 return Err(Refused::bad(message, "name each part once"));
             }
-            // A lost worker left this one unfinished, and another worker has run the part.
+            // Ignore this unfinished attempt: its worker died, and another worker ran the part.
             Some(_) => {}
             None => drop(known.insert(part.part, stored)),
         }

@@ -72,8 +72,8 @@ fn cannot_delete(dir: &Path, error: &std::io::Error) -> Refused {
     Refused::bad(format!("`{}` cannot be deleted: {error}", dir.display()), "look at its permissions")
 }
 
-/// Whether the process that began the folder is still running and has not finished it. The marker
-/// file begins with the number of its process. Systems without `/proc` always give `false`.
+/// Whether a live process is still writing the folder, judging by the process id in the marker file. Always
+/// `false` on systems without `/proc`.
 fn is_written(dir: &Path) -> bool {
     let Ok(token) = fs::read_to_string(dir.join(WRITING)) else { return false };
     let process = token.split('-').next().unwrap_or_default();

@@ -11,7 +11,7 @@ use std::hash::Hasher;
 use std::io::{BufRead, BufReader, ErrorKind};
 use std::path::{Path, PathBuf};
 
-/// The file that says what was run. A folder without it is no stored sweep.
+/// The file that says what was run. A folder without it is not a stored sweep.
 pub const RUN_FILE: &str = "run.json";
 /// The file with one run on each line.
 pub const RUNS_FILE: &str = "runs.jsonl";
@@ -39,7 +39,7 @@ pub struct CountedSweep {
 }
 
 impl StoredSweep {
-    /// Fails if the folder is no stored sweep, or has a format that this build cannot read.
+    /// Fails if the folder is not a stored sweep, or has a format that this build cannot read.
     pub fn open(dir: &Path) -> Result<StoredSweep, Refused> {
         let path = dir.join(RUN_FILE);
         let text = fs::read_to_string(&path).map_err(|error| match error.kind() {
@@ -165,7 +165,7 @@ pub(crate) fn case_head(folder: &Path) -> Result<CaseHead, Refused> {
     versioned(&path, &text)
 }
 
-/// The seeds of one row that are stored, as ascending ranges without their ends.
+/// The stored seeds of one scenario variant, as ascending half-open ranges.
 #[derive(Default)]
 struct Seen {
     seeds: Vec<(u64, u64)>,
@@ -270,7 +270,8 @@ pub(crate) fn cannot_read(path: &Path, error: &std::io::Error) -> Refused {
     Refused::bad(format!("`{}` cannot be read: {error}", path.display()), "look at its permissions")
 }
 
-/// With a seed, this digest decides in which part a run is, and whether it is repeated.
+/// Hashes scenario and variant. Together with the seed, this decides which part a run belongs to and whether
+/// it is repeated.
 pub(crate) fn lane_digest(scenario: &str, variant: &str) -> Digest {
     let mut name = Digest::default();
     name.write(scenario.as_bytes());

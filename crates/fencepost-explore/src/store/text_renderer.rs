@@ -1,5 +1,5 @@
-//! Writes the texts of the store. They are stored with the runs, so that they can be read without
-//! the locks. A crate that depends on this one makes the sentences and drawings.
+//! The trait that renders sentences and diagrams for stored runs, so that they can be read without the locks'
+//! code. `fencepost-report` implements it.
 
 use crate::Replayed;
 use fencepost_model::{Cast, Standing, UnclearReason, Violation};

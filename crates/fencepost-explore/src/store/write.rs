@@ -1,8 +1,8 @@
-//! Writing a sweep into a folder while it runs.
+//! Writes a sweep to a folder while it runs.
 //!
-//! Each thread brings the lines of one chunk of runs at a time, in any order. They are written in
-//! the order of the chunks, so the files do not depend on the threads. A thread that is far ahead
-//! of the slowest one waits, which limits the memory for chunks that come early.
+//! Threads submit the lines for one chunk of runs at a time, in any order. Chunks are written in order, so
+//! the files do not depend on the threads. A thread that is far ahead of the slowest one waits, which bounds
+//! the memory for buffered chunks.
 //!
 //! If the process is killed at any moment, the folder has a head, complete lines (except perhaps
 //! for the last one) and complete cases. If the disk is full, the sweep stops, and the folder is
@@ -22,7 +22,7 @@ use std::sync::{Condvar, Mutex, MutexGuard};
 
 /// The number of chunks that a thread may be ahead of the slowest one.
 const AHEAD: u64 = 256;
-/// Exists in a folder that is being written. Its content identifies the writer.
+/// The marker file in a folder that is being written. Its content identifies the writer.
 pub(crate) const WRITING: &str = "writing";
 
 pub struct Store {
@@ -52,10 +52,10 @@ struct State {
     file: File,
     /// The number of the chunk to write next.
     next: u64,
-    /// Chunks that came before their turn.
+    /// Chunks that arrived out of order and wait for earlier ones.
     waiting: BTreeMap<u64, Vec<u8>>,
-    /// Lines to write before a chunk: runs that hang or end the process, after the rest of their
-    /// row.
+    /// Lines to insert before a chunk. They record a run that hangs or ends the process, after the other runs
+    /// of its variant.
     before: BTreeMap<u64, Vec<u8>>,
     runs: u64,
     /// The first error. Nothing is written after it.
@@ -63,7 +63,7 @@ struct State {
 }
 
 impl Store {
-    /// Creates the folder and writes its head. The folder must be empty or not exist.
+    /// Creates the folder and writes `run.json`. The folder must be empty or not exist.
     ///
     /// `token` identifies the sweep. If an earlier process began the folder with the same token and
     /// did not finish it, the folder is emptied first. The same holds for an unfinished part of the
@@ -95,8 +95,8 @@ impl Store {
         })
     }
 
-    /// Fails if another process has begun the same part in this folder again. That process may have
-    /// to replace a worker that was lost, or only seemed to be.
+    /// Fails if another process has taken over this folder, as happens when a scheduler replaces a worker
+    /// that it believes dead.
     pub(crate) fn check_owner(&self) -> Result<(), Refused> {
         if Store::is_begun_by(&self.dir, &self.token) {
             return Ok(());
@@ -120,7 +120,7 @@ impl Store {
         self.state().before.entry(chunk).or_default().extend_from_slice(lines);
     }
 
-    /// Writes all chunks whose turn has come. Blocks while this one is too far ahead.
+    /// Queues a chunk and writes all that are next in order. Blocks while this chunk is too far ahead.
     pub(crate) fn chunk(&self, number: u64, lines: Vec<u8>, stop: &StopFlag) {
         let mut state = self.state();
         while number >= state.next + AHEAD && !stop.is_raised() && state.failed.is_none() {
@@ -224,8 +224,8 @@ pub(crate) fn first_line() -> String {
     format!("{{\"format\":{STORE_FORMAT}}}\n")
 }
 
-/// Empties a folder that an earlier process of the same sweep has begun, or in which a process was
-/// killed before it wrote a head.
+/// Empties a folder left by an earlier process of the same sweep, or by one that was killed before it wrote
+/// `run.json`.
 fn clear_own(dir: &Path, token: &str) -> Result<(), Refused> {
     let has_no_head = || dir.join(WRITING).is_file() && !dir.join(RUN_FILE).exists();
     if Store::is_begun_by(dir, token) || has_no_head() { clear(dir) } else { Ok(()) }
@@ -242,7 +242,7 @@ fn clear(dir: &Path) -> Result<(), Refused> {
     fs::remove_dir_all(dir).and_then(|()| fs::create_dir(dir)).map_err(|error| cannot_write(dir, &error))
 }
 
-/// Replaces a file as a whole: other processes see either the old content or the new one.
+/// Replaces a file atomically: other processes see either the old content or the new.
 pub(crate) fn place(path: &Path, bytes: &[u8]) -> Result<(), Refused> {
     let beside = path.with_extension("tmp");
     let written = File::create(&beside).and_then(|mut file| {
@@ -255,7 +255,7 @@ pub(crate) fn place(path: &Path, bytes: &[u8]) -> Result<(), Refused> {
     })
 }
 
-/// Formats a value of a few kilobytes as JSON that people can read.
+/// Formats a small value as pretty-printed JSON.
 pub(crate) fn json<T: serde::Serialize>(value: &T) -> Vec<u8> {
     let mut text = serde_json::to_vec_pretty(value).expect("stored forms have no maps with odd keys");
     text.push(b'\n');

@@ -192,7 +192,7 @@ impl<F: FlawChoice> Beliefs<F> {
         }
     }
 
-    /// Reports an overlap if a conflicting belief began before the end of this one.
+    /// Reports an overlap if a conflicting belief began before this one ended.
     fn settle(&mut self, belief: &Belief, event: &HistoryEvent, how: EndEvidence) {
         let Some(intruder) = belief.intruder else { return };
         let (came, error) = (intruder.acquired.stamp, self.rules.error());

@@ -38,7 +38,8 @@ impl Calls {
             }
             (Phase::Fail, Some(invoked)) => {
                 if let Some(place) = self.open.remove(&invoked.n) {
-                    // Only mark it, so that other indices stay valid. `finish` removes it.
+                    // Mark the refused call instead of removing it, so that other indices stay valid.
+                    // `finish` removes it.
                     self.calls[place].returned = Some(REFUSED);
                 }
             }

@@ -36,8 +36,8 @@ impl Fencing {
         Fencing { largest: None, error, opinion: None }
     }
 
-    /// Returns the pair if the new token is not larger than all before it. The caller decides
-    /// whether the tenures were in this order.
+    /// Records a new token, and returns the offending pair of tenures if it is not larger than all earlier
+    /// ones. The caller decides whether they were really granted in this order.
     pub fn next<F: FlawChoice>(&mut self, event: &HistoryEvent) -> Option<BadToken> {
         let token = event.token?;
         self.opinion.get_or_insert(HistoryVerdict::Holds);

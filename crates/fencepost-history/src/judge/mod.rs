@@ -89,7 +89,7 @@ impl<F: FlawChoice> HistoryJudge<F> {
         HistoryJudge { rules, keys: BTreeMap::new(), report, last: None }
     }
 
-    /// Takes in the next event. Events must come in the order in which they happened.
+    /// Processes the next event. Events must be passed in the order in which they happened.
     pub fn take(&mut self, event: &HistoryEvent) {
         self.count(event);
         let one = self.keys.entry(event.key).or_insert_with(|| LockJudge::new(&self.rules));
@@ -103,7 +103,7 @@ impl<F: FlawChoice> HistoryJudge<F> {
         let report = &mut self.report;
         report.events += 1;
         match event.phase {
-            // Unknown until the call returns, which may never happen.
+            // Count the outcome as unknown until the call returns, which may never happen.
             Phase::Invoke => report.unknown += 1,
             Phase::Ok | Phase::Fail => {
                 report.unknown -= u64::from(event.invoked.is_some());
@@ -199,13 +199,14 @@ impl<F: FlawChoice> LockJudge<F> {
         if let Some(whole) = self.whole {
             decide(rules, &mut rows, whole);
         }
-        // These rows may name the same property. The caller keeps the worse one.
+        // The resource and the provider may both give a verdict on the same property. The caller keeps the
+        // worse one.
         rows.extend([self.resource, self.provider].into_iter().flatten().map(Resource::finish));
         rows
     }
 }
 
-/// Replaces the verdict on a property, or inserts a row at `place` if there is none.
+/// Replaces the verdict on a property, or inserts it at index `place` if there is none.
 fn set_verdict(
     rows: &mut Vec<PropertyVerdict>,
     place: usize,

@@ -25,7 +25,7 @@ use super::calls::Call;
 use super::flaw::{Flaw, FlawChoice};
 use std::collections::BTreeSet;
 
-/// The deadline of a call, and its index.
+/// The event at which a call returns, and the call's index.
 type Due = (u64, usize);
 
 struct Placing<'a> {
@@ -34,7 +34,7 @@ struct Placing<'a> {
     held: u32,
     acquires: BTreeSet<Due>,
     releases: BTreeSet<Due>,
-    /// The last acquire and the last release that were placed.
+    /// The last acquire and the last release added to the linearization order.
     last: [Option<usize>; 2],
 }
 
@@ -82,7 +82,8 @@ impl Placing<'_> {
         if action == Action::Release { self.held > 0 } else { self.held < self.permits }
     }
 
-    /// Places a returning call, after one that it needs before it. False if no order is legal.
+    /// Adds a returning call to the linearization order, preceded by an open call of the opposite kind if
+    /// necessary. Returns `false` if no order is legal.
     fn place_at_return<F: FlawChoice>(&mut self, place: usize) -> bool {
         let call = &self.calls[place];
         if !self.open(call.action).contains(&(due(call), place)) {
@@ -111,7 +112,8 @@ impl Placing<'_> {
         }
     }
 
-    /// The call that cannot be placed, and the last one of its kind that was.
+    /// Builds a counterexample from the call that cannot be linearized and the last call of its kind that
+    /// could.
     fn example(&self, key: ObjectId, place: usize) -> CounterExample {
         let before = self.last[usize::from(self.calls[place].action == Action::Release)];
         let calls = before.into_iter().chain([place]);

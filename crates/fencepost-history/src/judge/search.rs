@@ -35,9 +35,9 @@ pub(super) enum SearchResult {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Configuration {
     state: State,
-    /// Indices of the open calls that are placed, sorted.
+    /// Sorted indices of the open calls that are already linearized.
     placed: Vec<usize>,
-    /// Number of placed calls for each kind of unknown outcome.
+    /// For each kind of call with an unknown outcome, how many are already linearized.
     used: Vec<u32>,
 }
 
@@ -127,7 +127,8 @@ fn likeness(model: Model, call: &Call) -> (Action, Option<HistoryOwnerId>, Vec<s
 }
 
 impl Search<'_> {
-    /// Returns whether any configuration is left; `None` if the budget is spent.
+    /// Linearizes a returning call in every candidate order. Returns whether any candidate is left; `None` if
+    /// the step budget is used up.
     fn place_at_return(&mut self, place: usize) -> Option<bool> {
         let (mut next, mut seen) = (Vec::new(), Frontier::default());
         // First in, first out, so that configurations with fewer unknown outcomes come first.
@@ -157,7 +158,7 @@ impl Search<'_> {
         Some(!self.configurations.is_empty())
     }
 
-    /// Queues every configuration that has one more call placed, but not the returning one.
+    /// Queues every way to extend `from` by linearizing one more call, other than the returning one.
     fn extend(&self, from: &Configuration, returning: usize, queue: &mut VecDeque<Configuration>) {
         for open in self.open.iter().filter(|open| **open != returning) {
             let Err(at) = from.placed.binary_search(open) else { continue };
@@ -180,12 +181,13 @@ impl Search<'_> {
     }
 }
 
-/// Configurations, without those that differ from another one only in using more unknown outcomes.
+/// A set of search states. Of two that differ only in how many unknown-outcome calls they have used, the one
+/// that used fewer is kept.
 #[derive(Default)]
 struct Frontier(BTreeMap<(State, Vec<usize>), Vec<Vec<u32>>>);
 
 impl Frontier {
-    /// Returns false if an existing configuration can do whatever this one can.
+    /// Adds a search state. Returns `false` if an existing one makes it redundant.
     fn admits(&mut self, configuration: &Configuration) -> bool {
         let Configuration { state, placed, used } = configuration;
         let group = self.0.entry((state.clone(), placed.clone())).or_default();

@@ -28,7 +28,7 @@ use fencepost_model::property_name;
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
-/// The property that no more permits are out than exist.
+/// The property that no more permits are held than exist.
 const CAPACITY: &str = "capacity";
 
 #[derive(Clone, Debug, Default)]
@@ -39,7 +39,7 @@ struct Owner {
     outlived: bool,
 }
 
-/// The highest number of permits out since a release was called.
+/// The highest number of permits held at once since a release was called.
 #[derive(Clone, Debug)]
 struct Peak {
     asked: u64,
@@ -55,7 +55,7 @@ pub(super) struct Semaphore<F> {
     holders: BTreeMap<HistoryOwnerId, CitedEvent>,
     /// Open releases, which are assumed to succeed.
     releasing: BTreeMap<HistoryOwnerId, Peak>,
-    /// Whether an owner went on after an unknown outcome, so that counts may be too high.
+    /// Whether an owner made further calls after an unknown outcome, so that counts may be too high.
     outlived: bool,
     capacity: HistoryVerdict,
     ownership: HistoryVerdict,
@@ -114,7 +114,8 @@ impl<F: FlawChoice> Semaphore<F> {
 
     fn releasing(&mut self, event: &HistoryEvent) {
         let owner = self.owners.of(event.who);
-        // Two releases at once break the assumptions, so the search decides.
+        // The one-pass algorithm cannot handle two concurrent releases by one owner, so that case is left to
+        // the full search.
         if owner.permits == 0 || self.releasing.contains_key(&event.who) {
             return;
         }
@@ -131,7 +132,7 @@ impl<F: FlawChoice> Semaphore<F> {
             return;
         }
         if event.invoked.is_none() && self.owners.of(event.who).permits > 0 {
-            // Logged only when it returned: treat it as called and done here.
+            // The start of this release was not logged, so treat it as starting and finishing now.
             self.releasing(event);
             self.releasing.remove(&event.who);
             return;

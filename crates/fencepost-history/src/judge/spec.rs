@@ -17,7 +17,7 @@ pub(super) enum State {
     },
     /// Number of permits that each owner has.
     Permits(BTreeMap<HistoryOwnerId, u32>),
-    /// Number of permits that are out, if they have no owners.
+    /// The number of permits in use, for a semaphore without owners.
     Out(u32),
     Shared {
         readers: BTreeSet<HistoryOwnerId>,

@@ -1,4 +1,4 @@
-//! The state of a tenure while it is judged: its lease, and the tenures that began beside it.
+//! The state of a tenure while it is judged: its lease, and the tenures that began while it was open.
 
 use super::super::event::{Action, HistoryEvent, Phase, Stamp};
 use super::super::names::HistoryOwnerId;
@@ -15,7 +15,7 @@ pub(super) struct Owner {
     pub open: u32,
     /// Whether one of its calls had an unknown outcome.
     pub unknown: bool,
-    /// Whether it went on after an unknown outcome, or had two calls at once. The proof in
+    /// Whether the owner made further calls after an unknown outcome, or two calls at once. The proof in
     /// `tenures` does not hold for such an owner.
     pub went_on: bool,
     /// Whether it was told that it lost the lock. A release after that is not a violation.
@@ -32,7 +32,8 @@ pub(super) struct Tenure {
     pub token: Option<u64>,
     pub releasing: Option<Stamp>,
     pub intruder: Option<Intruder>,
-    /// The first tenure that began later than the clock error can explain, if `intruder` did not.
+    /// The first overlapping tenure whose start the clock error cannot explain. Only set if it can explain
+    /// that of `intruder`.
     pub second: Option<Intruder>,
     pub bad_token: Option<BadToken>,
     /// Whether its lease may have run out before its acquire returned.
@@ -74,13 +75,13 @@ pub(super) enum LeaseState {
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum End {
-    /// By a successful release, called here.
+    /// Ended by a successful release, called at this time.
     Released(Stamp),
-    /// By a release that was called here, whose success is not known.
+    /// Ended by a release, called at this time, that is not known to have succeeded.
     Tried(Stamp),
-    /// By a successful release that was logged only when it returned.
+    /// Ended by a successful release that was logged only when it returned.
     Bare,
-    /// By a notice to the owner that it lost the lock.
+    /// Ended when the owner was notified that it had lost the lock.
     Lost(Stamp),
     /// No end was logged.
     Silent,

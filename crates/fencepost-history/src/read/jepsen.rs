@@ -59,7 +59,7 @@ struct Translator {
 struct Open {
     stamp: Stamp,
     action: Action,
-    /// Whether it is a try: `:ok` may then mean that the lock was not taken, which the value tells.
+    /// Whether the call is a try-lock. If so, the value of its `:ok` says whether the lock was acquired.
     is_try: bool,
     key: ObjectId,
     who: HistoryOwnerId,
@@ -174,7 +174,8 @@ impl Translator {
         None
     }
 
-    /// An observation of the service, an owner, the resource or the provider; `None` if it is none.
+    /// Reads an observation by the service, an owner, the resource or the provider; `None` if the record is
+    /// not one.
     fn told(&mut self, stamp: Stamp, teller: &str, record: &Form) -> Result<Option<HistoryEvent>, ReadError> {
         let word = record.get("f").and_then(Form::name).unwrap_or_default();
         let value = record.get("value").unwrap_or(&Form::Nil);
@@ -255,7 +256,7 @@ impl Translator {
             value = self.value(stamp.line, action, told)?;
         }
         if phase == Phase::Info {
-            // Jepsen goes on under a new number, so this one does not come back.
+            // Jepsen never reuses a process number after an `:info`.
             self.clients.remove(&process);
         }
         let (invoked, tenure) = (Some(invoked), holding);
@@ -353,7 +354,7 @@ fn action(call: &str) -> Option<Action> {
     })
 }
 
-/// With a key, the answer of a try is the second of two values.
+/// Whether a try-lock returned `false`, either bare or in a `[key value]` tuple.
 fn is_false(value: &Form) -> bool {
     match value {
         Form::List(items) => items.last().is_some_and(is_false),
@@ -371,7 +372,7 @@ fn uid(value: &Form) -> Option<&str> {
     value.get("uid").unwrap_or(value).name()
 }
 
-/// Hazelcast writes 0 for no token.
+/// Extracts the fencing token. 0 becomes `None`, because Hazelcast uses it for "no token".
 fn fence(value: &Form) -> Option<u64> {
     match value.get("fence").or(value.get("token"))? {
         Form::Int(fence) => u64::try_from(*fence).ok().filter(|fence| *fence > 0),

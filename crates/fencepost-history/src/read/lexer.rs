@@ -132,7 +132,7 @@ impl<R: BufRead> Lexer<R> {
         }
     }
 
-    /// `word` holds what was read before.
+    /// Reads the rest of an unquoted token. `word` holds the bytes that were already read.
     fn bare(&mut self, mut word: Vec<u8>) -> Result<String, ReadError> {
         while let Some(byte) = self.peek()? {
             let ends = byte.is_ascii_whitespace()

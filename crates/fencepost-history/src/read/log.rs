@@ -5,7 +5,7 @@ use super::form::{self, Form};
 
 const TYPES: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
 
-/// `None` if the line is about something else.
+/// Parses a log line; `None` if it does not describe an operation.
 pub(super) fn record(line: u64, text: &str) -> Result<Option<Form>, ReadError> {
     let Some((before, kind, after)) = split(text) else { return Ok(None) };
     let process = before.split_whitespace().next_back().unwrap_or_default();
@@ -18,7 +18,8 @@ pub(super) fn record(line: u64, text: &str) -> Result<Option<Form>, ReadError> {
     let end = after.find(char::is_whitespace).unwrap_or(after.len());
     let (call, value) = after.split_at(end);
     let word = |text: &str| Form::Word(text.trim_start_matches(':').to_owned());
-    // The text of a nemesis may not be valid EDN, and nobody needs it.
+    // Skip values logged by the nemesis (Jepsen's fault injector): they are not needed and may not be valid
+    // EDN.
     let value = if matches!(process, Form::Int(_)) { form::of_text(value, line)? } else { Form::Nil };
     let pair = |key: &str, value| (Form::Word(key.to_owned()), value);
     Ok(Some(Form::Map(vec![

@@ -66,16 +66,15 @@ impl std::error::Error for ReadError {}
 pub struct TimeRequirements {
     /// Whether each event needs a time.
     pub needed: bool,
-    /// Nanoseconds by which a time may be before that of an earlier line; `None` if that is not
-    /// checked.
+    /// How far a timestamp may be behind that of an earlier line, in nanoseconds; `None` disables the check.
     pub max_disorder: Option<i64>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Skipped {
-    /// Records of the nemesis, and notes that belong to no call.
+    /// The number of records from Jepsen's fault injector, and of notes that belong to no call.
     pub not_calls: u64,
-    /// Lines of a log that are about something else.
+    /// The number of log lines that do not describe an operation.
     pub other_lines: u64,
 }
 

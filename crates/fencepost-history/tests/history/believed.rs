@@ -1,4 +1,4 @@
-//! An oracle for beliefs, which compares every pair.
+//! A brute-force reference check for whether two owners thought they held a lock at the same time.
 
 use super::chance::Chance;
 use super::generate::push;

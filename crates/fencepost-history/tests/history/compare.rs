@@ -5,7 +5,7 @@ use super::{believed, elements, oracle, taken};
 use fencepost_history::judge::flaw::{FlawChoice, Sound};
 use fencepost_history::{HistoryEvent, HistoryJudge, HistoryVerdict, LeaseTerm};
 
-/// `None` if the checker leaves it open.
+/// Whether the checker accepts the history; `None` if its verdict is unclear.
 pub fn says<F: FlawChoice>(family: &Family, events: &[HistoryEvent]) -> Option<bool> {
     let mut examiner = HistoryJudge::<F>::flawed(family.rules());
     for event in events {
@@ -24,7 +24,7 @@ pub fn says<F: FlawChoice>(family: &Family, events: &[HistoryEvent]) -> Option<b
     }
 }
 
-/// `None` if the history does not tell.
+/// Whether the oracle accepts the history; `None` if it cannot be decided.
 pub fn truth(family: &Family, events: &[HistoryEvent]) -> Option<bool> {
     match family.view {
         View::Calls => oracle::truth(family.model.parse().unwrap(), events, family.lease, family.error),
@@ -34,7 +34,8 @@ pub fn truth(family: &Family, events: &[HistoryEvent]) -> Option<bool> {
     }
 }
 
-/// With leases or clock errors, a checker may leave open what the oracle decides.
+/// Whether the checker disagrees with the oracle. With leases or clock errors, it is allowed to answer
+/// "unclear".
 pub fn is_wrong(family: &Family, said: Option<bool>, truth: Option<bool>) -> bool {
     let may_doubt = family.lease != LeaseTerm::Never || family.error.is_some();
     said != truth && !(said.is_none() && may_doubt)
@@ -44,7 +45,7 @@ pub fn is_wrong(family: &Family, said: Option<bool>, truth: Option<bool>) -> boo
 pub struct VerdictCounts {
     pub legal: u64,
     pub unclear: u64,
-    /// Undecided histories that the oracle decides.
+    /// The number of histories that the oracle decides but the checker does not.
     pub timid: u64,
 }
 

@@ -36,8 +36,8 @@ pub fn history(chance: &mut Chance) -> Vec<HistoryEvent> {
                 if let CallValue::One(element) = &value {
                     set.push(*element);
                 }
-                // Sometimes the set errs: an element disappears, for good or for this read only, or
-                // shows twice.
+                // Sometimes inject a bug: an element disappears, permanently or for this read only, or
+                // appears twice.
                 let mut seen = set.clone();
                 if !seen.is_empty() && chance.percent(12) {
                     let place = chance.below(seen.len() as u64) as usize;

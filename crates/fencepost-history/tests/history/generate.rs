@@ -1,5 +1,5 @@
-//! Random small histories that are almost right. A lock that sometimes errs serves owners that
-//! sometimes misbehave. Then some tokens are swapped or repeated, and some outcomes are lost.
+//! Generates small random histories that are almost correct. Both the lock and its owners occasionally
+//! misbehave. Then some tokens are swapped or repeated, and some outcomes are lost.
 
 use super::chance::Chance;
 use super::{believed, elements, taken};
@@ -13,11 +13,11 @@ use fencepost_model::Span;
 pub struct Family {
     pub name: &'static str,
     pub model: &'static str,
-    /// Events are 10 ns apart.
+    /// The lease. For scale, generated events are 10 ns apart.
     pub lease: LeaseTerm,
     /// Largest difference between two clocks, in nanoseconds.
     pub error: Option<u64>,
-    /// Whether owners go on after unknown outcomes.
+    /// Whether owners make further calls after an unknown outcome.
     pub outlives: bool,
     pub view: View,
 }
@@ -159,7 +159,7 @@ fn calls(model: Model, family: &Family, chance: &mut Chance) -> Vec<HistoryEvent
                 if chance.percent(15) {
                     (phase, token, result) = (Phase::Info, None, value);
                     silent[who] = !family.outlives;
-                    // A process that dies leaves no line at all.
+                    // A process that dies logs nothing.
                     if chance.percent(30) && !family.outlives {
                         continue;
                     }

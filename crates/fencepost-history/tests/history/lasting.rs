@@ -1,5 +1,4 @@
-//! Tests that the search finishes on long histories in which owners go on after unknown outcomes,
-//! as named clients do.
+//! Tests that the search finishes on long histories in which owners keep making calls after unknown outcomes.
 
 use super::chance::Chance;
 use fencepost_history::{

@@ -120,7 +120,8 @@ fn the_page_shows_what_is_read() {
     assert_eq!(events(block.as_bytes(), Some(Format::Lines)).map(|events| events.len()), Ok(5));
 }
 
-/// The error for an unknown op lists those that are read.
+/// The schema lists exactly the ops that the reader accepts, which are taken from its error message for an
+/// unknown op.
 #[test]
 fn the_schema_has_every_op() {
     let schema: serde_json::Value = serde_json::from_str(include_str!("../../history.schema.json")).unwrap();

@@ -6,7 +6,8 @@ use fencepost_history::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-/// `from` and `until` are positions; `until` is the maximum if the outcome is unknown.
+/// A call that takes effect between the history positions `from` and `until`. `until` is `u64::MAX` if the
+/// outcome is unknown.
 #[derive(Clone, Debug)]
 struct Op {
     who: i64,
@@ -20,7 +21,7 @@ struct Op {
 enum Kind {
     Acquire,
     Shared,
-    /// With the index of the acquire that it releases, if leases count.
+    /// A release. If leases apply, holds the index of the matching acquire.
     Release(Option<usize>),
     Extend,
     Expire(usize),
@@ -156,7 +157,8 @@ fn expiries(ops: &mut Vec<Op>, events: &[HistoryEvent], lease: i64) {
         }
         let first = events.iter().find(|event| event.stamp.at.unwrap() >= renewed + lease);
         if let Some(first) = first {
-            // Just before the first event that comes after the lease.
+            // The earliest position for the expiry is just before the first event after the lease has run
+            // out.
             let from = (first.stamp.n * 2).saturating_sub(1);
             expiries.push(Op {
                 who: ops[place].who,

@@ -75,7 +75,7 @@ fn tuples_split_a_history_by_key() {
 
 #[test]
 fn the_owner_is_the_named_client_and_not_the_process() {
-    // Process 5 takes over from process 0 after the `:info`. Both are n1.
+    // Process 5 takes over from process 0 after the `:info`. Both act for the client `n1`.
     let text = r#"
 {:process 0 :type :invoke :f :acquire :value "u1"} {:process 0 :type :ok :f :acquire :value {:client "n1" :fence 1 :uid "u1"}}
 {:process 0 :type :invoke :f :release :value "u2"} {:process 0 :type :info :f :release :value "u2"}
@@ -186,7 +186,7 @@ fn each_of_the_three_views_is_judged_by_its_own_lines() {
     assert!(!is_broken(&told_in_time, "exclusive-belief"));
 }
 
-/// A deadline that passes leaves no line, so the owner may have stopped believing.
+/// Nothing is logged when a deadline passes, so the owner may already have given up the lock.
 #[test]
 fn a_belief_past_the_lease_is_unclear() {
     let text = r#"{"t": 0, "who": "a", "op": "acquiring"}
@@ -225,7 +225,7 @@ fn who_still_writes_still_believes() {
     };
     assert_eq!(shown.events.last().map(|event| event.stamp.line), Some(8), "the write shows it");
     assert!(matches!(shown.story, ViolationKind::Overlap { lasted: Some(Span(9)), .. }), "{shown:?}");
-    // Any operation shows it, even a read or a refused one, because it was sent.
+    // Any operation, even a read or a refused write, shows that its owner still thinks it holds the lock.
     for other in [r#""write", "accepted": false"#, r#""read""#, r#""charge""#] {
         let text = text.replace(
             r#""t": 60, "who": "a", "op": "write""#,
@@ -233,18 +233,19 @@ fn who_still_writes_still_believes() {
         );
         assert!(matches!(belief(&text, rules), Some(HistoryVerdict::Violated(_))), "{text}");
     }
-    // An owner that wrote only before the grant may have stopped; so may one that wrote within the
-    // clock error.
+    // The verdict is unclear if the first owner's last write came before the second grant, or within the
+    // clock error of it.
     let silent = text.replace(r#""t": 60, "who": "a""#, r#""t": 60, "who": "b""#);
     assert!(matches!(belief(&silent, rules), Some(HistoryVerdict::Unclear(Uncertainty::SilentOwner(_)))));
     let vague = HistoryRules { clock_error: Some(Span(9)), ..rules };
     assert!(matches!(belief(text, vague), Some(HistoryVerdict::Unclear(_))));
-    // A write that was sent before the release arrives later.
+    // A write that arrives after the release is not a violation, because it may have been sent earlier.
     let released = text.replace("extending", "releasing").replace("unknown", "released");
     assert_eq!(belief(&released, rules), Some(HistoryVerdict::Holds));
 }
 
-/// The owner called release twice, so it no longer believes.
+/// After two acquires and two releases, the owner no longer thinks it holds the lock, even if one release has
+/// an unknown outcome.
 #[test]
 fn a_release_of_unknown_outcome_counts_for_the_belief() {
     let text = r#"{"t": 1, "who": "a", "op": "acquired"}
@@ -281,7 +282,7 @@ fn an_exclusive_grant_beside_a_shared_one_is_one_too_many() {
     assert_eq!(modes("shared", "shared"), Some(HistoryVerdict::Holds));
 }
 
-/// A successful try may return without the lock. Its value tells.
+/// A try-lock that completes with `:ok` and the value `false` has not acquired the lock.
 #[test]
 fn a_try_is_a_call_of_its_own() {
     let text = |call: &str, value: &str| {
@@ -412,7 +413,7 @@ fn a_process_that_dies_leaves_an_unknown_outcome() {
     assert_eq!(events(text.as_bytes(), None).unwrap().last().map(|event| event.phase), Some(Phase::Invoke));
 }
 
-/// `b` got a permit while the release of `a` was open. It counts only if that release was done.
+/// `b` gets the only permit while `a` is releasing it. That is a violation if the release then fails.
 #[test]
 fn a_refused_release_keeps_its_permit() {
     let text = |end: &str| {

@@ -14,7 +14,7 @@ fn written(calls: &[(u32, Call, Option<Outcome>)]) -> String {
     written_after(0, calls)
 }
 
-/// The same calls by owners that were restarted this many times.
+/// Like `written`, for owners that have been restarted this many times.
 fn written_after(restarts: u16, calls: &[(u32, Call, Option<Outcome>)]) -> String {
     let owner = |name: &str| OwnerEntry { name: name.into(), process: ProcessId(0) };
     let cast = Cast {
@@ -75,7 +75,8 @@ fn a_run_is_judged_the_same_when_it_comes_back() {
     assert!(matches!(strict(&written(&twice)).of("exclusive-grant"), Some(HistoryVerdict::Violated(_))));
 }
 
-/// Otherwise its earlier tenure would seem to be its own, although the process that held it is gone.
+/// A restarted owner is exported under a new name. Otherwise it would appear to still hold the lock from
+/// before the crash.
 #[test]
 fn a_restarted_owner_has_a_name_of_its_own() {
     let names = [0, 1, 2].map(|restarts| {

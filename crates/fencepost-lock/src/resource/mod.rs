@@ -51,7 +51,7 @@ pub struct TransactionId {
     pub owner: OwnerId,
     /// Counts the restarts of the owner's process.
     pub life: u16,
-    /// The operation number of the acquire under whose guard it runs.
+    /// The operation number of the acquire that got the lock for this transaction.
     pub number: u32,
 }
 
@@ -66,8 +66,7 @@ pub enum ResourceOperation {
     Commit,
     RollBack,
     Charge {
-        /// Identifies the job: the register version on which the accompanying update is based. It
-        /// is the job's business key.
+        /// The job's idempotency key: the register version that the owner read before it requested the job.
         job: u64,
     },
 }
@@ -91,12 +90,12 @@ impl ResourceOperation {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ResourceRequest {
-    /// The lock whose register is meant.
+    /// The lock that protects the register to access.
     pub lock: LockId,
     pub act: ResourceOperation,
     /// The fencing token of the tenure; `None` if the lock issues none.
     pub token: Option<Token>,
-    /// The operation's number within the tenure, from 1.
+    /// The operation's number within the tenure, starting at 1.
     pub sequence: u32,
     /// The transaction that it belongs to; `None` if the operation is committed at once.
     pub transaction: Option<TransactionId>,
@@ -121,9 +120,8 @@ pub enum ResourceReply {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ResourceResult {
-    /// The decision, if there was one. `None` if an earlier answer is only given again (for the
-    /// same token and sequence, or the same business key), or if a transaction ended without
-    /// writes.
+    /// The gate's decision or the commit's effect. `None` if a duplicate request only got its earlier reply
+    /// again, or if a transaction ended without writes.
     pub decided: Option<Decision>,
     pub reply: ResourceReply,
 }

@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Register {
     version: u64,
-    /// The highest token that was accepted, from those requests that the gate counts.
+    /// The highest accepted fencing token. Only some gates update it on reads.
     highest_token: Option<Token>,
-    /// The sequence number and the answer of the last operation with that token.
+    /// The sequence number and the reply of the last operation with `highest_token`.
     last: Option<(u32, ResourceReply)>,
-    /// The version that the first write for each business key created.
+    /// Maps each idempotency key to the version that its first write created.
     written: BTreeMap<u64, u64>,
 }
 
@@ -20,8 +20,8 @@ impl Register {
         self.version
     }
 
-    /// The copy that a transaction starts with. Business keys are left out, because there may be
-    /// many; the transaction only stores its own.
+    /// Returns a working copy for a new transaction. It omits the idempotency keys, because there may be
+    /// many.
     pub fn as_base(&self) -> Register {
         Register {
             version: self.version,
@@ -31,17 +31,15 @@ impl Register {
         }
     }
 
-    /// Replaces the register with the one that a transaction made from it, and merges the business
-    /// keys.
+    /// Replaces the register with a transaction's working copy, and merges their idempotency keys.
     pub fn replace(&mut self, staged: Register) {
         let mut written = std::mem::take(&mut self.written);
         written.extend(&staged.written);
         *self = Register { written, ..staged };
     }
 
-    /// Checks the request. Returns the answer if the gate does not let it through; otherwise stores
-    /// its token, if the gate counts it. `base` is the committed register if the request belongs to
-    /// a transaction.
+    /// Returns the reply if the gate stops the request. Otherwise stores the request's token, if the gate
+    /// tracks it. Within a transaction, `base` is the committed register.
     pub fn check(
         &mut self,
         base: Option<&Register>,
@@ -70,8 +68,8 @@ impl Register {
         }
     }
 
-    /// Returns the earlier answer if the business key was used before. The key of a write is its
-    /// job, which is to create the version after the one that was read.
+    /// Returns the earlier reply if the request's idempotency key was used before. A write's key is the
+    /// version that it is based on.
     fn first_of_its_key(&self, base: Option<&Register>, request: ResourceRequest) -> Option<ResourceResult> {
         let key = request.act.parent()?;
         let version = *self.written.get(&key).or_else(|| base?.written.get(&key))?;

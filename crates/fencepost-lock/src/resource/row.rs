@@ -20,7 +20,7 @@ pub(super) struct Row {
 pub(super) struct Staged {
     transaction: TransactionId,
     register: Register,
-    /// The version on which its first write was based; `None` if it only stored a token.
+    /// The version that the transaction's first write was based on; `None` if it only stored a token.
     parent: Option<u64>,
 }
 

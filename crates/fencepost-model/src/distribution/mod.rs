@@ -21,7 +21,7 @@ pub struct Distribution {
 enum Shape {
     /// Quantiles at equal distances: at 0/64, 1/64, ... 64/64, or fewer of them.
     Even(Vec<u64>),
-    /// Quantiles at the ranks where they were measured.
+    /// Quantiles at arbitrary percentiles, such as p50 and p99.
     Points(Points),
 }
 
@@ -47,9 +47,9 @@ impl Distribution {
     /// Values from `min` to `max` with this mean. Most of them lie near the limit that is closer to
     /// the mean, as latencies usually do. Panics unless `min <= mean <= max`.
     ///
-    /// The quantile function mixes two neighbouring powers of the rank u, u^k and u^(k+1). Their
-    /// means, 1/(k+1) and 1/(k+2), lie on either side of the wanted one. For a mean above the
-    /// middle, the function is mirrored.
+    /// The quantile function mixes two neighbouring powers of the cumulative probability u, u^k and u^(k+1).
+    /// Their means, 1/(k+1) and 1/(k+2), lie on either side of the requested mean. For a mean above the
+    /// midpoint, the function is mirrored.
     pub fn with_mean(min: Span, mean: Span, max: Span) -> Distribution {
         assert!(min <= mean, "a distribution needs min <= mean");
         assert!(mean <= max, "a distribution needs mean <= max");
@@ -82,7 +82,7 @@ impl Distribution {
         }
     }
 
-    /// The value at rank `rank / 2^64`.
+    /// The value at cumulative probability `rank / 2^64`.
     #[inline]
     pub fn quantile(&self, rank: u64) -> Span {
         match &self.shape {
@@ -105,7 +105,7 @@ impl Distribution {
         }
     }
 
-    /// The distribution with every point of its table that is above `most` lowered to `most`.
+    /// Returns this distribution with every stored quantile capped at `most`.
     pub fn capped_at(&self, most: Span) -> Distribution {
         let cut = |value: u64| value.min(most.0);
         let stored = match Stored::from(self.clone()) {
@@ -119,7 +119,7 @@ impl Distribution {
     }
 }
 
-/// The value of evenly spaced quantiles at rank `rank / 2^64`.
+/// Interpolates evenly spaced quantiles at cumulative probability `rank / 2^64`.
 #[inline]
 fn interpolated(quantiles: &[u64], rank: u64) -> u64 {
     let pieces = (quantiles.len() - 1) as u128;
@@ -218,8 +218,7 @@ mod tests {
         assert!(values.is_sorted());
     }
 
-    /// Stored plans and digests depend on these values, which have been the same since the first
-    /// version.
+    /// Pins the sampled values, because stored plans and digests depend on them.
     #[test]
     fn laws_draw_what_they_ever_drew() {
         let (ms, ranks) =

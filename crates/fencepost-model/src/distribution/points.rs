@@ -1,11 +1,11 @@
-//! A quantile function that is known at a few ranks only, such as the median, p99 and the maximum.
+//! A quantile function given by a few percentiles, such as the median, p99 and the maximum.
 
 use crate::Span;
 
-/// The rank of the largest value, in parts per million.
+/// A probability of 1, in parts per million.
 pub(super) const WHOLE: u32 = 1_000_000;
 
-/// A quantile function through points at any ranks, linear in between.
+/// A quantile function that interpolates linearly between arbitrary percentiles.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Points {
     pieces: Vec<Piece>,
@@ -15,11 +15,11 @@ pub(super) struct Points {
 /// The straight line from one point to the next.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Piece {
-    /// The rank where the piece begins, in parts per million (`ppm`) and in units of 2^-64
-    /// (`from`).
+    /// The cumulative probability at which the piece begins, in parts per million (`ppm`) and in units of
+    /// 2^-64 (`from`).
     ppm: u32,
     from: u64,
-    /// The value at that rank.
+    /// The value at the start of the piece.
     low: u64,
     /// How much the value rises for each unit of `from`, times 2^64. Calculated in advance, so that
     /// a draw needs no division.
@@ -27,8 +27,8 @@ struct Piece {
 }
 
 impl Points {
-    /// Builds the function from pairs of rank (in parts per million) and value. The error says what
-    /// is wrong.
+    /// Builds the function from pairs of cumulative probability (in parts per million) and value. The error
+    /// explains why the points are invalid.
     pub(super) fn new(points: &[(u32, u64)]) -> Result<Points, &'static str> {
         let (Some((0, _)), Some((WHOLE, max))) = (points.first(), points.last()) else {
             return Err("the points of a distribution begin at rank 0 and end at rank 1000000");
@@ -48,14 +48,13 @@ impl Points {
         Ok(Points { pieces: points.iter().zip(&points[1..]).map(piece).collect(), max: *max })
     }
 
-    /// The value at rank `rank / 2^64`.
+    /// The value at cumulative probability `rank / 2^64`.
     #[inline]
     pub(super) fn at(&self, rank: u64) -> u64 {
-        // Counting all pieces is faster than stopping at the right one, which no branch predictor
-        // can foresee.
+        // Scan all pieces: exiting early is slower, because that branch is unpredictable.
         let begun: usize = self.pieces[1..].iter().map(|piece| usize::from(piece.from <= rank)).sum();
         let piece = &self.pieces[begun];
-        // Never more than the rise of the piece, because the slope was rounded down.
+        // The result cannot overshoot the next point, because the slope was rounded down.
         piece.low + ((u128::from(rank - piece.from) * piece.slope) >> 64) as u64
     }
 
@@ -74,20 +73,20 @@ impl Points {
     }
 }
 
-/// Converts a rank from parts per million to units of 2^-64. The largest result is 2^64.
+/// Converts a probability from parts per million to units of 2^-64. The largest result is 2^64.
 fn rank(ppm: u32) -> u128 {
     (u128::from(ppm) << 64) / u128::from(WHOLE)
 }
 
 impl super::Distribution {
-    /// The distribution with these quantiles, linear in between. Ranks are in parts per million,
-    /// the first 0 and the last 1000000.
+    /// Builds a distribution that interpolates linearly between these quantiles. Their cumulative
+    /// probabilities are in parts per million, starting at 0 and ending at 1000000.
     ///
     /// Linear interpolation is not neutral. Where little is known, such as between p99 and the
     /// largest value ever seen, it draws more large values than a usual tail has. So long pauses
     /// occur too often rather than too rarely.
     ///
-    /// Fails if the ranks do not rise, or if the values fall.
+    /// Fails if the probabilities do not increase, or if the values decrease.
     pub fn from_quantiles(points: &[(u32, Span)]) -> Result<super::Distribution, &'static str> {
         let points: Vec<(u32, u64)> = points.iter().map(|(rank, value)| (*rank, value.0)).collect();
         Ok(super::Distribution { shape: super::Shape::Points(Points::new(&points)?) })
@@ -120,7 +119,7 @@ mod tests {
     fn a_law_meets_its_points() {
         let rank = |ppm: u64| ((u128::from(ppm) << 64) / 1_000_000) as u64;
         for (ppm, value) in PAUSES.iter().take(4) {
-            // Rounding the rank and the slope lowers the value by a nanosecond at most.
+            // Fixed-point rounding lowers the value by at most one nanosecond.
             let at = pauses().quantile(rank(u64::from(*ppm))).0;
             assert!(at <= *value && at + 1 >= *value, "{at} at {ppm}");
         }

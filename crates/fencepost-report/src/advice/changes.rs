@@ -8,11 +8,11 @@ use fencepost_model::{Commit, Gate, SettingValue, Span};
 use fencepost_scenario::{Advice, HoldFigures};
 use std::fmt::Write;
 
-/// A change that helps.
+/// A suggested change to the lock's options, as text.
 pub(super) struct Suggestion {
-    /// One line or more that can be pasted.
+    /// One or more lines of code that the user can paste.
     pub code: String,
-    /// The present value, and what the change is good for.
+    /// The option's current value, and why the change helps.
     pub reason: String,
 }
 
@@ -83,8 +83,8 @@ const ONE_AFTER_THE_OTHER: &str = "a lock prevents two at once, but not one afte
                                    several machines, a second one may do it again. Keep the lock for longer than the clocks \
                                    of the machines differ, or record which jobs are done";
 
-/// Whether this looks like a scheduled job that is over before the clocks of all machines have reached its
-/// time.
+/// Whether this looks like a scheduled job so short that it ends before a machine with a slower clock starts
+/// it again.
 fn is_short_job(advice: &Advice) -> bool {
     const ONCE_A_MINUTE: u64 = 24 * 60;
     let holds = advice.environment.holds.as_ref();
@@ -93,8 +93,8 @@ fn is_short_job(advice: &Advice) -> bool {
     is_short && advice.variant.gate != Gate::OncePerKey
 }
 
-/// Advice that is no single option: how the library is meant to be used for long work, problems that
-/// its present options cause anywhere, and where to look if no option helps.
+/// Advice beyond changing a single option: how to use the library for long work, warnings about its current
+/// options, and what to try if no option helps.
 pub(super) fn remarks(advice: &Advice, advised: &AdviceResult) -> Vec<String> {
     let preset = advice.variant.preset.as_ref();
     let mut remarks = Vec::new();
@@ -130,7 +130,7 @@ pub(super) fn remarks(advice: &Advice, advised: &AdviceResult) -> Vec<String> {
     remarks
 }
 
-/// Formats everything that helps. Empty if nothing has to change.
+/// Formats all suggested changes and remarks. Empty if nothing has to change.
 pub(super) fn told(advice: &Advice, advised: &AdviceResult) -> String {
     let (suggestions, remarks) = (suggestions(advice, advised), remarks(advice, advised));
     if suggestions.is_empty() && remarks.is_empty() {

@@ -10,7 +10,7 @@ use fencepost_model::{Hazard, Span};
 use fencepost_scenario::{Advice, LeastTolerance};
 use std::fmt::Write;
 
-/// Lists every hazard that the lock now tolerates too little of, or says that all is well.
+/// Lists every hazard for which the lock's tolerance is now too low, or says that all is well.
 pub fn verdict(advice: &Advice, old: Option<&Advice>, undercuts: &[HeadroomLoss]) -> String {
     if undercuts.is_empty() {
         return format!("CI check passed; it covers {}\n", covered(advice, old.is_some()));
@@ -46,8 +46,8 @@ fn failures(hazard: Hazard) -> &'static str {
     }
 }
 
-/// One GitHub annotation for each hazard that the lock now tolerates too little of. `file` is the
-/// path of the advice file relative to the root of the repository, if it is in one.
+/// One GitHub annotation for each hazard for which the tolerance is now too low. `file` is the path of the
+/// advice file relative to the repository root, if it is in a repository.
 pub fn annotations(
     advice: &Advice,
     old: Option<&Advice>,

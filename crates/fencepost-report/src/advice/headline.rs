@@ -1,4 +1,4 @@
-//! The answer in one sentence, and the figures that are missing.
+//! Says in one sentence whether the lock is safe, and lists the figures that the advice file lacks.
 
 use super::words::{exact, of_hazard, stands, value};
 use super::{AdviceResult, Axis, Hazard, HazardResult, Headroom, MeasuredTolerance};
@@ -74,8 +74,8 @@ fn outlived(work: &LongWork) -> String {
     format!("{times}, {then}.")
 }
 
-/// Explains why the lock breaks on an ordinary day, although the lease is longer than the work. `None`
-/// if it takes a fault.
+/// Explains why the lock breaks without any fault, although the lease outlasts the work. `None` if it does
+/// not.
 fn without_fault(advice: &Advice, advised: &AdviceResult) -> Option<String> {
     let pause = advised.rows.iter().find(|row| row.hazard == Hazard::Pause)?;
     match pause.formula.as_ref()?.limit {
@@ -115,7 +115,7 @@ fn broken(worst: &HazardResult) -> String {
 /// A key that the advice file lacks.
 pub(super) struct Question {
     pub key: &'static str,
-    /// How the file may state it.
+    /// An example of how to set the key in the advice file.
     pub example: &'static str,
     /// The meaning of the key.
     pub why: &'static str,
@@ -132,7 +132,7 @@ impl Question {
     }
 }
 
-/// Returns the keys that the advice file lacks, those first that matter most.
+/// Returns the keys that the advice file lacks, most important first.
 pub(super) fn questions(advice: &Advice, advised: &AdviceResult) -> Vec<Question> {
     let mut all: Vec<Question> = Vec::new();
     for key in deployment(advice) {
@@ -174,12 +174,12 @@ pub(super) fn questions(advice: &Advice, advised: &AdviceResult) -> Vec<Question
     all
 }
 
-/// Whether the answer for a hazard only lacks the user's own figure.
+/// Whether the headroom is unknown only because the user has not stated the size of this hazard.
 fn is_unasked(row: &HazardResult) -> bool {
     row.headroom == Headroom::NotAsked && environment_key(row.hazard).is_some()
 }
 
-/// A name for the hazard that needs no knowledge of locks.
+/// A name for the hazard in everyday words.
 pub(crate) fn noun(hazard: Hazard) -> &'static str {
     match hazard {
         Hazard::Pause => "pause",

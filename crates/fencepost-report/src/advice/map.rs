@@ -49,7 +49,7 @@ pub(super) fn told(map: &ToleranceMap, cell: ToleranceCell) -> String {
     }
 }
 
-/// A duration in whole milliseconds, cut off after four digits.
+/// Formats a duration, truncated to whole milliseconds and four significant digits.
 pub(super) fn short(value: Span) -> String {
     let mut grain = 1_000_000;
     while value.0 / grain >= 10_000 {

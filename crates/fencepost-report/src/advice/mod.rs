@@ -53,7 +53,7 @@ pub fn told(advice: &Advice, advised: &AdviceResult) -> String {
     text
 }
 
-/// Shows how each figure comes about: the formula, and what the search found.
+/// Shows how each tolerance was derived: the formula, and what the search found.
 pub fn derivation(advised: &AdviceResult) -> String {
     let mut text = "\nWhere the figures come from\n".to_owned();
     for row in &advised.rows {
@@ -166,7 +166,7 @@ fn read(advice: &Advice) -> Vec<String> {
     samples.into_iter().flatten().filter_map(of).collect()
 }
 
-/// Explains a row: the source of its figure, the broken property, and a setting that would help.
+/// Explains a hazard's result: the source of its figure, the broken property, and a setting that would help.
 fn notes(row: &HazardResult) -> Vec<String> {
     let mut notes: Vec<String> = Vec::new();
     if matches!(row.headroom, Headroom::NotKnown(_) | Headroom::BrokenAnyway) {

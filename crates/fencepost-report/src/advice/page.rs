@@ -18,9 +18,9 @@ pub struct PageExtras<'a> {
     /// The run that shows the worst hazard, and the path of the scenario file that replays it.
     pub story: Option<(&'a Replayed, String)>,
     pub map: Option<&'a ToleranceMap>,
-    /// The findings of the gate; `None` if neither `--gate` nor `--against` was given.
+    /// The hazards that failed the headroom check; `None` if neither `--gate` nor `--against` was given.
     pub undercuts: Option<&'a [HeadroomLoss]>,
-    /// The command that writes the page again.
+    /// The command that regenerates the page.
     pub command: String,
 }
 
@@ -104,7 +104,7 @@ const WIDTH: u64 = 160;
 
 fn bar(row: &HazardResult) -> Markup {
     let (stood, open) = match row.measured {
-        // A search that happened to find no harm must not look like a tolerance.
+        // Draw an empty bar: a search that happened to find no harm must not look like a tolerance.
         _ if matches!(row.headroom, Headroom::NotPromised | Headroom::None) => (0, false),
         MeasuredTolerance::Everything { .. } => (u64::MAX, true),
         MeasuredTolerance::UpTo { safe, .. } => (safe, false),

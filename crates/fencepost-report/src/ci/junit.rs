@@ -100,7 +100,7 @@ fn skipped(why: &str) -> TestCaseStatus {
     status
 }
 
-/// Describes a break that the scenario expects, to be shown with the passed test.
+/// Describes an expected violation, to be shown with the passed test.
 fn expected(row: &StoredRow, property: &StoredProperty) -> Option<String> {
     if !matches!(property.opinion, Opinion::Expected | Opinion::Planted) {
         return None;

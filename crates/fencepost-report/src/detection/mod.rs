@@ -9,10 +9,10 @@ use fencepost_explore::detection::{DetectionMethod, DetectionResult};
 use std::fmt::Write;
 use std::time::Duration;
 
-/// Results of one strategy for one defect, over several starts.
+/// Results of one search strategy for one defect, over several independent searches.
 pub struct StrategyResult {
     pub way: DetectionMethod,
-    /// The result and duration of each start.
+    /// The result and duration of each search.
     pub bites: Vec<(DetectionResult, Duration)>,
     /// Unexpected violations in variants without the defect, as variant, property and run.
     pub alarms: Vec<(String, &'static str, u64)>,
@@ -29,13 +29,13 @@ pub struct DefectResult {
 }
 
 impl StrategyResult {
-    /// The number of starts that found the defect.
+    /// The number of searches that found the defect.
     pub fn caught(&self) -> usize {
         self.bites.iter().filter(|(bite, _)| bite.caught.is_some()).count()
     }
 
-    /// The median number of runs and of milliseconds until the defect was found. `None` if fewer
-    /// than half of the starts found it.
+    /// The median number of runs and of milliseconds until the defect was found. `None` if fewer than half of
+    /// the searches found it.
     pub fn median(&self) -> Option<(u64, u128)> {
         let mut runs: Vec<u64> =
             self.bites.iter().map(|(bite, _)| bite.caught.map_or(u64::MAX, |(_, run)| run)).collect();

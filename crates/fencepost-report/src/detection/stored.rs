@@ -11,18 +11,18 @@ pub struct DetectionResults {
     pub defects: Vec<Tooth>,
 }
 
-/// The settings of the test.
+/// The limits with which `fencepost teeth` searched for planted defects.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct TeethHead {
     pub version: String,
-    /// Maximum duration of a start, in milliseconds.
+    /// The time limit of one search, in milliseconds.
     pub most_millis: u64,
-    /// Maximum number of runs of a start.
+    /// The maximum number of runs in one search.
     pub most_runs: u64,
     /// Runs of each variant without the defect, to look for false alarms.
     pub twin_runs: u64,
-    /// The number of starts of each strategy for each defect.
+    /// The number of independent searches per strategy and defect.
     pub starts: u64,
     pub jobs: u64,
 }
@@ -47,17 +47,18 @@ pub struct Tooth {
 pub struct ToothColumn {
     pub strategy: String,
     pub starts: u64,
-    /// The number of starts that found the defect.
+    /// The number of searches that found the defect.
     pub caught: u64,
     /// The property whose violation revealed the defect.
     pub property: Option<String>,
-    /// The median number of runs until it was found. `None` if less than half of the starts did.
+    /// The median number of runs until the defect was found. `None` if fewer than half of the searches found
+    /// it.
     pub median_runs: Option<u64>,
-    /// The median time until it was found. `None` in the same cases.
+    /// The median time until the defect was found. `None` if fewer than half of the searches found it.
     pub median_millis: Option<u64>,
-    /// The largest number of runs of a start.
+    /// The largest number of runs in any one search.
     pub most_runs: u64,
-    /// The reason why a start failed.
+    /// The error message, if a search failed.
     pub failed: Option<String>,
     /// Unexpected violations in variants without the defect, as variant, property and run.
     pub false_alarms: Vec<(String, String, u64)>,
@@ -71,7 +72,7 @@ enum Line {
 }
 
 impl DetectionResults {
-    /// Reads lines in this format. Errors name the 1-based line.
+    /// Parses the output of `fencepost teeth --format json`. Errors name the 1-based line.
     pub fn read(text: &str) -> Result<DetectionResults, String> {
         let mut teeth = DetectionResults::default();
         for (number, line) in text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
@@ -85,14 +86,14 @@ impl DetectionResults {
 }
 
 impl TeethHead {
-    /// Formats it as one line, with its line break.
+    /// Formats the limits as one line of JSON, with a line break.
     pub fn line(&self) -> String {
         line(&Line::Teeth(self.clone()))
     }
 }
 
 impl Tooth {
-    /// Formats it as one line, with its line break.
+    /// Formats the defect's results as one line of JSON, with a line break.
     pub fn line(&self) -> String {
         line(&Line::Tooth(self.clone()))
     }

@@ -6,7 +6,7 @@ use super::cost::GrantCost;
 use super::loaded_run::LoadedRun;
 
 pub struct CostChange {
-    /// The name of the contestant.
+    /// The name of the lock variant whose cost changed.
     pub name: String,
     /// The kind of cost, such as `messages`.
     pub what: &'static str,

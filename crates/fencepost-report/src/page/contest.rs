@@ -11,13 +11,13 @@ use std::collections::BTreeMap;
 /// Variants in fewer scenarios than this are not compared.
 const SCENARIOS: usize = 3;
 
-/// The contestants of a run, in the order of its rows.
+/// The lock variants that a report compares, in the order of the stored results.
 pub struct Contest<'a> {
     pub reading: &'a LoadedRun,
     pub contestants: Vec<Contestant<'a>>,
     /// The scenario without faults. If there are several, the one with the most runs.
     pub calm: Option<&'a str>,
-    /// For each scenario, the seeds that count.
+    /// For each scenario, the seeds whose faults took effect for all compared locks.
     paired: BTreeMap<&'a str, Vec<u64>>,
 }
 
@@ -26,12 +26,12 @@ pub struct Contestant<'a> {
     pub name: &'a str,
     pub head: &'a RowHead,
     pub rows: Vec<usize>,
-    /// Whether no earlier contestant has the same lock and settings, and so the same costs.
+    /// Whether this is the first variant with its lock and settings. Later ones have the same costs.
     pub is_first_of_its_kind: bool,
 }
 
 impl<'a> Contest<'a> {
-    /// Selects the contestants of a run. There are none if it has nothing to compare.
+    /// Selects the lock variants to compare in a stored run. There may be none.
     pub fn of(reading: &'a LoadedRun) -> Contest<'a> {
         let mut contestants: Vec<Contestant<'a>> = Vec::new();
         for (place, row) in reading.rows.iter().enumerate().filter(|(_, row)| !row.of.is_pattern()) {
@@ -66,7 +66,7 @@ impl<'a> Contest<'a> {
         self.contestants.is_empty()
     }
 
-    /// The contestants without those that cost the same as an earlier one.
+    /// One variant for each distinct combination of lock and settings.
     pub fn kinds(&self) -> impl Iterator<Item = &Contestant<'a>> {
         self.contestants.iter().filter(|one| one.is_first_of_its_kind)
     }
@@ -85,7 +85,7 @@ impl<'a> Contest<'a> {
         ids.filter(|id| !self.is_calm(id))
     }
 
-    /// The scenarios without faults, except the calm one. They differ in the number of contenders.
+    /// The fault-free scenarios other than the main one (`calm`). They differ in the number of contenders.
     pub fn crowds(&self) -> impl Iterator<Item = &'a str> + '_ {
         let ids = self.reading.compared();
         ids.filter(|id| self.is_calm(id) && Some(*id) != self.calm)
@@ -125,8 +125,8 @@ impl<'a> Contest<'a> {
         common.unwrap_or_default()
     }
 
-    /// Whether every kind of fault of the row applies to its lock and took effect at least once.
-    /// Otherwise a lock that nobody can get any more would leave no seeds to compare the others on.
+    /// Whether every kind of fault took effect at least once in this row. Other rows are ignored when pairing
+    /// seeds, or one stuck lock would leave no seeds to compare.
     fn takes_part(&self, place: usize) -> bool {
         self.row(place).faults.iter().all(|fault| fault.fired > 0)
     }
@@ -150,7 +150,7 @@ impl<'a> Contest<'a> {
         measured.into_iter().flatten().filter(|run| seeds.binary_search(&run.seed).is_ok())
     }
 
-    /// The paired runs of a contestant in all scenarios with faults.
+    /// A variant's runs in all scenarios with faults, limited to the seeds on which locks are compared.
     pub fn stressed<'s>(
         &'s self,
         contestant: &'s Contestant<'a>,
@@ -158,7 +158,7 @@ impl<'a> Contest<'a> {
         self.faulty().flat_map(move |scenario| self.runs(contestant, scenario))
     }
 
-    /// The runs of a contestant, and how many of them violated at least one of these properties.
+    /// The number of a variant's runs, and how many of them violated at least one of these properties.
     pub fn broken(&self, contestant: &Contestant<'_>, properties: &[&str]) -> (u64, u64) {
         let runs = contestant.rows.iter().map(|place| self.row(*place).runs).sum();
         let measured = contestant.rows.iter().flat_map(|place| &self.reading.measured[*place]);
@@ -167,7 +167,7 @@ impl<'a> Contest<'a> {
     }
 }
 
-/// Groups contestants by lock.
+/// Groups the compared variants by lock.
 pub fn families<'s, 'a: 's>(
     contestants: impl Iterator<Item = &'s Contestant<'a>>,
 ) -> Vec<(&'a str, Vec<&'s Contestant<'a>>)> {

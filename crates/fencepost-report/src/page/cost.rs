@@ -1,10 +1,10 @@
-//! The costs of a lock: messages and time per grant, and the time to recover from a death.
+//! The costs of a lock: messages and time per grant, and the time to recover from a crash.
 
 use super::contest::{Contest, Contestant};
 use super::loaded_run::RunMeasurements;
 use fencepost_check::measure::{Bereft, Death, fairness_ppm};
 
-/// The cost of a grant in the calm scenario.
+/// The cost of a grant in the fault-free scenario.
 #[derive(Clone, Copy, Debug)]
 pub struct GrantCost {
     pub grants: u64,
@@ -20,7 +20,7 @@ pub struct GrantCost {
 }
 
 impl GrantCost {
-    /// `None` if the run has no calm scenario, or nothing was granted in it.
+    /// `None` if the run has no fault-free scenario, or nothing was granted in it.
     pub fn of(contest: &Contest<'_>, contestant: &Contestant<'_>) -> Option<GrantCost> {
         let runs: Vec<&RunMeasurements> = contest.runs(contestant, contest.calm?).collect();
         let mut took: Vec<u32> = runs.iter().flat_map(|run| &run.waits).map(|wait| wait.took_us).collect();
@@ -42,16 +42,16 @@ impl GrantCost {
     }
 }
 
-/// Times from a death until somebody holds the lock again.
+/// Times from a crash until somebody holds the lock again.
 #[derive(Clone, Debug)]
 pub struct RecoveryTimes {
     /// In microseconds, sorted.
     pub took_us: Vec<u64>,
-    /// Deaths after which nobody held the lock again before the calm tail.
+    /// The number of crashes after which nobody got the lock before the run's final fault-free period.
     pub never: u64,
 }
 
-/// The time in microseconds that a run has to go on after a death for the death to count.
+/// A crash is included only if the run continues for at least this many microseconds after it.
 pub const LEFT_US: u64 = 6_000_000;
 
 /// Whether this fault kills a process or a machine.
@@ -60,8 +60,8 @@ fn is_death(word: &str) -> bool {
 }
 
 impl RecoveryTimes {
-    /// Collects recoveries from runs without other kinds of faults. Deaths less than [`LEFT_US`]
-    /// before the calm tail are left out, because their recovery may have been cut off.
+    /// Collects recovery times from runs without other kinds of faults. Skips crashes less than [`LEFT_US`]
+    /// before the final fault-free period, because their recovery may have been cut off.
     pub fn of(contest: &Contest<'_>, contestant: &Contestant<'_>, of: Bereft, death: Death) -> RecoveryTimes {
         let mut recoveries = RecoveryTimes { took_us: Vec::new(), never: 0 };
         let runs = contest
@@ -81,14 +81,15 @@ impl RecoveryTimes {
         self.took_us.len() as u64 + self.never
     }
 
-    /// The recovery time that this percentage of the deaths did not exceed, if there is one.
+    /// A percentile of the recovery times. `None` if there were no crashes, or if it falls among those
+    /// without a recovery.
     pub fn quantile(&self, percent: usize) -> Option<u64> {
         let rank = rank(self.count() as usize, percent)?;
         self.took_us.get(rank).copied()
     }
 }
 
-/// The value that this percentage of the sorted values do not exceed, by nearest rank.
+/// A percentile of sorted values, by the nearest-rank method.
 pub fn quantile<T: Copy>(sorted: &[T], percent: usize) -> Option<T> {
     sorted.get(rank(sorted.len(), percent)?).copied()
 }
@@ -110,7 +111,8 @@ mod tests {
         assert_eq!(quantile::<u8>(&[], 50), None);
     }
 
-    /// Otherwise a lock that rarely recovers would look fast.
+    /// Crashes without a recovery count as the slowest. Otherwise a lock that rarely recovers would look
+    /// fast.
     #[test]
     fn who_never_came_back_is_counted_as_the_slowest() {
         let recoveries = RecoveryTimes { took_us: vec![5, 7], never: 3 };

@@ -7,7 +7,7 @@ use fencepost_model::{Claim, ClaimContext, Descriptor, Settings};
 use fencepost_scenario::{Scenario, parse};
 use std::collections::BTreeMap;
 
-/// The data sheets of all locks, and the claims of each row of a run.
+/// The data sheets of all locks, and the claims of each scenario variant in a stored run.
 #[derive(Clone, Default)]
 pub struct DataSheets {
     /// By name of the lock.
@@ -28,7 +28,7 @@ pub struct DataSheet {
 }
 
 impl DataSheets {
-    /// Collects the data sheets for a stored run, as far as the catalogue and shelf have them.
+    /// Collects the data sheets for a stored run. Skips locks and scenarios that are no longer known.
     pub fn of(catalogue: &Catalogue, shelf: &ScenarioIndex, head: &Head) -> DataSheets {
         let mut sheets = DataSheets::default();
         for descriptor in catalogue.descriptors() {
@@ -61,7 +61,7 @@ impl DataSheets {
         }
     }
 
-    /// Adds the results of a test of the searches.
+    /// Adds the results of `fencepost teeth`, which tests whether searches find planted defects.
     #[must_use]
     pub fn with_teeth(mut self, teeth: DetectionResults) -> DataSheets {
         self.teeth = Some(teeth);
@@ -76,7 +76,8 @@ impl DataSheets {
         self.locks.get(name)
     }
 
-    /// The claim of a row on a property; `None` if it claims nothing or the claims are not known.
+    /// What a scenario variant claims about a property; `None` if it claims nothing or its claims are
+    /// unknown.
     pub fn claim(&self, row: &RowHead, property: &str) -> Option<&Claim> {
         let claims = self.claims.get(&(row.scenario.clone(), row.variant.clone()))?;
         claims.iter().find(|claim| claim.property == property)

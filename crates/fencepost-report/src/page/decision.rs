@@ -10,7 +10,7 @@ use fencepost_explore::RowStatus;
 use fencepost_model::Assumption;
 use std::fmt::Write;
 
-/// Fills in the measurements of a proposed record, and leaves the choice to the reader.
+/// Writes a draft decision record with the measurements filled in. The choice is left to the reader.
 pub fn decision(reading: &LoadedRun, sheets: &DataSheets) -> String {
     let told = ReportContext::of(reading, sheets, None);
     let answers = &told.answers;

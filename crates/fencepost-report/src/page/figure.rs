@@ -55,8 +55,7 @@ fn tenth(number: u64, unit: u64, word: &str) -> String {
     format!("{}.{}{SPACE}{word}", tenths / 10, tenths % 10)
 }
 
-/// A table cell with a duration in microseconds. Without one it holds these words, which do not look
-/// like a number.
+/// A table cell for a duration in microseconds. For `None`, it shows `otherwise` in a distinct style.
 pub fn time_cell(us: Option<u64>, otherwise: &str) -> Markup {
     html! { @match us { Some(us) => td { (time(us)) }, None => td.never { (otherwise) } } }
 }

@@ -18,14 +18,14 @@ pub struct LoadedRun {
     pub torn: bool,
     /// Measurements by row, one for each run in the order of seeds.
     pub measured: Vec<Vec<RunMeasurements>>,
-    /// The folders and heads of the stored first violations.
+    /// The folder and description of each stored example of a violation.
     pub cases: Vec<(PathBuf, CaseHead)>,
 }
 
 #[derive(Clone, Debug)]
 pub struct RunMeasurements {
     pub seed: u64,
-    /// Whether every kind of fault was offered by the lock and took effect at least once.
+    /// Whether every kind of fault applied to the lock and took effect at least once.
     pub fired: bool,
     pub waits: Vec<GrantedAcquire>,
     /// The number of grants of each owner, including owners without any.
@@ -109,8 +109,8 @@ impl RunMeasurements {
         self.broken.iter().any(|broken| broken == property)
     }
 
-    /// Returns the time in microseconds from each death of this kind until the lock was held again,
-    /// or `None` if it was not. Deaths less than `left_us` before the calm tail are left out.
+    /// Returns the time in microseconds from each crash of this kind until the lock was held again, or `None`
+    /// if it never was. Skips crashes less than `left_us` before the final fault-free period.
     pub fn recoveries(
         &self,
         of: Bereft,

@@ -24,16 +24,16 @@ pub const DAMAGE: [&str; 2] = [property_name::EXCLUSIVE_EFFECT, property_name::N
 /// The requirements on a lock, by the kind of work that it protects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Requirement {
-    /// Data whose store can check who writes it.
+    /// The work changes data whose store can check who writes.
     Correctness,
-    /// The same, and the death of a server must not stop everybody.
+    /// Like `Correctness`, and the work must continue when a server dies.
     Available,
-    /// Work that leaves nothing behind, so that doing it twice only costs time.
+    /// The work has no lasting effects, so doing it twice only costs time.
     Efficiency,
 }
 
 impl Requirement {
-    /// Every need, with its description for the reader.
+    /// Every requirement, with its description for the reader.
     pub const ALL: [(Requirement, &'static str); 3] = [
         (Requirement::Correctness, "It changes your own data"),
         (Requirement::Available, "It changes your own data, and has to go on if a server dies"),
@@ -41,23 +41,23 @@ impl Requirement {
     ];
 }
 
-/// Differences in messages per grant up to this many percent count as a tie: which of the systems
-/// somebody already runs matters more.
+/// Differences in messages per grant up to this percentage count as a tie. Which system the user already
+/// operates matters more.
 const SAME_MESSAGES: u64 = 50;
-/// The same for recovery times. It is large because there are few deaths to measure, and because
-/// nobody chooses a lock for half a second.
+/// Differences in recovery time up to this percentage count as a tie. It is large because there are few
+/// crashes to measure, and half a second decides nobody's choice.
 const SAME_RECOVERY: u64 = 200;
 
 /// The recommendations, and the measurements behind them.
 pub struct Recommendations<'a> {
-    /// In the order of the contest.
+    /// The measurements of each compared lock, in the order of `Contest::contestants`.
     pub records: Vec<LockResults<'a>>,
-    /// The recommended locks for each need, as indexes into `records`. Several are a tie; an empty
-    /// list means that no lock will do.
+    /// The recommended locks for each requirement, as indexes into `records`. Several entries mean a tie;
+    /// none means that no lock qualifies.
     pub picks: Vec<(Requirement, Vec<usize>)>,
 }
 
-/// The measurements of one contestant over all its runs.
+/// The measurements of one lock variant over all its runs.
 pub struct LockResults<'a> {
     pub name: &'a str,
     /// The check at the resource; `None` if it checks nothing.
@@ -79,8 +79,8 @@ pub struct LockResults<'a> {
     pub machines: Option<usize>,
     /// Recoveries after a server was killed or lost power.
     pub server: RecoveryTimes,
-    /// The assumptions behind exclusive belief, and those behind undamaged data. `None` if the
-    /// claims are not known, or nothing is claimed.
+    /// The assumptions under which the lock claims exclusive belief, and those under which it claims
+    /// undamaged data. `None` if unknown or not claimed.
     pub rests_on: [Option<Vec<Assumption>>; 2],
     /// Runs with damage, counted by the assumption that was exceeded. The key `None` stands for
     /// breaks that no assumption excuses.
@@ -173,15 +173,15 @@ fn picks(need: Requirement, records: &[LockResults<'_>]) -> Vec<usize> {
     fit
 }
 
-/// Keeps the places with the smallest amount, and those that exceed it by at most so many percent.
+/// Keeps the indexes whose `amount` is at most `hundredths` percent above the smallest.
 fn keep_least(places: &mut Vec<usize>, hundredths: u64, amount: impl Fn(usize) -> u64) {
     let Some(least) = places.iter().map(|place| amount(*place)).min() else { return };
     let most = least.saturating_add(least / 100 * hundredths);
     places.retain(|place| amount(*place) <= most);
 }
 
-/// The assumptions behind the claims on these properties, over all scenarios whose claims are
-/// known. Of several alternatives the shortest counts.
+/// The assumptions behind the claims on these properties, over all scenarios whose claims are known. If a
+/// claim has alternative sets of assumptions, the smallest is used.
 fn rests_on(
     contest: &Contest<'_>,
     one: &Contestant<'_>,

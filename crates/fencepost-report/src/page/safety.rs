@@ -6,7 +6,7 @@ use super::recommendation::DAMAGE;
 use fencepost_explore::store::StoredRow;
 use fencepost_model::property_name;
 
-/// The answer, with a reason.
+/// Whether the locks of a run are safe, with the reason.
 pub enum Safety {
     Yes(String),
     No(String),
@@ -62,10 +62,11 @@ impl Safety {
     }
 }
 
-/// The most serious harm in a row, and the number of runs with it.
+/// The most serious harm in one scenario variant, and the number of runs that showed it.
 fn harm(row: &StoredRow) -> Option<(&str, u64)> {
     let does_harm = |name: &str| match row.head.gate.as_str() {
-        // Without a check at the resource, two holders are harm, even if no damage was done.
+        // Without a check at the resource, two simultaneous holders count as harm even if no data was
+        // damaged.
         "none" => {
             DAMAGE.contains(&name)
                 || [property_name::EXCLUSIVE_BELIEF, property_name::EXCLUSIVE_GRANT].contains(&name)

@@ -14,7 +14,7 @@ use std::fmt::Write;
 /// At most this many rows are listed one by one.
 const ROWS: usize = 20;
 
-/// Summarises whether the lock is safe or which one to take, unexpected results, and changes.
+/// Summarises whether the lock is safe or which one to choose, then unexpected results and changes.
 pub fn summary(reading: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedRun>) -> String {
     let told = ReportContext::of(reading, sheets, against);
     let mut text = String::new();
@@ -80,13 +80,13 @@ pub fn summary(reading: &LoadedRun, sheets: &DataSheets, against: Option<&Loaded
     text
 }
 
-/// Work that no lock protects, and the remedy for it.
+/// The description of work with external effects, which no lock protects.
 pub(super) const OUTSIDE: &str = "It charges a card, sends mail or calls a partner";
 pub(super) const KEY: &str =
     "send a key with each job that stays the same when it is tried again (`Idempotency-Key: order-4711`)";
 
-/// Names the software to install, and the recommended locks as the report calls them. Locks that
-/// are a tie are joined with "or".
+/// Names the software to install, and the recommended locks as the report calls them. Tied locks are joined
+/// with "or".
 pub(super) fn names(picks: &[&LockResults<'_>]) -> String {
     let names = either(&picks.iter().map(|pick| plain(pick.name)).collect::<Vec<_>>());
     match to_install(picks) {

@@ -1,4 +1,4 @@
-//! Tests of pages, with runs that are made up.
+//! Tests of report pages, with synthetic runs.
 
 use super::loaded_run::RunMeasurements;
 use super::{DataSheets, LoadedRun, decision, page, summary};
@@ -168,7 +168,7 @@ fn whole_page() -> String {
     page(&reading(), &DataSheets::default(), Some(&reading()))
 }
 
-/// Every name here contains markup, which a browser would run if it were not escaped.
+/// Markup in names is escaped, so that a browser does not run it.
 #[test]
 fn names_with_markup_are_text() {
     let page = whole_page();
@@ -194,7 +194,7 @@ fn the_page_stands_by_itself() {
     for outside in ["http://", "https://", "src=", "@import", "<link rel=\"stylesheet\""] {
         assert!(!page.contains(outside), "{outside}");
     }
-    // The only addresses are places in the page itself.
+    // Every `url(…)` points into the page itself.
     assert_eq!(page.matches("url(").count(), page.matches("url(#").count());
 }
 
@@ -224,7 +224,7 @@ fn every_section_is_there_and_every_link_leads_somewhere() {
     }
 }
 
-/// The first variant damaged data and the second did not. That decides, not their names.
+/// Recommendations follow the measurements: fewest messages for efficiency, no damage for correctness.
 #[test]
 fn the_answer_is_computed() {
     let reading = reading();
@@ -241,7 +241,7 @@ fn the_answer_is_computed() {
     assert_eq!(record.server.quantile(50), Some(450_000));
 }
 
-/// A difference of 5 % may be chance, so both are named.
+/// Locks whose costs differ by only 5 % are both recommended, as a tie.
 #[test]
 fn locks_that_cost_nearly_the_same_are_a_tie() {
     let mut reading = reading();
@@ -255,7 +255,7 @@ fn locks_that_cost_nearly_the_same_are_a_tie() {
     assert!(page.contains("They are a tie"));
 }
 
-/// A reader can install a library, but not a row of a table.
+/// A recommendation names the libraries to install, not just the variant.
 #[test]
 fn a_recommendation_names_what_to_install() {
     let (reading, sheets) = (reading(), DataSheets::default());
@@ -274,7 +274,7 @@ fn a_recommendation_names_what_to_install() {
     assert!(first.contains("In the table: plain."), "{first}");
 }
 
-/// Under any lock, a card can be charged twice.
+/// Every report recommends an idempotency key for external calls, because no lock prevents a double charge.
 #[test]
 fn no_lock_is_recommended_for_what_leaves_the_system() {
     let page = whole_page();
@@ -287,7 +287,7 @@ fn no_lock_is_recommended_for_what_leaves_the_system() {
     }
 }
 
-/// The answer is yes or no, whatever the scenario expects.
+/// The report says whether the lock is safe, regardless of what the scenario expects.
 #[test]
 fn the_question_is_answered() {
     let of = |places: &[usize], scenario: &str| {
@@ -326,7 +326,7 @@ fn the_question_is_answered() {
     assert!(answer(&stopped).contains("Not known</span>"));
 }
 
-/// A seed counts only if the fault took effect for every contestant.
+/// A seed is compared only if its fault took effect for every lock.
 #[test]
 fn runs_are_paired() {
     let mut reading = reading();

@@ -4,7 +4,8 @@ use super::{Found, Moment, Program};
 use crate::paint::{BAD, COMMAND, GOOD, HEAD, MUTED, UNCLEAR, paint};
 
 const WIDTH: usize = 80;
-/// Longer stories are cut after their first wrong step, and then at their beginning.
+/// The maximum number of steps to print for a run. Longer runs are trimmed so that the first wrong step stays
+/// visible.
 const LONGEST_STORY: usize = 24;
 
 /// Describes the program under test and its run without faults.
@@ -67,7 +68,7 @@ pub fn summary(program: &Program, shown: Option<&Found>, is_verbose: bool) -> St
     }
     if let Some(worst) = shown.or_else(|| program.findings.first()).filter(|worst| worst.is_harm) {
         let is_long = "Repeat  ".len() + worst.repeat.chars().count() > WIDTH;
-        // A long command stands alone, so that it can be copied as a whole line.
+        // Put a long command on its own line, so that it is easy to copy.
         let space = if is_long { "\n" } else { "  " };
         text += &format!("{}{space}{}\n", paint(HEAD, "Repeat"), paint(COMMAND, &worst.repeat));
         text += &worst
@@ -107,8 +108,8 @@ pub(crate) fn wrapped(text: &str, indent: usize) -> String {
     lines
 }
 
-/// Wraps text to the width of a terminal, but breaks no command in backquotes. A command that is longer than a
-/// line stands alone and without its quotes, so that it can be copied.
+/// Wraps text to the terminal width without breaking commands in backticks. A command that is too long gets
+/// its own line, without the backticks, so that it can be copied.
 pub fn hint(text: &str, indent: usize) -> String {
     const UNBROKEN: &str = "\u{a0}";
     let mut paragraphs = vec![String::new()];

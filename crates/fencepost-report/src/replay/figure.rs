@@ -15,18 +15,18 @@ pub(super) struct Choice<'a> {
 }
 
 impl Choice<'_> {
-    /// As much as fits on the first screen, below a headline.
+    /// Selects as many events as fit on the first screen, below a headline.
     pub fn first_screen(name: &str, every_event: bool) -> Choice<'_> {
         Choice { name, every_event, rows: 14 }
     }
 }
 
-/// Draws the events that matter most. Returns the number of those that were left out, too.
+/// Draws the most important events. Also returns how many were left out.
 pub(crate) fn first_screen(replayed: &Replayed, name: &str) -> (Markup, usize) {
     figure(RecordedRun::of(replayed), titles(replayed), &Choice::first_screen(name, false))
 }
 
-/// The title of a picture, for those who cannot see it.
+/// The title and subtitle of a picture, for screen readers.
 pub(super) fn titles(replayed: &Replayed) -> (&str, &str) {
     (&replayed.plan.variant.lock, replayed.scenario.as_ref().map_or("", |scenario| &scenario.title))
 }

@@ -16,7 +16,7 @@ const SAMPLED: usize = 3;
 /// The part of a run that is shown.
 pub(super) struct Focus {
     pub tenures: Vec<TenureId>,
-    /// Owners with a lane, in the order of the cast.
+    /// The owners that get a lane in the diagram, in the order of their ids.
     pub owners: Vec<OwnerId>,
     /// Owners that are involved but have no lane, because there is no room.
     pub left_out: Vec<OwnerId>,

@@ -2,7 +2,7 @@
 
 use fencepost_model::{Evidence, Judgement, Site, UseCase, Verdict, Violation, property_name};
 
-/// The gravest kinds of violations, the gravest first. All others follow in the order of the report.
+/// The most severe kinds of violations, worst first. All others follow in the order of the report.
 const GRAVEST: [&str; 5] = [
     property_name::NO_LOST_UPDATE,
     property_name::EXCLUSIVE_EFFECT,
@@ -11,7 +11,7 @@ const GRAVEST: [&str; 5] = [
     property_name::EXCLUSIVE_BELIEF,
 ];
 
-/// Returns the first violation of the gravest kind, with its property.
+/// Returns the first violation of the most severe kind, with its property.
 pub(super) fn gravest(judgement: &Judgement) -> Option<(&'static str, &Violation)> {
     let rank = |property: &str| GRAVEST.iter().position(|known| *known == property).unwrap_or(GRAVEST.len());
     let broken = judgement.properties.iter().filter(|report| report.verdict.is_violated());

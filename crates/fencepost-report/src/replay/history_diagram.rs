@@ -14,7 +14,7 @@ pub struct HistoryDiagram<'a> {
     /// The violations to mark.
     pub judgement: &'a Judgement,
     pub history: &'a [Event],
-    /// The place of each event in its file. It replaces the true time, which is not known.
+    /// The position of each event in its file. It is shown instead of the true time, which is unknown.
     pub places: &'a [String],
     /// Sentences to show below the diagram.
     pub said: &'a [String],
@@ -31,8 +31,7 @@ impl HistoryDiagram<'_> {
         lanes::lanes(&self.told(), &ReplayOptions { width, ..ReplayOptions::default() })
     }
 
-    /// Draws the diagram as SVG. Several on one page need different names of letters, digits and
-    /// `-`.
+    /// Draws the diagram as SVG. `name` consists of letters, digits and `-`, and must be unique on a page.
     pub fn svg(&self, name: &str) -> String {
         let detail = PictureOptions {
             name: name.to_owned(),

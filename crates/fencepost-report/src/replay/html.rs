@@ -9,7 +9,7 @@ use fencepost_explore::Replayed;
 use fencepost_model::{Verdict, Violation, property_name};
 use maud::{Markup, PreEscaped, html};
 
-/// At most this many rows are in the second picture, unless every event is requested.
+/// The maximum number of rows in the page's detailed diagram, unless every event is requested.
 const ROWS: usize = 80;
 
 pub fn replay_html(replayed: &Replayed, every_event: bool) -> String {

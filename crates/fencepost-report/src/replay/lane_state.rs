@@ -15,7 +15,7 @@ pub(super) struct LaneState {
 const DEAD: LaneState = LaneState { believes: false, stops: 0, dead: true };
 
 impl LaneState {
-    /// The sign on the owner's lane in rows of other participants.
+    /// The symbol that shows the owner's state in rows about other participants.
     pub fn glyph(self) -> char {
         match (self.dead, self.stops > 0, self.believes) {
             (true, ..) => '×',
@@ -38,7 +38,7 @@ pub(super) struct LaneStates<'a> {
 }
 
 impl<'a> LaneStates<'a> {
-    /// Starts with every owner running and without belief.
+    /// Starts with every owner running and holding no lock.
     pub fn new(told: RecordedRun<'a>, choice: &'a Focus, every_event: bool) -> LaneStates<'a> {
         LaneStates { told, choice, every_event, stands: vec![LaneState::default(); choice.owners.len()] }
     }

@@ -24,7 +24,7 @@ pub(super) enum Lane {
     Service,
     Owner(usize),
     Resource,
-    /// Across all lanes, beginning at that of the servers.
+    /// Across all lanes, starting at the servers' lane.
     Across,
 }
 
@@ -32,7 +32,7 @@ pub(super) enum Lane {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Mark {
     pub lane: Lane,
-    /// The sign on the owner's lane. `None` keeps the sign for the owner's current state.
+    /// The symbol on the owner's lane. `None` keeps the symbol for the owner's current state.
     pub glyph: Option<char>,
     pub text: String,
     /// The response of the resource, shown at the end of an arrow.
@@ -284,7 +284,7 @@ impl<'a> Marker<'a> {
         on.map(|index| ProcessId(index as u32))
     }
 
-    /// The duration of a stop that begins here. Empty if it never ends.
+    /// The duration of the pause or suspension that begins at this event. Empty if it never ends.
     fn until_over(&self, index: usize, begin: &WorldEvent) -> String {
         let ends = |event: &&Event| match (&event.kind, begin) {
             (EventKind::World(WorldEvent::Resumed { process }), WorldEvent::Paused { process: of }) => {

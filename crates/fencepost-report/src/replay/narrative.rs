@@ -1,4 +1,4 @@
-//! Tells in sentences what happened to the tenures that matter.
+//! Describes in sentences what happened to the relevant tenures of a run.
 
 use super::event_words::end_word;
 use super::fault_text;
@@ -12,10 +12,10 @@ use fencepost_model::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Longer stories are cut off. The diagram shows the rest.
+/// The maximum number of sentences in the description of a run. The diagram shows the rest.
 const SENTENCES: usize = 16;
 const FAULT: &str = "A fault";
-/// The number of owners to follow. Unlike lanes, sentences need no room next to each other.
+/// The maximum number of owners to describe. Unlike the diagram, the text is not limited by width.
 const OWNERS: usize = 8;
 
 pub(super) fn account(told: &RecordedRun<'_>) -> Vec<String> {
@@ -35,7 +35,7 @@ pub(super) fn account(told: &RecordedRun<'_>) -> Vec<String> {
     sentences
 }
 
-/// One thing that somebody did or suffered.
+/// One thing that a participant did, or that happened to it.
 struct Clause {
     subject: String,
     predicate: String,
@@ -58,7 +58,7 @@ struct Narrator<'a> {
     choice: &'a Focus,
     /// The numbers of events that violate a property.
     flagged: BTreeSet<u64>,
-    /// The time of the first grant of each followed tenure.
+    /// The time of the first grant of each tenure that is described.
     granted: BTreeMap<TenureId, Instant>,
     promise_over: BTreeSet<TenureId>,
     /// Tenures whose owners believe that they hold the lock.
@@ -132,7 +132,7 @@ impl<'a> Narrator<'a> {
                     clause(format!("The lease of #{}", tenure.0), predicate)
                 })
             }
-            // These ends are already covered by other clauses.
+            // Releases are already described by other clauses.
             TenureEvent::Gone { reason: EndReason::Released | EndReason::ReleasedElsewhere, .. } => None,
             TenureEvent::Gone { tenure, reason: EndReason::Expired, .. }
                 if self.promise_over.contains(tenure) =>
@@ -172,7 +172,7 @@ impl<'a> Narrator<'a> {
                     BeliefEnd::Lost => "was told that it had lost the lock",
                     BeliefEnd::DeadlinePassed => "noticed that its deadline had passed",
                     BeliefEnd::TaskEnded => "stopped without releasing the lock",
-                    // Covered by the event that killed it.
+                    // Already described by the event that killed the owner.
                     BeliefEnd::Died => return None,
                 };
                 Some(clause(owner, format!("{what} at {when}")))
@@ -241,7 +241,8 @@ impl<'a> Narrator<'a> {
         }
     }
 
-    /// Describes a stop, and how far it exceeds the deadline or lease of an owner on this process.
+    /// Describes a pause or suspension, and how far it exceeds the deadline or lease of an owner in this
+    /// process.
     fn stop(&self, process: ProcessId, verb: &str, index: usize) -> Option<Clause> {
         let (who, from) = (self.shown(process)?, self.told.history[index].at);
         let is_end = |event: &&Event| match &event.kind {
@@ -300,8 +301,8 @@ impl<'a> Narrator<'a> {
         on.map(|index| ProcessId(index as u32))
     }
 
-    /// The name to use for a process: that of a server, or of the followed owner that runs on it.
-    /// `None` for other processes.
+    /// The name to show for a process: the server's name, or that of a described owner in it. `None` for
+    /// other processes.
     fn shown(&self, process: ProcessId) -> Option<String> {
         if self.told.cast.processes[process.index()].role == ProcessRole::Server {
             return Some(self.process(process));

@@ -19,7 +19,7 @@ pub(crate) struct RecordedRun<'a> {
 /// Texts that replace true times and verdicts in a history that was recorded elsewhere.
 #[derive(Clone, Copy)]
 pub(crate) struct Elsewhere<'a> {
-    /// The place of each event in its file.
+    /// The position of each event in its file.
     pub places: &'a [String],
     /// Sentences to show below the diagram.
     pub said: &'a [String],

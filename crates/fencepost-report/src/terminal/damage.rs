@@ -8,8 +8,8 @@ use fencepost_model::property_name::{
 };
 use fencepost_model::{Evidence, Site, UseCase};
 
-/// The damage of each broken property, the worst first. Properties of single systems come before
-/// all of them.
+/// A short label for the violation of each property, worst first. Lock-specific properties are not listed,
+/// and rank above all of these.
 const DAMAGE: &[(&str, &str)] = &[
     (WELL_BEHAVED, "code fails"),
     (NO_LOST_UPDATE, "lost updates"),

@@ -38,7 +38,7 @@ pub struct SweepReport {
 struct ScenarioTexts {
     id: String,
     title: String,
-    /// The measure that prevents the failure. Empty if the scenario names none.
+    /// The remedy that prevents the failure. Empty if the scenario names none.
     cure: String,
 }
 
@@ -90,7 +90,7 @@ impl SweepReport {
         }
     }
 
-    /// Whether each scenario is one line.
+    /// Whether the output has just one line per scenario.
     fn is_overview(&self) -> bool {
         self.detail == Verbosity::Normal && self.started.as_ref().is_some_and(|it| it.scenarios > 1)
     }

@@ -8,10 +8,10 @@ use crate::width::{TEXT, wrapped};
 use fencepost_explore::{Opinion, Row, RowStatus, StandingTally};
 use fencepost_model::UseCase;
 
-/// At most this many reasons are listed for one lock.
+/// At most this many explanations of violations are listed for one lock.
 const REASONS: usize = 3;
 
-/// Returns the line of a row. `width` is the length of the longest name.
+/// Formats one lock's result as a line. `width` is the length of the longest name.
 pub(super) fn line(row: &Row, width: usize) -> String {
     let status = match row.status {
         RowStatus::Ok => String::new(),
@@ -43,7 +43,7 @@ fn outcome(row: &Row) -> String {
             let all = row.tally.runs.max(damage.runs);
             format!("{} in {} of {}{but}", damage.words, thousands(damage.runs), counted(all, "run"))
         }
-        // Without faults, it says little that nothing broke.
+        // Point out that no fault fired, because a clean result then proves little.
         None if row.tally.faults.iter().all(|fault| fault.fired == 0) => {
             format!("nothing broke in {runs} without faults")
         }

@@ -64,7 +64,7 @@ fn next(rows: &[Row], not_repeated: &[NotRepeated]) -> Vec<String> {
     cases
 }
 
-/// Ranks expected violations as examples. Damage despite a claim is the best one.
+/// Scores a result as an example to replay. Damage caused by an exceeded assumption scores highest.
 fn instructive(row: &Row) -> usize {
     let excused = |standing: &StandingTally| matches!(standing.standing, StandingKind::Outside(_));
     let is_told = |property: &&PropertyTally| property.standings.iter().any(excused);

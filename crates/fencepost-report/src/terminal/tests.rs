@@ -3,7 +3,7 @@ use crate::testing::plain;
 use fencepost_explore::{FaultTally, Opinion, PropertyTally, Row, RowStatus, RunCounts, Seeds};
 use fencepost_model::property_name::{EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, NO_LOST_UPDATE, PROGRESS};
 
-/// A row of 50 runs in which these properties broke so many times.
+/// A result of 50 runs, in which each listed property broke the given number of times.
 fn row(variant: &str, broken: &[(&'static str, u64)]) -> Row {
     let property = |(property, broken): &(&'static str, u64)| PropertyTally {
         property,

@@ -160,7 +160,7 @@ pub fn list(server: &mut RespServer, _: ClientId, arguments: &[Bytes]) -> Comman
     Ok(RespReply::Verbatim(lines.concat()))
 }
 
-/// `CLIENT KILL` by number. By address no client is ever found, because the model has no addresses.
+/// `CLIENT KILL`, by client id. An address never matches, because the model has no addresses.
 pub fn kill(server: &mut RespServer, connection: ClientId, arguments: &[Bytes]) -> CommandResult {
     if arguments.len() == 1 {
         return Err(Failure::new("ERR No such client"));

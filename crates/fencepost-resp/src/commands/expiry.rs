@@ -50,7 +50,7 @@ pub fn in_future(unit: TimeFormat, amount: &[u8], now: i64, command: &str) -> Re
     instant.ok_or_else(|| invalid(command))
 }
 
-/// `EXPIRE` and its relatives.
+/// `EXPIRE` and related commands.
 pub fn expire(
     database: &mut RedisDatabase,
     arguments: &[Bytes],
@@ -122,7 +122,7 @@ pub fn persist(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResu
     Ok(RespReply::Integer(expires.into()))
 }
 
-/// `TTL` and its relatives: the remaining time to live, or the expiry.
+/// `TTL` and related commands: the remaining time to live, or the expiry.
 pub fn tell(database: &mut RedisDatabase, arguments: &[Bytes], unit: TimeFormat) -> CommandResult {
     let now = database.now;
     let Some(entry) = database.entry(&arguments[0]) else { return Ok(RespReply::Integer(-2)) };

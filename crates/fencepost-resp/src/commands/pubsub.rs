@@ -6,8 +6,8 @@ use crate::reply::{Bytes, CommandResult, RespReply};
 use crate::server::{ClientId, RespServer};
 use crate::subscriptions::SubscriptionKind;
 
-/// The confirmation for one name, with the number of subscriptions that the client has now.
-/// Channels and patterns are counted together.
+/// The reply that confirms subscribing to or unsubscribing from one channel or pattern. It includes the
+/// client's subscription count, which covers both.
 fn confirmation(
     server: &RespServer,
     connection: ClientId,
@@ -28,7 +28,7 @@ fn confirmation(
     RespReply::Push(vec![RespReply::bulk(format!("{prefix}{verb}")), name, RespReply::count(left)])
 }
 
-/// `SUBSCRIBE` and its relatives.
+/// `SUBSCRIBE` and related commands.
 pub fn subscribe(
     server: &mut RespServer,
     connection: ClientId,
@@ -43,7 +43,7 @@ pub fn subscribe(
     Ok(RespReply::Several(replies))
 }
 
-/// `UNSUBSCRIBE` and its relatives. Without names they end all subscriptions of that kind.
+/// `UNSUBSCRIBE` and related commands. Without names they end all subscriptions of that kind.
 pub fn unsubscribe(
     server: &mut RespServer,
     connection: ClientId,

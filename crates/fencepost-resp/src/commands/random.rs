@@ -12,7 +12,7 @@ pub enum RandomChoice {
         count: usize,
         with_values: bool,
     },
-    /// This many elements. The same one may come more than once.
+    /// Exactly this many elements, possibly with repeats.
     Repeated {
         count: usize,
         with_values: bool,
@@ -72,7 +72,7 @@ pub fn choose(
     }
 }
 
-/// Chooses up to `count` of the numbers below `length`, and returns them in order.
+/// Returns up to `count` distinct random indexes below `length`, sorted.
 pub fn different(database: &mut RedisDatabase, count: usize, length: usize) -> Vec<usize> {
     let mut left: Vec<usize> = (0..length).collect();
     while left.len() > count {

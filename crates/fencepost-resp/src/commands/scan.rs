@@ -1,4 +1,4 @@
-//! `SCAN` and its relatives, which return a collection in parts.
+//! `SCAN` and related commands, which return a collection in parts.
 //!
 //! A cursor is a position in the order of the names' hashes. So an element that exists during the
 //! whole scan is always returned, even if the collection changes, and the server has to remember
@@ -8,7 +8,7 @@ use crate::glob;
 use crate::number::integer;
 use crate::reply::{Bytes, Failure, RespReply};
 
-/// Redis returns a value with at most this many elements in one part.
+/// Redis returns a collection of up to this many elements in a single reply.
 const SMALL: usize = 128;
 
 pub struct Scan {
@@ -50,8 +50,7 @@ pub fn cursor(text: &[u8]) -> Result<u64, Failure> {
     number.ok_or(Failure::new("ERR invalid cursor"))
 }
 
-/// Returns the next `count` items from the cursor on, and the cursor after them, which is 0 at the
-/// end.
+/// Returns the next `count` items, starting at `cursor`, and the next cursor, which is 0 at the end.
 pub fn step<T>(cursor: u64, count: usize, items: impl Iterator<Item = (Bytes, T)>) -> (u64, Vec<(Bytes, T)>) {
     let mut rest: Vec<(u64, (Bytes, T))> =
         items.map(|item| (place(&item.0), item)).filter(|(place, _)| *place >= cursor).collect();

@@ -38,8 +38,8 @@ pub fn time(dataset: &mut Dataset, _: &mut Caller, _: &[Bytes]) -> CommandResult
     Ok(RespReply::strings(parts.map(|part| part.to_string().into_bytes())))
 }
 
-/// `WAIT`. There are no replicas, so it returns at once if it wants none, and otherwise waits until
-/// its time-out.
+/// `WAIT`. The model has no replicas, so this blocks until its time-out unless the client asks for zero
+/// replicas.
 pub fn wait_for_replicas(arguments: &[Bytes]) -> Result<BlockingCommand, Failure> {
     let wanted = integer(&arguments[0])?;
     let timeout = parse_integer(&arguments[1]);
@@ -49,8 +49,7 @@ pub fn wait_for_replicas(arguments: &[Bytes]) -> Result<BlockingCommand, Failure
     }
     let serve = move |_: &mut _, _: &[u8]| Ok((wanted <= 0).then_some(RespReply::Integer(0)));
     Ok(BlockingCommand {
-        // With an empty key, the command runs once and ends. Without keys, only the time-out ends
-        // it.
+        // A dummy key makes `serve` run immediately. Without keys, the command blocks until its time-out.
         keys: if wanted <= 0 { vec![Bytes::new()] } else { Vec::new() },
         accepts: |_| false,
         serve: Rc::new(serve),
@@ -117,7 +116,7 @@ pub fn settings(_: &mut RespServer, _: ClientId, patterns: &[Bytes]) -> CommandR
     Ok(RespReply::Map(asked.map(|(name, value)| (RespReply::bulk(*name), RespReply::bulk(*value))).collect()))
 }
 
-/// `CONFIG SET`. A change that the model cannot make is accepted too, and recorded as missing.
+/// `CONFIG SET`. Unsupported changes are accepted too, but recorded as missing features.
 pub fn change_settings(server: &mut RespServer, _: ClientId, arguments: &[Bytes]) -> CommandResult {
     if !arguments.len().is_multiple_of(2) {
         return Err(Failure::arity("config|set"));
@@ -152,7 +151,7 @@ pub fn count_commands(_: &mut Dataset, _: &mut Caller, _: &[Bytes]) -> CommandRe
     Ok(RespReply::count(main_commands().count()))
 }
 
-/// `COMMAND DOCS`. The empty reply means to clients that no help is available.
+/// `COMMAND DOCS`. The empty reply tells clients that no help is available.
 pub fn documentation(_: &mut Dataset, _: &mut Caller, _: &[Bytes]) -> CommandResult {
     Ok(RespReply::Map(Vec::new()))
 }

@@ -8,7 +8,7 @@ use crate::sorted_set::SortedSet;
 
 type Member = (f64, Bytes);
 
-/// The kind of limits that a range has.
+/// Whether a range is given by rank, by score or by member name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RangeKind {
     Rank,
@@ -16,7 +16,6 @@ pub enum RangeKind {
     Name,
 }
 
-/// A range of a sorted set.
 pub enum MemberRange {
     Ranks { first: i64, last: i64 },
     Scores { low: RangeLimit<f64>, high: RangeLimit<f64> },
@@ -30,7 +29,7 @@ pub struct RangeLimit<T> {
     is_excluded: bool,
 }
 
-/// A name, or a limit before or after all names.
+/// A bound of a lexicographic range: a member name, `-` or `+`.
 #[derive(Clone, Debug, PartialEq, PartialOrd)]
 pub enum NameLimit {
     First,
@@ -118,8 +117,8 @@ pub struct RangeQuery {
 }
 
 impl RangeQuery {
-    /// Reads `start end [options]`. `older` is given for the older commands: the kind of their
-    /// limits, and whether their order is reversed. They take fewer options.
+    /// Parses `start end [options]`. For older commands such as `ZREVRANGE`, which take fewer options,
+    /// `older` gives the kind of range and whether it is reversed.
     pub fn parse(
         arguments: &[Bytes],
         older: Option<(RangeKind, bool)>,
@@ -170,7 +169,7 @@ impl RangeQuery {
     }
 }
 
-/// `ZRANGE` and its relatives.
+/// `ZRANGE` and related commands.
 pub fn range(
     database: &mut RedisDatabase,
     arguments: &[Bytes],
@@ -197,7 +196,7 @@ pub fn count(database: &mut RedisDatabase, arguments: &[Bytes], by: RangeKind) -
     Ok(RespReply::count(set.map_or(0, |set| part.places(set, false).len())))
 }
 
-/// `ZREMRANGEBYRANK` and its relatives.
+/// `ZREMRANGEBYRANK` and related commands.
 pub fn remove(database: &mut RedisDatabase, arguments: &[Bytes], by: RangeKind) -> CommandResult {
     let part = MemberRange::parse(by, &arguments[1], &arguments[2])?;
     database.edit(&arguments[0], |set: &mut SortedSet| {

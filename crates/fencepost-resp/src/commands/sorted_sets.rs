@@ -250,7 +250,7 @@ pub fn random(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResul
     choose(database, &choice, &pairs)
 }
 
-/// The options of `ZUNION` and its relatives.
+/// The options of `ZUNION` and related commands.
 struct CombineOptions {
     weights: Vec<f64>,
     aggregate: fn(f64, f64) -> f64,
@@ -258,7 +258,7 @@ struct CombineOptions {
 }
 
 fn sum(left: f64, right: f64) -> f64 {
-    // Redis takes infinity minus infinity as 0 here.
+    // Redis treats infinity minus infinity as 0 here.
     let sum = left + right;
     if sum.is_nan() { 0.0 } else { sum }
 }
@@ -320,7 +320,7 @@ fn scores_of(database: &mut RedisDatabase, key: &[u8]) -> Result<Vec<(Bytes, f64
 
 fn mixed(sets: Vec<Vec<(Bytes, f64)>>, mix: &CombineOptions, how: SetOperation) -> SortedSet {
     let weigh = |(set, weight): (Vec<(Bytes, f64)>, &f64)| {
-        // Redis takes zero times infinity as 0 here.
+        // Redis treats zero times infinity as 0 here.
         let weighted = |score: f64| if (score * weight).is_nan() { 0.0 } else { score * weight };
         set.into_iter().map(|(member, score)| (member, weighted(score))).collect::<SortedSet>()
     };

@@ -51,7 +51,7 @@ pub fn set(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
     }
     let kept = database.entry(key).and_then(|entry| entry.expires_at).filter(|_| keeps_expiry);
     database.put(key, DatabaseEntry { value: Text(value.clone()).into(), expires_at: expires_at.or(kept) });
-    // This removes the key if its expiry is already over.
+    // This removes the key if its expiry is in the past.
     database.exists(key);
     Ok(if returns_old { old } else { RespReply::OK })
 }

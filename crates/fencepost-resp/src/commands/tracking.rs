@@ -91,7 +91,7 @@ fn all_prefixes(before: Option<&TrackingMode>, new: Vec<Bytes>) -> Result<Vec<By
     Ok(old.into_iter().chain(new).collect())
 }
 
-/// `CLIENT CACHING`: makes an exception for the keys of the next command.
+/// `CLIENT CACHING`: opts the keys of the next command in or out of tracking.
 pub fn cache_next(server: &mut RespServer, connection: ClientId, arguments: &[Bytes]) -> CommandResult {
     let Some(tracker) = server.dataset.tracking.trackers.get_mut(&connection) else {
         return Err(Failure::new(

@@ -1,4 +1,4 @@
-//! The library `bit`: operations on 32-bit numbers. Their results are signed.
+//! The Lua library `bit`: operations on 32-bit numbers. Their results are signed.
 
 use mlua::{Lua, Table, Variadic};
 

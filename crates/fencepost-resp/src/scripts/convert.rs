@@ -17,8 +17,7 @@ pub fn to_reply(value: &Value, protocol: Protocol) -> mlua::Result<RespReply> {
     })
 }
 
-/// The number without its fraction. A number that does not fit becomes the lowest one, as in C on
-/// x86.
+/// Truncates to an integer. A number out of range becomes `i64::MIN`, as in C on x86.
 fn whole(number: f64) -> i64 {
     const END: f64 = 9_223_372_036_854_775_808.0;
     if (-END..END).contains(&number) { number as i64 } else { i64::MIN }

@@ -1,4 +1,4 @@
-//! The library `cjson`.
+//! The Lua library `cjson`.
 
 use super::library::error_with_place;
 use mlua::{Lua, Table, Value, Variadic};
@@ -90,8 +90,8 @@ fn encode_table(table: &Table, depth: usize, out: &mut Vec<u8>) -> Result<(), St
     Ok(())
 }
 
-/// The length of a table that is an array; `None` if it is none. An array has at least one key, and
-/// all its keys are whole numbers from 1 on.
+/// The length of a Lua table, or `None` if it is not an array. An array is not empty and has only positive
+/// integer keys.
 fn array_length(pairs: &[(Value, Value)]) -> Result<Option<usize>, String> {
     let place = |(key, _): &(Value, Value)| match key {
         Value::Integer(number) => usize::try_from(*number).ok().filter(|number| *number > 0),

@@ -38,14 +38,14 @@ pub struct Running {
     pub dataset: Dataset,
     pub caller: Caller,
     pub is_read_only: bool,
-    /// Number of instructions that it has run, updated from time to time.
+    /// Number of Lua instructions that the script has run, updated periodically.
     pub instructions: u32,
     /// Parts of Redis that the script has asked for and the model lacks.
     pub missing: Vec<String>,
 }
 
 impl Clone for Scripts {
-    /// A clone compiles its scripts anew.
+    /// A clone recompiles its scripts.
     fn clone(&self) -> Scripts {
         Scripts { texts: self.texts.clone(), interpreter: None }
     }

@@ -1,4 +1,4 @@
-//! Reads `[environment]`: measurements from the place where a lock runs.
+//! Reads `[environment]`: measurements from the user's deployment.
 
 use super::TimeSample;
 use super::sample::{Logs, pauses, sample};
@@ -6,7 +6,7 @@ use crate::section::{Section, wrong_type};
 use crate::{Diagnostics, keys};
 use fencepost_model::Span;
 
-/// Measurements from the place where a lock runs. `None` means that a value is not known.
+/// Measurements from the user's deployment. `None` means that a value is not known.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Environment {
     /// The lengths of a client's pauses.
@@ -32,7 +32,7 @@ pub struct ClockFigures {
 pub struct FailoverFigures {
     /// The time until the death of the primary is noticed.
     pub detect: Option<Span>,
-    /// The time from then until another server takes over.
+    /// The time from detecting the failure until another server takes over.
     pub promote: Option<Span>,
     /// The time by which a replica is behind its primary.
     pub lag: Option<Span>,

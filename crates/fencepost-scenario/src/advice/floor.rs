@@ -6,7 +6,7 @@ use crate::{Diagnostics, read, times, words};
 use fencepost_model::{Hazard, Quantity};
 use std::ops::Range;
 
-/// The word for a hazard of which no amount may do harm.
+/// The keyword that requires the lock to tolerate any amount of a hazard.
 const HOLD: &str = "hold";
 
 /// The tolerance that the lock must have for one hazard.
@@ -23,7 +23,7 @@ pub struct RequiredTolerance {
 pub enum LeastTolerance {
     /// This much does no harm. For a holder's death: another owner gets the lock within this time.
     UpTo(Quantity),
-    /// No amount does harm. For a holder's death: the lock becomes free at some time.
+    /// The lock must tolerate any amount. For a holder's death: the lock must eventually become free.
     Hold,
 }
 

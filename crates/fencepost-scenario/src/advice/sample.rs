@@ -15,8 +15,8 @@ pub(super) type Logs<'a> = dyn Fn(&str) -> Result<Vec<u8>, String> + 'a;
 pub struct TimeSample {
     /// The distribution of the times, linear between the known quantiles.
     pub law: Distribution,
-    /// The known quantiles in rising order, by their names in the file: `p50`, …, `max`. A log
-    /// gives those that its number of pauses can determine.
+    /// The known quantiles in ascending order, by their names in the file: `p50`, …, `max`. For a log, only
+    /// those for which it has enough pauses.
     pub points: Vec<(&'static str, Span)>,
     pub max: Span,
     /// The period over which the times were measured.
@@ -29,12 +29,13 @@ pub struct TimeSample {
 /// A log that contained measured times.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogSource {
-    /// The name in the advice file. The names of several parts are separated by commas.
+    /// The log's file name as given in the advice file. Several files are separated by commas.
     pub file: String,
     /// The number of lines that were understood, whether or not they report a pause.
     pub understood: usize,
     pub unreadable_lines: usize,
-    /// The first of the other lines: their numbers, from 1 through all parts, and shortened text.
+    /// The first few unreadable lines: their 1-based numbers, counted across all files, and their truncated
+    /// text.
     pub examples: Vec<(usize, String)>,
 }
 
@@ -110,7 +111,7 @@ fn files<'a>(from: &'a Value<'a>, mistakes: &mut Diagnostics) -> Option<Vec<Word
     (!files.is_empty()).then_some(files)
 }
 
-/// Joins the parts and reads them as one log. Returns it with the names of its parts.
+/// Concatenates the files and parses them as one log. Also returns their names.
 fn read_all(files: &[Word<'_>], logs: &Logs<'_>, mistakes: &mut Diagnostics) -> Option<(GcLog, String)> {
     let mut whole: Vec<u8> = Vec::new();
     let before = mistakes.len();

@@ -13,23 +13,23 @@ use std::sync::LazyLock;
 static COLLECTION: LazyLock<Regex> = LazyLock::new(|| pattern(r"\[(?:Full )?GC(?P<next>[^\[\]]{0,12})"));
 static DUMP: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"^[^\]]*\[(?:Class Histogram|Heap Dump) \((?P<when>before|after) full gc\)"));
-/// `, 0.0123456 secs]`; some runtimes write a comma for the decimal point.
+/// Matches a duration such as `, 0.0123456 secs]`. Some runtimes write a comma for the decimal point.
 static LENGTH: LazyLock<Regex> = LazyLock::new(|| pattern(r", (?P<secs>\d+[.,]\d+) secs\]"));
-/// `[Times: user=0.17 sys=1.81, real=3.72 secs]` behind such a length, or on a line of its own. What
-/// stands behind a concurrent phase is no stop.
+/// Matches `[Times: user=0.17 sys=1.81, real=3.72 secs]` after a pause's duration or on its own line. It does
+/// not match after a concurrent phase, which is not a pause.
 static TIMES: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"(?:^|, [\d.,]+ secs\]) *\[Times: [^\]]*real=(?P<secs>\d+[.,]\d+) secs\]"));
-/// If the time on the clock exceeds the length by more than this, the collector was held up while it
-/// wrote its log. Threads were stopped until it had finished.
+/// If the `real=` time exceeds the reported pause by more nanoseconds than this, the collector was blocked
+/// while writing its log. Threads stayed stopped until it had finished.
 const HELD_UP: u64 = 100_000_000;
-/// The time on the clock is rounded to 10 ms, so the stop may have been shorter by this.
+/// The `real=` time is rounded to 10 ms, so the pause may have been this many nanoseconds shorter.
 const ROUNDED: u64 = 5_000_000;
-/// Matches text behind the length of a part if the length of the whole collection is missing: heap
-/// sizes, or the beginning of another part.
+/// Detects a truncated entry: the last duration is followed by heap sizes or the start of another phase, so
+/// the total is missing.
 static MORE: LazyLock<Regex> = LazyLock::new(|| pattern(r"^ ?\d+[KMG]?(?:->[^\[]*)?$|\[[^\]]*$"));
-/// The beginnings of concurrent phases that write into the text of a collection.
+/// Prefixes of concurrent phases whose output can appear in the middle of a collection's log entry.
 const BESIDE: [&str; 2] = ["GC concurrent", "Preclean "];
-/// Shenandoah writes each entry on a line of its own.
+/// Matches an entry of the Shenandoah collector, which writes each on its own line.
 static SHENANDOAH: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"\[Pause [^\]]*, (?:start\]|(?P<ms>\d+(?:[.,]\d+)?) ms\])?"));
 
@@ -67,9 +67,9 @@ pub(super) struct Entry {
     /// in the middle of its own.
     is_remark: bool,
     longest: Option<u64>,
-    /// The time that passed on the clock, at least.
+    /// A lower bound on the elapsed wall-clock time (`real=`), in nanoseconds.
     real: Option<u64>,
-    /// Whether the text ends before the length of the whole collection.
+    /// Whether the entry is truncated before the collection's total duration.
     is_cut_off: bool,
 }
 
@@ -113,7 +113,7 @@ impl Entry {
         Some(self.real.filter(|real| *real > length + HELD_UP).unwrap_or(length))
     }
 
-    /// The content of the entry. Call this once all its text was added.
+    /// The pause or dump that this entry reports. Call this after all its text has been added.
     pub(super) fn line(&self) -> Line {
         let length = self.longest().filter(|_| !self.is_cut_off);
         match self.dump {

@@ -1,4 +1,4 @@
-//! Reads logs that report how long an application stood still, and lists the stops.
+//! Reads garbage collection logs and similar logs, and lists the application's pauses.
 //!
 //! Most are garbage collection logs of the Java runtime. Since JDK 9 they have one form (JEP 158 and JEP 271:
 //! `-Xlog:gc` and `-Xlog:safepoint`); before it each collector had its own (`-Xloggc` with `-XX:+PrintGCDetails` and
@@ -23,26 +23,26 @@ use fencepost_model::Span;
 use regex::Regex;
 use stamp::{Clock, Form};
 
-/// The most by which rounding can make a pause longer than the stop that contains it.
+/// How much longer, due to rounding, a GC pause can appear than the stop-the-world period that contains it.
 const ROUNDING: Span = Span::from_millis(1);
-/// The number of lines kept that were not understood, and the number of characters kept of each.
+/// How many unreadable lines are kept as examples, and how many characters of each.
 const EXAMPLES: usize = 3;
 const SHOWN: usize = 100;
 
-/// The stops that a log reports.
+/// The application pauses that a log reports.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct GcLog {
     /// The length of each stop, the shortest first.
     pub pauses: Vec<Span>,
-    /// The time from the first stamp to the last; `None` if there are no two.
+    /// The time from the first timestamp to the last; `None` if there are fewer than two.
     pub covered_time: Option<Span>,
     /// The number of lines that report a stop.
     pub pause_lines: usize,
-    /// The number of lines about something else.
+    /// The number of lines that are not about pauses.
     pub other_lines: usize,
     /// The number of lines that look like a stop, but whose length could not be read.
     pub unreadable_lines: usize,
-    /// The first of those lines: their numbers, from 1, and their text, cut short.
+    /// The first few unreadable lines: their 1-based numbers and their truncated text.
     pub examples: Vec<(usize, String)>,
 }
 
@@ -67,7 +67,7 @@ enum Line {
     Stop(Span),
     /// A single thread was stopped, for example until there was memory for it.
     Stall(Span),
-    /// A pause began; a later line tells its length.
+    /// A pause began; a later line gives its duration.
     PauseBegins,
     /// A heap dump or class histogram around a full collection. Threads stay stopped meanwhile.
     Dump { is_after: bool, length: Span },
@@ -97,7 +97,7 @@ struct Reader {
     /// Pauses and stops since the runtime was last started.
     pauses: Vec<Span>,
     stops: Vec<Span>,
-    /// The collection in the old form that the current line may belong to.
+    /// The multi-line entry in the pre-JDK 9 format that the current line may belong to.
     entry: Option<Entry>,
     /// Whether a pause has begun whose length is still to come.
     is_paused: bool,
@@ -175,19 +175,21 @@ impl Reader {
 
     fn end_of_entry(&mut self) {
         let Some(entry) = self.entry.take() else { return };
-        // The stop lasted at least as long as the parts that can be read.
+        // For a truncated entry, use its longest readable phase as a lower bound on the pause.
         if entry.line() == Line::Unknown {
             self.pauses.extend(entry.longest().map(Span));
         }
         self.take(entry.line(), entry.number, &entry.text);
     }
 
-    /// Ends a run of the runtime. After a restart, its log may report stops in another way.
+    /// Collects the pauses since the runtime last started. After a restart, the log may report them in
+    /// another way.
     fn end_of_run(&mut self) {
         let dumped = std::mem::take(&mut self.dumped);
         self.pauses.extend((dumped > Span::ZERO).then_some(dumped));
         let (pauses, stops) = (std::mem::take(&mut self.pauses), std::mem::take(&mut self.stops));
-        // A pause that is longer than every stop is not contained in any of them.
+        // Keep a GC pause that is longer than every reported stop-the-world period, because it cannot be part
+        // of one.
         let longest = stops.iter().max().map_or(Span::ZERO, |stop| *stop + ROUNDING);
         self.log.pauses.extend(pauses.into_iter().filter(|pause| stops.is_empty() || *pause > longest));
         self.log.pauses.extend(stops);
@@ -203,7 +205,7 @@ impl Reader {
     }
 }
 
-/// Returns a stop, or an unknown line if the length is missing or longer than a day.
+/// Builds a `Line` from a pause's duration; `Line::Unknown` if the duration is missing or longer than a day.
 fn stop(nanos: Option<u64>, line: impl FnOnce(Span) -> Line) -> Line {
     nanos.filter(|nanos| *nanos <= DAY.0).map_or(Line::Unknown, |nanos| line(Span(nanos)))
 }

@@ -1,4 +1,4 @@
-//! Reads stops from the logs of other runtimes, and from the monitors that some servers contain.
+//! Reads pauses from the logs of other runtimes, and of the pause monitors built into some servers.
 
 use super::decimal::{MICROS, MILLIS, SECONDS, duration, nanos};
 use super::{Line, pattern, stop};
@@ -11,7 +11,7 @@ static GO: LazyLock<Regex> = LazyLock::new(|| {
     pattern(r"\bgc \d+ @[\d.]+s \d+%: (?P<first>[\d.]+)(?:\+[\d.]+)+?\+(?P<last>[\d.]+) ms clock")
 });
 
-/// The lengths of stops, in milliseconds or with a unit.
+/// Patterns that capture a pause's duration, in milliseconds or with a unit.
 static STOPS: LazyLock<Vec<Regex>> = LazyLock::new(|| {
     [
         // Elasticsearch and OpenSearch: `[gc][old][3514][12] duration [7.2s], collections [1]/[8s],
@@ -45,7 +45,7 @@ static HP: LazyLock<Regex> = LazyLock::new(|| pattern(r"<GC: [\d. -]+ (?P<secs>\
 static SUMMARY: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"Total Pauses \(G\) .*\(lvls, us = .*?(?P<longest>\d+)\)$"));
 
-/// Matches a word for standing still, followed by a time.
+/// Matches a word that suggests a pause, followed by a duration.
 static LOOKS_LIKE_STOP: LazyLock<Regex> = LazyLock::new(|| {
     pattern(
         r"(?i)\b(?:paused?|stopped|stall(?:ed)?|fro[zs]en?|freeze|stop-the-world|suspended|GC (?:in|took))\b.*?\b\d+(?:[.,]\d+)? ?(?:[nmµu]?s|micros|millis|secs?|seconds|minutes)\b",

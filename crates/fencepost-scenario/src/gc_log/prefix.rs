@@ -1,4 +1,4 @@
-//! Extracts a program's line from what a container runtime or a log shipper made of it.
+//! Extracts the original log line from the output of a container runtime or a log shipper.
 //!
 //! Most add a prefix, which can stay, because stops are found anywhere in a line. Examples are
 //! `app-1  | `, `2025-03-01T10:00:00.123Z stdout F ` and `Mar  1 10:00:00 host java[7]: `.
@@ -7,9 +7,9 @@
 use serde_json::Value;
 use std::borrow::Cow;
 
-/// The keys under which such an object contains the text.
+/// The JSON keys under which log shippers store the original line.
 const KEYS: [&str; 6] = ["log", "message", "msg", "MESSAGE", "textPayload", "line"];
-/// The most objects inside each other: one log shipper may wrap the output of another.
+/// The maximum nesting depth: one log shipper may wrap the output of another.
 const DEEPEST: usize = 3;
 
 pub(super) fn message(line: &str) -> Cow<'_, str> {

@@ -16,7 +16,7 @@ const HEAD: usize = 200;
 pub(super) enum Form {
     /// `[12.345s]`, `[12345ms]` or `[12345678ns]`, of Java since version 9.
     Unified,
-    /// `12.345: `, of Java before it.
+    /// `12.345: `, used before Java 9.
     Classic,
     /// `gc 7 @12.345s`.
     Go,
@@ -68,7 +68,7 @@ pub(super) fn date(text: &str) -> Option<u64> {
     seconds.checked_add(nanos(rest, SECONDS).filter(|part| *part < 61_000_000_000)?)
 }
 
-/// The seconds of a date without its zone, and how many seconds the zone is east of Greenwich.
+/// Splits the time zone off the end of a timestamp. Returns the rest, and the UTC offset in seconds.
 fn offset(text: &str) -> Option<(&str, i64)> {
     if let Some(rest) = text.strip_suffix('Z') {
         return Some((rest, 0));
@@ -82,7 +82,7 @@ fn offset(text: &str) -> Option<(&str, i64)> {
 
 /// Days from the Unix epoch to a date of the Gregorian calendar.
 fn days(year: i64, month: i64, day: i64) -> i64 {
-    // A year that begins in March has its leap day at its end.
+    // Count years from March, so that the leap day comes last.
     let (year, month) = if month > 2 { (year, month - 3) } else { (year - 1, month + 9) };
     let (era, of_era) = (year.div_euclid(400), year.rem_euclid(400));
     let of_year = (153 * month + 2) / 5 + day - 1;
@@ -97,7 +97,7 @@ pub(super) struct Clock {
 }
 
 impl Clock {
-    /// Returns whether the runtime was started again before this line.
+    /// Records a line's timestamps. Returns whether the runtime was restarted before this line.
     pub(super) fn add(&mut self, uptime: Option<u64>, date: Option<u64>) -> bool {
         let date_goes_back = date.is_some_and(|date| self.date.add(date));
         match uptime {
@@ -106,7 +106,8 @@ impl Clock {
         }
     }
 
-    /// `None` if no two timestamps differ. Uptimes are preferred to dates, because clocks are set.
+    /// The time that the log covers; `None` if no two timestamps differ. Prefers uptimes to dates, because
+    /// wall clocks can jump.
     pub(super) fn covers(&self) -> Option<Span> {
         self.uptime.total().or_else(|| self.date.total())
     }
@@ -121,7 +122,7 @@ struct Cover {
 }
 
 impl Cover {
-    /// Returns whether the timestamp is earlier than the last one, so that a new run begins.
+    /// Records a timestamp. Returns whether it jumps back far enough to indicate a restart.
     fn add(&mut self, stamp: u64) -> bool {
         match &mut self.run {
             Some((_, last)) if stamp.saturating_add(OUT_OF_ORDER) >= *last => {
@@ -187,7 +188,7 @@ mod tests {
     fn a_log_of_two_runs_covers_both() {
         let mut cover = Cover::default();
         let second = 1_000_000_000;
-        // Half a second back means another thread; ten seconds back mean another run.
+        // A jump back by half a second is just interleaved threads; a large jump back is a restart.
         let goes_back = [5, 9, 20, 19, 25, 1, 4]
             .map(|at| cover.add(at * second + if at == 19 { 500_000_000 } else { 0 }));
         assert_eq!(goes_back, [false, false, false, false, false, true, false]);

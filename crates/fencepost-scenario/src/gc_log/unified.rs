@@ -18,7 +18,7 @@ static STALL: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"(?:Allocation|Relocation) Stall \(.*\)(?P<rest>.*)$"));
 /// The runtime's report of stopped threads, in both formats of the log.
 const STOPPED: &str = "Total time for which application threads were stopped: ";
-/// The tags that mark lines of the collector and about stops.
+/// Matches the `gc` and `safepoint` log tags.
 static TAGS: LazyLock<Regex> = LazyLock::new(|| pattern(r"\[(?:\w+,)*(?:gc|safepoint)(?:,\w+)*\s*\]"));
 /// `  2129 of 23607 ms (  9.0%): name`: how long Shenandoah held a thread back, in waits of about 10 ms each.
 static PACED: LazyLock<Regex> =
@@ -58,7 +58,8 @@ fn of_collection(what: &str) -> Line {
     }
 }
 
-/// A pause is logged when it begins and, with its length, when it is over.
+/// Classifies a pause message. Each pause is logged twice: when it begins, and with its duration when it
+/// ends.
 fn paused(what: &str, length: Option<u64>) -> Line {
     // If the line ends with sizes or a number, its length was cut off.
     let last = what.rsplit(' ').next().unwrap_or_default();
@@ -72,7 +73,7 @@ fn millis(message: &str) -> Option<u64> {
     nanos(number, MILLIS)
 }
 
-/// A thread that was held back for most of the time counts as stopped.
+/// Treats a thread as stalled if Shenandoah's pacer held it back for more than half of the period.
 fn paced(held: &str, all: &str) -> Line {
     match (nanos(held, MILLIS), nanos(all, MILLIS)) {
         (Some(held), Some(all)) if held > all / 2 => stop(Some(held), Line::Stall),

@@ -22,7 +22,7 @@ pub enum KeyType {
         min: i64,
         max: i64,
     },
-    /// A share of all, as text in percent or parts per million.
+    /// A fraction, written in percent or parts per million.
     Rate,
     Time {
         min: Span,
@@ -35,7 +35,7 @@ pub enum KeyType {
     },
     /// A time that may be negative, or a distribution from which it is drawn.
     SignedDistribution,
-    /// An end, the mean or a quantile of a distribution, with the bounds of the distribution.
+    /// The minimum, maximum, mean or a quantile of a distribution. The distribution's bounds apply.
     DistributionPoint,
     Word(WordKind),
     Words(WordKind),
@@ -49,7 +49,7 @@ pub enum KeyType {
     /// The path of a file, or a list of paths.
     Files,
     Table(&'static TableSpec),
-    /// Tables under names that the file chooses.
+    /// Tables with user-chosen names.
     TableByName(&'static TableSpec),
     /// A list of tables.
     Tables(&'static TableSpec),
@@ -66,7 +66,7 @@ pub enum HazardUnit {
 /// The kind of thing that a word names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WordKind {
-    /// A name that the file chooses.
+    /// A user-chosen name.
     Name,
     Lock,
     /// A list of variants that several scenarios share.
@@ -83,7 +83,7 @@ pub enum WordKind {
     Target,
     /// A client or an owner that asks for a lock.
     CancelTarget,
-    /// A process or an owner in which a decision point lies.
+    /// The process or owner that an `at-point` fault targets.
     Process,
     Owner,
     Client,
@@ -93,15 +93,15 @@ pub enum WordKind {
     /// The direction of a network fault, relative to its target.
     Direction,
     Transport,
-    /// An event that `expect.sometimes` requires.
+    /// An event that `expect.sometimes` requires to occur in at least one run.
     SometimesEvent,
-    /// The limit for drawn faults.
+    /// The value of `within`, which limits the size of random faults.
     DrawLimit,
     Run,
 }
 
 impl WordKind {
-    /// A phrase for one of them in the documentation of keys, such as `a lock`.
+    /// The singular phrase for this kind in the documentation, such as `a lock`.
     pub const fn one(self) -> &'static str {
         match self {
             WordKind::Name => "a name",

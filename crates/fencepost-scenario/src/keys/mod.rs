@@ -56,7 +56,7 @@ const fn key(name: &'static str, takes: KeyType, default: &'static str, about: &
 const REQUIRED: &str = "required";
 const ABSENT: &str = "absent";
 
-/// The longest pause that is believed when a log reports it.
+/// The longest pause in a log that is accepted as plausible.
 pub(crate) const DAY: Span = Span::from_secs(24 * 3600);
 /// The longest time in a scenario: nine years of 365.25 days. Schedulers hold locks for days, and a
 /// run has to last longer than that. Only steps of clocks may be larger.

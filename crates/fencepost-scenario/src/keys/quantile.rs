@@ -14,8 +14,8 @@ pub(super) const P99: KeySpec = quantile("p99", "99 % of the values are at most 
 pub(super) const P999: KeySpec = quantile("p999", "99.9 % of the values are at most this");
 pub(super) const P9999: KeySpec = quantile("p9999", "99.99 % of the values are at most this");
 
-/// The keys for quantiles in rising order, each with its rank in parts per million. The 99.9 %
-/// quantile is `p999`, because a point would split a key of TOML in two.
+/// The keys for quantiles in ascending order, each with its cumulative probability in parts per million. The
+/// 99.9 % quantile is `p999`, because a dot would split the TOML key.
 pub const QUANTILES: &[(KeySpec, u32)] = &[
     (P50, 500_000),
     (P75, 750_000),

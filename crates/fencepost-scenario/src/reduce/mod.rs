@@ -37,7 +37,8 @@ pub(crate) fn keep(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
     work::clip(plan, limits);
     share_reserve(plan, limits);
     if let Some(limit) = limits.span(Assumption::MonotonicCountsSuspension) {
-        // Suspensions add up, however far apart: one belief can include all of them.
+        // Suspensions add up however far apart they are, because an owner may hold the lock across all of
+        // them.
         let suspends_client = |plan: &Plan, fault: &PlannedFault| {
             matches!(fault.what, Fault::Suspend { .. }) && stops_client(plan, fault)
         };
@@ -46,8 +47,8 @@ pub(crate) fn keep(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
     }
 }
 
-/// The number of kinds of faults that stop clients: pauses, suspensions or both; at least 1. Both
-/// kinds use up the same reserve, no matter how far apart they are.
+/// Returns 2 if the plan both pauses and suspends clients, and 1 otherwise. The two kinds share one safety
+/// margin, no matter how far apart they are.
 fn kinds_of_stops(plan: &Plan) -> u64 {
     let occurs = |suspension: bool| {
         let of_kind = |fault: &&PlannedFault| matches!(fault.what, Fault::Suspend { .. }) == suspension;
@@ -56,8 +57,8 @@ fn kinds_of_stops(plan: &Plan) -> u64 {
     (u64::from(occurs(true)) + u64::from(occurs(false))).max(1)
 }
 
-/// Limits pauses and delays. If they use up the same reserve, each kind that occurs gets an equal
-/// part of what latency leaves.
+/// Limits pauses and delays. If they share a safety margin, what remains of it after network latency is split
+/// equally among the kinds that occur.
 fn share_reserve(plan: &mut Plan, limits: &Limits) {
     let latency = plan.network.latency.max();
     let occurs = |of: fn(&Plan, &PlannedFault) -> bool| plan.faults.iter().any(|fault| of(plan, fault));
@@ -84,7 +85,7 @@ fn stops_client(plan: &Plan, fault: &PlannedFault) -> bool {
     }
 }
 
-/// Whether a fault makes messages take longer until they are processed.
+/// Whether a fault delays the delivery or processing of messages.
 fn delays(plan: &Plan, fault: &PlannedFault) -> bool {
     use fencepost_model::PacketFault;
     match &fault.what {

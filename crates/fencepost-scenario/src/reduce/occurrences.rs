@@ -19,11 +19,12 @@ pub(super) fn leave_out(plan: &mut Plan, limits: &Limits) {
     // No claim says how long a task may hang.
     retain(plan, |_, fault| !matches!(fault.what, Fault::Hang { .. }));
     if limits.has(Assumption::NoLossOrDuplicate) {
-        // Nobody can say how many datagrams a rate will hit.
+        // Remove random loss and duplication, because the number of affected datagrams cannot be bounded.
         retain(plan, |_, fault| !matches!(fault.what, Fault::Loss { .. } | Fault::Duplicate { .. }));
     }
     if limits.has(Assumption::RenewalsGetThrough) {
-        // It is not known here how soon a client reconnects to its server.
+        // Remove server restarts and lost or duplicated messages, because the time that a client needs to
+        // reconnect is unknown here.
         retain(plan, |plan, fault| {
             let comes_back = restarts(&fault.what) && hits_server(plan, &fault.what);
             !comes_back && !is_upset(&fault.what)
@@ -35,7 +36,7 @@ pub(super) fn leave_out(plan: &mut Plan, limits: &Limits) {
 }
 
 pub(super) fn retain(plan: &mut Plan, mut keep: impl FnMut(&Plan, &PlannedFault) -> bool) {
-    // In place, because a search calls this for every plan and nearly always keeps everything.
+    // Filter in place, because a search calls this for every plan and nearly always keeps every fault.
     let mut faults = std::mem::take(&mut plan.faults);
     faults.retain(|fault| keep(plan, fault));
     plan.faults = faults;
@@ -91,7 +92,8 @@ fn is_upset(fault: &Fault) -> bool {
     matches!(fault, Fault::Message { upset: PacketFault::Lose | PacketFault::Duplicate, .. })
 }
 
-/// Keeps only faults that silence a minority of the servers: the first ones in the plan.
+/// Removes faults so that only a minority of the servers can become unreachable. Faults earlier in the plan
+/// are kept first.
 fn spare_majority(plan: &mut Plan) {
     let servers = plan.machines.iter().filter(|machine| is_server(&machine.role)).count();
     let minority = servers.saturating_sub(1) / 2;

@@ -1,13 +1,13 @@
-//! Divides a reserve of time among the faults that use it up.
+//! Divides a time budget, such as a lease's safety margin, among the faults that consume it.
 
 use fencepost_model::{Fault, PacketFault, Placement, Plan, PlannedFault, Span, Target};
 
-/// A reserve of time that several faults share.
+/// A time budget that several faults share.
 pub(super) struct Pool<'a> {
     pub(super) budget: Span,
     /// Faults that are further apart than this do not add up; `None` if all faults of a run do.
     pub(super) reach: Option<Span>,
-    /// Selects the faults that use up the reserve.
+    /// Selects the faults that consume the budget.
     pub(super) of: &'a dyn Fn(&Plan, &PlannedFault) -> bool,
 }
 
@@ -43,8 +43,8 @@ impl Pool<'_> {
     }
 }
 
-/// The windows of the faults that use up the reserve. A fault that waits for a holder may begin any
-/// time until the end of the run, and one that waits for an event at any time.
+/// The periods in which the faults that share the budget may be active. A fault that waits for a holder may
+/// begin as late as the end of the run, and one that waits for an event at any time.
 fn windows(plan: &Plan, drawing: &[bool], reach: Span) -> Vec<Window> {
     let end = plan.length.0;
     let window = |fault: &PlannedFault| {
@@ -75,7 +75,7 @@ fn windows(plan: &Plan, drawing: &[bool], reach: Span) -> Vec<Window> {
     windows
 }
 
-/// The duration of a fault. The budget limits its `hold`, so it counts as `reach` at most.
+/// The duration of a fault. Faults that will be shortened to fit the budget count as at most `reach`.
 fn lasts(fault: &Fault, reach: Span) -> u64 {
     match fault {
         Fault::Delay { hold, .. } | Fault::Reorder { hold, .. } => hold.0,
@@ -87,7 +87,7 @@ fn lasts(fault: &Fault, reach: Span) -> u64 {
     }
 }
 
-/// For each window, the number of windows within reach, including itself.
+/// For each window, counts the windows at most `reach` away from it, including itself.
 fn crowds(windows: &[Window], reach: Span) -> Vec<u64> {
     let sorted = |of: fn(&Window) -> u64| {
         let mut ends: Vec<u64> = windows.iter().map(of).collect();

@@ -17,15 +17,15 @@ pub(super) fn clip(plan: &mut Plan, limits: &Limits) {
         Pool { budget, reach: Some(limit), of: &stops_client }.share(plan);
     }
     if let Some(limit) = limits.span(Assumption::RenewalsGetThrough) {
-        // Even a calm client is silent from one renewal to the next, and the limit leaves room for
-        // that. So faults get only a part that is certainly not needed for it.
+        // Give faults only a quarter of the limit, because it must also cover the normal interval between
+        // renewals.
         let interrupts = |plan: &Plan, fault: &PlannedFault| stops_client(plan, fault) || delays(plan, fault);
         Pool { budget: Span(limit.0 / 4), reach: Some(limit), of: &interrupts }.share(plan);
     }
 }
 
-/// The most time that a holder spends besides its work: on operations at the resource and the
-/// provider, on a status request, and on waiting for the other locks that it takes.
+/// The maximum time that a holder spends on top of its work: on operations at the resource and the provider,
+/// on a status request, and on waiting for its other locks.
 pub(crate) fn around_work(workload: &WorkloadPlan) -> Span {
     let calls = 2 + u64::from(workload.ask_status > 0) + u64::from(workload.provider.is_some());
     let others = workload.takes.saturating_sub(1) as u64;

@@ -1,9 +1,9 @@
-//! Makes small errors in valid files.
+//! Introduces small errors into valid files.
 
 use proptest::sample::Index;
 
-/// Returns the file with some lines edited. By their second value, edits replace the value of a
-/// line (0), remove the line (1), duplicate it (2) or insert a scrap before it (any other).
+/// Returns the file with some lines edited. An edit's second field selects the action: replace the line's
+/// value (0), remove the line (1), duplicate it (2), or insert one of `scraps` before it (any other).
 pub fn edited(whole: &str, scraps: &[&str], edits: Vec<(Index, u8, usize)>) -> String {
     let mut lines: Vec<String> = whole.lines().map(str::to_owned).collect();
     for (index, edit, scrap) in edits {

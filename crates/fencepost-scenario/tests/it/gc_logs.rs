@@ -1,5 +1,5 @@
-//! Logs that report stops, in all supported formats. Those of the Java runtime follow JEP 158, JEP
-//! 271 and logs that users of log readers have published; the figures are our own.
+//! Tests reading pauses from logs in all supported formats. The Java samples follow JEP 158, JEP 271 and
+//! published logs; the figures are our own.
 
 use fencepost_model::Span;
 use fencepost_scenario::{GcLog, parse_gc_log};
@@ -104,7 +104,7 @@ fn read(log: &str) -> GcLog {
     found
 }
 
-/// The pauses of a log in which every line must be understood.
+/// Returns the pauses in a log, and asserts that every line was understood.
 fn pauses(log: &str) -> Vec<u64> {
     let found = read(log);
     assert_eq!((found.unreadable_lines, &found.examples), (0, &Vec::new()));
@@ -150,7 +150,8 @@ fn a_pause_within_a_pause_is_one() {
     assert_eq!(pauses(log), [1_570_200]);
 }
 
-/// The collector measured 42 ms. Then it could not write its log for 3.6 s, and nobody went on meanwhile.
+/// The collector reports 42 ms, but was then blocked for 3.6 s writing its log. The whole time counts as the
+/// pause.
 #[test]
 fn a_collector_that_cannot_write_its_log_stops_everybody() {
     let entry = |real: &str| {
@@ -290,7 +291,7 @@ fn a_phase_beside_the_application_is_no_pause() {
     assert_eq!(pauses(log), [47_013_600, 100_522_000]);
 }
 
-/// A stop of one thread is not a stop of the whole runtime, and neither contains the other.
+/// Stalls of single threads are counted in addition to stop-the-world pauses.
 #[test]
 fn a_thread_that_waits_for_memory_stands_still() {
     let log = format!(
@@ -309,7 +310,7 @@ fn a_thread_that_waits_for_memory_stands_still() {
     assert_eq!((found.unreadable_lines, found.examples[0].0), (1, found.lines()));
 }
 
-/// Container runtimes and log shippers change each line in their own way.
+/// A line gives the same result after a container runtime or log shipper has wrapped it.
 #[test]
 fn a_line_that_was_carried_elsewhere_is_the_same_line() {
     let unified = "[9.505s][info][gc] GC(2) Pause Full (System.gc()) 200M->20M(256M) 1234.500ms";
@@ -333,7 +334,7 @@ fn a_line_that_was_carried_elsewhere_is_the_same_line() {
     }
 }
 
-/// Lines of the program between those of the collector have dates, but no time since the start.
+/// Interleaved application lines, which have a date but no uptime, are not mistaken for a restart.
 #[test]
 fn lines_of_the_program_do_not_begin_a_new_run() {
     let with = |line: &str| SAFEPOINTS.lines().map(|log| format!("{log}\n{line}\n")).collect::<String>();

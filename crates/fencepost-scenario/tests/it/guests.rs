@@ -89,7 +89,7 @@ fn what_a_guest_says_itself_counts() {
     assert!(scenario.expect.must_violate("mine", "exclusive-belief"));
 }
 
-/// Otherwise adding a lock would change what it is compared with.
+/// Adding an external lock leaves the plans of the other variants unchanged, and it gets the same faults.
 #[test]
 fn the_others_stay_as_they_were() {
     let (before, after) = (scenario(FILE), with(&guest(Some("fenced"))));

@@ -123,8 +123,8 @@ fn a_role_of_several_machines_hits_each_of_them_sometimes() {
     assert_eq!(hit.into_iter().collect::<Vec<_>>(), ["node-1", "node-2", "node-3"]);
 }
 
-/// A stored case contains only its scenario and seed. If these digests change, every stored case
-/// stands for another run.
+/// Pins the digests of drawn plans. A stored case contains only its scenario and seed, so a change here would
+/// make it replay a different run.
 #[test]
 fn vectors() {
     let digest = |variant, seed| {
@@ -145,8 +145,8 @@ fn a_plan_survives_being_stored() {
     assert_eq!(serde_json::from_str::<Plan>(&stored).expect("it can be read again"), plan);
 }
 
-/// The same fault hits the store of one lock and a random node of another. A lock without servers
-/// is not hit.
+/// A fault aimed at `server` hits a single-store lock's store, or a random node of a cluster. A lock without
+/// servers is unaffected.
 #[test]
 fn the_server_is_whichever_the_lock_has() {
     let kill = "[[fault]]\nat = \"2s\"\nkill = { who = \"server\" }\n";
@@ -170,8 +170,8 @@ fn without_seeds_no_more_are_declared_than_are_run() {
     assert_eq!(file("seeds-max = 300\n").seeds, 100);
 }
 
-/// Plans are stored, so old files must remain readable: most distributions are a plain list, those
-/// with chosen ranks have `points`.
+/// Stored plans must remain readable: evenly spaced quantiles are serialised as a plain list, and explicit
+/// percentiles as `points`.
 #[test]
 fn laws_are_stored_as_they_ever_were_and_points_by_their_ranks() {
     let points =

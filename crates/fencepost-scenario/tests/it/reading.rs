@@ -91,7 +91,7 @@ fn a_broken_setting_makes_no_second_mistake_of_the_gate() {
     assert_eq!(told.matches("error[").count(), 1, "{told}");
 }
 
-/// The documentation has to list every key with the same texts.
+/// The scenario documentation must list every key, with the same description as in the code.
 #[test]
 fn the_page_about_scenarios_names_every_key() {
     let page = include_str!("../../../../scenarios/README.md");
@@ -111,7 +111,7 @@ fn row(key: &keys::KeySpec) -> String {
     format!("| `{}` | {} | {default} | {} |\n", key.name, key.takes, key.about)
 }
 
-/// The same holds for the documentation of advice files.
+/// The advice documentation must list every key, with the same description as in the code.
 #[test]
 fn the_page_about_advice_names_every_key() {
     let page = include_str!("../../../../scenarios/advice.md");

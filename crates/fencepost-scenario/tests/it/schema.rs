@@ -87,7 +87,7 @@ fn what_is_wrong_does_not_fit() {
     }
 }
 
-/// The schema must accept every way to write a time that can be read.
+/// The schema must accept every time format that the parser accepts.
 #[test]
 fn whatever_can_be_read_as_a_time_fits() {
     let validator = of_vocabulary();

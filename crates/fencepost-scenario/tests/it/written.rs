@@ -1,5 +1,5 @@
-//! Writes one run as a file of its own: with fixed faults, the draws of another scenario, and
-//! selected clients.
+//! Tests writing a single run as its own scenario file, with fixed faults, another scenario's random values,
+//! and selected clients.
 
 use crate::{scenario, told};
 use fencepost_scenario::write_fault;

@@ -1,4 +1,4 @@
-//! Connections that a client keeps for itself, because the server remembers something about them.
+//! Connections outside the client's pool, for which the server keeps state such as a subscription.
 
 use super::SimEnv;
 use crate::network::ConnectionId;

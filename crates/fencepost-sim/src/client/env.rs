@@ -13,8 +13,7 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll};
 
-/// The limit for calls of a task to its environment until it waits. A task that exceeds it counts as
-/// spinning.
+/// How many calls a task may make to its environment without yielding before it counts as spinning.
 const CALLS_WITHOUT_WAITING: u32 = 100_000;
 
 /// The panic payload that stops a spinning task.
@@ -65,15 +64,15 @@ impl SimEnv {
             panic_any(Spinning);
         }
         let result = act(&mut state);
-        // A fault on an event that the code has just caused comes before whatever it does next.
+        // Fire any faults that this call triggered, before the client code continues.
         if state.faults.are_due() {
             state.fire_due();
         }
         result
     }
 
-    /// Whether the process is still in the same incarnation. Nothing that a dead process does has
-    /// an effect.
+    /// Whether the process has not died since this environment was created. A dead process's actions have no
+    /// effect.
     #[inline]
     pub(crate) fn is_alive(&self, state: &WorldState) -> bool {
         let process = &state.machines[self.process];
@@ -121,7 +120,7 @@ pub struct SimTask {
 
 impl TaskHandle for SimTask {
     fn cancel(&self) {
-        // A waiting task is only dropped when it has its turn, so it is given one.
+        // Schedule the task, because a cancelled task is only dropped when it is next due to be polled.
         if let (false, Some(slot)) = (self.handle.cancelled.replace(true), self.handle.slot.get()) {
             self.shared.state.borrow_mut().clients.ready.push_back(slot);
         }
@@ -166,7 +165,7 @@ impl Env for SimEnv {
     }
 }
 
-/// A wait for a reading of the monotonic clock. It begins with the first poll.
+/// A future that waits until the monotonic clock reaches a given time. The timer is set on the first poll.
 struct Sleep {
     env: SimEnv,
     at: Mono,

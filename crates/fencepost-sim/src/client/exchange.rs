@@ -59,9 +59,8 @@ impl DedicatedConnection {
     }
 }
 
-/// A request that is sent at the first poll, and given up when it is dropped. It is a type of its
-/// own and not an `async` block, because it is polled for every message. This way it needs only one
-/// call into the simulated world.
+/// A request that is sent on the first poll and cancelled on drop. This is a hand-written future for speed:
+/// it is polled for every message, and needs only one call into the simulated world.
 struct Exchange<A> {
     env: SimEnv,
     transport: Transport,
@@ -70,7 +69,7 @@ struct Exchange<A> {
     deadline: Mono,
     /// The content; `None` once it was sent.
     body: Option<Body>,
-    /// Whether the decision point before sending was reached.
+    /// Whether the fault injection point just before sending has been reached.
     is_at_point: bool,
     /// The wait for the answer; `None` before the request is sent and after it is over.
     wait: Option<WaitRef>,
@@ -202,7 +201,7 @@ impl WorldState {
 }
 
 impl SimEnv {
-    /// Gives up a wait, because the future that needs it is being dropped.
+    /// Cancels a wait whose future is being dropped.
     pub(crate) fn give_up(&self, open: WaitRef) {
         let mut state = self.shared.state.borrow_mut();
         if let Some(connection) = state.clients.waits.close(open)

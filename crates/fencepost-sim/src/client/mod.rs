@@ -41,7 +41,7 @@ pub(crate) struct OwnerState {
 pub(crate) struct Clients {
     pub owners: Vec<OwnerState>,
     pub waits: Waits,
-    /// The tasks that can go on at this instant, in order.
+    /// The tasks that are ready to be polled, in order.
     pub ready: VecDeque<u32>,
     /// The task that is running now, or ran last.
     pub task: u32,
@@ -81,7 +81,7 @@ impl Clients {
         self.operation.as_ref().map(|operation| operation.tag.owner)
     }
 
-    /// Ends a wait, unless it has ended already. Its task can go on.
+    /// Completes a wait and wakes its task, unless the wait has already ended.
     #[inline]
     pub fn end_wait(&mut self, wait: WaitRef, result: WaitResult) {
         if let Some(task) = self.waits.end(wait, result) {

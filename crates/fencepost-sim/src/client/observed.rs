@@ -1,4 +1,4 @@
-//! The hook through which the instrumented handles tell the observer what owners do.
+//! The hook through which lock handles report their owners' calls to the observer.
 
 use super::{DedicatedConnection, Operation, SimEnv};
 use crate::server::label_of;
@@ -14,8 +14,8 @@ use std::pin::{Pin, pin};
 use std::rc::Rc;
 use std::task::{Context, Poll};
 
-/// Runs a future as part of an operation. Dropping the future also belongs to the operation,
-/// because that may start to undo something.
+/// Runs a future as part of an operation. Dropping the future also counts as part of it, because that may
+/// start a clean-up.
 struct Within<'a, F: Future> {
     env: &'a SimEnv,
     operation: Rc<Operation>,
@@ -49,8 +49,8 @@ impl<F: Future> Drop for Within<'_, F> {
 }
 
 impl SimEnv {
-    /// Reports an action of an owner. A process that died at a decision point of its own code still
-    /// runs until its next wait. Anything that it seems to do until then never happened.
+    /// Reports an owner's action, unless its process is dead. A process killed in the middle of a poll keeps
+    /// running until it yields, and those actions must be ignored.
     fn tell(&self, what: impl FnOnce(&mut WorldState)) {
         self.with(|state| {
             if self.is_alive(state) {

@@ -1,4 +1,4 @@
-//! Waits of client code: for an answer, for a reading of a clock, or for whichever comes first.
+//! Tracks what client code is waiting for: a reply, a timer, or whichever comes first.
 
 use crate::waker;
 use std::any::Any;
@@ -12,7 +12,7 @@ pub(crate) struct WaitRef {
 }
 
 impl WaitRef {
-    /// Stands for no wait.
+    /// A placeholder that refers to no wait.
     pub const NONE: WaitRef = WaitRef { slot: 0, generation: u32::MAX };
 }
 
@@ -41,7 +41,7 @@ struct Wait {
     wake: Option<Wake>,
     /// The connection on which an answer is expected.
     connection: Option<u32>,
-    /// A sleep only waits for time to pass.
+    /// Whether it only waits for time to pass, and not for a reply.
     is_sleep: bool,
 }
 

@@ -9,8 +9,8 @@ use fencepost_model::{
 };
 
 impl WorldState {
-    /// Applies a fault to the process that it hits, and to its machine. Returns how long the fault
-    /// lasts; `None` if it is over at once or lasts until the calm tail.
+    /// Applies a fault to the target process and its machine. Returns how long the fault lasts; `None` if it
+    /// is instantaneous or lasts until all faults end.
     pub(super) fn begin_effect(&mut self, fault: u32, what: &Fault, process: ProcessId) -> Option<Span> {
         let machine = machine_of(process);
         match what {
@@ -136,7 +136,7 @@ impl WorldState {
         self.network.disturbances.datagrams.push(DatagramFault { fault, who, direction, what });
     }
 
-    /// Drops the acquire that the target has open. If there is none, the fault waits.
+    /// Cancels the target's pending acquire. If there is none, the fault waits for one.
     pub(super) fn cancel(&mut self, fault: u32, what: &Fault, process: ProcessId) {
         let wanted = match what.target() {
             Some(Target::Named(name)) if self.cast.process(process) != name => Some(name.clone()),
@@ -200,7 +200,7 @@ impl WorldState {
         }
     }
 
-    /// Schedules everything again that depends on a machine's clock, because the clock has changed.
+    /// Reschedules all timers that depend on a machine's clock after the clock has changed.
     pub fn clock_changed(&mut self, machine: MachineId) {
         let process = process_on(machine);
         self.machines[process].timers.disarm();

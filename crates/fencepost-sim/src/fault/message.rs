@@ -1,9 +1,9 @@
-//! Faults that choose a message, and delay, lose or duplicate it.
+//! Faults that delay, lose or duplicate one specific message.
 
 use super::Faults;
 use fencepost_model::{PacketFault, ProcessId};
 
-/// A fault that is still waiting for the message that it chooses.
+/// A fault that is still waiting for its target message.
 pub(super) struct MessageFault {
     pub fault: u32,
     pub kind: String,
@@ -20,8 +20,8 @@ impl Faults {
         !self.messages.is_empty()
     }
 
-    /// Counts a message for the faults that wait for one. Returns those that choose it, in the order
-    /// of the plan. A fault chooses only once.
+    /// Counts a message towards each waiting fault that it matches. Returns the faults that now fire, in plan
+    /// order. Each fires only once.
     pub fn count_message(
         &mut self,
         (source, target): (ProcessId, ProcessId),

@@ -31,7 +31,7 @@ use point::PointFaults;
 pub(crate) struct Faults {
     /// In the order of the plan.
     states: Vec<FaultState>,
-    /// Faults that wait for an event, each with the number of occurrences that are still missing.
+    /// Faults that wait for an event, each with the number of occurrences left until it fires.
     triggered: Vec<(u32, u32)>,
     /// Faults that fire before the running code goes on.
     due: Vec<u32>,
@@ -103,7 +103,7 @@ impl Faults {
         self.places.take().unwrap_or_default()
     }
 
-    /// The faults that last on this machine at present, in the order of the plan.
+    /// The faults that are currently active on this machine, in plan order.
     fn lasting<'a>(&'a self, plan: &'a Plan, machine: MachineId) -> impl Iterator<Item = &'a Fault> {
         let hits = move |(state, _): &(&FaultState, _)| state.hit == Some(machine);
         self.states.iter().zip(&plan.faults).filter(hits).map(|(_, fault)| &fault.what)

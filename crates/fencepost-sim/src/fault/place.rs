@@ -12,7 +12,8 @@ pub enum FaultPlaceListing {
     #[default]
     Off,
     Listed,
-    /// Lists the places with the state at each. The run then takes several times as long.
+    /// Also records a digest of the simulation's state at each place. The run then takes several times as
+    /// long.
     WithStates,
 }
 
@@ -27,7 +28,7 @@ pub struct FaultPlace {
     state: u64,
 }
 
-/// The event in a run at which a place lies.
+/// The kind of place at which a fault can be injected.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum FaultPlaceKind {
     /// A decision point. A fault refers to it by kind, message and process.
@@ -70,7 +71,7 @@ impl FaultPlace {
 }
 
 impl WorldState {
-    /// Lists a message that is being sent.
+    /// Records the sending of a message as a place where a fault could be injected.
     #[inline]
     pub fn list_sending(
         &mut self,
@@ -105,12 +106,12 @@ impl WorldState {
         }
     }
 
-    /// Adds a place to the list.
+    /// Records a place where a fault could be injected.
     pub(super) fn list_place(&mut self, what: FaultPlaceKind) {
         let mut state = 0;
         if self.observer.log.digests_states() {
-            // The input shows how far the current code has got. Two places at one instant may
-            // differ in nothing else.
+            // Add the place itself to the digest: two places at the same instant may differ only in how far
+            // the code has got.
             self.observer.log.note_input(&what);
             state = self.state();
         }
@@ -158,7 +159,7 @@ impl WorldState {
         &self.plan.faults[fault as usize].what
     }
 
-    /// Adds the remaining effects of faults to the digest, without the faults' numbers.
+    /// Adds the remaining effects of active faults to the digest, ignoring their indices in the plan.
     fn fold_faults(&self, digest: &mut Digest) {
         self.faults.hangs.hash(digest);
         for AtPoint { fault, left, .. } in self.faults.points.iter() {

@@ -23,7 +23,7 @@ pub(super) struct AtPoint {
     pub left: u32,
 }
 
-/// The process and the owner with a name that the plan mentions. There may be either, both or none.
+/// The process and the owner that a name in the plan refers to. Either or both may be absent.
 struct NamedTarget {
     process: Option<ProcessId>,
     owner: Option<OwnerId>,
@@ -50,8 +50,8 @@ impl PointFaults {
         self.faults.push(fault);
     }
 
-    /// Counts a point for the faults that it matches. Removes and returns those that are now due,
-    /// in order.
+    /// Counts a decision point towards each fault that it matches. Removes and returns the faults that are
+    /// now due, in order.
     fn pass(&mut self, is_theirs: impl Fn(&AtPoint) -> bool) -> Vec<u32> {
         let mut due = Vec::new();
         self.faults.retain_mut(|waiting| {
@@ -111,8 +111,8 @@ impl WorldState {
         self.faults.points.add(AtPoint { fault, kind: point.kind, who, left });
     }
 
-    /// When the process goes on: now if it is running, otherwise at the end of the faults that
-    /// stopped it, as far as that is known.
+    /// When the process next runs: now if it is running, otherwise when the faults that stopped it are
+    /// expected to end.
     #[inline]
     pub fn goes_on_at(&self, process: ProcessId) -> Instant {
         if self.machines[process].stopped == 0 { self.now } else { self.end_of_stops(process) }

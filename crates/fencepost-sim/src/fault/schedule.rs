@@ -1,4 +1,4 @@
-//! Fires the faults of a plan when they are due, and ends them again.
+//! Fires the faults of a plan when they are due, and ends them.
 
 use super::message::MessageFault;
 use super::{FaultState, Faults};
@@ -28,7 +28,7 @@ pub enum FaultOutcome {
     NotOffered,
 }
 
-/// A partition may have two targets.
+/// All targets of a fault. Only a partition can have two.
 fn targets_of(what: &Fault) -> impl Iterator<Item = &Target> {
     let other = match what {
         Fault::Partition { split: Split::Between(other), .. } => Some(other),
@@ -67,8 +67,8 @@ fn disturbance(what: &Fault) -> Disturbance {
     })
 }
 
-/// Whether the code of an owner causes this event. A fault without a delay then comes before that
-/// code goes on. A server goes on until it has nothing left to do at that instant.
+/// Whether an owner's code causes this event. If so, a fault without a delay fires before that code
+/// continues. A server instead finishes its work for that instant first.
 fn is_caused_by_owner(event: TriggerEvent) -> bool {
     match event {
         TriggerEvent::Acquired
@@ -99,8 +99,8 @@ impl WorldState {
         self.observer.collect_triggers(self.faults.wait_for_events());
     }
 
-    /// Replaces the plan of this run by one with another fault at its end, which waits for a decision
-    /// point or a message. `passed` is the number of matching places that the run has passed.
+    /// Switches to a plan with one extra fault at the end, which waits for a decision point or a message.
+    /// `passed` is the number of matching points or messages that have already occurred.
     pub fn add_fault(&mut self, plan: Plan, passed: u32) {
         self.plan = Arc::new(plan);
         let (plan, index) = (self.plan.clone(), self.faults.states.len());
@@ -119,7 +119,7 @@ impl WorldState {
                 self.faults.messages.push(MessageFault { fault: index, kind, left, client, effect: *upset });
             }
             (_, Fault::Skew { who, .. }) => {
-                // The initial clock offsets already include it, so no clock has to be set here.
+                // The skew is already part of the initial clock offsets, so no clock has to be set here.
                 if let Some(process) = self.resolve(who) {
                     self.fault_fired(index, self.cast.processes[process.index()].name.clone());
                 }
@@ -167,7 +167,7 @@ impl WorldState {
         }
     }
 
-    /// Fires the faults that come before the running code goes on, in the order of the plan.
+    /// Fires the faults that are due before the running code continues, in plan order.
     #[cold]
     pub fn fire_due(&mut self) {
         while self.faults.are_due() {
@@ -175,7 +175,7 @@ impl WorldState {
         }
     }
 
-    /// The effect of a fault that chooses this message.
+    /// Returns the effect of the fault that targets this message, if any.
     pub fn choose_message(
         &mut self,
         source: ProcessId,
@@ -240,13 +240,13 @@ impl WorldState {
     }
 
     fn end_after(&mut self, fault: u32, hold: Span) {
-        // The calm tail ends all faults, so the true end is never later than that.
+        // No fault outlasts the start of the final fault-free period.
         let tail = Instant::START + self.plan.length;
         self.faults.states[fault as usize].until = (self.now + hold).min(tail);
         self.queue.push(self.now + hold, ScheduledStep::Heal(fault));
     }
 
-    /// Ends a lasting fault, unless the calm tail has already ended it.
+    /// Ends an active fault, unless the start of the final fault-free period has already ended it.
     pub fn heal(&mut self, fault: u32) {
         let Some(machine) = self.faults.states[fault as usize].hit.take() else { return };
         let plan = self.plan.clone();

@@ -12,8 +12,8 @@ use fencepost_model::{
 pub(crate) fn trigger_of(kind: &EventKind, tenures: &Tenures) -> Option<Triggered> {
     match kind {
         EventKind::Tenure(TenureEvent::Granted { tag, .. }) => Some((TriggerEvent::Granted, Some(tag.owner))),
-        // State that expires rightfully also ends a grant. The observer counts that trigger when it
-        // learns that the state is gone.
+        // A lock that expires in the store also triggers `expired`. The observer handles that case when the
+        // store reports the removal.
         EventKind::Tenure(TenureEvent::PromiseEnded { tenure, .. }) => {
             Some((TriggerEvent::Expired, Some(tenures.owner_of(*tenure))))
         }

@@ -1,5 +1,4 @@
-//! The clocks of a machine. They only use integers. So every reading is exact, and so is the
-//! instant at which a clock will show a reading.
+//! The clocks of a machine. They use integer arithmetic only, so readings and timer deadlines are exact.
 
 use fencepost_model::{Instant, Mono, Wall};
 
@@ -13,11 +12,11 @@ const MILLION: u64 = 1_000_000;
 pub struct MachineClock {
     /// True time of the last change of rate.
     changed_at: u64,
-    /// The oscillator's reading at that time.
+    /// The oscillator's reading at `changed_at`.
     reading: u64,
-    /// Nanoseconds on the oscillator for each million of true ones.
+    /// Oscillator nanoseconds per million true nanoseconds.
     rate: u64,
-    /// The lead of the wall clock over [`EPOCH`] plus the oscillator's reading.
+    /// How far the wall clock is ahead of [`EPOCH`] plus the oscillator's reading.
     wall_offset: i64,
     /// The lag of the monotonic clock behind the oscillator, while the machine is awake.
     behind: u64,
@@ -38,7 +37,7 @@ impl MachineClock {
         }
     }
 
-    /// The oscillator's reading. It goes on while the machine is suspended.
+    /// The oscillator's reading. It keeps running while the machine is suspended.
     #[inline(always)]
     pub fn oscillator(&self, now: Instant) -> u64 {
         self.reading + scale(now.0 - self.changed_at, self.rate, MILLION)

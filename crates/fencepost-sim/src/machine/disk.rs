@@ -18,7 +18,7 @@ pub struct Disk {
     syncs_begun: u32,
     /// The faults that slow syncs down, each with the additional time; `None` if syncs hang.
     pub(crate) stalls: Vec<(u32, Option<Span>)>,
-    /// The numbers of syncs that wait until the disk is not stuck any more.
+    /// The ids of syncs that are blocked until the disk stall ends.
     pub(crate) stuck: Vec<u32>,
     /// The number of completed syncs.
     pub(crate) done: u64,
@@ -28,7 +28,7 @@ pub struct Disk {
 struct File {
     name: &'static str,
     content: Vec<u8>,
-    /// The length that a power cut leaves for certain.
+    /// The number of bytes that are guaranteed to survive a power cut.
     durable: usize,
     /// Incremented when the file is replaced.
     version: u32,
@@ -52,8 +52,7 @@ struct Sync {
 }
 
 impl Disk {
-    /// Adds everything to the digest that a process or a power cut could find on the disk, and
-    /// everything that slows it down.
+    /// Adds the disk's state to the digest: synced and unsynced data, and active stalls.
     pub(crate) fn fold_into(&self, digest: &mut Digest) {
         (&self.files, &self.syncing, self.syncs_begun).hash(digest);
         self.stalls.iter().for_each(|(_, slower)| slower.hash(digest));
@@ -122,7 +121,7 @@ impl Disk {
         file.version += 1;
     }
 
-    /// Returns the number of the sync.
+    /// Starts syncing all files, and returns the sync's id.
     pub(crate) fn begin_sync(&mut self, ticket: u32) -> u32 {
         self.syncs_begun += 1;
         let extents = self.files.iter().map(|file| (file.name, file.version, file.content.len())).collect();
@@ -140,7 +139,7 @@ impl Disk {
         Some(ticket)
     }
 
-    /// Completes the syncs of a process that died. Nobody is told.
+    /// Completes the pending syncs of a dead process without notifying it.
     pub(crate) fn forget_tickets(&mut self) {
         for Sync { extents, .. } in std::mem::take(&mut self.syncing) {
             extents.into_iter().for_each(|(name, version, length)| self.file(name).synced(version, length));

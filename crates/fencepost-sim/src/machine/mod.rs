@@ -21,13 +21,13 @@ pub(crate) struct Machine {
     /// The drifts in force, newest last: the number of each fault, and its rate error.
     pub drifts: Vec<(u32, i32)>,
     pub disk: Disk,
-    /// Nothing reaches a machine without power.
+    /// Whether the machine has power. Without it, no message reaches the machine.
     pub powered: bool,
     pub lost_power: Option<Instant>,
 }
 
 impl Machine {
-    /// The present rate error. The newest drift counts.
+    /// The clock's current rate error. If several drift faults are active, the newest one applies.
     pub fn ppm(&self) -> i32 {
         self.drifts.last().map_or(self.base_ppm, |(_, ppm)| *ppm)
     }
@@ -119,7 +119,8 @@ impl Machines {
         if timers.needs_entry(at) { self.wake_up(process, at) } else { None }
     }
 
-    /// `None` on a suspended machine, which schedules its wake-ups when it wakes up itself.
+    /// Creates the wake-up for a timer. Returns `None` on a suspended machine, whose timers are rescheduled
+    /// when it resumes.
     #[inline(always)]
     fn wake_up(&mut self, process: ProcessId, at: Mono) -> Option<WakeUp> {
         let due = self.clock_of(process).when_mono(at)?;
@@ -129,7 +130,7 @@ impl Machines {
     }
 }
 
-/// When the world has to look at the timers of a process.
+/// A time at which the simulator must check a process's timers.
 pub(crate) struct WakeUp {
     pub at: Instant,
     pub process: ProcessId,

@@ -1,4 +1,4 @@
-//! Processes, and everything that waits for them while they are stopped.
+//! Processes, and the input that is queued for them while they are stopped.
 
 use super::TimerQueue;
 use fencepost_model::{Instant, ProcessRole};
@@ -11,7 +11,7 @@ pub(crate) struct Process {
     /// unknown.
     pub broken: bool,
     pub starts_at_wake: bool,
-    /// The number of pauses and suspensions in force. The process runs at 0.
+    /// The number of active pauses and suspensions. The process only runs when this is 0.
     pub stopped: u32,
     /// The input that arrived while it was stopped.
     pub waiting: WaitingInput,
@@ -26,11 +26,11 @@ pub(crate) struct Process {
 /// Input that waits until its process resumes.
 #[derive(Default, Hash)]
 pub(crate) struct WaitingInput {
-    /// The slots of messages.
+    /// Queued stream messages, by their slots in the network.
     pub messages: Vec<u32>,
-    /// The slots of datagrams.
+    /// Queued datagrams, by their slots in the network.
     pub datagrams: Vec<u32>,
-    /// The tickets of completed syncs.
+    /// Completed disk syncs, by the ids that the server gave them.
     pub synced: Vec<u32>,
     /// Tasks that became ready.
     pub tasks: Vec<u32>,
@@ -97,8 +97,8 @@ impl Process {
         self.alive && self.stopped > 0
     }
 
-    /// Whether a wake-up for the process's timers counts that is due now. It does not if it belongs
-    /// to an earlier epoch, or if the process is stopped.
+    /// Handles a wake-up, and returns whether the process's timers should fire. They do not if the wake-up is
+    /// from an earlier epoch or the process is not running.
     #[inline]
     pub fn is_woken(&mut self, epoch: u32) -> bool {
         let counts = self.timers.epoch == epoch;
@@ -108,7 +108,7 @@ impl Process {
         counts && self.running()
     }
 
-    /// The incarnation, and the number of the next draw that belongs to no operation.
+    /// Returns the incarnation and the sequence number for the next random draw outside any operation.
     #[inline]
     pub fn next_draw(&mut self) -> (u16, u32) {
         self.draws += 1;

@@ -1,6 +1,6 @@
-//! Uses the allocator at random, and checks every byte of every block. These tests are meant to be
-//! run under valgrind as well. The test program itself uses the system's allocator, so the lists of
-//! the tests are never in a region.
+//! Exercises the allocator at random, and checks every byte of every block. These tests are also meant to be
+//! run under valgrind. The test program itself uses the system allocator, so its own bookkeeping is never in
+//! a region.
 
 use super::*;
 use std::sync::Mutex;
@@ -112,7 +112,7 @@ impl RandomUser {
     }
 }
 
-/// Blocks are used across the beginning and the end of the lists.
+/// Live blocks stay intact while the free lists are switched on and off.
 #[test]
 fn no_block_is_given_twice() {
     for seed in 0..20 {
@@ -130,7 +130,7 @@ fn no_block_is_given_twice() {
     }
 }
 
-/// Each thread frees blocks of the others, with and without lists of its own.
+/// Each thread frees blocks that other threads allocated, with and without its own free lists.
 #[test]
 fn a_block_can_be_freed_by_another_thread() {
     let shared: Mutex<Vec<FilledBlock>> = Mutex::default();
@@ -139,7 +139,7 @@ fn a_block_can_be_freed_by_another_thread() {
         for round in 0..100 {
             let _lists = (round % 3 != 0).then(SmallBlocks::default);
             (0..50).for_each(|_| user.step());
-            // Leaves half of its blocks to the others, and takes whatever is there.
+            // Hand half of this thread's blocks to the other threads, and take the ones that they left.
             let half = user.blocks.split_off(user.blocks.len() / 2);
             let others = std::mem::replace(&mut *shared.lock().expect("nobody panicked"), half);
             user.blocks.extend(others);
@@ -150,7 +150,7 @@ fn a_block_can_be_freed_by_another_thread() {
     shared.into_inner().expect("nobody panicked").into_iter().for_each(FilledBlock::free);
 }
 
-/// Everything in a region returns to where it was, however often the run goes back.
+/// Restoring a region brings back all its blocks, no matter how often it is restored.
 #[test]
 fn a_region_goes_back() {
     for seed in 0..5 {
@@ -171,7 +171,7 @@ fn a_region_goes_back() {
                     trunk.check_all();
                 }
             }
-            // A block from outside is not reused, because the run may go back to when it had it.
+            // A block from outside the region is not reused, because a restored snapshot may still use it.
             let kept = outside.blocks.pop().expect("there are some");
             kept.free();
             (0..200).for_each(|_| trunk.step());
@@ -183,7 +183,7 @@ fn a_region_goes_back() {
     }
 }
 
-/// A run that needs memory outside its region cannot go back.
+/// A region reports allocations that did not fit into it, because the run cannot be restored after that.
 #[test]
 fn a_region_notices_what_it_cannot_hold() {
     let region = Region::reserve().expect("there is memory");
@@ -223,7 +223,7 @@ fn a_run_gets_its_blocks_again() {
     }
 }
 
-/// The tests of this crate use the system's allocator, so a run there cannot go back.
+/// No region can be created without `RunAllocator`, which this crate's tests do not install.
 #[test]
 fn a_region_needs_the_allocator() {
     assert!(Region::new().is_none());

@@ -33,11 +33,11 @@ pub(crate) struct Connection {
     pub arrived: [u32; 2],
     /// The number of connections that the client had opened before, since its last start.
     pub of_client: u32,
-    /// The number of travel times drawn for messages that belong to no operation.
+    /// The number of latencies drawn so far for messages that are not part of an owner's operation.
     pub draws: u32,
     /// The number of its messages that are under way or waiting.
     pub under_way: u32,
-    /// Whether a client keeps it for itself. It then never returns to the pool.
+    /// Whether this is a dedicated connection, which never returns to the pool.
     pub is_dedicated: bool,
     /// The states of its ends, if it is a link between servers. A link has no requests, and does
     /// not use `state`.
@@ -100,7 +100,7 @@ impl Pool {
     }
 }
 
-/// A connection that its client was told to be broken.
+/// A connection that its client has just learned is broken.
 pub(crate) struct Broken {
     pub client: ProcessId,
     pub server: ProcessId,
@@ -128,7 +128,7 @@ impl Network {
         Some(idle.remove(index).1)
     }
 
-    /// Adds a new connection, for which the client still has to ask the server.
+    /// Adds a connection whose handshake has not started yet.
     pub fn add_connection(&mut self, client: ProcessId, server: ProcessId, is_dedicated: bool) -> u32 {
         let pool = &mut self.pools[client.index()];
         pool.opened += 1;

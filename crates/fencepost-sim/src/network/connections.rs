@@ -4,7 +4,7 @@ use super::Connection;
 use std::hash::{Hash, Hasher};
 use std::ops::{Index, IndexMut};
 
-/// The number of an empty slot.
+/// The connection number that marks a slot as empty.
 const EMPTY: u32 = u32::MAX;
 
 /// Identifies a connection between a client and a server.
@@ -12,16 +12,16 @@ const EMPTY: u32 = u32::MAX;
 pub struct ConnectionId {
     /// How many connections were opened before it in the run.
     pub(crate) number: u32,
-    /// Where it is kept. Another connection has the slot when it is over.
+    /// Its index in the connection table. The slot is reused after the connection has ended.
     pub(crate) slot: u32,
 }
 
 impl ConnectionId {
-    /// Stands for no connection.
+    /// A placeholder that refers to no connection.
     pub(crate) const NONE: ConnectionId = ConnectionId { number: EMPTY, slot: EMPTY };
 }
 
-/// The slot says nothing about a run.
+/// Leaves out the slot, which is a storage detail and must not affect a run's digest.
 impl Hash for ConnectionId {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.number.hash(state);
@@ -43,7 +43,7 @@ impl Connections {
         *opened = 0;
     }
 
-    /// Numbers a connection, and returns its slot.
+    /// Stores a connection under the next number, and returns its slot.
     pub fn add(&mut self, connection: Connection) -> u32 {
         let connection = Connection { number: self.opened, ..connection };
         self.opened += 1;
@@ -69,7 +69,7 @@ impl Connections {
         self.slots.get(id.slot as usize).filter(|connection| connection.number == id.number)
     }
 
-    /// Empties the slot of a connection if that is over.
+    /// Frees a connection's slot if it is closed and has no messages in flight.
     #[inline]
     pub fn forget_if_over(&mut self, slot: u32) {
         let connection = &mut self.slots[slot as usize];
@@ -79,12 +79,12 @@ impl Connections {
         }
     }
 
-    /// All connections that are kept, in the order of their slots.
+    /// All stored connections, in slot order.
     pub fn kept(&self) -> impl Iterator<Item = &Connection> {
         self.slots.iter().filter(|connection| connection.number != EMPTY)
     }
 
-    /// All connections that are kept, in the order in which they were opened.
+    /// All stored connections, in the order in which they were opened.
     pub fn in_order(&self) -> Vec<ConnectionId> {
         let slots = (0..self.slots.len() as u32).map(|slot| self.id_of(slot));
         let mut kept: Vec<ConnectionId> = slots.filter(|id| id.number != EMPTY).collect();
@@ -92,13 +92,13 @@ impl Connections {
         kept
     }
 
-    /// Whether the slot of every connection that is over was emptied.
+    /// Whether every finished connection has had its slot freed.
     pub fn are_tidy(&self) -> bool {
         self.kept().all(|connection| !connection.is_over())
     }
 }
 
-/// By its slot. A connection keeps its slot as long as it has a message under way or is in a pool.
+/// Looks up a connection by slot. It keeps its slot while it has a message in flight or is in a pool.
 impl Index<u32> for Connections {
     type Output = Connection;
 
@@ -126,7 +126,7 @@ mod tests {
         Connection { state: State::Closed, ..open }
     }
 
-    /// A client that runs out of patience closes its connection, here a thousand times in a row.
+    /// Closed connections reuse one slot, so a client that keeps timing out does not grow the table.
     #[test]
     fn a_thousand_closed_connections_take_one_slot() {
         let mut connections = Connections::default();

@@ -42,7 +42,7 @@ pub(crate) enum DatagramRole {
     BetweenServers,
 }
 
-/// The operation to which a datagram belongs, for draws and for the observer.
+/// The operation that sent a datagram, used to key its random draws and to attribute its effects.
 #[derive(Clone, Copy)]
 pub(crate) struct DatagramCause {
     pub tag: Option<OpTag>,
@@ -93,7 +93,7 @@ impl Datagram {
         Datagram { body: self.body.twin(), ..*self }
     }
 
-    /// The origin of its random values. `incarnation` is that of the sender.
+    /// The key for this datagram's random draws. `incarnation` is the sender's, and `twin` marks a duplicate.
     pub fn origin(&self, origins: &Origins, incarnation: u16, twin: bool) -> Origin {
         let is_answer = matches!(self.role, DatagramRole::Answer(_));
         let kind = 4 + u8::from(is_answer) + 2 * u8::from(twin);

@@ -14,8 +14,7 @@ pub(crate) struct Partition {
 }
 
 impl Partition {
-    /// The partition that stands for a machine without power, because nothing that is sent to it
-    /// arrives.
+    /// Models a machine without power as a partition, because nothing sent to it arrives.
     pub fn without_power(who: MachineId) -> Partition {
         Partition { fault: u32::MAX, who, other: None, direction: Direction::To }
     }
@@ -38,11 +37,11 @@ pub(crate) struct DatagramFault {
 
 #[derive(Clone, Copy)]
 pub(crate) enum DatagramEffect {
-    /// Loses this many of a million.
+    /// Drops this many datagrams per million.
     Lose(u32),
-    /// Duplicates this many of a million.
+    /// Duplicates this many datagrams per million.
     Double(u32),
-    /// Delays each one by a different time, up to this.
+    /// Delays each datagram by a random time up to this limit.
     Scatter(Span),
 }
 
@@ -139,7 +138,7 @@ impl Disturbances {
     }
 }
 
-/// A time from zero to `by`, in proportion to `rank`.
+/// Scales the random number `rank` to a delay between zero and `by`.
 fn scattered(by: Span, rank: u64) -> Span {
     Span(((u128::from(by.0) * u128::from(rank)) >> 64) as u64)
 }

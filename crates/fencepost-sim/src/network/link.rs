@@ -30,8 +30,8 @@ struct LinkEnd {
     life: u16,
     /// The number of travel times drawn for messages from this end.
     draws: u32,
-    /// The position of the first message that this end's kernel gave up. It never arrives, nor do
-    /// later ones.
+    /// The position of the first message that this end stopped retransmitting. Neither it nor later messages
+    /// arrive.
     given_up: u32,
 }
 
@@ -47,8 +47,8 @@ fn end(to_server: bool) -> usize {
 }
 
 impl Network {
-    /// Adds a link, for which the opener still has to ask its peer, and returns its slot. `life` is the
-    /// opener's incarnation.
+    /// Adds a link whose handshake has not started yet, and returns its slot. `life` is the opener's
+    /// incarnation.
     pub fn add_link(&mut self, opener: ProcessId, acceptor: ProcessId, life: u16) -> u32 {
         assert!(opener != acceptor, "a server has no link to itself");
         let before = self.links.iter().filter(|link| {
@@ -96,9 +96,9 @@ impl Network {
         Some(to_server)
     }
 
-    /// Counts a travel time that is drawn for a message of a link. Returns the number of the draw,
-    /// and whether the message goes to the server that accepted the link. Links do not share draws
-    /// with the connections of clients, and each direction has its own.
+    /// Returns the number for the next random latency draw on a link, and whether the message goes to the
+    /// server that accepted the link. Each direction has its own sequence, separate from those of client
+    /// connections.
     pub fn next_link_draw(&mut self, source: ProcessId, id: u32) -> (u32, bool) {
         let connection = &self.connections[id];
         let to_server = connection.client == source;
@@ -144,8 +144,8 @@ impl Network {
         }
     }
 
-    /// Gives up a message of a link, and the link with it. Returns a message that tells the sender,
-    /// unless its end was closed before. `life` is the sender's incarnation.
+    /// Breaks a link after retransmitting a message for too long. Returns a notification for the sender,
+    /// unless its end is already closed. `life` is the sender's incarnation.
     ///
     /// The message that was given up keeps its position, because later ones could never arrive
     /// otherwise.

@@ -12,10 +12,10 @@ pub(crate) enum Kind {
     Accept,
     Data,
     Close,
-    /// A kernel has given up a link, and tells its own process.
+    /// The kernel tells its own process that a link has timed out.
     GaveUp,
-    /// An empty message. Its sender lost power before it could retransmit the real one, but later
-    /// messages need its position.
+    /// A placeholder for a message whose sender lost power before retransmitting it. It fills the gap in the
+    /// sequence, so that later messages can arrive.
     Lost,
 }
 
@@ -38,7 +38,7 @@ pub(crate) struct Message {
 }
 
 impl Message {
-    /// A message of the machines' kernels, such as the one that closes a connection.
+    /// Creates a kernel-level control message, such as the one that closes a connection.
     pub fn control(connection: u32, to_server: bool, kind: Kind) -> Message {
         let label = match kind {
             Kind::Open => "open",
@@ -48,7 +48,7 @@ impl Message {
         Message { kind, ..Message::data(connection, to_server, label, None, 0) }
     }
 
-    /// A message that belongs to no operation.
+    /// Creates a data message that is not part of an owner's operation.
     pub fn data(
         connection: u32,
         to_server: bool,

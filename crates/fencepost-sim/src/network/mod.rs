@@ -1,8 +1,7 @@
 //! The network: streams and datagrams between processes, and the faults that affect them.
 //!
-//! The network owns its state and decides what happens to each message. It knows nothing of the rest
-//! of the world. It returns what follows, and [`WorldState`](crate::world::WorldState) carries that
-//! out.
+//! The network owns its state and decides what happens to each message. It knows nothing about the rest of
+//! the simulation: it returns actions for [`WorldState`](crate::world::WorldState) to carry out.
 //!
 //! Each connection delivers messages in order and exactly once, because lost packets are
 //! retransmitted. If a connection breaks, the caller does not know whether its request had an
@@ -86,7 +85,7 @@ pub(crate) struct Network {
     pub disturbances: Disturbances,
     /// Messages that a partition holds back.
     held: Vec<u32>,
-    /// Messages that arrived before their turn.
+    /// Messages that arrived out of order and wait for earlier ones.
     early: Vec<u32>,
     /// The size of all messages that are under way or waiting.
     pub bytes: u64,
@@ -128,7 +127,7 @@ impl Network {
         (*bytes, *delivered) = (0, 0);
     }
 
-    /// Stores a message. It is not under way before [`Network::depart`].
+    /// Stores a message. It is not sent until [`Network::depart`] is called.
     #[inline(always)]
     pub fn put(&mut self, message: Message) -> u32 {
         self.bytes += u64::from(message.bytes);
@@ -153,8 +152,8 @@ impl Network {
         self.connections[message.connection].ends(message.to_server)
     }
 
-    /// Counts a travel time that is drawn for a message that belongs to no operation. Returns the
-    /// number of the draw, and what distinguishes it from other draws between the same processes.
+    /// Numbers the next random latency draw for a message outside any operation. Also returns a value that
+    /// distinguishes it from other draws between the same processes.
     pub fn next_draw(&mut self, slot: u32) -> (u32, u8) {
         let (source, _) = self.ends(slot);
         let id = self.messages[slot].connection;
@@ -167,8 +166,8 @@ impl Network {
         (connection.of_client << 10 | connection.draws, 2)
     }
 
-    /// Adds everything to the digest that decides what happens to messages from now on. `what`
-    /// returns a fault by its number, because the numbers themselves are not included.
+    /// Adds all state that affects future messages to the digest. `what` looks up a fault by its index, so
+    /// that the fault is hashed and not the index.
     pub fn fold_into<'a>(&self, digest: &mut Digest, what: impl Fn(u32) -> &'a Fault) {
         let Disturbances { partitions, delays, datagrams } = &self.disturbances;
         for partition in partitions {

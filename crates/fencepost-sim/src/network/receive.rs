@@ -9,7 +9,7 @@ use std::any::Any;
 /// The next step after a machine has received a message.
 pub(crate) enum Received {
     Nothing,
-    /// The machine answers with such a message.
+    /// The machine replies with a control message of this kind.
     Reply(Kind),
     /// The machine accepts a link, and its server is told.
     Accept(ServerInput),

@@ -5,12 +5,11 @@ use fencepost_model::{Instant, Span};
 
 /// The result of a message's arrival at its machine.
 pub(crate) enum Arrival {
-    /// The machine receives it. Holds the next message of the stream, if that one has been waiting
-    /// for its turn.
+    /// The message is delivered. Holds the next message of the stream, if that one arrived early.
     InTurn(Option<u32>),
     /// It waits for messages that were sent before it.
     BeforeItsTurn,
-    /// Its sender had given it up, and closed the connection.
+    /// The sender had already timed out and closed the connection.
     GivenUp,
     /// There is a partition, so it did not get there.
     HeldBack,
@@ -18,7 +17,7 @@ pub(crate) enum Arrival {
 
 /// A message that was retransmitted for too long.
 pub(crate) enum GivenUp {
-    /// A request, so its client learns that the connection is broken.
+    /// The message was a request, so its client learns that the connection is broken.
     ByClient,
     ByServer,
     /// A message between servers, in this slot. It is still held back.
@@ -43,7 +42,7 @@ impl Network {
         Some(connection.last[way])
     }
 
-    /// Keeps a message until there is no partition any more.
+    /// Holds a message back until the partition ends.
     pub fn hold(&mut self, slot: u32) {
         self.held.push(slot);
     }
@@ -69,7 +68,7 @@ impl Network {
         Arrival::InTurn(if self.early.is_empty() { None } else { self.take_next(id, way) })
     }
 
-    /// Takes out the next message of a stream, if it arrived before its turn.
+    /// Removes and returns the next message of a stream, if it arrived early.
     fn take_next(&mut self, id: u32, direction: usize) -> Option<u32> {
         let next = self.connections[id].arrived[direction];
         let is_next = |slot: &u32| {
@@ -83,8 +82,8 @@ impl Network {
     /// Takes out the messages that no partition holds back any more, in the order of their streams.
     pub fn take_released(&mut self) -> Vec<u32> {
         let mut held = std::mem::take(&mut self.held);
-        // They are not in order yet. A message that was under way when the partition began was held
-        // back later than one sent after it.
+        // Restore the sending order. A message in flight when the partition began may have been held back
+        // after one that was sent later.
         held.sort_by_key(|slot| {
             let message = &self.messages[*slot];
             let connection = &self.connections[message.connection];
@@ -98,15 +97,15 @@ impl Network {
         released
     }
 
-    /// Removes the content of a message that its sender has forgotten. It keeps its position,
-    /// because later messages could never arrive otherwise.
+    /// Discards the content of a message whose sender lost power. It keeps its position in the stream, so
+    /// that later messages can still arrive.
     pub fn forget_content(&mut self, slot: u32) {
         let message = &mut self.messages[slot];
         (message.kind, message.body) = (Kind::Lost, None);
     }
 
-    /// Sends a message again that was held back. Returns when it arrives. `first` is the sender's
-    /// first time-out, and `travel` the time that the message takes.
+    /// Retransmits a held-back message, and returns when it arrives. `first` is the sender's initial
+    /// retransmission time-out, and `travel` is the latency.
     pub fn retransmit(&mut self, slot: u32, now: Instant, first: Span, travel: Span) -> Instant {
         let message = &self.messages[slot];
         let last = &mut self.connections[message.connection].last[way(message.to_server)];
@@ -126,8 +125,8 @@ impl Network {
             return Some(GivenUp::OnLink(self.held[index]));
         }
         let to_server = self.messages[self.held[index]].to_server;
-        // The machine drops everything that it still had to send on the connection. Whatever it sends
-        // there afterwards is a reset, which does not wait for that.
+        // Drop all held-back messages in this direction. The machine only sends resets on this connection
+        // from now on, and those do not wait for the dropped messages.
         let is_dropped = |slot: &u32| {
             let message = &self.messages[*slot];
             (message.connection, message.to_server) == (id, to_server)

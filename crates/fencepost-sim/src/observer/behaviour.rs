@@ -13,9 +13,9 @@ use std::mem::discriminant;
 #[derive(Default)]
 pub(crate) struct Behaviour {
     fingerprint: Digest,
-    /// The current beliefs of owners that they hold a lock.
+    /// The tenures whose owners currently think that they hold the lock.
     standing: Vec<(TenureId, LockId)>,
-    /// When the last belief in each lock ended.
+    /// For each lock, when an owner last stopped thinking that it held it.
     ended: Vec<(LockId, Instant)>,
     nearest: Option<Span>,
 }
@@ -42,9 +42,9 @@ impl Behaviour {
         }
     }
 
-    /// Returns the fingerprint, and the shortest time between two successive beliefs in one lock.
-    /// That time shows how close the run came to two holders at once. It is `None` if no belief
-    /// began after another one in the same lock had ended.
+    /// Returns the fingerprint, and the shortest gap between two successive holders of a lock, as the owners
+    /// saw it. The gap shows how close the run came to two holders at once. It is `None` if no lock had two
+    /// holders in succession.
     pub fn into_parts(self) -> (u64, Option<Span>) {
         (self.fingerprint.value(), self.nearest)
     }

@@ -59,7 +59,7 @@ impl Hasher for EventDigest {
         self.fold(value as u64);
     }
 
-    // The methods for signed numbers call these.
+    // The default methods for signed integers forward to the unsigned ones above.
 }
 
 #[cfg(test)]
@@ -83,7 +83,7 @@ mod tests {
         assert_ne!(of("orders"), of("orders\0"));
     }
 
-    /// Small numbers in neighbouring fields are what events mostly consist of.
+    /// Events mostly consist of small numbers in adjacent fields, so these must give distinct digests.
     #[test]
     fn small_numbers_do_not_collide() {
         let all = (0..40_u32).flat_map(|a| (0..40_u64).flat_map(move |b| (0..40_u8).map(move |c| (a, b, c))));

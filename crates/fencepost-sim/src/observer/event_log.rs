@@ -12,8 +12,8 @@ pub(crate) struct EventLog {
     judge: Option<Judge>,
     history: Option<Vec<Event>>,
     digest: EventDigest,
-    /// A digest of all events and of all inputs of processes, without the numbers of faults. It is
-    /// only kept if states are digested.
+    /// A digest of all events and process inputs, ignoring the indices of faults. Only maintained with
+    /// `FaultPlaceListing::WithStates`.
     inputs: Digest,
     places: FaultPlaceListing,
     /// The behaviour of the run, if a search compares runs.
@@ -85,8 +85,8 @@ impl EventLog {
         self.places == FaultPlaceListing::WithStates
     }
 
-    /// Adds an event to the history that only people need. It is neither judged nor digested, and
-    /// it does not change the numbers of other events. So a recorded run is the same run.
+    /// Records an event that is only for display. It is not judged or digested and does not renumber other
+    /// events, so recording does not change the run.
     #[inline]
     pub fn trace(&mut self, at: Instant, event: impl FnOnce() -> TraceEvent) {
         if let Some(history) = &mut self.history {
@@ -94,8 +94,7 @@ impl EventLog {
         }
     }
 
-    /// Adds a step of the simulation to the digest. Messages count for it, although no checker sees
-    /// them.
+    /// Adds a simulation step to the digest, so that it also covers messages, which no checker sees.
     #[inline]
     pub fn fold(&mut self, word: u64) {
         self.digest.fold(word);
@@ -109,7 +108,8 @@ impl EventLog {
         input.hash(&mut self.inputs);
     }
 
-    /// The digest of all events and inputs so far, if states are digested.
+    /// The digest of all events and process inputs so far. Only maintained with
+    /// `FaultPlaceListing::WithStates`.
     pub fn inputs(&self) -> u64 {
         self.inputs.value()
     }

@@ -39,8 +39,7 @@ pub(crate) struct Observer {
     pub log: EventLog,
     pub tenures: Tenures,
     projection: Box<dyn Projection>,
-    /// The reasons that rightfully end a grant. After such an end, nobody waits for the grant to
-    /// run out.
+    /// The reasons that legitimately end a grant early. Its expiry is then no longer reported.
     rightful_ends: &'static [EndReason],
     obeys_deadline: bool,
     changes: Vec<TenureChange>,
@@ -50,7 +49,7 @@ pub(crate) struct Observer {
     triggers: Vec<Triggered>,
     /// The server that was elected or promoted last.
     pub leader: Option<ProcessId>,
-    /// The requests that servers know by names of their own. See `ServerContext::name_request`.
+    /// Client requests, by the ids that servers use for them. See `ServerContext::name_request`.
     named_requests: BTreeMap<(u64, u64), Requester>,
 }
 
@@ -64,7 +63,7 @@ impl Observer {
         cast: &Cast,
         plan: &Plan,
     ) -> Observer {
-        // If one node is enough for a grant, the system has one state of each lock.
+        // With a quorum of one, all nodes share a single logical copy of each lock.
         tenures.begin(cast.owners.len(), rules.quorum <= 1);
         Observer {
             log,
@@ -182,8 +181,8 @@ impl Observer {
             Reading::Oscillator(reading) => Some(clock.when_oscillator(reading)),
             Reading::Mono(reading) => clock.when_mono(reading),
         };
-        // The deadline of a suspended machine is scheduled again when the machine wakes up. Until
-        // then, it waits at the end of time.
+        // On a suspended machine, park the timer at `Instant::NEVER`. It is rescheduled when the machine
+        // wakes up.
         self.tenures.arm(due.map_or(Instant::NEVER, |due| due.max(moment.now)), timer);
     }
 
@@ -251,9 +250,9 @@ impl Observer {
         }
     }
 
-    /// Ends a belief, or has it end when the owner's process resumes. A process that was stopped in
-    /// the middle of its code still runs up to its next wait. What it learns there, it really learns
-    /// only when it resumes.
+    /// Records that an owner no longer thinks it holds the lock. If its process is stopped, this is deferred
+    /// until it resumes: code that is stopped mid-poll still runs until it yields, but must not seem to learn
+    /// anything during the pause.
     pub fn end_belief(&mut self, moment: Moment<'_>, tenure: TenureId, why: BeliefEnd) {
         let Some(process) = self.tenures.belief(tenure).map(|belief| belief.process) else { return };
         if moment.machines[process].is_stopped() {
@@ -264,8 +263,8 @@ impl Observer {
         }
     }
 
-    /// Ends the beliefs that ended while the process was stopped. This is the first thing that
-    /// happens when it resumes.
+    /// Applies the `end_belief` calls that were deferred while the process was stopped. This is the first
+    /// thing that happens when it resumes.
     pub fn catch_up(&mut self, moment: Moment<'_>, process: ProcessId) {
         for tenure in self.tenures.beliefs_in(process) {
             if let Some(why) = self.tenures.belief(tenure).and_then(|belief| belief.ends_on_resume) {

@@ -4,11 +4,11 @@ use fencepost_model::{BeliefEnd, Instant, MachineId, Mono, NodeId, OpTag, OwnerI
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 
-/// The number of latest tenures of an owner that can be found by the acquire that created them. If
-/// a message of an older acquire still creates state, that starts a new tenure.
+/// How many of an owner's most recent tenures can be looked up by their acquire. If a late message from an
+/// older acquire still takes the lock, it starts a new tenure.
 const REMEMBERED: usize = 64;
 
-/// A timer of the tenures.
+/// A timer for the expiry of a grant or of an owner's deadline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum ObserverTimer {
     /// A node's grant runs out on the node's oscillator.
@@ -30,7 +30,7 @@ struct Promise {
     /// The oscillator's reading at which it runs out. `None` if it has ended, or if it lasts until
     /// the lock is released.
     until: Option<u64>,
-    /// Whether the state behind it is gone, rightfully or not.
+    /// Whether the node no longer stores the lock, for whatever reason.
     gone: bool,
     armed: u32,
 }
@@ -53,8 +53,7 @@ pub(crate) struct Belief {
 
 struct Tenure {
     owner: OwnerId,
-    /// The number that the projection gave to its state. It distinguishes the states that one
-    /// operation created.
+    /// The id from `Projection::state`, which distinguishes the tries of one acquire.
     state: u64,
     promises: Vec<Promise>,
     belief: Option<Belief>,
@@ -64,8 +63,7 @@ struct Tenure {
 #[derive(Clone, Default)]
 struct Attempts {
     known: VecDeque<(OpTag, TenureId)>,
-    /// Whether a tenure ever began after one of a later attempt. If not, a search can end at the
-    /// first earlier attempt.
+    /// Whether `known` is not sorted by attempt. If it is sorted, a lookup can stop early.
     is_mixed: bool,
 }
 
@@ -94,8 +92,8 @@ impl Attempts {
 /// The tenures of a run.
 #[derive(Default)]
 pub(crate) struct Tenures {
-    /// Whether one node is enough for a grant. Then the system has one state of each lock, and any
-    /// node may report a change of it. Otherwise each node has a state of its own.
+    /// Whether one node is enough for a grant. If so, all nodes share one logical copy of each lock, and any
+    /// of them may report a change. Otherwise each node has its own copy.
     has_one_state: bool,
     /// The server that was promoted last, if any.
     primary: Option<NodeId>,
@@ -151,11 +149,11 @@ impl Tenures {
         won.unwrap_or_else(|| self.new_tenure(tag, 0))
     }
 
-    /// The tenure to which state belongs that the operation has just created at a node.
+    /// Returns the tenure for a lock entry that the operation has just created on a node.
     ///
-    /// Nodes whose state has the same number share a tenure. If a node had such state before and
-    /// lost it, a new tenure begins, even within one acquire that tries twice. This does not apply
-    /// to numbers other than 0, because a node may lose that state and be given it again.
+    /// Entries with the same `state` id share a tenure. With id 0, recreating an entry that the node had lost
+    /// starts a new tenure, even within one acquire. With any other id it does not, because a node may lose
+    /// an entry and receive it again.
     pub fn tenure_created(&mut self, created_by: OpTag, node: NodeId, state: u64) -> TenureId {
         let newest = self.tenures_of(created_by).find(|tenure| self.tenures[tenure.index()].state == state);
         let was_there = |tenure: TenureId| {
@@ -172,8 +170,8 @@ impl Tenures {
         }
     }
 
-    /// The tenure to which the operation's state at a node belongs. It is the one that the node
-    /// grants, else the one that it took over from another server, else the last one that it had.
+    /// Returns the tenure of the operation's lock entry on a node. Prefers the one that the node currently
+    /// grants, then one that it took over from another server, then the last one that it had.
     pub fn tenure_kept(&mut self, created_by: OpTag, node: NodeId) -> TenureId {
         let newest = |wanted: &dyn Fn(&Promise) -> bool| {
             let has = |tenure: &TenureId| self.tenures[tenure.index()].promises.iter().any(wanted);
@@ -185,8 +183,7 @@ impl Tenures {
         kept.or_else(taken_over).or_else(had).unwrap_or_else(|| self.tenure_of(created_by))
     }
 
-    /// The tenure that the guard of an attempt stands for. That is the one with a belief, even if
-    /// the state was created again since.
+    /// The tenure that the owner obtained from this acquire, even if the lock entry has since been recreated.
     pub fn tenure_guarded(&mut self, attempt: OpTag) -> TenureId {
         let believed = self.tenures_of(attempt).find(|tenure| self.belief(*tenure).is_some());
         believed.unwrap_or_else(|| self.tenure_of(attempt))
@@ -301,14 +298,14 @@ impl Tenures {
         }
     }
 
-    /// Ends the grant of a node that has run out, so that this is not reported again.
+    /// Marks a node's grant as expired, so that the expiry is reported only once.
     pub fn promise_ran_out(&mut self, tenure: TenureId, node: NodeId) {
         let promises = self.tenures[tenure.index()].promises.iter_mut();
         promises.filter(|promise| promise.node == node).for_each(Promise::end);
     }
 
-    /// Ends a grant for a rightful reason that a node reported, so that it is not reported as run
-    /// out. Returns whether it still had time to run.
+    /// Ends a grant for a legitimate reason such as a release, so that no expiry is reported later. Returns
+    /// whether it still had time left.
     pub fn promise_ended(&mut self, tenure: TenureId, node: NodeId) -> bool {
         let mut was_timed = false;
         self.on(tenure, node).for_each(|promise| {
@@ -322,16 +319,15 @@ impl Tenures {
         self.on(tenure, node).for_each(|promise| promise.gone = true);
     }
 
-    /// The grants of a tenure that depend on the state reported by `node`. A report of the primary
-    /// concerns all nodes, because there is one state. A server that was replaced only speaks for
-    /// itself.
+    /// The tenure's grants that a report from `node` affects: all of them if it is the primary and the quorum
+    /// is one, otherwise only its own.
     fn on(&mut self, tenure: TenureId, node: NodeId) -> impl Iterator<Item = &mut Promise> {
         let everywhere = self.has_one_state && self.primary.is_none_or(|primary| primary == node);
         let promises = self.tenures[tenure.index()].promises.iter_mut();
         promises.filter(move |promise| everywhere || promise.node == node)
     }
 
-    /// Makes the timer of a belief's deadline out of date.
+    /// Invalidates the timer for the owner's deadline.
     pub fn disarm_deadline(&mut self, tenure: TenureId) {
         if let Some(belief) = &mut self.tenures[tenure.index()].belief {
             belief.armed += 1;
@@ -381,7 +377,7 @@ mod tests {
         assert_ne!(created(&mut tenures, 1, 0), first);
     }
 
-    /// A message of an earlier attempt may create its state late.
+    /// Lookup works even if tenures began out of order, as when an earlier attempt's message arrives late.
     #[test]
     fn a_tenure_is_found_by_its_attempt_whatever_began_since() {
         let mut tenures = tenures();
@@ -390,8 +386,7 @@ mod tests {
         assert_eq!([1, 2, 3].map(|attempt| tenures.tenure_of(of(attempt))), [first, second, third]);
     }
 
-    /// When an acquire tries twice, the second attempt may reach a node before the state of the
-    /// first one is gone.
+    /// Two tries of one acquire get separate tenures, even if both are stored at the same time.
     #[test]
     fn states_of_different_numbers_are_different_tenures() {
         let mut tenures = tenures();
@@ -402,7 +397,8 @@ mod tests {
         assert_eq!(tenures.tenure_won(OpTag::default()), second, "the newest of those with the most nodes");
     }
 
-    /// A node whose state was replaced may be given it again while other nodes have kept it.
+    /// A node that loses a lock entry and receives it again under the same non-zero id continues the same
+    /// tenure.
     #[test]
     fn a_number_decides_by_itself() {
         let mut tenures = tenures();

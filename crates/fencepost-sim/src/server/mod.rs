@@ -84,7 +84,7 @@ pub trait Server {
 /// An event that a server's code has to handle.
 pub(crate) enum ServerInput {
     Request(ReplyTo, Box<dyn Any>),
-    /// A datagram of this server.
+    /// A datagram from the given server.
     Datagram(ProcessId, Box<dyn Any>),
     /// This connection of a client has closed.
     Disconnected(ProcessId, ConnectionId),
@@ -95,7 +95,8 @@ pub(crate) enum ServerInput {
 }
 
 impl ServerInput {
-    /// The request that causes everything that the server does about it.
+    /// The request to which the server's resulting actions are attributed; `None` if this input is not a
+    /// request.
     #[inline]
     pub fn requester(&self) -> Option<Requester> {
         match self {
@@ -235,13 +236,13 @@ impl<'a> ServerContext<'a> {
         self.reply_unheard(to, answer);
     }
 
-    /// Answers a request that had no effect, or no effect that is promised. The observer is not
-    /// told that the store has answered it.
+    /// Answers a request that changed or promised nothing. The observer does not count this as an answer from
+    /// the store.
     pub fn reply_without_effect<A: Clone + 'static>(&mut self, to: &ReplyTo, answer: A) {
         self.reply_unheard(to, answer);
     }
 
-    /// The observer is not told, because the resource is not a store.
+    /// Answers a request without telling the observer, which only tracks answers from the lock's store.
     pub(crate) fn reply_unheard<A: Clone + 'static>(&mut self, to: &ReplyTo, answer: A) {
         match to.datagram {
             Some(client) => self.state.send_datagram(Datagram::answer(self.process, client, to, answer)),

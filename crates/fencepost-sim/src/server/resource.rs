@@ -35,10 +35,10 @@ const BETWEEN_STEPS: (Span, Span) = (Span::from_millis(1), Span::from_millis(20)
 /// only discover that through TCP keepalive, which starts after two hours by default.
 pub(crate) struct ResourceServer {
     resource: Resource,
-    /// Writes that were let through but not carried out yet, by the number of their timer.
+    /// Writes that passed the gate's check but have not been applied yet, by timer id.
     let_through: BTreeMap<u32, (ReplyTo, ResourceRequest)>,
     timers: u32,
-    /// The requests that wait for a row.
+    /// The requests that are blocked on a row lock.
     waiting: BTreeMap<Ticket, ReplyTo>,
     /// The transactions of open connections.
     transactions: BTreeMap<ConnectionId, TransactionId>,
@@ -69,7 +69,7 @@ impl ResourceServer {
         }
     }
 
-    /// Answers the requests whose wait for a row is over.
+    /// Answers the requests that are no longer blocked on a row lock.
     fn wake(&mut self, world: &mut ServerContext<'_>) {
         while let Some((ticket, request, checked)) = self.resource.next_ready() {
             let from = self.waiting.remove(&ticket).expect("who waits is kept until it is woken");
@@ -125,7 +125,7 @@ impl Server for ResourceServer {
     }
 }
 
-/// Reports the decision and sends the answer. Giving an earlier answer again is not a decision.
+/// Reports the gate's decision and sends the answer. A repeat of an earlier answer is not reported.
 fn decide(world: &mut ServerContext<'_>, from: &ReplyTo, request: ResourceRequest, ruling: ResourceResult) {
     if let Some(Decision { access, accepted }) = ruling.decided
         && let Some(cause) = world.cause()

@@ -1,4 +1,4 @@
-//! The way of a datagram from one process to another.
+//! Sends and delivers datagrams.
 
 use super::{ScheduledStep, WorldState};
 use crate::client::WaitResult;
@@ -74,7 +74,7 @@ impl WorldState {
         true
     }
 
-    /// Hands a datagram to its process. Returns the part that is left for the code of a server.
+    /// Delivers a datagram to its process. Returns the input for a server to handle, if any.
     pub fn hand_over_datagram(&mut self, slot: u32) -> Option<(ProcessId, ServerInput)> {
         let Datagram { source, target, role, label, body, cause, sent } = self.take_datagram(slot);
         self.observer.log.fold(self.now.0 ^ u64::from(target.0) << 32);

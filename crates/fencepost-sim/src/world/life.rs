@@ -1,4 +1,4 @@
-//! The death and the start of processes.
+//! Starts, kills and restarts processes.
 
 use super::{Notification, WorldState};
 use crate::machine::{machine_of, process_on};
@@ -105,7 +105,7 @@ impl WorldState {
         }
     }
 
-    /// Starts everybody but the probes.
+    /// Starts all processes except the probes, which only run at the end.
     pub fn start_all(&mut self) {
         for index in 0..self.cast.processes.len() {
             if self.cast.processes[index].role != ProcessRole::Probe {
@@ -114,7 +114,8 @@ impl WorldState {
         }
     }
 
-    /// Starts the probes of the calm tail, and reports which locks they ask for.
+    /// Starts the probes, which check at the end of a run that each lock can still be acquired, and reports
+    /// which locks they request.
     pub fn start_probes(&mut self) {
         let cast = self.cast.clone();
         for (index, _) in cast.processes.iter().enumerate().filter(|(_, it)| it.role == ProcessRole::Probe) {

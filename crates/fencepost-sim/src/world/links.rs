@@ -6,7 +6,8 @@ use fencepost_model::ProcessId;
 use std::any::Any;
 
 impl WorldState {
-    /// A process with its present incarnation. Earlier ones had other links.
+    /// Identifies a link's end by the process and its current incarnation, because links do not survive a
+    /// restart.
     fn as_link_end(&self, process: ProcessId) -> (ProcessId, u16) {
         (process, self.machines[process].incarnation)
     }
@@ -40,8 +41,8 @@ impl WorldState {
         }
     }
 
-    /// Gives up a message of a link that the kernel has retransmitted for too long, and the link
-    /// with it. The sending process learns this after everything that has already arrived.
+    /// Breaks a link after retransmitting a message for too long. The sender is notified after any messages
+    /// that have already arrived.
     pub(super) fn link_gave_up(&mut self, slot: u32) {
         let (sender, _) = self.network.ends(slot);
         if let Some(notice) = self.network.give_up_link(slot, self.machines[sender].incarnation) {

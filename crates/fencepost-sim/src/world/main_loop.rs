@@ -1,4 +1,4 @@
-//! The main loop. It takes one step after the other, and does everything that follows at the same
+//! The main loop. It runs the scheduled steps in order, each with all the work that it causes at the same
 //! instant.
 
 use super::servers::Servers;
@@ -24,7 +24,7 @@ pub(crate) struct World<'a> {
     pub has_early_tail: bool,
 }
 
-/// Something that is to be done at the present instant.
+/// Work that is due at the current instant.
 enum Next {
     Notify(Notification),
     Poll(u32),
@@ -44,13 +44,13 @@ impl<'a> World<'a> {
         World { shared, servers, tasks, start_client, runtime, run, has_early_tail: false }
     }
 
-    /// Does everything that is to be done before the first step.
+    /// Runs the work that is due before the first step.
     pub fn begin(&mut self) {
         self.settle();
     }
 
-    /// Takes steps until the run has had this many. Returns how the run ends, if it does before: the
-    /// calm tail is over or has nothing left to do, or the budget is used up.
+    /// Runs until the step count reaches `steps`. Returns how the run ended if it finishes or uses up its
+    /// budget before that.
     pub fn run_until(&mut self, steps: u64) -> Option<EndOfRun> {
         while steps == u64::MAX || self.shared.state.borrow().steps < steps {
             let end = self.take_step();
@@ -61,8 +61,8 @@ impl<'a> World<'a> {
         None
     }
 
-    /// Takes the next step, and does everything that follows at its instant. Returns how the run
-    /// ends, if it does.
+    /// Runs the next step and all the work that it causes at the same instant. Returns `Some` if the run has
+    /// ended.
     #[inline]
     fn take_step(&mut self) -> Option<EndOfRun> {
         let is_settled = {
@@ -134,7 +134,7 @@ impl<'a> World<'a> {
             Notification::Died(process, death) => {
                 let died = |server: &mut dyn Server, world: &mut ServerContext<'_>| server.died(world, death);
                 self.servers.serve(&mut self.shared.state.borrow_mut(), process, None, died);
-                // Their destructors cannot affect anything outside the machine.
+                // The process is already dead, so its tasks' destructors cannot affect other machines.
                 self.drop_tasks_of(process);
             }
             Notification::Started(process) => self.start_process(process),
@@ -164,7 +164,7 @@ impl<'a> World<'a> {
         }
     }
 
-    /// Reports each owner whose call was open when the calm tail began and has still not returned.
+    /// Reports each owner whose call stayed open throughout the final fault-free period.
     pub fn find_calls_that_never_returned(&mut self, tail_began: Instant) {
         let state = &mut *self.shared.state.borrow_mut();
         for index in 0..state.clients.owners.len() {
@@ -177,9 +177,8 @@ impl<'a> World<'a> {
         }
     }
 
-    /// Drops every task before the simulated world is dropped, so that destructors find all of it.
-    /// All processes count as dead by now, so nothing that destructors do affects the run. Returns
-    /// the slots of the tasks for reuse.
+    /// Drops every task while the simulated world still exists, because destructors call into it. All
+    /// processes count as dead by now, so this cannot affect the run. Returns the task slots for reuse.
     pub fn close(mut self) -> Tasks {
         for process in self.shared.state.borrow_mut().machines.processes_mut() {
             process.alive = false;

@@ -1,6 +1,5 @@
-//! The simulated world. Its parts (machines, clients, network, faults, observer) own their state and
-//! know nothing of each other. [`WorldState`] holds them, and carries out what follows from one part
-//! for the others.
+//! The simulated world. Its parts (machines, clients, network, faults, observer) own their state and know
+//! nothing of each other. [`WorldState`] holds and coordinates them.
 //!
 //! | file | contents |
 //! | --- | --- |

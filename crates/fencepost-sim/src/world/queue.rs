@@ -29,10 +29,10 @@ pub enum ScheduledStep {
         machine: u32,
         number: u32,
     },
-    /// A stream may have retransmitted for too long.
+    /// Checks whether a stream has been retransmitting for too long.
     GiveUp(ConnectionId),
     CalmTail,
-    /// The calm tail ends, and with it the run.
+    /// The end of the run.
     End,
 }
 
@@ -102,7 +102,7 @@ impl Queue {
         }
     }
 
-    /// Also starts the sequence numbers again, for the next run.
+    /// Empties the queue and resets the sequence numbers for the next run.
     pub(crate) fn clear(&mut self) {
         self.heap.clear();
         (self.sequence, self.is_first_taken) = (0, false);
@@ -113,7 +113,7 @@ impl Queue {
         self.heap.peek().map(Entry::at)
     }
 
-    /// In the order of their times.
+    /// The scheduled steps, earliest first.
     pub fn in_order(&self) -> impl Iterator<Item = (Instant, ScheduledStep)> {
         let mut entries: Vec<Entry> = self.heap.iter().copied().collect();
         entries.sort_unstable_by_key(|entry| entry.key);
@@ -121,7 +121,7 @@ impl Queue {
         entries.into_iter().skip(taken).map(|entry| (entry.at(), entry.step))
     }
 
-    /// The next step. Those that are scheduled afterwards must not come before it.
+    /// Removes and returns the next step. Steps scheduled afterwards must not be earlier than this one.
     pub fn pop(&mut self) -> Option<(Instant, ScheduledStep)> {
         self.remove_taken();
         let first = self.heap.peek()?;
@@ -144,7 +144,7 @@ mod tests {
         assert_eq!(order, [ScheduledStep::CalmTail, ScheduledStep::End, ScheduledStep::Deliver(1)]);
     }
 
-    /// The new entry takes the place of the one that was taken.
+    /// Covers the fast path in which a new entry overwrites the one that was just popped.
     #[test]
     fn a_step_can_schedule_others() {
         let mut queue = Queue::default();

@@ -7,7 +7,7 @@ use crate::panics::contain;
 use crate::server::{Requester, Server, ServerContext, ServerInput};
 use fencepost_model::{DrawPurpose, Finding, MachineId, ProcessId, ProcessRole};
 
-/// The servers of a run, by process. Clients have none, nor have servers that panicked.
+/// The servers of a run, indexed by process. `None` for clients and for servers that have panicked.
 pub(super) struct Servers(pub Vec<Option<Box<dyn Server>>>);
 
 impl Servers {
@@ -52,7 +52,8 @@ impl Servers {
     fn input(&mut self, state: &mut WorldState, input: Option<(ProcessId, ServerInput)>) {
         if let Some((process, input)) = input {
             let cause = input.requester();
-            // The reference avoids moving the input along with the closure at each call.
+            // The `Option` lets the closure borrow the input, which is cheaper than moving it along with the
+            // closure.
             let mut input = Some(input);
             self.serve(state, process, cause, |server, world| {
                 if let Some(input) = input.take() {
@@ -104,7 +105,7 @@ impl Servers {
     pub fn notify(&mut self, state: &mut WorldState, notification: Notification) {
         match notification {
             Notification::Resumed(process) => self.catch_up(state, process),
-            // The disk goes on while the process is stopped. The process learns of it later.
+            // A sync can complete while the process is stopped. The process is notified when it resumes.
             Notification::Synced(process, ticket) if !state.machines[process].running() => {
                 state.machines[process].waiting.synced.push(ticket);
             }
@@ -125,9 +126,8 @@ impl Servers {
         }
     }
 
-    /// Gives a process that resumes everything that waited for it. Either the messages or the due
-    /// timers come first, at random, because a real runtime may hand over a message although its
-    /// time-out has passed.
+    /// Delivers queued messages and due timers to a process that resumes. Which of the two comes first is
+    /// random, because a real runtime may deliver a message after its time-out has passed.
     fn catch_up(&mut self, state: &mut WorldState, process: ProcessId) {
         let resumed = &mut state.machines[process];
         if !resumed.running() {

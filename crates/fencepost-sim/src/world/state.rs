@@ -50,9 +50,9 @@ pub(crate) struct WorldState {
     pub budget: Budget,
     pub steps: u64,
     pub in_tail: bool,
-    /// When the calm tail began, or is planned to begin.
+    /// When the final fault-free period began, or is planned to begin.
     pub tail_began: Instant,
-    /// The numbers of delivered messages and completed syncs when the calm tail began.
+    /// The counts of delivered messages and completed syncs when the final fault-free period began.
     pub before_tail: Option<(u64, u64)>,
 }
 
@@ -103,7 +103,7 @@ impl WorldState {
         self.notifications.is_empty() && self.clients.ready.is_empty() && !self.faults.are_due()
     }
 
-    // Reports of the observer.
+    // Reporting events.
 
     /// Lets the observer report something, and schedules the faults that it triggers.
     #[inline]
@@ -126,7 +126,7 @@ impl WorldState {
         self.observe(|observer, moment| observer.emit(moment, kind));
     }
 
-    /// Reports an event that only people need, if the run is recorded.
+    /// Records an event that is only for display, if the run is being recorded.
     #[inline]
     pub fn trace(&mut self, event: impl FnOnce() -> TraceEvent) {
         self.observer.log.trace(self.now, event);

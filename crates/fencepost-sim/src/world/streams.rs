@@ -1,4 +1,4 @@
-//! The way of a message through a stream, from the process that sends it to the one that it is for.
+//! Sends and delivers messages over streams.
 
 use super::{ScheduledStep, WorldState};
 use crate::client::{WaitRef, WaitResult};
@@ -28,8 +28,7 @@ pub(crate) struct Request {
 }
 
 impl WorldState {
-    /// Sends a request on an idle or a new connection. The wait ends with the answer or without
-    /// one.
+    /// Sends a request on an idle or a new connection. Returns a handle for awaiting the answer or a failure.
     #[inline]
     pub fn request(&mut self, request: Request) -> WaitRef {
         let Request { client, server, dedicated, .. } = request;
@@ -112,13 +111,13 @@ impl WorldState {
         self.send(slot);
     }
 
-    /// Sends a message of the machines' kernels, such as the one that closes a connection.
+    /// Sends a kernel-level control message, such as the one that closes a connection.
     pub fn control(&mut self, connection: u32, to_server: bool, kind: Kind) {
         let slot = self.network.put(Message::control(connection, to_server, kind));
         self.send(slot);
     }
 
-    /// Puts a message on its way.
+    /// Sends the message stored in this slot.
     #[inline(always)]
     pub fn send(&mut self, slot: u32) {
         let message = &mut self.network.messages[slot];
@@ -171,8 +170,7 @@ impl WorldState {
         latency.quantile(self.draws.draw(DrawPurpose::Latency, origin, n))
     }
 
-    /// Breaks the connection in place of this message. The receiver never sees the message, and
-    /// both ends learn of a reset.
+    /// Drops this message and breaks its connection. Both ends see a reset.
     fn lose(&mut self, slot: u32) {
         self.network.take(slot);
         let (source, target) = self.network.ends(slot);
@@ -182,7 +180,7 @@ impl WorldState {
         self.control(connection, false, Kind::Close);
     }
 
-    /// Keeps a message that a partition holds back, until its sender gives it up.
+    /// Holds back a message that a partition blocks, at most until its sender times out.
     fn hold(&mut self, slot: u32) {
         let (source, target) = self.network.ends(slot);
         let Message { connection, label, sent, .. } = self.network.messages[slot];
@@ -259,8 +257,8 @@ impl WorldState {
         !waits
     }
 
-    /// Removes a message from the network and does the kernels' part of handling it. Returns the
-    /// part that is left for the code of a server.
+    /// Removes a message from the network and handles it at the kernel level. Returns the input for a server
+    /// to handle, if any.
     #[inline(always)]
     pub fn hand_over(&mut self, slot: u32) -> Option<(ProcessId, ServerInput)> {
         let body = self.network.take(slot);
@@ -315,9 +313,8 @@ impl WorldState {
         was_sent
     }
 
-    /// Drops a message that had reached its machine, but not its process before that died. If it
-    /// asked for a connection, the client is told that nobody listens, unless the machine has no
-    /// power.
+    /// Drops a message whose process died before reading it. If it was a connection request, the client is
+    /// refused, unless the machine has no power.
     pub fn drop_unseen(&mut self, slot: u32) {
         self.network.take(slot);
         let (_, target) = self.network.ends(slot);

@@ -1,5 +1,5 @@
-//! Runs the tasks of client code. They call into the world themselves, so nothing of it is borrowed
-//! while they run.
+//! Runs the tasks of client code. They borrow the world's state themselves, so it must not be borrowed while
+//! they run.
 
 use super::World;
 use crate::client::{Handle, Operation, SimEnv, Spawned, Spinning};
@@ -91,7 +91,7 @@ impl World<'_> {
             }
             task.future.as_mut().poll(&mut Context::from_waker(&waker))
         });
-        // A panic may have left an operation behind.
+        // Clear the current operation. A panic may have left one set.
         if task.operation.is_some() || polled.is_err() {
             self.shared.state.borrow_mut().clients.operation = None;
         }

@@ -1,4 +1,4 @@
-//! Judges the jobs that the copies have done, according to the lines that they print.
+//! Judges the jobs that the program copies have done, according to the lines that they print.
 
 use super::ProgramFinding;
 use super::result::all_succeeded;
@@ -7,8 +7,8 @@ use crate::output_lines::LineMeaning;
 use crate::run::RunOutcome;
 use std::collections::BTreeMap;
 
-/// Finds jobs that were done more than once, and jobs that were not done although they are without
-/// faults. `calm` is that run without faults; `None` if this is it.
+/// Finds jobs that were done more than once, or that only the fault-free run `calm` did. `calm` is `None`
+/// when that run itself is judged.
 pub(super) fn wrong(outcome: &RunOutcome, calm: Option<&RunOutcome>, copies: usize) -> Vec<ProgramFinding> {
     let done = times(outcome);
     let again = done.iter().filter(|(_, times)| **times > 1);

@@ -16,7 +16,7 @@ pub(super) struct Difference {
     pub expected: Option<String>,
 }
 
-/// Returns a difference for which the lock is to blame: all copies succeeded, or the key is one of
+/// Returns a difference for which the lock is to blame: all program copies succeeded, or the key is one of
 /// those that were written `late`. `None` if there is none.
 pub(super) fn wrong(
     outcome: &RunOutcome,
@@ -44,9 +44,9 @@ pub(super) fn all_succeeded(outcome: &RunOutcome, copies: usize) -> bool {
 
 /// The keys whose values differ from those of the run without faults.
 ///
-/// Three kinds of differences are ignored. Values that expire say nothing about the work. Counters
-/// may be higher, because a copy that tries again may count again. Keys that contain such a count
-/// are probably fencing tokens. But a number that is too low after a `late` write always counts.
+/// Three kinds of differences are ignored. Values that expire say nothing about the work. Counters may be
+/// higher, because a copy of the program that tries again may count again. Keys that contain such a count are
+/// probably fencing tokens. But a number that is too low after a `late` write always counts.
 pub(super) fn differences(
     outcome: &RunOutcome,
     calm: &RunOutcome,

@@ -5,14 +5,14 @@ use crate::log::{CommandId, KeyChange};
 use fencepost_model::{Access, EventKind, Instant, ResourceEvent};
 use std::collections::BTreeMap;
 
-/// Versions from this number on belong to databases. Versions of keys are always smaller.
+/// The first version number for database changes. Versions of Redis keys are always smaller.
 const DATABASE: u64 = 1 << 60;
-/// Versions from this number on belong to lines that mean that work was done.
+/// The first version number for printed lines that report finished work.
 const LINES: u64 = 1 << 61;
 
 impl Writer<'_> {
-    /// Records that a copy has printed that its work is done. Nobody knows which state the work was
-    /// based on, so it can be too late, but it never counts as a lost update.
+    /// Records that a copy of the program has printed that its work is done. Nobody knows which state the
+    /// work was based on, so it can be too late, but it never counts as a lost update.
     pub(super) fn says_it_is_done(&mut self, copy: usize, line: Option<&str>, at: Instant) {
         let Some(held) = self.held_by(copy).map(|index| &self.tenures[index]) else { return };
         let (tenure, lock, by) = (held.id, held.lock, held.by);
@@ -32,12 +32,12 @@ impl Writer<'_> {
         self.tell(at, EventKind::Resource(decided));
     }
 
-    /// Records that a copy changed rows of a database. It is unknown which version of the rows the
-    /// copy had read. So the change can be too late, but it never counts as a lost update.
+    /// Records that a copy of the program changed rows of a database. It is unknown which version of the rows
+    /// the copy had read. So the change can be too late, but it never counts as a lost update.
     pub(super) fn database_changes(&mut self, copy: usize, command: CommandId, statement: &str, at: Instant) {
         let sending = self.sent.get(&command).copied().unwrap_or(Sending { at, under: None });
         let Some(held) = sending.under.map(|index| &self.tenures[index]) else { return };
-        // A lock that is a row of a table is released by such a change.
+        // Ignore changes outside the critical section: if the lock is a table row, they may be its release.
         if self.locks.is_by_lines() && !held.is_believed {
             return;
         }
@@ -67,7 +67,7 @@ impl Writer<'_> {
         let parent = match datum.known.get(&copy) {
             _ if !by_program => datum.version,
             Some(known) => *known,
-            // It writes without having read, so assume the version that existed when it got the
+            // The program writes without reading first, so assume the version that existed when it got the
             // lock.
             None => held.map_or(datum.version, |(.., from)| datum.version_at(from)),
         };

@@ -1,4 +1,4 @@
-//! Reads as much of each server's protocol as stories and findings need.
+//! Parses just enough of each server's protocol to describe and judge a run.
 
 mod mysql;
 pub(crate) mod postgres;
@@ -27,7 +27,8 @@ fn http_request(request: &[u8]) -> Option<String> {
     Some(target.split('=').next()?.to_owned())
 }
 
-/// A request begins with its length, its number and its operation (`ZooDefs.OpCode`).
+/// Names the operation of a ZooKeeper request, which begins with its length, its id and its opcode
+/// (`ZooDefs.OpCode`).
 fn zookeeper_operation(request: &[u8]) -> Option<String> {
     let name = match i32::from_be_bytes(request.get(8..12)?.try_into().ok()?) {
         1 | 15 | 19 => "create",

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-/// The codes of the requests for encryption with which clients begin.
+/// The codes of the encryption requests that clients send when they connect.
 const ENCRYPTION: [u32; 2] = [80_877_103, 80_877_104];
 
 /// The statements that a request executes, including those that were prepared earlier.
@@ -22,7 +22,8 @@ pub fn executed(request: &[u8], prepared: &mut BTreeMap<String, String>) -> Vec<
     executed
 }
 
-/// Whether an answer comes at once. Parts of a query are answered only on request.
+/// Whether the database answers this request at once. Steps of an extended query are answered only when the
+/// client asks.
 pub fn expects_answer(request: &[u8]) -> bool {
     messages(request).last().is_none_or(|(kind, _)| b"QSHpcf".contains(kind))
 }

@@ -1,7 +1,7 @@
 //! Runs programs in real time, on machines where they cannot be traced. A pause is `SIGSTOP`.
 //!
-//! Programs connect to fencepost on the port of their store. The process at the other end of a
-//! connection shows which copy has opened it.
+//! Programs connect to fencepost on the port of their store. The process at the other end of a connection
+//! shows which program copy has opened it.
 
 mod process_guard;
 mod processes;
@@ -28,8 +28,8 @@ use store_port::StorePort;
 
 /// The interval at which the programs and their connections are checked.
 const GLANCE: Span = Span::from_millis(1);
-/// Each copy sends its first command this much later than the copy before it, so that they get the
-/// lock in the same order in most runs. It waits for that copy no longer than [`LATEST_START`].
+/// Each copy of the program sends its first command this much later than the copy before it, so that they get
+/// the lock in the same order in most runs. It waits for that copy no longer than [`LATEST_START`].
 const HEAD_START: Span = Span::from_millis(50);
 const LATEST_START: Span = Span::from_secs(5);
 /// If a command has no answer after this time, it probably waits in the store, such as `BLPOP`.
@@ -55,7 +55,7 @@ struct Program {
     _guard: ProcessGuard,
     ended: Option<Ended>,
     started: Instant,
-    /// The time at which its first command went on to the store.
+    /// The time at which the program's first command was forwarded to the store.
     first_sent: Option<Instant>,
     is_copy: bool,
     /// Connections that [`Host::accept`] has not returned yet.
@@ -63,7 +63,7 @@ struct Program {
     places: u64,
     hold_from: Option<u64>,
     state: State,
-    /// Whether the next commands were held back before, so that their place is counted already.
+    /// Whether the pending commands were held back before, so that their injection point is already counted.
     is_counted: bool,
     troubles: Vec<Trouble>,
 }
@@ -71,7 +71,7 @@ struct Program {
 #[derive(Debug, PartialEq, Eq)]
 enum State {
     Runs,
-    /// It has sent these bytes, but they are held back.
+    /// The program has sent these bytes, but they have not been forwarded.
     Held(Vec<u8>),
     /// Its processes are stopped.
     Paused {
@@ -196,7 +196,7 @@ impl Host for RealTimeHost {
 
     fn settle(&mut self, meanwhile: &mut dyn FnMut()) -> io::Result<bool> {
         self.look_at_clock()?;
-        // First of all, so that everything that a program sent before its end is read after it.
+        // Check for exits first, so that everything a program sent before exiting is still read afterwards.
         self.programs.iter_mut().for_each(Program::reap);
         self.let_in();
         meanwhile();
@@ -234,7 +234,7 @@ impl Host for RealTimeHost {
         starting.env(processes::MARK, &mark).process_group(0);
         starting.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut root = starting.spawn().map_err(|error| {
-            // The kind says whether it is missing or not executable. The name says which program.
+            // Keep the error kind (missing or not executable), and use the program's name as the message.
             io::Error::new(error.kind(), command.program.to_string_lossy())
         })?;
         let guard = ProcessGuard::of(&mut root, &mark)?;
@@ -267,12 +267,12 @@ impl Host for RealTimeHost {
             .collect()
     }
 
-    /// Not known, and not needed: bytes that are on their way are read a little later.
+    /// Always `None`: in real time, bytes in transit are simply read a little later.
     fn traffic(&self, _: Socket) -> Option<Traffic> {
         None
     }
 
-    /// It is not known when the program will do something, so it is checked again soon.
+    /// Returns the next polling time, because the program's real deadlines are unknown.
     fn next_deadline(&self, program: ProgramId) -> Option<Instant> {
         self.programs[program.0].ended.is_none().then_some(self.now + GLANCE)
     }
@@ -361,7 +361,7 @@ impl Host for RealTimeHost {
         Ok(())
     }
 
-    /// In real time there is only the clock of the machine. No search plans this fault.
+    /// Does nothing: in real time all programs share the machine's clock, so no search plans this fault.
     fn step_clock(&mut self, _: ProgramId, _: i64) {}
 
     fn troubles(&self, program: ProgramId) -> Vec<Trouble> {

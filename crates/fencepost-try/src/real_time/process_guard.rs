@@ -5,8 +5,8 @@ use std::io;
 use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, Stdio};
 
-/// The input ends when fencepost is gone. Then the script kills the program's process group, even
-/// if it is stopped, and on Linux also the processes that have left the group.
+/// Waits for the end of its input, which means that fencepost has exited. Then kills the program's process
+/// group, even if stopped, and on Linux also processes that left the group.
 const SCRIPT: &str = r#"
 read -r _
 kill -9 "-$1"
@@ -33,7 +33,7 @@ impl ProcessGuard {
 }
 
 impl Drop for ProcessGuard {
-    /// The program has ended, and another process group may soon get its number.
+    /// Kills the guard, because the id of the finished program's process group may soon be reused.
     fn drop(&mut self) {
         let _ = self.0.kill().and_then(|()| self.0.wait());
     }

@@ -49,7 +49,7 @@ impl StorePort {
         Ok(())
     }
 
-    /// A process that is just being started has a copy of the former listener for a moment.
+    /// Binds the port, retrying briefly: a newly forked process may still hold the previous listener.
     fn bind(&self) -> io::Result<TcpListener> {
         let bind = || TcpListener::bind((Ipv4Addr::LOCALHOST, self.port));
         for _ in 0..MAX_MOMENTS {

@@ -1,4 +1,4 @@
-//! Injects each planned fault once its copy has reached the place, and ends it.
+//! Injects each planned fault when the program reaches its injection point, and ends it later.
 
 use super::{Message, Run, Server};
 use crate::fault::{InjectedFault, PlacedFault};
@@ -16,13 +16,13 @@ pub(super) const ERROR: &[u8] = b"-READONLY You can't write against a read only 
 const REPLICATION_LAG: Span = Span::from_millis(100);
 
 impl Run<'_> {
-    /// Lets the host stop the copy at the place of its next fault.
+    /// Tells the host to stop this program copy at the injection point of its next fault.
     pub(super) fn await_next_fault(&mut self, copy: usize) {
         let places = self.faults.iter().map(|planned| planned.place).filter(|place| place.copy == copy);
         self.host.hold_from(self.copies[copy].program, places.map(|place| place.number).min());
     }
 
-    /// Removes the first fault of the copy that is planned for this place or an earlier one.
+    /// Removes and returns this program copy's first fault that is due at or before `place`.
     fn take_fault(
         &mut self,
         copy: usize,
@@ -33,20 +33,20 @@ impl Run<'_> {
         Some(self.faults.remove(self.faults.iter().position(is_due)?))
     }
 
-    /// Injects a fault if one is planned for this place, just before the copy sees an answer.
-    /// Returns whether the answer still arrives.
+    /// Injects the fault, if any, that is planned just before the program receives this reply. Returns
+    /// whether the reply still arrives.
     pub(super) fn inject_before_answer(
         &mut self,
         copy: usize,
         connection: usize,
         place: u64,
     ) -> io::Result<bool> {
-        // Slow work follows the answer. It shows when the copy sends something, where the host holds it.
+        // Slow work is not injected here: it delays the program's next send instead.
         let fits = |fault| !matches!(fault, InjectedFault::SlowWork(_));
         let Some(planned) = self.take_fault(copy, place, fits) else { return Ok(true) };
         self.await_next_fault(copy);
         let command = self.copies[copy].connections[connection].unanswered.front().copied();
-        // These faults let the answer through, so that they fall into the work that follows it.
+        // Deliver the reply first, so that these faults hit the work that follows it.
         if matches!(planned.fault, InjectedFault::Restart { .. } | InjectedFault::Refuse(_)) {
             self.send(Span::ZERO, Message::StartOf(planned, NextAction::See(command)));
             return Ok(true);
@@ -55,7 +55,8 @@ impl Run<'_> {
         Ok(planned.fault != InjectedFault::Kill && self.copies[copy].connections[connection].client.is_some())
     }
 
-    /// Injects a fault if the copy is stopped at its place. Returns whether the copy continues.
+    /// Injects a fault if this program copy is stopped at its injection point. Returns whether the copy
+    /// continues.
     pub(super) fn inject_if_held(&mut self, copy: usize) -> io::Result<bool> {
         let program = self.copies[copy].program;
         let Some((port, bytes)) = self.host.held(program) else { return Ok(false) };
@@ -82,7 +83,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// `connections` are those that the copy may be about to use.
+    /// Applies a fault. `connections` are those that the program may be about to use.
     pub(super) fn inject(
         &mut self,
         planned: PlacedFault,

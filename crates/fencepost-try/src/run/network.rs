@@ -1,4 +1,4 @@
-//! Carries requests from the copies to the servers, and replies back.
+//! Carries requests from the program copies to the servers, and replies back.
 
 use super::{Message, Run, Server, injection};
 use crate::database::{DatabaseRoute, DatabaseSession};
@@ -12,7 +12,7 @@ use std::io;
 const LATENCY: Span = Span::from_micros(200);
 
 impl Run<'_> {
-    /// The indices of all connections, each after that of its copy.
+    /// All connections, as pairs of program copy index and connection index.
     fn connections(&self) -> Vec<(usize, usize)> {
         let copies = self.copies.iter().enumerate();
         copies
@@ -24,8 +24,8 @@ impl Run<'_> {
         self.setup.server_at(self.copies[copy].connections[connection].port)
     }
 
-    /// The time from which on the network carries a message that is sent now. Only connections to the
-    /// servers of the lock can be silent.
+    /// The earliest time at which the network carries a message that is sent now. Silence faults affect only
+    /// connections to the lock's servers.
     fn gets_through(&mut self, copy: usize, connection: usize) -> Instant {
         let is_lock =
             self.server_of(copy, connection).is_some_and(|server| self.setup.lock_servers.contains(&server));
@@ -38,14 +38,14 @@ impl Run<'_> {
         self.send(travel, message);
     }
 
-    /// Accepts the new connections of a copy, and puts what it has sent on its way.
+    /// Accepts a program copy's new connections, and schedules the delivery of its requests.
     pub(super) fn collect_requests(&mut self, copy: usize) -> io::Result<()> {
         let (program, known) = (self.copies[copy].program, self.copies[copy].connections.len());
         self.copies[copy].accept(&mut *self.host);
         for connection in 0..self.copies[copy].connections.len() {
             let port = self.copies[copy].connections[connection].port;
             let (server, kind) = (self.setup.server_at(port), self.setup.kind_at(port));
-            // This cannot wait for the first request, because MySQL speaks first.
+            // Connect to the server now rather than at the first request, because MySQL speaks first.
             if let Some(server) = server.filter(|_| connection >= known) {
                 match self.servers[server].process.connect_at(&mut *self.host, port)? {
                     None => self.reply(copy, connection, None),
@@ -135,7 +135,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Executes a request in the user's database. Other copies may have waited for that.
+    /// Executes a request in the user's database. This may unblock requests of other program copies.
     fn query(
         &mut self,
         copy: usize,
@@ -183,7 +183,7 @@ impl Run<'_> {
         }
     }
 
-    /// Delivers a reply to a copy; `bytes` is `None` if the store has closed the connection.
+    /// Delivers a reply to a program copy; `bytes` is `None` if the store has closed the connection.
     pub(super) fn answer(
         &mut self,
         copy: usize,
@@ -214,7 +214,7 @@ impl Run<'_> {
                 place
             }
         };
-        // The fault may have been injected just now.
+        // Compute the delivery time only now, because a fault may just have been injected.
         let seen_at = self.gets_through(copy, connection).max(self.copies[copy].paused_until);
         if seen_at > now {
             let (bytes, delayed_at) = (Some(bytes), Some(place));

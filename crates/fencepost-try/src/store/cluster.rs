@@ -1,5 +1,5 @@
-//! Answers the questions of clients that expect a Redis Cluster. It has a single node, which keeps
-//! all keys, so that the server behind it can be an ordinary one.
+//! Emulates a single-node Redis Cluster for clients that expect one. The node owns all keys, so an ordinary
+//! server can back it.
 
 use std::fmt::Write;
 
@@ -42,7 +42,7 @@ pub fn answer(words: &[Vec<u8>], port: u16) -> Option<Vec<u8>> {
     Some(answer.into_bytes())
 }
 
-/// A text in the protocol of Redis.
+/// Encodes text as a Redis bulk string.
 fn text(text: &str) -> String {
     format!("${}\r\n{text}\r\n", text.len())
 }

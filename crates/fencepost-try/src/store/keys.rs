@@ -53,7 +53,7 @@ const WITHOUT_KEYS: &[&str] = &[
     "WAIT",
 ];
 
-/// Commands whose words are all keys.
+/// Commands whose arguments are all keys.
 const ONLY_KEYS: &[&str] =
     &["DEL", "UNLINK", "EXISTS", "TOUCH", "MGET", "WATCH", "RENAME", "RENAMENX", "SINTER", "SUNION", "SDIFF"];
 
@@ -110,7 +110,7 @@ fn contains_value(words: &[Vec<u8>], key: &StoreKey, value: &LoggedValue) -> boo
 
 /// The possible error of an expiry time in real time, because the store counts whole milliseconds.
 const ROUNDING: Span = Span::from_millis(2);
-/// The same error on a busy machine, where time passes until the store answers.
+/// The possible error of an expiry time on a busy machine, where the store is slow to answer.
 const ERROR: Span = Span::from_millis(100);
 
 /// Reads keys on a separate connection, and remembers their values.
@@ -136,7 +136,8 @@ impl KeyWatch {
         (self.link, self.is_watching) = (None, false);
     }
 
-    /// Call this before a checked step. [`KeyWatch::look`] then knows whether it wrote to these keys.
+    /// Sends `WATCH` for these keys before a script or conditional transaction, so that [`KeyWatch::look`]
+    /// can tell whether it wrote to them.
     pub fn watch(
         &mut self,
         store: &mut dyn TestServer,
@@ -153,7 +154,8 @@ impl KeyWatch {
         Ok(())
     }
 
-    /// A transaction fails if a watched key was written to, even if the value stayed the same.
+    /// Whether a watched key was written, even with the same value. Runs a dummy transaction, which fails in
+    /// that case.
     fn was_written(
         &mut self,
         store: &mut dyn TestServer,
@@ -173,7 +175,7 @@ impl KeyWatch {
         self.known.keys().cloned().collect()
     }
 
-    /// Returns how the keys of a step have changed since they were last read.
+    /// Returns how the keys of a command or transaction have changed since they were last read.
     pub fn look(
         &mut self,
         store: &mut dyn TestServer,

@@ -27,7 +27,7 @@ use std::io;
 /// The number of a connection to the store.
 pub type StoreLink = usize;
 
-/// Starts the server with this index. Fails if it is not installed or does not get ready.
+/// Starts the server with this index. Fails if it is not installed or does not become ready.
 pub fn start(setup: &Setup, server: usize, host: &mut dyn Host) -> io::Result<Box<dyn TestServer>> {
     Ok(match (setup.servers[server].0, &setup.replication) {
         (_, Some(replication)) if server == 0 => {
@@ -38,7 +38,7 @@ pub fn start(setup: &Setup, server: usize, host: &mut dyn Host) -> io::Result<Bo
     })
 }
 
-/// A private server that runs in the time of its host.
+/// A private server that runs on its host's clock, virtual or real.
 pub trait TestServer {
     fn connect(&mut self, host: &mut dyn Host) -> io::Result<StoreLink>;
 

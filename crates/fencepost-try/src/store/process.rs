@@ -12,9 +12,9 @@ use std::os::fd::AsFd;
 use std::path::Path;
 use tempfile::TempDir;
 
-/// The time that a server has to get ready.
+/// The time limit for a server to become ready.
 const STARTUP: Span = Span::from_secs(60);
-/// The time between two questions whether it is ready.
+/// The interval between readiness probes.
 const PROBE_EVERY: Span = Span::from_millis(200);
 
 #[derive(Debug)]
@@ -34,7 +34,7 @@ impl ServerProcess {
             let (folder, port) = (scratch::folder()?, free_port()?);
             launch(host, &recipe, folder.path(), port).map(|running| (folder, port, running))
         };
-        // Another program may take the port before the server binds it.
+        // Retry once, because another program may take the port before the server binds it.
         let (folder, port, running) = attempt().or_else(|_| attempt())?;
         Ok(ServerProcess { recipe, port, folder, running, links: BTreeMap::new(), opened: 0 })
     }
@@ -91,7 +91,7 @@ fn probe(host: &mut dyn Host, port: u16, request: &str) -> io::Result<String> {
 fn output(running: &StartedProgram) -> String {
     let mut bytes = Vec::new();
     for mut pipe in [&running.output, &running.errors] {
-        // An empty pipe ends the reading with an error.
+        // Ignore the error that a non-blocking pipe returns once it is empty.
         let _ = pipe.read_to_end(&mut bytes);
     }
     String::from_utf8_lossy(&bytes).into_owned()

@@ -1,4 +1,4 @@
-//! The command line of each kind of server, the files that it needs, and the sign that it is ready.
+//! The command line, files and readiness check for each kind of server.
 //!
 //! All settings that affect locks keep their defaults. Syncing is off, because no power is cut.
 
@@ -67,10 +67,10 @@ impl ServerKind {
     }
 }
 
-/// The sign that a server is ready.
+/// How to tell that a server is ready.
 pub(super) enum Ready {
     Prints(&'static str),
-    /// A request, and a part of its answer.
+    /// The server is ready once its reply to the first string contains the second.
     Answers(&'static str, &'static str),
 }
 
@@ -171,7 +171,7 @@ const MARIADB: &str = "--user=root --bind-address=127.0.0.1 --socket=socket --sk
     --skip-name-resolve --innodb-buffer-pool-size=16M --innodb-log-file-size=4M --innodb-use-native-aio=0 \
     --innodb-flush-method=nosync --innodb-stats-persistent=0";
 
-/// The words before a command of PostgreSQL, which refuses to run as root.
+/// The command prefix that drops root privileges, because PostgreSQL refuses to run as root.
 fn unprivileged() -> &'static [&'static str] {
     match nix::unistd::geteuid().is_root() {
         true => &["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"],

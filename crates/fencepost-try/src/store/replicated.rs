@@ -9,9 +9,9 @@ use std::io;
 /// The way in which a replica becomes the primary.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Replication {
-    /// At once and behind the same address, as with a hosting service.
+    /// Immediately and at the same address, as with a managed service.
     Managed,
-    /// By a sentinel behind this port, which knows the primary under this name.
+    /// By a sentinel on this port, which knows the primary under this name.
     Sentinel { port: u16, name: String },
 }
 
@@ -19,7 +19,7 @@ pub enum Replication {
 const ANNOUNCED: [u16; 2] = [16379, 16380];
 const PRIMARY: usize = 0;
 const REPLICA: usize = 1;
-/// The number of a link, modulo this, is the index of its node.
+/// The number of nodes. A connection's id modulo this is the index of its node.
 const NODES: usize = 3;
 
 impl Replication {
@@ -35,7 +35,7 @@ impl Replication {
 pub(super) struct ReplicatedRedis {
     replication: Replication,
     nodes: Vec<ServerProcess>,
-    /// The index of the node that answers behind the ordinary port.
+    /// The index of the node that currently serves the main Redis port.
     current: usize,
 }
 
@@ -146,7 +146,7 @@ impl TestServer for ReplicatedRedis {
         host.kill(self.nodes[PRIMARY].program());
         host.settle(&mut || {})?;
         self.current = REPLICA;
-        // It must not come back as a replica if it is restarted.
+        // Clear the promoted node's options, so that a restart does not make it a replica again.
         self.nodes[REPLICA].recipe.options.clear();
         if self.replication == Replication::Managed {
             self.command(host, REPLICA, &[b"REPLICAOF", b"NO", b"ONE"])?;

@@ -1,4 +1,4 @@
-//! Copies the data of a Redis server that restarts. It keeps none of them in files.
+//! Saves and restores a Redis server's data across a restart, because the server runs without persistence.
 
 use super::{StoreLink, TestServer, ask};
 use crate::frame;
@@ -58,7 +58,7 @@ fn one_of(
     link: StoreLink,
     command: &[u8],
 ) -> io::Result<Vec<u8>> {
-    // The programs are disconnected, so nobody else gets an answer.
+    // Data for other connections can be discarded, because the programs are disconnected.
     Ok(ask(store, host, link, command, 1, &mut Vec::new())?.swap_remove(0))
 }
 
@@ -69,7 +69,7 @@ fn databases(info: &[u8]) -> Vec<String> {
     text.lines().filter_map(number).collect()
 }
 
-/// An answer as the only element of an array, which [`frame::words`] can split.
+/// Wraps a reply in a one-element array, so that [`frame::words`] can parse it.
 fn array_of_one(answer: &[u8]) -> Vec<u8> {
     [b"*1\r\n", answer].concat()
 }

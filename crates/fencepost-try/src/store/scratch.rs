@@ -9,8 +9,8 @@ use std::process::{ChildStdin, Command, Stdio};
 use std::sync::{Mutex, PoisonError};
 use tempfile::TempDir;
 
-/// Creates the folder, and removes it once the input ends, which it does together with fencepost.
-/// The shell that waits for this is an orphan, because the tracer waits for all of its own children.
+/// A script that creates the folder, and removes it when fencepost exits and so closes its input. The waiting
+/// shell is orphaned on purpose, because the tracer waits for all of its own children.
 const JANITOR: &str = r#"
 folder=$(mktemp -d "${TMPDIR:-/tmp}/fencepost-XXXXXX") && chmod 711 "$folder" || exit
 exec 3<&0
@@ -18,7 +18,7 @@ exec 3<&0
 printf %s "$folder"
 "#;
 
-/// The folder that contains all others.
+/// The parent of all scratch folders.
 fn root() -> io::Result<PathBuf> {
     static ROOT: Mutex<Option<(PathBuf, Option<ChildStdin>)>> = Mutex::new(None);
     let mut root = ROOT.lock().unwrap_or_else(PoisonError::into_inner);
@@ -41,7 +41,7 @@ pub(super) fn folder() -> io::Result<TempDir> {
     Ok(folder)
 }
 
-/// The output of a command that has succeeded. Otherwise its error message is the error.
+/// Returns a command's output, or fails with its error message.
 pub(super) fn printed(output: &std::process::Output) -> io::Result<String> {
     match output.status.success() {
         true => Ok(String::from_utf8_lossy(&output.stdout).into_owned()),

@@ -18,7 +18,7 @@ pub struct RedisSession {
 pub struct AtomicStep {
     pub commands: Vec<Vec<Vec<u8>>>,
     pub keys: Vec<StoreKey>,
-    /// Whether it may decline to write: it contains a script, or it is a transaction with `WATCH`.
+    /// Whether the writes are conditional: the step contains a script, or is a transaction with `WATCH`.
     pub is_checked: bool,
 }
 

@@ -1,4 +1,4 @@
-//! A worker with a chosen length of work, the steps of its first copy, and runs with a fault at a step.
+//! Runs a library's test program with a chosen work duration, and injects a fault at one of its steps.
 
 use super::observed::{Consequence, ERROR, LOST, RELEASE_FAILED, WORKING, WRITTEN, has_crashed, printed};
 use super::{LibrarySurvey, servers_of};
@@ -22,10 +22,11 @@ pub struct PreparedSearch {
     pub command: String,
 }
 
-/// The seconds of work of the second copy. It is still working when the first one resumes after a pause.
+/// The seconds of work of the second program copy. It is still working when the first one resumes after a
+/// pause.
 const SECOND_WORK: &str = "3";
 
-/// A request of the first copy.
+/// A request of the first program copy, at which a fault can be injected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Step {
     Acquire,
@@ -39,7 +40,7 @@ pub(super) enum Step {
 pub(super) enum At {
     Request(Step),
     Reply(Step),
-    /// The first request of the second copy.
+    /// The first request of the second program copy.
     Waiter,
 }
 
@@ -87,7 +88,8 @@ impl Experiment {
         Ok(Rc::new(Experiment { prepared, calm, work, job: survey.job }))
     }
 
-    /// `None` if the first copy makes no such request, or does not wait for its reply.
+    /// The injection point for `at`; `None` if the program makes no such request, or does not wait for its
+    /// reply.
     pub fn place(&self, at: At) -> Option<&CandidatePlace> {
         let began = printed(&self.calm.outcome, 0, WORKING)?;
         let (At::Request(step) | At::Reply(step)) = at else {
@@ -137,7 +139,8 @@ impl Experiment {
             return Err(io::Error::other(trouble_in_words(&name(*copy), trouble)));
         }
         let (consequence, Found { repeat, story, .. }) = (Consequence::of(&run), self.told(&run));
-        // Without a lease, a waiter is stuck whenever a release fails. Dead holders have their own question.
+        // Blame the library for a hang only if it has a lease and nobody was killed. Without a lease, any
+        // failed release blocks waiters; dead holders are surveyed separately.
         let may_go_on = self.calm.locks.longest_lease().is_some()
             && run.faults.iter().all(|it| it.fault != InjectedFault::Kill);
         let defects = [

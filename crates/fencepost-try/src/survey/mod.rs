@@ -1,4 +1,4 @@
-//! Puts the same questions to every lock library, and answers each from runs of a small worker.
+//! Asks the same questions about every lock library, and answers each by running a small worker program.
 //!
 //! A worker takes its seconds of work as an argument, and prints the lines that
 //! `scenarios/programs/README.md` describes. So libraries on different servers can be compared.
@@ -18,11 +18,11 @@ use std::io;
 
 pub struct LibrarySurvey<'a> {
     pub worker: &'a LibraryWorker,
-    /// Reads the arguments of `fencepost try`. So each run is what its printed command does.
+    /// Parses arguments as `fencepost try` does, so that the printed command reproduces each run.
     pub prepare: &'a dyn Fn(Vec<String>) -> io::Result<PreparedSearch>,
-    /// Selects the processor.
+    /// The job number, which selects the processor to run on.
     pub job: usize,
-    /// Whether the run behind each answer is made a second time.
+    /// Whether to repeat the run behind each answer, to check that it is reproducible.
     pub repeats: bool,
 }
 

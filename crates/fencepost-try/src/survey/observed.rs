@@ -12,7 +12,7 @@ use fencepost_model::{Instant, Span};
 use fencepost_report::libraries::SurveyGrade;
 use std::collections::BTreeSet;
 
-/// The beginnings of the lines that workers print.
+/// The prefixes of the lines that worker programs print.
 pub(super) const WORKING: &str = "working";
 pub(super) const WRITTEN: &str = "stock";
 pub(super) const LOST: &str = "lock lost";
@@ -22,7 +22,7 @@ pub(super) const ERROR: &str = "error";
 /// The lock counts as blocked if nobody works for this long. Shorter gaps come from ordinary retries.
 const BLOCKED: Span = Span::from_secs(4);
 
-/// The result of a run, the mildest first.
+/// The result of a run, ordered from mildest to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Consequence {
     Recovers,
@@ -67,7 +67,7 @@ impl Consequence {
         }
     }
 
-    /// A few words for a cell of the table, and a sentence.
+    /// Describes the result twice: in a few words for a table cell, and in a sentence.
     pub fn words(self) -> (String, &'static str) {
         let (short, sentence) = match self {
             Consequence::Recovers => ("recovers", "No update was lost, and no call failed."),
@@ -102,7 +102,7 @@ pub(super) fn roughly(span: Span) -> String {
     }
 }
 
-/// The time at which a copy first printed a line with this beginning.
+/// The time at which a program copy first printed a line with this prefix.
 pub(super) fn printed(outcome: &RunOutcome, of: usize, beginning: &str) -> Option<Instant> {
     outcome.log.iter().find_map(|entry| match &entry.what {
         Observation::Printed { copy, line, .. } if *copy == of && line.starts_with(beginning) => {
@@ -112,7 +112,7 @@ pub(super) fn printed(outcome: &RunOutcome, of: usize, beginning: &str) -> Optio
     })
 }
 
-/// Whether the first copy finished its work before the second one began.
+/// Whether the first program copy finished its work before the second one began.
 pub(super) fn kept_lock(outcome: &RunOutcome) -> bool {
     printed(outcome, 0, WRITTEN).is_some_and(|written| Some(written) <= printed(outcome, 1, WORKING))
 }
@@ -128,13 +128,14 @@ pub(super) fn has_crashed(run: &FaultRun) -> bool {
     (0..2).any(|copy| has_failed(copy) && !is_killed(copy) && !has_reported(&run.outcome, copy))
 }
 
-/// The longest time after the fault in which nobody worked, although a copy was waiting for the lock.
+/// The longest time after the fault in which nobody worked, although a copy of the program was waiting for
+/// the lock.
 fn longest_idle(outcome: &RunOutcome) -> Span {
     let Some(mut since) = outcome.fault_at() else { return Span::ZERO };
     let (mut working, mut longest) = (BTreeSet::new(), Span::ZERO);
     for entry in &outcome.log {
         match entry.what {
-            // A worker that is told of a loss keeps what is left of its lock until its work is over.
+            // A worker that reports a lost lock still counts as working: it releases only when its work ends.
             Observation::Printed { ref line, .. } if line.starts_with(LOST) => {}
             Observation::Printed { copy, meaning: LineMeaning::Inside, .. } => {
                 if working.is_empty() && entry.at > since {

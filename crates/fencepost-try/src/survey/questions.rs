@@ -43,9 +43,9 @@ impl Cell {
 pub(super) struct Subject<'a> {
     survey: &'a LibrarySurvey<'a>,
     short: Rc<Experiment>,
-    /// Its work outlives the lease.
+    /// The experiment in which the work outlives the lease.
     long: Rc<Experiment>,
-    /// Its work takes half a lease, or ten seconds if that is less.
+    /// The experiment in which the work takes half a lease, but at most ten seconds.
     steady: Rc<Experiment>,
     /// A time after which the server has certainly ended a lease.
     beyond_lease: Span,
@@ -135,7 +135,7 @@ impl<'a> Subject<'a> {
     }
 
     fn pause(&self) -> io::Result<Cell> {
-        // The least of a lease is left just before a renewal.
+        // Aim just before a renewal, when the remaining lease is shortest.
         let experiment = match self.renews_after().map(|after| after.saturating_sub(Span::from_millis(20))) {
             Some(work) => Experiment::new(self.survey, &self.survey.worker.command, work, "")?,
             None => self.short.clone(),
@@ -241,7 +241,8 @@ impl<'a> Subject<'a> {
         let is_resumed = |entry: &LogEntry| matches!(entry.what, Observation::FaultEnded { .. });
         let outcome = &trial.run.outcome;
 
-        // To get the lock again, it needs at least a round trip.
+        // Work that starts at the instant of resuming uses the old grant, because a new one takes a round
+        // trip.
         let is_at_once = outcome.log.iter().find(|it| is_resumed(it)).map(|resumed| resumed.at)
             == printed(outcome, 0, WORKING);
         let is_told = printed(outcome, 0, LOST).is_some() && printed(outcome, 0, WRITTEN).is_none();
@@ -304,7 +305,8 @@ impl<'a> Subject<'a> {
                 &format!("The holder's clock jumps {by} back while w1 works"),
             )?,
         ];
-        // A database expires no rows, so the waiter may be the one who decides that a lease has ended.
+        // Also step the waiter's clock: a database does not expire rows, so the waiter may decide when a
+        // lease has ended.
         if self.survey.worker.lease.is_some()
             && matches!(self.survey.worker.store, SurveyedStore::Mysql | SurveyedStore::Postgres)
         {
@@ -314,7 +316,8 @@ impl<'a> Subject<'a> {
                 &format!("The waiter's clock is {by} ahead"),
             )?);
         }
-        // Under the tracer, the timers of Consul 1.7 (Go 1.13) follow the wall clock. Go's timers otherwise do not.
+        // Skip Consul: under the tracer, the timers of Consul 1.7 (Go 1.13) follow the wall clock, unlike in
+        // production.
         if self.survey.worker.store != SurveyedStore::Consul {
             trials.push(self.during_work(
                 InjectedFault::SetStoreClock(nanos),

@@ -1,5 +1,5 @@
-//! Recognises open files and sockets again. Programs close thousands of files while they start, so
-//! nobody follows their calls of `close`: a descriptor may belong to another file meanwhile.
+//! Tracks open files and sockets by inode. `close` is not traced, because programs call it thousands of times
+//! at start-up, so a descriptor may have been reused.
 
 use libc::pid_t;
 use std::collections::BTreeMap;
@@ -34,8 +34,8 @@ impl<T> OpenFiles<T> {
         (inode(process, descriptor) == Some(*then)).then_some(about)
     }
 
-    /// Returns what is known about the file behind a descriptor, perhaps because of another
-    /// descriptor of the same file. Shells write to a copy of the descriptor that they connected.
+    /// Returns what is known about a descriptor's file, even if it was recorded under another descriptor.
+    /// Shells write to a duplicate of the descriptor that they connected.
     pub fn about_file(&self, process: pid_t, descriptor: i32) -> Option<&T> {
         if self.files.is_empty() {
             return None;
@@ -51,7 +51,7 @@ impl<T> OpenFiles<T> {
 }
 
 impl<T: Copy> OpenFiles<T> {
-    /// A new process inherits the descriptors of its parent.
+    /// Copies a parent's descriptors to its new child process.
     pub fn inherit(&mut self, parent: pid_t, child: pid_t) {
         let inherited = self.files.iter().filter(|((process, _), _)| *process == parent);
         let inherited: Vec<_> = inherited.map(|((_, file), about)| ((child, *file), *about)).collect();

@@ -1,4 +1,4 @@
-//! Selects the system calls that stop a program: to read a clock, wait, or communicate.
+//! The seccomp filter, which intercepts system calls that read a clock, wait or communicate.
 
 use seccompiler::{
     BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompFilter, SeccompRule,

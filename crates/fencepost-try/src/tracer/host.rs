@@ -10,7 +10,7 @@ use std::io;
 use std::net::{Ipv4Addr, TcpListener};
 use std::time::Duration;
 
-/// The processor time, and at least the real time, that programs may use without waiting.
+/// How long programs may run without blocking. Both CPU time and real time must exceed it.
 const PATIENCE: Duration = Duration::from_secs(20);
 
 impl Host for Tracer {
@@ -44,7 +44,7 @@ impl Host for Tracer {
         Ok(())
     }
 
-    /// All programs wait at this point, so a server that has not answered will not answer any more.
+    /// Always false: all programs are blocked at this point, so no further answer can come.
     fn may_answer_yet(&mut self, _: Instant) -> io::Result<bool> {
         Ok(false)
     }
@@ -121,7 +121,7 @@ impl Host for Tracer {
         self.hold_from(program, place);
     }
 
-    /// The tracer stops the program before it sends. So everything that has arrived may go on.
+    /// Always true: the tracer stops a program before it sends, so whatever has arrived can be forwarded.
     fn lets_pass(&mut self, _: ProgramId, _: &[Vec<u8>]) -> bool {
         true
     }

@@ -88,7 +88,7 @@ impl Launch {
         // SAFETY: every pointer was made before the fork and lives in this copy of the memory.
         unsafe {
             libc::prctl(libc::PR_SET_PDEATHSIG, libc::SIGKILL);
-            // If fencepost was killed just before that call, nobody would ever end this process.
+            // Exit if fencepost has already died, because nothing would ever kill this process.
             if libc::getppid() as u32 != self.parent {
                 libc::_exit(NOT_STARTED);
             }

@@ -48,9 +48,9 @@ pub struct Tracer {
     programs: Vec<Program>,
     threads: BTreeMap<pid_t, Thread>,
     timers: Timers,
-    /// Threads that stopped before the event that says to which program they belong.
+    /// New threads that stopped before the clone event that identifies their program.
     early: Vec<pid_t>,
-    /// A thread that worked when it was last looked for one.
+    /// A thread that was running at the last check.
     busy: Option<pid_t>,
     processor: Option<usize>,
     _pinned: Option<processor::PinnedThread>,
@@ -59,8 +59,8 @@ pub struct Tracer {
 }
 
 impl Tracer {
-    /// With `processor`, all programs run there, so that threads take turns in the same order. So does
-    /// the calling thread, as long as the tracer exists.
+    /// With `processor`, pins all programs to that CPU, so that their threads run in a repeatable order. The
+    /// calling thread is pinned too, until the tracer is dropped.
     pub fn new(processor: Option<usize>) -> nix::Result<Tracer> {
         Ok(Tracer {
             now: Instant::START,
@@ -80,12 +80,12 @@ impl Tracer {
         self.now
     }
 
-    /// Does not handle deadlines on the way: see [`Tracer::next_deadline`].
+    /// Moves virtual time forward without firing deadlines: see [`Tracer::next_deadline`].
     pub fn advance(&mut self, to: Instant) {
         self.now = self.now.max(to);
     }
 
-    /// Lets the programs work until all threads wait. Calls `meanwhile` to empty pipes.
+    /// Lets the programs run until all threads are blocked. Calls `meanwhile` to drain pipes.
     ///
     /// Returns false if they used more than `patience` of processor time without waiting. Real time
     /// alone would be unfair to programs on a busy machine.
@@ -101,8 +101,8 @@ impl Tracer {
         }
         let mut look = true;
         loop {
-            // This blocks only if some thread is known to work. If that thread goes to sleep in a
-            // call that the filter does not stop, the tick ends the wait.
+            // Block only if some thread is known to be running. If it goes to sleep in an untraced call, the
+            // periodic timer signal ends the wait.
             let change = match sys::next_change(!look) {
                 Err(Errno::ECHILD) => return Ok(true),
                 change => change?,
@@ -127,14 +127,14 @@ impl Tracer {
         }
     }
 
-    /// Whether no thread works, and none has ended without being reported.
+    /// Whether all threads are blocked, and no exit is still unreported.
     ///
     /// Threads are checked one after the other. So one that already counted as waiting may be woken
     /// by another, which then waits itself when it is checked. This cannot happen if all waits are
     /// reported to the tracer. Otherwise, for example if a shell waits for its child, all threads
     /// are checked again after a moment, and none of them may have run in between.
     fn all_wait(&mut self) -> bool {
-        // A thread that worked a moment ago probably still does. This saves a look at all others.
+        // Check the last busy thread first. It is probably still running, which saves checking the others.
         let busy = self.busy.and_then(|id| self.threads.get(&id)).filter(|thread| thread.is_in_user_code());
         if busy.is_some_and(|thread| thread.activity() == Activity::Works) {
             return false;
@@ -168,15 +168,15 @@ impl Tracer {
             Activity::Waits => false,
             Activity::Ended => !has_others(id),
         };
-        // Each look takes a few microseconds, and a Java program has a hundred threads. Most of them
-        // are in a reported wait, and were rarely woken just now.
+        // Check threads in a traced wait last, because they are rarely running. Each check takes
+        // microseconds, and a Java program has a hundred threads.
         let mut threads: Vec<(&pid_t, &Thread)> = self.watched().collect();
         threads.sort_by_key(|(_, thread)| !thread.is_in_user_code());
         self.busy = threads.into_iter().find(|(id, thread)| works(**id, thread)).map(|(id, _)| *id);
         self.busy.is_none()
     }
 
-    /// Handles a change of a thread. Returns whether the thread certainly works now.
+    /// Handles a thread's change of state. Returns whether the thread is certainly running now.
     fn take(&mut self, id: pid_t, change: Change) -> nix::Result<bool> {
         if let Some(thread) = self.threads.get(&id) {
             self.programs[thread.program].watch();
@@ -186,7 +186,7 @@ impl Tracer {
             return Ok(false);
         }
         if !self.threads.contains_key(&id) {
-            // The event of its parent arrives later and lets the thread continue.
+            // The parent's clone event arrives later and resumes this thread.
             self.early.push(id);
             return Ok(false);
         }
@@ -263,9 +263,9 @@ impl Tracer {
                 memory::write(id, call.rdi, &self.programs[program].random_bytes(length))?;
                 length as i64
             }
-            // The files of our own servers are thrown away after the run.
+            // Skip syncs by fencepost's own servers, whose files are deleted after the run.
             libc::SYS_fsync | libc::SYS_fdatasync if self.programs[program].is_server() => 0,
-            // Its waits would be invisible, and every library that uses it works without it.
+            // Disable `io_uring`: its waits cannot be traced, and libraries that use it have a fallback.
             libc::SYS_io_uring_setup => -i64::from(libc::ENOSYS),
             libc::SYS_setsockopt => {
                 let is_receive = matches!(call.rdx as i32, libc::SO_RCVTIMEO | filter::SO_RCVTIMEO_NEW);
@@ -344,7 +344,7 @@ impl Tracer {
         waits.chain(self.timers.next(&self.programs[program.0])).min()
     }
 
-    /// One of the program's threads continues. Call this once the deadline has come.
+    /// Fires the program's next timer or time-out. Call this once that deadline is reached.
     pub fn expire(&mut self, program: ProgramId) -> nix::Result<()> {
         let Some(next) = self.next_deadline(program) else { return Ok(()) };
         if self.timers.expire(&self.programs[program.0], next)? {

@@ -1,7 +1,7 @@
 //! Keeps the tracer on the processor of its programs.
 //!
-//! Tracer and program take turns at each system call that is stopped. To wake another processor for
-//! each turn would take longer than the work itself.
+//! The tracer and the program alternate at each intercepted system call. Waking another processor each time
+//! would take longer than the work itself.
 
 use nix::sched::{CpuSet, sched_getaffinity, sched_setaffinity};
 use nix::unistd::Pid;
@@ -24,7 +24,7 @@ impl PinnedThread {
 
 impl Drop for PinnedThread {
     fn drop(&mut self) {
-        // It fails only if these processors are gone.
+        // Restoring the affinity fails only if those processors are no longer available.
         let _ = sched_setaffinity(Pid::from_raw(0), &self.before);
     }
 }

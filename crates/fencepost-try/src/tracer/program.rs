@@ -17,14 +17,14 @@ pub(super) struct Program {
     pub listeners: Vec<(u16, TcpListener)>,
     pub ended: Option<Ended>,
     pub threads: u32,
-    /// See [`Tracer::places`](super::Tracer::places).
+    /// The number of injection points that the program has reached.
     pub places: u64,
     pub hold_from: Option<u64>,
-    /// The connections to fencepost: opened by the program, and accepted.
+    /// The number of connections that the program has opened to fencepost.
     pub connects: usize,
     pub accepted: usize,
     pub refuses: bool,
-    /// Whether the tracer checks that its threads wait, and whether it has since somebody asked.
+    /// Whether the tracer includes this program when it checks that all threads are blocked.
     pub is_watched: bool,
     pub has_run: bool,
     troubles: BTreeSet<Trouble>,
@@ -62,7 +62,7 @@ impl Program {
         }
     }
 
-    /// Connections of servers do not go through fencepost.
+    /// Whether this is a server, whose connections do not go through fencepost.
     pub fn is_server(&self) -> bool {
         self.listeners.is_empty()
     }

@@ -10,16 +10,16 @@ use fencepost_model::{Instant, Span};
 use libc::{pid_t, user_regs_struct};
 use nix::errno::Errno;
 
-/// The number of readings after which the processor time of the thread is looked at.
+/// The thread's CPU time is checked once per this many clock readings.
 const MANY: u32 = 10_000;
-/// A wait for a time that has come already lasts no time. It counts as this many readings, because
-/// it costs as much.
+/// A wait whose deadline has already passed counts as this many clock readings, because it costs as much.
 const EMPTY_WAIT: u32 = 20;
-/// A loop reads the clock at a few places. A compiler that times its steps, as that of Node, has many.
+/// The most distinct stack depths at which a busy-wait loop reads the clock. A compiler that times its steps,
+/// such as Node's, uses more.
 const FEW_DEPTHS: u32 = 16;
-/// The time that passes at each reading, at least.
+/// The minimum virtual time that passes per clock reading in a loop.
 const SHORTEST: Span = Span::from_micros(1);
-/// A loop ends too late by at most one part in this many.
+/// A busy-wait loop overshoots by at most `1 / PRECISION` of its duration.
 const PRECISION: u64 = 100;
 /// A loop that takes longer than this probably never ends.
 const LONG: Span = Span::from_secs(10);
@@ -27,18 +27,18 @@ const LONG: Span = Span::from_secs(10);
 /// The clock readings of a thread since its last wait.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Readings {
-    /// The number since the processor time was looked at.
+    /// The number of clock readings since the CPU time was last checked.
     count: u32,
     /// A bit for each depth of the stack at which these readings were made, modulo 64.
     depths: u64,
-    /// The processor time at that look; `None` before the first one.
+    /// The thread's CPU time at the last check; `None` before the first.
     used: Option<ProcessorTime>,
     /// The start of the loop; `None` if the thread also does something else.
     spins_since: Option<Instant>,
 }
 
 impl Readings {
-    /// Counts a wait of the thread. It has no end if `deadline` is `None`.
+    /// Records that the thread waits. This resets the counters, unless `deadline` has already passed.
     pub fn waits(&mut self, deadline: Option<Instant>, now: Instant) {
         match deadline {
             Some(deadline) if deadline <= now => self.count += EMPTY_WAIT,
@@ -57,8 +57,8 @@ fn reads_clock(call: &user_regs_struct) -> bool {
 }
 
 impl Tracer {
-    /// Whether a thread that is stopped before this call has to wait for the next moment, because it
-    /// reads the clock in a loop.
+    /// Whether this call is a clock reading in a busy-wait loop. If so, the thread is held until virtual time
+    /// advances.
     pub(super) fn spins(&mut self, id: pid_t, call: &user_regs_struct) -> bool {
         if !reads_clock(call) {
             return false;
@@ -70,7 +70,8 @@ impl Tracer {
         if thread.readings.count >= MANY {
             let used = thread.processor_time();
             let before = thread.readings.used.replace(used);
-            // Readings take time in the kernel. The rest of a program mostly does not.
+            // A busy-wait loop reads the clock at few stack depths and, unlike real work, spends most of its
+            // time in the kernel.
             let is_loop = std::mem::take(&mut thread.readings.depths).count_ones() <= FEW_DEPTHS;
             let is_idle = is_loop
                 && before.is_some_and(|before| {
@@ -91,7 +92,7 @@ impl Tracer {
         true
     }
 
-    /// Lets a thread see the clock for which it waits in a loop.
+    /// Completes the pending clock reading of a busy-waiting thread.
     pub(super) fn show_clock(&mut self, id: pid_t) -> nix::Result<()> {
         self.threads.get_mut(&id).expect("it is stopped").state = State::Works;
         match sys::registers(id).and_then(|call| self.execute(id, call)) {

@@ -30,7 +30,7 @@ impl ReplacedAddress {
 /// The size of the largest socket address that is supported.
 const LARGEST: usize = size_of::<libc::sockaddr_un>();
 
-/// Stands for any Unix socket among the ports on which a program listens.
+/// A pseudo port number that means that the program listens on a Unix socket.
 pub(super) const UNIX_SOCKET: u16 = 0;
 
 impl Tracer {
@@ -88,7 +88,8 @@ fn unix_server(address: &[u8]) -> Option<String> {
     (!path.is_empty() && !system.iter().any(|part| path.contains(part))).then(|| path.into_owned())
 }
 
-/// Connecting a datagram socket sends nothing; name resolution does it to compare addresses.
+/// Whether this is a datagram socket. Connecting one sends nothing; name resolution does so to compare
+/// addresses.
 fn is_datagram(process: pid_t, socket: i32) -> bool {
     let kind = sys::copy_descriptor(process, socket)
         .and_then(|socket| nix::sys::socket::getsockopt(&socket, nix::sys::socket::sockopt::SockType));

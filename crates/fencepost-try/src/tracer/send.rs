@@ -67,7 +67,7 @@ impl Tracer {
     }
 }
 
-/// The most bytes of a message that are read before it is sent.
+/// The maximum number of bytes to inspect in an outgoing message.
 const LOOKED_AT: u64 = 4096;
 
 /// The first bytes that a call is about to send; empty if they cannot be read.

@@ -15,7 +15,7 @@ use std::os::fd::OwnedFd;
 /// Entries of the auxiliary vector that the kernel gives to a program (`linux/auxvec.h`).
 const VDSO: u64 = 33;
 const RANDOM: u64 = 25;
-/// An entry that programs skip.
+/// The type of auxiliary vector entry that programs skip (`AT_IGNORE`).
 const IGNORE: u64 = 1;
 
 impl Tracer {
@@ -32,7 +32,8 @@ impl Tracer {
         let launch = Launch::new(command, streams, filter::filter(), self.processor)?;
         let root = sys::start(&launch)?;
         let number = self.programs.len();
-        // Machine 0 belongs to Redis, so that programs get the same clocks and random numbers with its model.
+        // Reserve machine number 0 for Redis, so that programs get the same clocks and random numbers with
+        // real Redis and with the model.
         let has_redis = self.programs.first().map_or(redirects.is_empty(), Program::is_server);
         self.programs.push(Program::new(root, number + usize::from(!has_redis), redirects));
         self.add_thread(root, number, root);

@@ -18,7 +18,7 @@ pub(super) enum Change {
     Ended(c_int),
     /// The seccomp filter stopped the thread before a system call.
     CallEntered,
-    /// A system call has returned that was allowed to run.
+    /// A system call that was passed on to the kernel has returned.
     CallReturned,
     /// The thread started another thread or process.
     Cloned,
@@ -93,7 +93,8 @@ fn request(what: libc::c_uint, thread: pid_t, address: usize, data: usize) -> ni
     Errno::result(unsafe { libc::ptrace(what, thread, address as *mut c_void, data as *mut c_void) })
 }
 
-/// It is no error if the thread was killed in the meantime: its end is reported separately.
+/// Resumes a thread. Succeeds even if the thread was killed meanwhile, because its exit is reported
+/// separately.
 fn go_on(how: libc::c_uint, thread: pid_t, signal: c_int) -> nix::Result<()> {
     match request(how, thread, 0, signal as usize) {
         Ok(_) | Err(Errno::ESRCH) => Ok(()),

@@ -27,16 +27,16 @@ pub(super) struct Thread {
 
 #[derive(Debug)]
 pub(super) enum State {
-    /// It runs its own code, or a system call that the filter does not stop.
+    /// The thread runs its own code, or an untraced system call.
     Works,
-    /// It is in a call that may wait; its return will be reported.
+    /// The thread is in a call that may block, and whose return is traced.
     Waits(Box<Wait>),
-    /// It is in `connect`, with an address that was replaced by ours.
+    /// The thread is in `connect`, with its address redirected to fencepost.
     Connects(ReplacedAddress),
-    /// It is stopped before it sends something to this port that begins with these bytes.
+    /// The thread is stopped before a send. Holds the port and the first bytes of the message.
     Held(u16, Vec<u8>),
-    /// It has read the clock in a loop since `since`, and is stopped before it does so again. It
-    /// sees the clock at `until`.
+    /// The thread has been busy-waiting on the clock since `since`. Its next reading is held back until
+    /// `until`.
     Spins { since: Instant, until: Instant },
 }
 
@@ -97,7 +97,7 @@ impl Thread {
         match &self.state {
             State::Held(..) | State::Spins { .. } => Activity::Waits,
             State::Waits(wait) if wait.expired => Activity::Works,
-            // This machine answers at once, so the thread sleeps only for a moment.
+            // Count this as running: a local connection is established almost at once.
             State::Connects(_) => Activity::Works,
             _ => match self.stat.as_ref().and_then(letter) {
                 Some(b'S') => Activity::Waits,
@@ -107,7 +107,7 @@ impl Thread {
         }
     }
 
-    /// The number of times that it was scheduled, if its wait is not reported; otherwise 0.
+    /// How often the thread has been scheduled, or 0 if it is in a traced wait.
     pub fn turns(&self) -> u64 {
         if !matches!(self.state, State::Works) {
             return 0;
@@ -124,7 +124,7 @@ impl Thread {
         ProcessorTime { user: next(), kernel: next() }
     }
 
-    /// The fields of the thread's `stat` file, from its state on; `None` if the thread is gone.
+    /// The fields of the thread's `stat` file, starting with the state; `None` if the thread is gone.
     fn stat(&self) -> Option<String> {
         // The state follows the name, which is in brackets and may contain any character.
         let line = read(self.stat.as_ref()?)?;
@@ -136,12 +136,12 @@ impl Thread {
 fn letter(stat: &File) -> Option<u8> {
     let mut line = [0; 64];
     let length = stat.read_at(&mut line, 0).ok()?;
-    // It follows the name, which is in brackets and may contain any character.
+    // The state follows the name, which is in parentheses and may contain any character.
     let name = line[..length].iter().rposition(|byte| *byte == b')')?;
     line.get(name + 2).copied()
 }
 
-/// The beginning of a file in `/proc`, with its current content.
+/// Rereads the beginning of an open file in `/proc`.
 fn read(file: &File) -> Option<String> {
     let mut line = [0; 256];
     let length = file.read_at(&mut line, 0).ok()?;

@@ -1,4 +1,4 @@
-//! Timers that the kernel would otherwise run for a program, and timers of the tracer itself.
+//! Emulates programs' kernel timers in virtual time, and provides the tracer's own timers.
 
 use super::clocks::{Clock, Clocks};
 use super::descriptor::inode;
@@ -73,7 +73,8 @@ impl Timers {
                 let due = match first {
                     0 => None,
                     first if is_absolute => {
-                        // The call does not name the clock, but the two are decades apart.
+                        // Infer the clock from the value: the wall clock and the monotonic clock are decades
+                        // apart.
                         let is_wall = first > clocks.show(Clock::Wall, Instant::START) / 2;
                         let clock = if is_wall { Clock::Wall } else { Clock::Monotonic };
                         Some(Due { at: clocks.when(clock, first).max(now), every: every.max(0) as u64 })
@@ -131,16 +132,16 @@ impl Timers {
 }
 
 impl Due {
-    /// Moves on to the next time. Returns false if the timer fires only once.
+    /// Schedules the next firing. Returns false for a one-shot timer.
     fn again(&mut self) -> bool {
         self.at.0 += self.every;
         self.every > 0
     }
 }
 
-/// The interval for checks whether programs went to sleep unnoticed, in microseconds.
+/// The interval at which the tracer checks for programs that blocked in an untraced call, in microseconds.
 const TICK: i64 = 300;
-/// After this many ticks in a row, the interval is this many times as long.
+/// After this many consecutive ticks, the tick interval grows by the same factor.
 const SLOWER: u32 = 8;
 
 /// Interrupts the thread that created it every [`TICK`] microseconds.
@@ -168,7 +169,7 @@ impl Tick {
         self.timer.set(Expiration::Interval(TimeSpec::microseconds(micros)), TimerSetTimeFlags::empty())
     }
 
-    /// Counts a tick. A program that has worked for many of them, as at its start, is interrupted less often.
+    /// Counts a tick, and lengthens the interval if a program stays busy, as it does at start-up.
     pub fn slow_down(&mut self) -> nix::Result<()> {
         self.count += 1;
         if self.count == SLOWER { self.every(TICK * i64::from(SLOWER)) } else { Ok(()) }

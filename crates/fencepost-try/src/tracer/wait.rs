@@ -56,7 +56,7 @@ impl Wait {
                 call.r8 = 0
             }
             libc::SYS_nanosleep | libc::SYS_clock_nanosleep => {
-                // A sleep becomes a wait for nothing.
+                // Replace the sleep with a `ppoll` without descriptors, which blocks until it is interrupted.
                 (call.orig_rax, call.rdi, call.rsi, call.rdx, call.r10) =
                     (libc::SYS_ppoll as u64, 0, 0, 0, 0);
             }
@@ -66,7 +66,7 @@ impl Wait {
         call
     }
 
-    /// The registers with which the program continues, from those at the return of the call.
+    /// Computes the registers with which the program continues after the call has returned.
     pub fn finish(&self, thread: pid_t, returned: user_regs_struct) -> nix::Result<user_regs_struct> {
         let entered = self.entered;
         let mut after = returned;
@@ -78,7 +78,7 @@ impl Wait {
         if self.expired && interrupted {
             self.clear_answers(thread)?;
             after.rax = self.timed_out() as u64;
-            // There is no call to start again.
+            // Keep the kernel from restarting the call.
             after.orig_rax = u64::MAX;
         } else if result == RESTART_BY_RECORD {
             after.rax = RESTART_WITHOUT_HANDLER as u64;
@@ -115,7 +115,7 @@ impl Wait {
         -i64::from(error)
     }
 
-    /// After a time-out, `select` leaves empty sets behind.
+    /// Clears the descriptor sets of a `select` call, as the kernel does after a time-out.
     fn clear_answers(&self, thread: pid_t) -> nix::Result<()> {
         let call = &self.entered;
         if !matches!(call.orig_rax as i64, libc::SYS_select | libc::SYS_pselect6) {

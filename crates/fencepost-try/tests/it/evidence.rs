@@ -1,11 +1,12 @@
-//! Tests that damage is seen however a program writes, and that no result is clean if it cannot be seen.
+//! Tests that damage is detected however a program writes, and that a program whose work is not observable
+//! never passes.
 
 use crate::{pauses, shell};
 use fencepost_report::program::Program;
 use fencepost_try::report::Results;
 
-/// Pauses the first copy at each place of this work. Like most libraries, the script fails if it has
-/// lost its lock.
+/// Runs `work` under a lock, pausing the first program copy at each injection point. Like most libraries, the
+/// script fails if it has lost its lock.
 fn paused(lease: u32, work: &str) -> Program {
     let search = pauses(shell(&format!(
         r#"

@@ -38,7 +38,7 @@ fn struck(search: &FaultSearch, number: u64, fault: InjectedFault) -> FaultRun {
     search.attempt(&calm, &[planned], 0).expect("it has run before")
 }
 
-/// The place before the command, in a run without faults.
+/// The number of the injection point just before this command, in a fault-free run.
 fn place_of(search: &FaultSearch, command: &str) -> u64 {
     let calm = search.calm(0).expect("there is a bash");
     sent(&calm.outcome.log).iter().find(|(_, sent)| sent == command).expect("it is sent").0
@@ -53,11 +53,11 @@ fn slow_work_lets_the_rest_of_a_program_renew_its_lock() {
         sent(&log).iter().filter(|(_, sent)| sent.starts_with("PEXPIRE")).count()
     };
     assert_eq!(renewals(InjectedFault::SlowWork(long)), 4);
-    // One may follow after the pause.
+    // A pause stops renewals, although one may follow when it ends.
     assert!(renewals(InjectedFault::Pause(long)) <= 1);
 }
 
-/// Otherwise a place would have another number as soon as something happens before it.
+/// A reply that a pause delays counts as one injection point, so later points keep their numbers.
 #[test]
 fn an_answer_that_is_seen_after_a_pause_is_one_place() {
     let search = pauses(command(&["bash", "-c", RENEWED], None));
@@ -68,7 +68,8 @@ fn an_answer_that_is_seen_after_a_pause_is_one_place() {
     assert_eq!(sent(&paused.outcome.log), sent(&calm.outcome.log));
 }
 
-/// TCP sends lost data again after 0.2 s, 0.6 s, 1.4 s, 3 s and 6.2 s.
+/// Data lost during a silence arrives with TCP's next retransmission: after 0.2 s, 0.6 s, 1.4 s, 3 s or 6.2
+/// s.
 #[test]
 fn a_silent_connection_loses_nothing_and_delivers_it_late() {
     let search = pauses(command(&["bash", "-c", RENEWED], None));
@@ -106,7 +107,8 @@ ask "SET stock $((stock + 1))"
 ask "DEL lock:stock"
 "#;
 
-/// Somebody comes later in production, so a pause does harm although no copy waits for its end.
+/// A pause loses an update even if waiters give up early, because a later job takes the lock, as in
+/// production.
 #[test]
 fn a_pause_does_harm_to_programs_that_wait_for_a_short_time_only() {
     for tries in ["1", "10"] {

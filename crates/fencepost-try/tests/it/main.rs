@@ -36,7 +36,7 @@ fn pauses(program: ProgramCommand) -> FaultSearch {
     }
 }
 
-/// The same with a real `redis-server`.
+/// Like `pauses`, but with a real `redis-server`.
 fn on_real_redis(program: ProgramCommand) -> FaultSearch {
     let mut search = pauses(program);
     search.setup.uses_model = false;

@@ -1,4 +1,4 @@
-//! Tests what is said about programs that cannot be tested.
+//! Tests the error messages for programs that cannot be tested.
 
 use crate::{command, pauses};
 use fencepost_try::obstacle::obstacle;

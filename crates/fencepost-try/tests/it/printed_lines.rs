@@ -6,8 +6,8 @@ use fencepost_try::output_lines::LinePatterns;
 use fencepost_try::places::CandidatePlace;
 use fencepost_try::search::{FaultRun, FaultSearch};
 
-/// Sends the invoice of an order unless that was done, as a job under a lock. `$1` is what it prints
-/// for that.
+/// A script that sends an order's invoice under a lock, unless it was already sent. It prints `$1` when it
+/// sends.
 const MAILER: &str = r#"
 exec 3<>/dev/tcp/127.0.0.1/6379
 ask() {
@@ -32,7 +32,7 @@ fn mailer(prints: &str, effect: &str) -> FaultSearch {
     search
 }
 
-/// Pauses the first copy before it sees that nothing was sent yet.
+/// Pauses the first program copy just before it learns that the invoice has not been sent.
 fn paused(search: &FaultSearch) -> FaultRun {
     let calm = search.calm(0).expect("there is a bash");
     assert_eq!(calm.judged.findings, [], "without faults");
@@ -51,7 +51,8 @@ fn a_job_that_is_done_twice_is_damage() {
     assert_eq!(paused.judged.findings.first(), Some(&again));
 }
 
-/// Two workers may each do a job of their own.
+/// Late work without a job name is reported but not counted as harm, because the workers may have done
+/// different jobs.
 #[test]
 fn late_work_without_the_name_of_a_job_is_a_question() {
     let paused = paused(&mailer("sent an invoice", "^sent"));

@@ -96,7 +96,7 @@ fn a_run_repeats() {
     }
 }
 
-/// Its thread for renewals ends at the first error, and tells nobody.
+/// One failed renewal makes python-redis-lock lose an update, because its renewal thread silently exits.
 #[test]
 fn an_error_during_a_renewal_loses_an_update() {
     let Some(mut program) = program("python-redis-lock/unfenced") else { return };

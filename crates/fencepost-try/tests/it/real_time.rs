@@ -45,13 +45,13 @@ fn finds_the_lost_update() -> bool {
     if !calm.judged.findings.is_empty() || calm.locks.longest_lease() != Some(Span::from_secs(1)) {
         return false;
     }
-    // This is long enough for the other copy, even on a busy machine.
+    // This is long enough for the other program copy, even on a busy machine.
     let planned = PlacedFault { fault: InjectedFault::Pause(Span::from_secs(6)), ..search.plan(&calm)[0] };
     let paused = search.attempt(&calm, &[planned], 0).expect("it has run before");
     paused.judged.findings.iter().any(|it| matches!(it, ProgramFinding::LostUpdate { .. }))
 }
 
-/// A single run may take another course on a busy machine, so there are several tries.
+/// A pause causes a lost update in real time, too. The test retries, because timing varies on a busy machine.
 #[test]
 fn a_pause_loses_an_update_in_real_time() {
     assert!((0..8).any(|_| finds_the_lost_update()));

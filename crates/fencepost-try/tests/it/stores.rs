@@ -1,4 +1,4 @@
-//! Tests the servers of a run, from the view of a program.
+//! Tests the servers of a run, as a program sees them.
 
 use crate::programs::program;
 use crate::{course, loses_update, on_real_redis, pauses, shell};
@@ -10,7 +10,8 @@ use fencepost_try::places::FaultType;
 use fencepost_try::search::{FaultRun, FaultSearch};
 use fencepost_try::store::{Replication, ServerKind};
 
-/// `cargo xtask test` installs the servers, or reports that it could not and then fails in CI.
+/// Whether to skip a test because its server is not installed. `cargo xtask test` installs the servers, and
+/// fails in CI if it cannot.
 fn is_missing(kind: ServerKind) -> bool {
     kind.installed().inspect_err(|error| eprintln!("not run: {error}")).is_err()
 }
@@ -44,7 +45,8 @@ fn a_program_takes_the_same_course_with_the_model_and_with_a_real_server() {
     }
 }
 
-/// Adds one under a lock that a majority of these ports has granted. It connects anew for each command.
+/// A program that increments a counter under a lock granted by a majority of these ports. It reconnects for
+/// each command.
 fn with_lock_on(ports: &[u16]) -> FaultSearch {
     let (list, majority) =
         (ports.iter().map(u16::to_string).collect::<Vec<_>>().join(" "), ports.len() / 2 + 1);
@@ -85,7 +87,8 @@ fn a_failover_loses_the_lock_only_if_the_replica_is_behind() {
     assert_eq!(up_to_date.judged.findings, []);
 }
 
-/// The lock is on two of three servers, and one of these forgets it.
+/// A lock on three servers survives a lost request or a restart without data, but both together lose an
+/// update.
 #[test]
 fn a_majority_survives_a_lost_request_or_a_restart_but_not_both() {
     let mut search = with_lock_on(&[6380, 6381, 6382]);
@@ -102,7 +105,8 @@ fn a_majority_survives_a_lost_request_or_a_restart_but_not_both() {
     assert!(pairs.iter().filter(|pair| pair[1].fault == forgets).any(|pair| loses_update(&run(pair))));
 }
 
-/// A session with a time-out ends during a pause. A connection to a database does not.
+/// A pause loses an update if the lock has a time-out (ZooKeeper, etcd), but not if it is tied to a database
+/// connection.
 #[test]
 fn locks_in_other_servers_run_in_virtual_time() {
     for (project, kind, port, lease) in [

@@ -1,4 +1,4 @@
-//! Tests virtual time from the view of a program.
+//! Tests virtual time, as a program sees it.
 
 use crate::command;
 use fencepost_model::Span;
@@ -47,7 +47,7 @@ fn the_clock_shows_the_same_in_each_run() {
     assert_eq!(look(), look());
 }
 
-/// Time stands still while a program works. Otherwise such a loop would never end.
+/// Virtual time advances for a program that busy-waits on the clock, so that its loop ends.
 #[test]
 fn time_passes_for_a_program_that_waits_by_reading_the_clock() {
     let (tracer, ..) =
@@ -56,8 +56,7 @@ fn time_passes_for_a_program_that_waits_by_reading_the_clock() {
     assert!((29..=31).contains(&seconds), "{seconds} s");
 }
 
-/// The kernel would fire such a timer in real time, and the result could be wrong without any sign
-/// of it.
+/// A timer that cannot run in virtual time is reported, because it could silently distort the result.
 #[test]
 fn a_timer_that_cannot_be_controlled_is_reported() {
     let (tracer, started, _) = run("timeout 1000 true");
@@ -67,7 +66,7 @@ fn a_timer_that_cannot_be_controlled_is_reported() {
     assert_eq!(tracer.troubles(started.program).count(), 0);
 }
 
-/// Processes that are left over would keep ports and files open.
+/// No process outlives the tracer, even one that ignores signals or starts its own session.
 #[test]
 fn nothing_is_left_running() {
     let mut tracer = Tracer::new(None).expect("this machine allows tracing");

@@ -1,4 +1,4 @@
-//! `fencepost compare`: compares a lock of your own with one that ships, on the same plans.
+//! `fencepost compare`: compares the user's lock with a built-in one, on the same plans.
 
 use super::{report_refusal, shelf};
 use crate::args::{RuntimeArg, runtime};

@@ -207,7 +207,7 @@ impl VariantSearch<'_> {
         })
     }
 
-    /// The part as it appears in the names of files, which several parts may write to one folder.
+    /// The partition's label for file names, so that several parts can write to one folder.
     fn part_name(&self) -> String {
         self.partition.map_or(String::new(), |it| format!(".part-{}-of-{}", it.part, it.of))
     }
@@ -229,7 +229,7 @@ impl VariantSearch<'_> {
         Ok(Box::new(SystematicStrategy::new(self.field, options).map_err(ReplayError::Internal)?))
     }
 
-    /// Runs the search within its time limit. Returns how it ended, and a text on its speed.
+    /// Runs the search within its time limit. Returns how it ended, and a description of its speed.
     fn search(
         &self,
         strategy: &dyn Strategy,
@@ -258,7 +258,7 @@ impl VariantSearch<'_> {
             live.show(&report::progress_line(progress, watch.per_second(runs)));
             if spent >= written + WRITTEN {
                 written = spent;
-                // An error is reported when the state is saved at the end.
+                // Ignore errors here; the final save reports them.
                 let _ = SearchState::of(self.field, strategy, progress).write(state);
             }
         });
@@ -279,7 +279,7 @@ impl VariantSearch<'_> {
 
     fn go_on(&self, state: &Path, strategy: &dyn Strategy) -> Result<SearchProgress, ReplayError> {
         if !self.goes_on {
-            // Otherwise a later command could continue from this old state.
+            // Delete the saved state, so that a later command does not resume from it.
             let _ = fs::remove_file(state);
             return Ok(SearchProgress::default());
         }
@@ -326,7 +326,8 @@ impl VariantSearch<'_> {
                     print_stderr(&format!("shrunk {} in {seconds:.2} s\n", found.property));
                     (folder.join(format!("{name}.toml")), shrunk::scenario_file(&smaller))
                 }
-                // Scenario files cannot name every message that a fault may depend on.
+                // Fall back to a JSON plan, because scenario files cannot name every message that a fault may
+                // target.
                 Err(_) => (folder.join(format!("{name}.json")), plan_text(found)),
             };
         let written = fs::create_dir_all(&folder).and_then(|()| fs::write(&path, text));

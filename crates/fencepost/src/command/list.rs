@@ -12,7 +12,7 @@ use fencepost_scenario::{Scenario, parse};
 use std::path::Path;
 
 const CLASSICS: &str = "classics";
-/// The suites that ship, besides the classics. They are listed with one line each.
+/// The built-in suites other than `classics`. They are listed with one line each.
 const OTHERS: &[(&str, &str)] = &[
     ("variations", "the same failures with other locks, and near misses"),
     ("patterns", "semaphores, leaders, queues and more, each beside its cure"),
@@ -123,7 +123,8 @@ fn table<N: AsRef<str>>(rows: impl Iterator<Item = (N, N)>) -> String {
 mod tests {
     use super::*;
 
-    /// A new suite would otherwise be listed in full.
+    /// The default list starts with the classics and stays short. A suite missing from `OTHERS` would be
+    /// listed in full.
     #[test]
     fn the_short_list_has_the_classics_first_and_every_suite() {
         let catalogue = crate::catalogue();

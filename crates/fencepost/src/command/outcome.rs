@@ -10,9 +10,9 @@ use std::fs::OpenOptions;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-/// Variable with the path of the file for the summary of a step on GitHub.
+/// The environment variable with the path of GitHub's step summary file.
 const STEP_SUMMARY: &str = "GITHUB_STEP_SUMMARY";
-/// Variable with the path of the checkout on GitHub.
+/// The environment variable with the path of the checkout on GitHub.
 const WORKSPACE: &str = "GITHUB_WORKSPACE";
 
 pub(super) struct RequestedReports {

@@ -76,7 +76,7 @@ fn replay_here(catalogue: &Catalogue, args: &ReplayArgs, runtime: Runtime) -> Re
     let shelf = shelf(catalogue)?;
     let replayed = replay_case(catalogue, &shelf, &args.case, runtime)?;
     match stored_digest(&args.case) {
-        // A stored case is complete by itself, so scenario files of the same name do not matter.
+        // A stored case is self-contained, so scenario files of the same name do not matter.
         Some(stored) if stored != replayed.result.digest => {
             let now = replayed.result.digest;
             print_stderr(&format!(

@@ -13,7 +13,7 @@ use fencepost_report::shrunk;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Folder for shrunk cases, inside that of the scenarios.
+/// The subfolder of the scenario folder for shrunk cases.
 const REGRESSIONS: &str = "regressions";
 
 pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, kept: &Supervision) -> Exit {
@@ -45,7 +45,7 @@ fn usual_place(smaller: &Shrunk) -> PathBuf {
     Path::new(SCENARIO_FOLDER).join(REGRESSIONS).join(format!("{}.toml", smaller.name))
 }
 
-/// Writes the file, but never over a different one, because somebody may have edited it.
+/// Writes the file, but never overwrites different content, which somebody may have edited.
 fn write(path: &Path, text: &str) -> Result<(), Refused> {
     if fs::read_to_string(path).is_ok_and(|there| there == text) {
         return Ok(());

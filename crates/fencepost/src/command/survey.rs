@@ -65,7 +65,7 @@ fn unusable(path: &Path, error: impl Display) -> Refused {
     )
 }
 
-/// A file that does not exist lists nothing.
+/// Reads a list of libraries. A missing file gives an empty list.
 fn listing(path: &Path) -> Result<Listing, Refused> {
     if !path.exists() {
         return Ok(Listing::default());
@@ -215,7 +215,7 @@ fn prepare(words: Vec<String>, folder: &Path, stop: &StopFlag) -> io::Result<Pre
     Ok(PreparedSearch { options: setting.options(), command: setting.command_line(), search: setting.search })
 }
 
-/// Whether two answers are the same. Times may differ by half a second, because waiters draw their delays.
+/// Whether two answers are the same. Times may differ by half a second, because waiters use random delays.
 fn agree(one: &SurveyAnswer, other: &SurveyAnswer) -> bool {
     let words = [one, other].map(|answer| answer.text.split(' ').collect::<Vec<_>>());
     let is_same = |(one, other): (&&str, &&str)| match (one.parse::<f64>(), other.parse::<f64>()) {

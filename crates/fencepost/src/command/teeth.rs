@@ -130,7 +130,7 @@ impl DefectTest<'_> {
         Ok(StrategyResult { way, bites, alarms: alarms.map_err(ReplayError::Internal)? })
     }
 
-    /// Ends an attempt when its time is over or the user stops the command.
+    /// Ends a search when its time is up or the user stops the command.
     fn look(&self, watch: &Stopwatch, over: &StopFlag) {
         if self.stop.is_raised() || watch.elapsed() >= Duration::from_nanos(self.args.budget.0) {
             over.raise();

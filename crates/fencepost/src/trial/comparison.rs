@@ -1,4 +1,4 @@
-//! Compares a user's own lock with a lock that ships, in an ordinary test.
+//! Compares a user's lock with a built-in one, in an ordinary Rust test.
 
 use super::bad;
 use anstream::adapter::strip_str;
@@ -11,8 +11,8 @@ use fencepost_sim::SimSystem;
 use std::ops::Range;
 use std::path::Path;
 
-/// Compares your own lock with the lock that ships for the same servers. Both run the same plans, in
-/// every scenario that fits your lock.
+/// Compares your own lock with the built-in lock for the same servers. Both run the same plans, in every
+/// scenario that fits your lock.
 ///
 /// ```
 /// use fencepost::redis;
@@ -23,7 +23,7 @@ use std::path::Path;
 ///
 /// # Panics
 ///
-/// Panics if a lock that ships has this name.
+/// Panics if a built-in lock has this name.
 pub fn compare(name: &str, system: impl SimSystem + 'static) -> ComparisonTrial {
     let catalogue = fencepost_catalogue::catalogue().with(name, system);
     ComparisonTrial { catalogue, reference: None, seeds: Seeds::first(RUNS) }
@@ -89,7 +89,7 @@ impl ComparisonTrial {
         let mut comparison = locks.run(&self.catalogue, options, &StopFlag::new(), &mut |_, _| {});
         comparison.find_needed_faults(&self.catalogue, &shelf, options.runtime);
         let text = lock_comparison::to_text(&locks, &comparison, false);
-        // In a project with tests, its own command line is started with cargo.
+        // Suggest commands as `cargo run`, which is how the user's project starts its command line.
         let message =
             strip_str(&text).to_string().replace("fencepost replay", "cargo run --release -- replay");
         Ok(ComparisonResult { comparison, message })

@@ -1,4 +1,4 @@
-//! Packs a folder as `.tar.gz`, with the same bytes for the same files.
+//! Packs a folder into a reproducible `.tar.gz`.
 
 use std::fs::{self, File};
 use std::io;

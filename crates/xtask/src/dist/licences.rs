@@ -37,7 +37,7 @@ pub fn collect_licences(programs: &[(PathBuf, &str)]) -> io::Result<String> {
     Ok(text)
 }
 
-/// Every crate in a program: none that is only used for tests or builds.
+/// The crates that a program depends on, excluding dev and build dependencies.
 fn in_it<'m>(metadata: &'m Metadata, program: &str) -> Vec<&'m Package> {
     let nodes = metadata.resolve.iter().flat_map(|resolve| &resolve.nodes);
     let nodes: BTreeMap<&PackageId, _> = nodes.map(|node| (&node.id, node)).collect();

@@ -28,7 +28,7 @@ struct Program {
 }
 
 const MAIN: Program = Program { name: "fencepost", manifest: "Cargo.toml", runtime: BuildRuntime::Madsim };
-/// Lies beside the main program, which starts it for `fencepost merge s3://…`.
+/// The helper that ships next to the main program, which starts it for `fencepost merge s3://…`.
 const COPIER: Program = Program {
     name: "fencepost-copy",
     manifest: "crates/fencepost-copy/Cargo.toml",
@@ -82,7 +82,8 @@ fn build(root: &Path, place: &Path, program: &Program, profile: &str) -> Result<
     Ok(folder.join(format!("{name}{}", std::env::consts::EXE_SUFFIX)))
 }
 
-/// Flags for the runtime, and flags that remove this machine's folders: panics would name them.
+/// The compiler flags for the runtime, plus flags that strip local paths, which would otherwise appear in
+/// panic messages.
 fn without_places(root: &Path, runtime: BuildRuntime) -> String {
     let mut flags: Vec<String> = runtime.flags().split_whitespace().map(str::to_owned).collect();
     let home = std::env::var_os("HOME").map(|home| PathBuf::from(home).join(".cargo"));

@@ -10,9 +10,9 @@ pub struct Language {
     pub tools: &'static [&'static str],
     /// The commands that install and build a project. They run in its folder.
     pub install: &'static [&'static [&'static str]],
-    /// The folder that these commands create.
+    /// The folder that the `install` commands create.
     pub built: &'static str,
-    /// The folder with the programs, and the ending of each name in it.
+    /// The folder that contains the programs, and their file name suffix.
     pub sources: (&'static str, &'static str),
     /// The command that starts the program called `{}`. It must not be a wrapper that stays alive,
     /// because the wrapper would be paused or killed in place of the program.

@@ -116,7 +116,7 @@ fn install(projects: &[Project], tools: &Tools) -> Vec<Option<String>> {
     })
 }
 
-/// Whether the installation of a project creates this folder. `path` begins at the root.
+/// Whether installing a project creates this folder. `path` is relative to the repository root.
 pub fn is_built(path: &str) -> bool {
     let inside = path.strip_prefix(FOLDER).and_then(|path| path.split_once('/'));
     inside.is_some_and(|(_, folder)| Language::ALL.iter().any(|language| language.built == folder))
@@ -141,7 +141,8 @@ mod tests {
         }
     }
 
-    /// A program that the description leaves out would be missing from the page.
+    /// Every program without fencing needs an entry in `library.toml`, or it would be missing from the
+    /// library comparison.
     #[test]
     fn each_unfenced_program_is_described() {
         let folder = crate::root().join(FOLDER);

@@ -51,8 +51,8 @@ impl Project {
         if fs::read(&stamp).is_ok_and(|before| before == inputs) {
             return Ok(());
         }
-        // Otherwise a project whose installation failed would look installed if its files are
-        // restored.
+        // Remove the stamp first. Otherwise a failed installation would look complete once the project's
+        // files are reverted.
         let _ = fs::remove_file(&stamp);
         for command in self.language.install {
             self.run(command)?;
@@ -65,7 +65,7 @@ impl Project {
         println!("{}: {shown}", self.name);
         let mut process = Command::new(self.path_of(command[0]));
         process.args(&command[1..]).current_dir(&self.folder);
-        // These variables are meant for fencepost itself.
+        // These variables are meant for building fencepost, so hide them from the example's build.
         for variable in ["CARGO_TARGET_DIR", "RUSTFLAGS"] {
             process.env_remove(variable);
         }
@@ -76,7 +76,7 @@ impl Project {
         }
     }
 
-    /// The names and contents of all files, except the description and what the installation creates.
+    /// The names and contents of the project's files, except `library.toml` and build output.
     fn inputs(&self, folder: &Path) -> io::Result<Vec<u8>> {
         let mut inputs = Vec::new();
         for name in names(folder)? {
@@ -113,7 +113,7 @@ impl Project {
         }
     }
 
-    /// The full path of a program of the project. Other names stay the same.
+    /// Resolves a path relative to the project's folder. Bare command names are returned unchanged.
     fn path_of(&self, program: &str) -> PathBuf {
         if program.contains('/') { self.folder.join(program) } else { program.into() }
     }

@@ -1,4 +1,4 @@
-//! A Slurm cluster of one node, with its own folder, ports and key. It ends when it is dropped.
+//! A single-node Slurm cluster with its own folder, ports and key. It shuts down when dropped.
 
 use super::{output_of, wait_until};
 use std::fs::{self, File};
@@ -22,7 +22,7 @@ impl Cluster {
         let files = ["socket", "key-file", "pid-file", "seed-file"].map(|option| {
             format!("--{option}={}/munge.{}", folder.display(), option.trim_end_matches("-file"))
         });
-        // Without `--force`, it refuses a socket that other users cannot reach.
+        // Without `--force`, `munged` refuses a socket that other users cannot reach.
         cluster.spawn(cluster.command("munged").args(["--foreground", "--force"]).args(files))?;
         wait_until("munged listens", || Ok(folder.join("munge.socket").exists()))?;
         cluster.spawn(cluster.command("slurmctld").arg("-D"))?;
@@ -65,7 +65,7 @@ impl Cluster {
 
 impl Drop for Cluster {
     fn drop(&mut self) {
-        // Jobs would outlive the daemons.
+        // Cancel all jobs first, or they would outlive the daemons.
         if output_of(self.command("scancel").arg("--partition=private")).is_ok() {
             let _ = self.wait_for_jobs();
         }

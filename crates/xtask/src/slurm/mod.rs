@@ -1,7 +1,7 @@
 //! `cargo xtask slurm` tests the job file of `fencepost new sweep slurm` on a real Slurm.
 //!
-//! One worker is killed while it writes. `merge` has to name its part, and after that part has run
-//! again, the merged result has to equal that of one machine.
+//! One worker is killed while it writes its part of the sweep. `merge` must report that part, and after it is
+//! rerun, the merged result must equal that of a single machine.
 
 mod cluster;
 
@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
-/// The number of the part whose worker is killed.
+/// The part of the sweep whose worker is killed.
 const KILLED: u32 = 3;
 
 pub fn run(root: &Path, runs: u64, binary: Option<PathBuf>) -> TaskOutcome {

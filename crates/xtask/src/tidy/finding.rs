@@ -23,7 +23,7 @@ impl fmt::Display for TidyFinding {
     }
 }
 
-/// The places of findings, for tests.
+/// The path and line of each finding, for tests.
 #[cfg(test)]
 pub fn places(findings: &[TidyFinding]) -> Vec<(&str, usize)> {
     findings.iter().map(|finding| (finding.path.as_str(), finding.line)).collect()

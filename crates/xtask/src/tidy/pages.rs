@@ -86,7 +86,7 @@ fn resolve(folder: &str, target: &str) -> Option<String> {
     Some(path.join("/"))
 }
 
-/// Skips the example programs, because one page describes all of them.
+/// Finds packages with neither a `//!` header nor a README. Skips the example programs, which share one page.
 fn mute_packages(tree: &FileTree) -> impl Iterator<Item = TidyFinding> {
     let packages = tree.files().filter_map(|file| file.path.strip_suffix("/Cargo.toml"));
     let ours = packages.filter(|folder| !folder.starts_with(programs::FOLDER));

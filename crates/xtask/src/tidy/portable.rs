@@ -3,7 +3,7 @@
 use super::finding::TidyFinding;
 use super::tree::{FileTree, SourceFile, line_of};
 
-/// Folders that belong to one person, in two parts so that this file does not report itself.
+/// User-specific path prefixes. Each is split in two, so that this check does not flag its own source.
 const PRIVATE: [&str; 4] =
     [concat!("/ho", "me/"), concat!("/Us", "ers/"), concat!("/ro", "ot/"), concat!(":\\Us", "ers\\")];
 
@@ -35,7 +35,7 @@ fn machine_paths(file: &SourceFile, root: &str) -> Vec<TidyFinding> {
     found.map(finding).collect()
 }
 
-/// The folder of this checkout, and the folder around it unless it exists on every machine.
+/// The checkout's folder and its parent, except for folders such as `/tmp` that exist on every machine.
 fn own_places(root: &str) -> Vec<String> {
     let around = root.rsplit_once('/').map_or("", |(around, _)| around);
     let folders = [root, around].into_iter().filter(|folder| !["", "/", "/tmp", "/src"].contains(folder));

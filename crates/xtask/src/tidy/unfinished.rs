@@ -3,8 +3,8 @@
 use super::finding::TidyFinding;
 use super::tree::{FileTree, line_of};
 
-/// Texts that no file may contain, with the way out. They are in two parts, so that this file does not
-/// report itself.
+/// Markers that no file may contain, each with advice on fixing it. They are split in two, so that this check
+/// does not flag its own source.
 const MARKS: [(&str, &str); 4] = [
     (concat!("TO", "DO"), "do it now, or describe it where plans are kept"),
     (concat!("FIX", "ME"), "do it now, or describe it where plans are kept"),

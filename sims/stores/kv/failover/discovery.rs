@@ -19,34 +19,32 @@ use std::rc::Rc;
 pub(super) struct WhoIsPrimary;
 
 const WHO: MessageLabel = MessageLabel { ask: "locate", answer: "locate-reply" };
-/// Longest wait for the answer to this request.
+/// Time-out of a request for the primary's address.
 const PATIENCE: Span = Span::from_millis(100);
-/// Pause before asking again, if nobody knew the primary or the server was not one.
+/// Pause before retrying, if no primary was known or the server turned out to be a replica.
 const PAUSE: Span = Span::from_millis(100);
 
-/// Connects the port to simulated servers of which any can become primary. The client asks a
-/// sentinel or the hosted service for the primary, and uses that server until it does not answer or
-/// says that it is a replica. Then it asks again. Source: the guidelines for clients of the
-/// Sentinel documentation.
+/// A client for simulated servers with failover. It asks a sentinel or the hosted service for the primary,
+/// and asks again when that server stops answering or says that it is a replica. Source: the Sentinel client
+/// guidelines.
 #[derive(Clone)]
 pub struct SimFailoverKeyValue {
     env: SimEnv,
     discovery_servers: Rc<[ProcessId]>,
     primary: Rc<Cell<Option<ProcessId>>>,
-    /// The copies that acquires and extensions need before they are answered; `None` if they need
-    /// none.
+    /// The replica acknowledgements (`WAIT`) that acquires and extensions need; `None` if they do not wait.
     copies: Option<RequiredCopies>,
 }
 
 impl SimFailoverKeyValue {
-    /// Creates a client on the machine of `env`. `guides` are the sentinels or the hosted service.
-    /// `copies` are those that acquires and extensions need before they are answered.
+    /// Creates a client on the machine of `env`. `guides` are the sentinels or the hosted service. `copies`
+    /// are the replica acknowledgements that acquires and extensions wait for.
     pub fn new(env: SimEnv, guides: Rc<[ProcessId]>, copies: Option<RequiredCopies>) -> SimFailoverKeyValue {
         SimFailoverKeyValue { env, discovery_servers: guides, primary: Rc::default(), copies }
     }
 
-    /// Returns the known primary, or asks the guides in turn until one of them knows it. `None` if
-    /// the deadline comes first.
+    /// Returns the known primary, or asks the sentinels or the hosted service for it. `None` if the deadline
+    /// comes first.
     async fn find(&self, deadline: Mono) -> Option<ProcessId> {
         loop {
             if let Some(primary) = self.primary.get() {

@@ -1,5 +1,5 @@
-//! Epochs and votes of sentinels, without input and output. In each epoch, a sentinel votes once,
-//! for the first candidate that asks. It writes its vote down before it tells anybody.
+//! The election logic of sentinels, without I/O. In each epoch, a sentinel votes once, for the first
+//! candidate that asks. It persists its vote before announcing it.
 //!
 //! Source: the chapter on configuration epochs of the Sentinel documentation, and `sentinelVoteLeader`.
 
@@ -8,9 +8,9 @@ use fencepost_model::ProcessId;
 /// The state that a sentinel must not forget.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct ElectionState {
-    /// The highest epoch that it knows.
+    /// The highest epoch that this sentinel has seen.
     pub epoch: u64,
-    /// The candidate of its last vote, and the epoch of that vote.
+    /// The candidate that this sentinel last voted for, and the epoch of that vote.
     pub vote: Option<(ProcessId, u64)>,
     /// The current primary, and the epoch in which it became primary.
     pub primary: ProcessId,
@@ -32,7 +32,7 @@ impl ElectionState {
         may
     }
 
-    /// Takes over the primary that another sentinel reports, if it is newer. Returns whether it is.
+    /// Adopts the primary that another sentinel reports, if it is newer. Returns whether it was adopted.
     pub fn learn_primary(&mut self, epoch: u64, primary: ProcessId, since: u64) -> bool {
         self.epoch = self.epoch.max(epoch);
         let is_newer = since > self.since;

@@ -14,7 +14,7 @@ use std::any::Any;
 const BEAT: Span = Span::from_millis(100);
 /// The number of checks within the time after which the primary counts as dead.
 const CHECKS: u64 = 10;
-/// Its only file: the primary and the epoch.
+/// The file in which the manager stores the primary and the epoch.
 const FILE: &str = "topology";
 
 /// The duration of each step of a failover.
@@ -22,9 +22,9 @@ const FILE: &str = "topology";
 pub struct FailoverTimes {
     /// Time without an answer after which the primary counts as dead.
     pub detect: Span,
-    /// Time from then until a replica is promoted.
+    /// Time from detecting the failure until a replica is promoted.
     pub promote: Span,
-    /// Time from then until clients are sent to the new primary.
+    /// Time from the promotion until clients are sent to the new primary.
     pub redirect: Span,
 }
 
@@ -43,7 +43,7 @@ enum Step {
     Watching,
     /// The primary is dead. A replica is promoted at this time.
     Promoting(Mono),
-    /// This server is told to become primary, until it says that it is.
+    /// Waiting for this server to confirm its promotion.
     Waiting(ProcessId),
     /// This server is primary. Clients are sent to it from this time on.
     Redirecting(ProcessId, Mono),
@@ -61,7 +61,7 @@ impl FailoverManager {
         }
     }
 
-    /// A service that takes minutes to notice a death also checks less often.
+    /// The interval between health checks. It grows with the detection time.
     fn beat(&self) -> Span {
         BEAT.max(Span(self.times.detect.0 / CHECKS))
     }
@@ -111,7 +111,7 @@ impl FailoverManager {
             Step::Redirecting(..) => {}
         }
         if let Some(appointed) = self.designated_primary() {
-            // The manager may have died after it chose a primary and before it promoted it.
+            // Repeat the promotion if needed: the manager may have crashed right after choosing this primary.
             if self.nodes.get(appointed).report.is_some_and(|report| report.follows.is_some()) {
                 world.send(appointed, "replicaof", FailoverMessage::ReplicaOf(None, self.epoch));
             }

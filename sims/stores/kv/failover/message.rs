@@ -1,5 +1,5 @@
-//! The messages of a failover. All of them are datagrams. If one is lost, it is sent again at the
-//! next beat.
+//! The messages of a failover. All are datagrams; a lost one is sent again at the sender's next periodic
+//! check.
 
 use fencepost_model::ProcessId;
 
@@ -19,7 +19,7 @@ pub(in crate::stores::kv) enum FailoverMessage {
         epoch: u64,
         candidate: Option<ProcessId>,
     },
-    /// The answer: whether the primary is down, and the sentinel's last vote with its epoch.
+    /// The reply to `IsDown`: whether the primary is down, and the sentinel's last vote with its epoch.
     Opinion {
         primary: ProcessId,
         is_down: bool,
@@ -37,8 +37,8 @@ pub(in crate::stores::kv) enum FailoverMessage {
 /// A server's report about itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::stores::kv) struct ReplicationReport {
-    /// Its primary; `None` if it is a primary itself.
+    /// The server's primary; `None` if it is a primary itself.
     pub follows: Option<ProcessId>,
-    /// Its offset in the replication stream, in bytes.
+    /// The server's offset in the replication stream, in bytes.
     pub offset: u64,
 }

@@ -14,9 +14,9 @@ pub(super) struct Node {
     waits_since: Option<Mono>,
     pub heard: Mono,
     pub report: Option<ReplicationReport>,
-    /// Since when it has followed the wrong server; `None` if it follows the right one.
+    /// When the server was first seen following the wrong primary; `None` if it follows the right one.
     wrong_since: Option<Mono>,
-    /// Since when it has reported the same role and the same primary.
+    /// When the server first reported its current role and primary.
     role_since: Mono,
 }
 
@@ -62,9 +62,8 @@ impl Nodes {
         self.nodes.iter_mut().filter(move |node| node.id != than)
     }
 
-    /// The best replica to promote. It has answered within `heard_within` and follows a primary.
-    /// Among those it has the most of the stream, then the lowest id. (Redis looks at priorities
-    /// first; here they are all equal.)
+    /// The best replica to promote among those that answered within `heard_within`: the highest replication
+    /// offset wins, then the lowest id. Redis compares priorities first, but here they are all equal.
     pub fn best_replica(&self, of: ProcessId, now: Mono, heard_within: Span) -> Option<ProcessId> {
         let fit = |node: &&Node| {
             let follows = node.report.and_then(|report| report.follows);
@@ -78,17 +77,17 @@ impl Nodes {
 }
 
 impl Node {
-    /// Whether it has not answered for longer than `span`.
+    /// Whether the server has not answered for longer than `span`.
     pub fn is_silent(&self, now: Mono, span: Span) -> bool {
         self.waits_since.is_some_and(|since| now > since + span)
     }
 
-    /// Whether it reports that it is a primary.
+    /// Whether the server reports that it is a primary.
     pub fn says_primary(&self) -> bool {
         self.report.is_some_and(|report| report.follows.is_none())
     }
 
-    /// Whether it has reported for longer than `span` that it is a replica.
+    /// Whether the server has reported being a replica for longer than `span`.
     pub fn has_been_replica_for(&self, span: Span, now: Mono) -> bool {
         self.report.is_some() && !self.says_primary() && now > self.role_since + span
     }

@@ -13,27 +13,27 @@ use fencepost_sim::{DeathCause, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
 use std::cmp::Ordering;
 
-/// Time between two beats, in which a sentinel checks everything (`hz 10`).
+/// The interval of a sentinel's periodic checks (`hz 10`).
 const BEAT: Span = Span::from_millis(100);
-/// Time between two pings, and between two questions for the other sentinels' opinions
-/// (`SENTINEL_PING_PERIOD`, `SENTINEL_ASK_PERIOD`).
+/// The interval of pings, and of asking other sentinels whether the primary is down (`SENTINEL_PING_PERIOD`,
+/// `SENTINEL_ASK_PERIOD`).
 const PING_EVERY: Span = Span::from_secs(1);
 /// Time between two reports to the other sentinels (`SENTINEL_PUBLISH_PERIOD`).
 const HELLO_EVERY: Span = Span::from_secs(2);
-/// Time after which a server that follows the wrong one is corrected (four times
+/// Time after which a server that follows the wrong primary is reconfigured (four times
 /// `SENTINEL_PUBLISH_PERIOD`).
 const WRONG_ROLE_FOR: Span = Span::from_secs(8);
 /// A primary counts as down if it has reported for this time plus `down-after` that it is a replica
 /// (twice `SENTINEL_INFO_PERIOD`).
 const REPLICA_FOR: Span = Span::from_secs(20);
-/// Time for which another sentinel's opinion counts.
+/// How long another sentinel's report that the primary is down stays valid.
 const OPINION_COUNTS: Span = Span::from_secs(5);
 /// Largest random delay that is added to the start of a failover, so that not all sentinels try at
 /// once (`SENTINEL_MAX_DESYNC`).
 const DESYNC: Span = Span::from_secs(1);
 /// Longest wait for the result of an election (`SENTINEL_ELECTION_TIMEOUT`).
 const ELECTION: Span = Span::from_secs(10);
-/// If a beat comes this late, the sentinel itself was stopped. It then decides nothing for a while
+/// If a periodic check is this late, the sentinel assumes that it was paused, and takes no action for a while
 /// (`SENTINEL_TILT_TRIGGER`, `SENTINEL_TILT_PERIOD`).
 const TILT_AT: Span = Span::from_secs(2);
 const TILT_FOR: Span = Span::from_secs(30);
@@ -45,7 +45,7 @@ const FILE: &str = "sentinel.conf";
 pub struct SentinelSettings {
     /// `down-after-milliseconds`: time without an answer after which the primary counts as down.
     pub down_after: Span,
-    /// `failover-timeout`.
+    /// `failover-timeout`: time after which a failover is abandoned.
     pub failover_timeout: Span,
     /// Number of sentinels that have to see the primary as down.
     pub quorum: usize,
@@ -58,8 +58,8 @@ pub struct Sentinel {
     others: Vec<Other>,
     ballot: ElectionState,
     failover: Option<Failover>,
-    /// Earliest time of the next failover. It is moved when one is tried or another sentinel gets a
-    /// vote.
+    /// Earliest time of the next failover. It is postponed when this sentinel tries one or votes for another
+    /// sentinel.
     not_before: Mono,
     beat_at: Mono,
     tilted_until: Mono,
@@ -90,7 +90,7 @@ struct Failover {
 enum Step {
     /// Votes are being counted.
     Elect,
-    /// This server is told to become primary, until it says that it is.
+    /// Waiting for this server to confirm its promotion.
     Promote(ProcessId),
     /// The other servers are told to follow this one.
     Reconfigure(ProcessId),
@@ -254,8 +254,8 @@ impl Sentinel {
         }
     }
 
-    /// Corrects servers that have followed the wrong one for a while, such as an old primary that
-    /// has come back. Does nothing unless the primary looks well.
+    /// Reconfigures servers that have had the wrong role or primary for a while, such as an old primary that
+    /// has come back. Does nothing unless the primary looks healthy.
     fn correct_roles(&mut self, world: &mut ServerContext<'_>, now: Mono) {
         let primary = self.nodes.get(self.ballot.primary);
         if self.failover.is_some() || !primary.says_primary() || self.takes_primary_for_down(now) {

@@ -1,10 +1,9 @@
-//! The replication stream as a server has it: its identity, its length, and its latest part for
-//! replicas that were away for a moment.
+//! A server's replication state: the stream's id, its offset, and a backlog for replicas that were briefly
+//! disconnected.
 //!
-//! A stream has an identity that its primary drew (`master_replid`), and an offset in bytes. A
-//! replica that is promoted begins a stream of its own at its current offset, and remembers the old
-//! one as its second identity. A server that has no more of the old stream than this replica had
-//! may go on with the new one.
+//! A stream has a random id (`master_replid`) and an offset in bytes. A promoted replica starts a new stream
+//! at its current offset, and keeps the old id as its second one. Servers that are not beyond that offset in
+//! the old stream can continue without a full resync.
 
 use std::collections::VecDeque;
 
@@ -14,8 +13,8 @@ pub(in crate::stores::kv) struct ReplicationStream {
     pub id: u64,
     /// Length of the stream so far, in bytes.
     pub offset: u64,
-    /// The identity of the stream before, and the offset up to which both are the same
-    /// (`master_replid2`, `second_repl_offset`).
+    /// The previous stream's id, and the offset up to which it matches this one (`master_replid2`,
+    /// `second_repl_offset`).
     second: Option<(u64, u64)>,
     /// The last bytes of the stream.
     backlog: VecDeque<u8>,
@@ -35,9 +34,8 @@ impl ReplicationStream {
         self.backlog.drain(..surplus);
     }
 
-    /// The bytes that are missing on a server that has stream `id` up to `offset`. `None` if that
-    /// server needs a copy of everything: it has another stream, or more of the old one than
-    /// belongs to this one, or the backlog does not go back so far.
+    /// The bytes that a replica at `offset` of stream `id` lacks. `None` if it needs a full resync, because
+    /// its stream is unknown, has diverged, or is older than the backlog.
     pub fn missing(&self, id: u64, offset: u64) -> Option<Vec<u8>> {
         let is_shared = id == self.id || self.second.is_some_and(|(old, upto)| id == old && offset <= upto);
         let lacks = self.offset.checked_sub(offset)? as usize;
@@ -51,7 +49,7 @@ impl ReplicationStream {
         self.id = id;
     }
 
-    /// Goes on with the primary's stream, which may have a new identity.
+    /// Continues the primary's stream after a partial resync, possibly under a new id.
     pub fn go_on_as(&mut self, id: u64) {
         if id != self.id {
             self.branch_off(id);
@@ -62,7 +60,7 @@ impl ReplicationStream {
         self.backlog_size
     }
 
-    /// Starts over with a copy of everything, which stands at this offset of stream `id`.
+    /// Restarts at `offset` of stream `id`, as after a full resync.
     pub fn reset(&mut self, id: u64, offset: u64) {
         *self = ReplicationStream { id, offset, ..ReplicationStream::new(id, self.backlog_size) };
     }
@@ -89,7 +87,7 @@ mod tests {
         assert_eq!(history.missing(1, 7), None, "more than there is");
     }
 
-    /// An old primary may go on with the new stream only if it has written nothing in the meantime.
+    /// An old primary can resync partially only if it has written nothing since the streams diverged.
     #[test]
     fn the_old_stream_counts_up_to_where_the_new_one_left_it() {
         let (mut replica, mut primary) = (stream("abc"), stream("abc"));

@@ -17,12 +17,12 @@ use history::ReplicationStream;
 /// Time between two checks of the links. At each one, a replica acknowledges what it has, or tries
 /// to connect (`replicationCron`, once a second).
 const CRON: Span = Span::from_secs(1);
-/// Number of such checks between two pings of a primary (`repl-ping-replica-period 10`).
+/// Number of `CRON` intervals between a primary's pings (`repl-ping-replica-period 10`).
 const PING_EVERY: u64 = 10;
 /// A link that has been silent for this long is closed (`repl-timeout 60`).
 const TIMEOUT: Span = Span::from_secs(60);
 
-/// The copies that a write must have before it is answered.
+/// How many replicas must acknowledge a write before it is answered, as with `WAIT`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RequiredCopies {
     pub replicas: usize,
@@ -31,16 +31,16 @@ pub struct RequiredCopies {
 }
 
 pub(super) struct Replication {
-    /// The primary that it was told to follow; `None` if it is a primary itself. This survives a
-    /// restart, because Redis writes it to its configuration file.
+    /// This server's primary; `None` if it is a primary itself. This survives a restart, because Redis writes
+    /// it to its configuration file.
     pub follows: Option<ProcessId>,
     history: ReplicationStream,
     upstream: Upstream,
     /// The links to the replicas.
     feeds: Vec<ReplicaLink>,
-    /// The bytes that this turn adds to the stream.
+    /// The bytes that this event loop iteration adds to the replication stream.
     records: Vec<u8>,
-    /// The messages that are sent at the end of this turn.
+    /// The messages to send at the end of this event loop iteration.
     outbox: Vec<(LinkId, OutgoingMessage)>,
     waiters: Vec<Waiter>,
     waiters_so_far: u32,
@@ -55,7 +55,7 @@ enum OutgoingMessage {
 #[derive(Default)]
 struct Upstream {
     link: Option<LinkId>,
-    /// Whether the primary has said how to go on.
+    /// Whether the primary has answered `PSYNC`.
     is_synced: bool,
     heard: Mono,
 }
@@ -65,7 +65,7 @@ struct ReplicaLink {
     acked: u64,
 }
 
-/// A client that waits for copies of its write.
+/// A client that waits for replicas to acknowledge its write.
 struct Waiter {
     number: u32,
     to: ReplyTo,

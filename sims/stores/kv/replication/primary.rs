@@ -1,14 +1,14 @@
-//! A primary: it sends its changes to replicas, and lets answers wait for them.
+//! The primary's side of replication: sends changes to replicas, and delays replies for `WAIT`.
 
 use super::super::{Answer, KvServer};
 use super::{FromPrimary, FromReplica, OutgoingMessage, ReplicaLink, Replication, RequiredCopies, Waiter};
 use fencepost_sim::{LinkId, ReplyTo, ServerContext};
 
-/// Number of the first waiter's timer. For the others, the number of the waiter is added.
+/// The base timer id for `WAIT` time-outs. Each waiting client's number is added to it.
 pub(super) const WAIT_TIMER: u32 = 1_000;
 
 impl Replication {
-    /// Adds a change to the stream. It is sent with the answers of this turn.
+    /// Adds a change to the replication stream. It is sent at the end of this event loop iteration.
     pub fn record(&mut self, bytes: &[u8]) {
         self.history.append(bytes);
         self.records.extend_from_slice(bytes);
@@ -19,7 +19,7 @@ impl Replication {
         self.history.offset
     }
 
-    /// Keeps an answer back until enough replicas have everything that is written so far.
+    /// Delays a reply until enough replicas have acknowledged all writes so far.
     pub fn wait(
         &mut self,
         world: &mut ServerContext<'_>,
@@ -35,7 +35,7 @@ impl Replication {
         world.timer(at, WAIT_TIMER + number);
     }
 
-    /// Sends this turn's part of the stream, and all other messages of the turn.
+    /// Sends the replication data and messages queued during this event loop iteration.
     pub fn flush(&mut self, world: &mut ServerContext<'_>) {
         self.feed();
         for (link, written) in self.outbox.drain(..) {
@@ -46,8 +46,8 @@ impl Replication {
         }
     }
 
-    /// Queues this turn's part of the stream for every replica, and asks how much they have if a
-    /// client waits for that.
+    /// Queues the new changes for every replica, and requests acknowledgements if a client is waiting for
+    /// them.
     fn feed(&mut self) {
         let records = std::mem::take(&mut self.records);
         if records.is_empty() {
@@ -80,7 +80,7 @@ impl Replication {
 }
 
 impl KvServer {
-    /// Handles a replica's message: how much it has, or a request for what it lacks.
+    /// Handles a replica's acknowledgement or resync request.
     pub(super) fn hear_replica(&mut self, link: LinkId, message: FromReplica) {
         let Some(replication) = &mut self.replication else { return };
         if replication.follows.is_some() {
@@ -94,8 +94,7 @@ impl KvServer {
                     None => FromPrimary::Full(history.id, history.offset, self.keys.rows().clone()),
                 };
                 let acked = if matches!(reply, FromPrimary::Continue(..)) { offset } else { 0 };
-                // Only the other replicas are sent this turn's changes, because the reply already
-                // contains them.
+                // Send pending changes only to the other replicas, because this one gets them in its resync.
                 replication.feed();
                 replication.feeds.retain(|feed| feed.link != link);
                 replication.feeds.push(ReplicaLink { link, acked });
@@ -110,8 +109,8 @@ impl KvServer {
         }
     }
 
-    /// Ends the wait of a client after its time-out. The write stays, and the answer says that
-    /// copies are missing.
+    /// Ends a `WAIT` that has timed out. The write is not undone; the reply says that too few replicas have
+    /// it.
     pub(super) fn end_wait(&mut self, number: u32) {
         let Some(replication) = &mut self.replication else { return };
         if let Some(index) = replication.waiters.iter().position(|waiter| waiter.number == number) {
@@ -120,8 +119,7 @@ impl KvServer {
         }
     }
 
-    /// Handles the end of being primary. Waiting clients are told (`UNBLOCKED`), and the links to
-    /// replicas are closed.
+    /// Handles a demotion: unblocks waiting clients (`UNBLOCKED`), and closes the links to replicas.
     pub(super) fn stop_being_primary(&mut self, world: &mut ServerContext<'_>) {
         let Some(replication) = &mut self.replication else { return };
         for waiter in replication.waiters.drain(..) {

@@ -1,5 +1,5 @@
-//! A replica: it follows a primary, applies the primary's stream, and reports how much it has. It
-//! expires no keys itself, because the primary sends deletions.
+//! The replica's side of replication: applies the primary's stream and acknowledges it. A replica expires no
+//! keys itself, because the primary sends deletions.
 
 use super::super::{KvServer, log};
 use super::{FromPrimary, FromReplica, OutgoingMessage, Replication, TIMEOUT, Upstream};
@@ -32,7 +32,7 @@ impl Replication {
         }
     }
 
-    /// Runs once a second: reports how much it has, or tries again to connect.
+    /// Runs once a second: reports the replica's offset to the primary, or reconnects.
     pub(super) fn look_after_upstream(&mut self, world: &mut ServerContext<'_>) {
         if self.upstream.link.is_some() && world.mono() >= self.upstream.heard + TIMEOUT {
             self.leave(world);
@@ -87,8 +87,7 @@ impl KvServer {
         }
     }
 
-    /// Applies a part of the stream. It has the format of the log: each record gives the new state
-    /// of a row.
+    /// Applies a part of the replication stream, which has the same format as the append-only file.
     fn apply(&mut self, world: &mut ServerContext<'_>, records: &[u8]) {
         let now = world.wall().as_millis();
         for (key, row) in log::records(records) {

@@ -8,16 +8,16 @@ use fencepost_model::{ProcessId, RowChange};
 use fencepost_sim::ServerContext;
 use std::sync::Arc;
 
-/// Number of the timer of [`CRON`].
+/// The id of the timer that fires every [`CRON`].
 const CRON_TIMER: u32 = 3;
 
 impl KvServer {
-    /// Whether it follows another server, and so changes no keys itself.
+    /// Whether this server is a replica, and so changes no keys itself.
     pub(in crate::stores::kv) fn is_replica(&self) -> bool {
         self.replication.as_ref().is_some_and(|replication| replication.follows.is_some())
     }
 
-    /// Reports what happened to a row, as the primary's or as a replica's copy.
+    /// Reports a change to a key as a store event, marked as replicated if this server is a replica.
     pub(in crate::stores::kv) fn tell_row(
         &self,
         world: &mut ServerContext<'_>,
@@ -27,8 +27,7 @@ impl KvServer {
         if self.is_replica() { world.report_replica_row(key, change) } else { world.report_row(key, change) }
     }
 
-    /// Begins a new stream when the process starts, because nothing says how far the log on the
-    /// disk was.
+    /// Begins a new replication stream at start-up, because the offset is not stored on disk.
     pub(in crate::stores::kv) fn begin_replication(&mut self, world: &mut ServerContext<'_>) {
         if let Some(replication) = &mut self.replication {
             let id = world.random();
@@ -84,7 +83,7 @@ impl KvServer {
         }
     }
 
-    /// `REPLICAOF NO ONE`: from now on, its own keys and its own clock count.
+    /// `REPLICAOF NO ONE`: from now on, this server accepts writes and expires keys by its own clock.
     fn become_primary(&mut self, world: &mut ServerContext<'_>, epoch: u64) {
         let Some(replication) = &mut self.replication else { return };
         if replication.follows.take().is_none() {
@@ -98,7 +97,7 @@ impl KvServer {
             self.keys.count_from(epoch);
         }
         let now = world.wall().as_millis();
-        // As a replica, it has kept expired keys. It removes them now.
+        // Remove the expired keys that this server kept while it was a replica.
         self.keys.expire_some(now);
         self.report_changes(world);
         let found: Vec<_> =

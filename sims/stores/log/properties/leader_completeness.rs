@@ -53,8 +53,8 @@ impl Property for LeaderCompleteness {
 }
 
 impl LeaderCompleteness {
-    /// Checks a new leader. Returns an entry that was committed in an earlier term and that it
-    /// lacks: the member that applied the entry, the leader, and the index.
+    /// Checks that a new leader has all entries committed in earlier terms. If one is missing, returns the
+    /// member that applied it, the leader, and its index.
     fn elected(&mut self, node: NodeId, term: u64) -> Option<(NodeId, NodeId, u64)> {
         let log = self.logs.of(node).cloned().unwrap_or_default();
         let mut earlier = self.committed.iter().filter(|(_, committed)| committed.within < term);

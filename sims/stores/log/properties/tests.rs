@@ -1,4 +1,4 @@
-//! Histories that break a property, each beside one that keeps it.
+//! Tests each Raft property with a history that violates it and a similar one that does not.
 
 use super::{ELECTION_SAFETY, LEADER_COMPLETENESS, LOG_MATCHING, NAMES, STATE_MACHINE_SAFETY, all};
 use fencepost_check::{Judge, Rules};
@@ -66,7 +66,7 @@ fn two_histories_behind_one_entry() {
     breaks(&[first, [(2, appended(1, 1, 7)), (2, appended(2, 2, 8))]].concat(), "");
 }
 
-/// If the replaced entry were not forgotten, the next one would rest on a history that nobody has.
+/// Entries that were overwritten or lost no longer count as part of a member's log.
 #[test]
 fn what_was_written_over_or_lost_is_no_history() {
     let told = [
@@ -82,8 +82,7 @@ fn what_was_written_over_or_lost_is_no_history() {
     breaks(&told, "");
 }
 
-/// A power cut loses an entry that was not synced, and brings back the one that it had replaced.
-/// The next leader builds on the old one.
+/// It is not a violation if a power cut restores an overwritten entry and the next leader builds on it.
 #[test]
 fn what_a_power_cut_brings_back_is_history_again() {
     let ours = [(1, appended(1, 1, 7)), (1, appended(2, 1, 8)), (1, appended(2, 2, 9))];
@@ -93,7 +92,7 @@ fn what_a_power_cut_brings_back_is_history_again() {
     breaks(&[&ours[..], &[(1, appended(3, 3, 5))], &others].concat(), LOG_MATCHING);
 }
 
-/// A member that starts from a snapshot has the history that the others have up to there.
+/// A member that starts from a snapshot counts as having all entries that the snapshot covers.
 #[test]
 fn a_snapshot_stands_for_its_history() {
     let ours = [(1, appended(1, 1, 7)), (1, appended(2, 1, 8)), (1, appended(3, 1, 9))];
@@ -113,8 +112,8 @@ fn a_leader_without_what_was_committed() {
     breaks(&after_commit(&[(3, LogChange::Installed { index: 1, term: 1 }), (3, elected(2))]), "");
 }
 
-/// An old leader may hear late that its entry was committed. The new leader must have had it all
-/// the same.
+/// A new leader must have every committed entry, even if the old leader learns of the commit only after the
+/// election.
 #[test]
 fn what_turns_out_to_be_committed_before_an_election() {
     let before = [(1, elected(1)), (1, appended(1, 1, 7)), (3, elected(2)), (1, applied(1, 7, 1))];

@@ -1,4 +1,4 @@
-//! Tests each bound with histories that keep it and histories that miss it.
+//! Tests each time limit of `progress` with histories that meet it and histories that miss it.
 
 use crate::history_builder::{HistoryBuilder, instant, span};
 use fencepost_model::{
@@ -20,7 +20,7 @@ fn a_holds() -> HistoryBuilder {
     asks.returns("a1", Call::Acquire, GRANTED).believes("a1")
 }
 
-/// `a` releases the lock and gets this reply, but the state stays.
+/// `a` releases the lock and gets this reply, but the store keeps the lock.
 fn gives_back(story: HistoryBuilder, outcome: Outcome) -> HistoryBuilder {
     let releases = story.invokes("a1", Call::Release).stops_believing("a1", BeliefEnd::Released);
     releases.returns("a1", Call::Release, outcome)
@@ -73,7 +73,8 @@ fn the_bound_counts_from_when_the_lock_is_free() {
     assert!(is_late_hand_over(&judged.violation(PROGRESS).evidence, "15s"));
 }
 
-/// A store whose clock was set back keeps state beyond its promise.
+/// A lock that is still stored after its lease is not free, so no hand-over is due. This can happen if the
+/// store's clock was set back.
 #[test]
 fn state_that_outlives_its_promise_keeps_the_lock_taken() {
     let story = a_holds().at("5s").promise_ends("a1");
@@ -89,14 +90,14 @@ fn an_open_acquire_asks_until_it_returns_or_its_owner_dies() {
     asked().at("11s").finishes("a").at("20s").judged().holds(PROGRESS);
 }
 
-/// Faults may have caused the waiting before.
+/// A long wait before the final fault-free period is not a violation, because faults may have caused it.
 #[test]
 fn only_the_tail_is_judged() {
     let story = bounded().at("1s").asks("a1").at("9s").granted("a1").gone("a1", EndReason::Released);
     story.at("10s").calm_tail().probes("c").at("11s").granted("c1").believes("c1").judged().holds(PROGRESS);
 }
 
-/// Without a service, a belief is a hand-over, and the lock is taken while somebody believes.
+/// Without a lock service, the lock counts as handed over and taken as soon as an owner thinks it holds it.
 #[test]
 fn a_belief_is_a_hand_over_where_there_is_no_service() {
     let story = |at| bounded().at("10s").calm_tail().probes("b").probes("c").at(at).believes("c1");
@@ -118,7 +119,7 @@ fn a_probe_that_got_the_lock_asks_no_more() {
     done.at("60s").judged().holds(PROGRESS);
 }
 
-/// Contenders that win one node each have granted the lock to nobody.
+/// If contenders win one node each, nobody gets the lock, so the hand-over is still late.
 #[test]
 fn split_votes_are_no_hand_over() {
     let story = bounded().rules(|rules| rules.quorum = 2).at("10s").calm_tail().probes("c");
@@ -151,7 +152,7 @@ fn a_dead_holder_is_removed_in_time_or_not() {
     held().at("14s").judged().holds(PROGRESS);
 }
 
-/// A dead owner's message may create state in the calm tail.
+/// If a dead owner's delayed request takes the lock, the time limit counts from then.
 #[test]
 fn the_bound_of_a_dead_holder_counts_from_the_appearance_of_its_state() {
     let appeared = || {
@@ -195,7 +196,8 @@ fn what_its_owner_never_heard_of_is_an_orphan() {
     }
 }
 
-/// The bound counts from the return of the call.
+/// A lock is not orphaned while an acquire or release for it is open. The time limit counts from the call's
+/// return.
 #[test]
 fn what_a_call_sees_to_is_no_orphan() {
     let asked = || bounded().at("8s").asks("a1").granted("a1").at("10s").calm_tail().probes("c");
@@ -210,7 +212,7 @@ fn what_a_call_sees_to_is_no_orphan() {
     releasing.probes("c").at("20s").judged().holds(PROGRESS);
 }
 
-/// Renewals that go on without the owner are what keeps an orphan.
+/// A lock that its owner has given up is an orphan, even if background renewals continue.
 #[test]
 fn extensions_keep_nothing_from_being_an_orphan() {
     let left = gives_back(a_holds().at("9s"), Outcome::Unknown).at("10s").calm_tail().probes("c");
@@ -218,7 +220,7 @@ fn extensions_keep_nothing_from_being_an_orphan() {
     assert!(is_orphan(&renewed.at("12s").judged().violation(PROGRESS).evidence, "10s"));
 }
 
-/// The owner did not release the lock, so the lease must end the tenure.
+/// A lock that its owner never released is not an orphan; it is left to expire.
 #[test]
 fn a_belief_that_ended_otherwise_leaves_no_orphan() {
     for why in [BeliefEnd::Lost, BeliefEnd::DeadlinePassed, BeliefEnd::TaskEnded] {

@@ -151,15 +151,15 @@ impl<F: FlawChoice> Tenures<F> {
         self.live.push(event.who);
     }
 
-    /// The reply took longer than the lease. If the lock is taken when it comes, an overlap is only
-    /// possible, because this tenure may have ended before.
+    /// Handles an acquire whose reply took longer than the lease. If another owner has the lock by then, the
+    /// overlap is uncertain, because this tenure may already have expired.
     fn acquired_late(&mut self, event: &HistoryEvent, mut tenure: Tenure) {
         tenure.late = true;
         self.ended_just_before(event, tenure.shared);
         let others = self.live.iter().filter(|who| **who != event.who);
         let mut standing = others.filter_map(|who| self.owners.get(*who)?.tenure.as_ref());
-        // This includes tenures whose lease has run out, because they may still be extended, and
-        // those that are being released, because the release may fail.
+        // Find a conflicting tenure. Expired ones count because they may still be extended, and those being
+        // released because the release may fail.
         let beside = standing.find(|other| !(tenure.shared && other.shared));
         if let Some(other) = beside {
             let story = ViolationKind::Overlap { certainty: Certainty::Possible, lasted: None };
@@ -177,7 +177,7 @@ impl<F: FlawChoice> Tenures<F> {
             });
         }
         self.owners.of(event.who).tenure = Some(Box::new(tenure));
-        // A later extension may still prove that it existed.
+        // Keep tracking the tenure: a later extension may still prove that it had not expired.
         self.live.push(event.who);
     }
 
@@ -264,7 +264,7 @@ impl<F: FlawChoice> Tenures<F> {
         }
         let before = std::mem::replace(&mut tenure.renewed, renewal::<F>(event));
         tenure.renewed = tenure.renewed.max(before);
-        // The tenure still existed, so judge its intruders again by the longer lease.
+        // The tenure had not expired, so recheck the tenures that overlap it against the extended lease.
         let (rules, asked) = (self.rules, event.invoked.unwrap_or(event.stamp));
         if matches!(rules.lease, LeaseTerm::Of(_)) {
             let renewed = tenure.renewed;
@@ -295,7 +295,8 @@ impl<F: FlawChoice> Tenures<F> {
         self.settle(event, &tenure, End::Lost(event.stamp));
     }
 
-    /// Leaves it to the search if one of these owners went on after an unknown outcome.
+    /// Returns a violation, unless one of these owners made further calls after an unknown outcome. Then only
+    /// the full search can decide.
     fn sure(&self, who: &[HistoryOwnerId], example: CounterExample) -> HistoryVerdict {
         let outlived = who.iter().any(|who| self.owners.get(*who).is_some_and(|owner| owner.went_on));
         if outlived {

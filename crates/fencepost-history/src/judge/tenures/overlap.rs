@@ -18,8 +18,8 @@ use super::super::tenure_state::{
 use super::Tenures;
 
 impl<F: FlawChoice> Tenures<F> {
-    /// Records that a new tenure began beside this owner's. Returns false if later ones must be
-    /// compared with it, too.
+    /// Records that a new tenure began while this owner's was open. Returns `false` if later tenures must
+    /// still be compared with this owner's.
     pub(super) fn note_intruder(
         &mut self,
         who: HistoryOwnerId,
@@ -41,7 +41,8 @@ impl<F: FlawChoice> Tenures<F> {
         if !is_later {
             new.overlaps_with.push(who);
         }
-        // An intruder that began within the clock error proves less than a later one.
+        // A tenure that began within the clock error of this one is weaker evidence of an overlap than a
+        // later one.
         let began = tenure.acquired.stamp;
         let is_weak =
             |intruder: &Intruder| rules.error() > 0 && within(began, intruder.acquired.stamp, rules.error());
@@ -49,7 +50,7 @@ impl<F: FlawChoice> Tenures<F> {
         if place.as_ref().is_none_or(is_weak) {
             *place = Some(intruder);
         }
-        // Keep comparing until an intruder is beyond the clock error.
+        // Keep comparing until there is an overlap that the clock error cannot explain.
         !is_weak(&intruder)
     }
 
@@ -83,7 +84,7 @@ impl<F: FlawChoice> Tenures<F> {
         }
     }
 
-    /// Judges a tenure that has ended, and the tenures that began beside it.
+    /// Judges a tenure that has ended against those that began while it was open.
     pub(super) fn settle(&mut self, event: &HistoryEvent, tenure: &Tenure, end: End) {
         if let End::Released(_) = end {
             self.confirm(&tenure.acquired, tenure.possible_violations.clone(), &tenure.overlaps_with);
@@ -123,8 +124,8 @@ impl<F: FlawChoice> Tenures<F> {
             }
             return;
         };
-        // The intruder's reply may have come after its lease had run out. Then the violation is
-        // only possible, until the intruder is shown to have existed later.
+        // The second owner's reply may have arrived after its lease had run out. Then the violation stays
+        // uncertain until its tenure is shown to have existed later.
         let Some(Intruder { acquired, is_later: false, .. }) = tenure.intruder else {
             return keep_worse(&mut self.grant, opinion);
         };
@@ -141,7 +142,8 @@ impl<F: FlawChoice> Tenures<F> {
         }
     }
 
-    /// The verdict on an intruder, given how the tenure ended; `None` if they did not overlap.
+    /// The verdict on a tenure that began while this one was open, given how this one ended; `None` if they
+    /// did not overlap.
     pub(super) fn clash(
         &self,
         event: &HistoryEvent,

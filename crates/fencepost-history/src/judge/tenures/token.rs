@@ -1,4 +1,4 @@
-//! Judges the tokens that tenures come with.
+//! Checks the fencing tokens of tenures.
 
 use super::super::super::LeaseTerm;
 use super::super::super::event::HistoryEvent;

@@ -11,8 +11,7 @@ fn without_a_gate_an_old_token_writes() {
     assert_eq!(told, [Read { version: 0 }, Written { version: 1 }]);
 }
 
-/// The counterpart of the next test. If reads did not count, the old tenure could write after the
-/// newer one had read.
+/// Once a newer owner has read, a token gate refuses the older owner's reads and writes.
 #[test]
 fn a_token_gate_refuses_an_old_token_after_a_newer_read() {
     let late = [read(1, 1), read(2, 1), write(1, 2, 0), read(1, 3), write(2, 2, 0)];
@@ -50,15 +49,15 @@ fn a_sequence_gate_applies_a_doubled_write_once_and_answers_it_twice() {
     assert_eq!(ruled(&mut resource, read(1, 2)).reply, Read { version: 1 });
 }
 
-/// An operation that arrives after a later one of its tenure is too late.
+/// A sequence gate refuses an operation that arrives after a later one of the same tenure.
 #[test]
 fn a_sequence_gate_refuses_what_was_overtaken() {
     let told = answers(Gate::TokenSeq, [read(1, 2), write(1, 1, 0), write(1, 3, 0)]);
     assert_eq!(told, [Read { version: 0 }, Refused, Written { version: 1 }]);
 }
 
-/// Each tenure writes at most once, and reads do not count. So an old tenure may still write after
-/// a newer one has read.
+/// A strict gate accepts one write per token and ignores reads. So an older owner can still write after a
+/// newer one has read.
 #[test]
 fn a_strict_gate_takes_one_write_of_each_token_and_counts_no_reads() {
     let told = answers(Gate::TokenStrict, [write(1, 1, 0), write(1, 2, 1), write(2, 1, 1)]);
@@ -82,8 +81,7 @@ fn a_key_is_written_once_whoever_it_is_from() {
     assert_eq!(rule(read(3, 2)).reply, Read { version: 2 });
 }
 
-/// A provider that accepts keys does a job once, and only repeats its answer. Any other provider
-/// does the job as often as it is asked.
+/// A provider with idempotency keys does each job once. Any other provider does it as often as it is asked.
 #[test]
 fn a_provider_does_a_job_once_only_by_its_key() {
     let done = |gate: Gate| {
@@ -107,7 +105,7 @@ fn a_version_gate_takes_only_what_was_made_from_the_current_one() {
     assert_eq!(told, [Written { version: 1 }, Refused, Read { version: 1 }, Written { version: 2 }]);
 }
 
-/// The old write is correct when it is checked, but no longer when it is carried out.
+/// A gate that checks and writes in separate steps lets a stale write overwrite a newer one.
 #[test]
 fn a_gate_of_two_steps_takes_an_old_write_after_a_newer_one() {
     let mut flawed = Resource::new(Gate::TokenTwoStep, 1);

@@ -90,8 +90,7 @@ fn who_read_before_the_commit_writes_over_it_where_no_gate_objects() {
     assert_eq!(table.commit(2).decided, committed(0, 2));
 }
 
-/// The counterpart of the previous test: the gate checks a waiting write against the data that is
-/// committed when its turn comes.
+/// The gate checks a blocked write against the data that is committed when the write is unblocked.
 #[test]
 fn a_gate_rules_on_a_waiter_by_committed_data() {
     let after = |gate, commits: bool| {
@@ -145,8 +144,7 @@ fn a_read_locks_the_row_only_where_the_gate_counts_it() {
     assert!(behind_a_writer(Gate::TokenSeq));
 }
 
-/// So nothing is lost although the first transaction commits late: the second one cannot even read
-/// before that.
+/// If the gate stores tokens on reads, a read waits for an open transaction and sees its update.
 #[test]
 fn a_counted_read_sees_the_update_that_it_waited_for() {
     let mut table = Table::new(Gate::TokenSeq);
@@ -201,8 +199,8 @@ fn a_closed_connection_rolls_back_and_waits_no_more() {
     assert_eq!(table.read(4), Read { version: 0 });
 }
 
-/// It must not silently begin a new transaction, because the client would take half of its work for
-/// the whole.
+/// Requests after a commit or rollback are rejected. If they began a new transaction, the client could commit
+/// half of its work without noticing.
 #[test]
 fn a_transaction_that_is_over_stays_over() {
     for end in [ResourceOperation::Commit, ResourceOperation::RollBack] {
@@ -226,7 +224,7 @@ fn what_is_no_transaction_waits_as_well() {
     assert_eq!(table.read(3), Read { version: 2 }, "it was committed with the write");
 }
 
-/// The row is locked during both the check and the write.
+/// A two-step gate is atomic within a transaction, because the row stays locked from the check to the write.
 #[test]
 fn in_a_transaction_a_gate_of_two_steps_takes_one() {
     let mut table = Table::new(Gate::TokenTwoStep);

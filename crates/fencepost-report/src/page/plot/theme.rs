@@ -4,7 +4,7 @@ use plotters::style::RGBColor;
 
 pub const INK: RGBColor = RGBColor(1, 1, 1);
 pub const GRID: RGBColor = RGBColor(2, 2, 2);
-/// The time in which a fault is active.
+/// The colour that shades periods in which a fault is active.
 pub const SHADE: RGBColor = RGBColor(3, 3, 3);
 /// Colours of the series, in their order.
 pub const SERIES: [RGBColor; 4] =

@@ -1,4 +1,4 @@
-//! Report section: expected breaks, with one example for each property and assumption.
+//! Report section: expected violations, with one example for each property and assumption.
 
 use crate::page::ReportContext;
 use crate::page::figure::counted;
@@ -22,7 +22,7 @@ struct Lesson<'a> {
     places: BTreeMap<&'a str, usize>,
 }
 
-/// Keyed by place and name of the property, and by the assumptions that were exceeded.
+/// Keyed by the property's index and name, and by the assumptions that were exceeded.
 type Lessons<'a> = BTreeMap<(usize, &'a str, Vec<Assumption>), Lesson<'a>>;
 
 pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {

@@ -1,4 +1,4 @@
-//! Report section: the time until the lock is held again after a death.
+//! Report section: the time until the lock is held again after a crash.
 
 use super::latency::figure;
 use crate::page::ReportContext;
@@ -58,7 +58,7 @@ fn recoveries(
     if rows.is_empty() {
         return None;
     }
-    // The square root keeps tenths of a second visible next to ten seconds.
+    // Use a square-root scale, so that tenths of a second stay visible next to ten seconds.
     let slowest = rows
         .iter()
         .filter_map(|(_, one)| one.quantile(90).or(one.took_us.last().copied()))
@@ -87,7 +87,7 @@ fn recoveries(
     })
 }
 
-/// Interval of the plot in milliseconds. `FROM` and `TO` are relative to the death.
+/// The width of a time bucket in the plot, in milliseconds. `FROM` and `TO` are relative to the crash.
 const SLOT: i64 = 250;
 const FROM: i64 = -2_000;
 const TO: i64 = 8_000;
@@ -116,7 +116,7 @@ fn around_death(contest: &Contest<'_>, lock: &str, members: &[&Contestant<'_>]) 
     for (series, one) in members.iter().enumerate() {
         let mut slots = vec![0u64; ((TO - FROM) / SLOT) as usize];
         for run in contest.stressed(one) {
-            // With several deaths, the grants around one of them would be affected by the others.
+            // Skip runs with several crashes, whose effects on the grants would overlap.
             let [window] = &run.rest.windows[..] else { continue };
             let [recovery] = &run.rest.recoveries[..] else { continue };
             if recovery.of != Bereft::Server || run.rest.until_us < recovery.at_us + TO as u64 * 1_000 {
@@ -159,7 +159,7 @@ fn around_death(contest: &Contest<'_>, lock: &str, members: &[&Contestant<'_>]) 
     (!panel.curves.is_empty()).then(|| figure(lock, members, &panel))
 }
 
-/// Shows how much of the time the lock was held, wanted in vain, or not wanted.
+/// Shows how much of the time the lock was held, requested but not granted, or not requested.
 fn shares(contest: &Contest<'_>) -> Markup {
     html! {
         h3 { "Use of the lock under faults" }

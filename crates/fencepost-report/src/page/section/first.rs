@@ -1,4 +1,4 @@
-//! The top of the page: the question, the answer, and the recommended locks.
+//! The top of the report: whether the locks are safe, and which ones are recommended.
 
 use crate::page::ReportContext;
 use crate::page::figure::{counted, thousands};
@@ -65,7 +65,7 @@ fn safety(told: &ReportContext<'_>) -> Markup {
     }
 }
 
-/// Says what makes the results doubtful: surprises, and missing runs. Empty if there is nothing.
+/// Warns about unexpected results and missing runs. Empty if there are none.
 fn trouble(told: &ReportContext<'_>) -> Markup {
     let is_bad = |status: RowStatus| matches!(status, RowStatus::Unexpected | RowStatus::Crashed);
     let bad = told.reading.rows.iter().filter(|row| is_bad(row.status)).count() as u64;
@@ -98,7 +98,7 @@ fn trouble(told: &ReportContext<'_>) -> Markup {
     }
 }
 
-/// Explains why no lock protects calls to systems outside.
+/// Explains why no lock protects calls to external systems.
 fn outside() -> Markup {
     html! {
         article.card {

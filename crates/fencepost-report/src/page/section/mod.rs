@@ -23,7 +23,7 @@ use super::ReportContext;
 use maud::Markup;
 
 pub struct Section {
-    /// Its id, for links.
+    /// The section's HTML id, for links.
     pub anchor: &'static str,
     pub title: &'static str,
     /// Renders the content. `None` if there is nothing to show.

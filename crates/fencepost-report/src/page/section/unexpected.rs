@@ -7,7 +7,7 @@ use fencepost_explore::store::{StoredProperty, StoredRow};
 use fencepost_explore::{Opinion, RowStatus};
 use maud::{Markup, PreEscaped, html};
 
-/// At most this many rows are shown open and with diagrams, to keep the page small.
+/// At most this many results are shown expanded and with diagrams, to keep the page small.
 const OPEN: usize = 12;
 
 pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {

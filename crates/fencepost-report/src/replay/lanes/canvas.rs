@@ -5,12 +5,12 @@ use crate::replay::mark::{Lane, Mark};
 
 /// Column at which the servers' lane begins, after the time.
 const START: usize = 11;
-/// Lanes of owners are not made narrower than this. That of the servers gets a little more.
+/// The minimum width of an owner's lane. The servers' lane gets a little more.
 const NARROWEST: usize = 15;
 /// The shortest arrow from an owner to the resource, with its spaces.
 const ARROW: usize = 6;
 
-/// Positions of the lanes: that of the servers, one for each owner, and that of the resource.
+/// The positions of the lanes: one for the servers, one per owner, and one for the resource.
 pub(super) struct Sheet {
     names: Vec<String>,
     widths: Vec<usize>,
@@ -24,7 +24,7 @@ impl Sheet {
         (width.saturating_sub(START + 2 * NARROWEST + 5) / NARROWEST).max(2)
     }
 
-    /// Makes every lane as wide as its texts, and then takes from the widest until all of them fit.
+    /// Makes every lane as wide as its text, then narrows the widest until all of them fit.
     pub fn new(width: usize, names: Vec<String>, marks: &[Mark]) -> Sheet {
         let last = names.len() - 1;
         let length = |text: &str| text.chars().count();

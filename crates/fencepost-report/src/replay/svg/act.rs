@@ -1,4 +1,4 @@
-//! Draws events: their times, their text, and their signs on the lanes.
+//! Draws events: their times, their text, and their symbols on the lanes.
 
 use super::columns::{BAR, MARGIN};
 use super::diagram_layout::DiagramLayout;
@@ -73,7 +73,7 @@ pub(super) fn threads(pen: &mut SvgWriter, scene: &DiagramLayout<'_>) {
     }
 }
 
-/// Writes the text of each row and draws its sign.
+/// Writes the text of each row and draws its symbol.
 pub(super) fn words(pen: &mut SvgWriter, scene: &DiagramLayout<'_>) {
     for (row, placed) in scene.rows.iter().zip(&scene.scale.placed) {
         let x = scene.sheet.text(row.lane).0;
@@ -93,7 +93,7 @@ pub(super) fn words(pen: &mut SvgWriter, scene: &DiagramLayout<'_>) {
     }
 }
 
-/// Returns the left and right edge of the sign of a row.
+/// Returns the left and right edge of a row's symbol.
 fn sign_at(scene: &DiagramLayout<'_>, row: &Row) -> (i64, i64) {
     match row.lane {
         Lane::Owner(index) => (scene.sheet.owner(index), scene.sheet.owner(index) + BAR),

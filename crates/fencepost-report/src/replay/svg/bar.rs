@@ -1,4 +1,4 @@
-//! Draws everything that lasts as bars: grants, beliefs, and the outages on top of them.
+//! Draws grants and beliefs as bars, with outages on top of them.
 
 use super::columns::BAR;
 use super::diagram_layout::DiagramLayout;
@@ -38,7 +38,7 @@ pub(super) fn bars(pen: &mut SvgWriter, scene: &DiagramLayout<'_>) {
     }
 }
 
-/// Draws a grant. It becomes an outline where it is still promised but its state is gone.
+/// Draws a grant. The bar is hollow while the grant is still valid but the server has lost its data.
 fn promised(pen: &mut SvgWriter, scene: &DiagramLayout<'_>, promise: &Promise) {
     let (cast, x) = (scene.told.cast, scene.sheet.promise(promise.column));
     let (top, bottom) = scene.reach(promise.from, promise.gone.map(|(gone, _)| gone));
@@ -103,7 +103,7 @@ fn stopped(pen: &mut SvgWriter, scene: &DiagramLayout<'_>, stop: &Disruption) {
             (first, scene.sheet.promise(scene.held.columns.max(1) - 1) + BAR - first)
         }
     };
-    // A process that is cut off may still be running, so the bar has to stay visible.
+    // Draw a network fault next to the bar rather than over it, because the process may still be running.
     let (left, wide) = if stop.kind == DisruptionKind::Cut { (bar - 8, 6) } else { (bar - 2, wide + 5) };
     let look = format!("fill=\"url(#@-{})\" class=\"stop\"", stop.kind.words().0);
     let title = format!("{}: {}", stop.what, scene.times(stop.from, stop.until));

@@ -18,7 +18,7 @@ pub(super) const BESIDE: i64 = 13;
 const BESIDE_BAR: (i64, i64) = (8, 9);
 /// Width of the column for violations.
 const FLAGS: i64 = 118;
-/// Width for each operation that took long to arrive.
+/// The width reserved for the arrow of each delayed operation.
 pub(super) const FLIGHT: i64 = 12;
 /// Distance from the line of the resource to its text. Links between operations are drawn there.
 pub(super) const LINKS: i64 = 26;
@@ -37,7 +37,7 @@ const RESOURCE_TEXT: (i64, i64) = (108, 170);
 #[derive(Clone, Debug)]
 pub(super) struct ColumnLayout {
     pub width: i64,
-    /// Whether the bars stand close together, with one column for all texts at their right.
+    /// Whether this is the phone layout: bars close together, with a single text column to their right.
     pub is_narrow: bool,
     /// Start of the clock columns.
     pub clocks: i64,
@@ -46,7 +46,7 @@ pub(super) struct ColumnLayout {
     owners: i64,
     owner_width: i64,
     count: usize,
-    /// Start of the area for operations that took long to arrive.
+    /// The left edge of the area for the arrows of delayed operations.
     pub flights: i64,
     /// Position of the line of the resource.
     pub resource: i64,
@@ -183,7 +183,7 @@ fn shares(wanted: (i64, i64, i64), count: i64, room: i64) -> (i64, i64, i64) {
     let mut owner = clamp(wanted.1, OWNER_TEXT);
     let mut resource = clamp(wanted.2, RESOURCE_TEXT);
     let left = |service: i64, owner: i64, resource: i64| room - service - owner * count - resource;
-    // Owners shrink first, because there are several of them.
+    // Narrow the owners' columns first, because there are several of them.
     let missing = -left(service, owner, resource);
     if missing > 0 {
         owner = (owner - (missing + count - 1) / count).max(OWNER_TEXT.0);

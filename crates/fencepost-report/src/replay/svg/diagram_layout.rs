@@ -12,7 +12,7 @@ use crate::replay::mark::Lane;
 use crate::replay::recorded_run::{RecordedRun, service_name};
 use fencepost_model::{EventKind, Instant, OwnerId, ResourceEvent, Span};
 
-/// At most this many owners get a lane, and at most this many on a phone.
+/// The maximum number of owner lanes: on a wide screen, and on a phone.
 const OWNERS: (usize, usize) = (8, 3);
 
 pub(super) struct DiagramLayout<'a> {
@@ -30,7 +30,7 @@ pub(super) struct DiagramLayout<'a> {
     pub scale: Scale,
 }
 
-/// An operation that took long to arrive.
+/// An operation that was delayed on its way to the resource.
 pub(super) struct SlowOperation {
     pub owner: OwnerId,
     /// The row at which it was sent. `None` if its owner has no lane.
@@ -86,7 +86,8 @@ impl<'a> DiagramLayout<'a> {
         self.scale.event(index, self.told.history[index].at)
     }
 
-    /// The vertical positions of a start and an end. Without an end, it reaches to the bottom.
+    /// The top and bottom of an interval between two events. Without an end, it extends to the bottom of the
+    /// diagram.
     pub fn reach(&self, from: usize, until: Option<usize>) -> (i64, i64) {
         (self.event(from), until.map_or(self.scale.bottom, |until| self.event(until)))
     }

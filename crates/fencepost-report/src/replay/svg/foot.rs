@@ -70,7 +70,7 @@ struct Key {
     words: &'static str,
 }
 
-/// Draws the signs that occur, with their meanings. Returns the position of the last line.
+/// Draws a legend for the symbols in use. Returns the position of its last line.
 pub(super) fn legend(pen: &mut SvgWriter, scene: &DiagramLayout<'_>, top: i64) -> i64 {
     let (mut x, mut y) = (MARGIN, top);
     for key in keys(scene) {
@@ -85,7 +85,7 @@ pub(super) fn legend(pen: &mut SvgWriter, scene: &DiagramLayout<'_>, top: i64) -
     y
 }
 
-/// Returns the legend for the signs that occur in the picture.
+/// Returns the legend entries for the symbols in the picture.
 fn keys(scene: &DiagramLayout<'_>) -> Vec<Key> {
     let held = &scene.held;
     let mut keys = Vec::new();

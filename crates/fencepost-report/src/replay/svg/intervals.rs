@@ -1,4 +1,4 @@
-//! Collects everything that lasts for some time: grants, beliefs and outages.
+//! Collects the intervals to draw: grants, beliefs and outages.
 
 use crate::replay::fault_text;
 use crate::replay::focus::Focus;
@@ -17,7 +17,7 @@ pub(super) struct Promise {
     pub owner: OwnerId,
     pub token: Option<Token>,
     pub from: usize,
-    /// When and why its state disappeared from the store.
+    /// When and why the grant's data disappeared from the store.
     pub gone: Option<(usize, EndReason)>,
     /// When the promised time ended.
     pub ended: Option<usize>,
@@ -43,7 +43,7 @@ impl Promise {
     }
 }
 
-/// The belief of an owner that has a lane.
+/// An interval in which a displayed owner believes that it holds the lock.
 #[derive(Clone, Debug)]
 pub(super) struct Belief {
     pub tenure: TenureId,
@@ -60,7 +60,7 @@ pub(super) enum DisruptionKind {
     Paused,
     Suspended,
     Down,
-    /// Links or a disk are disturbed.
+    /// A fault affects network links or a disk.
     Cut,
 }
 
@@ -79,7 +79,7 @@ impl DisruptionKind {
     }
 }
 
-/// Identifies an outage when it ends.
+/// The key that matches the end of an outage to its start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Cause {
     Process(ProcessId),
@@ -96,7 +96,7 @@ pub(super) struct Disruption {
     pub what: String,
 }
 
-/// Everything that lasts and is drawn.
+/// All grants, beliefs and outages to draw.
 #[derive(Default)]
 pub(super) struct Intervals {
     pub promises: Vec<Promise>,

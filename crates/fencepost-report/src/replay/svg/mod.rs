@@ -45,20 +45,20 @@ pub struct PictureOptions {
     pub name: String,
     /// Whether to show every event, and not only those of the tenures that matter.
     pub every_event: bool,
-    /// At most this many rows are drawn. Those of violations and faults come first.
+    /// The maximum number of rows to draw. Violations and faults take priority.
     pub rows: usize,
     pub form: PictureForm,
 }
 
-/// The place that a picture is made for.
+/// Where a picture will be displayed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum PictureForm {
     /// A file of its own, with a title, the verdicts and notes.
     #[default]
     File,
-    /// A page that has the title and the verdicts.
+    /// Embedded in a page that already shows the title and the verdicts.
     Page,
-    /// The same on a phone: bars close together, with all texts beside them.
+    /// Embedded in a page on a phone: bars close together, with all text next to them.
     Phone,
 }
 

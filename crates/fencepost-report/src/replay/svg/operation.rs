@@ -72,8 +72,8 @@ fn decide(
     }
 }
 
-/// The start of an arrow from an owner: behind the text in its lane, or behind its bar if the text
-/// stands elsewhere.
+/// The x position at which an arrow from an owner starts: after the text in its lane, or after its bar if the
+/// text is elsewhere.
 fn behind_text(scene: &DiagramLayout<'_>, row: &Row, placed: &Placed) -> i64 {
     match row.lane {
         Lane::Owner(index) if scene.sheet.is_narrow => scene.sheet.owner(index) + BAR + 3,
@@ -103,7 +103,7 @@ fn head(pen: &mut SvgWriter, x: i64, y: i64, look: &str, is_wrong: bool) {
     pen.path(&format!("M{} {}.5l{size} {size} -{size} {size}", x - size, y - size), look, "");
 }
 
-/// Draws an operation that took long to arrive: to the right, then down until it arrives.
+/// Draws the arrow of a delayed operation: to the right, then down to its arrival.
 fn fly(pen: &mut SvgWriter, scene: &DiagramLayout<'_>, place: i64, flight: &SlowOperation) {
     let is_wrong = !scene.rows[flight.to].flags.is_empty();
     let look = if is_wrong { "class=\"wrongflight\"" } else { "class=\"flight\"" };

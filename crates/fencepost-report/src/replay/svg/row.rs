@@ -1,4 +1,4 @@
-//! Selects and words the rows of a picture, one for each event.
+//! Selects and labels the rows of a picture, one for each event.
 
 use super::PictureOptions;
 use crate::formatting::short;
@@ -24,7 +24,7 @@ pub(super) struct Row {
     pub text: String,
     /// The response of the resource.
     pub answer: Option<String>,
-    /// Whether an operation that arrives much later is sent here.
+    /// Whether this row marks the sending of an operation that arrives much later.
     pub departs: bool,
     /// Short names of the properties violated here.
     pub flags: Vec<&'static str>,
@@ -33,7 +33,7 @@ pub(super) struct Row {
 }
 
 impl Row {
-    /// Makes the text complete in itself, for a picture in which it does not stand in its lane.
+    /// Prefixes the text with the owner's name, for layouts that show it outside the owner's lane.
     pub fn name_owner(&mut self, cast: &Cast, owners: &[OwnerId]) {
         if let Lane::Owner(index) = self.lane {
             self.text = format!("{} {}", cast.owner(owners[index]), self.text);
@@ -65,8 +65,8 @@ pub(super) fn rows(told: &RecordedRun<'_>, choice: &Focus, detail: &PictureOptio
     })
 }
 
-/// The order in which rows are chosen if there is no room for all: violations, then faults and the
-/// beginnings of beliefs, then what ends them, then the rest.
+/// A row's priority if not all rows fit, 0 being highest: violations, then faults and starts of beliefs, then
+/// recoveries and ends of grants, then the rest.
 fn rank(told: &RecordedRun<'_>, row: &Row) -> u8 {
     match row.event.map(|index| &told.history[index].kind) {
         _ if !row.flags.is_empty() => 0,
@@ -92,7 +92,7 @@ fn extends(told: &RecordedRun<'_>, row: &Row) -> bool {
     })
 }
 
-/// Whether at least two rows before and two rows after this one are steady as well.
+/// Whether this row and the two on either side are all routine renewals, so that it can be left out.
 fn is_amid(steady: &[bool], index: usize) -> bool {
     const SHOWN: usize = 2;
     let around = index.checked_sub(SHOWN).and_then(|from| steady.get(from..=index + SHOWN));
@@ -122,7 +122,7 @@ fn of_events(told: &RecordedRun<'_>, choice: &Focus, every_event: bool) -> Vec<R
     rows
 }
 
-/// Moves an operation that took long to arrive to the lane of the resource.
+/// Moves a delayed operation to the resource's lane.
 fn arrived(told: &RecordedRun<'_>, row: Row) -> Row {
     let event = row.event.map(|index| &told.history[index]);
     let Some(Event { at, kind: EventKind::Resource(ResourceEvent::Decided { tag, sent, .. }), .. }) = event
@@ -153,7 +153,7 @@ fn deadline(told: &RecordedRun<'_>, choice: &Focus, index: usize, every_event: b
     (!ends_now).then_some(Mark { lane, glyph: None, text, answer: None })
 }
 
-/// Adds how much earlier than promised the state of a grant disappeared.
+/// If a server lost a grant early, appends how early to the text.
 fn worded(told: &RecordedRun<'_>, index: usize, text: String) -> String {
     let event = &told.history[index];
     let EventKind::Tenure(TenureEvent::Gone { tenure, node, .. }) = &event.kind else { return text };
@@ -253,8 +253,8 @@ fn kept(rows: Vec<Row>, choose: impl FnOnce(&[Row]) -> Vec<bool>) -> (Vec<Row>, 
     (kept, left_out)
 }
 
-/// Chooses so many rows: those of the lowest rank, and among them those closest to violations.
-/// Without violations, the first ones.
+/// Chooses `count` rows by priority (lowest value in `ranks` first), then by closeness to a violation.
+/// Without violations, earlier rows win.
 fn near(rows: &[Row], ranks: &[u8], count: usize) -> Vec<bool> {
     let flagged: Vec<usize> = (0..rows.len()).filter(|index| !rows[*index].flags.is_empty()).collect();
     let far = |index: usize| flagged.iter().map(|flag| flag.abs_diff(index)).min().unwrap_or(index);

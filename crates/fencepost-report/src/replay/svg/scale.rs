@@ -20,7 +20,7 @@ pub(super) struct Placed {
     pub answer: Vec<String>,
 }
 
-/// A period that was cut out.
+/// An idle period that was cut out of the time axis.
 pub(super) struct Tear {
     /// Vertical middle of the mark.
     pub y: i64,
@@ -156,8 +156,8 @@ fn touched(row: &Row, lanes: &[Lane]) -> Vec<usize> {
     }
 }
 
-/// Nanoseconds per pixel: the smallest 1, 2 or 5 times a power of ten for which few periods are cut
-/// out and time takes little more space than the rows.
+/// Chooses the scale in nanoseconds per pixel, as 1, 2 or 5 times a power of ten. It is the finest scale that
+/// cuts out few periods and adds little height.
 fn unit(rows: &[Row], most: i64) -> u64 {
     let gaps: Vec<u64> = rows.windows(2).map(|pair| pair[1].at.since(pair[0].at).as_nanos()).collect();
     let most = most as u64;

@@ -7,7 +7,7 @@ use fencepost_model::{
 };
 use std::sync::Arc;
 
-/// The expected picture. `SNAPSHOTS=overwrite` writes it again.
+/// The expected picture. `SNAPSHOTS=overwrite` regenerates it.
 const CLASSIC: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/replay/svg/classic.svg");
 
 fn picture_of(cast: &Cast, judgement: &Judgement, history: &[Event], title: &str) -> Picture {
@@ -94,7 +94,7 @@ fn a_phone_shows_the_same_in_one_column() {
     assert_eq!(misplaced(&of(PictureForm::Page)), Vec::<String>::new());
 }
 
-/// If there is room for few rows, violations and the faults behind them stay.
+/// If only a few rows fit, violations and the faults that caused them are kept.
 #[test]
 fn the_first_screen_has_the_pause_and_the_damage() {
     let run = testing::TestRun::default();

@@ -16,7 +16,7 @@ const WIDTHS: [i64; 95] = [
     500, 613, 635, 550, 635, 616, 353, 635, 634, 278, 278, 580, 278, 975, 634, 612, // ` to o
     635, 635, 412, 521, 393, 634, 592, 818, 592, 592, 525, 637, 337, 637, 838, // p to ~
 ];
-/// Width of all other characters.
+/// The width assumed for characters outside printable ASCII.
 const WIDEST: i64 = 1_100;
 
 /// The largest width in pixels that a text may have.

@@ -73,7 +73,7 @@ fn bands(scene: &DiagramLayout<'_>) -> Vec<Band> {
     violations(&scene.told).filter_map(band).collect()
 }
 
-/// The start of a violation that lasts, and its end if it ended before the run.
+/// The start of a violation that has a duration, and its end if that came before the end of the run.
 fn stretch(violation: &Violation) -> Option<(Instant, Option<Instant>)> {
     match &violation.evidence {
         Evidence::Overlap { from, until, .. } => Some((*from, *until)),
@@ -108,7 +108,8 @@ pub(super) fn under(pen: &mut SvgWriter, scene: &DiagramLayout<'_>) {
     }
 }
 
-/// Draws a bracket for each of the first bands, and the text of each row.
+/// Draws the margin: brackets for the first few violations that have a duration, and each row's violation
+/// text.
 pub(super) fn margin(pen: &mut SvgWriter, scene: &DiagramLayout<'_>) {
     if scene.sheet.is_narrow {
         for (row, placed) in scene.rows.iter().zip(&scene.scale.placed) {

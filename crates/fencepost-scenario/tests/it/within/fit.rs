@@ -1,11 +1,10 @@
-//! Fixed values of a scenario with `within = "claims"` have to be inside the claims as well. Messages
-//! for others are in `mistakes/outside_claims.txt`.
+//! Tests that a scenario with `within = "claims"` is accepted if its fixed values satisfy the lock's
+//! assumptions. The rejected cases are in `mistakes/outside_claims.txt`.
 
 use super::words;
 use fencepost_scenario::parse;
 
-/// No lock claims to prevent lost updates if owners commit late, unless the resource prevents them. Nor
-/// does a lock know what a provider did for an owner that died, unless the provider takes keys.
+/// `within = "claims"` allows late commits and external providers if idempotency keys make them safe.
 #[test]
 fn what_a_resource_or_provider_prevents_is_inside_the_claims() {
     for fine in [

@@ -190,7 +190,7 @@ fn pause_and_delay_share_one_reserve() {
     stays("pause-and-delay", |plan| longest_stop(plan) + longest_flight(plan), LIMIT.0);
 }
 
-/// Among a few faults each gets a large part of the limit, so that a part too many shows.
+/// With few faults, each gets a large share of the limit, so handing out one share too many would exceed it.
 #[test]
 fn a_few_faults_use_up_the_limit_and_no_more() {
     const PAUSE: &str = "[[fault]]\nat = \"1s\"\npause = { who = \"c1\", hold = \"3s\" }\n";
@@ -237,8 +237,8 @@ fn bounded_drift() {
 
 #[test]
 fn bounded_skew() {
-    // The worst case at the end: each clock made only its steps in one direction and ran at its
-    // worst rate.
+    // The worst case at the end of the run: each clock jumped in one direction only and drifted at its worst
+    // rate.
     let apart = |plan: &Plan| {
         let reach = plan.machines.iter().filter(|machine| machine.role == "keeper").map(|machine| {
             let (mut behind, mut ahead, mut ppm) =
@@ -370,7 +370,7 @@ fn no_forced_release_and_checked_tokens_leave_the_plan_alone() {
         let (within, without) = (read(&file(true, rests_on, "")), read(&file(false, rests_on, "")));
         for seed in 0..20 {
             let (mut kept, whole) = (within.plan("promise", seed), without.plan("promise", seed));
-            // The weaker claim limits pauses to ten minutes. Its effect on them is not tested here.
+            // Ignore pauses and suspensions, which the test lock's second claim limits to ten minutes.
             kept.faults.retain(|fault| !matches!(fault.what, Fault::Pause { .. } | Fault::Suspend { .. }));
             let others = whole
                 .faults

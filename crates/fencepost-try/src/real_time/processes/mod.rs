@@ -11,12 +11,12 @@ pub(super) use proc_files::{clients, listener, members, name};
 #[cfg(not(target_os = "linux"))]
 pub(super) use tools::{clients, listener, members, name};
 
-/// All processes of a program inherit this environment variable. It identifies those that have left
-/// the program's process group. On other systems than Linux, a process that leaves both its group
-/// and its parent is not found.
+/// All processes of a program inherit this environment variable. It identifies those that have left the
+/// program's process group. Except on Linux, a process that leaves both its group and its parent is not
+/// found.
 pub(super) const MARK: &str = "FENCEPOST_PROGRAM";
 
-/// The value of [`MARK`] for a program of this fencepost. No value is the beginning of another.
+/// The value of [`MARK`] for a program started by this process. No value is a prefix of another.
 pub(super) fn mark(number: usize) -> String {
     format!("{}.{number}.", std::process::id())
 }

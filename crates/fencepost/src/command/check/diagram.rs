@@ -130,7 +130,7 @@ fn tag(event: &CitedEvent, tenure: TenureId, owners: &[HistoryOwnerId]) -> OpTag
     OpTag { owner, incarnation: 1, attempt: tenure.0, op: tenure.0 }
 }
 
-/// Converts an event to one of a run. `None` if runs have no such event.
+/// Converts a history event to a simulator event. `None` if there is no equivalent.
 fn kind(event: &CitedEvent, tenure: TenureId, owners: &[HistoryOwnerId]) -> Option<EventKind> {
     let (tag, token) = (tag(event, tenure, owners), event.token.map(Token));
     let shared = matches!(event.action, Action::AcquireShared | Action::GrantedShared);

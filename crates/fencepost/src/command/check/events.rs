@@ -3,7 +3,7 @@
 use super::{Checked, story};
 use fencepost_history::{CitedEvent, CounterExample};
 
-/// Returns one line per event, with its place in the file, its owner and the operation.
+/// Returns one line per event, with its position in the file, its owner and the operation.
 pub(super) fn list(checked: &Checked, example: &CounterExample) -> String {
     let events = &example.events;
     let widest = |wide: &dyn Fn(&CitedEvent) -> usize| events.iter().map(wide).max().unwrap_or(0);

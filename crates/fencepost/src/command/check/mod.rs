@@ -287,8 +287,8 @@ Next  fencepost explain exclusive-grant
         assert_eq!(checked.exit(), Exit::Unexpected);
     }
 
-    /// The late write shows that one owner still believes it holds the lock. The picture also has
-    /// to show the owner who was granted it meanwhile.
+    /// If only a late write reveals an overlap, the diagram shows both the writer and the owner that got the
+    /// lock meanwhile.
     #[test]
     fn a_belief_that_a_write_shows_is_drawn_with_both_owners() {
         let text = r#"{"history": "fencepost", "version": 1, "clocks": "one"}

@@ -19,7 +19,7 @@ pub(super) fn word(opinion: &HistoryVerdict) -> &'static str {
 /// Explains a verdict. Empty if there is nothing to add.
 pub(super) fn why(checked: &Checked, row: &PropertyVerdict) -> String {
     match &row.opinion {
-        // This is worth saying only if clocks may differ.
+        // Explain a passing verdict only if clocks may differ.
         HistoryVerdict::Holds
             if checked.rules.clock_error.is_some()
                 && row.property.starts_with("exclusive-")

@@ -64,7 +64,7 @@ fn values(vocabulary: &Vocabulary) -> Vec<Page> {
     pages
 }
 
-/// Returns pages for all scenarios without mistakes. `fencepost run` reports the others.
+/// Returns pages for all valid scenarios. `fencepost run` reports the invalid ones.
 pub(super) fn scenarios(catalogue: &Catalogue, shelf: &ScenarioIndex) -> Vec<Page> {
     let vocabulary = catalogue.vocabulary();
     let page = |source: &fencepost_explore::ScenarioSource| {

@@ -1,4 +1,4 @@
-//! `fencepost explain`: shows a page on every term that users meet.
+//! `fencepost explain`: shows a help page for any term that users encounter.
 
 mod concepts;
 mod page;
@@ -103,7 +103,7 @@ mod tests {
         }
     }
 
-    /// Terms exactly as they appear in tables, replays and scenario files.
+    /// Terms can be looked up exactly as they appear in tables, replays and scenario files.
     #[test]
     fn what_people_read_can_be_asked_for() {
         for word in [
@@ -144,7 +144,7 @@ mod tests {
         assert!(words.join(" ").contains("renew = lockWatchdogTimeout / 3"), "{text}");
     }
 
-    /// Correct checks are shown so that they can be copied. Flawed ones are not shown.
+    /// The page of each correct gate shows SQL to copy; pages of flawed gates do not.
     #[test]
     fn a_check_at_the_resource_is_shown_in_sql() {
         for (gate, word, _) in fencepost_model::Gate::ALL {

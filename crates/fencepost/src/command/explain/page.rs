@@ -2,7 +2,7 @@
 
 use fencepost_report::width::{TEXT, wrapped};
 
-/// Families of terms, in the order of the list.
+/// Categories of terms, in the order in which they are listed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Family {
     Concept,
@@ -29,7 +29,7 @@ pub(super) enum Family {
 }
 
 impl Family {
-    /// Every family, with its name in singular and plural.
+    /// Every category of terms, with its singular and plural name.
     pub const ALL: &[(Family, &str, &str)] = &[
         (Family::Concept, "term", "Terms"),
         (Family::Report, "term in reports", "Terms in reports"),
@@ -54,7 +54,7 @@ impl Family {
         (Family::Scenario, "scenario", "Scenarios"),
     ];
 
-    /// The family with this name in singular.
+    /// Looks up a category by its singular name.
     pub fn named(name: &str) -> Family {
         let known = Family::ALL.iter().find(|(_, one, _)| *one == name);
         known.unwrap_or_else(|| panic!("no family of terms is called `{name}`")).0
@@ -162,7 +162,7 @@ fn table(indent: &str, rows: &[(String, String)]) -> String {
     rows.iter().map(line).collect()
 }
 
-/// Completes a fragment to a sentence: with a capital letter and a full stop.
+/// Turns a fragment into a sentence, with a capital letter and a full stop.
 fn sentence(text: String) -> String {
     let mut letters = text.chars();
     let first = letters.next().map(|first| first.to_uppercase().to_string()).unwrap_or_default();

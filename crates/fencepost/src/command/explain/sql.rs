@@ -1,4 +1,4 @@
-//! SQL for the checks at a resource. Check and write are one statement, so nothing comes between.
+//! Example SQL for the checks at a resource. Each checks and writes in one atomic statement.
 
 use fencepost_model::Gate;
 

@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 pub(super) struct Term {
     pub family: Family,
     pub name: &'static str,
-    /// Empty if the meaning of the term comes from data.
+    /// The explanation. Empty if it is generated from the code instead.
     pub text: String,
     /// Labels and values.
     rows: Vec<(String, String)>,
@@ -46,7 +46,7 @@ pub(super) fn text(family: Family, name: &str) -> &'static str {
     of(family).find(|term| term.name == name).map_or("", |term| &term.text)
 }
 
-/// Adds the rows of its term to a page, if there are any.
+/// Adds the labelled facts that `terms.txt` has for the page's term, if any.
 pub(super) fn with_rows(page: Page) -> Page {
     let term = of(page.family).find(|term| term.name == page.name);
     let rows = term.into_iter().flat_map(|term| &term.rows);
@@ -63,7 +63,7 @@ mod tests {
     const WITH_ADVICE: [Family; 5] =
         [Family::Property, Family::Assumption, Family::Fault, Family::Lock, Family::Exit];
 
-    /// A term that was renamed would otherwise lose its explanation without notice.
+    /// Every entry of `terms.txt` has a page, so a renamed term cannot silently lose its explanation.
     #[test]
     fn every_term_has_a_page_and_every_page_its_advice() {
         let pages = pages();

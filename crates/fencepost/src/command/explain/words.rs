@@ -1,4 +1,4 @@
-//! Builds the pages for all terms from the data that the terms stand for.
+//! Builds the help pages for all terms from their definitions in the code.
 
 use super::page::{Family, Page};
 use super::{concepts, presets, sql, systems, terms};
@@ -7,7 +7,7 @@ use fencepost_model::{Assumption, Commit, Gate, PointKind, TriggerEvent, propert
 use fencepost_scenario::keys::{ADVICE_TABLES, FAULT, KINDS, KeySpec, KeyType, TABLES, TableSpec};
 use fencepost_scenario::{MESSAGE_KINDS, SOMETIMES_EVENTS, Vocabulary};
 
-/// Returns all pages, family by family.
+/// Returns all pages, grouped by category.
 pub(super) fn pages(catalogue: &Catalogue, shelf: &ScenarioIndex) -> Vec<Page> {
     let vocabulary = catalogue.vocabulary();
     let mut pages = concepts::pages(&vocabulary);

@@ -29,7 +29,7 @@ fn merged(args: &MergeArgs) -> Result<Exit, Refused> {
     let parts = open_parts(&folders)?;
     let run = merge_parts(&parts, &args.out, &WorkStart::now().token())?;
     for folder in copied {
-        // A copy that stays does no harm.
+        // Ignore errors: a leftover download is harmless.
         let _ = std::fs::remove_dir_all(folder);
     }
     let whole = run.count_runs()?;

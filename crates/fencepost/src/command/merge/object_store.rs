@@ -24,7 +24,8 @@ pub(super) fn copy_beside(url: &str, out: &Path) -> Result<PathBuf, Refused> {
     match run(url, &folder) {
         Ok(status) if status.success() => Ok(folder),
         Ok(_) => {
-            // The program has said what is wrong. An incomplete copy must not pass for the parts.
+            // `fencepost-copy` has already printed the error. Remove the incomplete download, so that it is
+            // never merged.
             let _ = std::fs::remove_dir_all(&folder);
             Err(bad(
                 format!("the parts at {url} could not be copied"),
@@ -42,7 +43,7 @@ pub(super) fn copy_beside(url: &str, out: &Path) -> Result<PathBuf, Refused> {
     }
 }
 
-/// Runs the program that lies beside this one, or else the one that a shell would find.
+/// Runs `fencepost-copy` from this executable's folder, or else from `PATH`.
 fn run(url: &str, folder: &Path) -> std::io::Result<ExitStatus> {
     let beside =
         std::env::current_exe()?.with_file_name(format!("{PROGRAM}{}", std::env::consts::EXE_SUFFIX));

@@ -1,4 +1,4 @@
-//! The files that a command has written, for the text that it prints.
+//! Tracks the files that `fencepost new` has written, so that it can list them.
 
 use super::{unwritable, write};
 use fencepost_explore::Refused;
@@ -13,7 +13,7 @@ pub(super) struct Created {
 }
 
 impl Created {
-    /// Fails if there is already a file, before anything else is written.
+    /// Fails if the file exists. Call this before writing anything.
     pub fn check_free(&self, path: &Path) -> Result<(), Refused> {
         if path.exists() { Err(unwritable(path, &Error::from(ErrorKind::AlreadyExists))) } else { Ok(()) }
     }

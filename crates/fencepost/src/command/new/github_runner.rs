@@ -1,4 +1,4 @@
-//! Gets this program onto a runner of GitHub Actions, which needs no Rust then.
+//! Installs fencepost on a GitHub Actions runner, without a Rust toolchain.
 
 use super::{Created, bad, unwritable};
 use fencepost_explore::Refused;
@@ -10,7 +10,7 @@ use std::io;
 use std::path::Path;
 use std::process::Command;
 
-/// This program, compressed, beside the workflows that use it.
+/// The path of the compressed fencepost binary in the user's repository.
 const EMBEDDED: &str = ".github/fencepost.gz";
 
 /// The step of a workflow that installs fencepost: from the archive at the URL `binary`, or else
@@ -45,7 +45,7 @@ fn embed(path: &Path, created: &mut Created) -> Result<(), Refused> {
         return Err(bad(message, "type `--binary URL`, with the address of a release for Linux on x86_64"));
     }
     compress(path).map_err(|error| {
-        // Half a file is worse than none.
+        // Do not leave a partly written file behind.
         let _ = fs::remove_file(path);
         unwritable(path, &error)
     })?;

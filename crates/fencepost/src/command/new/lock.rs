@@ -116,7 +116,7 @@ pub(super) fn is_checkout(folder: &Path) -> bool {
     folder.join(CRATE).join("Cargo.toml").is_file() && folder.join("sims/Cargo.toml").is_file()
 }
 
-/// Finds a checkout around the current package, the current folder or this program.
+/// Finds a fencepost checkout that contains the current package, the current folder or this executable.
 fn checkout_around() -> Option<PathBuf> {
     let by_cargo = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
     let starts = [by_cargo, std::env::current_dir().ok(), std::env::current_exe().ok()];

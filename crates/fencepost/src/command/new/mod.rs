@@ -91,7 +91,7 @@ fn write(path: &Path, text: &str) -> Result<(), Refused> {
     let file = OpenOptions::new().write(true).create_new(true).open(path);
     let mut file = file.map_err(|error| unwritable(path, &error))?;
     file.write_all(text.as_bytes()).map_err(|error| {
-        // Half a file is worse than none.
+        // Do not leave a partly written file behind.
         let _ = fs::remove_file(path);
         unwritable(path, &error)
     })

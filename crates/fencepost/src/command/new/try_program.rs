@@ -17,7 +17,7 @@ pub(super) fn new(out: Option<&Path>, program: &[String]) -> Result<String, Refu
     Ok(format!("Wrote  {0}\nNext   {before}fencepost try {0}\n", path.display()))
 }
 
-/// The file with this program in it, or with an example if it is empty.
+/// The text of the options file for `program`, or for an example program if that is empty.
 pub(super) fn text(program: &[String]) -> String {
     if program.is_empty() {
         return TEMPLATE.to_owned();

@@ -9,7 +9,7 @@ use fencepost_explore::{NotRepeated, Refused, Summary};
 use fencepost_report::StoredTextRenderer;
 use std::path::{Path, PathBuf};
 
-/// Variable that can be set to `never`, so that runs are stored only on request.
+/// If this environment variable is `never`, runs are stored only on request.
 const WISH: &str = "FENCEPOST_STORE";
 /// Maximum number of runs of one suite that may begin in the same second.
 const MOST: u32 = 100;
@@ -66,7 +66,8 @@ pub(super) fn close(
     store.finish(summary, not_repeated)?;
     let dir = store.dir.display();
     print_stderr(&format!("Stored   {dir}\n"));
-    // The summary has proposed a command already. A second one is for those who asked to store a whole run.
+    // Suggest `report` only if the user asked to store a complete run. The summary already suggests a
+    // command.
     if (args.store || args.out.is_some()) && args.partition.is_none() {
         print_stderr(&format!("Report   fencepost report {dir}\n"));
     }

@@ -4,10 +4,10 @@ use crate::args::RunArgs;
 use fencepost_explore::{Row, Selection, Summary};
 use std::time::Duration;
 
-/// The number of seeds that finds rare failures, too.
+/// The number of seeds in a thorough run, enough to find rare failures.
 const THOROUGH: u64 = 1_000;
 
-/// The work that was done, and that of a thorough run, measured in events.
+/// The number of events that were simulated, and an estimate for a thorough run.
 #[derive(Default)]
 pub(super) struct TimeTaken {
     done: f64,

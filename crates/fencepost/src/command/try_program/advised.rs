@@ -21,7 +21,8 @@ pub(super) fn check_name(preset: &str) -> Result<(), Refused> {
     })
 }
 
-/// `None` if no preset fits, if the lock has no lease, or if `advise` knows no such fault.
+/// The longest harmless fault according to `advise`. `None` if no preset fits, the lock has no lease, or
+/// `advise` does not cover this fault.
 pub(super) fn limit(
     catalogue: &Catalogue,
     calm: &FaultFreeRun,
@@ -40,7 +41,7 @@ pub(super) fn limit(
         None => (recognise(&calm.outcome.log)?, "recognised by its scripts"),
     };
     let (lease, hold) = (calm.locks.longest_lease()?, calm.longest_hold()?);
-    // If the program itself prolongs its lease, no preset says when.
+    // Give up if the program renews the lease by hand, because no preset knows its timing.
     let renewal = if calm.judged.has_renewals() { library.renewal? } else { "" };
     let options = format!("{} = \"{lease}\", {renewal}", library.lease);
     let options = options.trim_end_matches([',', ' ']);
@@ -71,7 +72,8 @@ fn tolerated(catalogue: &Catalogue, hazard: Hazard, lock: &str, hold: Span) -> O
 mod tests {
     use super::*;
 
-    /// Otherwise the figure would silently be missing from every report.
+    /// Every known library yields a pause tolerance just under its lease. Otherwise reports would silently
+    /// omit the figure.
     #[test]
     fn a_pause_is_tolerated_for_the_rest_of_the_lease() {
         let catalogue = crate::catalogue();
@@ -81,7 +83,7 @@ mod tests {
             let is_right = longest.is_some_and(|it| (28..=29).contains(&(it.0 / 1_000_000_000)));
             assert!(is_right, "{}: {longest:?}", library.preset);
             let Some(renewal) = library.renewal else { continue };
-            // Work that takes longer than the lease needs renewals, and so it needs the store.
+            // Work that outlasts the lease depends on renewals, so it tolerates only a limited store outage.
             let lock = format!("{lock}, {renewal}").trim_end_matches([',', ' ']).to_owned();
             let longest = tolerated(&catalogue, Hazard::Unreachable, &lock, Span::from_secs(45)).flatten();
             assert!(longest.is_some_and(|it| it < Span::from_secs(30)), "{lock}: {longest:?}");

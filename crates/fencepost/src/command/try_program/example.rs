@@ -12,16 +12,16 @@ Two copies of a small program each add 1 to `stock`, under a lock in Redis.
 That works, until one of them is paused for longer than its lease:
 ";
 
-/// The time for the example with its cure. Somebody is watching.
+/// The time limit for the example, including its fixed version. It is short, because the user is waiting.
 const LONGEST: Duration = Duration::from_secs(8);
 
-/// The pauses that were tried on the cured program, and how many of them did damage.
+/// How many pauses were tried on the program with a fencing token, and how many did damage.
 pub(super) struct CureResult {
     tried: usize,
     harmed: usize,
 }
 
-/// Tests the example program again, with a fencing token. Returns `None` if the time is over.
+/// Tests the example program again, with a fencing token. Returns `None` if it is stopped before a result.
 pub(super) fn try_cure(trying: &Trying<'_>) -> Result<Option<CureResult>, Refused> {
     let setting = Setting::cure(trying.stop)?;
     let search = &setting.search;

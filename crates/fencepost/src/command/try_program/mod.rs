@@ -36,7 +36,7 @@ pub(crate) fn try_program(catalogue: &Catalogue, args: &TryArgs, kept: &Supervis
         .unwrap_or_else(|refused| super::report_refusal(&fitted(refused)))
 }
 
-/// Breaks the lines of an error, which may contain long paths and output of the program.
+/// Wraps an error message, which may contain long paths and program output.
 fn fitted(refused: Refused) -> Refused {
     match refused {
         Refused::Bad { message, help } if !message.contains('\n') => Refused::Bad {
@@ -159,7 +159,7 @@ impl<'a> Trying<'a> {
         self.write(&program)
     }
 
-    /// Shows a program that does damage in an ordinary run. Faults would only hide the reason.
+    /// Reports a program that does damage without any fault. Injecting faults would only hide the cause.
     fn show_broken_without_fault(&mut self) -> Result<Exit, Refused> {
         let program = self.results().program(None, true);
         if self.is_for_people() {
@@ -174,13 +174,13 @@ impl<'a> Trying<'a> {
         self.write(&program)
     }
 
-    /// Tries one fault after another until the time is over.
+    /// Tries one fault after another until the time is up.
     fn search(&mut self) -> Result<Exit, Refused> {
         let search = &self.setting.search;
         let mut plan = search.plan(self.calm);
         if let Some(partition) = self.setting.partition {
-            // Programs may differ a little from run to run. So each fault belongs to a part by its
-            // own name, and not by its place in the plan.
+            // Assign faults to parts by name rather than by position, because the plan may differ slightly
+            // between machines.
             plan.retain(|planned| partition.contains(&format!("{planned:?}")));
         }
         let mut results = self.results();
@@ -228,8 +228,8 @@ impl<'a> Trying<'a> {
         Duration::from_nanos(if search.real_time { search.estimated_run_time(self.calm).0 } else { 0 })
     }
 
-    /// Makes these runs until the time is over. Returns the number of runs whose faults took effect, and the
-    /// pairs of faults to try next if the user has asked for them.
+    /// Runs these lists of faults until the time is up. Returns the number of runs whose faults took effect,
+    /// and the pairs of faults to try next, if requested.
     fn try_all(
         &mut self,
         plan: &[Vec<PlacedFault>],
@@ -264,19 +264,20 @@ impl<'a> Trying<'a> {
             }
         });
         tried.map_err(|error| setting.broke_down(&error))?;
-        // Each first fault gets its most promising second one before any gets another.
+        // Try the most promising pair for every first fault before any second-best pair.
         pairs.sort_by_key(|(rank, _)| *rank);
         Ok((done, pairs.into_iter().map(|(_, pair)| pair).collect()))
     }
 
-    /// Finds out how long a fault may last that did damage, and what `fencepost advise` says about it.
+    /// Finds the longest harmless duration of a fault that did damage, and what `fencepost advise` predicts
+    /// for it.
     fn tolerance(&self, results: &mut Results<'_>) -> Result<Option<FaultTolerance>, Refused> {
         let search = &self.setting.search;
         if search.real_time {
             return Ok(None);
         }
         self.line.show("looking for the longest fault of this kind that does no harm");
-        // Three tries usually give a first figure. They are made even if the search has used up its time.
+        // Always allow three runs, even past the time limit: they usually give a first estimate.
         let longest = self.setting.budget + self.setting.budget / 4;
         let goes_on = |tried: usize| !self.stop.is_raised() && (tried < 3 || self.watch.elapsed() < longest);
         let found = search.tolerance(self.calm, &results.harmful, 0, &goes_on);

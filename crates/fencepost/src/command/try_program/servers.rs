@@ -12,7 +12,7 @@ pub(super) fn choose(setup: &mut Setup, options: &Options, is_example: bool) -> 
     if !options.redis.is_empty() {
         setup.servers = options.redis.iter().map(|port| (ServerKind::Redis, *port)).collect();
     }
-    // Databases come last, because the first of these servers is taken to keep the lock.
+    // Databases come last, because the first of these servers is assumed to store the lock.
     let others = [
         (ServerKind::Etcd, options.etcd),
         (ServerKind::Zookeeper, options.zookeeper),

@@ -21,7 +21,8 @@ use std::time::Duration;
 const REDIS: u16 = 6379;
 /// Separates different programs on the command line.
 const SEPARATOR: &str = "//";
-/// Each copy is a process with pipes and connections, and more copies rarely show more.
+/// The maximum number of program copies. Each costs a process, pipes and connections, and more rarely reveal
+/// anything new.
 const MOST_COPIES: usize = 64;
 
 /// Default time limits of a search: for a user's program, and for the example program.
@@ -92,7 +93,7 @@ impl Setting {
         Ok(Setting { search, use_case, budget, partition, args })
     }
 
-    /// Whether this is the example program, shown to somebody who wants no details.
+    /// Whether this is the built-in example, with brief output.
     pub fn is_short_example(&self) -> bool {
         self.args.program.is_empty() && !self.args.verbose && self.args.options.faults.is_empty()
     }
@@ -168,7 +169,7 @@ impl Setting {
                 "virtual time needs Linux on x86-64",
                 "type `fencepost try --real-time`, which is slower and works on every Unix",
             ),
-            // Only errors of the tracer have an error number of the system.
+            // Only the tracer's errors carry an OS error code.
             io::ErrorKind::PermissionDenied if error.raw_os_error().is_some() => bad(
                 "this machine does not allow `fencepost` to trace programs",
                 "type `fencepost try --real-time`, which is slower; or allow ptrace: `docker run --cap-add SYS_PTRACE`",
@@ -231,7 +232,7 @@ fn fault_kinds(args: &TryArgs, setup: &Setup) -> Result<Vec<FaultType>, Refused>
     match kinds.iter().copied().chain(planned).find_map(impossible) {
         Some(refused) => Err(refused),
         None if !kinds.is_empty() => Ok(kinds),
-        // A pause shows best how a lock breaks.
+        // For the example, try only pauses, which show best how a lock breaks.
         None if args.program.is_empty() && !args.verbose => Ok(vec![FaultType::Pause]),
         None => Ok(FaultType::ALL.into_iter().filter(|kind| impossible(*kind).is_none()).collect()),
     }

@@ -1,5 +1,4 @@
-//! Selects the messages to draw: all of the shown clients, and those between servers that were lost
-//! or late.
+//! Selects the messages to draw: all to or from the displayed clients, and lost or late ones between servers.
 //!
 //! Requests without effect are only counted. A waiting owner sends hundreds of them.
 

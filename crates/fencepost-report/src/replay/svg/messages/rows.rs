@@ -8,9 +8,9 @@ use fencepost_model::{Instant, Span};
 const ROW: i64 = 22;
 /// Distance between a row and an arrival after it.
 const ARRIVAL: i64 = 12;
-/// The duration of longer gaps is shown.
+/// Gaps longer than this are labelled with their duration.
 const GAP: Span = Span::from_millis(100);
-/// Height of such a gap.
+/// The height of a labelled gap in time, in pixels.
 const GAP_ROOM: i64 = 26;
 /// Limits on the rows that are drawn: from the start, before the first violation, and after it.
 const FIRST: usize = 40;
@@ -44,7 +44,7 @@ pub(super) struct Rows {
 impl Rows {
     pub fn new(flights: &[Flight], notes: &[Note], top: i64) -> Rows {
         let mut all = unplaced(flights, notes);
-        // At the same time, messages arrive first, then have an effect, then others are sent.
+        // Order simultaneous rows: arrivals first, then their effects, then new messages.
         all.sort_by_key(|row| {
             let order = match row.what {
                 What::Arrival => 0,

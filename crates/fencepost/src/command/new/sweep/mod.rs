@@ -58,7 +58,7 @@ pub(super) fn new(
         Some("github") => install_step(binary, &mut created)?,
         _ => String::new(),
     };
-    // Only on Slurm the program is where it is on this machine.
+    // Use this executable's path only for Slurm, whose nodes see the same path.
     let program = own_path();
     let called = if scheduler == Some("slurm") { program.as_str() } else { "fencepost" };
     let numbers: Vec<String> = (1..=parts).map(|part| part.to_string()).collect();
@@ -92,7 +92,7 @@ fn arguments(run: &[String]) -> Result<String, Refused> {
     }
 }
 
-/// The path of this program, or only its name if a shell finds it by that.
+/// The path of this executable, or only its name if it is on `PATH`.
 fn own_path() -> String {
     let Ok(program) = std::env::current_exe().and_then(fs::canonicalize) else {
         return "fencepost".to_owned();

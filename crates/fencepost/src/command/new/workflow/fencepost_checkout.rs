@@ -1,4 +1,4 @@
-//! Gets the checkout of fencepost onto a runner, if the user's package depends on one beside it.
+//! Clones fencepost on the CI runner, if the user's package has a path dependency on it.
 
 use super::super::{Created, bad, lock};
 use fencepost_explore::Refused;
