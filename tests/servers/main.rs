@@ -5,6 +5,10 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+mod etcd;
+mod lockstep;
 mod real_server;
+mod redis;
 mod sequences;
 mod sql;
+mod zookeeper;

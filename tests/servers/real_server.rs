@@ -90,7 +90,7 @@ impl RealServer {
 
     /// Kills the server and starts it again, which takes some of its time and closes all connections.
     pub fn restart(&mut self, keeps_data: bool) {
-        self.process.restart(&mut self.tracer, keeps_data).expect("the server starts again");
+        self.process.relaunch(&mut self.tracer, keeps_data).expect("the server starts again");
         self.open.clear();
         self.unread.clear();
     }

@@ -29,3 +29,9 @@ impl Choices {
         all[self.below(all.len() as u64) as usize].clone()
     }
 }
+
+/// Splits the numbers of `count` sequences into the groups that share one server.
+pub fn batches(count: u64) -> impl Iterator<Item = std::ops::Range<u64>> {
+    const SIDE_BY_SIDE: u64 = 250;
+    (0..count).step_by(SIDE_BY_SIDE as usize).map(move |first| first..count.min(first + SIDE_BY_SIDE))
+}

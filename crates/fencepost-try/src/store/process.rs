@@ -39,6 +39,18 @@ impl ServerProcess {
         Ok(ServerProcess { recipe, port, folder, running, links: BTreeMap::new(), opened: 0 })
     }
 
+    /// Kills the server, and starts it with the files that it has written, or with none.
+    pub fn relaunch(&mut self, host: &mut dyn Host, keeps_files: bool) -> io::Result<()> {
+        self.links.clear();
+        host.kill(self.running.program);
+        host.settle(&mut || {})?;
+        if !keeps_files {
+            self.folder = scratch::folder()?;
+        }
+        self.running = launch(host, &self.recipe, self.folder.path(), self.port)?;
+        Ok(())
+    }
+
     pub fn program(&self) -> ProgramId {
         self.running.program
     }
@@ -167,13 +179,7 @@ impl TestServer for ServerProcess {
     fn restart(&mut self, host: &mut dyn Host, keeps_data: bool) -> io::Result<()> {
         let is_copied = keeps_data && self.recipe.kind == ServerKind::Redis;
         let restore = if is_copied { saved::commands(self, host)? } else { Vec::new() };
-        self.links.clear();
-        host.kill(self.running.program);
-        host.settle(&mut || {})?;
-        if !keeps_data || is_copied {
-            self.folder = scratch::folder()?;
-        }
-        self.running = launch(host, &self.recipe, self.folder.path(), self.port)?;
+        self.relaunch(host, keeps_data && !is_copied)?;
         if is_copied {
             let link = self.connect(host)?;
             saved::restore(self, host, link, &restore)?;

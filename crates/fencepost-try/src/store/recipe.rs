@@ -163,8 +163,7 @@ impl ServerRecipe {
     }
 }
 
-const ZOOKEEPER: &str =
-    "tickTime=2000\ndataDir=./data\nadmin.enableServer=false\nforceSync=no\npreAllocSize=64\n";
+const ZOOKEEPER: &str = "tickTime=2000\ndataDir=./data\nadmin.enableServer=false\nmaxClientCnxns=0\nforceSync=no\npreAllocSize=64\n";
 const POSTGRES: &str = "-c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off \
     -c shared_buffers=16MB -c dynamic_shared_memory_type=mmap -c autovacuum=off";
 const MARIADB: &str = "--user=root --bind-address=127.0.0.1 --socket=socket --skip-grant-tables \

@@ -1,0 +1,146 @@
+//! The commands that locks send to Redis, with time passing and a restart. Both servers have to send the
+//! same bytes. The tests in `conformance` try far more commands, but only in real time.
+
+use crate::real_server::RealServer;
+use crate::sequences::{Choices, batches, sequence_count};
+use fencepost_model::{Span, Wall};
+use fencepost_resp::{ClientId, RespServer, ServerOutput};
+use fencepost_try::frame;
+use fencepost_try::store::{ServerKind, StoreLink};
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+const ROUNDS: u64 = 8;
+const ROUND: Span = Span::from_millis(500);
+/// Times to live that end just before a round, with it, or just after it.
+const MILLIS: [&str; 7] = ["1", "499", "500", "501", "999", "1000", "2200"];
+
+/// `#` is the number of the sequence, `$t` a time to live, `$v` a value, and `~` a space in a word.
+const COMMANDS: &[&str] = &[
+    "SET #key $v NX PX $t",
+    "SET #key $v NX PX $t; PTTL #key",
+    "SET #key $v XX KEEPTTL GET",
+    "SETNX #key $v; EXPIRE #key 1",
+    "GETSET #key $v",
+    "GET #key; TTL #key",
+    "PEXPIRE #key $t",
+    "PEXPIRE #key $t GT",
+    "PERSIST #key",
+    "DEL #key",
+    "INCR #count; PEXPIRE #count $t NX",
+    "WATCH #key #count",
+    "MULTI; SET #key $v PX $t; INCR #count; EXEC",
+    "EVAL if~redis.call('get',KEYS[1])==ARGV[1]~then~return~redis.call('del',KEYS[1])~end 1 #key $v",
+    "EVAL if~redis.call('get',KEYS[1])==ARGV[1]~then~return~redis.call('pexpire',KEYS[1],$t)~end 1 #key $v",
+    "EVAL return{redis.call('hincrby',KEYS[1],ARGV[1],1),redis.call('pexpire',KEYS[1],$t)} 1 #holds $v",
+    "EVAL return{redis.call('time')[1],redis.call('pttl',KEYS[1])} 1 #holds",
+    "HELLO 3; SUBSCRIBE #channel",
+    "PUBLISH #channel $v",
+    "LPUSH #signal $v; PEXPIRE #signal $t",
+    "BLPOP #signal 0.7",
+];
+
+const STATE: &str = "MGET #key #count; HGETALL #holds; LRANGE #signal 0 -1; PEXPIRETIME #key; \
+                     PEXPIRETIME #count; PEXPIRETIME #holds; PEXPIRETIME #signal";
+
+struct Pair {
+    real: RealServer,
+    model: RespServer,
+    /// By how many nanoseconds the model's clock has been put ahead.
+    ahead: i64,
+    clients: BTreeMap<(u64, u64), Client>,
+    expected: BTreeMap<ClientId, Vec<u8>>,
+}
+
+struct Client {
+    real: StoreLink,
+    model: ClientId,
+    /// It may be blocked until this round. Commands that wait behind it would run at the server's next tick.
+    busy_until: u64,
+}
+
+impl Pair {
+    fn wall(&self) -> Wall {
+        Wall(self.real.wall().0 + self.ahead)
+    }
+
+    fn expect(&mut self, output: ServerOutput) {
+        output.into_iter().for_each(|(client, bytes)| self.expected.entry(client).or_default().extend(bytes));
+    }
+
+    /// Sends commands by one client of a sequence, and compares what all of its clients receive.
+    fn send(&mut self, (number, client): (u64, u64), round: u64, commands: &str) -> Result<(), String> {
+        let connect = || Client { real: self.real.connect(), model: self.model.connect(), busy_until: 0 };
+        let client = self.clients.entry((number, client)).or_insert_with(connect);
+        if round < client.busy_until {
+            return Ok(());
+        }
+        client.busy_until = if commands.starts_with("BLPOP") { round + 2 } else { 0 };
+        let (real, model) = (client.real, client.model);
+        for command in commands.replace('#', &number.to_string()).split("; ") {
+            let words: Vec<String> = command.split(' ').map(|word| word.replace('~', " ")).collect();
+            let bytes = frame::command(&words.iter().map(String::as_bytes).collect::<Vec<_>>());
+            self.real.send(real, &bytes);
+            let output = self.model.receive(model, &bytes, self.wall());
+            self.expect(output);
+            for (_, client) in self.clients.range((number, 0)..(number + 1, 0)) {
+                let real = std::mem::take(self.real.unread(client.real));
+                let model = self.expected.remove(&client.model).unwrap_or_default();
+                // The answer to `HELLO` names the version and the connection.
+                if real != model && !command.starts_with("HELLO") {
+                    let (real, model) = (real.escape_ascii(), model.escape_ascii());
+                    return Err(format!("round {round}: {command}\n  real:  {real}\n  model: {model}"));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// The real server starts from the snapshot that it has written.
+    fn restart(&mut self, keeps_data: bool) {
+        let link = self.real.connect();
+        self.real.send(link, b"SAVE\r\n");
+        assert_eq!(self.real.unread(link), b"+OK\r\n");
+        self.real.restart(keeps_data);
+        self.model.restart(keeps_data, self.wall());
+        self.clients.clear();
+        self.expected.clear();
+    }
+}
+
+/// The model's clock gains `gain` in each round, to plant a difference.
+fn compare(batch: u64, numbers: Range<u64>, gain: Span) -> Result<(), String> {
+    let real = RealServer::start(ServerKind::Redis);
+    let model = RespServer::new(real.wall());
+    let mut pair = Pair { real, model, ahead: 0, clients: BTreeMap::new(), expected: BTreeMap::new() };
+    let mut choices = Choices::new(batch);
+    for round in 0..ROUNDS {
+        for number in numbers.clone() {
+            for _ in 0..choices.below(6) {
+                let commands = choices.one_of(COMMANDS).replace("$t", choices.one_of(&MILLIS));
+                let commands = commands.replace("$v", choices.one_of(&["a", "b"]));
+                pair.send((number, choices.below(2)), round, &commands)?;
+            }
+        }
+        if round == 2 + batch % 3 {
+            pair.restart(batch % 4 < 3);
+        }
+        pair.real.pass(ROUND);
+        pair.ahead += gain.0 as i64;
+        let output = pair.model.advance(pair.wall());
+        pair.expect(output);
+    }
+    numbers.into_iter().try_for_each(|number| pair.send((number, 2), ROUNDS, STATE))
+}
+
+#[test]
+fn redis_and_its_model_agree() {
+    for (batch, numbers) in (0..).zip(batches(sequence_count(250))) {
+        compare(batch, numbers, Span::ZERO).unwrap_or_else(|difference| panic!("{difference}"));
+    }
+}
+
+#[test]
+fn a_model_whose_keys_expire_a_millisecond_early_is_noticed() {
+    assert!(compare(0, 0..20, Span::from_millis(1)).is_err());
+}
