@@ -124,6 +124,52 @@ fn a_fast_candidate_must_wait_for_the_renew_deadline() {
     assert_eq!(limit(&advised, Hazard::Drift), ToleratedAmount::UpTo(Quantity::Ppm(90_909)));
 }
 
+/// `fencepost explain PRESET` cites what the maintainers say.
+#[test]
+fn the_defaults_of_libraries_fail_as_their_maintainers_say() {
+    for (broken, hazard, cured, gate) in [
+        ("'client-go'", Hazard::Pause, "", "gate = 'if-version'"),
+        ("'etcd-mutex'", Hazard::Pause, "", "gate = 'token'"),
+        ("'curator-mutex'", Hazard::Unreachable, ", stops-at = 'SUSPENDED'", ""),
+    ] {
+        assert!(
+            breaks(&sampled(broken, &format!("{LONG_WORK}\n{hazard} = {{ max = '2m' }}")), hazard),
+            "{broken}"
+        );
+        let cured = sampled(&format!("{broken}{cured}"), &format!("{gate}\n{LONG_WORK}"));
+        assert_eq!(limit(&cured, hazard), ToleratedAmount::Everything, "{broken}");
+    }
+}
+
+/// Whether the search has a run in which the hazard does harm.
+fn breaks(advised: &AdviceResult, hazard: Hazard) -> bool {
+    advised.rows.iter().any(|row| row.hazard == hazard && row.witness.is_some())
+}
+
+#[test]
+fn a_leader_that_does_not_stop_at_once_does_not_survive_a_long_outage() {
+    for option in ["ReleaseOnCancel = true", "stops-leading = false"] {
+        let advised = sampled(&format!("'client-go', {option}"), LONG_WORK);
+        assert!(limit(&advised, Hazard::Unreachable) < seconds(10), "{option}");
+    }
+}
+
+#[test]
+fn lock_files_and_dynamodb_are_not_called_safe_too_soon() {
+    for (lock, answer) in [
+        ("'filelock'", "Not known: it depends on `mount`"),
+        ("'filelock', mount = 'local'", "Yes"),
+        ("'filelock', mount = 'nfs-nolock'", "No: "),
+        ("'go-lockfile', mount = 'local'", "No: nothing guarantees that this lock survives a death"),
+        ("'dynamodb-lock-client'", "No: any lost reply"),
+    ] {
+        let advice =
+            parse_file(&fencepost::catalogue(), &format!("lock = {{ preset = {lock} }}\n{LONG_WORK}"));
+        let headline = report::advice::headline(&advice, &sampled(lock, LONG_WORK));
+        assert!(headline.starts_with(answer), "{lock}: {headline}");
+    }
+}
+
 #[test]
 fn tokens_and_keys_together_need_no_deadline() {
     let advised = sampled("'etcd-mutex', WithTTL = '5s'", "gate = 'token-seq'\nprovider = 'once-per-key'");

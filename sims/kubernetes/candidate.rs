@@ -127,6 +127,9 @@ impl<E: Env, P: Members<LeaseObjects>> Candidate<E, P> {
                     self.env.sleep(self.settings.renew).await;
                 } else {
                     self.env.sleep_until(until).await;
+                    if self.settings.release_first {
+                        self.give_back(until + self.settings.renew_deadline).await;
+                    }
                     if self.settings.loss_notice {
                         guard.lose();
                     }

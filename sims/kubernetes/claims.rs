@@ -31,6 +31,6 @@ fn ways_to_stop_in_time(settings: &KubernetesSettings) -> Vec<StopsInTime> {
     let silence = settings.longest_without_update();
     StopsInTime::by_silence(settings.ttl, silence, settings.drift_allowance)
         .into_iter()
-        .filter(|_| settings.loss_notice)
+        .filter(|_| settings.stops_at_once())
         .collect()
 }

@@ -22,6 +22,8 @@ settings! {
         renew: Span = Span::from_secs(2), LEASE;
         /// `ReleaseOnCancel`: whether a holder that stops releases the lease; otherwise it has to expire
         release: bool = true;
+        /// whether a holder that cannot renew tries to release the lease before its work is stopped
+        release_first: bool = false;
         /// whether the program stops its work in `OnStoppedLeading`; otherwise it only logs the loss
         loss_notice: bool = true;
         /// clock drift that the lock promises to tolerate, in parts per million
@@ -32,6 +34,11 @@ settings! {
 }
 
 impl KubernetesSettings {
+    /// Whether the work ends when the renew deadline has passed.
+    pub fn stops_at_once(&self) -> bool {
+        self.loss_notice && !self.release_first
+    }
+
     /// The shortest and the longest pause of a candidate between two attempts.
     pub fn poll(&self) -> (Span, Span) {
         (self.renew, self.renew + Span(self.renew.0 / 5 * 6))

@@ -17,6 +17,18 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
                 (tolerance.limit, tolerance.arithmetic) =
                     everything("candidates count from when they saw a change, by their monotonic clocks");
             }
+            Hazard::Unreachable | Hazard::LostReply
+                if !settings.stops_at_once() && tolerance.limit != ToleratedAmount::Everything =>
+            {
+                let limit = before_giving_up(&settings, tolerance.hazard);
+                if limit < tolerance.limit {
+                    tolerance.limit = limit;
+                    tolerance.arithmetic = format!(
+                        "a renewal has to succeed within the renew deadline {}",
+                        settings.renew_deadline
+                    );
+                }
+            }
             Hazard::Drift => {
                 // A candidate with a fast clock must not take over before the holder's renew deadline.
                 let (ttl, deadline) = (settings.ttl, settings.renew_deadline);
@@ -43,21 +55,27 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     tolerances
 }
 
+/// The outage or the lost replies after which one more attempt fits into the renew deadline.
+fn before_giving_up(settings: &KubernetesSettings, hazard: Hazard) -> ToleratedAmount {
+    let left = settings.renew_deadline.saturating_sub(settings.renew);
+    ToleratedAmount::UpTo(match hazard {
+        Hazard::LostReply => Quantity::Times(left.0 / settings.renew.0),
+        _ => Quantity::Span(left.saturating_sub(Span(settings.command_timeout.0 / 2))),
+    })
+}
+
 fn timing(settings: &KubernetesSettings, around: &ToleranceContext<'_>) -> LeaseTiming {
-    let attempts = settings.renew_deadline.0 / (settings.command_timeout + settings.renew).0;
-    let retries = if settings.loss_notice { 1 } else { attempts.min(100) };
     LeaseTiming {
         ttl: Some(settings.ttl),
         validity: None,
         // The holder stops before the lease is over, if it cannot renew it.
-        has_expiry_timer: settings.loss_notice
+        has_expiry_timer: settings.stops_at_once()
             && settings.renew + settings.renew_deadline + around.round_trip < settings.ttl,
         renewals: Some(Renewals {
             interval: settings.renew,
-            // A leader that ignores the loss works on without any renewal.
-            failed: if settings.loss_notice { FailedRenewal::Repeat } else { FailedRenewal::Stop },
+            failed: FailedRenewal::Repeat,
             copy_timeout: settings.command_timeout,
-            pauses: vec![settings.renew; retries as usize],
+            pauses: vec![settings.renew],
             retries_refused: true,
             retransmit: around.retransmit,
         }),

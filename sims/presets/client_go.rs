@@ -8,7 +8,9 @@ pub(super) const PRESET: Preset = Preset {
     about: "`leaderelection` of Kubernetes' `client-go`; by default a lease of 15 s, and a leader that stops after \
             10 s without a renewal",
     follows: "client-go 0.20 to 0.34: tools/leaderelection/leaderelection.go and resourcelock/interface.go \
-              (github.com/kubernetes/client-go)",
+              (github.com/kubernetes/client-go). Its maintainers say in the package comment that it does not \
+              guarantee a single leader, and in kubernetes/kubernetes#71490 and #139504 that `ReleaseOnCancel` \
+              can give the lease up while work goes on. Two leaders were reported in #67651",
     options: &[
         time(
             "LeaseDuration",
@@ -32,7 +34,7 @@ pub(super) const PRESET: Preset = Preset {
             "ReleaseOnCancel",
             no,
             "whether a leader that stops releases the lease",
-            "release = ReleaseOnCancel",
+            "release = release-first = ReleaseOnCancel",
         ),
         flag(
             "stops-leading",
@@ -84,6 +86,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("renew", span_value(retry)),
         ("command-timeout", span_value(timeout)),
         ("loss-notice", SettingValue::Flag(options.flag("stops-leading"))),
+        ("release-first", SettingValue::Flag(options.flag("ReleaseOnCancel"))),
         ("release", SettingValue::Flag(options.flag("ReleaseOnCancel"))),
     ];
     Ok(MappedSettings { lock: "kubernetes", settings })
@@ -96,6 +99,9 @@ fn warnings(options: &Settings) -> Vec<String> {
         "your work has to stop when the lease is lost: end the process in `OnStoppedLeading`, as controller-runtime does"
             .to_owned(),
     ];
+    if options.flag("ReleaseOnCancel") {
+        warnings.push("with `ReleaseOnCancel`, a leader that is cut off tries to release the lease before it stops your work".to_owned());
+    }
     if deadline + retry >= lease {
         warnings.push(format!(
             "a leader that is cut off stops {} after its last renewal, and others take over after {lease}: keep \

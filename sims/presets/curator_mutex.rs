@@ -12,7 +12,9 @@ pub(super) const PRESET: Preset = Preset {
     about: "settings like those of `InterProcessMutex` of Apache Curator with its defaults: a session of 60 s, which \
             the servers shorten to 40 s",
     follows: "Curator 5.7 (CuratorFrameworkFactory, ConnectionStateManager, LockInternals; github.com/apache/curator), \
-              ZooKeeper 3.8 and 3.9 (ClientCnxn, ZooKeeperServer; conf/zoo_sample.cfg; github.com/apache/zookeeper)",
+              ZooKeeper 3.8 and 3.9 (ClientCnxn, ZooKeeperServer; conf/zoo_sample.cfg; github.com/apache/zookeeper). \
+              Its author confirms in apache/curator#985 that a program has to stop by itself at SUSPENDED or \
+              LOST. Two holders after an outage were reported in #727",
     options: &[
         time(
             "sessionTimeoutMs",

@@ -9,7 +9,8 @@ pub(super) const PRESET: Preset = Preset {
     name: "etcd-mutex",
     about: "`concurrency.Mutex` of etcd's Go client; by default a session of 60 s that is kept alive every 20 s",
     follows: "etcd 3.5 and 3.6: client/v3/concurrency/mutex.go and session.go, client/v3/lease.go, \
-              server/lease/lessor.go (github.com/etcd-io/etcd)",
+              server/lease/lessor.go (github.com/etcd-io/etcd). After etcd-io/etcd#11457, its maintainers \
+              documented in #11490 that a lease alone gives no mutual exclusion, for example during a long pause",
     options: &[
         time(
             "WithTTL",
