@@ -9,5 +9,7 @@ defects! {
         GhostAfterInterrupt = "ghost-after-interrupt",
         /// a client with a new session takes over the node of its old session, which is about to be deleted
         AdoptsDyingNode = "adopts-dying-node",
+        /// a client sorts nodes by numbers that have wrapped around, so a newcomer seems to be the first
+        SequenceOverflow = "sequence-overflow",
     }
 }

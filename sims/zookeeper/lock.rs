@@ -1,9 +1,9 @@
 //! Acquire, extend, release and status of the mutex.
 
-use super::ZooKeeperSettings;
 use super::clean_up::{CleanUp, UnusedNode};
 use super::client::{Client, ZooKeeperSession};
 use super::contender::{Contender, Queued};
+use super::{ZooKeeperDefect, ZooKeeperSettings};
 use crate::session::repeat_attempts;
 use crate::stores::Purpose;
 use crate::stores::log::Members;
@@ -85,6 +85,12 @@ impl<E: Env, P: Members<Tree>> ZooKeeperLock<E, P> {
             let Reply::Done(ZooKeeperView::After(before)) = found else { return Err(Refusal::TimedOut) };
             session.heard(sent_at);
             let Some(before) = before else { return Ok(()) };
+            // Eight bits stand for the 32 of a real server, so that a short run gets there.
+            if self.client.settings.has(ZooKeeperDefect::SequenceOverflow)
+                && (node.path.sequence as i8) < (before.sequence as i8)
+            {
+                return Ok(());
+            }
             if !matches!(log.watch(Purpose::Acquire, before, ask.wait_until).await, Reply::Done(_)) {
                 return Err(Refusal::TimedOut);
             }

@@ -102,6 +102,12 @@ impl Pair {
         self.real.send(link, b"SAVE\r\n");
         assert_eq!(self.real.unread(link), b"+OK\r\n");
         self.real.restart(keeps_data);
+        // The tracer gives each program a slightly different wall clock.
+        let link = self.real.connect();
+        self.real.send(link, b"TIME\r\n");
+        let time = String::from_utf8_lossy(self.real.unread(link)).into_owned();
+        let parts: Vec<i64> = time.lines().filter_map(|line| line.parse().ok()).collect();
+        self.ahead = (parts[0] * 1_000_000 + parts[1]) * 1_000 - self.real.wall().0;
         self.model.restart(keeps_data, self.wall());
         self.clients.clear();
         self.expected.clear();

@@ -167,6 +167,14 @@ const OWN: &[&str] = &[
     "lock = 'redlock'\nsettings = { ttl = '5s', nodes = 5 }",
     "lock = 'paxos'\nsettings = { ttl = '5s' }",
     "lock = 'raft'\nsettings = { ttl = '5s' }",
+    "lock = 'redlock'\nsettings = { ttl = '5s', renew = '1s', persistence = 'aof-always' }",
+    "lock = 'coordinator'",
+    "lock = 'coordinator'\nsettings = { renew = '3s', loss-notice = false }",
+    "lock = { preset = 'dynamodb-lock-client' }",
+    "lock = { preset = 'dynamodb-lock-client', safeTimeWithoutHeartbeat = '15s' }",
+    "lock = { preset = 'filelock', mount = 'local' }",
+    "lock = { preset = 'filelock', mount = 'nfs' }",
+    "lock = 'optimistic'",
 ];
 
 /// Generates the advice file with this number. Some options exclude each other, so the parser may

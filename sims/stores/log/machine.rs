@@ -65,6 +65,11 @@ pub trait StateMachine: 'static {
         None
     }
 
+    /// The same for a command that reaches the leader.
+    fn renewed_by_command(&self, _command: &Self::Command) -> Option<Self::Deadline> {
+        None
+    }
+
     /// Whether followers answer this query, which renews a deadline, before they hear from the leader.
     fn is_answered_by_followers(&self, _query: &Self::Query) -> bool {
         false

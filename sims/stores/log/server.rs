@@ -130,7 +130,10 @@ impl<M: StateMachine> LogServer<M> {
         from: ReplyTo,
         proposal: Proposal<M::Command>,
     ) {
-        if let Proposal::Call { name, .. } | Proposal::Plain { name, .. } = &proposal {
+        if let Proposal::Call { name, command, .. } | Proposal::Plain { name, command } = &proposal {
+            if let Some(deadline) = self.machine.renewed_by_command(command) {
+                self.leading.deadlines.renew(deadline, world.mono());
+            }
             world.name_request((name.session, name.sequence), &from);
         }
         match self.core().propose(bytes_of(&proposal)) {

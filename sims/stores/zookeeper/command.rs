@@ -69,6 +69,18 @@ pub enum ZooKeeperCommand {
     },
 }
 
+impl ZooKeeperCommand {
+    /// `None` for commands that open or end a session.
+    pub(super) fn request(&self) -> Option<RequestId> {
+        match self {
+            Self::Create { request, .. } | Self::Find { request, .. } | Self::Delete { request, .. } => {
+                Some(*request)
+            }
+            Self::Open { .. } | Self::Close { .. } | Self::Expire { .. } => None,
+        }
+    }
+}
+
 /// The answer to a command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ZooKeeperAnswer {

@@ -126,10 +126,8 @@ impl StateMachine for Tree {
         command: ZooKeeperCommand,
         told: &mut RowChanges,
     ) -> ZooKeeperAnswer {
-        if let ZooKeeperCommand::Create { request, .. }
-        | ZooKeeperCommand::Find { request, .. }
-        | ZooKeeperCommand::Delete { request, .. } = &command
-            && let Err(refusal) = self.accept(*request)
+        if let Some(request) = command.request()
+            && let Err(refusal) = self.accept(request)
         {
             return refusal;
         }
@@ -153,8 +151,14 @@ impl StateMachine for Tree {
 
     fn query(&self, query: &ZooKeeperQuery) -> ZooKeeperView {
         match query {
-            ZooKeeperQuery::Ping { session } if self.sessions.contains_key(session) => ZooKeeperView::Alive,
-            ZooKeeperQuery::Ping { .. } => ZooKeeperView::SessionExpired,
+            ZooKeeperQuery::Ping { session }
+            | ZooKeeperQuery::Place { session, .. }
+            | ZooKeeperQuery::Children { session, .. }
+                if !self.sessions.contains_key(session) =>
+            {
+                ZooKeeperView::SessionExpired
+            }
+            ZooKeeperQuery::Ping { .. } => ZooKeeperView::Alive,
             ZooKeeperQuery::Place { path, .. } => self.place(path),
             ZooKeeperQuery::Children { parent, .. } => ZooKeeperView::Children(
                 self.children(parent).into_iter().flat_map(BTreeMap::values).cloned().collect(),
@@ -188,6 +192,10 @@ impl StateMachine for Tree {
             return None;
         };
         self.sessions.contains_key(session).then_some(*session)
+    }
+
+    fn renewed_by_command(&self, command: &ZooKeeperCommand) -> Option<SessionId> {
+        command.request().map(|request| request.session)
     }
 
     /// A server answers the pings of its clients by itself.

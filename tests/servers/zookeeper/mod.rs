@@ -107,6 +107,7 @@ impl ZooKeeperSequence {
             ZooKeeperQuery::Ping { .. } => {
                 self.sessions[by].1.call(&mut both.real, PING, &[]).map(|_| ZooKeeperView::Alive)
             }
+            ZooKeeperQuery::Children { .. } => self.children(both, by).map(ZooKeeperView::Children),
             ZooKeeperQuery::First { .. } => {
                 self.children(both, by).map(|all| ZooKeeperView::First(all.first().cloned()))
             }
@@ -177,15 +178,16 @@ impl Sequence for ZooKeeperSequence {
             8..=9 => self.command(both, by, ZooKeeperCommand::Find { request, parent, id }).await?,
             10..=11 => self.command(both, by, ZooKeeperCommand::Delete { request, path }).await?,
             12..=14 => drop(self.query(both, by, ZooKeeperQuery::Ping { session }).await?),
-            15..=17 => drop(self.query(both, by, ZooKeeperQuery::Place { session, path }).await?),
+            15 => drop(self.query(both, by, ZooKeeperQuery::Children { session, parent }).await?),
+            16..=17 => drop(self.query(both, by, ZooKeeperQuery::Place { session, path }).await?),
             _ => self.watch_first_node(both).await?,
         }
         self.compare_watch(both).await
     }
 
     async fn compare_state(&mut self, both: &mut ZooKeeper) -> Agreed {
-        for (Znode { path, .. }, _) in self.nodes.clone() {
-            self.query(both, 0, ZooKeeperQuery::Place { session: self.sessions[0].0, path }).await?;
+        if let Some(&(session, _)) = self.sessions.first() {
+            self.query(both, 0, ZooKeeperQuery::Children { session, parent: self.parent.clone() }).await?;
         }
         for by in 1..self.sessions.len() {
             self.query(both, by, ZooKeeperQuery::Ping { session: self.sessions[by].0 }).await?;
