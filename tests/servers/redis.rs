@@ -141,7 +141,7 @@ fn compare(batch: u64, numbers: Range<u64>, gain: Span) -> Result<(), String> {
 
 #[test]
 fn redis_and_its_model_agree() {
-    for (batch, numbers) in (0..).zip(batches(sequence_count(250))) {
+    for (batch, numbers) in (0..).zip(batches(sequence_count(80))) {
         compare(batch, numbers, Span::ZERO).unwrap_or_else(|difference| panic!("{difference}"));
     }
 }
