@@ -110,6 +110,8 @@ const BLAMED: &[(&str, &[&str], &[Assumption])] = &[
     ("wait-is-no-guarantee/wait-one", &[GRANT, BELIEF, EFFECT, UPDATE], REPLACED),
     ("coordinator-restarts/ignores-loss", &[BELIEF, EFFECT, UPDATE], &[OwnerObeysDeadline]),
     ("coordinator-restarts/fenced", &[BELIEF], &[OwnerObeysDeadline]),
+    ("dynamodb-heartbeat-lost/unaware", &[property_name::KEEPS_RENEWING], &[]),
+    ("dynamodb-heartbeat-lost/session-monitor", &[property_name::KEEPS_RENEWING], &[]),
     ("dynamodb-heartbeat-lost/unaware", &[BELIEF, EFFECT, UPDATE], &[OwnerObeysDeadline]),
     ("leader-only-logs/kubernetes-only-logs", &[BELIEF, EFFECT, UPDATE], &[]),
     ("leader-only-logs/raft-only-logs", &[BELIEF, EFFECT, UPDATE], &[OwnerObeysDeadline]),

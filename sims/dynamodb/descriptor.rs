@@ -3,7 +3,9 @@
 use super::claims::claims;
 use super::tolerance::tolerances;
 use super::{DynamoDbDefect, DynamoDbSettings};
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span};
+use fencepost_model::{
+    AfterOutage, Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span,
+};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "dynamodb",
@@ -25,7 +27,9 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
 fn features(settings: &Settings) -> Features {
     let settings = DynamoDbSettings::of(settings);
     let lease = ServiceLevel::of_lease(settings.validity(), settings.command_timeout);
-    let service_level = Some(ServiceLevel { renewal: settings.renew, ..lease });
+    // After a lost reply, the client does not know its own version, and every heartbeat fails.
+    let service_level =
+        Some(ServiceLevel { renewal: settings.renew, after_outage: AfterOutage::MayExpire, ..lease });
     let loss_notice = settings.loss_notice;
     Features { deadline: true, extend: true, status: true, loss_notice, service_level, ..Features::default() }
 }

@@ -119,6 +119,13 @@ impl<'a> Loss<'a> {
             EventKind::Client(ClientEvent::BeliefEnded { tenure, why: BeliefEnd::Lost }) => {
                 (tenure, LossCause::Notice)
             }
+            // An owner that checks its deadline at once gives the lock back before any timer fires.
+            EventKind::Client(ClientEvent::HeldBack { tag }) => {
+                let tenure = scene.tenure_of_guard(tag)?;
+                let is_new = scene.tenure(tenure)?.belief.since == Some(scene.now());
+                let is_paused = scene.process(scene.process_of(tag.owner)?)?.stops.is_open();
+                (is_new && !is_paused).then_some((tenure, LossCause::Deadline))?
+            }
             EventKind::Client(ClientEvent::BeliefStarted { tenure, .. }) => {
                 let known = scene.tenure(tenure)?;
                 let ran_out = !known.granted && known.promises.iter().count() >= scene.rules().quorum.max(1);
@@ -153,11 +160,12 @@ impl<'a> Loss<'a> {
         self.level.lease.saturating_sub(scene.health().clock_error(self.level.lease))
     }
 
-    /// Whether the lock may stop renewing, or could not know that a renewal was due.
+    /// Whether the lock had nothing to renew, may stop renewing, or could not know that it was time.
     fn is_excused(&self, scene: &LockState) -> bool {
         let Some(promised) = self.tenure.promised else { return true };
         let health = scene.health();
-        self.level.max_hold.is_some_and(|limit| scene.now().since(promised) >= limit)
+        self.tenure.belief.since == Some(scene.now())
+            || self.level.max_hold.is_some_and(|limit| scene.now().since(promised) >= limit)
             || !health.hung.is_empty()
             || health.hang_ended >= Some(promised)
             || health.clock_changed.is_some_and(|at| at + self.level.lease >= promised)

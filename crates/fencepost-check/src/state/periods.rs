@@ -19,6 +19,10 @@ impl Periods {
         }
     }
 
+    pub const fn is_open(&self) -> bool {
+        self.open.is_some()
+    }
+
     /// The longest single period. Only the part between `from` and `to` counts.
     pub fn longest(&self, from: Instant, to: Instant) -> Span {
         self.within(from, to).max().unwrap_or(Span::ZERO)

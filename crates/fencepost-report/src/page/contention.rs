@@ -1,7 +1,7 @@
 //! The page that shows locks under 1 to 10,000 contenders.
 
 use super::document;
-use super::figure::{share, thousands, time, time_cell};
+use super::figure::{counted, share, thousands, time, time_cell};
 use super::plot::{Curve, Panel, PlotAxis};
 use fencepost_check::measure::ContentionMetrics;
 use fencepost_explore::{CROWDS, Row};
@@ -33,7 +33,7 @@ pub fn contention_page(scenario: &str, work: &WorkloadPlan, rows: &[Row]) -> Str
     let body = html! { main {
         h1 { (title) }
         p {
-            "The scenario " code { (scenario) } ", without faults. Each client holds the lock for up to "
+            "The scenario " code { (scenario) } ", without faults. Each client works under the lock for up to "
             (span(work.hold.max())) ", pauses for up to " (span(work.think.max())) ", and gives up after waiting for "
             (span(work.patience)) "."
         }
@@ -66,12 +66,11 @@ fn capacity(series: &Series<'_>) -> String {
         .take_while(|(_, it)| it.waits.count > 0 && failed(it) * 100 <= ended(it))
         .count();
     let enough = series.points[..served].last().map(|(clients, _)| {
-        format!("grants at least 99 % of the acquires of {}. ", super::figure::counted(*clients, "client"))
+        format!("grants at least 99 % of the acquires of {}. ", counted(*clients, "client"))
     });
-    let too_many = series
-        .points
-        .get(served)
-        .map(|(clients, it)| format!("With {}, {} fail.", thousands(*clients), share(failed(it), ended(it))));
+    let too_many = series.points.get(served).map(|(clients, it)| {
+        format!("With {}, {} fail.", counted(*clients, "client"), share(failed(it), ended(it)))
+    });
     enough.unwrap_or_else(|| "does not serve even one client. ".to_owned()) + &too_many.unwrap_or_default()
 }
 
