@@ -8,6 +8,18 @@ use fencepost_model::{
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
 
+/// A part of the key of a reader's row.
+const SHARED: &str = "#shared:";
+
+/// The key of the row that shows a lock of this holder. Each reader has a row of its own.
+pub(crate) fn holder_row(key: &Arc<str>, mode: Mode, holder: u64) -> Arc<str> {
+    if mode == Mode::Shared { format!("{key}{SHARED}{holder}").into() } else { key.clone() }
+}
+
+pub(crate) fn mode_of_row(key: &str) -> Mode {
+    if key.contains(SHARED) { Mode::Shared } else { Mode::Exclusive }
+}
+
 /// Reads a row as a tenure of the acquire that wrote it. The key is the name of the lock, up to a `#`.
 /// A value that is a number is the fencing token; an opaque 0 names nobody.
 pub(crate) struct HolderRows {
@@ -49,7 +61,7 @@ impl HolderRows {
         // If a contender takes an observed lease over too soon, its promise still stands.
         self.end(row, self.observed_lease.map_or(EndReason::Overwritten, |_| EndReason::Expired), changes);
         self.holders.push((row.key.to_owned(), created_by));
-        let (slot, mode) = (Slot(0), Mode::Exclusive);
+        let (slot, mode) = (Slot(0), mode_of_row(row.key));
         changes.push(TenureChange::Granted { node, created_by, lock, slot, mode, promised, token });
     }
 

@@ -26,6 +26,7 @@ mod libraries;
 mod monitoring;
 mod outside_provider;
 mod own_locks;
+mod patterns;
 mod raft;
 mod redis;
 mod redis_failover;

@@ -23,8 +23,12 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     ..Descriptor::EMPTY
 };
 
-fn features(_: &Settings) -> Features {
-    Features { keep_alive: true, ..Features::default() }
+fn features(settings: &Settings) -> Features {
+    Features {
+        keep_alive: true,
+        shared: FileSettings::of(settings).method == FileMethod::Flock,
+        ..Features::default()
+    }
 }
 
 /// A local kernel has a role of its own, so that faults of servers do not hit it.

@@ -6,7 +6,7 @@ use crate::polling::{UndoOnDrop, pause_before_retry};
 use crate::stores::Purpose::{Acquire, Release};
 use crate::stores::files::{CallResult, FileCall, FileHandle};
 use fencepost_lock::{AcquireRequest, Acquired, Extended, Grant, Lease, Lock, Released, Status};
-use fencepost_model::{ProcessId, Refusal, Slot};
+use fencepost_model::{Mode, ProcessId, Refusal, Slot};
 use fencepost_sim::SimEnv;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -18,10 +18,10 @@ pub(super) struct FileLock {
     pub settings: FileSettings,
 }
 
-async fn try_lock(file: &FileHandle, method: FileMethod) -> bool {
+async fn try_lock(file: &FileHandle, method: FileMethod, mode: Mode) -> bool {
     if method == FileMethod::Flock {
         file.call(Acquire, FileCall::Open).await;
-        let is_locked = file.succeeds(Acquire, FileCall::Flock).await;
+        let is_locked = file.succeeds(Acquire, FileCall::Flock(mode)).await;
         if !is_locked {
             file.call(Acquire, FileCall::Close).await;
         }
@@ -61,7 +61,7 @@ impl Lock for FileLock {
         let file = Rc::new(FileHandle::new(&self.env, self.server, ask.name));
         let undo = self.undo(&file);
         let acquired = loop {
-            if try_lock(&file, self.settings.method).await {
+            if try_lock(&file, self.settings.method, ask.mode).await {
                 break Acquired::Granted(Grant {
                     proof: file,
                     lease: Lease::until(None),

@@ -23,6 +23,7 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     way.assumptions.extend(&one_primary);
     claims.push(Claim { property: property_name::EXCLUSIVE_GRANT, alternatives: vec![one_primary] });
     claims.extend([property_name::OWNERSHIP, property_name::TRUTHFUL, property_name::PROGRESS].map(always));
+    claims.extend(setup.client.uses_one_connection().then(|| always(property_name::REENTRANT)));
     claims.extend(of_owners(&[way], context.gate));
     cap_write_delay(claims, context.workload)
 }

@@ -13,10 +13,13 @@ const DEFECTS: (&[DefectSpec], &[DefectSpec]) =
 pub(super) const ADVISORY: Descriptor = Descriptor {
     name: "postgres-advisory",
     about: "an advisory lock of PostgreSQL, held until it is unlocked, or its transaction or session ends",
-    not_modelled: "work on the lock's own connection, shared locks, the size of a pool, a second failover",
+    not_modelled: "work on the lock's own connection, `FOR SHARE`, the size of a pool, a second failover",
     libraries: |_| &["PALs for Python", "`with_advisory_lock` for Ruby", "`advisory-lock` for Node"],
     features: |settings| Features {
         extend: true,
+        reentrant: Setup::of(settings).client.uses_one_connection(),
+        // Only advisory locks have this setting.
+        shared: settings.get("scope").is_some(),
         loss_notice: Setup::of(settings).longest_unnoticed().is_some(),
         ..Features::default()
     },
@@ -42,7 +45,7 @@ pub(super) const FOR_UPDATE: Descriptor = Descriptor {
     name: "sql-for-update",
     about: "the lock on a row, held from `SELECT … FOR UPDATE` until the transaction ends",
     libraries: |_| &["`StdRowLockSemaphore` of Quartz"],
-    settings: specs_without!(SqlSessionSettings, SqlSettings; "scope", "one-lock-per-session"),
+    settings: specs_without!(SqlSessionSettings, SqlSettings; "scope", "one-connection", "one-lock-per-session"),
     defects: &[],
     ..ADVISORY
 };

@@ -8,9 +8,10 @@ use crate::stores::sql::{
     LockScope, NamedLock, RowStatement, RowValues, SqlAnswer, SqlConnection, SqlDriver, Statement,
 };
 use fencepost_lock::{
-    AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Reply, Status, TaskHandle,
+    AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, ReentryResult, Released, Reply, Status,
+    TaskHandle,
 };
-use fencepost_model::{Digest, Mono, Refusal, Slot, Span};
+use fencepost_model::{Digest, Mode, Mono, Refusal, Slot, Span};
 use fencepost_sim::SimTask;
 use std::cell::Cell;
 use std::hash::{Hash, Hasher};
@@ -29,8 +30,11 @@ pub(super) struct SessionLock {
 }
 
 pub(super) struct SessionProof {
-    name: Arc<str>,
+    lock: NamedLock,
     connection: Rc<SqlConnection>,
+    /// Counts the tenures on the connection. The last one returns it to the pool.
+    users: Rc<()>,
+    holds: Cell<u32>,
     monitor: Option<SimTask>,
     /// Stops the monitor between two statements. Cancelling it during one would close the connection.
     is_released: Rc<Cell<bool>>,
@@ -53,7 +57,7 @@ impl SessionLock {
         SessionLock { kind, driver: Rc::new(driver), settings: Rc::new(settings) }
     }
 
-    fn named(&self, name: &Arc<str>) -> NamedLock {
+    fn named(&self, AcquireRequest { name, mode, .. }: &AcquireRequest) -> NamedLock {
         let key = if self.settings.has(SqlSessionDefect::NameHashCollision) {
             // Java's `String.hashCode`.
             name.bytes().fold(0_u32, |hash, byte| hash.wrapping_mul(31).wrapping_add(byte.into())).into()
@@ -62,7 +66,8 @@ impl SessionLock {
             name.hash(&mut digest);
             digest.finish()
         };
-        NamedLock { key, name: name.clone() }
+        let mode = if self.kind == SqlSessionLock::Advisory { *mode } else { Mode::Exclusive };
+        NamedLock { key, mode, name: name.clone() }
     }
 
     async fn run(
@@ -86,7 +91,7 @@ impl SessionLock {
         }
         let wait = ask.wait_until.since(self.driver.env.mono());
         if self.kind != SqlSessionLock::ForUpdate {
-            return self.run(on, Purpose::Acquire, Statement::Lock(self.named(&ask.name), scope), wait).await
+            return self.run(on, Purpose::Acquire, Statement::Lock(self.named(ask), scope), wait).await
                 == DONE;
         }
         let on_row = |statement| Statement::Row(ask.name.clone(), statement);
@@ -98,6 +103,18 @@ impl SessionLock {
             }
         }
         matches!(found, Reply::Done(SqlAnswer::Row(_)))
+    }
+
+    /// A session gets a lock that it has at once. A lost reply ends the session, so the client can do the counting.
+    async fn count(&self, proof: &SessionProof, by: i32) -> ReentryResult {
+        if !self.settings.uses_one_connection() {
+            return ReentryResult::Unreachable;
+        }
+        if self.extend(proof).await == Extended::Unknown {
+            return ReentryResult::Unknown;
+        }
+        proof.holds.set(proof.holds.get().saturating_add_signed(by));
+        ReentryResult::Holds(proof.holds.get())
     }
 
     /// Waits for `lock-delay`. Returns a time at which the session existed; `None` if it has ended.
@@ -145,8 +162,10 @@ impl Lock for SessionLock {
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<SessionProof> {
         let env = &self.driver.env;
+        let held = ask.held.as_ref().and_then(|proof| proof.downcast_ref::<SessionProof>());
+        let held = held.filter(|_| self.settings.uses_one_connection());
         loop {
-            let connection = self.driver.connection();
+            let connection = held.map_or_else(|| self.driver.connection(), |held| held.connection.clone());
             if self.take(&connection, &ask).await
                 && let Some(confirmed) = self.wait_for_last_holder(&connection).await
             {
@@ -154,13 +173,20 @@ impl Lock for SessionLock {
                     self.driver.put_back(connection.clone());
                 }
                 let lease = Lease::until(None);
-                let mut proof =
-                    SessionProof { name: ask.name, connection, monitor: None, is_released: Rc::default() };
+                let mut proof = SessionProof {
+                    lock: self.named(&ask),
+                    connection,
+                    holds: Cell::new(1),
+                    users: held.map(|held| held.users.clone()).unwrap_or_default(),
+                    monitor: None,
+                    is_released: Rc::default(),
+                };
                 proof.monitor = self.monitor(&proof, lease.clone(), confirmed);
                 return Acquired::Granted(Grant { proof, lease, token: None, slot: Slot(0) });
             }
             drop(connection);
-            if env.mono() + self.settings.reconnect_pause >= ask.wait_until {
+            // After a deadlock, the owner has to give its other locks back.
+            if held.is_some() || env.mono() + self.settings.reconnect_pause >= ask.wait_until {
                 return Acquired::Refused(Refusal::TimedOut);
             }
             env.sleep(self.settings.reconnect_pause).await;
@@ -174,6 +200,14 @@ impl Lock for SessionLock {
         }
     }
 
+    async fn enter(&self, proof: &SessionProof) -> ReentryResult {
+        self.count(proof, 1).await
+    }
+
+    async fn leave(&self, proof: &SessionProof) -> ReentryResult {
+        self.count(proof, -1).await
+    }
+
     async fn release(&self, proof: &SessionProof) -> Released {
         proof.is_released.set(true);
         let statement = match self.settings.scope {
@@ -184,13 +218,13 @@ impl Lock for SessionLock {
             {
                 Statement::Rollback
             }
-            LockScope::Session => Statement::Unlock(self.named(&proof.name)),
+            LockScope::Session => Statement::Unlock(proof.lock.clone()),
         };
         let Reply::Done(answer) = self.run(&proof.connection, Purpose::Release, statement, Span::ZERO).await
         else {
             return Released::Unknown;
         };
-        if !self.settings.has(SqlSessionDefect::ImplicitRelease) {
+        if !self.settings.has(SqlSessionDefect::ImplicitRelease) && Rc::strong_count(&proof.users) == 1 {
             self.driver.put_back(proof.connection.clone());
         }
         if answer == SqlAnswer::Done { Released::Released } else { Released::NotHeld }

@@ -11,6 +11,8 @@ settings! {
     pub struct SqlSessionSettings with SqlSessionDefect {
         /// how long the server keeps the lock
         scope: LockScope = LockScope::Session;
+        /// whether an owner takes all its locks of the scope `session` on one connection, so that the server sees deadlocks
+        one_connection: bool = false;
         /// interval at which the holder sends `SELECT 1` on the lock's connection; `0s` for never
         renew: Option<Span> = None, PART_OF_LEASE;
         /// whether the owner is told when that statement fails
@@ -23,6 +25,12 @@ settings! {
         command_timeout: Span = Span::from_millis(500), TIMEOUT;
         /// pause before the next attempt after a connection has failed
         reconnect_pause: Span = Span::from_millis(50), TIMEOUT;
+    }
+}
+
+impl SqlSessionSettings {
+    pub(super) fn uses_one_connection(&self) -> bool {
+        self.one_connection && self.scope == LockScope::Session
     }
 }
 

@@ -102,12 +102,16 @@ fn draw_order<E: ObservedEnv>(owner: &Owner<E>) -> Vec<LockId> {
 /// and whether all were granted.
 pub(super) async fn acquire_all<E: ObservedEnv>(owner: &Owner<E>, mode: Mode) -> (Vec<Guard<'_, E>>, bool) {
     let order = draw_order(owner);
-    let mut held = Vec::with_capacity(order.len());
+    let mut held: Vec<Guard<'_, E>> = Vec::with_capacity(order.len());
     for lock in &order {
         if !owner.may_begin() {
             break;
         }
-        let Ok(guard) = owner.acquire(*lock, mode).await else { break };
+        let acquired = match held.last() {
+            Some(last) => last.acquire_also(*lock, mode).await,
+            None => owner.acquire(*lock, mode).await,
+        };
+        let Ok(guard) = acquired else { break };
         held.push(guard);
     }
     let has_all = held.len() == order.len();

@@ -130,7 +130,7 @@ async fn change_mode(
     if !owner.may_begin() {
         return Err(LockLost::Unknown);
     }
-    let new = guard.acquire_again(mode).await.map_err(|_| LockLost::Unknown)?;
+    let new = guard.acquire_also(guard.lock(), mode).await.map_err(|_| LockLost::Unknown)?;
     give_back(owner, std::mem::replace(guard, new), true).await;
     Ok(())
 }

@@ -209,9 +209,9 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
         Ok(())
     }
 
-    /// Asks for the same lock as a second tenure. A writer does so to downgrade, and a reader to upgrade.
-    pub async fn acquire_again(&self, mode: Mode) -> Result<Guard<'a, E>, AcquireError> {
-        self.owner.acquire_beside(self.lock, mode, Some(self.proof.clone())).await
+    /// Asks for a lock while this one is held. It is the same lock if a writer downgrades, or a reader upgrades.
+    pub async fn acquire_also(&self, lock: LockId, mode: Mode) -> Result<Guard<'a, E>, AcquireError> {
+        self.owner.acquire_beside(lock, mode, Some(self.proof.clone())).await
     }
 
     /// Gives back one hold that [`Guard::enter`] took.

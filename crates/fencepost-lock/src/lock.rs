@@ -14,7 +14,7 @@ pub struct AcquireRequest {
     pub mode: Mode,
     /// The owner waits until then, on its own monotonic clock.
     pub wait_until: Mono,
-    /// The proof of a tenure of the same lock that the owner holds, as for a downgrade; usually `None`.
+    /// The proof of the owner's last tenure, of this lock or another one; `None` if it holds nothing.
     pub held: Option<AnyProof>,
 }
 

@@ -70,7 +70,7 @@ impl<E: ObservedEnv> Owner<E> {
         self.acquire_beside(lock, mode, None).await
     }
 
-    /// Like [`Owner::acquire`]. `held` is the proof of a tenure of this lock that the owner has.
+    /// Like [`Owner::acquire`]. `held` is the proof of a tenure that the owner has.
     pub(crate) async fn acquire_beside(
         &self,
         lock: LockId,

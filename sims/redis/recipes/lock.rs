@@ -52,11 +52,12 @@ impl SharedLock {
         let id = self.mutex.env.random();
         let key = |kind| Arc::from(format!("{}/{kind}/{id:x}", ask.name));
         let held = ask.held.as_ref().and_then(|proof| proof.downcast_ref::<RedisProof<SimEnv>>());
+        let downgrades = |key: &Arc<str>| kind == READ && key.starts_with(&format!("{}/{WRITE}/", ask.name));
         let next_poll = self.mutex.settings.retry_max + self.mutex.settings.command_timeout;
         let limit = KeyLimit {
             prefixes: rivals.iter().map(|kind| format!("{}/{kind}/", ask.name)).collect(),
             limit: self.permits.unwrap_or(1),
-            pass: held.filter(|_| kind == READ).map(|proof| proof.held.entry.key.clone()),
+            pass: held.map(|proof| proof.held.entry.key.clone()).filter(downgrades),
             mark: (kind == WRITE).then(|| (key(WAITS), next_poll)),
         };
         (key(kind), limit)

@@ -1,13 +1,15 @@
 //! A lock that `flock` has taken, and the ways in which it ends without a call of its process.
 
 use super::{FileSystemRules, Mount};
-use fencepost_model::{Mono, Span};
+use crate::holder_rows::holder_row;
+use fencepost_model::{Mode, Mono, Span};
 use fencepost_sim::{Pid, ReplyTo, ServerContext};
 use std::sync::Arc;
 
 pub(super) struct Flock {
     /// The path and the inode of the file. Locks conflict if this is the same.
     pub key: Arc<str>,
+    pub mode: Mode,
     pub handle: u64,
     pid: Pid,
     taken_by: ReplyTo,
@@ -25,8 +27,12 @@ struct NfsLease {
 }
 
 impl Flock {
-    pub fn new(key: Arc<str>, handle: u64, pid: Pid, taken_by: ReplyTo) -> Flock {
-        Flock { key, handle, pid, taken_by, closes: None, lease: None }
+    pub fn new(key: Arc<str>, mode: Mode, handle: u64, pid: Pid, taken_by: ReplyTo) -> Flock {
+        Flock { key, mode, handle, pid, taken_by, closes: None, lease: None }
+    }
+
+    pub fn row(&self) -> Arc<str> {
+        holder_row(&self.key, self.mode, self.handle)
     }
 
     /// Counts all times anew. The client's kernel is next heard of after `silence`.

@@ -2,7 +2,7 @@
 
 use crate::stores::Purpose;
 use fencepost_lock::{Env, Reply};
-use fencepost_model::{ProcessId, Span};
+use fencepost_model::{Mode, ProcessId, Span};
 use fencepost_sim::{Pid, SimEnv};
 use std::cell::Cell;
 use std::sync::Arc;
@@ -14,8 +14,8 @@ pub(crate) const RESEND_AFTER: Span = Span::from_secs(1);
 pub(crate) enum FileCall {
     /// `open` with `O_CREAT`.
     Open,
-    /// `flock` with `LOCK_EX | LOCK_NB`, on the file that was opened.
-    Flock,
+    /// `flock` with `LOCK_NB` and `LOCK_EX` or `LOCK_SH`, on the file that was opened.
+    Flock(Mode),
     /// `close`. The result says whether it gave up a lock.
     Close,
     /// `open` with `O_CREAT | O_EXCL`, and a `write` of the process number.

@@ -2,7 +2,7 @@
 
 use super::flocks::Flock;
 use super::port::{CallResult, FileCall, FileRequest};
-use fencepost_model::{EndReason, Mono, ProcessId, RowChange, Span, StoreValue};
+use fencepost_model::{EndReason, Mode, Mono, ProcessId, RowChange, Span, StoreValue};
 use fencepost_sim::{ConnectionId, DeathCause, Pid, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
 use std::collections::BTreeMap;
@@ -85,12 +85,12 @@ impl FileServer {
                 self.handles.entry(handle).or_default().inode = self.files[path].inode;
                 true
             }
-            FileCall::Flock => self.flock(world, from, request),
+            FileCall::Flock(mode) => self.flock(world, from, request, mode),
             FileCall::Close => {
                 let place = self.flocks.iter().position(|flock| flock.handle == handle);
                 if let Some(place) = place {
                     world.report_row(
-                        &self.flocks.remove(place).key,
+                        &self.flocks.remove(place).row(),
                         RowChange::Removed { reason: EndReason::Deleted },
                     );
                 }
@@ -132,17 +132,25 @@ impl FileServer {
         true
     }
 
-    fn flock(&mut self, world: &mut ServerContext<'_>, from: &ReplyTo, request: &FileRequest) -> bool {
+    fn flock(
+        &mut self,
+        world: &mut ServerContext<'_>,
+        from: &ReplyTo,
+        request: &FileRequest,
+        mode: Mode,
+    ) -> bool {
         let mut key = format!("{}#{}", request.path, self.handles[&request.handle].inode);
         if self.rules.mount == Mount::NfsWithoutLocks {
             key = format!("{key}@{}", request.pid.host.0);
         }
-        if world.mono() < self.grace_ends || self.flocks.iter().any(|flock| *flock.key == key) {
+        if world.mono() < self.grace_ends
+            || self.flocks.iter().any(|flock| *flock.key == key && flock.mode.conflicts(mode))
+        {
             return false;
         }
-        let mut flock = Flock::new(key.into(), request.handle, request.pid, from.clone());
+        let mut flock = Flock::new(key.into(), mode, request.handle, request.pid, from.clone());
         flock.start(world, &self.rules, self.rules.renewal());
-        world.report_row(&flock.key, created(request.handle));
+        world.report_row(&flock.row(), created(request.handle));
         self.flocks.push(flock);
         true
     }
@@ -153,7 +161,7 @@ impl FileServer {
         self.flocks.retain_mut(|flock| {
             let survives = flock.survives(world, &self.rules);
             if !survives {
-                world.report_row(&flock.key, RowChange::Removed { reason: EndReason::SessionEnded });
+                world.report_row(&flock.row(), RowChange::Removed { reason: EndReason::SessionEnded });
                 self.handles.entry(flock.handle).or_default().result = None;
             }
             survives

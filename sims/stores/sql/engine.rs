@@ -3,6 +3,7 @@
 use super::lock_table::{Hold, LockTable, Lockable};
 use super::rows::{RowVersion, RowWrites};
 use super::{Dialect, Isolation, LockScope, NamedLock, RowStatement, SqlAnswer, SqlError, Statement};
+use crate::holder_rows::holder_row;
 use fencepost_model::{EndReason, Mono, Span, Wall};
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -172,7 +173,7 @@ impl SqlEngine {
             Statement::Ping => Ok(SqlAnswer::Done),
             Statement::Lock(lock, scope) => self.lock(id, lock, *scope),
             Statement::Unlock(lock) => {
-                let of = Lockable::Named(lock.key);
+                let of = Lockable::of(lock);
                 let was_held = self.unlock(id, LockScope::Session, Some(&of), EndReason::Deleted);
                 Ok(if was_held { SqlAnswer::Done } else { SqlAnswer::Nothing })
             }
@@ -188,12 +189,13 @@ impl SqlEngine {
         if self.rules.one_lock_per_session {
             self.unlock(id, scope, None, EndReason::Deleted);
         }
-        let lockable = Lockable::Named(lock.key);
+        let lockable = Lockable::of(lock);
         if self.locks.blocker(&lockable, id).is_some() {
             return Err(lockable);
         }
-        self.locks.take(lockable, id, Hold { scope, name: Some(lock.name.clone()) });
-        self.effects.push_back((id, SessionEffect::Locked(lock.name.clone())));
+        let name = holder_row(&lock.name, lock.mode, id as u64);
+        self.locks.take(lockable, id, Hold { scope, name: Some(name.clone()) });
+        self.effects.push_back((id, SessionEffect::Locked(name)));
         Ok(SqlAnswer::Done)
     }
 
@@ -207,7 +209,7 @@ impl SqlEngine {
     }
 
     fn wait(&mut self, mut running: Running, lockable: Lockable) {
-        let (id, is_named) = (running.session, matches!(lockable, Lockable::Named(_)));
+        let (id, is_named) = (running.session, !matches!(lockable, Lockable::Row(_)));
         if running.gives_up <= self.mono {
             let timeout = SqlAnswer::Failed(SqlError::LockTimeout);
             return self.finish(id, if is_named { SqlAnswer::Nothing } else { timeout });
@@ -231,14 +233,20 @@ impl SqlEngine {
             self.rules.dialect == Dialect::Postgres
                 || std::mem::discriminant(*lockable) == std::mem::discriminant(wanted)
         };
-        let next = |waiter: &SqlSessionId| {
-            let Activity::Waiting(running) = &self.sessions[*waiter].activity else { return None };
-            self.locks.blocker(running.waits_for.as_ref().filter(is_seen)?, *waiter)
-        };
-        let chain = std::iter::successors(self.locks.blocker(wanted, id), next);
-        chain
-            .take(self.locks.count())
-            .any(|holder| holder == id || self.locks.waits_behind(wanted, holder, id))
+        let (mut open, mut visited) = (self.locks.blockers(wanted, id), Vec::new());
+        while let Some(session) = open.pop() {
+            if session == id || self.locks.waits_behind(wanted, session, id) {
+                return true;
+            }
+            if let Activity::Waiting(running) = &self.sessions[session].activity
+                && let Some(lockable) = running.waits_for.as_ref().filter(is_seen)
+                && !visited.contains(&session)
+            {
+                visited.push(session);
+                open.extend(self.locks.blockers(lockable, session));
+            }
+        }
+        false
     }
 
     /// Ends a statement, and its transaction unless that stays open.

@@ -1,13 +1,32 @@
 //! The server's own locks on rows and names: who holds them, and who waits.
 
-use super::{LockScope, SqlSessionId};
+use super::{LockScope, NamedLock, SqlSessionId};
+use fencepost_model::Mode;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 #[derive(Clone, PartialEq)]
 pub(super) enum Lockable {
     Named(u64),
+    /// The named lock with this key, in the shared mode.
+    Shared(u64),
     Row(Arc<str>),
+}
+
+impl Lockable {
+    pub fn of(lock: &NamedLock) -> Lockable {
+        if lock.mode == Mode::Shared { Lockable::Shared(lock.key) } else { Lockable::Named(lock.key) }
+    }
+
+    fn is_shared(&self) -> bool {
+        matches!(self, Lockable::Shared(_))
+    }
+
+    /// Whether both are the same lock, in any mode.
+    fn is_same(&self, other: &Lockable) -> bool {
+        use Lockable::{Named, Shared};
+        self == other || matches!((self, other), (Named(a), Shared(b)) | (Shared(a), Named(b)) if a == b)
+    }
 }
 
 /// One of the times that a session has taken a lock.
@@ -17,55 +36,87 @@ pub(super) struct Hold {
     pub name: Option<Arc<str>>,
 }
 
+/// A session that holds a lock or waits for it, and whether it does so in the shared mode.
+type User = (SqlSessionId, bool);
+
 struct Entry {
     lockable: Lockable,
-    holder: SqlSessionId,
-    /// Empty while the holder's statement has not decided whether it needs the lock.
-    holds: Vec<Hold>,
-    waiters: VecDeque<SqlSessionId>,
+    holds: Vec<(User, Hold)>,
+    /// The waiter whose turn it is, until its statement has decided whether it needs the lock.
+    woken: Option<SqlSessionId>,
+    waiters: VecDeque<User>,
 }
 
-/// Exclusive locks, which waiters get in the order of their arrival.
+fn conflicts(one: User, other: User) -> bool {
+    one.0 != other.0 && !(one.1 && other.1)
+}
+
+impl Entry {
+    fn is_held_by(&self, session: SqlSessionId) -> bool {
+        self.holds.iter().any(|(user, _)| user.0 == session)
+    }
+}
+
+/// Locks that waiters get in the order of their arrival. A holder goes before them.
 #[derive(Default)]
 pub(super) struct LockTable {
     entries: Vec<Entry>,
 }
 
 impl LockTable {
-    /// The session that keeps `session` from taking the lock.
+    /// The sessions that keep `session` from taking the lock: holders, or else the first waiter.
+    pub fn blockers(&self, lockable: &Lockable, session: SqlSessionId) -> Vec<SqlSessionId> {
+        let Some(entry) = self.entries.iter().find(|entry| entry.lockable.is_same(lockable)) else {
+            return Vec::new();
+        };
+        let holders =
+            entry.holds.iter().filter(|(user, _)| conflicts(*user, (session, lockable.is_shared())));
+        let mut blockers: Vec<_> = holders.map(|(user, _)| user.0).collect();
+        if blockers.is_empty() && entry.woken != Some(session) && !entry.is_held_by(session) {
+            blockers.extend(entry.waiters.front().map(|waiter| waiter.0).filter(|waiter| *waiter != session));
+        }
+        blockers
+    }
+
+    /// The first of the [`blockers`](LockTable::blockers).
     pub fn blocker(&self, lockable: &Lockable, session: SqlSessionId) -> Option<SqlSessionId> {
-        let entry = self.entries.iter().find(|entry| entry.lockable == *lockable)?;
-        Some(entry.holder).filter(|holder| *holder != session)
+        self.blockers(lockable, session).first().copied()
     }
 
     pub fn waits_behind(&self, lockable: &Lockable, later: SqlSessionId, earlier: SqlSessionId) -> bool {
-        let entry = self.entries.iter().find(|entry| entry.lockable == *lockable);
+        let entry = self.entries.iter().find(|entry| entry.lockable.is_same(lockable));
         entry.is_some_and(|it| {
-            it.waiters.iter().skip_while(|waiter| **waiter != earlier).any(|waiter| *waiter == later)
+            it.waiters.iter().skip_while(|waiter| waiter.0 != earlier).any(|waiter| waiter.0 == later)
         })
     }
 
     fn entry(&mut self, lockable: &Lockable) -> Option<&mut Entry> {
-        self.entries.iter_mut().find(|entry| entry.lockable == *lockable)
+        self.entries.iter_mut().find(|entry| entry.lockable.is_same(lockable))
     }
 
     /// Takes a lock that has no blocker.
     pub fn take(&mut self, lockable: Lockable, holder: SqlSessionId, hold: Hold) {
+        let hold = ((holder, lockable.is_shared()), hold);
         match self.entry(&lockable) {
             Some(entry) => entry.holds.push(hold),
-            None => {
-                self.entries.push(Entry { lockable, holder, holds: vec![hold], waiters: VecDeque::new() })
-            }
+            None => self.entries.push(Entry {
+                lockable,
+                holds: vec![hold],
+                woken: None,
+                waiters: VecDeque::new(),
+            }),
         }
     }
 
     pub fn enqueue(&mut self, lockable: &Lockable, session: SqlSessionId) {
-        self.entry(lockable).expect("the lock has a blocker").waiters.push_back(session);
+        let entry = self.entry(lockable).expect("the lock has a blocker");
+        let place = if entry.is_held_by(session) { 0 } else { entry.waiters.len() };
+        entry.waiters.insert(place, (session, lockable.is_shared()));
     }
 
     pub fn dequeue(&mut self, lockable: &Lockable, session: SqlSessionId) {
         if let Some(Entry { waiters, .. }) = self.entry(lockable)
-            && let Some(place) = waiters.iter().position(|waiter| *waiter == session)
+            && let Some(place) = waiters.iter().position(|waiter| waiter.0 == session)
         {
             waiters.remove(place);
         }
@@ -78,22 +129,51 @@ impl LockTable {
         scope: LockScope,
         of: Option<&Lockable>,
     ) -> Option<Hold> {
-        let held = self.entries.iter_mut().filter(|entry| entry.holder == session);
-        held.filter(|entry| of.is_none_or(|lockable| entry.lockable == *lockable)).find_map(|entry| {
-            let place = entry.holds.iter().position(|hold| hold.scope == scope)?;
-            Some(entry.holds.swap_remove(place))
-        })
+        let fits = |((holder, is_shared), hold): &(User, Hold)| {
+            *holder == session && hold.scope == scope && of.is_none_or(|of| of.is_shared() == *is_shared)
+        };
+        self.entries.iter_mut().filter(|entry| of.is_none_or(|of| entry.lockable.is_same(of))).find_map(
+            |entry| {
+                let place = entry.holds.iter().position(fits)?;
+                Some(entry.holds.swap_remove(place).1)
+            },
+        )
     }
 
-    /// Gives a lock without holds to its first waiter, and returns that session.
+    /// Gives a lock to its first waiter if no hold is in the way, and returns that session.
     pub fn hand_over(&mut self) -> Option<SqlSessionId> {
-        self.entries.retain(|entry| !entry.holds.is_empty() || !entry.waiters.is_empty());
-        let entry = self.entries.iter_mut().find(|entry| entry.holds.is_empty())?;
-        entry.holder = entry.waiters.pop_front()?;
-        Some(entry.holder)
+        self.entries.retain_mut(|entry| {
+            entry.woken = None;
+            !entry.holds.is_empty() || !entry.waiters.is_empty()
+        });
+        let is_due = |entry: &&mut Entry| {
+            entry
+                .waiters
+                .front()
+                .is_some_and(|next| entry.holds.iter().all(|(user, _)| !conflicts(*user, *next)))
+        };
+        let entry = self.entries.iter_mut().find(is_due)?;
+        entry.woken = entry.waiters.pop_front().map(|waiter| waiter.0);
+        entry.woken
     }
+}
 
-    pub fn count(&self) -> usize {
-        self.entries.len()
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// PostgreSQL 15.18 serves three sessions in this order.
+    #[test]
+    fn a_new_reader_waits_behind_a_writer_but_a_holder_does_not() {
+        let (mut table, read, write) = (LockTable::default(), Lockable::Shared(1), Lockable::Named(1));
+        let (reader, writer, newcomer, scope) = (0, 1, 2, LockScope::Session);
+        table.take(read.clone(), reader, Hold { scope, name: None });
+        assert_eq!(table.blocker(&read, newcomer), None);
+        table.enqueue(&write, writer);
+        assert_eq!(table.blocker(&read, newcomer), Some(writer));
+        table.enqueue(&read, newcomer);
+        assert_eq!((table.blocker(&write, reader), table.hand_over()), (None, None));
+        table.release(reader, scope, Some(&read));
+        assert_eq!(table.hand_over(), Some(writer));
     }
 }

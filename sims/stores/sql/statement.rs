@@ -1,6 +1,6 @@
 //! The statements that the server understands, and its answers.
 
-use fencepost_model::{Span, Wall};
+use fencepost_model::{Mode, Span, Wall};
 use std::sync::Arc;
 
 /// An SQL statement. Outside a transaction, each one is committed by itself.
@@ -24,6 +24,8 @@ pub enum Statement {
 pub struct NamedLock {
     /// The number by which the server tells locks apart.
     pub key: u64,
+    /// `Shared` for PostgreSQL's functions that end in `_shared`.
+    pub mode: Mode,
     /// The name that the key was made from. It only appears in events.
     pub name: Arc<str>,
 }

@@ -41,7 +41,9 @@ impl SharedLock {
     async fn take(&self, ask: &AcquireRequest) -> Option<Grant<Proof>> {
         let client = &self.mutex.client;
         let reads = self.permits.is_none() && ask.mode == Mode::Shared;
-        let writer = ask.held.as_ref().and_then(|proof| proof.downcast_ref::<Proof>()).filter(|_| reads);
+        let held = ask.held.as_ref().and_then(|proof| proof.downcast_ref::<Proof>());
+        let writer =
+            held.filter(|held| reads && held.node.path.parent == ask.name && held.node.id & READS == 0);
         let session = match writer {
             Some(writer) => writer.session.id,
             None => client.session(ask.wait_until).await.done()?.id,

@@ -7,7 +7,7 @@ use fencepost_catalogue::stores::sql::{
     Dialect, Isolation, LockScope, NamedLock, RowCondition, RowStatement, RowValues, SqlAnswer, SqlError,
     SqlSessionId, SqlTime, Statement,
 };
-use fencepost_model::{Span, Wall};
+use fencepost_model::{Mode, Span, Wall};
 use fencepost_try::store::StoreLink;
 use std::sync::Arc;
 
@@ -91,7 +91,7 @@ impl Sequence<'_> {
     }
 
     fn named(&self, lock: u64) -> NamedLock {
-        NamedLock { key: self.number * 10 + lock, name: "".into() }
+        NamedLock { mode: Mode::Exclusive, key: self.number * 10 + lock, name: "".into() }
     }
 
     fn on_named_lock(&mut self) -> Statement {

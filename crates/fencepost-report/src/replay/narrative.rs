@@ -7,8 +7,8 @@ use super::mark::{HAS_EVENTS, LONG_FLIGHT};
 use super::recorded_run::{RecordedRun, flags};
 use crate::formatting::thousands;
 use fencepost_model::{
-    Access, BeliefEnd, ClientEvent, EndReason, Event, EventKind, Instant, MachineId, OwnerId, ProcessId,
-    ProcessRole, ResourceEvent, Site, Span, StoreEvent, TenureEvent, TenureId, Token, WorldEvent,
+    Access, BeliefEnd, ClientEvent, EndReason, Event, EventKind, Instant, MachineId, Mode, OwnerId,
+    ProcessId, ProcessRole, ResourceEvent, Site, Span, StoreEvent, TenureEvent, TenureId, Token, WorldEvent,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -154,14 +154,18 @@ impl<'a> Narrator<'a> {
     fn client(&mut self, event: &ClientEvent, at: Instant) -> Option<Clause> {
         let when = at.in_seconds();
         match event {
-            ClientEvent::BeliefStarted { tenure, tag, lock, token, .. } => {
+            ClientEvent::BeliefStarted { tenure, tag, lock, token, mode, .. } => {
                 self.believed.insert(*tenure);
                 let late = self.granted.get(tenure).filter(|granted| at.since(**granted) > LONG_FLIGHT);
                 let late = late.map(|granted| format!(", granted at {}", granted.in_seconds()));
                 let (lock, late) = (self.told.cast.lock(*lock), late.unwrap_or_default());
                 let token = with(*token);
-                let predicate =
-                    format!("got the lock `{lock}` at {when} (tenure #{}{token}{late})", tenure.0);
+                let what = match mode {
+                    Mode::Exclusive => "the lock",
+                    Mode::Shared => "the read lock",
+                    Mode::Permit => "a permit of",
+                };
+                let predicate = format!("got {what} `{lock}` at {when} (tenure #{}{token}{late})", tenure.0);
                 Some(clause(self.owner(tag.owner), predicate))
             }
             ClientEvent::BeliefEnded { tenure, why } => {

@@ -1,0 +1,94 @@
+//! Tests that holders really share semaphores and read locks, and that workloads keep their words.
+
+use crate::support::advice::{ORDINARY, advised, parse_file};
+use crate::support::{run_plan, shipped_scenarios};
+use fencepost::report::{advice, sentence, shrunk};
+use fencepost::{ScenarioIndex, StopFlag, catalogue, shrink};
+use fencepost_model::{ClientEvent, EventKind, UseCase, property_name};
+use fencepost_scenario::parse;
+use fencepost_sim::{RunOptions, Runtime};
+use std::path::Path;
+
+/// A mutex would keep every claim of a semaphore or a read-write lock, so the properties cannot show this.
+#[test]
+fn as_many_owners_hold_a_lock_as_it_allows() {
+    let vocabulary = catalogue().vocabulary();
+    for (lock, allowed) in [
+        ("redis", 1),
+        ("mysql-get-lock", 1),
+        ("redis-semaphore", 2),
+        ("zookeeper-semaphore", 2),
+        ("consul-semaphore", 2),
+        ("redis-rwlock", 5),
+        ("zookeeper-rwlock", 5),
+        ("postgres-advisory", 5),
+        ("file", 5),
+    ] {
+        let text = format!(
+            "title = 't'\nlocks = ['{lock}']\nlength = '5s'\n[workload]\nreaders = '100%'\nhold = '2s'"
+        );
+        let scenario =
+            parse("t", "t.toml", &text, &vocabulary).unwrap_or_else(|it| panic!("{}", it.render(false)));
+        let run = run_plan(&scenario.plan(lock, 0), RunOptions { record: true, ..RunOptions::default() });
+        let (mut holders, mut most) = (0, 0);
+        for event in &run.history {
+            match event.kind {
+                EventKind::Client(ClientEvent::BeliefStarted { .. }) => holders += 1,
+                EventKind::Client(ClientEvent::BeliefEnded { .. }) => holders -= 1,
+                _ => {}
+            }
+            most = most.max(holders);
+        }
+        assert_eq!(most, allowed, "{lock}");
+    }
+}
+
+#[test]
+fn every_use_case_breaks_in_some_scenario() {
+    let scenarios = shipped_scenarios();
+    for (use_case, name, _) in UseCase::ALL {
+        let breaks = scenarios.iter().any(|scenario| {
+            let mut broken =
+                scenario.variants.iter().filter(|it| scenario.expect.broken.contains_key(&it.name));
+            broken.any(|variant| scenario.use_case(variant) == Some(*use_case))
+        });
+        assert!(breaks, "{name}");
+    }
+}
+
+#[test]
+fn a_run_and_an_advice_use_the_words_of_the_workload() {
+    let (catalogue, property) = (catalogue(), property_name::NO_LOST_UPDATE);
+    let scenario =
+        shipped_scenarios().into_iter().find(|it| it.id == "queue-message-twice").expect("it ships");
+    let run = run_plan(&scenario.plan("unprotected", 0), RunOptions::default());
+    let told = sentence::violation(
+        property,
+        &run.judgement.of(property).expect("it is judged").violations()[0],
+        &run.cast,
+    );
+    assert!(told.starts_with("a message was processed twice: "), "{told}");
+
+    let file = parse_file(
+        &catalogue,
+        &format!("lock = 'redis'\nsettings = {{ ttl = '2s' }}\nworkload = 'flash-sale'\n{ORDINARY}"),
+    );
+    let answer = advice::headline(&file, &advised(&catalogue, &file));
+    assert!(answer.starts_with("No") && answer.contains("the same item was sold twice"), "{answer}");
+}
+
+#[test]
+fn a_shrunk_run_keeps_the_workload_of_its_variant() {
+    let catalogue = catalogue();
+    let index = ScenarioIndex::open(&catalogue, Path::new("only what is built in")).expect("it can be read");
+    let smaller = shrink(
+        &catalogue,
+        &index,
+        "transfer-half-done/transaction@0",
+        None,
+        Runtime::best(),
+        &StopFlag::new(),
+    );
+    let text = shrunk::scenario_file(&smaller.unwrap_or_else(|_| panic!("two owners overlap in this run")));
+    assert!(text.contains("lock = \"ledger\"") && !text.contains("alice"), "{text}");
+}
