@@ -4,6 +4,8 @@ use crate::page::ReportContext;
 use crate::page::figure::counted;
 use crate::terminal::damage::rank;
 use fencepost_explore::store::StoredRow;
+use fencepost_model::Gate;
+use fencepost_model::property_name::EXCLUSIVE_EFFECT;
 use maud::{Markup, html};
 
 pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
@@ -29,7 +31,10 @@ pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
 
 fn worst(row: &StoredRow) -> String {
     let runs = counted(row.runs, "run");
-    match row.properties.iter().filter(|it| it.broken > 0).min_by_key(|it| rank(&it.property)) {
+    // These gates accept a late write only if it harms nothing.
+    let may_be_late = matches!(Gate::of(&row.head.gate), Some(Gate::IfVersion | Gate::OncePerKey));
+    let harms = row.properties.iter().filter(|it| !(may_be_late && it.property == EXCLUSIVE_EFFECT));
+    match harms.filter(|it| it.broken > 0).min_by_key(|it| rank(&it.property)) {
         Some(it) => format!("{} ({} of {runs})", row.head.describe(&it.property), it.broken),
         None => format!("nothing broke in {runs}"),
     }
