@@ -74,6 +74,8 @@ impl Property for KeepsRenewing {
         };
         self.applied = true;
         let Some(loss) = Loss::at(event, scene).filter(|loss| !loss.is_excused(scene)) else { return };
+        // A server that loses power closes no connection, so the first renewal afterwards may fail.
+        let interval = if scene.health().has_lost_power { interval + interval } else { interval };
         // A renewal in this time would have made the lease last until now.
         let calm = scene.health().longest_calm(scene.now(), loss.shortest_lease(scene), loss.level.recovery);
         if calm > interval + scene.health().clock_error(interval) + scene.rules().call_time {

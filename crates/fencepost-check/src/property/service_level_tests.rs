@@ -3,7 +3,7 @@
 use crate::history_builder::{HistoryBuilder, span};
 use fencepost_model::property_name::{AVAILABLE, BOUNDED_HOLD, KEEPS_RENEWING, USABLE_LEASE};
 use fencepost_model::{
-    BeliefEnd, Bounds, Disturbance, EndReason, FaultId, OwnerId, ServiceLevel, Verdict, WorldEvent,
+    BeliefEnd, Bounds, Disturbance, EndReason, FaultId, MachineId, OwnerId, ServiceLevel, Verdict, WorldEvent,
 };
 
 /// A lease of 10 s. Unused locks are handed out within 2 s, those of dead owners within 12 s.
@@ -82,6 +82,13 @@ fn a_late_reply_excuses_a_short_lease_but_not_an_expired_one() {
 fn renewal_goes_on_after_a_short_outage() {
     let outage = |lasts| held(Some("3s")).at("2s").world(fault(lasts)).at("10s");
     twins(KEEPS_RENEWING, outage("2s").promise_ends("a1"), outage("5s").promise_ends("a1"));
+}
+
+#[test]
+fn one_renewal_may_meet_a_connection_from_before_a_power_cut() {
+    let outage = held(Some("3s")).at("2s").world(fault("2s"));
+    let cut = outage.clone().world(WorldEvent::PowerLost { machine: MachineId(3) });
+    twins(KEEPS_RENEWING, outage.at("10s").promise_ends("a1"), cut.at("10s").promise_ends("a1"));
 }
 
 #[test]

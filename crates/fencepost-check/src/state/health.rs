@@ -13,6 +13,8 @@ pub(crate) struct Health {
     pub hang_ended: Option<Instant>,
     /// When a clock was last set or stopped.
     pub clock_changed: Option<Instant>,
+    /// Whether a machine has lost power so far.
+    pub has_lost_power: bool,
     /// The largest error of any clock's rate so far, in parts per million.
     drift: u32,
 }
@@ -41,6 +43,7 @@ impl Health {
                 self.hang_ended = Some(at);
             }
             WorldEvent::Stepped { .. } | WorldEvent::Suspended { .. } => self.clock_changed = Some(at),
+            WorldEvent::PowerLost { .. } => self.has_lost_power = true,
             WorldEvent::RateChanged { ppm, .. } => self.drift = self.drift.max(ppm.unsigned_abs()),
             _ => {}
         }
