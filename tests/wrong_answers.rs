@@ -127,23 +127,16 @@ fn a_fast_candidate_must_wait_for_the_renew_deadline() {
 /// `fencepost explain PRESET` cites what the maintainers say.
 #[test]
 fn the_defaults_of_libraries_fail_as_their_maintainers_say() {
-    for (broken, hazard, cured, gate) in [
-        ("'client-go'", Hazard::Pause, "", "gate = 'if-version'"),
-        ("'etcd-mutex'", Hazard::Pause, "", "gate = 'token'"),
-        ("'curator-mutex'", Hazard::Unreachable, ", stops-at = 'SUSPENDED'", ""),
+    for (preset, hazard, gate) in [
+        ("'client-go'", Hazard::Pause, "if-version"),
+        ("'etcd-mutex'", Hazard::Pause, "token"),
+        ("'curator-mutex'", Hazard::Unreachable, "token"),
     ] {
-        assert!(
-            breaks(&sampled(broken, &format!("{LONG_WORK}\n{hazard} = {{ max = '2m' }}")), hazard),
-            "{broken}"
-        );
-        let cured = sampled(&format!("{broken}{cured}"), &format!("{gate}\n{LONG_WORK}"));
-        assert_eq!(limit(&cured, hazard), ToleratedAmount::Everything, "{broken}");
+        let tolerated = limit(&sampled(preset, LONG_WORK), hazard);
+        assert!(seconds(10) < tolerated && tolerated < seconds(60), "{preset}: {tolerated:?}");
+        let gated = sampled(preset, &format!("gate = '{gate}'\n{LONG_WORK}"));
+        assert_eq!(limit(&gated, hazard), ToleratedAmount::Everything, "{preset}");
     }
-}
-
-/// Whether the search has a run in which the hazard does harm.
-fn breaks(advised: &AdviceResult, hazard: Hazard) -> bool {
-    advised.rows.iter().any(|row| row.hazard == hazard && row.witness.is_some())
 }
 
 #[test]

@@ -21,7 +21,6 @@ pub(super) struct DynamoDbLock {
     env: SimEnv,
     items: Items,
     settings: DynamoDbSettings,
-    /// Whether the program notices that a grant has expired on its way. The library returns it anyway.
     checks_expiry: bool,
     /// For each lock: the version that was seen last, and when it was first seen.
     observed: RefCell<BTreeMap<Arc<str>, (u64, Mono)>>,
@@ -37,7 +36,7 @@ impl DynamoDbLock {
     pub fn new(client: &ClientContext) -> DynamoDbLock {
         let settings = DynamoDbSettings::of_plan(&client.plan);
         let (env, items) = (client.env.clone(), Items::new(client, settings.command_timeout));
-        let checks_expiry = settings.loss_notice || client.plan.workload.obeys_deadline;
+        let checks_expiry = settings.checks_expiry(&client.plan.workload);
         DynamoDbLock { env, items, settings, checks_expiry, observed: RefCell::default() }
     }
 

@@ -2,7 +2,7 @@
 
 use super::DynamoDbDefect;
 use crate::declare::{LEASE, PART_OF_LEASE, TIMEOUT, number};
-use fencepost_model::Span;
+use fencepost_model::{Span, WorkloadPlan};
 
 settings! {
     /// The settings as scenario files name them.
@@ -27,6 +27,12 @@ settings! {
 }
 
 impl DynamoDbSettings {
+    /// Whether the program notices that its lease has expired. The library itself returns even a grant that
+    /// has expired on its way.
+    pub fn checks_expiry(&self, workload: &WorkloadPlan) -> bool {
+        self.loss_notice || workload.obeys_deadline
+    }
+
     /// Time from sending a write to the deadline of its lease.
     pub fn validity(&self) -> Span {
         self.ttl.saturating_sub(self.ttl.millionths(self.drift_allowance) + self.reserve)

@@ -36,7 +36,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
 }
 
 fn timing(settings: &DynamoDbSettings, around: &ToleranceContext<'_>) -> LeaseTiming {
-    let stops = settings.loss_notice || around.context.workload.obeys_deadline;
+    let stops = settings.checks_expiry(around.context.workload);
     LeaseTiming {
         ttl: Some(settings.ttl),
         validity: stops.then(|| settings.validity()),

@@ -64,6 +64,8 @@ impl Rules {
                 claims.push(Claim { property, alternatives: vec![vec![]] });
             }
         }
+        // A claim without alternatives withdraws one that the service level implies.
+        claims.retain(|claim| !claim.alternatives.is_empty());
         let sites = [Site::Resource, Site::Provider].into_iter().filter(|_| plan.workload.provider.is_some());
         let of_site = |site| {
             let claims = descriptor.claims_at(site, &context).into_iter();

@@ -2,7 +2,7 @@
 
 use super::page::{Family, Page};
 use fencepost_model::{
-    Alternative, Assumption, Bound, Claim, ClaimContext, Descriptor, Features, Gate, Quantity, SettingSpec,
+    Alternative, Assumption, Bound, Claim, ClaimContext, Descriptor, Features, Quantity, SettingSpec,
     Settings, Span,
 };
 use fencepost_scenario::{Vocabulary, parse};
@@ -116,13 +116,13 @@ fn settings(vocabulary: &Vocabulary) -> Vec<Page> {
         .collect()
 }
 
-/// The claims of a lock with default settings, the default workload, and no gate.
+/// The claims of a lock with default settings, the default workload, and its default gate.
 fn claims(vocabulary: &Vocabulary, lock: &Descriptor) -> Vec<Claim> {
     let text = format!("title = \"defaults\"\nlocks = [\"{}\"]\n", lock.name);
     let Ok(scenario) = parse("defaults", "defaults.toml", &text, vocabulary) else { return Vec::new() };
     let plan = scenario.plan(lock.name, 0);
     let context =
-        ClaimContext { settings: &plan.variant.settings, gate: Gate::None, workload: &plan.workload };
+        ClaimContext { settings: &plan.variant.settings, gate: plan.variant.gate, workload: &plan.workload };
     lock.claims_for(&context)
 }
 
