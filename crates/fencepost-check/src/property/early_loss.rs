@@ -74,8 +74,7 @@ impl Property for KeepsRenewing {
         };
         self.applied = true;
         let Some(loss) = Loss::at(event, scene).filter(|loss| !loss.is_excused(scene)) else { return };
-        // A server that loses power closes no connection, so the first renewal afterwards may fail.
-        let interval = if scene.health().has_lost_power { interval + interval } else { interval };
+
         // A renewal in this time would have made the lease last until now.
         let calm = scene.health().longest_calm(scene.now(), loss.shortest_lease(scene), loss.level.recovery);
         if calm > interval + scene.health().clock_error(interval) + scene.rules().call_time {
@@ -168,7 +167,9 @@ impl<'a> Loss<'a> {
         let health = scene.health();
         self.tenure.belief.since == Some(scene.now())
             || self.level.max_hold.is_some_and(|limit| scene.now().since(promised) >= limit)
-            || !health.hung.is_empty()
+            // A power cut closes no connections. Each dead one in the pool costs a renewal later.
+            || health.has_lost_power
+ || !health.hung.is_empty()
             || health.hang_ended >= Some(promised)
             || health.clock_changed.is_some_and(|at| at + self.level.lease >= promised)
             || (self.cause == LossCause::Notice && self.level.after_outage == AfterOutage::MayGiveUp)

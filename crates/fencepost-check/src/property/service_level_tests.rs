@@ -85,7 +85,7 @@ fn renewal_goes_on_after_a_short_outage() {
 }
 
 #[test]
-fn one_renewal_may_meet_a_connection_from_before_a_power_cut() {
+fn renewals_may_meet_connections_from_before_a_power_cut() {
     let outage = held(Some("3s")).at("2s").world(fault("2s"));
     let cut = outage.clone().world(WorldEvent::PowerLost { machine: MachineId(3) });
     twins(KEEPS_RENEWING, outage.at("10s").promise_ends("a1"), cut.at("10s").promise_ends("a1"));
