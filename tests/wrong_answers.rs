@@ -126,6 +126,45 @@ fn a_fast_candidate_must_wait_for_the_renew_deadline() {
     assert_eq!(limit(&advised, Hazard::Drift), ToleratedAmount::UpTo(Quantity::Ppm(90_909)));
 }
 
+/// `fencepost explain PRESET` cites what the maintainers say.
+#[test]
+fn the_defaults_of_libraries_fail_as_their_maintainers_say() {
+    for (preset, hazard, gate) in [
+        ("'client-go'", Hazard::Pause, "if-version"),
+        ("'etcd-mutex'", Hazard::Pause, "token"),
+        ("'curator-mutex'", Hazard::Unreachable, "token"),
+    ] {
+        let tolerated = limit(&sampled(preset, LONG_WORK), hazard);
+        assert!(seconds(10) < tolerated && tolerated < seconds(60), "{preset}: {tolerated:?}");
+        let gated = sampled(preset, &format!("gate = '{gate}'\n{LONG_WORK}"));
+        assert_eq!(limit(&gated, hazard), ToleratedAmount::Everything, "{preset}");
+    }
+}
+
+#[test]
+fn a_leader_that_does_not_stop_at_once_does_not_survive_a_long_outage() {
+    for option in ["ReleaseOnCancel = true", "stops-leading = false"] {
+        let advised = sampled(&format!("'client-go', {option}"), LONG_WORK);
+        assert!(limit(&advised, Hazard::Unreachable) < seconds(10), "{option}");
+    }
+}
+
+#[test]
+fn lock_files_and_dynamodb_are_not_called_safe_too_soon() {
+    for (lock, answer) in [
+        ("'filelock'", "Not known: it depends on `mount`"),
+        ("'filelock', mount = 'local'", "Yes"),
+        ("'filelock', mount = 'nfs-nolock'", "No: "),
+        ("'go-lockfile', mount = 'local'", "No: nothing guarantees that this lock survives a death"),
+        ("'dynamodb-lock-client'", "No: any lost reply"),
+    ] {
+        let advice =
+            parse_file(&fencepost::catalogue(), &format!("lock = {{ preset = {lock} }}\n{LONG_WORK}"));
+        let headline = report::advice::headline(&advice, &sampled(lock, LONG_WORK));
+        assert!(headline.starts_with(answer), "{lock}: {headline}");
+    }
+}
+
 #[test]
 fn tokens_and_keys_together_need_no_deadline() {
     let advised = sampled("'etcd-mutex', WithTTL = '5s'", "gate = 'token-seq'\nprovider = 'once-per-key'");

@@ -74,6 +74,7 @@ impl Property for KeepsRenewing {
         };
         self.applied = true;
         let Some(loss) = Loss::at(event, scene).filter(|loss| !loss.is_excused(scene)) else { return };
+
         // A renewal in this time would have made the lease last until now.
         let calm = scene.health().longest_calm(scene.now(), loss.shortest_lease(scene), loss.level.recovery);
         if calm > interval + scene.health().clock_error(interval) + scene.rules().call_time {
@@ -119,6 +120,13 @@ impl<'a> Loss<'a> {
             EventKind::Client(ClientEvent::BeliefEnded { tenure, why: BeliefEnd::Lost }) => {
                 (tenure, LossCause::Notice)
             }
+            // An owner that checks its deadline at once gives the lock back before any timer fires.
+            EventKind::Client(ClientEvent::HeldBack { tag }) => {
+                let tenure = scene.tenure_of_guard(tag)?;
+                let is_new = scene.tenure(tenure)?.belief.since == Some(scene.now());
+                let is_paused = scene.process(scene.process_of(tag.owner)?)?.stops.is_open();
+                (is_new && !is_paused).then_some((tenure, LossCause::Deadline))?
+            }
             EventKind::Client(ClientEvent::BeliefStarted { tenure, .. }) => {
                 let known = scene.tenure(tenure)?;
                 let ran_out = !known.granted && known.promises.iter().count() >= scene.rules().quorum.max(1);
@@ -153,12 +161,15 @@ impl<'a> Loss<'a> {
         self.level.lease.saturating_sub(scene.health().clock_error(self.level.lease))
     }
 
-    /// Whether the lock may stop renewing, or could not know that a renewal was due.
+    /// Whether the lock had nothing to renew, may stop renewing, or could not know that it was time.
     fn is_excused(&self, scene: &LockState) -> bool {
         let Some(promised) = self.tenure.promised else { return true };
         let health = scene.health();
-        self.level.max_hold.is_some_and(|limit| scene.now().since(promised) >= limit)
-            || !health.hung.is_empty()
+        self.tenure.belief.since == Some(scene.now())
+            || self.level.max_hold.is_some_and(|limit| scene.now().since(promised) >= limit)
+            // A power cut closes no connections. Each dead one in the pool costs a renewal later.
+            || health.has_lost_power
+ || !health.hung.is_empty()
             || health.hang_ended >= Some(promised)
             || health.clock_changed.is_some_and(|at| at + self.level.lease >= promised)
             || (self.cause == LossCause::Notice && self.level.after_outage == AfterOutage::MayGiveUp)
