@@ -1,9 +1,9 @@
 //! Maps the generic session operations to Consul requests.
 
 use crate::session::{SessionId, SessionStore};
-use crate::stores::consul::{ConsulAnswer, ConsulCommand, ConsulQuery, ConsulView, Keys};
+use crate::stores::consul::{ConsulAnswer, ConsulCommand, ConsulQuery, ConsulState, ConsulView};
 
-impl SessionStore for Keys {
+impl SessionStore for ConsulState {
     fn opened(answer: &ConsulAnswer) -> Option<SessionId> {
         match answer {
             ConsulAnswer::Opened { session } => Some(*session),

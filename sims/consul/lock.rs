@@ -5,7 +5,7 @@ use super::{ConsulDefect, ConsulSettings};
 use crate::session::{CleanUp, Session, SessionRules, repeat_attempts};
 use crate::stores::Purpose;
 use crate::stores::consul::{
-    ConsulAnswer, ConsulCommand, ConsulKey, ConsulQuery, ConsulView, KeyChange, Keys,
+    ConsulAnswer, ConsulCommand, ConsulKey, ConsulQuery, ConsulState, ConsulView, KeyChange,
 };
 use crate::stores::log::{LogClient, Members};
 use fencepost_lock::{
@@ -16,7 +16,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-type ConsulSession<E, P> = Session<E, P, Keys>;
+type ConsulSession<E, P> = Session<E, P, ConsulState>;
 
 /// The lock of Consul's Go client (`api.Lock`).
 ///
@@ -24,7 +24,7 @@ type ConsulSession<E, P> = Session<E, P, Keys>;
 /// while it has the key, nobody gets the key for a while.
 pub struct ConsulLock<E: Env, P> {
     pub(super) env: E,
-    pub(super) log: LogClient<E, P, Keys>,
+    pub(super) log: LogClient<E, P, ConsulState>,
     pub(super) settings: Rc<ConsulSettings>,
     rules: Rc<SessionRules>,
     /// The session of all owners, with the defect `identity-per-session`.
@@ -32,20 +32,20 @@ pub struct ConsulLock<E: Env, P> {
 }
 
 /// The session that holds the key, and the task that monitors the key.
-pub struct ConsulProof<E: Env, P: Members<Keys>> {
+pub struct ConsulProof<E: Env, P: Members<ConsulState>> {
     pub(super) session: Rc<ConsulSession<E, P>>,
     pub(super) name: Arc<str>,
     pub(super) key: ConsulKey,
     pub(super) monitor: E::Task,
 }
 
-impl<E: Env, P: Members<Keys>> Drop for ConsulProof<E, P> {
+impl<E: Env, P: Members<ConsulState>> Drop for ConsulProof<E, P> {
     fn drop(&mut self) {
         self.monitor.cancel();
     }
 }
 
-impl<E: Env, P: Members<Keys>> ConsulLock<E, P> {
+impl<E: Env, P: Members<ConsulState>> ConsulLock<E, P> {
     pub fn new(env: E, members: P, settings: ConsulSettings) -> ConsulLock<E, P> {
         let log = LogClient::new(env.clone(), members, settings.command_timeout, settings.retry);
         let rules = Rc::new(settings.session_rules());
@@ -134,7 +134,7 @@ impl<E: Env, P: Members<Keys>> ConsulLock<E, P> {
     }
 }
 
-impl<E: Env, P: Members<Keys>> Lock for ConsulLock<E, P> {
+impl<E: Env, P: Members<ConsulState>> Lock for ConsulLock<E, P> {
     type Proof = ConsulProof<E, P>;
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<ConsulProof<E, P>> {

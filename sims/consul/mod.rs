@@ -17,14 +17,14 @@ pub use settings::ConsulSettings;
 
 use crate::external;
 use crate::session::{SessionSettings, SessionSystem};
-use crate::stores::consul::Keys;
+use crate::stores::consul::ConsulState;
 use crate::stores::log::{LogSettings, SimMembers};
 use fencepost_lock::Lock;
 use fencepost_model::Plan;
 use fencepost_sim::{SimEnv, SimSystem};
 
 /// Sets up your own lock to run on a simulated Consul. `make` builds the lock's code for one client process,
-/// written against [`Members`](crate::stores::log::Members) of [`Keys`].
+/// written against [`Members`](crate::stores::log::Members) of [`ConsulState`].
 ///
 /// Your lock has the settings of the built-in lock and is held to its claims, unless you state others with
 /// [`SimSystem::with_descriptor`]. Its grants are read from the session that has locked the key `NAME`.
@@ -34,12 +34,12 @@ where
     F: Fn(SimEnv, SimMembers, ConsulSettings) -> L + Send + Sync,
 {
     let sheet = external::descriptor(DESCRIPTOR, "your own lock on Consul");
-    SessionSystem::<Keys, ConsulSettings, F>::new(make, sheet)
+    SessionSystem::<ConsulState, ConsulSettings, F>::new(make, sheet)
 }
 
 /// The built-in lock, whose defects scenarios can switch on.
 pub fn shipped() -> impl SimSystem {
-    SessionSystem::<Keys, ConsulSettings, _>::new(ConsulLock::new, DESCRIPTOR)
+    SessionSystem::<ConsulState, ConsulSettings, _>::new(ConsulLock::new, DESCRIPTOR)
 }
 
 impl SessionSettings for ConsulSettings {

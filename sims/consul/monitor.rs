@@ -3,7 +3,7 @@
 use super::ConsulSettings;
 use crate::session::SessionId;
 use crate::stores::Purpose;
-use crate::stores::consul::{ConsulKey, ConsulQuery, ConsulView, KeyChange, Keys};
+use crate::stores::consul::{ConsulKey, ConsulQuery, ConsulState, ConsulView, KeyChange};
 use crate::stores::log::{LogClient, Members};
 use fencepost_lock::{Env, Lease, Reply};
 use fencepost_model::Mono;
@@ -12,9 +12,9 @@ use std::sync::Arc;
 
 /// Sends heartbeats for the session's node until the session ends. In a real cluster, the node's agent does
 /// this.
-pub(super) async fn show_life<E: Env, P: Members<Keys>>(
+pub(super) async fn show_life<E: Env, P: Members<ConsulState>>(
     env: E,
-    log: LogClient<E, P, Keys>,
+    log: LogClient<E, P, ConsulState>,
     settings: Rc<ConsulSettings>,
     session: SessionId,
 ) {
@@ -32,14 +32,14 @@ pub(super) async fn show_life<E: Env, P: Members<Keys>>(
 /// (`monitorLock`).
 pub(super) struct Monitor<E, P> {
     pub env: E,
-    pub log: LogClient<E, P, Keys>,
+    pub log: LogClient<E, P, ConsulState>,
     pub settings: Rc<ConsulSettings>,
     pub name: Arc<str>,
     /// The key as the owner got it.
     pub key: ConsulKey,
 }
 
-impl<E: Env, P: Members<Keys>> Monitor<E, P> {
+impl<E: Env, P: Members<ConsulState>> Monitor<E, P> {
     pub async fn run(mut self, guard: Lease) {
         let mut retries = self.settings.monitor_retries;
         loop {

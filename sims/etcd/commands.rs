@@ -2,15 +2,15 @@
 
 use crate::session::{SessionId, SessionStore};
 use crate::stores::etcd::{
-    EtcdAnswer, EtcdCommand, EtcdQuery, EtcdTransaction, EtcdView, KeyCondition, KeyOperation, KeySelection,
-    Keyspace, LeaseId, Revision,
+    EtcdAnswer, EtcdCommand, EtcdKeyspace, EtcdQuery, EtcdTransaction, EtcdView, KeyCondition, KeyOperation,
+    KeySelection, LeaseId, Revision,
 };
 use std::sync::Arc;
 
 pub(super) use crate::contender_queue::prefix_of;
 
 /// In etcd, a session is implemented as a lease.
-impl SessionStore for Keyspace {
+impl SessionStore for EtcdKeyspace {
     fn opened(answer: &EtcdAnswer) -> Option<SessionId> {
         match answer {
             EtcdAnswer::Granted { lease } => Some(*lease),

@@ -4,13 +4,13 @@ use super::EtcdLock;
 use super::commands;
 use super::lock::{EtcdProof, EtcdSession};
 use crate::stores::Purpose;
-use crate::stores::etcd::Keyspace;
+use crate::stores::etcd::EtcdKeyspace;
 use crate::stores::log::Members;
 use fencepost_lock::{AcquireRequest, Env, Released, Reply};
 use std::rc::Rc;
 
 /// Implements the defect `identity-per-session`.
-impl<E: Env, P: Members<Keyspace>> EtcdLock<E, P> {
+impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
     /// Returns the session that all acquires of the process share. Its keys have the same name for all
     /// of them, so the second owner finds "its own" key and thinks that it has the lock.
     pub(super) async fn shared_session(&self, ask: &AcquireRequest) -> Reply<Rc<EtcdSession<E, P>>> {
@@ -28,7 +28,7 @@ impl<E: Env, P: Members<Keyspace>> EtcdLock<E, P> {
 }
 
 /// Implements the defect `unlock-by-name`.
-impl<E: Env, P: Members<Keyspace>> EtcdLock<E, P> {
+impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
     /// Deletes the key whatever its create revision is. If there is no answer, the program goes on,
     /// and repeats the deletion later. By then the session may have taken the lock again, with a key
     /// of the same name.

@@ -4,7 +4,9 @@ use super::commands::{self, Place};
 use super::{EtcdDefect, EtcdSettings};
 use crate::session::{CleanUp, Session, SessionRules, repeat_attempts};
 use crate::stores::Purpose;
-use crate::stores::etcd::{EtcdCommand, EtcdQuery, EtcdView, KeyDeletion, KeySelection, Keyspace, Revision};
+use crate::stores::etcd::{
+    EtcdCommand, EtcdKeyspace, EtcdQuery, EtcdView, KeyDeletion, KeySelection, Revision,
+};
 use crate::stores::log::{LogClient, Members};
 use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Reply, Status};
 use fencepost_model::{Refusal, Slot, Token};
@@ -12,7 +14,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
 
-pub(super) type EtcdSession<E, P> = Session<E, P, Keyspace>;
+pub(super) type EtcdSession<E, P> = Session<E, P, EtcdKeyspace>;
 type IdleSessions<E, P> = Rc<RefCell<Vec<Rc<EtcdSession<E, P>>>>>;
 
 /// The mutex of etcd's package `concurrency`.
@@ -21,7 +23,7 @@ type IdleSessions<E, P> = Rc<RefCell<Vec<Rc<EtcdSession<E, P>>>>>;
 /// revision has the lock, and each of the others waits until the key before its own is deleted.
 pub struct EtcdLock<E: Env, P> {
     pub(super) env: E,
-    pub(super) log: LogClient<E, P, Keyspace>,
+    pub(super) log: LogClient<E, P, EtcdKeyspace>,
     pub(super) settings: Rc<EtcdSettings>,
     pub(super) rules: Rc<SessionRules>,
     /// Sessions that no acquire uses at the moment.
@@ -36,7 +38,7 @@ impl<E: Env, P: Clone> Clone for EtcdLock<E, P> {
 }
 
 /// The key of a tenure, and the session that keeps it.
-pub struct EtcdProof<E: Env, P: Members<Keyspace>> {
+pub struct EtcdProof<E: Env, P: Members<EtcdKeyspace>> {
     pub(super) session: Rc<EtcdSession<E, P>>,
     pub(super) key: Arc<str>,
     created: Revision,
@@ -45,7 +47,7 @@ pub struct EtcdProof<E: Env, P: Members<Keyspace>> {
 }
 
 /// If the lock was not released, stops the keep-alives so that the key expires with its lease.
-impl<E: Env, P: Members<Keyspace>> Drop for EtcdProof<E, P> {
+impl<E: Env, P: Members<EtcdKeyspace>> Drop for EtcdProof<E, P> {
     fn drop(&mut self) {
         if self.is_held.get() {
             self.session.rest();
@@ -53,7 +55,7 @@ impl<E: Env, P: Members<Keyspace>> Drop for EtcdProof<E, P> {
     }
 }
 
-impl<E: Env, P: Members<Keyspace>> EtcdLock<E, P> {
+impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
     pub fn new(env: E, members: P, settings: EtcdSettings) -> EtcdLock<E, P> {
         let log = LogClient::new(env.clone(), members, settings.command_timeout, settings.retry);
         let rules = Rc::new(settings.session_rules());
@@ -158,7 +160,7 @@ impl<E: Env, P: Members<Keyspace>> EtcdLock<E, P> {
     }
 }
 
-impl<E: Env, P: Members<Keyspace>> Lock for EtcdLock<E, P> {
+impl<E: Env, P: Members<EtcdKeyspace>> Lock for EtcdLock<E, P> {
     type Proof = EtcdProof<E, P>;
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<EtcdProof<E, P>> {

@@ -17,14 +17,14 @@ pub use settings::EtcdSettings;
 
 use crate::external;
 use crate::session::{SessionSettings, SessionSystem};
-use crate::stores::etcd::Keyspace;
+use crate::stores::etcd::EtcdKeyspace;
 use crate::stores::log::{LogSettings, SimMembers};
 use fencepost_lock::Lock;
 use fencepost_model::Plan;
 use fencepost_sim::{SimEnv, SimSystem};
 
 /// Sets up your own lock to run on a simulated etcd. `make` builds the lock's code for one client process,
-/// written against [`Members`](crate::stores::log::Members) of a [`Keyspace`].
+/// written against [`Members`](crate::stores::log::Members) of a [`EtcdKeyspace`].
 ///
 /// Your lock has the settings of the built-in lock and is held to its claims, unless you state others with
 /// [`SimSystem::with_descriptor`]. Its grants are read from the keys below `NAME/`: the one with the smallest
@@ -35,12 +35,12 @@ where
     F: Fn(SimEnv, SimMembers, EtcdSettings) -> L + Send + Sync,
 {
     let sheet = external::descriptor(DESCRIPTOR, "your own lock on etcd");
-    SessionSystem::<Keyspace, EtcdSettings, F>::new(make, sheet)
+    SessionSystem::<EtcdKeyspace, EtcdSettings, F>::new(make, sheet)
 }
 
 /// The built-in lock, whose defects scenarios can switch on.
 pub fn shipped() -> impl SimSystem {
-    SessionSystem::<Keyspace, EtcdSettings, _>::new(EtcdLock::new, DESCRIPTOR)
+    SessionSystem::<EtcdKeyspace, EtcdSettings, _>::new(EtcdLock::new, DESCRIPTOR)
 }
 
 impl SessionSettings for EtcdSettings {

@@ -6,8 +6,8 @@
 use crate::lockstep::{Agreed, Both, Sequence, compare};
 use crate::sequences::{Choices, sequence_count};
 use fencepost_catalogue::stores::etcd::{
-    EtcdAnswer, EtcdCommand, EtcdKey, EtcdQuery, EtcdTransaction, EtcdView, KeyCondition, KeyDeletion,
-    KeyOperation, KeySelection, Keyspace, LeaseId, Revision,
+    EtcdAnswer, EtcdCommand, EtcdKey, EtcdKeyspace, EtcdQuery, EtcdTransaction, EtcdView, KeyCondition,
+    KeyDeletion, KeyOperation, KeySelection, LeaseId, Revision,
 };
 use fencepost_model::Span;
 use fencepost_try::store::{ServerKind, StoreLink};
@@ -24,7 +24,7 @@ struct EtcdSequence {
     watch: Option<(KeyDeletion, StoreLink)>,
 }
 
-type Etcd = Both<Keyspace>;
+type Etcd = Both<EtcdKeyspace>;
 
 fn request(path: &str, body: &Value) -> Vec<u8> {
     let body = body.to_string();
@@ -182,7 +182,7 @@ impl EtcdSequence {
 }
 
 impl Sequence for EtcdSequence {
-    type Machine = Keyspace;
+    type Machine = EtcdKeyspace;
     const SERVER: ServerKind = ServerKind::Etcd;
     const LOCK: &str = "etcd";
     /// Leases last whole seconds, and etcd ends them up to half a second late.

@@ -9,7 +9,7 @@ mod effects;
 
 use crate::fault::InjectedFault;
 use crate::locks::{Locks, is_changed};
-use crate::log::{CommandId, KeyChange, LogEntry, Observation, StoreKey};
+use crate::log::{CommandId, LogEntry, LoggedKeyChange, Observation, StoreKey};
 use crate::output_lines::LineMeaning;
 
 use fencepost_model::{
@@ -259,7 +259,7 @@ impl Writer<'_> {
         copy: usize,
         command: CommandId,
         lock: LockId,
-        change: &KeyChange,
+        change: &LoggedKeyChange,
         at: Instant,
     ) {
         let node = STORE;

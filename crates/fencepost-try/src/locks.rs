@@ -1,6 +1,6 @@
 //! Finds out which keys are locks and how the program releases them, from a run without faults.
 
-use crate::log::{KeyChange, LogEntry, LoggedValue, Observation, StoreKey};
+use crate::log::{LogEntry, LoggedKeyChange, LoggedValue, Observation, StoreKey};
 
 use crate::setup::Setup;
 use crate::store::{ServerKind, is_script, keys_of};
@@ -102,7 +102,7 @@ impl Locks {
 }
 
 impl Candidate {
-    fn take(&mut self, copy: usize, words: &[Vec<u8>], change: &KeyChange, entry: &LogEntry) {
+    fn take(&mut self, copy: usize, words: &[Vec<u8>], change: &LoggedKeyChange, entry: &LogEntry) {
         // The lease may be set by a second command, as in `SETNX` and `EXPIRE`.
         let expires = change.after.as_ref().and_then(|after| after.expires).filter(|_| change.is_written);
         self.lease = self.lease.max(expires.map(|expires| round(expires.since(entry.at))));

@@ -32,7 +32,7 @@ pub enum Observation {
         command: CommandId,
         server: usize,
         /// The keys that the command names, with their values before and after it.
-        keys: Vec<KeyChange>,
+        keys: Vec<LoggedKeyChange>,
     },
     /// A key is gone because of a fault of the store.
     Vanished {
@@ -90,7 +90,7 @@ pub enum NextAction {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct KeyChange {
+pub struct LoggedKeyChange {
     pub key: StoreKey,
     /// `None` if the key did not exist.
     pub before: Option<LoggedValue>,

@@ -4,7 +4,7 @@ use crate::fault::InjectedFault;
 use crate::finding::{JudgedRun, ProgramFinding};
 use crate::host::Ended;
 use crate::locks::{Locks, commands, round};
-use crate::log::{CommandId, KeyChange, NextAction, Observation, StoreKey};
+use crate::log::{CommandId, LoggedKeyChange, NextAction, Observation, StoreKey};
 use crate::output_lines::{LineMeaning, is_message};
 use crate::run::RunOutcome;
 use crate::store::ServerKind;
@@ -130,7 +130,7 @@ impl<'a> Story<'a> {
         self.tell(name(copy), format!("prints: {}", shorten(line, 120)), wrong);
     }
 
-    fn lock_changes(&mut self, copy: usize, change: &'a KeyChange) {
+    fn lock_changes(&mut self, copy: usize, change: &'a LoggedKeyChange) {
         let (key, is_holder) = (change.key.text(), self.holders.get(&change.key) == Some(&copy));
         match &change.after {
             _ if !change.is_written => {}
@@ -197,7 +197,7 @@ fn late_lines(judged: &JudgedRun) -> BTreeSet<(Instant, &String)> {
     late.iter().filter_map(|violation| line(violation.event)).collect()
 }
 
-fn data_line(change: &KeyChange) -> String {
+fn data_line(change: &LoggedKeyChange) -> String {
     let (key, value) = (change.key.text(), change.after.as_ref().map(|value| shorten(&value.text(), 40)));
     match (change.is_written, value) {
         (false, Some(value)) => format!("reads {key}: {value}"),

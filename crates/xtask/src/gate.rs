@@ -71,7 +71,7 @@ fn missing(root: &Path, step: &GateStep, compiled: bool) -> Option<String> {
 fn work(root: &Path, step: &GateStep, tests: &mut TestResults) -> TaskOutcome {
     let (runtime, args, rustdoc_flags, runs_tests) = match &step.work {
         StepAction::Tidy => return tidy::run(root),
-        StepAction::Programs => return programs::run(root, programs::Selection::Tested),
+        StepAction::Programs => return programs::run(root, programs::ProgramSelection::Tested),
         StepAction::Cargo { runtime, args, rustdoc_flags, tests } => (runtime, args, rustdoc_flags, tests),
     };
     let command = process::cargo(root, *runtime, args, rustdoc_flags);

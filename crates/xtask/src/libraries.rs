@@ -4,13 +4,13 @@ use std::path::Path;
 
 use crate::outcome::TaskOutcome;
 use crate::process::{BuildRuntime, cargo, stream};
-use crate::programs::{self, Selection};
+use crate::programs::{self, ProgramSelection};
 
 /// Prepares all example programs, and then runs `fencepost survey` with these further arguments.
 ///
 /// Stops if a project cannot be prepared, so that an incomplete page does not replace a complete one.
 pub fn run(root: &Path, args: &[String]) -> TaskOutcome {
-    let prepared = programs::run(root, Selection::All);
+    let prepared = programs::run(root, ProgramSelection::All);
     if prepared != TaskOutcome::Passed {
         return prepared;
     }

@@ -20,7 +20,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use crate::outcome::TaskOutcome;
-use crate::programs::Selection;
+use crate::programs::ProgramSelection;
 
 use clap::{Parser, Subcommand};
 
@@ -85,8 +85,8 @@ fn main() -> ExitCode {
     let outcome = match Cli::parse().chore {
         Chore::Test { quick } => gate::run(&root, quick),
         Chore::Tidy => tidy::run(&root),
-        Chore::Programs { all: false } => programs::run(&root, Selection::Tested),
-        Chore::Programs { all: true } => programs::run(&root, Selection::All),
+        Chore::Programs { all: false } => programs::run(&root, ProgramSelection::Tested),
+        Chore::Programs { all: true } => programs::run(&root, ProgramSelection::All),
         Chore::Libraries { args } => libraries::run(&root, &args),
         Chore::Gallery => gallery::run(&root),
         Chore::Bench { only } => bench::run(&root, only),

@@ -6,7 +6,7 @@ mod projection;
 use super::{ConsulSettings, DESCRIPTOR};
 use crate::owner_claims::of_service;
 use crate::recipe::{Recipe, SemaphoreSettings, semaphore_claims, semaphore_features, settings_with};
-use crate::stores::consul::Keys;
+use crate::stores::consul::ConsulState;
 use crate::stores::log::{LogServer, members_of, properties};
 use fencepost_model::Descriptor;
 
@@ -33,7 +33,7 @@ pub(crate) fn system() -> Recipe {
                 ConsulSettings::of_plan(plan).log(),
                 members_of(plan),
                 index,
-                Keys::default(),
+                ConsulState::default(),
             ))
         },
         lock: lock::Semaphore::boxed,

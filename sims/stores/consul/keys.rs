@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 /// The keys and sessions of one server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Keys {
+pub struct ConsulState {
     keys: BTreeMap<Arc<str>, ConsulKey>,
     sessions: BTreeMap<SessionId, SessionOptions>,
     /// The active lock-delays, by the log index at which they began: the key and the duration.
@@ -27,7 +27,7 @@ fn row_of(key: &str, session: SessionId) -> Arc<str> {
     Arc::from(format!("{key}/{session:x}"))
 }
 
-impl Keys {
+impl ConsulState {
     fn acquire(
         &mut self,
         index: u64,
@@ -136,7 +136,7 @@ impl Keys {
     }
 }
 
-impl StateMachine for Keys {
+impl StateMachine for ConsulState {
     type Command = ConsulCommand;
     type Answer = ConsulAnswer;
     type Query = ConsulQuery;
@@ -231,7 +231,7 @@ impl StateMachine for Keys {
 
     fn restore(&mut self, snapshot: &[u8]) {
         *self = match snapshot {
-            [] => Keys::default(),
+            [] => ConsulState::default(),
             bytes => postcard::from_bytes(bytes).expect("a snapshot is read as it was written"),
         };
     }
@@ -241,7 +241,7 @@ impl StateMachine for Keys {
 mod tests {
     use super::*;
 
-    fn apply(keys: &mut Keys, index: u64, command: ConsulCommand) -> ConsulAnswer {
+    fn apply(keys: &mut ConsulState, index: u64, command: ConsulCommand) -> ConsulAnswer {
         keys.apply(AppliedEntry { index, name: None, too_early: None }, command, &mut RowChanges::default())
     }
 
@@ -263,7 +263,7 @@ mod tests {
     /// lock-delay.
     #[test]
     fn only_the_end_of_a_session_delays_the_next_lock() {
-        let mut keys = Keys::default();
+        let mut keys = ConsulState::default();
         for index in [1, 2] {
             apply(&mut keys, index, open(false));
         }
@@ -285,7 +285,7 @@ mod tests {
     /// Consul 1.7.3.
     #[test]
     fn the_lock_index_starts_again_with_a_new_key() {
-        let mut keys = Keys::default();
+        let mut keys = ConsulState::default();
         for index in [1, 2] {
             apply(&mut keys, index, open(true));
         }

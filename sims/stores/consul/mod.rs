@@ -7,4 +7,4 @@ pub use command::{
     ConsulAnswer, ConsulCommand, ConsulDeadline, ConsulFolder, ConsulKey, ConsulQuery, ConsulView, KeyChange,
     SessionId, SessionOptions,
 };
-pub use keys::Keys;
+pub use keys::ConsulState;

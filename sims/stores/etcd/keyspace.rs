@@ -12,14 +12,14 @@ use std::sync::Arc;
 
 /// The keys and leases of one member.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Keyspace {
+pub struct EtcdKeyspace {
     revision: Revision,
     keys: BTreeMap<Arc<str>, EtcdKey>,
     /// The `ttl` of each lease.
     leases: BTreeMap<LeaseId, Span>,
 }
 
-impl Keyspace {
+impl EtcdKeyspace {
     fn transact(&mut self, transaction: EtcdTransaction, told: &mut RowChanges) -> EtcdAnswer {
         let EtcdTransaction { when, then, otherwise } = transaction;
         let held = self.holds(&when);
@@ -99,7 +99,7 @@ impl Keyspace {
     }
 }
 
-impl StateMachine for Keyspace {
+impl StateMachine for EtcdKeyspace {
     type Command = EtcdCommand;
     type Answer = EtcdAnswer;
     type Query = EtcdQuery;
@@ -170,7 +170,7 @@ impl StateMachine for Keyspace {
 
     fn restore(&mut self, snapshot: &[u8]) {
         *self = match snapshot {
-            [] => Keyspace::default(),
+            [] => EtcdKeyspace::default(),
             bytes => postcard::from_bytes(bytes).expect("a snapshot is read as it was written"),
         };
     }
@@ -181,8 +181,8 @@ mod tests {
     use super::*;
 
     /// A store with the leases 1 and 2, and the keys `x/b` (revision 1) and `x/a` (revision 2).
-    fn store() -> Keyspace {
-        let mut store = Keyspace::default();
+    fn store() -> EtcdKeyspace {
+        let mut store = EtcdKeyspace::default();
         for index in [1, 2] {
             apply(&mut store, index, EtcdCommand::Grant { ttl: Span::from_secs(2) });
         }
@@ -192,7 +192,7 @@ mod tests {
         store
     }
 
-    fn apply(store: &mut Keyspace, index: u64, command: EtcdCommand) -> EtcdAnswer {
+    fn apply(store: &mut EtcdKeyspace, index: u64, command: EtcdCommand) -> EtcdAnswer {
         store.apply(AppliedEntry { index, name: None, too_early: None }, command, &mut RowChanges::default())
     }
 
@@ -201,7 +201,7 @@ mod tests {
         EtcdCommand::Transact(EtcdTransaction { when: KeyCondition::Always, then, otherwise: vec![] })
     }
 
-    fn name(store: &Keyspace, selection: KeySelection) -> Option<String> {
+    fn name(store: &EtcdKeyspace, selection: KeySelection) -> Option<String> {
         store.find(&selection).map(|entry| entry.key.to_string())
     }
 
@@ -234,7 +234,7 @@ mod tests {
         let mut store = store();
         let watch = KeyDeletion { key: "x/b".into(), created: 1 };
         assert_eq!(store.watch(&watch), None);
-        assert_eq!(Keyspace::default().watch(&watch), None, "a member that lags");
+        assert_eq!(EtcdKeyspace::default().watch(&watch), None, "a member that lags");
         apply(&mut store, 5, EtcdCommand::Revoke { lease: 1 });
         apply(&mut store, 6, put("x/b", 2));
         assert_eq!(store.watch(&watch), Some(EtcdView::Deleted));

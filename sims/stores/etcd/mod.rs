@@ -8,4 +8,4 @@ pub use command::{
     EtcdAnswer, EtcdCommand, EtcdKey, EtcdQuery, EtcdTransaction, EtcdView, KeyCondition, KeyDeletion,
     KeyOperation, KeySelection, LeaseId, Revision,
 };
-pub use keyspace::Keyspace;
+pub use keyspace::EtcdKeyspace;

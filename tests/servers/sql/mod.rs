@@ -11,7 +11,7 @@ use fencepost_catalogue::stores::sql::{Dialect, Isolation, SqlEngine, SqlRules};
 use fencepost_model::Span;
 use fencepost_try::store::{ServerKind, StoreLink};
 use pair::{Pair, Stop};
-use sequence::Sequence;
+use sequence::SqlSequence;
 use std::ops::Range;
 
 struct Database {
@@ -33,7 +33,7 @@ impl Database {
         let model = SqlEngine::new(SqlRules { dialect: of_model, ..rules });
         let transcript = vec![format!("sequence {number}, {rules:?}")];
         let pair = Pair { real: &mut self.real, rules, model, twins: Vec::new(), transcript, lead: 0 };
-        let mut sequence = Sequence { pair, number, choices };
+        let mut sequence = SqlSequence { pair, number, choices };
         let end = sequence.run(&mut self.used);
         let transcript = sequence.pair.transcript.join("\n");
 

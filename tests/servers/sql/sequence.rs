@@ -13,13 +13,13 @@ use std::sync::Arc;
 
 const STEPS: u64 = 20;
 
-pub struct Sequence<'a> {
+pub struct SqlSequence<'a> {
     pub pair: Pair<'a>,
     pub number: u64,
     pub choices: Choices,
 }
 
-impl Sequence<'_> {
+impl SqlSequence<'_> {
     pub fn run(&mut self, used: &mut Vec<StoreLink>) -> Result<(), Stop> {
         let mut sessions = [0; 3];
         for session in &mut sessions {

@@ -11,7 +11,7 @@ use fencepost_catalogue::stores::zookeeper::{
 use fencepost_model::Span;
 use fencepost_try::store::{ServerKind, StoreLink};
 use std::sync::Arc;
-use wire::{CHILDREN, CLOSE, CREATE, DELETE, EXISTS, Failure, PING, RealSession, int, node, sized};
+use wire::{CHILDREN, CLOSE, CREATE, DELETE, EXISTS, PING, RealSession, ZooKeeperError, int, node, sized};
 
 struct ZooKeeperSequence {
     parent: Arc<str>,
@@ -45,7 +45,7 @@ impl ZooKeeperSequence {
     }
 
     /// The nodes that the real server has, in their order.
-    fn children(&mut self, both: &mut ZooKeeper, by: usize) -> Result<Vec<Znode>, Failure> {
+    fn children(&mut self, both: &mut ZooKeeper, by: usize) -> Result<Vec<Znode>, ZooKeeperError> {
         let mut reply =
             self.sessions[by].1.call(&mut both.real, CHILDREN, &[sized(&*self.parent), vec![0]].concat())?;
         let mut numbers: Vec<u64> = (0..reply.int()).map(|_| sequence_in(&reply.text())).collect();
@@ -60,7 +60,7 @@ impl ZooKeeperSequence {
         by: usize,
         id: u64,
         model: &ZooKeeperAnswer,
-    ) -> Result<ZooKeeperAnswer, Failure> {
+    ) -> Result<ZooKeeperAnswer, ZooKeeperError> {
         let (owner, session) = &mut self.sessions[by];
         let mut reply =
             session.call(&mut both.real, CREATE, &node(&format!("{}/lock-", self.parent), true))?;
@@ -91,8 +91,8 @@ impl ZooKeeperSequence {
             other => unreachable!("no sequence sends {other:?}"),
         };
         let real = real.unwrap_or_else(|failure| match failure {
-            Failure::Expired => ZooKeeperAnswer::SessionExpired,
-            Failure::NoNode => ZooKeeperAnswer::NoNode,
+            ZooKeeperError::Expired => ZooKeeperAnswer::SessionExpired,
+            ZooKeeperError::NoNode => ZooKeeperAnswer::NoNode,
         });
         both.same(&command, real, model)
     }

@@ -60,7 +60,7 @@ pub struct RealSession {
     notified: Vec<String>,
 }
 
-pub enum Failure {
+pub enum ZooKeeperError {
     Expired,
     NoNode,
 }
@@ -73,7 +73,7 @@ impl RealSession {
         session
     }
 
-    fn connect(&mut self, real: &mut RealServer) -> Result<(), Failure> {
+    fn connect(&mut self, real: &mut RealServer) -> Result<(), ZooKeeperError> {
         let millis = self.timeout.as_millis() as i32;
         self.link = real.connect();
         real.send(self.link, &sized([vec![0; 12], int(millis), self.identity.clone()].concat()));
@@ -81,14 +81,19 @@ impl RealSession {
         let (_version, granted) = (reply.int(), reply.int());
         if granted == 0 {
             real.close(self.link);
-            return Err(Failure::Expired);
+            return Err(ZooKeeperError::Expired);
         }
         assert_eq!(granted, millis, "the time-out is within the server's limits");
         self.identity = reply.0;
         Ok(())
     }
 
-    pub fn call(&mut self, real: &mut RealServer, kind: i32, arguments: &[u8]) -> Result<Fields, Failure> {
+    pub fn call(
+        &mut self,
+        real: &mut RealServer,
+        kind: i32,
+        arguments: &[u8],
+    ) -> Result<Fields, ZooKeeperError> {
         if !real.is_open(self.link) {
             self.connect(real)?;
         }
@@ -97,7 +102,7 @@ impl RealSession {
         let mut reply = real.reply(link, |bytes| self.take_reply(bytes)).expect("ZooKeeper answers");
         match reply.int() {
             0 => Ok(reply),
-            NO_NODE => Err(Failure::NoNode),
+            NO_NODE => Err(ZooKeeperError::NoNode),
             error => panic!("request {kind} failed with {error}"),
         }
     }

@@ -1,7 +1,7 @@
 //! Converts reads, writes, statements and printed lines into events of the protected resource.
 
 use super::{Datum, ObservedWrite, Sending, Writer};
-use crate::log::{CommandId, KeyChange};
+use crate::log::{CommandId, LoggedKeyChange};
 use fencepost_model::{Access, EventKind, Instant, ResourceEvent};
 use std::collections::BTreeMap;
 
@@ -56,7 +56,13 @@ impl Writer<'_> {
         self.tell(at, EventKind::Resource(decided));
     }
 
-    pub(super) fn data_are_used(&mut self, copy: usize, command: CommandId, change: &KeyChange, at: Instant) {
+    pub(super) fn data_are_used(
+        &mut self,
+        copy: usize,
+        command: CommandId,
+        change: &LoggedKeyChange,
+        at: Instant,
+    ) {
         let by_program = change.is_from_program;
         let has_read = self.data.values().any(|datum| datum.known.contains_key(&copy));
         let sending = self.sent.get(&command).copied().unwrap_or(Sending { at, under: None });

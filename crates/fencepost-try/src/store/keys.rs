@@ -4,7 +4,7 @@ use super::{AtomicStep, StoreLink, TestServer, ask};
 use crate::frame;
 use crate::host::Host;
 use crate::locks::is_changed;
-use crate::log::{KeyChange, LoggedValue, StoreKey};
+use crate::log::{LoggedKeyChange, LoggedValue, StoreKey};
 use fencepost_model::{Instant, Span};
 use std::collections::BTreeMap;
 use std::io;
@@ -182,7 +182,7 @@ impl KeyWatch {
         host: &mut dyn Host,
         step: AtomicStep,
         others: &mut Vec<(StoreLink, Option<Vec<u8>>)>,
-    ) -> io::Result<Vec<KeyChange>> {
+    ) -> io::Result<Vec<LoggedKeyChange>> {
         let AtomicStep { commands, keys, is_checked } = step;
         let has_written = std::mem::take(&mut self.is_watching) && self.was_written(store, host, others)?;
         let mut changes = Vec::new();
@@ -206,7 +206,7 @@ impl KeyWatch {
                 (Some(before), Some(after)) => is_changed(before, after) || is_set,
                 (before, after) => before.is_some() != after.is_some(),
             };
-            changes.push(KeyChange {
+            changes.push(LoggedKeyChange {
                 key,
                 before,
                 after,

@@ -46,7 +46,7 @@ const SERVERS: &[&str] = &["promtool", "redis-server", "etcd", "zookeeper", "pos
 
 /// The projects to prepare.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Selection {
+pub enum ProgramSelection {
     /// Only the projects that tests use.
     Tested,
     All,
@@ -67,7 +67,7 @@ struct Program {
 }
 
 /// Prepares the projects and lists their programs. Nothing is installed or built twice.
-pub fn run(root: &Path, selection: Selection) -> TaskOutcome {
+pub fn run(root: &Path, selection: ProgramSelection) -> TaskOutcome {
     let list = process::target(root).join("programs.json");
     let prepared = prepare(&root.join(FOLDER), selection).and_then(|(programs, problems)| {
         fs::create_dir_all(process::target(root))?;
@@ -85,9 +85,9 @@ pub fn run(root: &Path, selection: Selection) -> TaskOutcome {
 }
 
 /// Returns all programs, and the problems that keep some of them, or their tests, from running.
-fn prepare(folder: &Path, selection: Selection) -> io::Result<(Vec<Program>, Vec<String>)> {
+fn prepare(folder: &Path, selection: ProgramSelection) -> io::Result<(Vec<Program>, Vec<String>)> {
     let mut projects = Project::all(folder)?;
-    projects.retain(|project| selection == Selection::All || TESTED.contains(&project.name.as_str()));
+    projects.retain(|project| selection == ProgramSelection::All || TESTED.contains(&project.name.as_str()));
     projects.sort_by_key(|project| project.language.name);
     let needed = projects.iter().flat_map(|project| project.language.tools);
     let tools = Tools::find_or_install(needed.chain(SERVERS));
