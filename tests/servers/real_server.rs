@@ -63,7 +63,7 @@ impl RealServer {
         self.unread.entry(link).or_default()
     }
 
-    /// Waits until `take` finds a complete reply in the unread bytes. Time passes only if the server needs
+    /// Waits until `take` finds a complete reply in the unread bytes. Virtual time passes only if the server needs
     /// it to answer. `None` if the connection closes, or if nothing comes within ten seconds.
     pub fn reply<T>(
         &mut self,

@@ -5,9 +5,9 @@
 //! (scenarios, variants, owners) are escaped.
 //!
 //! ```text
-//!  Stored ──> Reading ──> Contest ──> Answers ──> page, summary, decision
-//!             rows,       who is      which lock,
-//!             measures    compared    at what cost
+//!  StoredSweep ──> LoadedRun ──> Recommendations ──> page, summary, decision
+//!                  rows,         which lock,
+//!                  measures      at what cost
 //! ```
 
 mod baseline;

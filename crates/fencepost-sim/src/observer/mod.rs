@@ -193,7 +193,7 @@ impl Observer {
         }
     }
 
-    /// When the next timer is due. It may be out of date.
+    /// When the next timer is due. Its lease may have been renewed or released since it was set.
     #[inline]
     pub fn next_at(&self) -> Instant {
         self.tenures.next_at()

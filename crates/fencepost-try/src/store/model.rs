@@ -14,7 +14,7 @@ pub struct RedisModel {
     closing: BTreeSet<StoreLink>,
     opened: StoreLink,
     output: ServerOutput,
-    /// The wall clock at the start of the run, and by how much it was moved since then.
+    /// The reading of the wall clock at the start of the run, plus all clock steps since then.
     started: i64,
     stepped: i64,
 }

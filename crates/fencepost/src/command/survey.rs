@@ -106,7 +106,7 @@ impl SurveyArgs {
         Ok(exit)
     }
 
-    /// All workers, by language and id.
+    /// Returns each worker with its folder, sorted by language and id.
     fn projects(&self) -> Result<Vec<Project>, Refused> {
         let mut projects = Vec::new();
         for entry in fs::read_dir(&self.programs).map_err(|error| unusable(&self.programs, error))?.flatten()

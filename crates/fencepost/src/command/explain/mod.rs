@@ -173,8 +173,8 @@ mod tests {
             text.starts_with("bounded-pause (assumption)") && text.contains("\nholder (target)"),
             "{text}"
         );
-        let wrong = explain("holder exclusive believe").expect_err("there is no such term");
-        assert!(wrong.to_string().contains("did you mean `exclusive-belief`?"), "{wrong}");
+        let wrong = explain("holder bounded pauze").expect_err("there is no such term");
+        assert!(wrong.to_string().contains("did you mean `bounded-pause`?"), "{wrong}");
     }
 
     #[test]
