@@ -114,8 +114,10 @@ bounded-pause (assumption)
   the lease the owner has to stop. If owners have no deadline, the whole pause
   counts.
 
-  assumed     by redis, redlock, paxos, raft, etcd, zookeeper, consul,
-              redis-failover, with default settings
+  assumed     by redis, redlock, paxos, raft, etcd, zookeeper, consul, dynamodb,
+              coordinator, redis-failover, redis-semaphore, redis-rwlock,
+              zookeeper-semaphore, zookeeper-rwlock, sql-lease, with default
+              settings
   broken      by garbage collection, a frozen container, the migration of a
               virtual machine, or a debugger
   what helps  a larger `reserve` against short pauses; a token that the resource
