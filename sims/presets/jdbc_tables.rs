@@ -11,9 +11,9 @@ pub(super) const SHEDLOCK: Preset = Preset {
     about: "ShedLock with a JDBC provider; by default a lease that is not renewed, by the clocks of the clients",
     follows: "ShedLock 7.10: SqlStatementsSource.java, StorageBasedLockProvider.java and KeepAliveLockProvider.java \
               (github.com/lukas-krecan/ShedLock). Its README says that a task which outlasts `lockAtMostFor` shares the \
-              lock, and its maintainer recommends `KeepAliveLockProvider` for that (lukas-krecan/ShedLock#1596). He \
-              confirms that a client whose clock is ahead takes a held lock (#231), and that `usingDbTime` prevents \
-              it (#263)",
+              lock, and its maintainer recommends `KeepAliveLockProvider` for that (lukas-krecan/ShedLock#1596). \
+              The maintainer confirms that a client whose clock is ahead takes a held lock (#231), and that \
+              `usingDbTime` prevents it (#263)",
     options: &[
         time(
             "lockAtMostFor",

@@ -3,16 +3,15 @@
 use super::SqlSessionLock;
 use super::defects::SqlSessionDefect;
 use super::settings::SqlSessionSettings;
+use crate::background_renewal::OwnedTask;
 use crate::stores::Purpose;
 use crate::stores::sql::{
     LockScope, NamedLock, RowStatement, RowValues, SqlAnswer, SqlConnection, SqlDriver, Statement,
 };
 use fencepost_lock::{
     AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, ReentryResult, Released, Reply, Status,
-    TaskHandle,
 };
 use fencepost_model::{Digest, Mode, Mono, Refusal, Slot, Span};
-use fencepost_sim::SimTask;
 use std::cell::Cell;
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
@@ -35,15 +34,9 @@ pub(super) struct SessionProof {
     /// Counts the tenures on the connection. The last one returns it to the pool.
     users: Rc<()>,
     holds: Cell<u32>,
-    monitor: Option<SimTask>,
+    monitor: Option<OwnedTask>,
     /// Stops the monitor between two statements. Cancelling it during one would close the connection.
     is_released: Rc<Cell<bool>>,
-}
-
-impl Drop for SessionProof {
-    fn drop(&mut self) {
-        self.monitor.iter().for_each(SimTask::cancel);
-    }
 }
 
 impl SessionLock {
@@ -133,11 +126,11 @@ impl SessionLock {
     }
 
     /// Starts the task that keeps the session busy, and notices its end.
-    fn monitor(&self, proof: &SessionProof, lease: Lease, mut confirmed: Mono) -> Option<SimTask> {
+    fn monitor(&self, proof: &SessionProof, lease: Lease, mut confirmed: Mono) -> Option<OwnedTask> {
         let every = self.settings.renew?;
         let SessionLock { driver, settings, .. } = self.clone();
         let (on, is_released) = (proof.connection.clone(), proof.is_released.clone());
-        Some(self.driver.env.spawn(async move {
+        Some(OwnedTask(self.driver.env.spawn(async move {
             loop {
                 let due = confirmed + every;
                 driver.env.sleep_until(due).await;
@@ -153,7 +146,7 @@ impl SessionLock {
             if settings.loss_notice {
                 lease.lose();
             }
-        }))
+        })))
     }
 }
 

@@ -2,13 +2,13 @@
 
 use super::commands::LockRows;
 use super::defects::SqlTableDefect;
+use crate::background_renewal::OwnedTask;
 use crate::stores::Purpose;
 use crate::stores::sql::{RowCondition, RowStatement, SqlAnswer};
 use fencepost_lock::{
     AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Reply, Status, TaskHandle, race,
 };
 use fencepost_model::{Mono, Refusal, Slot, Span, Token};
-use fencepost_sim::SimTask;
 use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -26,13 +26,7 @@ struct OwnRow {
 
 pub(super) struct TableProof {
     row: Rc<OwnRow>,
-    renewal: Option<SimTask>,
-}
-
-impl Drop for TableProof {
-    fn drop(&mut self) {
-        self.renewal.iter().for_each(SimTask::cancel);
-    }
+    renewal: Option<OwnedTask>,
 }
 
 /// Frees the row in the background if an acquire ends while its outcome is open.
@@ -117,7 +111,8 @@ impl OwnRow {
     fn grant(self: Rc<Self>, version: u64) -> Grant<TableProof> {
         let (env, client) = (&self.rows.driver.env, &self.rows.setup.client);
         let (lease, token) = (Lease::until(self.deadline()), client.fencing.then_some(Token(version)));
-        let renewal = client.renew.map(|every| env.spawn(self.clone().keep_renewing(every, lease.clone())));
+        let renewal =
+            client.renew.map(|every| OwnedTask(env.spawn(self.clone().keep_renewing(every, lease.clone()))));
         Grant { proof: TableProof { row: self, renewal }, lease, token, slot: Slot(0) }
     }
 }
@@ -158,7 +153,7 @@ impl Lock for TableLock {
     }
 
     async fn release(&self, proof: &TableProof) -> Released {
-        proof.renewal.iter().for_each(SimTask::cancel);
+        proof.renewal.iter().for_each(|task| task.0.cancel());
         let is_blind = self.0.setup.client.has(SqlTableDefect::ReleaseNoOwnerCheck);
         let condition = if is_blind { RowCondition::Always } else { RowCondition::Owner(proof.row.owner) };
         match self.0.free(&proof.row.name, condition).await {

@@ -1,6 +1,6 @@
 //! Formulas for how much of each hazard the locks tolerate when nothing else goes wrong.
 
-use super::settings::Setup;
+use super::settings::{ExpiryClock, Setup};
 use crate::lease::LeaseTiming;
 use crate::stores::sql::{LONGEST_COMMIT, StandbyMode};
 use fencepost_model::{Hazard, Quantity, Span, Tolerance, ToleranceContext, ToleratedAmount};
@@ -27,6 +27,13 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     for tolerance in &mut tolerances {
         allow_for_commits(tolerance, syncs, client.ttl);
         tolerance.arithmetic = tolerance.arithmetic.replace(" key ", " row ");
+        if tolerance.hazard == Hazard::ClockStep
+            && client.clock == ExpiryClock::Client
+            && timing.hold < Span(client.ttl.0 / 50)
+        {
+            // The work may be over before the client with the wrong clock asks again.
+            tolerance.uncounted = Span::LONGEST;
+        }
     }
     let pause = tolerances.iter().find(|tolerance| tolerance.hazard == Hazard::Pause).cloned();
     tolerances.extend(pause.map(|pause| failover(server.replication, timing.downtime(), &pause)));

@@ -159,6 +159,9 @@ const ON_A_LOG: &[Choices] = &[
 
 /// Locks of the catalogue with their settings.
 const OWN: &[&str] = &[
+    "lock = { preset = 'shedlock', lockAtMostFor = '30s', replication = 'none' }",
+    "lock = { preset = 'spring-jdbc', replication = 'sync' }",
+    "lock = { preset = 'pg-advisory-lock', pooler = 'none', replication = 'none' }",
     "lock = 'redis'\nsettings = { ttl = '10s' }",
     "lock = 'redis'\nsettings = { ttl = '10s', renew = '3s', persistence = 'aof-always' }",
     "lock = 'redis'\nsettings = { ttl = '5s', reserve = '500ms', fencing = true, persistence = 'none' }",

@@ -95,6 +95,7 @@ impl Pair<'_> {
     }
 
     pub fn pass(&mut self, span: Span) -> Result<(), Stop> {
+        let unseen = self.twins.iter().position(|twin| twin.link.is_none() && twin.running.is_some());
         self.real.pass(span + STEP);
         self.settle_model();
         while let Some((due, session)) = self.next_deadline().filter(|(due, _)| due.0 <= self.real.now().0) {
@@ -102,7 +103,7 @@ impl Pair<'_> {
             self.model.expire(session);
             self.settle_model();
         }
-        self.compare()
+        self.compare(unseen)
     }
 
     /// Ends every wait and transaction, and returns the connections that are still open.
@@ -152,7 +153,8 @@ impl Pair<'_> {
     }
 
     /// The same sessions have to be closed, waiting and answered, with the same answers.
-    fn compare(&mut self) -> Result<(), Stop> {
+    /// `unseen` is a session that was waiting without a client: it may be a victim, but cannot tell.
+    fn compare(&mut self, unseen: Option<SqlSessionId>) -> Result<(), Stop> {
         let (mut differences, mut victims) = (Vec::new(), (None, None));
         for session in 0..self.twins.len() {
             let twin = &mut self.twins[session];
@@ -182,7 +184,7 @@ impl Pair<'_> {
                 (_, model, real) => differences.push(format!("{session}: model {model:?}, server {real:?}")),
             }
         }
-        match victims {
+        match (victims.0, victims.1.or(unseen)) {
             _ if differences.is_empty() => Ok(()),
             (Some(ours), Some(theirs)) if ours != theirs && self.rules.dialect == Dialect::Mysql => {
                 Err(Stop::OtherVictim)
