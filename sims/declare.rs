@@ -198,8 +198,14 @@ pub(crate) const fn joined_without<const N: usize>(
     second: &[SettingSpec],
     names: &[&str],
 ) -> [SettingSpec; N] {
+    const fn is_same(one: &[u8], other: &[u8]) -> bool {
+        match (one, other) {
+            ([first, one @ ..], [second, other @ ..]) => *first == *second && is_same(one, other),
+            _ => one.is_empty() && other.is_empty(),
+        }
+    }
     const fn contains(names: &[&str], name: &str) -> bool {
-        matches!(names, [first, rest @ ..] if first.eq_ignore_ascii_case(name) || contains(rest, name))
+        matches!(names, [first, rest @ ..] if is_same(first.as_bytes(), name.as_bytes()) || contains(rest, name))
     }
     let (mut kept, mut count, mut index) = ([first[0]; N], 0, 0);
     while index < first.len() + second.len() {
