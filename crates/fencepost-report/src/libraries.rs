@@ -121,6 +121,7 @@ pub enum SurveyQuestion {
     DeadHolder,
     Token,
     LateGrant,
+    LateRelease,
     LostReply,
     ErrorReply,
     Outage,
@@ -132,7 +133,7 @@ pub enum SurveyQuestion {
 
 impl SurveyQuestion {
     /// Each question with its heading and its full text.
-    pub const ALL: [(SurveyQuestion, &str, &str); 13] = [
+    pub const ALL: [(SurveyQuestion, &str, &str); 14] = [
         (Self::LongWork, "Work outlives the lease", "What happens if the work takes longer than the lease?"),
         (Self::Pause, "Longest safe pause", "How long may the holder pause before it writes?"),
         (Self::Told, "Holder is told of the loss", "Is a holder told that it has lost the lock, and when?"),
@@ -143,6 +144,7 @@ impl SurveyQuestion {
         ),
         (Self::Token, "Fencing token", "Is there a fencing token, and does it stop a late write?"),
         (Self::LateGrant, "Late grant", "What if the grant is seen only after its lease has ended?"),
+        (Self::LateRelease, "Late release", "What if a release arrives when another client holds the lock?"),
         (Self::LostReply, "Lost reply", "What if a request is executed, but its reply is lost?"),
         (Self::ErrorReply, "Error reply", "What if Redis answers one command with an error?"),
         (Self::Outage, "3 s outage", "What if connections are closed and refused for 3 s?"),

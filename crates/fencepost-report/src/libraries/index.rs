@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const TITLE: &str = "What lock libraries do when something goes wrong";
 
 pub fn index_page(results: &[LibraryResult], omitted: &[OmittedLibrary]) -> String {
-    let (holder, store) = SurveyQuestion::ALL.split_at(5);
+    let (holder, store) = SurveyQuestion::ALL.split_at(7);
     let body = html! {
         main.survey {
             (head(results))
@@ -150,7 +150,8 @@ fn limits(omitted: &[OmittedLibrary]) -> Markup {
             li { "A step of the clock of Consul's server, and of a waiter's clock unless the lease is a row in a database." }
             li { "A holder whose machine loses power. A killed process closes its connections at once." }
             li {
-                "More than two copies, and two faults at once. " code { "fencepost try" } " does both, with "
+                "Three copies, except for the late release, and two faults at once. "
+                code { "fencepost try" } " does both, with "
                 code { "--copies 3" } " and " code { "--pairs" } "."
             }
             @for library in omitted { li { (library.name) ": " (figure::sentence(&library.reason)) } }

@@ -15,7 +15,7 @@ pub fn library_page(result: &LibraryResult) -> String {
                 h1 { (title) }
                 p.verdict { (figure::opening(&worker.settings)) ", against " (result.server) "." }
                 p.note {
-                    "w1 and w2 are two copies of " a href="#program" { "one program" } ". "
+                    "w1, w2 and w3 are copies of " a href="#program" { "one program" } ". "
                     code { "cargo xtask programs --all" } " installs it, and "
                     a href=(worker.repository) { "the library" } "."
                 }
@@ -61,7 +61,7 @@ fn answer(result: &LibraryResult, answer: &SurveyAnswer) -> Markup {
 fn report(result: &LibraryResult, defect: LibraryDefect, run: &SurveyRun) -> String {
     let worker = &result.worker;
     let issues = worker.issue.iter().filter(|issue| issue.defect == defect);
-    let related: String = issues.map(|issue| format!("This may be the same as {}\n", issue.url)).collect();
+    let related: String = issues.map(|issue| format!("This may be related to {}\n", issue.url)).collect();
     format!(
         "Thank you for {library}. We saw this while testing it under faults.\n\n\
          Version: {library} {}, against {}\nSettings: {}\n\n\

@@ -22,9 +22,8 @@ pub struct PreparedSearch {
     pub command: String,
 }
 
-/// The seconds of work of the second program copy. It is still working when the first one resumes after a
-/// pause.
-const SECOND_WORK: &str = "3";
+/// The work of the second copy. It is still working when the first one resumes after a pause.
+const SECOND_WORK: Span = Span::from_secs(3);
 
 /// A request of the first program copy, at which a fault can be injected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,8 +60,19 @@ pub(super) struct Trial {
 }
 
 impl Experiment {
-    /// Runs a program without faults. `options` are added to those of its servers.
+    /// Runs two copies of a program without faults. `options` are added to those of its servers.
     pub fn new(
+        survey: &LibrarySurvey<'_>,
+        command: &[String],
+        work: Span,
+        options: &str,
+    ) -> io::Result<Rc<Experiment>> {
+        Self::with_waiters(&[SECOND_WORK], survey, command, work, options)
+    }
+
+    /// Like [`Experiment::new`], with the length of the work of each copy after the first.
+    pub fn with_waiters(
+        waiters: &[Span],
         survey: &LibrarySurvey<'_>,
         command: &[String],
         work: Span,
@@ -76,9 +86,9 @@ impl Experiment {
         words.extend(survey.worker.lease.map(|lease| format!("--lease={lease}")));
         words.push(format!("--outside=^({WRITTEN}|{LOST}|{RELEASE_FAILED}|{ERROR})"));
         let work = Span::from_millis(work.as_millis());
-        let seconds = (work.as_millis() as f64 / 1000.0).to_string();
-        for (separator, work) in [("--", seconds.as_str()), ("//", SECOND_WORK)] {
-            words.extend([&[separator.to_owned()], command, &[work.to_owned()]].concat());
+        for (separator, work) in [("--", &work)].into_iter().chain(waiters.iter().map(|work| ("//", work))) {
+            let seconds = (work.as_millis() as f64 / 1000.0).to_string();
+            words.extend([&[separator.to_owned()], command, &[seconds]].concat());
         }
         let prepared = (survey.prepare)(words)?;
         let calm = prepared.search.calm(survey.job)?;

@@ -112,7 +112,16 @@ pub(super) fn printed(outcome: &RunOutcome, of: usize, beginning: &str) -> Optio
     })
 }
 
-/// Whether the first program copy finished its work before the second one began.
+/// The time at which the fault ended.
+pub(super) fn resumed_at(outcome: &RunOutcome) -> Option<Instant> {
+    outcome
+        .log
+        .iter()
+        .find(|entry| matches!(entry.what, Observation::FaultEnded { .. }))
+        .map(|entry| entry.at)
+}
+
+/// Whether the first copy finished its work before the second one began.
 pub(super) fn kept_lock(outcome: &RunOutcome) -> bool {
     printed(outcome, 0, WRITTEN).is_some_and(|written| Some(written) <= printed(outcome, 1, WORKING))
 }

@@ -4,10 +4,11 @@ use super::LibrarySurvey;
 use super::experiment::At::{Reply, Request};
 use super::experiment::{At, Experiment, Step, Trial};
 use super::observed::{
-    Consequence, ERROR, LOST, RELEASE_FAILED, WORKING, WRITTEN, has_crashed, kept_lock, printed, roughly,
+    Consequence, ERROR, LOST, RELEASE_FAILED, WORKING, WRITTEN, has_crashed, kept_lock, printed, resumed_at,
+    roughly,
 };
 use crate::fault::InjectedFault;
-use crate::log::{LogEntry, Observation};
+
 use crate::places::{OUTAGE, long_pause};
 use crate::story::time;
 use crate::tolerance::HarmfulFault;
@@ -76,6 +77,7 @@ impl<'a> Subject<'a> {
             SurveyQuestion::DeadHolder => self.dead_holder(),
             SurveyQuestion::Token => self.token(),
             SurveyQuestion::LateGrant => self.late_grant(),
+            SurveyQuestion::LateRelease => self.late_release(),
             SurveyQuestion::LostReply => {
                 self.at_each_request(InjectedFault::Cut, Reply, "The connection breaks before the reply to")
             }
@@ -238,13 +240,9 @@ impl<'a> Subject<'a> {
             format!("w1 is paused for {} before it sees that it got the lock", time(self.beyond_lease));
         let mut trial =
             self.short.with(InjectedFault::Pause(self.beyond_lease), Reply(Step::Acquire), &what)?;
-        let is_resumed = |entry: &LogEntry| matches!(entry.what, Observation::FaultEnded { .. });
         let outcome = &trial.run.outcome;
-
-        // Work that starts at the instant of resuming uses the old grant, because a new one takes a round
-        // trip.
-        let is_at_once = outcome.log.iter().find(|it| is_resumed(it)).map(|resumed| resumed.at)
-            == printed(outcome, 0, WORKING);
+        // To get the lock again, it needs at least a round trip.
+        let is_at_once = resumed_at(outcome) == printed(outcome, 0, WORKING);
         let is_told = printed(outcome, 0, LOST).is_some() && printed(outcome, 0, WRITTEN).is_none();
         if is_told {
             return Ok(Cell::of(Disrupted, Consequence::Told.words().0, [trial]));
@@ -255,6 +253,42 @@ impl<'a> Subject<'a> {
         trial.defects.push(LibraryDefect::ExpiredGrant);
         trial.told.summary = format!("{what}. It began to work although its lease had ended.");
         Ok(Cell::of(Broken, "accepted", [trial]))
+    }
+
+    /// A third copy shows on any server whether the release took the lock away from the second one.
+    fn late_release(&self) -> io::Result<Cell> {
+        let Some(lease) = self.short.calm.locks.longest_lease() else {
+            return Ok(Cell::of(NotTried, "no lease", []));
+        };
+        // The next holder has to be working still when the release arrives.
+        let waiters = [self.beyond_lease.saturating_sub(lease) + Span::from_secs(3); 2];
+        let three =
+            Experiment::with_waiters(&waiters, self.survey, &self.survey.worker.command, SHORT_WORK, "")?;
+        let what = format!(
+            "While two copies wait, w1 is paused for {} before it releases the lock",
+            time(self.beyond_lease)
+        );
+        let mut trial = three.with(InjectedFault::Pause(self.beyond_lease), Request(Step::Release), &what)?;
+        let outcome = &trial.run.outcome;
+        let [second, third] =
+            [1, 2].map(|copy| Some(printed(outcome, copy, WORKING)?..printed(outcome, copy, WRITTEN)?));
+        let resumed = resumed_at(outcome);
+        let holder =
+            [&second, &third].into_iter().flatten().find(|work| resumed.is_some_and(|at| work.contains(&at)));
+        let last_start = printed(outcome, 1, WORKING).max(printed(outcome, 2, WORKING));
+        let is_joined = holder
+            .zip(last_start)
+            .is_some_and(|(work, at)| Some(at) >= resumed && at > work.start && at < work.end);
+        let (grade, text, result) = if is_joined || trial.defects.contains(&LibraryDefect::ForeignRelease) {
+            trial.defects.push(LibraryDefect::ForeignRelease);
+            (Broken, "frees another's lock", "The release removed the lock of the copy that held it by then.")
+        } else if holder.is_some() && trial.consequence < Consequence::Crash {
+            (Fine, "harmless", "The copy that held the lock by then finished its work alone.")
+        } else {
+            return Ok(Cell::worst([trial]));
+        };
+        trial.told.summary = format!("{what}. {result}");
+        Ok(Cell::of(grade, text, [trial]))
     }
 
     fn at_each_request(&self, fault: InjectedFault, at: fn(Step) -> At, what: &str) -> io::Result<Cell> {
