@@ -110,12 +110,15 @@ impl Experiment {
         let renewals =
             places().filter(|spot| spot.is_send && spot.changes_lock && (began..done).contains(&spot.at));
         let renewal = first_regular(began, renewals.map(|spot| spot.at));
+        let write =
+            places().find(|spot| spot.is_send && spot.at >= done && spot.writes_data && !spot.concerns_lock);
         let request = places().filter(|spot| spot.is_send).find(|spot| match step {
             Step::Acquire => spot.takes_lock,
             Step::Read => spot.at >= began && spot.reads_data && !spot.concerns_lock,
             Step::Renewal => Some(spot.at) == renewal && spot.changes_lock,
-            Step::Write => spot.at >= done && spot.writes_data && !spot.concerns_lock,
-            Step::Release => spot.at >= done && spot.changes_lock,
+            Step::Write => write.is_some_and(|write| write.place == spot.place),
+            // A renewal may be sent at the very moment at which the work is done.
+            Step::Release => write.is_some_and(|write| spot.at > write.at) && spot.changes_lock,
         })?;
         match at {
             At::Request(_) | At::Waiter => Some(request),
