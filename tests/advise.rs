@@ -279,7 +279,7 @@ fn a_lease_may_last_a_year() {
 fn formula_and_search_agree_for_every_preset() {
     let catalogue = fencepost::catalogue();
     let presets = catalogue.vocabulary().presets;
-    assert_eq!(presets.len(), 9);
+    assert_eq!(presets.len(), 19);
     for preset in presets {
         for more in ["", ", replicas = 1"] {
             let is_there = preset.options.iter().any(|option| more.contains(option.spec.name));

@@ -161,7 +161,7 @@ fn every_answer_agrees_with_every_other() {
 fn the_files_cover_every_preset() {
     let catalogue = fencepost::catalogue();
     let kinds: BTreeSet<&str> =
-        accepted_files(&catalogue, 0).take(150).map(|(_, advice)| kind(&advice)).collect();
+        accepted_files(&catalogue, 0).take(1_500).map(|(_, advice)| kind(&advice)).collect();
     for preset in catalogue.vocabulary().presets.iter() {
         assert!(kinds.contains(preset.name), "no file uses {}", preset.name);
     }

@@ -118,8 +118,11 @@ fn a_shorter_fault_changes_nothing_before_its_end() {
         *hold = Span(hold.0 / 2);
         let hold = *hold;
         let (before, after) = (recorded(&plan), recorded(&shorter));
-        let first = before.history.iter().find(|event| fired(event)).expect("it fired");
-        let differ = common_events(&before, &after);
+        // The event that starts the fault states its length.
+        let start = common_events(&before, &after);
+        let first = &before.history[start];
+        assert!(fired(first), "{name}: {first:?}");
+        let differ = (start + 1..).find(|at| before.history[*at] != after.history[*at]).expect("they differ");
         assert_eq!(after.history[differ].at, first.at + hold, "{name}: {:?}", after.history[differ]);
         assert_same_draws(&before, &after, name);
     }

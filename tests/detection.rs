@@ -30,7 +30,7 @@ const REPLACED: &[Assumption] = &[SynchronousReplication];
 #[rustfmt::skip]
 const BLAMED: &[(&str, &[&str], &[Assumption])] = &[
     ("dead-holder/no-ttl", &[property_name::PROGRESS], &[]),
-    ("hung-renewal/notice", &[BELIEF, EFFECT, UPDATE], &[BoundedPause]),
+    ("hung-renewal/notice", &[BELIEF, EFFECT, UPDATE], &[BoundedPause, RenewalsGetThrough]),
     ("delayed-write/plain", &[EFFECT, UPDATE], &[BoundedDelay]),
     ("naive-quorum-dead-holder/names", &[property_name::PROGRESS], &[]),
     ("naive-quorum-late-undo/one-name", &[BELIEF, EFFECT, UPDATE, property_name::TRUTHFUL], &[]),
@@ -87,7 +87,7 @@ const BLAMED: &[(&str, &[&str], &[Assumption])] = &[
     ("redlock-owner-paused/plain", &[BELIEF, EFFECT, UPDATE], STOPPED),
     ("redlock-owner-paused/compare-version", &[BELIEF, EFFECT], STOPPED),
     ("redlock-slow-nodes/no-margin", &[BELIEF, EFFECT, UPDATE], &[BoundedDrift]),
-    ("paxos-clock-rates/no-allowance", &[GRANT, BELIEF, EFFECT, UPDATE], &[BoundedDrift]),
+    ("paxos-clock-rates/no-allowance", &[GRANT, BELIEF, EFFECT], &[BoundedDrift]),
     ("split-brain/sentinel", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::TRUTHFUL], REPLACED),
     ("split-brain/managed", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::TRUTHFUL], REPLACED),
     ("split-brain/fenced", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::FENCING, property_name::TRUTHFUL], REPLACED),
@@ -194,6 +194,7 @@ fn the_classics_blame_the_right_assumption() {
     for (variant, properties, _) in BLAMED {
         unseen.extend(properties.iter().map(|property| (*variant, *property)));
     }
+    let mut wrong = Vec::new();
     let has_line = |id: &str| BLAMED.iter().any(|line| line.0.split('/').next() == Some(id));
     let classics = shipped_scenarios().into_iter().filter(|it| {
         ["classics", "variations", "smoke"].iter().any(|folder| it.path.contains(folder)) || has_line(&it.id)
@@ -203,17 +204,20 @@ fn the_classics_blame_the_right_assumption() {
             let name = format!("{}/{}", scenario.id, variant.name);
             for (property, standings) in sweep(&scenario, variant) {
                 let line = BLAMED.iter().find(|line| line.0 == name && line.1.contains(&property));
-                let line = line.unwrap_or_else(|| panic!("no line for {name} {property}: {standings:?}"));
-                let blamed: Vec<String> = line.2.iter().map(|assumption| format!("{assumption:?}")).collect();
+                let blamed: Vec<String> =
+                    line.iter().flat_map(|line| line.2).map(|it| format!("{it:?}")).collect();
                 let first = blamed.first().cloned().unwrap_or_default();
-                assert!(standings.contains_key(&first), "{name} {property}: {standings:?} without {first}");
-                let strange =
-                    standings.keys().find(|standing| **standing != first && !blamed.contains(standing));
-                assert_eq!(strange, None, "{name} {property}");
+                let named: Vec<String> =
+                    standings.keys().flat_map(|it| it.split(", ")).map(String::from).collect();
+                let is_strange = |it: &String| *it != first && !blamed.contains(it);
+                if line.is_none() || !named.contains(&first) || named.iter().any(is_strange) {
+                    wrong.push(format!("{name} {property}: {standings:?} instead of {blamed:?}"));
+                }
                 unseen.retain(|entry| *entry != (name.as_str(), property));
             }
         }
     }
+    assert!(wrong.is_empty(), "{wrong:#?}\nnot seen: {unseen:?}");
     assert!(unseen.is_empty(), "no run shows what the table says: {unseen:?}");
 }
 

@@ -4,8 +4,8 @@ use crate::support::{quick_scenarios, run_plan};
 use fencepost::check::Rules as RunRules;
 use fencepost::check::export;
 use fencepost::history::read::Reader;
-use fencepost::history::{HistoryRules, HistoryVerdict, Report, judge_all};
-use fencepost_model::{Verdict, property_name};
+use fencepost::history::{HistoryRules, HistoryVerdict, Model, Report, judge_all};
+use fencepost_model::{UseCase, Verdict, property_name};
 use fencepost_sim::{RunOptions, RunResult};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -21,7 +21,8 @@ const SHOWN: [&str; 4] = [
 /// Parses and checks a history, with the lock model that the parser infers.
 fn judge_history(text: &str) -> Report {
     let mut reader = Reader::open(text.as_bytes(), None).expect("a history of ours can be opened");
-    let model = reader.guess_model().expect("it can be read").expect("it says what it is a history of");
+    // A history without any grant does not show its model.
+    let model = reader.guess_model().expect("it can be read").unwrap_or(Model::Fenced);
     let order_is_trusted = reader.is_one_clock().expect("it can be read");
     judge_all(&mut reader, HistoryRules { order_shows_beliefs: order_is_trusted, ..HistoryRules::of(model) })
         .expect("it can be read")
@@ -41,6 +42,7 @@ fn agree(result: &RunResult, report: &Report, property: &str) -> Option<bool> {
 
 #[test]
 fn a_run_is_judged_the_same_when_it_is_read_from_a_file() {
+    let mut differences = Vec::new();
     let mut broken: BTreeMap<&str, u32> = BTreeMap::new();
     let mut compared: BTreeMap<&str, u32> = BTreeMap::new();
     for scenario in quick_scenarios() {
@@ -52,6 +54,10 @@ fn a_run_is_judged_the_same_when_it_is_read_from_a_file() {
                     continue;
                 }
                 let rules = Arc::new(RunRules::of(&variant.descriptor, &plan));
+                // Histories can express neither permits nor downgrades, and `replay --export` says so.
+                if rules.features.permits.is_some() || plan.workload.use_case() == Some(UseCase::Downgrade) {
+                    continue;
+                }
                 let edn = export::edn(&result.cast, &rules, &result.history);
                 let lines = export::lines(&result.cast, &rules, &result.history);
                 for text in [&edn, &lines] {
@@ -60,7 +66,12 @@ fn a_run_is_judged_the_same_when_it_is_read_from_a_file() {
                         let Some(is_same) = agree(&result, &report, property) else { continue };
                         let run = result.judgement.of(property);
                         let said = report.of(property);
-                        assert!(is_same, "{}, {property}: {run:#?}\nand from the file: {said:#?}", plan.case);
+                        if !is_same {
+                            differences.push(format!(
+                                "{}, {property}: {run:?}, and from the file: {said:?}",
+                                plan.case
+                            ));
+                        }
                         *compared.entry(property).or_default() += 1;
                         let is_broken = matches!(said, Some(HistoryVerdict::Violated(_)));
                         *broken.entry(property).or_default() += u32::from(is_broken);
@@ -69,6 +80,7 @@ fn a_run_is_judged_the_same_when_it_is_read_from_a_file() {
             }
         }
     }
+    assert!(differences.is_empty(), "{differences:#?}");
     println!("compared {compared:?}, broken in {broken:?}");
     for property in SHOWN {
         assert!(compared[property] > 50, "{property} was compared {} times", compared[property]);

@@ -178,6 +178,11 @@ const OWN: &[&str] = &[
     "lock = { preset = 'filelock', mount = 'local' }",
     "lock = { preset = 'filelock', mount = 'nfs' }",
     "lock = 'optimistic'",
+    "lock = { preset = 'etcd-election' }",
+    "lock = { preset = 'curator-leader-latch' }",
+    "lock = { preset = 'go-lockfile', mount = 'local' }",
+    "lock = { preset = 'quartz', replication = 'none' }",
+    "lock = { preset = 'pymysqllock', replication = 'none' }",
 ];
 
 /// Generates the advice file with this number. Some options exclude each other, so the parser may
