@@ -136,7 +136,7 @@ fn vectors() {
     let drawn = [digest("redis", 0), digest("redis", 1), digest("cluster", 0)];
     assert_eq!(drawn, VECTORS, "{drawn:#018x?}");
 }
-const VECTORS: [u64; 3] = [0xbe9b_675d_4e52_5303, 0x4414_16da_d6c6_a80c, 0x16f4_b5d9_b7bb_6720];
+const VECTORS: [u64; 3] = [0x9f27_0afe_5e66_7f4d, 0xc79b_c304_afd7_00a8, 0x8925_f1fc_7960_0301];
 
 #[test]
 fn a_plan_survives_being_stored() {

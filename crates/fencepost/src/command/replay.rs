@@ -94,10 +94,9 @@ fn exported(catalogue: &Catalogue, replayed: &Replayed, export: Export) -> Strin
     let lock = &replayed.plan.variant.lock;
     let system = catalogue.system(lock).expect("its lock has just been run");
     let rules = Arc::new(Rules::of(&system.descriptor(), &replayed.plan));
-    if rules.features.permits.is_some() {
-        crate::output::print_stderr(
-            "note: the file states no permits, so checkers will take this for a mutex\n",
-        );
+    let downgrades = replayed.plan.workload.use_case() == Some(fencepost_model::UseCase::Downgrade);
+    if rules.features.permits.is_some() || downgrades {
+        print_stderr("warning: histories show no permits or downgrades, so this one may be misjudged\n");
     }
     let (cast, events) = (&replayed.result.cast, &replayed.result.history);
     match export {
