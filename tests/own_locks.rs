@@ -135,7 +135,10 @@ fn the_project_of_the_template_works_without_madsim() {
     let compared = run("compare --seeds 2");
     assert!(compared.starts_with("No difference"), "{compared}");
     let locks = run("list locks");
-    assert!(locks.contains("\n  mine            your own lock on one Redis\n"), "{locks}");
+    assert!(
+        locks.lines().any(|it| it.starts_with("  mine ") && it.ends_with("your own lock on one Redis")),
+        "{locks}"
+    );
     let table = run("run scenarios/comparison -v");
     assert!(table.contains("bare runtime"), "{table}");
     for row in ["redis", "raft", "mine"] {
