@@ -16,6 +16,7 @@ const ELSEWHERE: &[(&str, &str)] = &[
     ("run comparison --seeds 200", "the same"),
     ("merge s3://bucket/sweep --out whole", "crates/fencepost-copy copies from a real S3 server"),
     ("run contention --contention page.html", "tests/monitoring.rs writes the page of a shorter scenario"),
+    ("run between-faults --seeds 8000", "tests/detection.rs runs its first seeds"),
     ("new workflow", "tests/workflows.rs writes all workflows and runs them"),
     ("new workflow advice", "the same"),
     ("new workflow lock", "the same"),
