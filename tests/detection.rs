@@ -87,7 +87,7 @@ const BLAMED: &[(&str, &[&str], &[Assumption])] = &[
     ("redlock-owner-paused/plain", &[BELIEF, EFFECT, UPDATE], STOPPED),
     ("redlock-owner-paused/compare-version", &[BELIEF, EFFECT], STOPPED),
     ("redlock-slow-nodes/no-margin", &[BELIEF, EFFECT, UPDATE], &[BoundedDrift]),
-    ("paxos-clock-rates/no-allowance", &[GRANT, BELIEF, EFFECT], &[BoundedDrift]),
+    ("paxos-clock-rates/no-allowance", &[GRANT, BELIEF, EFFECT, UPDATE], &[BoundedDrift]),
     ("split-brain/sentinel", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::TRUTHFUL], REPLACED),
     ("split-brain/managed", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::TRUTHFUL], REPLACED),
     ("split-brain/fenced", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::FENCING, property_name::TRUTHFUL], REPLACED),
@@ -144,6 +144,7 @@ fn blame(standing: &Standing) -> String {
 
 fn sweep(scenario: &Scenario, variant: &Variant) -> Found {
     let mut found = Found::new();
+    let name = format!("{}/{}", scenario.id, variant.name);
     for seed in 0..SEEDS.min(scenario.seeds) {
         let result = run_plan(&scenario.plan(&variant.name, seed), RunOptions::default());
         for report in &result.judgement.properties {
@@ -157,7 +158,8 @@ fn sweep(scenario: &Scenario, variant: &Variant) -> Found {
         }
         let broken = scenario.expect.broken.get(&variant.name);
         let all = broken.is_none_or(|all| all.iter().all(|property| found.contains_key(property)));
-        if all && seed + 1 >= AT_LEAST {
+        let mut listed = BLAMED.iter().filter(|line| line.0 == name).flat_map(|line| line.1);
+        if all && listed.all(|property| found.contains_key(property)) && seed + 1 >= AT_LEAST {
             break;
         }
     }
