@@ -7,7 +7,7 @@ use fencepost_model::Span;
 #[derive(Clone)]
 pub(crate) struct Renewals {
     pub interval: Span,
-    /// What the client does when a renewal and all its retries have failed.
+    /// The client's reaction when a renewal and all its retries have failed.
     pub failed: FailedRenewal,
     /// Time-out of a single renewal request.
     pub copy_timeout: Span,

@@ -7,7 +7,7 @@ use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// How many past values of each lock's key to remember, with the acquires that wrote them. A restart may
+/// The number of past values of each lock's key to remember, with the acquires that wrote them. A restart may
 /// restore one from the log.
 const REMEMBERED: usize = 64;
 

@@ -13,7 +13,7 @@ use fencepost_model::{Mono, StoreValue};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// How many recent versions to remember for each register.
+/// The number of recent versions to remember for each register.
 const REMEMBERED: usize = 8;
 
 /// The versions of other holders that a client has seen.
@@ -28,7 +28,7 @@ struct ObservedVersion {
     /// When this client started timing the version's lease; `None` until a majority has confirmed the
     /// version.
     since: Option<Mono>,
-    /// How often the version was seen on only a minority of nodes.
+    /// The number of times the version was seen on only a minority of nodes.
     glimpses: u32,
 }
 

@@ -8,7 +8,7 @@ use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// How many past values of a register to remember, with the acquires that wrote them.
+/// The number of past values of a register to remember, with the acquires that wrote them.
 const REMEMBERED: usize = 256;
 
 /// Derives grants from accepted versions. A node that accepts a value from its original proposer grants a

@@ -95,8 +95,8 @@ impl RedisSettings {
         self.ttl.saturating_sub(self.ttl.millionths(self.drift_allowance)).saturating_sub(self.reserve)
     }
 
-    /// How often an unanswered acquire is retried. Zero for a re-entrant lock, where each retry could
-    /// increment the hold count.
+    /// The number of times an unanswered acquire is retried. Zero for a re-entrant lock, where each retry
+    /// could increment the hold count.
     pub const fn acquire_retries(&self) -> u64 {
         if self.reentrant || !self.acquire_again { 0 } else { self.command_retries }
     }

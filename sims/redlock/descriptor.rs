@@ -36,7 +36,7 @@ fn machines(settings: &Settings) -> Vec<MachineSpec> {
     nodes.map(|number| MachineSpec { name: format!("node-{number}"), role: "node" }).collect()
 }
 
-/// How many consecutive attempts may fail because contenders split the votes.
+/// The number of consecutive attempts that may fail because contenders split the votes.
 const TRIES: u64 = 10;
 
 /// Returns the time limits for progress. `None` if retries have no jitter, because contenders may then split

@@ -23,7 +23,7 @@ pub(crate) struct SessionRules {
     pub retry: Span,
 }
 
-/// How long a client goes without a reply before it warns its owners or gives up the session.
+/// The time for which a client goes without a reply before it warns its owners or gives up the session.
 #[derive(Clone, Debug)]
 pub(crate) struct SilenceLimit {
     /// Time after which owners are told that they cannot rely on the session; `None` if they are only

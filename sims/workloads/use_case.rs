@@ -6,7 +6,7 @@ use fencepost_lock::{Env, Guard, LocalBoxFuture, LockLost, Owner, Workload};
 use fencepost_model::{Mode, Span, UseCase, WorkloadSpec};
 use fencepost_sim::{EPOCH, SimEnv};
 
-/// How long an entry of the cache is valid.
+/// The time for which an entry of the cache is valid.
 const CACHE_LIFE: Span = Span::from_secs(1);
 const DECISIONS: u64 = 10;
 

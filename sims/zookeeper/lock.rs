@@ -30,7 +30,7 @@ pub struct ZooKeeperLock<E: Env, P> {
 pub struct ZooKeeperProof<E: Env, P> {
     pub(super) session: Rc<ZooKeeperSession<E, P>>,
     pub(super) node: Znode,
-    /// How often the owner has taken the lock. Curator counts that in the process.
+    /// The number of times the owner has taken the lock. Curator counts that in the process.
     holds: Cell<u32>,
 }
 

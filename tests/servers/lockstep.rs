@@ -50,7 +50,7 @@ pub struct Both<M> {
     pub shared: Option<StoreLink>,
     env: SimEnv,
     model: LogClient<SimEnv, SimMembers, M>,
-    /// How often each kind of answer was compared.
+    /// The number of times each kind of answer was compared.
     seen: BTreeMap<String, u64>,
 }
 

@@ -2,7 +2,7 @@
 
 use fencepost_model::{Cause, DrawKey, DrawPurpose, Origin};
 
-/// How many command sequences to test on one server: `usual`, unless `FENCEPOST_SEQUENCES` is set.
+/// The number of command sequences to test on one server: `usual`, unless `FENCEPOST_SEQUENCES` is set.
 pub fn sequence_count(usual: u64) -> u64 {
     let wanted = std::env::var("FENCEPOST_SEQUENCES");
     wanted.map_or(usual, |count| count.parse().expect("FENCEPOST_SEQUENCES is a number"))

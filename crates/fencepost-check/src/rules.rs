@@ -89,8 +89,8 @@ impl Rules {
         }
     }
 
-    /// How long the final fault-free period must be to judge progress: the time to remove a dead holder or an
-    /// orphan, plus the time for the hand-over.
+    /// The length that the final fault-free period needs to judge progress: the time to remove a dead holder
+    /// or an orphan, plus the time for the hand-over.
     pub fn calm_tail_length(&self) -> Span {
         let bounds = self.bounds_in_force();
         bounds.dead_holder.max(bounds.orphan) + bounds.hand_over + SLACK

@@ -114,8 +114,8 @@ pub trait ObservedEnv: Env {
 /// A kind of random duration that the plan specifies for an owner.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DrawnTime {
-    /// How long the owner works while it holds the lock.
+    /// The time for which the owner works while it holds the lock.
     Hold,
-    /// How long the owner waits before its next acquire.
+    /// The time for which the owner waits before its next acquire.
     Think,
 }

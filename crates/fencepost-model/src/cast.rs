@@ -25,7 +25,7 @@ pub struct MachineEntry {
     pub name: Arc<str>,
     /// The initial rate error of its oscillator in parts per million; positive if it runs fast.
     pub ppm: i32,
-    /// How far its wall clock is ahead of true time when the run begins, in nanoseconds.
+    /// The offset of its wall clock from true time when the run begins, in nanoseconds.
     pub wall_offset: i64,
 }
 

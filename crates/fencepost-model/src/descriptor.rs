@@ -81,7 +81,7 @@ pub struct Features {
     pub tokens: bool,
     /// It tells the owner how long the lock is held.
     pub deadline: bool,
-    /// What it promises while no fault is in force; `None` if it does not say.
+    /// Its promises while no fault is in force; `None` if it does not say.
     pub service_level: Option<ServiceLevel>,
     /// A held lock can be extended.
     pub extend: bool,

@@ -13,7 +13,7 @@ pub const GENERATOR: u32 = 1;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct DrawKey(pub u64, pub u64);
 
-/// What a random value is used for. Draws for different purposes are independent, even with the same origin.
+/// The purpose of a random value. Draws for different purposes are independent, even with the same origin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[repr(u8)]

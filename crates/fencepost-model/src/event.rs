@@ -350,7 +350,7 @@ pub enum ResourceEvent {
     },
 }
 
-/// How long a fault may slow down or block the lock; zero if it is over at once. A server that is
+/// The time for which a fault may slow down or block the lock; zero if it is over at once. A server that is
 /// down is not included, because its start is an event.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Disturbance(pub Span);

@@ -31,7 +31,7 @@ pub struct Trigger {
     pub event: TriggerEvent,
     /// The name of the owner concerned, or of its client; `None` for any.
     pub owner: Option<String>,
-    /// Which occurrence of the event triggers the fault, counting from 1.
+    /// The occurrence of the event that triggers the fault, counting from 1.
     pub nth: u32,
     /// The time between the event and the fault.
     pub after: Span,
@@ -46,7 +46,7 @@ pub struct Point {
     pub message: Option<String>,
     /// The name of the process or owner; `None` for any.
     pub who: Option<String>,
-    /// Which of the matching decision points triggers the fault, counting from 1.
+    /// The matching decision point that triggers the fault, counting from 1.
     pub nth: u32,
 }
 
@@ -186,7 +186,7 @@ pub enum Fault<Who = Target, Time = Span, Offset = i64> {
         who: Who,
         /// The rate error in parts per million; positive if it runs fast.
         ppm: i32,
-        /// How long the drift lasts; `None` means until all faults end.
+        /// The time for which the drift lasts; `None` means until all faults end.
         hold: Option<Time>,
     },
     /// Slows down the machine's disk: every sync takes longer, or hangs.

@@ -43,7 +43,8 @@ pub struct Plan {
     pub workload: WorkloadPlan,
     /// In the order of the scenario file.
     pub faults: Vec<PlannedFault>,
-    /// How long owners start new work and faults may fire. A fault-free period, the calm tail, follows.
+    /// The time for which owners start new work and faults may fire. A fault-free period, the calm tail,
+    /// follows.
     pub length: Span,
     /// The time limit of `progress` for a lock that states none of its own.
     pub progress_bound: Span,
@@ -72,7 +73,7 @@ pub struct MachinePlan {
     pub name: String,
     /// Its part in the system, such as `store`, `client` or `resource`.
     pub role: String,
-    /// How far its wall clock is ahead of true time, in nanoseconds.
+    /// The offset of its wall clock from true time, in nanoseconds.
     pub wall_offset: i64,
     /// The rate error of its oscillator in parts per million; positive if it runs fast.
     pub ppm: i32,

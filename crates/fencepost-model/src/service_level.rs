@@ -1,4 +1,4 @@
-//! What a lock promises its users while no fault is in force.
+//! The service that a lock promises its users while no fault is in force.
 
 use crate::{Bounds, Span};
 
@@ -21,7 +21,7 @@ pub struct ServiceLevel {
     pub bounds_before_failover: Option<Bounds>,
 }
 
-/// What happens to a holder whose store was out of reach for a small part of the lease.
+/// The outcome for a holder whose store was out of reach for a small part of the lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AfterOutage {
     /// It keeps the lock.

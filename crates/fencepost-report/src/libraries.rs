@@ -30,7 +30,7 @@ pub struct LibraryWorker {
     pub lease: Option<Span>,
     /// The same program with the library's fencing token; `None` if the library gives none.
     pub fenced: Option<Vec<String>>,
-    /// Which of the library's values serves as the fencing token.
+    /// The library's value that serves as the fencing token.
     pub token: Option<String>,
     #[serde(default)]
     pub issue: Vec<KnownIssue>,

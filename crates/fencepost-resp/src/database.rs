@@ -12,7 +12,7 @@ pub struct RedisDatabase {
     /// The wall clock when the current command began, in milliseconds since the epoch.
     pub now: i64,
     changes: Changes,
-    /// How many random numbers have been drawn so far.
+    /// The count of random numbers drawn so far.
     draws: u32,
 }
 
@@ -21,7 +21,7 @@ pub struct RedisDatabase {
 struct Changes {
     /// The changed keys in order of change, possibly with duplicates.
     keys: Vec<Bytes>,
-    /// How many of `keys` have been reported to clients that use `CLIENT TRACKING`.
+    /// The number of `keys` that have been reported to clients that use `CLIENT TRACKING`.
     told: usize,
 }
 

@@ -17,7 +17,7 @@ pub struct Tracker {
     pub is_exception: bool,
 }
 
-/// Which keys a client gets invalidation messages for.
+/// The keys for which a client gets invalidation messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TrackingMode {
     /// Keys that the client has read. After an invalidation, it must read the key again to keep tracking it.

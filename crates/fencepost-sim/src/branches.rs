@@ -31,7 +31,7 @@ const WASTED: usize = 16;
 pub struct Branch {
     /// The step of the run in which the fault fires. See [`FaultPlace::step`](crate::FaultPlace::step).
     pub step: u64,
-    /// How many decision points or messages that match the fault occur before `step`.
+    /// Counts the decision points or messages that match the fault before `step`.
     pub passed: u32,
     pub fault: PlannedFault,
 }

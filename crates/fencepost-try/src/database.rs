@@ -24,7 +24,7 @@ pub struct DatabaseSession {
     owes_answer: bool,
 }
 
-/// How many short sleeps to wait for an answer. None may come while another client holds a row lock.
+/// The number of short sleeps to wait for an answer. None may come while another client holds a row lock.
 const PATIENCE: usize = 500;
 
 impl DatabaseSession {

@@ -264,9 +264,9 @@ fn stuck(outcome: &RunOutcome, locks: &Locks, copies: usize) -> Option<ProgramFi
     }
 }
 
-/// How long others were blocked by a lock that this program copy had taken without knowing. The inner `None`
-/// means until the end of the run. Time after the copy exits is excluded, because waiting for the lease to
-/// expire is then intended.
+/// The time for which others were blocked by a lock that this program copy had taken without knowing. The
+/// inner `None` means until the end of the run. Time after the copy exits is excluded, because waiting for
+/// the lease to expire is then intended.
 fn keep_away(outcome: &RunOutcome, lock: &StoreKey, copy: usize) -> Option<Option<Span>> {
     let mut unknown: Option<usize> = None;
     let (mut since, mut longest) = (None::<Instant>, None::<Span>);

@@ -89,7 +89,7 @@ pub struct Traffic {
     pub received: u64,
 }
 
-/// How many short sleeps ([`moment`]) to wait at most for data to pass between two local sockets.
+/// The number of short sleeps ([`moment`]) to wait at most for data to pass between two local sockets.
 pub const MAX_MOMENTS: usize = 1_000;
 
 /// Sleeps for a short real time, so that other processes can run.

@@ -8,7 +8,7 @@ use fencepost_model::{DefectSpec, Span, StoreValue};
 use fencepost_sim::SimEnv;
 
 defects! {
-    /// Those of the semaphore come first.
+    /// The defects of the semaphore come first.
     pub enum RecipeDefect {
         /// a permit has no lease, so a dead holder never gives it back
         PermitLeakOnCrash = "permit-leak-on-crash",

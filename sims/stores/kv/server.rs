@@ -74,7 +74,7 @@ pub(super) enum ReplicationEvent {
 pub struct KvServer {
     persistence: Persistence,
     eviction: Eviction,
-    /// How long the server ignores requests after a restart; `None` if it answers immediately.
+    /// The time for which the server ignores requests after a restart; `None` if it answers immediately.
     silence: Option<Span>,
     /// Whether the server is still ignoring requests after a restart.
     is_silent: bool,

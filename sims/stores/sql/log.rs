@@ -42,7 +42,7 @@ pub(super) struct WriteAheadLog {
     mode: StandbyMode,
     peer: Option<ProcessId>,
     pub commits: Vec<LoggedCommit>,
-    /// How many commits are on the disk, at the standby, visible, and from before the last start.
+    /// The numbers of commits that are on the disk, at the standby, visible, and from before the last start.
     synced: usize,
     acknowledged: usize,
     applied: usize,

@@ -31,7 +31,7 @@ pub struct NamedLock {
 }
 
 words! {
-    /// How long the server keeps a lock.
+    /// The time for which the server keeps a lock.
     pub enum LockScope {
         /// until it is unlocked or the session ends: `pg_advisory_lock`
         Session = "session",

@@ -40,8 +40,8 @@ fn ran_past_deadline(scope: &Scope<'_>, id: TenureId) -> Option<Span> {
     (ran > Span::ZERO).then_some(ran)
 }
 
-/// How long the owner's machine was suspended since the grant. Time before the reply arrived counts too,
-/// because the lease was already running.
+/// The time for which the owner's machine was suspended since the grant. Time before the reply arrived counts
+/// too, because the lease was already running.
 pub(super) fn suspended(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
     let tenure = scope.scene.tenure(id)?;
     let machine = scope.scene.machine_of(scope.scene.process_of(tenure.owner())?)?;
@@ -50,8 +50,8 @@ pub(super) fn suspended(scope: &Scope<'_>, id: TenureId) -> Option<(Span, Excess
     Some((suspensions.total(from, scope.to), ExcessCause::Machine(machine)))
 }
 
-/// How long the owner's machine was suspended between the grant and the deadline. Later suspensions are left
-/// out, because [`stopped`] already counts them.
+/// The time for which the owner's machine was suspended between the grant and the deadline. Later suspensions
+/// are left out, because [`stopped`] already counts them.
 pub(super) fn suspended_before_deadline(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
     let tenure = scope.scene.tenure(id)?;
     let belief = &tenure.belief;
@@ -73,7 +73,8 @@ pub(super) fn unanswered(scope: &Scope<'_>, id: TenureId) -> Option<(Span, Exces
     Some((attempt.longest_silence.max(still_waiting), ExcessCause::Owner(tenure.owner())))
 }
 
-/// How long the owner thought it held the lock. Messages still in flight after that fall under bounded delay.
+/// The time for which the owner thought it held the lock. Messages still in flight after that fall under
+/// bounded delay.
 pub(super) fn worked(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
     let tenure = scope.scene.tenure(id)?;
     let lasted = end_of_belief(scope, id)?.since(tenure.belief.since?);

@@ -82,7 +82,7 @@ pub enum Bereft {
     Server,
 }
 
-/// How long locks were held, free or blocked, summed over all locks. The total is the measured time
+/// The time for which locks were held, free or blocked, summed over all locks. The total is the measured time
 /// multiplied by the number of locks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

@@ -47,8 +47,8 @@ impl BaselineFigures {
         BaselineFigures { hold, round_trip, assumed }
     }
 
-    /// How long an owner works in a simulated run. Capped at 1.25 leases, because longer work would only
-    /// repeat renewals.
+    /// The time for which an owner works in a simulated run. Capped at 1.25 leases, because longer work would
+    /// only repeat renewals.
     pub(crate) fn work(&self, advice: &Advice) -> Span {
         let Some(lease) = blocked_for(advice) else {
             return self.hold.unwrap_or(Span::from_secs(1)).min(LONGEST_WORK);

@@ -12,7 +12,7 @@ pub struct ExpectedLoss {
     pub hazard: Hazard,
     /// The tolerance. Larger amounts do harm.
     pub beyond: Span,
-    /// How often the hazard exceeds the tolerance.
+    /// The frequency with which the hazard exceeds the tolerance.
     pub tail: HazardFrequency,
     /// The share of the time in which a held lock is at risk, in parts per million. The estimate assumes that
     /// the hazard is as likely then as at any other time.

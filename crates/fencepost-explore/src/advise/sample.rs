@@ -1,6 +1,6 @@
 //! Selects the points of a run at which hazards are injected.
 
-/// Which injection points of a run are tried: all of them, or a sample.
+/// The injection points of a run that are tried: all of them, or a sample.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum PlaceSample {
     #[default]

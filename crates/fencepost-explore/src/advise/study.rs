@@ -65,8 +65,8 @@ pub enum ToleranceDoubt {
     NotPromised,
 }
 
-/// How often a competing client asks for the lock per lease. The rate is high, because in production a new
-/// client may arrive at any moment.
+/// The number of attempts that a competing client makes per lease. The rate is high, because in production a
+/// new client may arrive at any moment.
 const ASKS_PER_LEASE: u64 = 100;
 
 /// The maximum number of times that a client asks for a dead holder's lock within one lease. With a

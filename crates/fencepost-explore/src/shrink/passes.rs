@@ -7,7 +7,7 @@ use fencepost_model::{Fault, Instant, Placement, Plan, PlannedFault, SettingValu
 use fencepost_sim::{FaultOutcome, RunResult};
 use toml::Value;
 
-/// How often the list of passes is repeated at most. One pass may enable further steps in the others.
+/// The maximum number of rounds through all passes. One pass may enable further steps in the others.
 const ROUNDS: usize = 8;
 
 /// Derives smaller scenarios from a draft, smallest first.

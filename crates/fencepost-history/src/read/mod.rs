@@ -66,7 +66,8 @@ impl std::error::Error for ReadError {}
 pub struct TimeRequirements {
     /// Whether each event needs a time.
     pub needed: bool,
-    /// How far a timestamp may be behind that of an earlier line, in nanoseconds; `None` disables the check.
+    /// The most that a timestamp may be behind that of an earlier line, in nanoseconds; `None` disables the
+    /// check.
     pub max_disorder: Option<i64>,
 }
 

@@ -76,8 +76,7 @@ impl DataSheets {
         self.locks.get(name)
     }
 
-    /// What a scenario variant claims about a property; `None` if it claims nothing or its claims are
-    /// unknown.
+    /// A scenario variant's claim about a property; `None` if it claims nothing or its claims are unknown.
     pub fn claim(&self, row: &RowHead, property: &str) -> Option<&Claim> {
         let claims = self.claims.get(&(row.scenario.clone(), row.variant.clone()))?;
         claims.iter().find(|claim| claim.property == property)

@@ -25,7 +25,7 @@ use stamp::{Clock, Form};
 
 /// How much longer, due to rounding, a GC pause can appear than the stop-the-world period that contains it.
 const ROUNDING: Span = Span::from_millis(1);
-/// How many unreadable lines are kept as examples, and how many characters of each.
+/// The number of unreadable lines kept as examples, and their maximum length in characters.
 const EXAMPLES: usize = 3;
 const SHOWN: usize = 100;
 

@@ -13,7 +13,7 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll};
 
-/// How many calls a task may make to its environment without yielding before it counts as spinning.
+/// The number of calls that a task may make to its environment without yielding before it counts as spinning.
 const CALLS_WITHOUT_WAITING: u32 = 100_000;
 
 /// The panic payload that stops a spinning task.

@@ -4,7 +4,7 @@ use fencepost_model::{BeliefEnd, Instant, MachineId, Mono, NodeId, OpTag, OwnerI
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 
-/// How many of an owner's most recent tenures can be looked up by their acquire. If a late message from an
+/// The number of an owner's latest tenures that can be looked up by their acquire. If a late message from an
 /// older acquire still takes the lock, it starts a new tenure.
 const REMEMBERED: usize = 64;
 

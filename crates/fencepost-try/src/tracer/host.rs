@@ -10,7 +10,7 @@ use std::io;
 use std::net::{Ipv4Addr, TcpListener};
 use std::time::Duration;
 
-/// How long programs may run without blocking. Both CPU time and real time must exceed it.
+/// The time for which programs may run without blocking. Both CPU time and real time must exceed it.
 const PATIENCE: Duration = Duration::from_secs(20);
 
 impl Host for Tracer {

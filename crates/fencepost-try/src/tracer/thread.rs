@@ -107,7 +107,7 @@ impl Thread {
         }
     }
 
-    /// How often the thread has been scheduled, or 0 if it is in a traced wait.
+    /// The number of times the thread has been scheduled, or 0 if it is in a traced wait.
     pub fn turns(&self) -> u64 {
         if !matches!(self.state, State::Works) {
             return 0;

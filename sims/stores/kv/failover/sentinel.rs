@@ -26,7 +26,7 @@ const WRONG_ROLE_FOR: Span = Span::from_secs(8);
 /// A primary counts as down if it has reported for this time plus `down-after` that it is a replica
 /// (twice `SENTINEL_INFO_PERIOD`).
 const REPLICA_FOR: Span = Span::from_secs(20);
-/// How long another sentinel's report that the primary is down stays valid.
+/// The time for which another sentinel's report that the primary is down stays valid.
 const OPINION_COUNTS: Span = Span::from_secs(5);
 /// Largest random delay that is added to the start of a failover, so that not all sentinels try at
 /// once (`SENTINEL_MAX_DESYNC`).

@@ -22,7 +22,7 @@ const PING_EVERY: u64 = 10;
 /// A link that has been silent for this long is closed (`repl-timeout 60`).
 const TIMEOUT: Span = Span::from_secs(60);
 
-/// How many replicas must acknowledge a write before it is answered, as with `WAIT`.
+/// The number of replicas that must acknowledge a write before it is answered, as with `WAIT`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RequiredCopies {
     pub replicas: usize,

@@ -15,7 +15,7 @@ That works, until one of them is paused for longer than its lease:
 /// The time limit for the example, including its fixed version. It is short, because the user is waiting.
 const LONGEST: Duration = Duration::from_secs(8);
 
-/// How many pauses were tried on the program with a fencing token, and how many did damage.
+/// The number of pauses tried on the program with a fencing token, and how many did damage.
 pub(super) struct CureResult {
     tried: usize,
     harmed: usize,
