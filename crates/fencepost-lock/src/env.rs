@@ -76,7 +76,11 @@ pub trait ObservedEnv: Env {
     ) -> impl Future<Output = F::Output>;
 
     /// Like [`ObservedEnv::run_tagged`], for an acquire that may be cancelled. Returns `None` if it was.
-    fn run_cancellable<F: Future>(&self, tag: OpTag, work: F) -> impl Future<Output = Option<F::Output>>;
+    fn run_cancellable<F: Future + Unpin>(
+        &self,
+        tag: OpTag,
+        work: F,
+    ) -> impl Future<Output = Option<F::Output>>;
 
     /// Reports that the owner has learned that its lock is lost.
     fn report_loss(&self, tenure: TenureId);

@@ -66,8 +66,12 @@ impl<E: ObservedEnv> Owner<E> {
     }
 
     /// Asks for a lock, and waits for it no longer than the plan allows.
-    pub async fn acquire(&self, lock: LockId, mode: Mode) -> Result<Guard<'_, E>, AcquireError> {
-        self.acquire_beside(lock, mode, None).await
+    pub fn acquire(
+        &self,
+        lock: LockId,
+        mode: Mode,
+    ) -> impl Future<Output = Result<Guard<'_, E>, AcquireError>> {
+        self.acquire_beside(lock, mode, None)
     }
 
     /// Like [`Owner::acquire`]. `held` is the proof of a tenure that the owner has.

@@ -22,10 +22,13 @@ impl Draws {
     }
 
     /// The random value for a cause, or the one that the plan sets instead.
-    #[inline]
+    #[inline(always)]
     pub fn draw(&self, purpose: DrawPurpose, origin: Origin, n: u32) -> u64 {
-        let cause = Cause { purpose, origin, n };
-        if self.overrides.is_empty() { self.key.draw(cause) } else { self.draw_or_override(cause) }
+        if self.overrides.is_empty() {
+            self.key.draw(Cause { purpose, origin, n })
+        } else {
+            self.draw_or_override(Cause { purpose, origin, n })
+        }
     }
 
     #[cold]

@@ -215,7 +215,7 @@ impl Pool {
 // alignment. Blocks in no list are the system's, with the layout that they were asked for with, or
 // with that of their class.
 unsafe impl GlobalAlloc for RunAllocator {
-    #[inline]
+    // These methods must not be `#[inline]`: that would compile them into the binary crate, which is not optimised.
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         let active = ACTIVE.get();
         let class = class_of(layout);
@@ -231,7 +231,6 @@ unsafe impl GlobalAlloc for RunAllocator {
         }
     }
 
-    #[inline]
     unsafe fn dealloc(&self, block: *mut u8, layout: Layout) {
         let active = ACTIVE.get();
         let class = class_of(layout);

@@ -14,8 +14,8 @@ use fencepost_check::measure::Measures;
 use fencepost_check::{Judge, Rules, built_in_properties};
 use fencepost_lock::{Owner, Workload, probe};
 use fencepost_model::{
-    Cast, ClientEvent, EndOfRun, Event, EventKind, Instant, Judgement, LockId, OwnerId, Plan, ProcessEntry,
-    ProcessId, ProcessRole, Site, Span,
+    Cast, EndOfRun, Event, Instant, Judgement, LockId, OwnerId, Plan, ProcessEntry, ProcessId, ProcessRole,
+    Site, Span,
 };
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -225,22 +225,17 @@ impl Subject<'_> {
             let (names, workload_plan) = (topology.names.clone(), topology.workload.clone());
             let owner = Owner::new(env.clone(), id, lock.clone(), names, workload_plan);
             if role == ProcessRole::Probe {
-                env.spawn_owner(id, probe(owner, LockId(position as u16)));
-                continue;
+                env.spawn_task(Some(id), None, Box::pin(probe(owner, LockId(position as u16))));
+            } else {
+                env.spawn_task(Some(id), Some((id, env.incarnation)), workload.owner(owner));
             }
-            let (life, env_of_owner) = (workload.owner(owner), env.clone());
-            env.spawn_owner(id, async move {
-                life.await;
-                let finished = ClientEvent::Finished { owner: id, incarnation: env_of_owner.incarnation };
-                env_of_owner.shared.state.borrow_mut().emit(EventKind::Client(finished));
-            });
         }
     }
 }
 
 /// Judges a run that is over, and collects its results.
 pub(crate) fn conclude(state: &mut WorldState, end: EndOfRun) -> RunResult {
-    debug_assert!(state.network.connections.are_tidy(), "closed connections give their places back");
+    debug_assert!(state.network.connections.iter().all(|(_, it)| !it.is_over()), "a connection has leaked");
     let (messages, syncs) = (state.network.delivered, state.machines.syncs_done());
     let before_tail = state.before_tail.unwrap_or((messages, syncs));
     let log = std::mem::replace(&mut state.observer.log, EventLog::new(None, false));

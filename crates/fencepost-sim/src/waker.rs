@@ -60,16 +60,12 @@ pub(crate) fn task_of(waker: &Waker) -> Option<u32> {
     std::ptr::eq(waker.vtable(), &VTABLE).then(|| waker.data() as u64 as u32)
 }
 
-#[inline]
-pub(crate) fn has_woken() -> bool {
-    ANY.get()
-}
-
 /// Moves the tasks that were woken through wakers to `ready`. Returns whether there were any.
 #[inline]
 pub(crate) fn take_woken(ready: &mut std::collections::VecDeque<u32>) -> bool {
-    let any = ANY.replace(false);
+    let any = ANY.get();
     if any {
+        ANY.set(false);
         WOKEN.with_borrow_mut(|woken| ready.extend(woken.tasks.drain(..)));
     }
     any

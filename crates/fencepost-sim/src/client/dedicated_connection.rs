@@ -29,7 +29,7 @@ impl Drop for DedicatedConnection {
         let Some(id) = self.id.get() else { return };
         let mut state = self.env.shared.state.borrow_mut();
         if self.env.is_alive(&state) && state.network.is_usable(id) {
-            state.abandon(id.slot);
+            state.abandon(id.slot());
         }
     }
 }

@@ -1,9 +1,10 @@
 //! The simulated machine as client code sees it, from the start of its process to its death.
 
-use super::{Operation, WaitRef};
+use super::Operation;
+use crate::exchange::{Wait, WaitStatus};
 use crate::machine::{Due, MachineClock};
 use crate::world::WorldState;
-use fencepost_lock::{Env, TaskHandle};
+use fencepost_lock::{Env, LocalBoxFuture, TaskHandle};
 use fencepost_model::{DrawPurpose, Instant, Mono, OwnerId, PointKind, ProcessId, Wall};
 use std::cell::{Cell, RefCell};
 use std::future::Future;
@@ -23,15 +24,17 @@ pub(crate) struct Spinning;
 pub(crate) struct Shared {
     pub state: RefCell<WorldState>,
     /// Tasks that were spawned, but that the main loop has not taken over yet.
-    pub spawned: RefCell<Vec<Spawned>>,
+    pub spawned: RefCell<Vec<Task>>,
 }
 
-pub(crate) struct Spawned {
+pub(crate) struct Task {
     pub process: ProcessId,
     pub owner: Option<OwnerId>,
     pub operation: Option<Rc<Operation>>,
     pub handle: Rc<Handle>,
-    pub future: Pin<Box<dyn Future<Output = ()>>>,
+    /// The owner and its incarnation, if this is the owner's main task, whose end is reported as an event.
+    pub worker_of: Option<(OwnerId, u16)>,
+    pub future: LocalBoxFuture<()>,
 }
 
 #[derive(Default)]
@@ -49,20 +52,38 @@ pub struct SimEnv {
     pub(crate) incarnation: u16,
 }
 
+impl WorldState {
+    /// Records that a task is about to be polled.
+    #[inline(always)]
+    pub fn enter_task(&mut self, slot: u32, task: &Task) {
+        if task.operation.is_some() {
+            self.clients.operation.clone_from(&task.operation);
+        }
+        (self.clients.task, self.clients.calls) = (slot, 0);
+        if !self.watches_points(PointKind::ClockRead) {
+            self.clients.clock = Some(self.machines.clock_of(task.process).mono(self.now));
+        }
+    }
+
+    /// Counts a call from client code, and stops the code if it makes too many without yielding.
+    #[inline(always)]
+    fn count_call(&mut self) {
+        self.clients.calls += 1;
+        if self.clients.calls > CALLS_WITHOUT_WAITING {
+            // Count again from zero, because destructors also call the environment while the panic unwinds.
+            self.clients.calls = 0;
+            panic_any(Spinning);
+        }
+    }
+}
+
 impl SimEnv {
     /// Calls into the simulated world. Client code can do nothing without this, so spinning is
     /// detected here.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn with<T>(&self, act: impl FnOnce(&mut WorldState) -> T) -> T {
         let mut state = self.shared.state.borrow_mut();
-        state.clients.calls += 1;
-        if state.clients.calls > CALLS_WITHOUT_WAITING {
-            // Count again from zero, because destructors also call the environment while the panic
-            // unwinds.
-            state.clients.calls = 0;
-            drop(state);
-            panic_any(Spinning);
-        }
+        state.count_call();
         let result = act(&mut state);
         // Fire any faults that this call triggered, before the client code continues.
         if state.faults.are_due() {
@@ -82,7 +103,7 @@ impl SimEnv {
     /// Reads a clock. If a fault stops the process at this very point, the code gets the reading
     /// from when the process resumes. Nothing that the code does afterwards leaves the machine
     /// before that.
-    #[inline]
+    #[cold]
     fn read_clock<T: Hash>(&self, state: &mut WorldState, read: impl Fn(&MachineClock, Instant) -> T) -> T {
         if state.watches_points(PointKind::ClockRead) {
             state.point(PointKind::ClockRead, self.process, state.clients.running_owner(), None);
@@ -93,23 +114,25 @@ impl SimEnv {
         reading
     }
 
-    fn spawn_for(&self, owner: Option<OwnerId>, task: impl Future<Output = ()> + 'static) -> SimTask {
+    pub(crate) fn spawn_task(
+        &self,
+        owner: Option<OwnerId>,
+        worker_of: Option<(OwnerId, u16)>,
+        future: LocalBoxFuture<()>,
+    ) -> SimTask {
         let handle = Rc::new(Handle::default());
         let (alive, operation) = self.with(|state| (self.is_alive(state), state.clients.operation.clone()));
         if alive {
-            self.shared.spawned.borrow_mut().push(Spawned {
+            self.shared.spawned.borrow_mut().push(Task {
                 process: self.process,
                 owner: owner.or(operation.as_ref().map(|operation| operation.tag.owner)),
                 operation,
                 handle: handle.clone(),
-                future: Box::pin(task),
+                worker_of,
+                future,
             });
         }
         SimTask { shared: self.shared.clone(), handle }
-    }
-
-    pub(crate) fn spawn_owner(&self, owner: OwnerId, task: impl Future<Output = ()> + 'static) {
-        self.spawn_for(Some(owner), task);
     }
 }
 
@@ -135,24 +158,19 @@ impl Env for SimEnv {
         self.with(|state| self.read_clock(state, MachineClock::wall))
     }
 
-    #[inline]
+    #[inline(always)]
     fn mono(&self) -> Mono {
-        self.with(|state| self.read_clock(state, MachineClock::mono))
+        let state = &mut *self.shared.state.borrow_mut();
+        state.count_call();
+        state.clients.clock.unwrap_or_else(|| self.read_clock(state, MachineClock::mono))
     }
 
     fn random(&self) -> u64 {
         self.with(|state| {
-            let (origin, n) = match &state.clients.operation {
-                Some(operation) => {
-                    operation.randoms.set(operation.randoms.get() + 1);
-                    (state.draws.origins.operation(operation.tag, 2), operation.randoms.get())
-                }
-                None => {
-                    let (incarnation, n) = state.machines[self.process].next_draw();
-                    (state.draws.origins.process(self.process, incarnation, 1), n)
-                }
-            };
-            state.draws.draw(DrawPurpose::Random, origin, n)
+            let Some(operation) = &state.clients.operation else { return state.random_of(self.process) };
+            operation.randoms.set(operation.randoms.get() + 1);
+            let origin = state.draws.origins.operation(operation.tag, 2);
+            state.draws.draw(DrawPurpose::Random, origin, operation.randoms.get())
         })
     }
 
@@ -161,7 +179,7 @@ impl Env for SimEnv {
     }
 
     fn spawn(&self, task: impl Future<Output = ()> + 'static) -> SimTask {
-        self.spawn_for(None, task)
+        self.spawn_task(None, None, Box::pin(task))
     }
 }
 
@@ -169,32 +187,44 @@ impl Env for SimEnv {
 struct Sleep {
     env: SimEnv,
     at: Mono,
-    wait: Option<WaitRef>,
+    wait: Option<Rc<Wait>>,
+}
+
+impl Sleep {
+    fn start_or_continue(&mut self, context: &Context<'_>) -> Poll<()> {
+        let Sleep { env, at, wait } = self;
+        if wait.is_none() && env.mono() >= *at {
+            return Poll::Ready(());
+        }
+        env.with(|state| {
+            let wait = wait.get_or_insert_with(|| {
+                let wait = Rc::<Wait>::default();
+                state.set_timer(env.process, *at, Due::Sleep(wait.clone()));
+                wait
+            });
+            wait.register(context);
+        });
+        Poll::Pending
+    }
 }
 
 impl Future for Sleep {
     type Output = ();
 
-    fn poll(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<()> {
-        let Sleep { env, at, wait } = self.get_mut();
-        env.with(|state| {
-            if wait.is_none() {
-                if env.read_clock(state, MachineClock::mono) >= *at {
-                    return Poll::Ready(());
-                }
-                let open = state.clients.waits.open_sleep();
-                state.set_timer(env.process, *at, Due::Wait(open));
-                *wait = Some(open);
-            }
-            state.clients.waits.take_result(wait, context).map(|_| ())
-        })
+    #[inline]
+    fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<()> {
+        match &self.wait {
+            Some(wait) if !wait.is_open() => Poll::Ready(()),
+            _ => self.start_or_continue(context),
+        }
     }
 }
 
 impl Drop for Sleep {
+    #[inline]
     fn drop(&mut self) {
-        if let Some(wait) = self.wait {
-            self.env.give_up(wait);
+        if let Some(wait) = &self.wait {
+            wait.status.set(WaitStatus::Cancelled);
         }
     }
 }

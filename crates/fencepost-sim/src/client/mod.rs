@@ -2,16 +2,16 @@
 
 mod dedicated_connection;
 mod env;
-mod exchange;
 mod observed;
-mod waits;
+mod request;
 
 pub use dedicated_connection::DedicatedConnection;
-pub(crate) use env::{Handle, Shared, Spawned, Spinning};
+pub(crate) use env::{Shared, Spinning, Task};
 pub use env::{SimEnv, SimTask};
-pub(crate) use waits::{WaitRef, WaitResult, Waits};
 
-use fencepost_model::{Call, Cast, Instant, OpTag, OwnerId, ProcessId, TenureId};
+use crate::exchange::{Exchange, Wait, WaitStatus};
+use fencepost_model::{Call, Cast, Instant, Mono, OpTag, OwnerId, ProcessId, TenureId};
+use std::any::Any;
 use std::cell::Cell;
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -40,7 +40,6 @@ pub(crate) struct OwnerState {
 #[derive(Default)]
 pub(crate) struct Clients {
     pub owners: Vec<OwnerState>,
-    pub waits: Waits,
     /// The tasks that are ready to be polled, in order.
     pub ready: VecDeque<u32>,
     /// The task that is running now, or ran last.
@@ -49,6 +48,9 @@ pub(crate) struct Clients {
     pub operation: Option<Rc<Operation>>,
     /// The number of calls that the running code has made into the world.
     pub calls: u32,
+    /// The cached monotonic time of the running task's machine. `None` between polls, and whenever a fault may
+    /// affect the reading.
+    pub clock: Option<Mono>,
 }
 
 impl Clients {
@@ -64,11 +66,15 @@ impl Clients {
     }
 
     pub fn clear(&mut self) {
-        let Clients { owners, waits, ready, task, operation, calls } = self;
+        let Clients { owners, clock, ready, task, operation, calls } = self;
         owners.clear();
-        waits.clear();
         ready.clear();
-        (*task, *operation, *calls) = (0, None, 0);
+        (*task, *operation, *calls, *clock) = (0, None, 0, None);
+    }
+
+    #[inline]
+    pub fn leave_task(&mut self) {
+        (self.operation, self.clock) = (None, None);
     }
 
     pub fn owners_in(&mut self, process: ProcessId) -> impl Iterator<Item = &mut OwnerState> {
@@ -83,9 +89,18 @@ impl Clients {
 
     /// Completes a wait and wakes its task, unless the wait has already ended.
     #[inline]
-    pub fn end_wait(&mut self, wait: WaitRef, result: WaitResult) {
-        if let Some(task) = self.waits.end(wait, result) {
+    pub fn end_wait(&mut self, wait: &Wait, status: WaitStatus) {
+        if let Some(task) = wait.end(status) {
             self.ready.push_back(task);
+        }
+    }
+
+    /// Hands an answer to the task that waits for it. A late or repeated answer is dropped.
+    #[inline]
+    pub fn answer(&mut self, exchange: &Exchange, body: Box<dyn Any>) {
+        if exchange.wait.is_open() {
+            exchange.answer.set(Some(body));
+            self.end_wait(&exchange.wait, WaitStatus::Answered);
         }
     }
 

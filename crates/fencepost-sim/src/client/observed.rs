@@ -10,45 +10,56 @@ use fencepost_model::{
 };
 use std::cell::Cell;
 use std::future::{Future, poll_fn};
-use std::pin::{Pin, pin};
+use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll};
 
-/// Runs a future as part of an operation. Dropping the future also counts as part of it, because that may
-/// start a clean-up.
-struct Within<'a, F: Future> {
-    env: &'a SimEnv,
-    operation: Rc<Operation>,
-    work: Pin<&'a mut Option<F>>,
+pin_project_lite::pin_project! {
+    /// Runs a future as part of an operation. Dropping the future also counts as part of it, because that
+    /// may start a clean-up.
+    struct Within<'a, F> {
+        env: &'a SimEnv,
+        // While `work` runs, this field holds the enclosing operation instead.
+        operation: Option<Rc<Operation>>,
+        #[pin]
+        work: Option<F>,
+    }
+
+    impl<F> PinnedDrop for Within<'_, F> {
+        fn drop(this: Pin<&mut Self>) {
+            let mut this = this.project();
+            this.env.swap_operation(this.operation);
+            this.work.set(None);
+            this.env.swap_operation(this.operation);
+        }
+    }
 }
 
-impl<F: Future> Within<'_, F> {
-    fn poll(&mut self, context: &mut Context<'_>) -> Poll<F::Output> {
-        let outer = self.enter();
-        let work = self.work.as_mut().as_pin_mut().expect("polled until it is done");
-        let polled = work.poll(context);
-        self.leave(outer);
+impl<F: Future> Future for Within<'_, F> {
+    type Output = F::Output;
+
+    #[inline]
+    fn poll(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<F::Output> {
+        let this = self.project();
+        this.env.swap_operation(this.operation);
+        let polled = this.work.as_pin_mut().expect("only the destructor removes it").poll(context);
+        this.env.swap_operation(this.operation);
         polled
-    }
-
-    fn enter(&self) -> Option<Rc<Operation>> {
-        self.env.shared.state.borrow_mut().clients.operation.replace(self.operation.clone())
-    }
-
-    fn leave(&self, outer: Option<Rc<Operation>>) {
-        self.env.shared.state.borrow_mut().clients.operation = outer;
-    }
-}
-
-impl<F: Future> Drop for Within<'_, F> {
-    fn drop(&mut self) {
-        let outer = self.enter();
-        self.work.set(None);
-        self.leave(outer);
     }
 }
 
 impl SimEnv {
+    #[inline]
+    fn swap_operation(&self, operation: &mut Option<Rc<Operation>>) {
+        std::mem::swap(&mut self.shared.state.borrow_mut().clients.operation, operation);
+    }
+
+    #[inline]
+    fn within<F>(&self, tag: OpTag, tenure: Option<TenureId>, work: F) -> Within<'_, F> {
+        let operation = Rc::new(Operation { tag, tenure, sends: Cell::new(0), randoms: Cell::new(0) });
+        Within { env: self, operation: Some(operation), work: Some(work) }
+    }
+
     /// Reports an owner's action, unless its process is dead. A process killed in the middle of a poll keeps
     /// running until it yields, and those actions must be ignored.
     fn tell(&self, what: impl FnOnce(&mut WorldState)) {
@@ -93,26 +104,33 @@ impl ObservedEnv for SimEnv {
         })
     }
 
-    async fn while_stopped(&self) {
-        let waits = || self.with(|state| state.waits_to_resume(self));
-        poll_fn(|_| if waits() { Poll::Pending } else { Poll::Ready(()) }).await
+    fn while_stopped(&self) -> impl Future<Output = ()> {
+        poll_fn(
+            |_| if self.with(|state| state.waits_to_resume(self)) { Poll::Pending } else { Poll::Ready(()) },
+        )
     }
 
-    async fn run_tagged<F: Future>(&self, tag: OpTag, tenure: Option<TenureId>, work: F) -> F::Output {
-        let operation = Rc::new(Operation { tag, tenure, sends: Cell::new(0), randoms: Cell::new(0) });
-        let mut work = Within { env: self, operation, work: pin!(Some(work)) };
-        poll_fn(|context| work.poll(context)).await
+    fn run_tagged<F: Future>(
+        &self,
+        tag: OpTag,
+        tenure: Option<TenureId>,
+        work: F,
+    ) -> impl Future<Output = F::Output> {
+        self.within(tag, tenure, work)
     }
 
-    async fn run_cancellable<F: Future>(&self, tag: OpTag, work: F) -> Option<F::Output> {
-        let mut work = pin!(self.run_tagged(tag, None, work));
-        poll_fn(|context| {
+    fn run_cancellable<F: Future + Unpin>(
+        &self,
+        tag: OpTag,
+        work: F,
+    ) -> impl Future<Output = Option<F::Output>> {
+        let mut work = self.within(tag, None, work);
+        poll_fn(move |context| {
             if self.shared.state.borrow_mut().clients.takes_cancel(tag) {
                 return Poll::Ready(None);
             }
-            work.as_mut().poll(context).map(Some)
+            Pin::new(&mut work).poll(context).map(Some)
         })
-        .await
     }
 
     fn report_loss(&self, tenure: TenureId) {

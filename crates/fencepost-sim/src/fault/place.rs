@@ -122,7 +122,7 @@ impl WorldState {
     }
 
     fn next_timer_of(&mut self, process: ProcessId) -> Option<Span> {
-        let at = self.machines[process].timers.next(&self.clients.waits)?;
+        let at = self.machines[process].timers.next()?;
         let due = self.machines.clock_of(process).when_mono(at)?;
         Some(due.since(self.now))
     }
@@ -136,7 +136,7 @@ impl WorldState {
             match step {
                 ScheduledStep::Fire(fault) | ScheduledStep::Heal(fault) => {
                     digest.fold(u64::from(matches!(step, ScheduledStep::Fire(_))));
-                    self.what(fault).hash(&mut digest);
+                    self.what(*fault).hash(&mut digest);
                 }
                 other => other.hash(&mut digest),
             }

@@ -1,10 +1,11 @@
 //! Decision points: places between two actions of the code where a fault can be injected.
 
 use super::place::FaultPlaceKind;
-use crate::client::WaitRef;
+use crate::exchange::Wait;
 use crate::machine::{Due, machine_of};
 use crate::world::WorldState;
 use fencepost_model::{Instant, OwnerId, Placement, Point, PointKind, ProcessId};
+use std::rc::Rc;
 
 /// Faults that wait for a decision point.
 #[derive(Default)]
@@ -168,15 +169,15 @@ impl WorldState {
 
     /// Handles the decision point at the end of a sleep. Returns whether the process is stopped
     /// there; then the sleep ends when the process resumes.
-    pub fn stops_before_waking(&mut self, process: ProcessId, wait: WaitRef) -> bool {
-        if !self.watches_points(PointKind::Wake) || !self.clients.waits.is_sleep(wait) {
+    pub fn stops_before_waking(&mut self, process: ProcessId, wait: &Rc<Wait>) -> bool {
+        if !self.watches_points(PointKind::Wake) {
             return false;
         }
         self.point(PointKind::Wake, process, None, None);
         let stops = self.machines[process].stopped > 0;
         if stops {
             let now = self.machines.clock_of(process).mono(self.now);
-            self.machines[process].timers.push(now, Due::Wait(wait), &self.clients.waits);
+            self.machines[process].timers.push(now, Due::Sleep(wait.clone()));
         }
         stops
     }

@@ -165,6 +165,7 @@ impl WorldState {
                 self.queue.push(self.now + after, ScheduledStep::Fire(fault));
             }
         }
+        self.observer.collect_triggers(self.faults.wait_for_events());
     }
 
     /// Fires the faults that are due before the running code continues, in plan order.
@@ -182,6 +183,9 @@ impl WorldState {
         target: ProcessId,
         label: &str,
     ) -> Option<PacketFault> {
+        if !self.faults.wait_for_messages() {
+            return None;
+        }
         let chosen = self.faults.count_message((source, target), label);
         for (fault, _) in &chosen {
             let (from, to) = (self.cast.process(source), self.cast.process(target));
@@ -211,6 +215,7 @@ impl WorldState {
 
     /// Fires a fault that is due. It waits if its target does not exist yet.
     pub fn fire(&mut self, fault: u32) {
+        self.clients.clock = None;
         if self.in_tail {
             return;
         }

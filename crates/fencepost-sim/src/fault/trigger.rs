@@ -1,11 +1,12 @@
 //! Faults that wait for an event.
 
 use super::Faults;
+use crate::exchange::MessageCause;
 use crate::observer::{Tenures, Triggered};
 use crate::world::WorldState;
 use fencepost_model::{
-    Call, Cast, ClientEvent, EventKind, OpTag, Outcome, Placement, Plan, ProcessId, ProcessRole, Span,
-    StoreEvent, TenureEvent, TriggerEvent,
+    Call, Cast, ClientEvent, EventKind, Outcome, Placement, Plan, ProcessId, ProcessRole, Span, StoreEvent,
+    TenureEvent, TriggerEvent,
 };
 
 /// The trigger that an event represents, and the owner concerned; `None` if it is not a trigger.
@@ -30,10 +31,9 @@ pub(crate) fn trigger_of(kind: &EventKind, tenures: &Tenures) -> Option<Triggere
 
 impl WorldState {
     /// Triggers the faults that wait for an acquire or a write to be sent. Called when a request has
-    /// left its machine, which is later than the call if a connection had to be opened first. `n` is
-    /// the number of the message in its operation.
-    pub fn request_left(&mut self, target: ProcessId, label: &str, tag: Option<OpTag>, n: u32) {
-        let Some(tag) = tag.filter(|_| n == 1) else { return };
+    /// left its machine, which is later than the call if a connection had to be opened first.
+    pub fn request_left(&mut self, target: ProcessId, label: &str, cause: MessageCause) {
+        let Some(tag) = cause.tag.filter(|_| cause.n == 1) else { return };
         if tag.is_acquire() {
             self.trigger_faults((TriggerEvent::AcquireSent, Some(tag.owner)));
         } else if label == "write" && self.machines[target].role == ProcessRole::Resource {

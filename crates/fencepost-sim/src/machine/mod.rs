@@ -10,7 +10,6 @@ pub use disk::Disk;
 pub(crate) use process::{InstantCounter, Process};
 pub(crate) use timer::{Due, TimerQueue};
 
-use crate::client::Waits;
 use fencepost_model::{Cast, Instant, MachineId, Mono, ProcessId};
 use std::ops::{Index, IndexMut};
 
@@ -105,17 +104,17 @@ impl Machines {
 
     /// Sets a timer of a process. Returns the wake-up to schedule, if no earlier one is scheduled.
     #[inline(always)]
-    pub fn set_timer(&mut self, process: ProcessId, at: Mono, due: Due, waits: &Waits) -> Option<WakeUp> {
+    pub fn set_timer(&mut self, process: ProcessId, at: Mono, due: Due) -> Option<WakeUp> {
         let timers = &mut self.processes[process.index()].timers;
-        timers.push(at, due, waits);
+        timers.push(at, due);
         if timers.needs_entry(at) { self.wake_up(process, at) } else { None }
     }
 
     /// The wake-up to schedule for the earliest timer of a process, if no earlier one is scheduled.
     #[inline]
-    pub fn next_wake_up(&mut self, process: ProcessId, waits: &Waits) -> Option<WakeUp> {
+    pub fn next_wake_up(&mut self, process: ProcessId) -> Option<WakeUp> {
         let timers = &mut self.processes[process.index()].timers;
-        let at = timers.next(waits)?;
+        let at = timers.next()?;
         if timers.needs_entry(at) { self.wake_up(process, at) } else { None }
     }
 

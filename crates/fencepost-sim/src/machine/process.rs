@@ -1,6 +1,7 @@
 //! Processes, and the input that is queued for them while they are stopped.
 
 use super::TimerQueue;
+use crate::network::Message;
 use fencepost_model::{Instant, ProcessRole};
 
 pub(crate) struct Process {
@@ -26,8 +27,7 @@ pub(crate) struct Process {
 /// Input that waits until its process resumes.
 #[derive(Default, Hash)]
 pub(crate) struct WaitingInput {
-    /// Queued stream messages, by their slots in the network.
-    pub messages: Vec<u32>,
+    pub messages: Vec<Message>,
     /// Queued datagrams, by their slots in the network.
     pub datagrams: Vec<u32>,
     /// Completed disk syncs, by the ids that the server gave them.
@@ -39,7 +39,8 @@ pub(crate) struct WaitingInput {
 impl WaitingInput {
     fn clear(&mut self) {
         let WaitingInput { messages, datagrams, synced, tasks } = self;
-        [messages, datagrams, synced, tasks].into_iter().for_each(Vec::clear);
+        messages.clear();
+        [datagrams, synced, tasks].into_iter().for_each(Vec::clear);
     }
 }
 

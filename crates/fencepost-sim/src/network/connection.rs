@@ -1,9 +1,34 @@
 //! Connections of client processes: how they are opened, used and closed.
 
 use super::link::LinkEnds;
-use super::{ConnectionId, Datagram, DatagramRole, Network};
-use crate::client::WaitRef;
+use super::{Datagram, DatagramRole, Message, Network};
+use crate::exchange::Exchange;
 use fencepost_model::{Instant, ProcessId};
+use std::hash::{Hash, Hasher};
+use std::rc::Rc;
+
+/// Identifies a connection between a client and a server.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct ConnectionId {
+    /// The number of connections that were opened before this one in the run.
+    pub(crate) number: u32,
+    slot: u32,
+}
+
+impl ConnectionId {
+    /// The index in the connection table. It is reused after the connection has ended.
+    #[inline]
+    pub(crate) fn slot(self) -> usize {
+        self.slot as usize
+    }
+}
+
+/// Leaves out the slot, which is a storage detail and must not affect a run's digest.
+impl Hash for ConnectionId {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.number.hash(state);
+    }
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum State {
@@ -14,16 +39,15 @@ pub(crate) enum State {
 }
 
 pub(crate) struct Connection {
-    /// See [`ConnectionId`].
-    pub number: u32,
+    pub id: ConnectionId,
     pub client: ProcessId,
     pub server: ProcessId,
     pub server_life: u16,
     pub state: State,
     /// The request that waits until the connection is open.
-    pub waiting: Option<u32>,
+    pub waiting: Option<Message>,
     /// The request that is under way.
-    pub current: Option<WaitRef>,
+    pub current: Option<Rc<Exchange>>,
     /// When the last message of each direction arrives. Later messages cannot arrive earlier.
     pub last: [Instant; 2],
     /// The number of messages sent in each direction.
@@ -45,13 +69,9 @@ pub(crate) struct Connection {
 }
 
 impl Connection {
-    pub fn link(opener: ProcessId, acceptor: ProcessId, ends: LinkEnds) -> Connection {
-        Connection { link: Some(ends), state: State::Closed, ..Connection::opening(opener, acceptor, 0) }
-    }
-
-    pub fn opening(client: ProcessId, server: ProcessId, of_client: u32) -> Connection {
+    fn opening(id: ConnectionId, client: ProcessId, server: ProcessId) -> Connection {
         Connection {
-            number: 0,
+            id,
             client,
             server,
             server_life: u16::MAX,
@@ -61,7 +81,7 @@ impl Connection {
             last: [Instant::START; 2],
             sent: [0; 2],
             arrived: [0; 2],
-            of_client,
+            of_client: 0,
             draws: 0,
             under_way: 0,
             is_dedicated: false,
@@ -69,10 +89,10 @@ impl Connection {
         }
     }
 
-    /// The source and the target of messages in this direction.
+    /// Whether the client is still waiting on this connection for the answer to this request.
     #[inline]
-    pub fn ends(&self, to_server: bool) -> (ProcessId, ProcessId) {
-        if to_server { (self.client, self.server) } else { (self.server, self.client) }
+    pub fn carries(&self, exchange: &Rc<Exchange>) -> bool {
+        self.current.as_ref().is_some_and(|current| Rc::ptr_eq(current, exchange))
     }
 
     /// Whether nothing can happen on it any more, because the client has closed it and no message
@@ -86,8 +106,8 @@ impl Connection {
 /// The connections that a client process has opened.
 #[derive(Default)]
 pub(super) struct Pool {
-    /// Idle connections, newest last, each with its server and its slot.
-    idle: Vec<(ProcessId, u32)>,
+    /// Idle connections, newest last, each with its server .
+    pub idle: Vec<(ProcessId, ConnectionId)>,
     /// The number of connections opened since the last start.
     opened: u32,
 }
@@ -104,8 +124,8 @@ impl Pool {
 pub(crate) struct Broken {
     pub client: ProcessId,
     pub server: ProcessId,
-    /// The wait for the answer, and whether the request had been sent.
-    pub request: Option<(WaitRef, bool)>,
+    /// The pending request, and whether it had been sent.
+    pub request: Option<(Rc<Exchange>, bool)>,
 }
 
 /// A connection that its client has given up.
@@ -117,9 +137,42 @@ pub(crate) struct Abandoned {
 }
 
 impl Network {
+    /// Returns the connection; `None` if it has ended.
+    #[inline]
+    pub fn connection(&self, id: ConnectionId) -> Option<&Connection> {
+        self.connections.get(id.slot()).filter(|connection| connection.id == id)
+    }
+
+    /// The slots of all connections, in the order in which they were opened.
+    pub fn connections_in_order(&self) -> Vec<usize> {
+        let mut slots: Vec<usize> = self.connections.iter().map(|(slot, _)| slot).collect();
+        slots.sort_unstable_by_key(|slot| self.connections[*slot].id);
+        slots
+    }
+
+    /// Frees a connection's slot if it is closed and has no messages in flight.
+    #[inline]
+    pub fn forget_if_over(&mut self, slot: usize) {
+        if self.connections.get(slot).is_some_and(Connection::is_over) {
+            self.forget(slot);
+        }
+    }
+
+    #[cold]
+    fn forget(&mut self, slot: usize) {
+        self.connections.remove(slot);
+    }
+
+    pub(super) fn insert(&mut self, client: ProcessId, server: ProcessId) -> &mut Connection {
+        let entry = self.connections.vacant_entry();
+        let id = ConnectionId { number: self.opened, slot: entry.key() as u32 };
+        self.opened += 1;
+        entry.insert(Connection::opening(id, client, server))
+    }
+
     /// Takes the newest idle connection to this server out of the client's pool.
     #[inline]
-    pub fn take_idle(&mut self, client: ProcessId, server: ProcessId) -> Option<u32> {
+    pub fn take_idle(&mut self, client: ProcessId, server: ProcessId) -> Option<ConnectionId> {
         let idle = &mut self.pools[client.index()].idle;
         if let Some((_, newest)) = idle.pop_if(|(to, _)| *to == server) {
             return Some(newest);
@@ -129,31 +182,28 @@ impl Network {
     }
 
     /// Adds a connection whose handshake has not started yet.
-    pub fn add_connection(&mut self, client: ProcessId, server: ProcessId, is_dedicated: bool) -> u32 {
-        let pool = &mut self.pools[client.index()];
-        pool.opened += 1;
-        let connection = Connection::opening(client, server, pool.opened - 1);
-        self.connections.add(Connection { is_dedicated, ..connection })
+    pub fn add_connection(
+        &mut self,
+        client: ProcessId,
+        server: ProcessId,
+        is_dedicated: bool,
+    ) -> ConnectionId {
+        let of_client = self.pools[client.index()].opened;
+        self.pools[client.index()].opened += 1;
+        let connection = self.insert(client, server);
+        (connection.of_client, connection.is_dedicated) = (of_client, is_dedicated);
+        connection.id
     }
 
     /// Whether a dedicated connection can carry another request, now or as soon as it is open.
     pub fn is_usable(&self, id: ConnectionId) -> bool {
-        self.connections.get(id).is_some_and(|it| it.state != State::Closed)
-    }
-
-    /// Returns a connection to the client's pool after an answer.
-    #[inline]
-    pub(super) fn becomes_idle(&mut self, id: u32) {
-        let Connection { client, server, is_dedicated, .. } = self.connections[id];
-        if !is_dedicated {
-            self.pools[client.index()].idle.push((server, id));
-        }
+        self.connection(id).is_some_and(|it| it.state != State::Closed)
     }
 
     /// Whether a message to or from a client is under way or waiting.
     pub fn has_requests(&self) -> bool {
         let is_of_client = |datagram: &Datagram| !matches!(datagram.role, DatagramRole::BetweenServers);
-        self.connections.kept().any(|it| it.link.is_none() && it.under_way > 0)
+        self.connections.iter().any(|(_, it)| it.link.is_none() && it.under_way > 0)
             || self.datagrams.iter().any(|(_, datagram)| is_of_client(datagram))
     }
 
@@ -163,47 +213,65 @@ impl Network {
     }
 
     /// Closes the client's end of a broken connection. `None` if it was closed before.
-    pub fn close_broken(&mut self, id: u32) -> Option<Broken> {
-        let Connection { current, client, server, state, .. } = self.connections[id];
+    pub fn close_broken(&mut self, slot: usize) -> Option<Broken> {
+        let Connection { id, client, server, state, .. } = self.connections[slot];
         if state == State::Closed {
             return None;
         }
-        let was_sent = self.close_client_end(id);
+        let current = self.connections[slot].current.take();
+        let was_sent = self.close_client_end(slot);
         self.pools[client.index()].idle.retain(|(_, idle)| *idle != id);
-        self.connections.forget_if_over(id);
-        Some(Broken { client, server, request: current.map(|wait| (wait, was_sent)) })
+        self.forget_if_over(slot);
+        Some(Broken { client, server, request: current.map(|exchange| (exchange, was_sent)) })
     }
 
     /// Closes the client's end, because the client gives up its request. Messages that are under
     /// way still arrive.
-    pub fn abandon(&mut self, id: u32) -> Abandoned {
-        let was_open = self.connections[id].state == State::Open;
-        Abandoned { was_sent: self.close_client_end(id), was_open }
+    pub fn abandon(&mut self, slot: usize) -> Abandoned {
+        let was_open = self.connections[slot].state == State::Open;
+        Abandoned { was_sent: self.close_client_end(slot), was_open }
     }
 
     /// Closes the client's end, and drops a request that waited for the connection to open. Returns
     /// `false` if there was such a request, which was never sent.
-    fn close_client_end(&mut self, id: u32) -> bool {
-        let connection = &mut self.connections[id];
+    fn close_client_end(&mut self, slot: usize) -> bool {
+        let connection = &mut self.connections[slot];
         connection.state = State::Closed;
         connection.current = None;
-        match connection.waiting.take() {
-            Some(slot) => {
-                self.take(slot);
-                false
-            }
-            None => true,
-        }
+        connection.waiting.take().map(|request| self.retire(&request)).is_none()
     }
 
     /// Removes the connections of clients on a machine that lost power. Nobody is told. Clients of
     /// a server on that machine go on as if nothing had happened.
     pub fn forget_connections_of(&mut self, process: ProcessId) {
-        for ConnectionId { slot, .. } in self.connections.in_order() {
+        for slot in self.connections_in_order() {
             if self.connections[slot].client == process {
                 self.close_client_end(slot);
-                self.connections.forget_if_over(slot);
+                self.forget_if_over(slot);
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::network::Kind;
+
+    #[test]
+    fn a_slot_is_reused_only_after_the_last_message_of_its_connection() {
+        let mut network = Network::default();
+        let first = network.insert(ProcessId(0), ProcessId(1)).id;
+        let close = network.control(first.slot(), true, Kind::Close);
+        network.abandon(first.slot());
+        network.forget_if_over(first.slot());
+        assert!(network.connection(first).is_some(), "a message is in flight");
+
+        network.retire(&close);
+        network.forget_if_over(first.slot());
+        network.forget_if_over(first.slot());
+        let second = network.insert(ProcessId(0), ProcessId(1)).id;
+        assert_eq!((second.slot(), second.number), (first.slot(), 1));
+        assert!(network.connection(first).is_none(), "the old id does not refer to the new connection");
     }
 }

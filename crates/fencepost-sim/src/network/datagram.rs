@@ -1,10 +1,10 @@
 //! Datagrams. Each may be lost, duplicated or overtaken, and nobody tells the sender.
 
-use super::{MessageLabel, ReplyTo};
-use crate::client::WaitRef;
 use crate::draws::Origins;
-use fencepost_model::{Instant, OpTag, Origin, ProcessId, TenureId};
+use crate::exchange::{Exchange, MessageCause};
+use fencepost_model::{Instant, Origin, ProcessId};
 use std::any::Any;
+use std::rc::Rc;
 
 pub(crate) struct Datagram {
     pub source: ProcessId,
@@ -12,7 +12,7 @@ pub(crate) struct Datagram {
     pub role: DatagramRole,
     pub label: &'static str,
     pub body: Body,
-    pub cause: DatagramCause,
+    pub cause: MessageCause,
     pub sent: Instant,
 }
 
@@ -34,20 +34,11 @@ impl Body {
     }
 }
 
-#[derive(Clone, Copy)]
+#[derive(Clone)]
 pub(crate) enum DatagramRole {
-    /// A request of a client. Also holds the name of its answer.
-    Request(WaitRef, &'static str),
-    Answer(WaitRef),
+    Request(Rc<Exchange>),
+    Answer(Rc<Exchange>),
     BetweenServers,
-}
-
-/// The operation that sent a datagram, used to key its random draws and to attribute its effects.
-#[derive(Clone, Copy)]
-pub(crate) struct DatagramCause {
-    pub tag: Option<OpTag>,
-    pub tenure: Option<TenureId>,
-    pub n: u32,
 }
 
 fn copy_of<T: Clone + 'static>(body: &dyn Any) -> Box<dyn Any> {
@@ -55,26 +46,16 @@ fn copy_of<T: Clone + 'static>(body: &dyn Any) -> Box<dyn Any> {
 }
 
 impl Datagram {
-    pub fn request(
-        (source, target): (ProcessId, ProcessId),
-        label: MessageLabel,
-        wait: WaitRef,
-        body: Body,
-        cause: DatagramCause,
-    ) -> Datagram {
-        let role = DatagramRole::Request(wait, label.answer);
+    pub fn request(exchange: &Rc<Exchange>, body: Body) -> Datagram {
+        let Exchange { client: source, server: target, label, .. } = **exchange;
+        let (role, cause) = (DatagramRole::Request(exchange.clone()), exchange.cause.get());
         Datagram { source, target, role, label: label.ask, body, cause, sent: Instant::START }
     }
 
-    pub fn answer<T: Clone + 'static>(
-        source: ProcessId,
-        target: ProcessId,
-        to: &ReplyTo,
-        body: T,
-    ) -> Datagram {
-        let cause = DatagramCause { tag: to.tag, tenure: to.tenure, n: to.n };
-        let (role, body) = (DatagramRole::Answer(to.wait), Body::of(body));
-        Datagram { source, target, role, label: to.label, body, cause, sent: Instant::START }
+    pub fn answer(source: ProcessId, exchange: &Rc<Exchange>, body: Body) -> Datagram {
+        let Exchange { client: target, label, .. } = **exchange;
+        let (role, cause) = (DatagramRole::Answer(exchange.clone()), exchange.cause.get());
+        Datagram { source, target, role, label: label.answer, body, cause, sent: Instant::START }
     }
 
     pub fn between_servers<T: Clone + 'static>(
@@ -84,13 +65,13 @@ impl Datagram {
         body: T,
         n: u32,
     ) -> Datagram {
-        let cause = DatagramCause { tag: None, tenure: None, n };
+        let cause = MessageCause { tag: None, tenure: None, n };
         let (role, body) = (DatagramRole::BetweenServers, Body::of(body));
         Datagram { source, target, role, label, body, cause, sent: Instant::START }
     }
 
     pub fn twin(&self) -> Datagram {
-        Datagram { body: self.body.twin(), ..*self }
+        Datagram { body: self.body.twin(), role: self.role.clone(), ..*self }
     }
 
     /// The key for this datagram's random draws. `incarnation` is the sender's, and `twin` marks a duplicate.

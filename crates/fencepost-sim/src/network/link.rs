@@ -5,11 +5,10 @@
 //! breaks if a message is retransmitted in vain for too long or if a fault loses one. Only the ends
 //! differ: both write without being asked, and both have to be told when the link opens or breaks.
 
-use super::{Connection, ConnectionId, Kind, Message, Network, Received, State, way};
-use crate::machine::Process;
+use super::{Connection, ConnectionId, Kind, Message, Network, Packet, Received, State, way};
+use crate::machine::{Machines, Process};
 use crate::server::ServerInput;
 use fencepost_model::ProcessId;
-use std::any::Any;
 
 /// Identifies a link. Both ends use the same id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -47,9 +46,9 @@ fn end(to_server: bool) -> usize {
 }
 
 impl Network {
-    /// Adds a link whose handshake has not started yet, and returns its slot. `life` is the opener's
+    /// Adds a link whose handshake has not started yet. `life` is the opener's
     /// incarnation.
-    pub fn add_link(&mut self, opener: ProcessId, acceptor: ProcessId, life: u16) -> u32 {
+    pub fn add_link(&mut self, opener: ProcessId, acceptor: ProcessId, life: u16) -> LinkId {
         assert!(opener != acceptor, "a server has no link to itself");
         let before = self.links.iter().filter(|link| {
             let link = &self.connections[**link];
@@ -57,24 +56,26 @@ impl Network {
         });
         let number = before.count() as u32;
         let ends = LinkEnds { ends: [LinkEnd::opening(life), LinkEnd::opening(u16::MAX)], number };
-        let id = self.connections.add(Connection::link(opener, acceptor, ends));
-        self.links.push(id);
-        id
+        let connection = self.insert(opener, acceptor);
+        (connection.link, connection.state) = (Some(ends), State::Closed);
+        let id = connection.id;
+        self.links.push(id.slot());
+        LinkId(id)
     }
 
     /// All links that were ever opened, in order.
-    pub fn links(&self) -> &[u32] {
+    pub fn links(&self) -> &[usize] {
         &self.links
     }
 
-    fn end_of_link(&mut self, id: u32, to_server: bool) -> &mut LinkEnd {
+    fn end_of_link(&mut self, id: usize, to_server: bool) -> &mut LinkEnd {
         let ends = self.connections[id].link.as_mut();
         &mut ends.expect("only links are handled here").ends[end(to_server)]
     }
 
     /// The direction of messages from this incarnation of a process on a link. `None` if its end is
     /// in another state or belongs to another incarnation.
-    fn direction_from(&self, (process, life): (ProcessId, u16), id: u32, state: State) -> Option<bool> {
+    fn direction_from(&self, (process, life): (ProcessId, u16), id: usize, state: State) -> Option<bool> {
         let connection = &self.connections[id];
         let to_server = connection.client == process;
         let ours = connection.link.as_ref()?.ends[end(to_server)];
@@ -83,13 +84,13 @@ impl Network {
 
     /// The direction in which this incarnation of a process can write to a link; `None` if the link
     /// is not open.
-    pub fn writing_direction(&self, writer: (ProcessId, u16), id: u32) -> Option<bool> {
+    pub fn writing_direction(&self, writer: (ProcessId, u16), id: usize) -> Option<bool> {
         self.direction_from(writer, id, State::Open)
     }
 
     /// Closes an end of a link. Returns the direction in which the peer has to be told; `None` if
     /// it was closed before.
-    pub fn close_link(&mut self, closer: (ProcessId, u16), id: u32) -> Option<bool> {
+    pub fn close_link(&mut self, closer: (ProcessId, u16), id: usize) -> Option<bool> {
         let opening = self.direction_from(closer, id, State::Opening);
         let to_server = opening.or(self.direction_from(closer, id, State::Open))?;
         self.end_of_link(id, to_server).state = State::Closed;
@@ -99,7 +100,7 @@ impl Network {
     /// Returns the number for the next random latency draw on a link, and whether the message goes to the
     /// server that accepted the link. Each direction has its own sequence, separate from those of client
     /// connections.
-    pub fn next_link_draw(&mut self, source: ProcessId, id: u32) -> (u32, bool) {
+    pub fn next_link_draw(&mut self, source: ProcessId, id: usize) -> (u32, bool) {
         let connection = &self.connections[id];
         let to_server = connection.client == source;
         let number = connection.link.as_ref().map_or(0, |ends| ends.number);
@@ -108,15 +109,9 @@ impl Network {
         (number << 18 | end.draws, to_server)
     }
 
-    pub(super) fn receive_on_link(
-        &mut self,
-        slot: u32,
-        body: Option<Box<dyn Any>>,
-        target: &Process,
-    ) -> Received {
-        let Message { connection: id, to_server, kind, position, .. } = self.messages[slot];
-        let (source, _) = self.connections[id].ends(to_server);
-        let (link, life) = (LinkId(self.connections.id_of(id)), target.incarnation);
+    pub(super) fn receive_on_link(&mut self, message: Packet, target: &Process) -> Received {
+        let Packet { connection: id, source, to_server, kind, position, body, .. } = message;
+        let (link, life) = (LinkId(self.connections[id].id), target.incarnation);
         if kind == Kind::Data && position >= self.end_of_link(id, to_server).given_up {
             return Received::Nothing;
         }
@@ -145,18 +140,17 @@ impl Network {
     }
 
     /// Breaks a link after retransmitting a message for too long. Returns a notification for the sender,
-    /// unless its end is already closed. `life` is the sender's incarnation.
+    /// unless its end is already closed. `held` is the message's index among those that are held back.
     ///
     /// The message that was given up keeps its position, because later ones could never arrive
     /// otherwise.
-    pub fn give_up_link(&mut self, slot: u32, life: u16) -> Option<u32> {
-        let Message { connection: id, to_server, position, .. } = self.messages[slot];
-        let (sender, _) = self.ends(slot);
+    pub(super) fn give_up_link(&mut self, held: usize, machines: &Machines) -> Option<Message> {
+        let Packet { connection: id, source: sender, to_server, position, .. } = *self.held[held];
+        let life = machines[sender].incarnation;
         let end = self.end_of_link(id, to_server);
         end.given_up = end.given_up.min(position);
         let is_in = |state| self.direction_from((sender, life), id, state).is_some();
-        (is_in(State::Open) || is_in(State::Opening))
-            .then(|| self.put(Message::control(id, !to_server, Kind::GaveUp)))
+        (is_in(State::Open) || is_in(State::Opening)).then(|| self.control(id, !to_server, Kind::GaveUp))
     }
 
     /// Removes the links of a machine that lost power. Nobody is told.

@@ -1,12 +1,15 @@
-//! The messages of streams that are under way, in slots that are reused. Messages are large and
-//! there are many, so a message is never moved: it is read where it was stored.
+//! The messages of streams, and how a machine's kernel handles one before any process sees it.
 
-use crate::client::WaitRef;
-use fencepost_model::{Instant, OpTag, TenureId};
+use super::{Connection, Network, State};
+use crate::exchange::{Exchange, MessageCause, ReplyTo};
+use crate::machine::Process;
+use crate::server::ServerInput;
+use fencepost_model::{Instant, ProcessId};
 use std::any::Any;
-use std::ops::{Index, IndexMut};
+use std::hash::{Hash, Hasher};
+use std::rc::Rc;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Kind {
     Open,
     Accept,
@@ -19,109 +22,161 @@ pub(crate) enum Kind {
     Lost,
 }
 
-pub(crate) struct Message {
-    pub connection: u32,
+/// A message of a stream. It is boxed, because it is moved from queue to queue.
+pub(crate) type Message = Box<Packet>;
+
+pub(crate) struct Packet {
+    /// The slot of the connection, which is not reused until [`Network::retire`] is called.
+    pub connection: usize,
+    pub source: ProcessId,
+    pub target: ProcessId,
     pub to_server: bool,
     pub kind: Kind,
     pub label: &'static str,
-    /// The name of the answer to a request.
-    pub answer: &'static str,
     pub body: Option<Box<dyn Any>>,
-    pub wait: WaitRef,
-    pub tag: Option<OpTag>,
-    pub tenure: Option<TenureId>,
-    pub n: u32,
-    pub sent: Instant,
     pub bytes: u32,
-    /// Its position among the messages of its direction, from 0.
+    /// `None` for control messages and for messages between servers.
+    pub exchange: Option<Rc<Exchange>>,
+    pub sent: Instant,
+    /// The sequence number among the connection's messages in this direction, from 0.
     pub position: u32,
 }
 
-impl Message {
+impl Packet {
+    #[inline]
+    pub fn cause(&self) -> MessageCause {
+        self.exchange.as_ref().map(|exchange| exchange.cause.get()).unwrap_or_default()
+    }
+}
+
+/// Hashes only the message's position in its stream. Its content follows from the earlier events of the run.
+impl Hash for Packet {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        (self.connection, self.to_server, self.position, self.kind).hash(state);
+    }
+}
+
+/// The part of a message that its sender chooses.
+pub(crate) struct Content {
+    pub label: &'static str,
+    pub body: Option<Box<dyn Any>>,
+    pub bytes: u32,
+    pub exchange: Option<Rc<Exchange>>,
+}
+
+/// The next step after a machine has received a message.
+pub(crate) enum Received {
+    Nothing,
+    /// The machine replies with a control message of this kind.
+    Reply(Kind),
+    /// The machine accepts a link, and its server is told.
+    Accept(ServerInput),
+    /// The handshake is complete, so the request that waited for it can be sent.
+    Send(Message),
+    /// The client's connection is gone.
+    Reset,
+    Answer(Rc<Exchange>, Box<dyn Any>),
+    /// A server has to handle it.
+    ForServer(ServerInput),
+}
+
+impl Network {
+    /// Creates a data message and counts it as in flight, until [`Network::retire`] is called for it.
+    #[inline(always)]
+    pub fn message(&mut self, slot: usize, to_server: bool, content: Content) -> Message {
+        let Content { label, body, bytes, exchange } = content;
+        let Connection { client, server, under_way, .. } = &mut self.connections[slot];
+        let (source, target) = if to_server { (*client, *server) } else { (*server, *client) };
+        *under_way += 1;
+        self.bytes += u64::from(bytes);
+        let (connection, kind, sent, position) = (slot, Kind::Data, Instant::START, 0);
+        let packet = Box::new_uninit();
+        Box::write(
+            packet,
+            Packet {
+                connection,
+                source,
+                target,
+                to_server,
+                kind,
+                label,
+                body,
+                bytes,
+                exchange,
+                sent,
+                position,
+            },
+        )
+    }
+
     /// Creates a kernel-level control message, such as the one that closes a connection.
-    pub fn control(connection: u32, to_server: bool, kind: Kind) -> Message {
+    pub fn control(&mut self, slot: usize, to_server: bool, kind: Kind) -> Message {
         let label = match kind {
             Kind::Open => "open",
             Kind::Accept => "accept",
             _ => "close",
         };
-        Message { kind, ..Message::data(connection, to_server, label, None, 0) }
+        let mut message =
+            self.message(slot, to_server, Content { label, body: None, bytes: 0, exchange: None });
+        message.kind = kind;
+        message
     }
 
-    /// Creates a data message that is not part of an owner's operation.
-    pub fn data(
-        connection: u32,
-        to_server: bool,
-        label: &'static str,
-        body: Option<Box<dyn Any>>,
-        bytes: u32,
-    ) -> Message {
-        Message {
-            connection,
-            to_server,
-            kind: Kind::Data,
-            label,
-            answer: "",
-            body,
-            wait: WaitRef::NONE,
-            tag: None,
-            tenure: None,
-            n: 0,
-            sent: Instant::START,
-            bytes,
-            position: 0,
+    /// Stops counting a delivered or dropped message as in flight. Returns its connection.
+    #[inline(always)]
+    pub fn retire(&mut self, message: &Packet) -> &mut Connection {
+        self.bytes -= u64::from(message.bytes);
+        let connection = &mut self.connections[message.connection];
+        connection.under_way -= 1;
+        connection
+    }
+
+    /// Handles a message as the kernel of the receiving machine does. `target` is the receiving process.
+    #[inline(always)]
+    pub fn receive(&mut self, message: Message, target: &Process) -> Received {
+        let connection = self.retire(&message);
+        if connection.link.is_some() {
+            return self.receive_on_link(*message, target);
+        }
+        let Packet { to_server, kind, body, exchange, sent, .. } = *message;
+        // A restarted process knows nothing of its earlier connections.
+        let is_known = || target.alive && connection.server_life == target.incarnation;
+        let (Some(exchange), Some(body)) = (exchange, body) else {
+            return connection.receive_control(kind, to_server, is_known(), target);
+        };
+        if to_server && is_known() {
+            exchange.sent.set(sent);
+            Received::ForServer(ServerInput::Request(ReplyTo(exchange), body))
+        } else if to_server {
+            Received::Reply(Kind::Close)
+        } else if connection.carries(&exchange) {
+            connection.current = None;
+            if !connection.is_dedicated {
+                let idle = (connection.server, connection.id);
+                self.pools[exchange.client.index()].idle.push(idle);
+            }
+            Received::Answer(exchange, body)
+        } else {
+            Received::Nothing
         }
     }
 }
 
-#[derive(Default)]
-pub(crate) struct Messages {
-    slots: Vec<Message>,
-    free: Vec<u32>,
-}
-
-impl Messages {
-    pub fn clear(&mut self) {
-        let Messages { slots, free } = self;
-        slots.clear();
-        free.clear();
-    }
-
-    #[inline]
-    pub fn put(&mut self, message: Message) -> u32 {
-        match self.free.pop() {
-            Some(slot) => {
-                self.slots[slot as usize] = message;
-                slot
+impl Connection {
+    fn receive_control(&mut self, kind: Kind, to_server: bool, is_known: bool, target: &Process) -> Received {
+        match kind {
+            Kind::Open if target.alive => {
+                self.server_life = target.incarnation;
+                Received::Reply(Kind::Accept)
             }
-            None => {
-                self.slots.push(message);
-                u32::try_from(self.slots.len() - 1).expect("fewer than 2^32 messages at once")
+            Kind::Open => Received::Reply(Kind::Close),
+            Kind::Accept if self.state == State::Opening => {
+                self.state = State::Open;
+                self.waiting.take().map_or(Received::Nothing, Received::Send)
             }
+            Kind::Close if !to_server => Received::Reset,
+            Kind::Close if is_known => Received::ForServer(ServerInput::Disconnected(self.client, self.id)),
+            _ => Received::Nothing,
         }
-    }
-
-    /// Takes the content of a message and frees the slot. The other fields can still be read there
-    /// until another message is stored.
-    #[inline]
-    pub fn open(&mut self, slot: u32) -> Option<Box<dyn Any>> {
-        self.free.push(slot);
-        self.slots[slot as usize].body.take()
-    }
-}
-
-impl Index<u32> for Messages {
-    type Output = Message;
-
-    #[inline]
-    fn index(&self, slot: u32) -> &Message {
-        &self.slots[slot as usize]
-    }
-}
-
-impl IndexMut<u32> for Messages {
-    #[inline]
-    fn index_mut(&mut self, slot: u32) -> &mut Message {
-        &mut self.slots[slot as usize]
     }
 }

@@ -1,12 +1,13 @@
 //! How the messages of a stream arrive: in order, and late if a partition held them back.
 
-use super::{Kind, Network, way};
+use super::{Message, Network, Packet, way};
+use crate::machine::Machines;
 use fencepost_model::{Instant, Span};
 
 /// The result of a message's arrival at its machine.
 pub(crate) enum Arrival {
     /// The message is delivered. Holds the next message of the stream, if that one arrived early.
-    InTurn(Option<u32>),
+    InTurn(Option<Message>),
     /// It waits for messages that were sent before it.
     BeforeItsTurn,
     /// The sender had already timed out and closed the connection.
@@ -20,22 +21,20 @@ pub(crate) enum GivenUp {
     /// The message was a request, so its client learns that the connection is broken.
     ByClient,
     ByServer,
-    /// A message between servers, in this slot. It is still held back.
-    OnLink(u32),
+    /// The message was sent on a link between servers. Holds the notification for its sender.
+    OnLink(Message),
 }
 
 impl Network {
     /// Puts a message into its stream, to arrive at this time or after the message before it.
     /// Returns when it arrives; `None` if a partition is in the way.
-    #[inline]
-    pub fn depart(&mut self, slot: u32, arrival: Instant) -> Option<Instant> {
-        let message = &mut self.messages[slot];
+    #[inline(always)]
+    pub fn depart(&mut self, message: &mut Packet, arrival: Instant) -> Option<Instant> {
         let way = way(message.to_server);
         let connection = &mut self.connections[message.connection];
         message.position = connection.sent[way];
         connection.sent[way] += 1;
-        let (source, target) = connection.ends(message.to_server);
-        if self.disturbances.separate(source, target) {
+        if self.disturbances.separate(message.source, message.target) {
             return None;
         }
         connection.last[way] = connection.last[way].max(arrival);
@@ -43,22 +42,24 @@ impl Network {
     }
 
     /// Holds a message back until the partition ends.
-    pub fn hold(&mut self, slot: u32) {
-        self.held.push(slot);
+    pub fn hold(&mut self, message: Message) {
+        self.held.push(message);
+    }
+
+    /// Stores a message that arrived out of order, until the earlier ones have arrived.
+    pub fn keep_until_its_turn(&mut self, message: Message) {
+        self.early.push(message);
     }
 
     /// Determines what happens to a message that reaches its machine.
-    #[inline]
-    pub fn arrive(&mut self, slot: u32) -> Arrival {
-        let message = &self.messages[slot];
+    #[inline(always)]
+    pub fn arrive(&mut self, message: &Packet) -> Arrival {
         let (id, way) = (message.connection, way(message.to_server));
         let connection = &mut self.connections[id];
-        let (source, target) = connection.ends(message.to_server);
-        if self.disturbances.separate(source, target) {
+        if self.disturbances.separate(message.source, message.target) {
             return Arrival::HeldBack;
         }
         if message.position > connection.arrived[way] {
-            self.early.push(slot);
             return Arrival::BeforeItsTurn;
         }
         if message.position < connection.arrived[way] {
@@ -69,10 +70,9 @@ impl Network {
     }
 
     /// Removes and returns the next message of a stream, if it arrived early.
-    fn take_next(&mut self, id: u32, direction: usize) -> Option<u32> {
+    fn take_next(&mut self, id: usize, direction: usize) -> Option<Message> {
         let next = self.connections[id].arrived[direction];
-        let is_next = |slot: &u32| {
-            let message = &self.messages[*slot];
+        let is_next = |message: &Message| {
             (message.connection, way(message.to_server), message.position) == (id, direction, next)
         };
         let index = self.early.iter().position(is_next)?;
@@ -80,34 +80,23 @@ impl Network {
     }
 
     /// Takes out the messages that no partition holds back any more, in the order of their streams.
-    pub fn take_released(&mut self) -> Vec<u32> {
+    pub fn take_released(&mut self) -> Vec<Message> {
         let mut held = std::mem::take(&mut self.held);
         // Restore the sending order. A message in flight when the partition began may have been held back
         // after one that was sent later.
-        held.sort_by_key(|slot| {
-            let message = &self.messages[*slot];
+        held.sort_by_key(|message| {
             let connection = &self.connections[message.connection];
-            (connection.number, message.to_server, message.position)
+            (connection.id, message.to_server, message.position)
         });
-        let (still_held, released) = held.into_iter().partition(|slot| {
-            let (source, target) = self.ends(*slot);
-            self.disturbances.separate(source, target)
-        });
+        let (still_held, released) =
+            held.into_iter().partition(|message| self.disturbances.separate(message.source, message.target));
         self.held = still_held;
         released
     }
 
-    /// Discards the content of a message whose sender lost power. It keeps its position in the stream, so
-    /// that later messages can still arrive.
-    pub fn forget_content(&mut self, slot: u32) {
-        let message = &mut self.messages[slot];
-        (message.kind, message.body) = (Kind::Lost, None);
-    }
-
     /// Retransmits a held-back message, and returns when it arrives. `first` is the sender's initial
     /// retransmission time-out, and `travel` is the latency.
-    pub fn retransmit(&mut self, slot: u32, now: Instant, first: Span, travel: Span) -> Instant {
-        let message = &self.messages[slot];
+    pub fn retransmit(&mut self, message: &Packet, now: Instant, first: Span, travel: Span) -> Instant {
         let last = &mut self.connections[message.connection].last[way(message.to_server)];
         *last = (next_try(message.sent, first, now) + travel).max(*last);
         *last
@@ -115,27 +104,26 @@ impl Network {
 
     /// Gives up the first message of a connection that has been held back for at least `patience`,
     /// if there is one.
-    pub fn give_up(&mut self, id: u32, now: Instant, patience: Span) -> Option<GivenUp> {
-        let is_held = |slot: &u32| {
-            let message = &self.messages[*slot];
-            message.connection == id && message.sent + patience <= now
-        };
+    pub fn give_up(
+        &mut self,
+        id: usize,
+        now: Instant,
+        patience: Span,
+        machines: &Machines,
+    ) -> Option<GivenUp> {
+        let is_held = |message: &Message| message.connection == id && message.sent + patience <= now;
         let index = self.held.iter().position(is_held)?;
         if self.connections[id].link.is_some() {
-            return Some(GivenUp::OnLink(self.held[index]));
+            return self.give_up_link(index, machines).map(GivenUp::OnLink);
         }
-        let to_server = self.messages[self.held[index]].to_server;
+        let to_server = self.held[index].to_server;
         // Drop all held-back messages in this direction. The machine only sends resets on this connection
         // from now on, and those do not wait for the dropped messages.
-        let is_dropped = |slot: &u32| {
-            let message = &self.messages[*slot];
-            (message.connection, message.to_server) == (id, to_server)
-        };
-        let (dropped, held): (Vec<u32>, Vec<u32>) =
-            std::mem::take(&mut self.held).into_iter().partition(is_dropped);
+        let is_dropped = |message: &Message| (message.connection, message.to_server) == (id, to_server);
+        let (dropped, held): (Vec<_>, _) = std::mem::take(&mut self.held).into_iter().partition(is_dropped);
         self.held = held;
-        for slot in dropped {
-            self.take(slot);
+        for message in dropped {
+            self.retire(&message);
         }
         let connection = &mut self.connections[id];
         connection.arrived[way(to_server)] = connection.sent[way(to_server)];

@@ -19,6 +19,8 @@ pub(crate) struct EventLog {
     /// The behaviour of the run, if a search compares runs.
     behaviour: Option<Behaviour>,
     count: u64,
+    /// Whether the run is recorded or lists the places where a fault could be injected.
+    is_detailed: bool,
 }
 
 impl EventLog {
@@ -33,6 +35,7 @@ impl EventLog {
             places: FaultPlaceListing::Off,
             behaviour: None,
             count: 0,
+            is_detailed: record,
         }
     }
 
@@ -44,7 +47,7 @@ impl EventLog {
 
     /// Sets whether the run lists the places where a fault could be injected.
     pub fn listing(self, places: FaultPlaceListing) -> EventLog {
-        EventLog { places, ..self }
+        EventLog { places, is_detailed: self.is_detailed || places != FaultPlaceListing::Off, ..self }
     }
 
     /// Gives an event its number and processes it.
@@ -63,6 +66,18 @@ impl EventLog {
         if let Some(judge) = &mut self.judge {
             judge.observe(event);
         }
+        if self.is_detailed {
+            self.keep_details(event);
+        }
+    }
+
+    #[inline]
+    pub fn is_detailed(&self) -> bool {
+        self.is_detailed
+    }
+
+    #[cold]
+    fn keep_details(&mut self, event: &Event) {
         if self.digests_states() {
             let names_fault =
                 matches!(event.kind, EventKind::World(WorldEvent::Fired { .. } | WorldEvent::Healed { .. }));
@@ -89,7 +104,9 @@ impl EventLog {
     /// events, so recording does not change the run.
     #[inline]
     pub fn trace(&mut self, at: Instant, event: impl FnOnce() -> TraceEvent) {
-        if let Some(history) = &mut self.history {
+        if self.is_detailed
+            && let Some(history) = &mut self.history
+        {
             history.push(Event { n: self.count, at, kind: EventKind::Trace(event()) });
         }
     }

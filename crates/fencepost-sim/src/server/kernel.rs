@@ -3,9 +3,9 @@
 
 use super::ServerContext;
 use crate::SimEnv;
+use crate::exchange::ReplyTo;
 use crate::machine::machine_of;
-use crate::network::ReplyTo;
-use fencepost_model::{EventKind, ProcessId, Span, StoreEvent};
+use fencepost_model::{ProcessId, Span};
 
 /// A process number. A restarted process has a new one, and none is used twice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,9 +40,6 @@ impl ServerContext<'_> {
 
     /// Reports that a client's kernel has renewed the state that the request `of` created.
     pub fn report_kernel_renewal(&mut self, of: &ReplyTo) {
-        if let Some(tag) = of.tag {
-            let (node, sent) = (self.process, self.state.now);
-            self.state.emit(EventKind::Store(StoreEvent::Answered { node, tag, sent }));
-        }
+        self.report_answer(of, self.state.now);
     }
 }

@@ -7,11 +7,12 @@ pub use kernel::Pid;
 
 pub(crate) use resource::{ResourceServer, label_of};
 
+use crate::exchange::{MessageCause, ReplyTo};
 use crate::machine::{Disk, Due, machine_of};
-use crate::network::{ConnectionId, Datagram, LinkId, ReplyTo};
+use crate::network::{Body, ConnectionId, Datagram, LinkId};
 use crate::world::WorldState;
 use fencepost_model::{
-    DrawPurpose, EventKind, Instant, LogChange, Mono, OpTag, ProcessId, RowChange, StoreEvent, TenureId, Wall,
+    EventKind, Instant, LogChange, Mono, OpTag, ProcessId, RowChange, StoreEvent, TenureId, Wall,
 };
 use std::any::Any;
 use std::sync::Arc;
@@ -94,30 +95,6 @@ pub(crate) enum ServerInput {
     LinkBroke(LinkId),
 }
 
-impl ServerInput {
-    /// The request to which the server's resulting actions are attributed; `None` if this input is not a
-    /// request.
-    #[inline]
-    pub fn requester(&self) -> Option<Requester> {
-        match self {
-            ServerInput::Request(from, _) => Some(Requester::of(from)),
-            _ => None,
-        }
-    }
-
-    #[inline]
-    pub fn tell(self, server: &mut dyn Server, world: &mut ServerContext<'_>) {
-        match self {
-            ServerInput::Request(from, body) => server.message(world, from, body),
-            ServerInput::Datagram(source, body) => server.datagram(world, source, body),
-            ServerInput::Disconnected(client, connection) => server.disconnected(world, client, connection),
-            ServerInput::LinkOpened(link, peer) => server.linked(world, link, peer),
-            ServerInput::Stream(link, body) => server.stream(world, link, body),
-            ServerInput::LinkBroke(link) => server.unlinked(world, link),
-        }
-    }
-}
-
 /// The request that is being handled, as the observer identifies it.
 #[derive(Clone, Copy)]
 pub(crate) struct Requester {
@@ -129,7 +106,8 @@ pub(crate) struct Requester {
 
 impl Requester {
     pub fn of(from: &ReplyTo) -> Requester {
-        Requester { tag: from.tag, tenure: from.tenure, sent: Some(from.sent) }
+        let MessageCause { tag, tenure, .. } = from.0.cause.get();
+        Requester { tag, tenure, sent: Some(from.0.sent.get()) }
     }
 }
 
@@ -142,8 +120,8 @@ pub struct ServerContext<'a> {
 
 impl<'a> ServerContext<'a> {
     #[inline]
-    pub(crate) fn new(state: &'a mut WorldState, process: ProcessId, cause: Option<Requester>) -> Self {
-        ServerContext { state, process, cause }
+    pub(crate) fn new(state: &'a mut WorldState, process: ProcessId) -> Self {
+        ServerContext { state, process, cause: None }
     }
 
     pub fn me(&self) -> ProcessId {
@@ -161,9 +139,7 @@ impl<'a> ServerContext<'a> {
     }
 
     pub fn random(&mut self) -> u64 {
-        let (incarnation, n) = self.state.machines[self.process].next_draw();
-        let origin = self.state.draws.origins.process(self.process, incarnation, 1);
-        self.state.draws.draw(DrawPurpose::Random, origin, n)
+        self.state.random_of(self.process)
     }
 
     /// Sets a timer: [`Server::timer`] is called when the machine's monotonic clock reads `at`.
@@ -190,7 +166,7 @@ impl<'a> ServerContext<'a> {
     /// even while the process is paused, but not while the machine sleeps.
     pub fn keepalive_is_answered(&self, connection: ConnectionId) -> bool {
         let WorldState { network, faults, plan, .. } = &*self.state;
-        network.connections.get(connection).is_some_and(|open| {
+        network.connection(connection).is_some_and(|open| {
             network.is_usable(connection)
                 && !network.disturbances.separate(self.process, open.client)
                 && !network.disturbances.separate(open.client, self.process)
@@ -226,27 +202,22 @@ impl<'a> ServerContext<'a> {
 
     /// Answers a request. The answer is lost if the connection is gone, as on a real network.
     pub fn reply<A: Clone + 'static>(&mut self, to: &ReplyTo, answer: A) {
-        if let Some(tag) = to.tag {
-            self.state.emit(EventKind::Store(StoreEvent::Answered {
-                node: self.process,
-                tag,
-                sent: to.sent,
-            }));
+        self.report_answer(to, to.0.sent.get());
+        self.reply_without_effect(to, answer);
+    }
+
+    fn report_answer(&mut self, to: &ReplyTo, sent: Instant) {
+        if let Some(tag) = to.0.cause.get().tag {
+            self.state.emit(EventKind::Store(StoreEvent::Answered { node: self.process, tag, sent }));
         }
-        self.reply_unheard(to, answer);
     }
 
     /// Answers a request that changed or promised nothing. The observer does not count this as an answer from
     /// the store.
     pub fn reply_without_effect<A: Clone + 'static>(&mut self, to: &ReplyTo, answer: A) {
-        self.reply_unheard(to, answer);
-    }
-
-    /// Answers a request without telling the observer, which only tracks answers from the lock's store.
-    pub(crate) fn reply_unheard<A: Clone + 'static>(&mut self, to: &ReplyTo, answer: A) {
-        match to.datagram {
-            Some(client) => self.state.send_datagram(Datagram::answer(self.process, client, to, answer)),
-            None => self.state.reply(self.process, to, Box::new(answer), size_of::<A>() as u32),
+        match to.connection() {
+            Some(id) => self.state.reply(id, &to.0, Box::new(answer), size_of::<A>() as u32),
+            None => self.state.send_datagram(Datagram::answer(self.process, &to.0, Body::of(answer))),
         }
     }
 

@@ -2,7 +2,7 @@
 //! [`Resource`].
 
 use super::{DeathCause, Server, ServerContext, StartKind};
-use crate::network::{ConnectionId, MessageLabel, ReplyTo};
+use crate::{ConnectionId, MessageLabel, ReplyTo};
 use fencepost_lock::{
     CheckResult, Decision, Resource, ResourceOperation, ResourceRequest, ResourceResult, Ticket,
     TransactionId,
@@ -143,5 +143,5 @@ fn decide(world: &mut ServerContext<'_>, from: &ReplyTo, request: ResourceReques
         };
         world.emit(EventKind::Resource(event));
     }
-    world.reply_unheard(from, ruling.reply);
+    world.reply_without_effect(from, ruling.reply);
 }

@@ -1,8 +1,8 @@
 //! Sends and delivers datagrams.
 
 use super::{ScheduledStep, WorldState};
-use crate::client::WaitResult;
-use crate::network::{ConnectionId, Datagram, DatagramCause, DatagramRole, ReplyTo};
+use crate::exchange::ReplyTo;
+use crate::network::{Datagram, DatagramRole};
 use crate::server::ServerInput;
 use fencepost_model::{DrawPurpose, Origin, PacketFault, PointKind, ProcessId, Span, TraceEvent};
 
@@ -14,19 +14,17 @@ impl WorldState {
         self.trace(|| TraceEvent::Sent { source, target, label });
         self.list_sending(source, target, label, true);
         if self.faults.wait_for_events() && matches!(datagram.role, DatagramRole::Request(..)) {
-            self.request_left(target, label, datagram.cause.tag, datagram.cause.n);
+            self.request_left(target, label, datagram.cause);
         }
         let incarnation = self.machines[source].incarnation;
         let origin = datagram.origin(&self.draws.origins, incarnation, false);
         let draw = |purpose| self.draws.draw(purpose, origin, datagram.cause.n);
         let mut fate = self.network.disturbances.fate_of_datagram(source, target, draw);
-        if self.faults.wait_for_messages() {
-            match self.choose_message(source, target, label) {
-                Some(PacketFault::Delay(by)) => fate.delay += by,
-                Some(PacketFault::Lose) => fate.is_lost = true,
-                Some(PacketFault::Duplicate) => fate.is_doubled = true,
-                None => {}
-            }
+        match self.choose_message(source, target, label) {
+            Some(PacketFault::Delay(by)) => fate.delay += by,
+            Some(PacketFault::Lose) => fate.is_lost = true,
+            Some(PacketFault::Duplicate) => fate.is_doubled = true,
+            None => {}
         }
         if fate.is_lost {
             self.trace(|| TraceEvent::HeldUp { source, target, label, by: "lost" });
@@ -76,20 +74,17 @@ impl WorldState {
 
     /// Delivers a datagram to its process. Returns the input for a server to handle, if any.
     pub fn hand_over_datagram(&mut self, slot: u32) -> Option<(ProcessId, ServerInput)> {
-        let Datagram { source, target, role, label, body, cause, sent } = self.take_datagram(slot);
+        let Datagram { source, target, role, label, body, sent, .. } = self.take_datagram(slot);
         self.observer.log.fold(self.now.0 ^ u64::from(target.0) << 32);
         self.network.delivered += 1;
         self.trace(|| TraceEvent::Delivered { source, target, label, sent });
         match role {
-            DatagramRole::Request(wait, label) => {
-                let DatagramCause { tag, tenure, n } = cause;
-                let datagram = Some(source);
-                let connection = ConnectionId::NONE;
-                let from = ReplyTo { connection, wait, label, tag, tenure, n, sent, datagram };
-                Some((target, ServerInput::Request(from, body.content)))
+            DatagramRole::Request(exchange) => {
+                exchange.sent.set(sent);
+                Some((target, ServerInput::Request(ReplyTo(exchange), body.content)))
             }
-            DatagramRole::Answer(wait) => {
-                self.clients.end_wait(wait, WaitResult::Answer(body.content));
+            DatagramRole::Answer(exchange) => {
+                self.clients.answer(&exchange, body.content);
                 None
             }
             DatagramRole::BetweenServers => Some((target, ServerInput::Datagram(source, body.content))),

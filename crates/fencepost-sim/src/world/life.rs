@@ -43,7 +43,7 @@ impl WorldState {
         self.emit(EventKind::World(WorldEvent::Killed { process }));
         self.end_hangs_in(process);
         let waiting = std::mem::take(&mut self.machines[process].waiting);
-        waiting.messages.into_iter().for_each(|slot| self.drop_unseen(slot));
+        waiting.messages.iter().for_each(|message| self.drop_unseen(message));
         waiting.datagrams.into_iter().for_each(|slot| drop(self.take_datagram(slot)));
         let machine = machine_of(process);
         self.faults.forget_pauses(&self.plan, machine);

@@ -24,12 +24,6 @@ pub(crate) struct World<'a> {
     pub has_early_tail: bool,
 }
 
-/// Work that is due at the current instant.
-enum Next {
-    Notify(Notification),
-    Poll(u32),
-}
-
 impl<'a> World<'a> {
     pub fn new(
         shared: Rc<Shared>,
@@ -44,34 +38,25 @@ impl<'a> World<'a> {
         World { shared, servers, tasks, start_client, runtime, run, has_early_tail: false }
     }
 
-    /// Runs the work that is due before the first step.
+    /// Starts the processes that are waiting to start, without advancing time.
     pub fn begin(&mut self) {
-        self.settle();
+        self.settle(&self.shared.clone());
     }
 
     /// Runs until the step count reaches `steps`. Returns how the run ended if it finishes or uses up its
     /// budget before that.
     pub fn run_until(&mut self, steps: u64) -> Option<EndOfRun> {
-        while steps == u64::MAX || self.shared.state.borrow().steps < steps {
-            let end = self.take_step();
-            if end.is_some() {
-                return end;
+        let shared = &*self.shared.clone();
+        loop {
+            let mut state = shared.state.borrow_mut();
+            if state.steps >= steps {
+                return None;
             }
-        }
-        None
-    }
-
-    /// Runs the next step and all the work that it causes at the same instant. Returns `Some` if the run has
-    /// ended.
-    #[inline]
-    fn take_step(&mut self) -> Option<EndOfRun> {
-        let is_settled = {
-            let state = &mut *self.shared.state.borrow_mut();
             let Some(at) = state.queue.next_at() else { return Some(EndOfRun::Complete) };
             if state.observer.next_at() <= at {
-                // The observer's reports may schedule something before the step that was next.
+                // Reporting an expiry may schedule an earlier step, so look at the queue again afterwards.
                 state.expire_until(at);
-                return None;
+                continue;
             }
             state.now = at;
             state.steps += 1;
@@ -80,62 +65,64 @@ impl<'a> World<'a> {
                 return Some(EndOfRun::OutOfBudget);
             }
             match state.queue.pop() {
-                Some((_, ScheduledStep::End)) | None => return Some(EndOfRun::Complete),
-                Some((_, step)) => self.servers.step(state, step),
+                Some(ScheduledStep::End) | None => return Some(EndOfRun::Complete),
+                Some(step) => self.servers.step(&mut state, step),
             }
-            state.is_settled() && !waker::has_woken()
-        };
-        if !is_settled {
-            self.settle();
+            drop(state);
+            self.settle(shared);
+            if self.tasks.is_empty() && self.ends_without_tasks() {
+                return Some(EndOfRun::Complete);
+            }
         }
-        if self.tasks.live > 0 {
-            return None;
+    }
+
+    /// Called when no client task is left. Returns `true` during the final fault-free period. Otherwise starts that
+    /// period early, if the run's options ask for it.
+    #[cold]
+    fn ends_without_tasks(&mut self) -> bool {
+        let mut state = self.shared.state.borrow_mut();
+        let in_tail = state.in_tail;
+        if !in_tail && self.has_early_tail && !state.network.has_requests() {
+            state.calm();
+            drop(state);
+            self.begin();
         }
-        if self.shared.state.borrow().in_tail {
-            return Some(EndOfRun::Complete);
-        }
-        if self.has_early_tail && !self.shared.state.borrow().network.has_requests() {
-            self.shared.state.borrow_mut().calm();
-            self.settle();
-        }
-        None
+        in_tail
     }
 
     /// Does everything that is left to do at this instant: delivers notifications, and polls the
     /// tasks that are ready.
-    fn settle(&mut self) {
-        while let Some(next) = self.next() {
-            match next {
-                Next::Notify(notification) => self.notify(notification),
-                Next::Poll(task) => self.poll(task),
+    #[inline(always)]
+    fn settle(&mut self, shared: &Shared) {
+        loop {
+            let mut state = shared.state.borrow_mut();
+            if state.faults.are_due() {
+                state.fire_due();
             }
-            self.adopt();
+            if let Some(notification) = state.notifications.pop_front() {
+                drop(state);
+                self.notify(notification);
+            } else if let Some(task) = state.clients.ready.pop_front() {
+                self.poll(state, task);
+            } else if waker::take_woken(&mut state.clients.ready) {
+                continue;
+            } else {
+                return;
+            }
+            if !shared.spawned.borrow().is_empty() {
+                self.adopt_spawned();
+            }
         }
     }
 
-    /// `None` if there is nothing to do at this instant.
-    #[inline]
-    fn next(&mut self) -> Option<Next> {
-        let state = &mut *self.shared.state.borrow_mut();
-        if state.faults.are_due() {
-            state.fire_due();
-        }
-        if let Some(notification) = state.notifications.pop_front() {
-            return Some(Next::Notify(notification));
-        }
-        if state.clients.ready.is_empty() {
-            waker::take_woken(&mut state.clients.ready);
-        }
-        state.clients.ready.pop_front().map(Next::Poll)
-    }
-
+    #[inline(never)]
     fn notify(&mut self, notification: Notification) {
         match notification {
             Notification::Died(process, death) => {
                 let died = |server: &mut dyn Server, world: &mut ServerContext<'_>| server.died(world, death);
-                self.servers.serve(&mut self.shared.state.borrow_mut(), process, None, died);
+                self.servers.serve(&mut self.shared.state.borrow_mut(), process, died);
                 // The process is already dead, so its tasks' destructors cannot affect other machines.
-                self.drop_tasks_of(process);
+                self.drop_tasks(|other| other == process);
             }
             Notification::Started(process) => self.start_process(process),
             other => self.servers.notify(&mut self.shared.state.borrow_mut(), other),
@@ -152,7 +139,7 @@ impl<'a> World<'a> {
             ProcessRole::Server | ProcessRole::Resource => {
                 let boot = if incarnation == 0 { StartKind::First } else { StartKind::Again };
                 let state = &mut self.shared.state.borrow_mut();
-                self.servers.serve(state, process, None, |server, world| server.start(world, boot));
+                self.servers.serve(state, process, |server, world| server.start(world, boot));
             }
             ProcessRole::Client | ProcessRole::Probe => {
                 let env = SimEnv { shared: self.shared.clone(), process, incarnation };
@@ -183,7 +170,9 @@ impl<'a> World<'a> {
         for process in self.shared.state.borrow_mut().machines.processes_mut() {
             process.alive = false;
         }
-        self.drop_all_tasks();
+        self.drop_tasks(|_| true);
+        self.shared.spawned.borrow_mut().clear();
+        self.tasks.clear();
         self.tasks
     }
 }

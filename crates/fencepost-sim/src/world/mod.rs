@@ -24,5 +24,4 @@ mod tasks;
 pub(crate) use main_loop::World;
 pub(crate) use queue::{Queue, ScheduledStep};
 pub(crate) use state::{Notification, WorldState};
-pub(crate) use streams::Request;
 pub(crate) use tasks::{StartClient, Tasks};

@@ -1,14 +1,16 @@
 //! The queue of everything that is scheduled in a run, ordered by time and then by sequence number.
 
-use crate::network::ConnectionId;
+use crate::network::{ConnectionId, Message};
 use fencepost_model::Instant;
-use std::cmp::Ordering;
-use std::collections::BinaryHeap;
+use std::collections::BTreeMap;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum ScheduledStep {
-    /// A message reaches its machine. Holds the message's slot.
-    Deliver(u32),
+/// The number of steps that the sorted list of a [`Queue`] can hold.
+const NEAR: usize = 32;
+
+#[derive(Hash)]
+pub(crate) enum ScheduledStep {
+    /// A message reaches its machine.
+    Deliver(Message),
     /// A process's earliest timer may be due.
     Wake {
         process: u32,
@@ -37,96 +39,68 @@ pub enum ScheduledStep {
 }
 
 /// The scheduled steps. Steps at the same instant keep the order in which they were added.
-#[derive(Debug, Default)]
-pub struct Queue {
-    heap: BinaryHeap<Entry>,
-    sequence: u64,
-    /// Whether the first entry was taken, although it is still in the heap. Most steps schedule
-    /// another one, which then replaces it. That is cheaper than removing one entry and adding another.
-    is_first_taken: bool,
+///
+/// Most runs have only a dozen scheduled steps, for which a sorted list is fastest. Further steps overflow
+/// into a tree.
+#[derive(Default)]
+pub(crate) struct Queue {
+    /// The earliest steps, with the next one last.
+    near: Vec<(Instant, ScheduledStep)>,
+    /// The steps that come after all of `near`, by time and then by a number that breaks ties.
+    far: BTreeMap<(Instant, i64), ScheduledStep>,
+    sequence: i64,
 }
-
-#[derive(Clone, Copy, Debug)]
-struct Entry {
-    /// The time in the upper half and the sequence number in the lower half, so that one comparison
-    /// orders both.
-    key: u128,
-    step: ScheduledStep,
-}
-
-impl Entry {
-    fn at(&self) -> Instant {
-        Instant((self.key >> 64) as u64)
-    }
-}
-
-impl Ord for Entry {
-    /// The earliest entry is the greatest one, because `BinaryHeap` returns the greatest first.
-    fn cmp(&self, other: &Entry) -> Ordering {
-        other.key.cmp(&self.key)
-    }
-}
-
-impl PartialOrd for Entry {
-    fn partial_cmp(&self, other: &Entry) -> Option<Ordering> {
-        Some(self.cmp(other))
-    }
-}
-
-impl PartialEq for Entry {
-    fn eq(&self, other: &Entry) -> bool {
-        self.key == other.key
-    }
-}
-
-impl Eq for Entry {}
 
 impl Queue {
     #[inline(always)]
     pub fn push(&mut self, at: Instant, step: ScheduledStep) {
-        self.sequence += 1;
-        let entry = Entry { key: u128::from(at.0) << 64 | u128::from(self.sequence), step };
-        if std::mem::take(&mut self.is_first_taken)
-            && let Some(mut first) = self.heap.peek_mut()
-        {
-            *first = entry;
+        if self.near.len() < NEAR && self.far.is_empty() {
+            self.insert_near(at, step);
         } else {
-            self.heap.push(entry);
+            self.push_with_overflow(at, step);
         }
+    }
+
+    #[inline(always)]
+    fn insert_near(&mut self, at: Instant, step: ScheduledStep) {
+        let later = self.near.iter().rposition(|(other, _)| *other > at);
+        self.near.insert(later.map_or(0, |index| index + 1), (at, step));
+    }
+
+    fn push_with_overflow(&mut self, at: Instant, step: ScheduledStep) {
+        self.sequence += 1;
+        if self.far.first_key_value().is_some_and(|((first, _), _)| *first <= at) {
+            self.far.insert((at, self.sequence), step);
+            return;
+        }
+        self.insert_near(at, step);
+        if self.near.len() > NEAR {
+            // A negative number keeps this step ahead of those for the same instant that are already in the tree.
+            let (at, latest) = self.near.remove(0);
+            self.far.insert((at, -self.sequence), latest);
+        }
+    }
+
+    pub fn clear(&mut self) {
+        self.near.clear();
+        self.far.clear();
     }
 
     #[inline]
-    fn remove_taken(&mut self) {
-        if std::mem::take(&mut self.is_first_taken) {
-            self.heap.pop();
-        }
-    }
-
-    /// Empties the queue and resets the sequence numbers for the next run.
-    pub(crate) fn clear(&mut self) {
-        self.heap.clear();
-        (self.sequence, self.is_first_taken) = (0, false);
-    }
-
-    pub fn next_at(&mut self) -> Option<Instant> {
-        self.remove_taken();
-        self.heap.peek().map(Entry::at)
+    pub fn next_at(&self) -> Option<Instant> {
+        self.near.last().map(|(at, _)| *at).or_else(|| self.far.first_key_value().map(|((at, _), _)| *at))
     }
 
     /// The scheduled steps, earliest first.
-    pub fn in_order(&self) -> impl Iterator<Item = (Instant, ScheduledStep)> {
-        let mut entries: Vec<Entry> = self.heap.iter().copied().collect();
-        entries.sort_unstable_by_key(|entry| entry.key);
-        let taken = usize::from(self.is_first_taken);
-        entries.into_iter().skip(taken).map(|entry| (entry.at(), entry.step))
+    pub fn in_order(&self) -> impl Iterator<Item = (Instant, &ScheduledStep)> {
+        let near = self.near.iter().rev().map(|(at, step)| (*at, step));
+        near.chain(self.far.iter().map(|((at, _), step)| (*at, step)))
     }
 
-    /// Removes and returns the next step. Steps scheduled afterwards must not be earlier than this one.
-    pub fn pop(&mut self) -> Option<(Instant, ScheduledStep)> {
-        self.remove_taken();
-        let first = self.heap.peek()?;
-        self.is_first_taken = true;
-        Some((first.at(), first.step))
+    /// Removes and returns the earliest step.
+    #[inline]
+    pub fn pop(&mut self) -> Option<ScheduledStep> {
+        self.near.pop().map(|(_, step)| step).or_else(|| self.far.pop_first().map(|(_, step)| step))
     }
 }
 
@@ -134,28 +108,22 @@ impl Queue {
 mod tests {
     use super::*;
 
+    /// Compares the queue with a stably sorted list, while the queue grows until it overflows and then drains.
     #[test]
-    fn steps_at_one_instant_keep_their_order() {
-        let mut queue = Queue::default();
-        queue.push(Instant(5), ScheduledStep::End);
-        queue.push(Instant(5), ScheduledStep::Deliver(1));
-        queue.push(Instant(3), ScheduledStep::CalmTail);
-        let order: Vec<_> = std::iter::from_fn(|| queue.pop()).map(|(_, step)| step).collect();
-        assert_eq!(order, [ScheduledStep::CalmTail, ScheduledStep::End, ScheduledStep::Deliver(1)]);
-    }
-
-    /// Covers the fast path in which a new entry overwrites the one that was just popped.
-    #[test]
-    fn a_step_can_schedule_others() {
-        let mut queue = Queue::default();
-        queue.push(Instant(1), ScheduledStep::Fire(1));
-        queue.push(Instant(2), ScheduledStep::Fire(2));
-        assert_eq!(queue.pop(), Some((Instant(1), ScheduledStep::Fire(1))));
-        assert_eq!(queue.in_order().collect::<Vec<_>>(), [(Instant(2), ScheduledStep::Fire(2))]);
-        queue.push(Instant(4), ScheduledStep::Fire(4));
-        queue.push(Instant(3), ScheduledStep::Fire(3));
-        let order: Vec<_> = std::iter::from_fn(|| queue.pop()).map(|(at, _)| at.0).collect();
-        assert_eq!(order, [2, 3, 4]);
+    fn steps_come_by_time_and_then_in_the_order_of_scheduling() {
+        let (mut queue, mut expected) = (Queue::default(), Vec::new());
+        for number in 0..2_000_u32 {
+            let at = Instant(u64::from(number * number % 23 + number / 50));
+            queue.push(at, ScheduledStep::Fire(number));
+            expected.push((at, number));
+            expected.sort_by_key(|(at, _)| *at);
+            assert!(queue.in_order().map(|(at, _)| at).eq(expected.iter().map(|(at, _)| *at)));
+            let pops = if number % 400 < 250 { number as usize % 2 } else { expected.len().min(2) };
+            for (at, first) in expected.drain(..pops) {
+                assert_eq!(queue.next_at(), Some(at));
+                assert!(matches!(queue.pop(), Some(ScheduledStep::Fire(popped)) if popped == first));
+            }
+        }
         assert_eq!(queue.next_at(), None);
     }
 }

@@ -2,9 +2,11 @@
 //! step.
 
 use super::{Notification, ScheduledStep, WorldState};
+use crate::exchange::WaitStatus;
 use crate::machine::Due;
+use crate::network::Message;
 use crate::panics::contain;
-use crate::server::{Requester, Server, ServerContext, ServerInput};
+use crate::server::{Server, ServerContext, ServerInput};
 use fencepost_model::{DrawPurpose, Finding, MachineId, ProcessId, ProcessRole};
 
 /// The servers of a run, indexed by process. `None` for clients and for servers that have panicked.
@@ -14,10 +16,9 @@ impl Servers {
     #[inline]
     pub fn step(&mut self, state: &mut WorldState, step: ScheduledStep) {
         match step {
-            ScheduledStep::Deliver(slot) => {
-                if state.arrive(slot) {
-                    let input = state.hand_over(slot);
-                    self.input(state, input);
+            ScheduledStep::Deliver(message) => {
+                if let Some(message) = state.arrive(message) {
+                    self.deliver(state, message);
                 }
             }
             ScheduledStep::Wake { process, epoch } => {
@@ -28,8 +29,7 @@ impl Servers {
             }
             ScheduledStep::Datagram(slot) => {
                 if state.datagram_arrives(slot) {
-                    let input = state.hand_over_datagram(slot);
-                    self.input(state, input);
+                    self.deliver_datagram(state, slot);
                 }
             }
             ScheduledStep::Fire(fault) => state.fire(fault),
@@ -48,18 +48,40 @@ impl Servers {
         }
     }
 
-    #[inline]
-    fn input(&mut self, state: &mut WorldState, input: Option<(ProcessId, ServerInput)>) {
-        if let Some((process, input)) = input {
-            let cause = input.requester();
-            // The `Option` lets the closure borrow the input, which is cheaper than moving it along with the
-            // closure.
-            let mut input = Some(input);
-            self.serve(state, process, cause, |server, world| {
-                if let Some(input) = input.take() {
-                    input.tell(server, world);
-                }
-            });
+    #[inline(always)]
+    fn deliver(&mut self, state: &mut WorldState, message: Message) {
+        let target = message.target;
+        if let Some(input) = state.hand_over(message) {
+            self.input(state, target, input);
+        }
+    }
+
+    fn deliver_datagram(&mut self, state: &mut WorldState, slot: u32) {
+        if let Some((target, input)) = state.hand_over_datagram(slot) {
+            self.input(state, target, input);
+        }
+    }
+
+    #[inline(always)]
+    fn input(&mut self, state: &mut WorldState, process: ProcessId, input: ServerInput) {
+        match input {
+            ServerInput::Request(from, body) => self.serve(state, process, |server, world| {
+                world.on_behalf_of(&from);
+                server.message(world, from, body);
+            }),
+            ServerInput::Datagram(source, body) => {
+                self.serve(state, process, |it, world| it.datagram(world, source, body))
+            }
+            ServerInput::Disconnected(client, id) => {
+                self.serve(state, process, |it, world| it.disconnected(world, client, id))
+            }
+            ServerInput::LinkOpened(link, peer) => {
+                self.serve(state, process, |it, world| it.linked(world, link, peer))
+            }
+            ServerInput::Stream(link, body) => {
+                self.serve(state, process, |it, world| it.stream(world, link, body))
+            }
+            ServerInput::LinkBroke(link) => self.serve(state, process, |it, world| it.unlinked(world, link)),
         }
     }
 
@@ -70,31 +92,37 @@ impl Servers {
         &mut self,
         state: &mut WorldState,
         process: ProcessId,
-        cause: Option<Requester>,
+
         handler: impl FnOnce(&mut dyn Server, &mut ServerContext<'_>),
     ) {
         let Some(server) = &mut self.0[process.index()] else { return };
-        let result = contain(|| handler(&mut **server, &mut ServerContext::new(state, process, cause)));
+        let result = contain(|| handler(&mut **server, &mut ServerContext::new(state, process)));
         if let Err(finding) = result {
-            self.0[process.index()] = None;
-            let text = match finding {
-                Finding::Panicked(text) => text,
-                other => format!("{other:?}"),
-            };
-            state.misbehaved(None, Finding::ServerPanicked(text));
-            state.machines[process].broken = true;
-            state.kill(process);
+            self.crash(state, process, finding);
         }
+    }
+
+    #[cold]
+    fn crash(&mut self, state: &mut WorldState, process: ProcessId, finding: Finding) {
+        self.0[process.index()] = None;
+        let text = match finding {
+            Finding::Panicked(text) => text,
+            other => format!("{other:?}"),
+        };
+        state.misbehaved(None, Finding::ServerPanicked(text));
+        state.machines[process].broken = true;
+        state.kill(process);
     }
 
     fn fire_timers(&mut self, state: &mut WorldState, process: ProcessId) {
         let reading = state.machines.clock_of(process).mono(state.now);
         while let Some(due) = state.machines[process].timers.pop_due(reading) {
             match due {
-                Due::Wait(wait) if state.stops_before_waking(process, wait) => break,
-                Due::Wait(wait) => state.wait_elapsed(wait),
+                Due::Sleep(wait) if state.stops_before_waking(process, &wait) => break,
+                Due::Sleep(wait) => state.clients.end_wait(&wait, WaitStatus::Unanswered),
+                Due::TimeOut(exchange) => state.time_out(&exchange),
                 Due::Server(timer) => {
-                    self.serve(state, process, None, |server, world| server.timer(world, timer));
+                    self.serve(state, process, |server, world| server.timer(world, timer));
                 }
             }
         }
@@ -110,18 +138,15 @@ impl Servers {
                 state.machines[process].waiting.synced.push(ticket);
             }
             Notification::Synced(process, ticket) => {
-                self.serve(state, process, None, |server, world| server.synced(world, ticket));
+                self.serve(state, process, |server, world| server.synced(world, ticket));
             }
             Notification::Evict(process) => {
-                self.serve(state, process, None, |server, world| server.evict(world));
+                self.serve(state, process, |server, world| server.evict(world));
             }
-            Notification::Local(process, slot) if state.machines[process].stopped > 0 => {
-                state.machines[process].waiting.messages.push(slot);
+            Notification::Local(message) if state.machines[message.target].stopped > 0 => {
+                state.machines[message.target].waiting.messages.push(message);
             }
-            Notification::Local(_, slot) => {
-                let input = state.hand_over(slot);
-                self.input(state, input);
-            }
+            Notification::Local(message) => self.deliver(state, message),
             Notification::Died(..) | Notification::Started(_) => unreachable!("they concern tasks, too"),
         }
     }
@@ -141,18 +166,16 @@ impl Servers {
         let messages_first = state.draws.draw(DrawPurpose::WakeOrder, origin, wakeups) & 1 == 0;
         state.clients.ready.extend(waiting.tasks);
         for ticket in waiting.synced {
-            self.serve(state, process, None, |server, world| server.synced(world, ticket));
+            self.serve(state, process, |server, world| server.synced(world, ticket));
         }
         if !messages_first {
             self.fire_timers(state, process);
         }
-        for slot in waiting.messages {
-            let input = state.hand_over(slot);
-            self.input(state, input);
+        for message in waiting.messages {
+            self.deliver(state, message);
         }
         for slot in waiting.datagrams {
-            let input = state.hand_over_datagram(slot);
-            self.input(state, input);
+            self.deliver_datagram(state, slot);
         }
         self.fire_timers(state, process);
     }

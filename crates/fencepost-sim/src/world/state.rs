@@ -3,24 +3,24 @@
 
 use super::{Queue, ScheduledStep};
 use crate::buffers::WorldBuffers;
-use crate::client::{Clients, WaitRef, WaitResult};
+use crate::client::Clients;
 use crate::draws::Draws;
 use crate::fault::Faults;
 use crate::machine::{Due, Machines, WakeUp};
-use crate::network::Network;
+use crate::network::{Message, Network};
 use crate::observer::{EventLog, Moment, Observer};
 use crate::server::DeathCause;
 use crate::system::Projection;
 use crate::topology::Topology;
 use fencepost_model::{
-    BeliefEnd, Budget, Call, Cast, ClientEvent, EventKind, Finding, Instant, LockId, Mode, Mono, OpTag,
-    Outcome, OwnerId, Plan, ProcessId, Slot, TenureId, TraceEvent,
+    BeliefEnd, Budget, Call, Cast, ClientEvent, DrawPurpose, EventKind, Finding, Instant, LockId, Mode, Mono,
+    OpTag, Outcome, OwnerId, Plan, ProcessId, Slot, TenureId, TraceEvent,
 };
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// A notification for a process: for its server, or for its tasks.
-#[derive(Clone, Copy, Debug, Hash)]
+#[derive(Hash)]
 pub(crate) enum Notification {
     Died(ProcessId, DeathCause),
     Started(ProcessId),
@@ -29,8 +29,8 @@ pub(crate) enum Notification {
     /// A sync is done. Holds the ticket that the server gave it.
     Synced(ProcessId, u32),
     Evict(ProcessId),
-    /// The kernel of its own machine has a message for it. Holds the message's slot.
-    Local(ProcessId, u32),
+    /// A message from the kernel of the process's own machine.
+    Local(Message),
 }
 
 /// The state of a run.
@@ -97,10 +97,10 @@ impl WorldState {
         WorldBuffers { queue, machines, clients, network, faults, tenures: observer.tenures }
     }
 
-    /// Whether no notification and no fault is due, and no task is known to be ready.
-    #[inline]
-    pub fn is_settled(&self) -> bool {
-        self.notifications.is_empty() && self.clients.ready.is_empty() && !self.faults.are_due()
+    /// Draws a random number for a process, outside any operation of an owner.
+    pub fn random_of(&mut self, process: ProcessId) -> u64 {
+        let (incarnation, n) = self.machines[process].next_draw();
+        self.draws.draw(DrawPurpose::Random, self.draws.origins.process(process, incarnation, 1), n)
     }
 
     // Reporting events.
@@ -213,14 +213,14 @@ impl WorldState {
 
     #[inline(always)]
     pub fn set_timer(&mut self, process: ProcessId, at: Mono, due: Due) {
-        let wake_up = self.machines.set_timer(process, at, due, &self.clients.waits);
+        let wake_up = self.machines.set_timer(process, at, due);
         self.schedule(wake_up);
     }
 
     /// Makes sure that the queue has an entry for the earliest timer of the process.
     #[inline]
     pub fn schedule_wake_up(&mut self, process: ProcessId) {
-        let wake_up = self.machines.next_wake_up(process, &self.clients.waits);
+        let wake_up = self.machines.next_wake_up(process);
         self.schedule(wake_up);
     }
 
@@ -229,15 +229,5 @@ impl WorldState {
         if let Some(WakeUp { at, process, epoch }) = wake_up {
             self.queue.push(at.max(self.now), ScheduledStep::Wake { process: process.0, epoch });
         }
-    }
-
-    /// Ends a wait whose timer has fired. A request that timed out closes its connection.
-    pub fn wait_elapsed(&mut self, wait: WaitRef) {
-        if !self.clients.waits.is_open(wait) {
-            return;
-        }
-        let connection = self.clients.waits.connection(wait);
-        let was_sent = connection.is_none_or(|connection| self.abandon(connection));
-        self.clients.end_wait(wait, if was_sent { WaitResult::Elapsed } else { WaitResult::NeverSent });
     }
 }

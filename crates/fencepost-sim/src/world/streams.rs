@@ -1,334 +1,292 @@
 //! Sends and delivers messages over streams.
 
-use super::{ScheduledStep, WorldState};
-use crate::client::{WaitRef, WaitResult};
-use crate::machine::{Due, machine_of};
+use super::{Notification, ScheduledStep, WorldState};
+use crate::exchange::{Exchange, MessageCause, WaitStatus};
+use crate::machine::machine_of;
 use crate::network::{
-    Abandoned, Arrival, Body, Connection, ConnectionId, GivenUp, Kind, Message, MessageLabel, Received,
-    ReplyTo, State,
+    Abandoned, Arrival, Body, Connection, ConnectionId, Content, GivenUp, Kind, Message, Packet, Received,
+    State,
 };
 use crate::server::ServerInput;
-use fencepost_model::{
-    DrawPurpose, Mono, OpTag, PacketFault, PointKind, ProcessId, Span, TenureId, TraceEvent,
-};
+use fencepost_model::{DrawPurpose, Instant, PacketFault, PointKind, ProcessId, Span, TraceEvent};
 use std::any::Any;
-
-/// The arguments of [`WorldState::request`].
-pub(crate) struct Request {
-    pub client: ProcessId,
-    pub server: ProcessId,
-    pub label: MessageLabel,
-    pub body: Body,
-    pub deadline: Mono,
-    pub tag: Option<OpTag>,
-    pub tenure: Option<TenureId>,
-    pub n: u32,
-    /// `None` for a connection of the pool. Otherwise the dedicated connection, if it has been opened.
-    pub dedicated: Option<Option<ConnectionId>>,
-}
+use std::rc::Rc;
 
 impl WorldState {
-    /// Sends a request on an idle or a new connection. Returns a handle for awaiting the answer or a failure.
-    #[inline]
-    pub fn request(&mut self, request: Request) -> WaitRef {
-        let Request { client, server, dedicated, .. } = request;
-        let id = match self.idle_connection(client, server, dedicated) {
-            Some(id) => id,
-            None => {
-                let id = self.network.add_connection(client, server, dedicated.is_some());
-                self.control(id, true, Kind::Open);
-                id
-            }
-        };
-        let wait = self.clients.waits.open(Some(id));
-        let slot = self.network.put(Message {
-            connection: id,
-            to_server: true,
-            kind: Kind::Data,
-            label: request.label.ask,
-            answer: request.label.answer,
-            bytes: request.body.bytes,
-            body: Some(request.body.content),
-            wait,
-            tag: request.tag,
-            tenure: request.tenure,
-            n: request.n,
-            sent: self.now,
-            position: 0,
-        });
-        let connection = &mut self.network.connections[id];
-        connection.current = Some(wait);
-        if connection.state == State::Open {
-            self.send(slot);
-        } else {
-            connection.waiting = Some(slot);
-        }
-        self.set_timer(client, request.deadline, Due::Wait(wait));
-        wait
+    /// Starts the handshake of a new connection.
+    pub fn connect(&mut self, client: ProcessId, server: ProcessId, is_dedicated: bool) -> ConnectionId {
+        let id = self.network.add_connection(client, server, is_dedicated);
+        self.control(id.slot(), true, Kind::Open);
+        id
     }
 
-    #[inline]
-    fn idle_connection(
-        &mut self,
-        client: ProcessId,
-        server: ProcessId,
-        dedicated: Option<Option<ConnectionId>>,
-    ) -> Option<u32> {
-        match dedicated {
-            None => self.network.take_idle(client, server),
-            Some(id) => {
-                let slot = id.filter(|id| self.network.is_usable(*id))?.slot;
-                let Connection { current, .. } = self.network.connections[slot];
-                assert!(current.is_none(), "one request at a time on a dedicated connection");
-                Some(slot)
-            }
+    /// Sends a request on this connection, as soon as the connection is open.
+    #[inline(always)]
+    pub fn request(&mut self, id: ConnectionId, exchange: &Rc<Exchange>, body: Body) {
+        exchange.connection.set(Some(id));
+        let (label, bytes) = (exchange.label.ask, body.bytes);
+        let content = Content { label, body: Some(body.content), bytes, exchange: Some(exchange.clone()) };
+        let message = self.network.message(id.slot(), true, content);
+        let connection = &mut self.network.connections[id.slot()];
+        assert!(connection.current.is_none(), "one request at a time on a dedicated connection");
+        connection.current = Some(exchange.clone());
+        if connection.state == State::Open {
+            self.send(message);
+        } else {
+            connection.waiting = Some(message);
         }
     }
 
     /// Sends an answer, unless its connection is gone.
-    #[inline]
-    pub fn reply(&mut self, server: ProcessId, to: &ReplyTo, body: Box<dyn Any>, bytes: u32) {
-        let life = self.machines[server].incarnation;
-        let connection = self.network.connections.get(to.connection);
-        if connection.is_none_or(|it| it.state != State::Open || it.server_life != life) {
-            return;
+    pub fn reply(&mut self, id: ConnectionId, exchange: &Rc<Exchange>, body: Box<dyn Any>, bytes: u32) {
+        let life = self.machines[exchange.server].incarnation;
+        if self.network.connection(id).is_some_and(|it| it.state == State::Open && it.server_life == life) {
+            let (label, exchange) = (exchange.label.answer, Some(exchange.clone()));
+            let message =
+                self.network.message(id.slot(), false, Content { label, body: Some(body), bytes, exchange });
+            self.send(message);
         }
-        let slot = self.network.put(Message {
-            connection: to.connection.slot,
-            to_server: false,
-            kind: Kind::Data,
-            label: to.label,
-            answer: "",
-            body: Some(body),
-            wait: to.wait,
-            tag: to.tag,
-            tenure: to.tenure,
-            n: to.n,
-            sent: self.now,
-            bytes,
-            position: 0,
-        });
-        self.send(slot);
     }
 
     /// Sends a kernel-level control message, such as the one that closes a connection.
-    pub fn control(&mut self, connection: u32, to_server: bool, kind: Kind) {
-        let slot = self.network.put(Message::control(connection, to_server, kind));
-        self.send(slot);
+    pub fn control(&mut self, connection: usize, to_server: bool, kind: Kind) {
+        let message = self.network.control(connection, to_server, kind);
+        self.send(message);
     }
 
-    /// Sends the message stored in this slot.
     #[inline(always)]
-    pub fn send(&mut self, slot: u32) {
-        let message = &mut self.network.messages[slot];
+    pub fn send(&mut self, mut message: Message) {
         message.sent = self.now;
-        let Message { connection, to_server, kind, label, tag, n, .. } = *message;
-        let (source, target) = self.network.connections[connection].ends(to_server);
+        let arrival = self.now + self.travel_time(&message);
+        if self.observer.log.is_detailed()
+            || self.faults.wait_for_events()
+            || self.faults.wait_for_messages()
+            || self.network.disturbances.affect_streams()
+        {
+            self.send_watched(message, arrival);
+        } else {
+            self.depart(message, arrival);
+        }
+    }
+
+    /// The slow path of `send`, for a message that is recorded, or that may trigger or suffer a fault.
+    fn send_watched(&mut self, message: Message, mut arrival: Instant) {
+        let Packet { connection, source, target, to_server, kind, label, .. } = *message;
         self.trace(|| TraceEvent::Sent { source, target, label });
         self.list_sending(source, target, label, false);
         if self.faults.wait_for_events() && to_server && kind == Kind::Data {
-            self.request_left(target, label, tag, n);
+            self.request_left(target, label, message.cause());
         }
-        let mut travel = self.travel_time(slot);
-        if self.network.disturbances.affect_streams() || self.faults.wait_for_messages() {
-            travel += self.network.disturbances.delay(source, target);
-            match self.choose_message(source, target, label) {
-                Some(PacketFault::Delay(by)) => travel += by,
-                Some(PacketFault::Lose) => return self.lose(slot),
-                Some(PacketFault::Duplicate) | None => {}
+        arrival += self.network.disturbances.delay(source, target);
+        match self.choose_message(source, target, label) {
+            Some(PacketFault::Delay(by)) => arrival += by,
+            // A stream cannot lose a single message, so both ends see a reset.
+            Some(PacketFault::Lose) => {
+                self.network.retire(&message);
+                self.trace(|| TraceEvent::HeldUp { source, target, label, by: "lost" });
+                self.control(connection, true, Kind::Close);
+                return self.control(connection, false, Kind::Close);
             }
+            Some(PacketFault::Duplicate) | None => {}
         }
-        match self.network.depart(slot, self.now + travel) {
-            Some(arrival) => {
-                self.list_arrival(arrival);
-                self.queue.push(arrival, ScheduledStep::Deliver(slot));
-            }
-            None => self.hold(slot),
+        if let Some(arrival) = self.depart(message, arrival) {
+            self.list_arrival(arrival);
         }
     }
 
-    /// Draws the travel time of a message.
-    #[inline]
-    fn travel_time(&mut self, slot: u32) -> Span {
-        let latency = &self.plan.network.latency;
-        if let Some(constant) = latency.constant_value() {
+    /// Schedules a message's delivery and returns its time; `None` if a partition holds the message back.
+    #[inline(always)]
+    fn depart(&mut self, mut message: Message, earliest: Instant) -> Option<Instant> {
+        let arrival = self.network.depart(&mut message, earliest);
+        match arrival {
+            Some(arrival) => self.queue.push(arrival, ScheduledStep::Deliver(message)),
+            None => self.hold(message),
+        }
+        arrival
+    }
+
+    /// Draws the latency of a message.
+    #[inline(always)]
+    fn travel_time(&mut self, message: &Packet) -> Span {
+        if let Some(constant) = self.plan.network.latency.constant_value() {
             return constant;
         }
-        let message = &self.network.messages[slot];
-        let (origin, n) = match message.tag {
-            Some(tag) if message.kind == Kind::Data => {
-                (self.draws.origins.operation(tag, u8::from(!message.to_server)), message.n)
+        let rank = match message.cause() {
+            MessageCause { tag: Some(tag), n, .. } if message.kind == Kind::Data => {
+                let origin = self.draws.origins.operation(tag, u8::from(!message.to_server));
+                self.draws.draw(DrawPurpose::Latency, origin, n)
             }
-            // The message belongs to no operation.
-            _ => {
-                let (source, target) = self.network.ends(slot);
-                let (n, kind) = self.network.next_draw(slot);
-                let incarnation = self.machines[source].incarnation;
-                (self.draws.origins.between(source, incarnation, target, kind), n)
-            }
+            _ => self.draw_outside_operation(message),
         };
-        latency.quantile(self.draws.draw(DrawPurpose::Latency, origin, n))
+        self.plan.network.latency.quantile(rank)
     }
 
-    /// Drops this message and breaks its connection. Both ends see a reset.
-    fn lose(&mut self, slot: u32) {
-        self.network.take(slot);
-        let (source, target) = self.network.ends(slot);
-        let Message { connection, label, .. } = self.network.messages[slot];
-        self.trace(|| TraceEvent::HeldUp { source, target, label, by: "lost" });
-        self.control(connection, true, Kind::Close);
-        self.control(connection, false, Kind::Close);
+    fn draw_outside_operation(&mut self, message: &Packet) -> u64 {
+        let (n, kind) = self.network.next_draw(message);
+        let incarnation = self.machines[message.source].incarnation;
+        let origin = self.draws.origins.between(message.source, incarnation, message.target, kind);
+        self.draws.draw(DrawPurpose::Latency, origin, n)
     }
 
     /// Holds back a message that a partition blocks, at most until its sender times out.
-    fn hold(&mut self, slot: u32) {
-        let (source, target) = self.network.ends(slot);
-        let Message { connection, label, sent, .. } = self.network.messages[slot];
+    #[cold]
+    fn hold(&mut self, message: Message) {
+        let Packet { connection, source, target, label, sent, .. } = *message;
         self.trace(|| TraceEvent::HeldUp { source, target, label, by: "cut" });
-        self.network.hold(slot);
+        self.network.hold(message);
         let gives_up = (sent + self.plan.network.give_up).max(self.now);
-        let connection = self.network.connections.id_of(connection);
-        self.queue.push(gives_up, ScheduledStep::GiveUp(connection));
+        self.queue.push(gives_up, ScheduledStep::GiveUp(self.network.connections[connection].id));
     }
 
     /// Retransmits the messages that no partition holds back any more, each at its sender's next
     /// attempt.
     pub fn retransmit(&mut self) {
-        for slot in self.network.take_released() {
-            let (source, _) = self.network.ends(slot);
-            let lost_power = self.machines[machine_of(source)].lost_power;
-            if lost_power.is_some_and(|at| self.network.messages[slot].sent <= at) {
+        for mut message in self.network.take_released() {
+            if self.machines[machine_of(message.source)].lost_power.is_some_and(|at| message.sent <= at) {
                 // The machine's kernel forgot the message when it lost power.
-                self.network.forget_content(slot);
+                (message.kind, message.body) = (Kind::Lost, None);
             }
-            let travel = self.travel_time(slot);
-            let arrival = self.network.retransmit(slot, self.now, self.plan.network.retransmit, travel);
-            self.queue.push(arrival, ScheduledStep::Deliver(slot));
+            let travel = self.travel_time(&message);
+            let arrival = self.network.retransmit(&message, self.now, self.plan.network.retransmit, travel);
+            self.queue.push(arrival, ScheduledStep::Deliver(message));
         }
     }
 
-    /// Breaks a stream that has retransmitted a message for too long. A client that sent the
-    /// message is told.
+    /// Breaks a stream that has retransmitted a message for too long. The sender is told, unless the message
+    /// was a server's answer.
+    #[cold]
     pub fn give_up(&mut self, id: ConnectionId) {
-        if self.network.connections.get(id).is_none() {
+        if self.network.connection(id).is_none() {
             return;
         }
-        match self.network.give_up(id.slot, self.now, self.plan.network.give_up) {
-            Some(GivenUp::OnLink(message)) => self.link_gave_up(message),
-            Some(GivenUp::ByClient) => self.connection_broke(id.slot, "timed out"),
+        match self.network.give_up(id.slot(), self.now, self.plan.network.give_up, &self.machines) {
+            Some(GivenUp::OnLink(notice)) => self.notifications.push_back(Notification::Local(notice)),
+            Some(GivenUp::ByClient) => self.connection_broke(id.slot(), "timed out"),
             Some(GivenUp::ByServer) | None => {}
         }
-        self.network.connections.forget_if_over(id.slot);
+        self.network.forget_if_over(id.slot());
     }
 
-    /// Handles the arrival of a message at its machine. Returns whether the process has to handle
-    /// it now.
-    #[inline]
-    pub fn arrive(&mut self, slot: u32) -> bool {
+    /// Handles the arrival of a message at its machine. Returns the message if its process has to handle it
+    /// now.
+    #[inline(always)]
+    pub fn arrive(&mut self, message: Message) -> Option<Message> {
         if self.watches_points(PointKind::Deliver) {
-            let Message { label, tag, .. } = self.network.messages[slot];
-            let (_, target) = self.network.ends(slot);
-            self.point(PointKind::Deliver, target, tag.map(|tag| tag.owner), Some(label));
+            let owner = message.cause().tag.map(|tag| tag.owner);
+            self.point(PointKind::Deliver, message.target, owner, Some(message.label));
         }
-        match self.network.arrive(slot) {
+        match self.network.arrive(&message) {
             Arrival::InTurn(next) => {
                 if let Some(next) = next {
                     self.queue.push(self.now, ScheduledStep::Deliver(next));
                 }
+                let process = &mut self.machines[message.target];
+                if !process.is_stopped() {
+                    return Some(message);
+                }
+                process.waiting.messages.push(message);
             }
-            Arrival::BeforeItsTurn => return false,
+            Arrival::BeforeItsTurn => self.network.keep_until_its_turn(message),
+            Arrival::HeldBack => self.hold(message),
             Arrival::GivenUp => {
-                self.network.take(slot);
-                let Message { connection, .. } = self.network.messages[slot];
-                self.network.connections.forget_if_over(connection);
-                return false;
-            }
-            Arrival::HeldBack => {
-                self.hold(slot);
-                return false;
+                self.network.retire(&message);
+                self.network.forget_if_over(message.connection);
             }
         }
-        let (_, target) = self.network.ends(slot);
-        let process = &mut self.machines[target];
-        let waits = process.alive && process.stopped > 0;
-        if waits {
-            process.waiting.messages.push(slot);
-        }
-        !waits
+        None
     }
 
-    /// Removes a message from the network and handles it at the kernel level. Returns the input for a server
-    /// to handle, if any.
+    /// Handles a message at the kernel level. Returns the input for a server to handle, if any.
     #[inline(always)]
-    pub fn hand_over(&mut self, slot: u32) -> Option<(ProcessId, ServerInput)> {
-        let body = self.network.take(slot);
-        let Message { connection: id, to_server, kind, label, sent, .. } = self.network.messages[slot];
-        let connection = &self.network.connections[id];
-        let (source, target) = connection.ends(to_server);
-        self.observer.log.fold(self.now.0 ^ u64::from(connection.number) << 32 ^ u64::from(to_server));
+    pub fn hand_over(&mut self, message: Message) -> Option<ServerInput> {
+        let Packet { connection: slot, source, target, to_server, kind, .. } = *message;
+        let number = self.network.connections[slot].id.number;
+        self.observer.log.fold(self.now.0 ^ u64::from(number) << 32 ^ u64::from(to_server));
         if !matches!(kind, Kind::GaveUp | Kind::Lost) {
             self.network.delivered += 1;
-            self.trace(|| TraceEvent::Delivered { source, target, label, sent });
+            self.trace(|| TraceEvent::Delivered { source, target, label: message.label, sent: message.sent });
         }
         let mut input = None;
-        match self.network.receive(slot, body, &self.machines[target]) {
+        match self.network.receive(message, &self.machines[target]) {
+            Received::Answer(exchange, body) => {
+                self.clients.answer(&exchange, body);
+                return None;
+            }
             Received::Nothing => {}
-            Received::Reply(kind) => self.control(id, !to_server, kind),
+            Received::Reply(kind) => self.control(slot, !to_server, kind),
             Received::Accept(accepted) => {
-                self.control(id, !to_server, Kind::Accept);
-                input = Some((target, accepted));
+                self.control(slot, !to_server, Kind::Accept);
+                input = Some(accepted);
             }
             Received::Send(request) => self.send(request),
-            Received::Reset => self.connection_broke(id, "reset"),
-            Received::Answer(wait, body) => self.clients.end_wait(wait, WaitResult::Answer(body)),
+            Received::Reset => self.connection_broke(slot, "reset"),
             Received::ForServer(received) => {
                 if matches!(received, ServerInput::LinkBroke(_)) {
                     let how = if kind == Kind::GaveUp { "timed out" } else { "reset" };
                     self.trace(|| TraceEvent::Broken { at: target, peer: source, how });
                 }
-                input = Some((target, received));
+                input = Some(received);
             }
         }
-        self.network.connections.forget_if_over(id);
+        self.network.forget_if_over(slot);
         input
     }
 
     /// Tells a client that its connection is broken.
-    fn connection_broke(&mut self, id: u32, how: &'static str) {
-        let Some(broken) = self.network.close_broken(id) else { return };
+    fn connection_broke(&mut self, slot: usize, how: &'static str) {
+        let Some(broken) = self.network.close_broken(slot) else { return };
         self.trace(|| TraceEvent::Broken { at: broken.client, peer: broken.server, how });
-        if let Some((wait, was_sent)) = broken.request {
-            self.clients.end_wait(wait, if was_sent { WaitResult::Broken } else { WaitResult::NeverSent });
+        if let Some((exchange, was_sent)) = broken.request {
+            self.fail(&exchange, was_sent);
         }
     }
 
-    /// Closes a connection because the client gives up its request, after a time-out or by dropping
-    /// it. Returns whether the request had been sent.
-    pub fn abandon(&mut self, id: u32) -> bool {
-        let Abandoned { was_sent, was_open } = self.network.abandon(id);
-        if was_open {
-            self.control(id, true, Kind::Close);
+    /// Ends a request whose deadline has passed, and closes its connection.
+    #[cold]
+    pub fn time_out(&mut self, exchange: &Rc<Exchange>) {
+        let was_sent = self.abandon_request(exchange);
+        self.fail(exchange, was_sent);
+    }
+
+    fn fail(&mut self, exchange: &Exchange, was_sent: bool) {
+        self.clients
+            .end_wait(&exchange.wait, if was_sent { WaitStatus::Unanswered } else { WaitStatus::NeverSent });
+    }
+
+    /// Closes the connection of a request that has timed out or was cancelled. Returns `false` if the request
+    /// is known not to have been sent.
+    pub fn abandon_request(&mut self, exchange: &Rc<Exchange>) -> bool {
+        match exchange.connection.get().and_then(|id| self.network.connection(id)) {
+            Some(connection) if connection.carries(exchange) => self.abandon(connection.id.slot()),
+            _ => true,
         }
-        self.network.connections.forget_if_over(id);
+    }
+
+    /// Closes the client's end of a connection. Returns `false` if a request was still waiting for the
+    /// handshake.
+    pub fn abandon(&mut self, slot: usize) -> bool {
+        let Abandoned { was_sent, was_open } = self.network.abandon(slot);
+        if was_open {
+            self.control(slot, true, Kind::Close);
+        }
+        self.network.forget_if_over(slot);
         was_sent
     }
 
     /// Drops a message whose process died before reading it. If it was a connection request, the client is
     /// refused, unless the machine has no power.
-    pub fn drop_unseen(&mut self, slot: u32) {
-        self.network.take(slot);
-        let (_, target) = self.network.ends(slot);
-        let Message { connection, kind, .. } = self.network.messages[slot];
-        if kind == Kind::Open && self.machines[machine_of(target)].powered {
-            self.control(connection, false, Kind::Close);
+    pub fn drop_unseen(&mut self, message: &Packet) {
+        self.network.retire(message);
+        if message.kind == Kind::Open && self.machines[machine_of(message.target)].powered {
+            self.control(message.connection, false, Kind::Close);
         }
-        self.network.connections.forget_if_over(connection);
+        self.network.forget_if_over(message.connection);
     }
 
     /// Closes the connections of a process that died. Its peers are told after everything that it
     /// had sent.
     pub fn close_connections_of(&mut self, process: ProcessId) {
-        for ConnectionId { slot, .. } in self.network.connections.in_order() {
+        for slot in self.network.connections_in_order() {
             let Connection { client, server, state, .. } = self.network.connections[slot];
             if state == State::Closed {
                 continue;

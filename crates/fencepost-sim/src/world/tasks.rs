@@ -1,16 +1,14 @@
 //! Runs the tasks of client code. They borrow the world's state themselves, so it must not be borrowed while
 //! they run.
 
-use super::World;
-use crate::client::{Handle, Operation, SimEnv, Spawned, Spinning};
+use super::{World, WorldState};
+use crate::client::{SimEnv, Spinning, Task};
 use crate::machine::InstantCounter;
 use crate::panics::contain;
 use crate::waker;
-use fencepost_model::{OwnerId, ProcessId, ProcessRole};
-use std::future::Future;
+use fencepost_model::{ClientEvent, EventKind, Finding, ProcessId, ProcessRole};
+use std::cell::RefMut;
 use std::panic::panic_any;
-use std::pin::Pin;
-use std::rc::Rc;
 use std::task::Context;
 
 /// The limit for polls of a process's tasks at one instant. The task that exceeds it counts as
@@ -21,122 +19,86 @@ const POLLS_AT_ONE_INSTANT: u32 = 100_000;
 pub(crate) type StartClient<'a> = dyn Fn(&SimEnv, ProcessRole) + 'a;
 
 /// The tasks of a run, in slots that are reused.
-#[derive(Default)]
-pub(crate) struct Tasks {
-    slots: Vec<Option<Task>>,
-    free: Vec<u32>,
-    pub(super) live: usize,
-}
-
-struct Task {
-    process: ProcessId,
-    owner: Option<OwnerId>,
-    operation: Option<Rc<Operation>>,
-    handle: Rc<Handle>,
-    future: Pin<Box<dyn Future<Output = ()>>>,
-}
+pub(crate) type Tasks = slab::Slab<Task>;
 
 impl World<'_> {
-    /// Takes over the tasks that were spawned since the last call.
-    #[inline]
-    pub(super) fn adopt(&mut self) {
-        if !self.shared.spawned.borrow().is_empty() {
-            self.adopt_spawned();
-        }
-    }
-
-    fn adopt_spawned(&mut self) {
-        let mut spawned = std::mem::take(&mut *self.shared.spawned.borrow_mut());
-        for Spawned { process, owner, operation, handle, future } in spawned.drain(..) {
-            let task = Task { process, owner, operation, handle: handle.clone(), future };
-            let slot = self.tasks.free.pop().unwrap_or_else(|| {
-                self.tasks.slots.push(None);
-                self.tasks.slots.len() as u32 - 1
-            });
-            handle.slot.set(Some(slot));
-            self.tasks.slots[slot as usize] = Some(task);
-            self.tasks.live += 1;
+    /// Gives slots to newly spawned tasks, and schedules their first poll.
+    #[inline(never)]
+    pub(super) fn adopt_spawned(&mut self) {
+        for task in self.shared.spawned.borrow_mut().drain(..) {
+            let slot = self.tasks.vacant_key() as u32;
+            task.handle.slot.set(Some(slot));
+            self.tasks.insert(task);
             self.shared.state.borrow_mut().clients.ready.push_back(slot);
         }
-        // Nothing was spawned in the meantime, so the empty list can be reused.
-        *self.shared.spawned.borrow_mut() = spawned;
     }
 
-    #[inline]
-    pub(super) fn poll(&mut self, slot: u32) {
-        let Some(task) = &mut self.tasks.slots[slot as usize] else { return };
-        let polls = {
-            let state = &mut *self.shared.state.borrow_mut();
-            if state.holds_back(slot, task.owner) {
-                return;
-            }
-            let process = &mut state.machines[task.process];
-            if process.alive && process.stopped > 0 {
-                process.waiting.tasks.push(slot);
-                return;
-            }
-            self.runtime.advance_to(state.now);
-            state.clients.operation.clone_from(&task.operation);
-            (state.clients.task, state.clients.calls) = (slot, 0);
-            process.polls.count(state.now)
-        };
+    /// Polls a task, unless a fault holds it up. Releases the borrowed state before the task runs.
+    #[inline(always)]
+    pub(super) fn poll(&mut self, mut borrowed: RefMut<'_, WorldState>, slot: u32) {
+        let Some(task) = self.tasks.get_mut(slot as usize) else { return };
+        let state = &mut *borrowed;
+        if state.holds_back(slot, task.owner) {
+            return;
+        }
+        let process = &mut state.machines[task.process];
+        if process.is_stopped() {
+            return process.waiting.tasks.push(slot);
+        }
+        let spins = process.polls.count(state.now) > POLLS_AT_ONE_INSTANT;
+        self.runtime.advance_to(state.now);
+        state.enter_task(slot, task);
+        drop(borrowed);
+
         if task.handle.cancelled.get() {
-            return self.remove(slot);
-        }
-        let spins = polls > POLLS_AT_ONE_INSTANT;
-        let waker = waker::waker(self.run, slot);
-        let polled = contain(|| {
-            if spins {
-                panic_any(Spinning);
-            }
-            task.future.as_mut().poll(&mut Context::from_waker(&waker))
-        });
-        // Clear the current operation. A panic may have left one set.
-        if task.operation.is_some() || polled.is_err() {
-            self.shared.state.borrow_mut().clients.operation = None;
-        }
-        match polled {
-            Ok(poll) if poll.is_pending() => {}
-            Ok(_) => self.remove(slot),
-            Err(finding) => {
-                {
-                    let state = &mut *self.shared.state.borrow_mut();
-                    state.misbehaved(task.owner, finding);
-                    state.machines[task.process].polls = InstantCounter::default();
+            self.remove(slot);
+        } else {
+            let waker = waker::waker(self.run, slot);
+            let polled = contain(|| {
+                if spins {
+                    panic_any(Spinning);
                 }
-                self.remove(slot);
+                task.future.as_mut().poll(&mut Context::from_waker(&waker))
+            });
+            match polled {
+                Ok(poll) if poll.is_pending() => {}
+                ended => self.end_task(slot, ended.err()),
             }
         }
+        self.shared.state.borrow_mut().clients.leave_task();
     }
 
+    /// Reports and removes a task that has returned, or that has misbehaved as `finding` describes.
+    #[cold]
+    fn end_task(&mut self, slot: u32, finding: Option<Finding>) {
+        let Task { process, owner, worker_of, .. } = self.tasks[slot as usize];
+        let mut state = self.shared.state.borrow_mut();
+        state.clients.leave_task();
+        if let Some(finding) = finding {
+            state.misbehaved(owner, finding);
+            state.machines[process].polls = InstantCounter::default();
+        } else if let Some((owner, incarnation)) = worker_of {
+            state.emit(EventKind::Client(ClientEvent::Finished { owner, incarnation }));
+        }
+        drop(state);
+        self.remove(slot);
+    }
+
+    /// Drops a task. The state must not be borrowed, because the task's destructors may call the environment.
     fn remove(&mut self, slot: u32) {
-        // Dropped while nothing is borrowed, because destructors of simulated code call the
-        // environment.
-        if let Some(task) = self.tasks.slots[slot as usize].take() {
-            task.handle.slot.set(None);
-            self.tasks.free.push(slot);
-            self.tasks.live -= 1;
-            self.shared.state.borrow_mut().clients.calls = 0;
-            if let Err(finding) = contain(|| drop(task.future)) {
-                self.shared.state.borrow_mut().misbehaved(task.owner, finding);
-            }
+        let task = self.tasks.remove(slot as usize);
+        task.handle.slot.set(None);
+        self.shared.state.borrow_mut().clients.calls = 0;
+        if let Err(finding) = contain(|| drop(task.future)) {
+            self.shared.state.borrow_mut().misbehaved(task.owner, finding);
         }
     }
 
-    pub(super) fn drop_tasks_of(&mut self, process: ProcessId) {
-        for slot in 0..self.tasks.slots.len() {
-            let is_theirs = self.tasks.slots[slot].as_ref().is_some_and(|task| task.process == process);
-            if is_theirs {
-                self.remove(slot as u32);
-            }
+    /// Drops the tasks of the processes for which `is_dead` returns `true`.
+    pub(super) fn drop_tasks(&mut self, is_dead: impl Fn(ProcessId) -> bool) {
+        let dead = self.tasks.iter().filter(|(_, task)| is_dead(task.process));
+        for slot in dead.map(|(slot, _)| slot as u32).collect::<Vec<_>>() {
+            self.remove(slot);
         }
-    }
-
-    /// Drops all tasks, and those that their destructors start. Keeps the memory of the slots.
-    pub(super) fn drop_all_tasks(&mut self) {
-        (0..self.tasks.slots.len() as u32).for_each(|slot| self.remove(slot));
-        self.shared.spawned.borrow_mut().clear();
-        self.tasks.slots.clear();
-        self.tasks.free.clear();
     }
 }

@@ -1,0 +1,128 @@
+//! The single record of a request and its answer. The client's future, its time-out, the connection, both
+//! messages and the server all refer to the same record.
+
+use crate::network::ConnectionId;
+use crate::waker;
+use fencepost_model::{Instant, Mono, OpTag, ProcessId, TenureId};
+use std::any::Any;
+use std::cell::Cell;
+use std::fmt;
+use std::rc::Rc;
+use std::task::{Context, Waker};
+
+/// The names of a request and of its answer. Faults choose messages by these names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct MessageLabel {
+    /// For example `acquire`.
+    pub ask: &'static str,
+    /// For example `acquire-reply`.
+    pub answer: &'static str,
+}
+
+/// The operation that sent a message. The message's random latency and its effects are attributed to it.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct MessageCause {
+    /// `None` if the message was not sent by an owner's operation.
+    pub tag: Option<OpTag>,
+    pub tenure: Option<TenureId>,
+    /// The position of the message among those that the operation has sent, from 1.
+    pub n: u32,
+}
+
+pub(crate) struct Exchange {
+    pub client: ProcessId,
+    pub server: ProcessId,
+    pub label: MessageLabel,
+    /// When the request times out, on the client's monotonic clock.
+    pub deadline: Mono,
+    pub cause: Cell<MessageCause>,
+    /// `None` before the request is sent, and if it is sent as a datagram.
+    pub connection: Cell<Option<ConnectionId>>,
+    /// When the request left the client's machine. Set when it reaches the server.
+    pub sent: Cell<Instant>,
+    pub answer: Cell<Option<Box<dyn Any>>>,
+    pub wait: Wait,
+}
+
+impl Exchange {
+    #[inline]
+    pub fn new(client: ProcessId, server: ProcessId, label: MessageLabel, deadline: Mono) -> Rc<Exchange> {
+        let (cause, connection, sent, answer, wait) = Default::default();
+        Rc::new(Exchange { client, server, label, deadline, cause, connection, sent, answer, wait })
+    }
+}
+
+/// The destination of an answer. A server may keep it for as long as it likes.
+#[derive(Clone)]
+pub struct ReplyTo(pub(crate) Rc<Exchange>);
+
+impl ReplyTo {
+    /// The connection on which the request came; `None` if it came as a datagram.
+    pub fn connection(&self) -> Option<ConnectionId> {
+        self.0.connection.get()
+    }
+
+    /// The name of the answer, by which scenario files choose it.
+    pub fn label(&self) -> &'static str {
+        self.0.label.answer
+    }
+}
+
+impl fmt::Debug for ReplyTo {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} to {:?}", self.label(), self.0.client)
+    }
+}
+
+/// A task's wait for an answer, or for the end of a sleep.
+#[derive(Default)]
+pub(crate) struct Wait {
+    pub status: Cell<WaitStatus>,
+    /// The slot of the task to wake, if the simulator's executor polled the future directly.
+    task: Cell<Option<u32>>,
+    /// The waker to call instead, if a combinator with its own waker polled the future.
+    waker: Cell<Option<Waker>>,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum WaitStatus {
+    #[default]
+    Open,
+    Answered,
+    /// The deadline passed or the connection broke. A sleep always ends with this status.
+    Unanswered,
+    /// No connection could be opened, so the request cannot have had an effect.
+    NeverSent,
+    /// The waiting future was dropped.
+    Cancelled,
+}
+
+impl Wait {
+    #[inline]
+    pub fn is_open(&self) -> bool {
+        self.status.get() == WaitStatus::Open
+    }
+
+    /// Registers the task to wake when the wait ends.
+    #[inline]
+    pub fn register(&self, context: &Context<'_>) {
+        self.task.set(waker::task_of(context.waker()));
+        if self.task.get().is_none() {
+            self.waker.set(Some(context.waker().clone()));
+        }
+    }
+
+    /// Ends the wait, unless it has ended already. Returns the task to poll next; a combinator's waker is
+    /// called here instead.
+    #[inline]
+    pub fn end(&self, status: WaitStatus) -> Option<u32> {
+        if !self.is_open() {
+            return None;
+        }
+        self.status.set(status);
+        if self.task.get().is_none() {
+            self.waker.take()?.wake();
+        }
+        self.task.get()
+    }
+}
