@@ -45,7 +45,7 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
     pub(super) async fn poll_detached(&self, ask: AcquireRequest) -> Acquired<RedisProof<E>> {
         let (answers, mut answer) = channel();
         let lock = self.clone();
-        self.env.spawn(async move { answers.send(lock.take(&ask).await) });
+        self.env.spawn(async move { answers.send(lock.take(ask, false).await) });
         answer.receive().await.unwrap_or(Acquired::Unknown)
     }
 }

@@ -73,6 +73,33 @@ pub(super) struct TenureState {
     pub holds: Cell<u32>,
 }
 
+/// Deletes an entry in the background when dropped, unless the outcome of its command has become known.
+/// It only borrows, because most commands are answered and never need a [`CleanUp`].
+struct Unsettled<'a, E: Env, P: KeyValue> {
+    lock: &'a RedisLock<E, P>,
+    entry: &'a Entry,
+    /// When the command that may set the entry was last sent.
+    sent_at: Mono,
+}
+
+impl<E: Env, P: KeyValue> Unsettled<'_, E, P> {
+    fn settled(self) {
+        std::mem::forget(self);
+    }
+}
+
+impl<E: Env, P: KeyValue> Drop for Unsettled<'_, E, P> {
+    #[cold]
+    fn drop(&mut self) {
+        let RedisLock { env, store, settings, .. } = self.lock;
+        let timeout = settings.command_timeout;
+        // Scale the retry interval with the lease, so that a day-long lease is not retried twice a second.
+        let slowest = timeout.max(Span(settings.ttl.0 / 1_000));
+        let pace = Pace { timeout, slowest, lease: settings.ttl };
+        drop(CleanUp::of(env, store, self.entry.release(settings), self.sent_at, pace));
+    }
+}
+
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
     pub fn new(env: E, store: P, settings: RedisSettings) -> RedisLock<E, P> {
         RedisLock { env, store, settings: Rc::new(settings), rewrite: None }
@@ -86,16 +113,6 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
             None => command,
         };
         self.store.run(purpose, command, until)
-    }
-
-    /// Returns a clean-up that deletes the entry when dropped. `sent_at` is when the command that
-    /// may set the entry was sent.
-    fn clean_up(&self, entry: &Entry, sent_at: Mono) -> CleanUp<E, P> {
-        let timeout = self.settings.command_timeout;
-        // Scale the retry interval with the lease, so that a day-long lease is not retried twice a second.
-        let slowest = timeout.max(Span(self.settings.ttl.0 / 1_000));
-        let pace = Pace { timeout, slowest, lease: self.settings.ttl };
-        CleanUp::of(&self.env, &self.store, entry.release(&self.settings), sent_at, pace)
     }
 
     /// Returns a value that no other client has, unless a defect says otherwise.
@@ -119,8 +136,21 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
     pub(super) async fn try_acquire(&self, key: &Arc<str>) -> Result<Acquired<RedisProof<E>>, Denied> {
         let entry = Entry { key: key.clone(), value: self.fresh_value() };
         let sent_at = self.env.mono();
-        let mut clean_up = self.clean_up(&entry, sent_at);
-        let (reply, stray) = self.set(&entry, &mut clean_up).await;
+        let mut clean_up = Unsettled { lock: self, entry: &entry, sent_at };
+        let (reply, stray) = if self.settings.has(RedisDefect::SetnxThenExpire) {
+            (Box::pin(self.set_then_expire(&entry)).await, None)
+        } else if self.settings.has(RedisDefect::WallClockExpiry) {
+            (Box::pin(self.set_by_wall_clock(&entry)).await, None)
+        } else {
+            let command = |again| match again {
+                false => entry.acquire(&self.settings),
+                true => entry.acquire_retry(&self.settings),
+            };
+            let (retries, sent_again) =
+                (self.settings.acquire_retries(), || clean_up.sent_at = self.env.mono());
+            let outcome = self.send_with_retry(Purpose::Acquire, retries, command, sent_again).await;
+            (outcome.reply, outcome.last_unanswered)
+        };
         match reply {
             Reply::Done(Answer::Nil | Answer::TimeToLive(_)) if stray.is_some() => {
                 Err(Refusal::TimedOut.into())
@@ -159,27 +189,6 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
             }
             Reply::Unknown => Ok(Acquired::Unknown),
         }
-    }
-
-    /// Sends the acquire, and retries it with the same value while its outcome is unknown, as often as the
-    /// settings allow. Also returns when the last unanswered request was sent.
-    async fn set(&self, entry: &Entry, clean_up: &mut CleanUp<E, P>) -> (Reply<Answer>, Option<Mono>) {
-        if self.settings.has(RedisDefect::SetnxThenExpire) {
-            return (self.set_then_expire(entry).await, None);
-        }
-        if self.settings.has(RedisDefect::WallClockExpiry) {
-            return (self.set_by_wall_clock(entry).await, None);
-        }
-        let command = |again| match again {
-            false => entry.acquire(&self.settings),
-            true => entry.acquire_retry(&self.settings),
-        };
-        let insisted = self
-            .send_with_retry(Purpose::Acquire, self.settings.acquire_retries(), command, || {
-                clean_up.sent_again()
-            })
-            .await;
-        (insisted.reply, insisted.last_unanswered)
     }
 
     fn grant(&self, entry: Entry, answer: &Answer, until: Mono, stray: Option<Mono>) -> Grant<RedisProof<E>> {
@@ -225,11 +234,8 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
 impl<E: Env, P: PubSub> Lock for RedisLock<E, P> {
     type Proof = RedisProof<E>;
 
-    async fn acquire(&self, ask: AcquireRequest) -> Acquired<RedisProof<E>> {
-        if self.settings.has(RedisDefect::WatchdogOutlivesUnlock) {
-            return self.poll_detached(ask).await;
-        }
-        self.take(&ask).await
+    fn acquire(&self, ask: AcquireRequest) -> impl Future<Output = Acquired<RedisProof<E>>> {
+        self.take(ask, self.settings.has(RedisDefect::WatchdogOutlivesUnlock))
     }
 
     async fn extend(&self, proof: &RedisProof<E>) -> Extended {
@@ -253,7 +259,8 @@ impl<E: Env, P: PubSub> Lock for RedisLock<E, P> {
     async fn release(&self, proof: &RedisProof<E>) -> Released {
         proof.watchdog.iter().for_each(Watchdog::stop);
         let entry = &proof.held.entry;
-        let clean_up = self.clean_up(entry, proof.last_unanswered.unwrap_or(self.env.mono()));
+        let sent_at = proof.last_unanswered.unwrap_or(self.env.mono());
+        let clean_up = Unsettled { lock: self, entry, sent_at };
         let (reply, stray) = self.remove(entry, proof.held.holds.get()).await;
         match reply {
             Reply::Done(answer) => {

@@ -61,6 +61,25 @@ impl RedisProjection {
         RedisProjection { locks: watched.collect() }
     }
 
+    #[inline(never)]
+    fn row_changed(
+        &mut self,
+        node: NodeId,
+        key: &str,
+        change: &RowChange,
+        tag: Option<&OpTag>,
+        changes: &mut Vec<TenureChange>,
+    ) {
+        let by = tag.map(OpTag::of_attempt);
+        for watched in &mut self.locks {
+            if *watched.key == *key {
+                watched.key_changed(node, *change, by, changes);
+            } else if *watched.counter == *key {
+                watched.counter_changed(node, *change, by, changes);
+            }
+        }
+    }
+
     /// The value that this operation put into the existing key, as a number; `None` if the key is
     /// not there any more.
     pub fn value_of(&self, created_by: OpTag) -> Option<u64> {
@@ -79,14 +98,7 @@ impl Projection for RedisProjection {
         if *change == RowChange::Attempted {
             return;
         }
-        let by = tag.as_ref().map(OpTag::of_attempt);
-        for watched in &mut self.locks {
-            if *watched.key == **key {
-                watched.key_changed(*node, *change, by, changes);
-            } else if *watched.counter == **key {
-                watched.counter_changed(*node, *change, by, changes);
-            }
-        }
+        self.row_changed(*node, key, change, tag.as_ref(), changes);
     }
 }
 

@@ -20,13 +20,15 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
         self.env.random_span(self.settings.retry_min, self.settings.retry_max)
     }
 
+    /// The time of the next attempt; `None` if the caller's time would be up by then.
+    fn next_attempt(&self, ask: &AcquireRequest) -> Option<Mono> {
+        Some(self.env.mono() + self.pause()).filter(|next| *next < ask.wait_until)
+    }
+
     /// Pauses before the next attempt. Returns `false` at once if the caller's time would be up by
     /// then.
     async fn pause_within(&self, ask: &AcquireRequest) -> bool {
-        let next = self.env.mono() + self.pause();
-        if next >= ask.wait_until {
-            return false;
-        }
+        let Some(next) = self.next_attempt(ask) else { return false };
         self.env.sleep_until(next).await;
         true
     }
@@ -34,23 +36,23 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
 
 impl<E: Env, P: PubSub> RedisLock<E, P> {
     /// Tries until the lock is granted, the outcome is unknown, or the caller's time is up.
-    pub(super) async fn take(&self, ask: &AcquireRequest) -> Acquired<RedisProof<E>> {
-        match self.settings.wait_by {
-            WaitBy::Polling => self.poll(ask).await,
-            WaitBy::Notice => self.await_notices(ask).await,
+    /// `detached` runs the attempts in a separate task, which a cancelled caller leaves behind.
+    pub(super) async fn take(&self, ask: AcquireRequest, detached: bool) -> Acquired<RedisProof<E>> {
+        // The rarer ways to wait are boxed, because this future is moved for every acquire.
+        if detached {
+            return Box::pin(self.poll_detached(ask)).await;
         }
-    }
-
-    async fn poll(&self, ask: &AcquireRequest) -> Acquired<RedisProof<E>> {
+        if self.settings.wait_by == WaitBy::Notice {
+            return Box::pin(self.await_notices(&ask)).await;
+        }
         let mut refusal = Refusal::Held;
         loop {
             refusal = match self.try_acquire(&ask.name).await {
                 Ok(acquired) => return acquired,
                 Err(denied) => denied.after(refusal),
             };
-            if !self.pause_within(ask).await {
-                return Acquired::Refused(refusal);
-            }
+            let Some(next) = self.next_attempt(&ask) else { return Acquired::Refused(refusal) };
+            self.env.sleep_until(next).await;
         }
     }
 

@@ -47,8 +47,17 @@ pub(crate) struct Exchange {
 impl Exchange {
     #[inline]
     pub fn new(client: ProcessId, server: ProcessId, label: MessageLabel, deadline: Mono) -> Rc<Exchange> {
-        let (cause, connection, sent, answer, wait) = Default::default();
-        Rc::new(Exchange { client, server, label, deadline, cause, connection, sent, answer, wait })
+        Rc::new(Exchange {
+            client,
+            server,
+            label,
+            deadline,
+            cause: Cell::default(),
+            connection: Cell::new(None),
+            sent: Cell::default(),
+            answer: Cell::new(None),
+            wait: Wait::default(),
+        })
     }
 }
 

@@ -168,7 +168,11 @@ impl Pool {
         (start..self.end).contains(&(block as usize))
     }
 
-    #[cold]
+    #[inline]
+    fn may_cache(&self, block: *mut u8, class: usize) -> bool {
+        if self.is_region() { self.contains(block) } else { self.small[class].length < MOST }
+    }
+
     fn new_small(&mut self, class: usize) -> *mut u8 {
         let layout = layout_of(class);
         if self.is_region() {
@@ -211,50 +215,54 @@ impl Pool {
     }
 }
 
+/// Allocates a block that no free list can supply. The size must not be zero.
+#[cold]
+#[inline(never)]
+unsafe fn allocate_uncached(layout: Layout) -> *mut u8 {
+    // SAFETY: only this thread uses the active pool.
+    match (class_of(layout), unsafe { ACTIVE.get().as_mut() }) {
+        (Some(class), Some(pool)) => pool.new_small(class),
+        (None, Some(pool)) if pool.is_region() => pool.new_large(layout),
+        // SAFETY: the size is not zero, as the caller promises.
+        (class, _) => unsafe { System.alloc(class.map_or(layout, layout_of)) },
+    }
+}
+
+/// Frees a block that no list of small blocks accepts. It must have been allocated with this layout.
+#[cold]
+#[inline(never)]
+unsafe fn free_uncached(block: *mut u8, layout: Layout) {
+    // SAFETY: only this thread uses the active pool.
+    match unsafe { ACTIVE.get().as_mut() }.filter(|pool| pool.is_region()) {
+        Some(region) if region.contains(block) => region.free_large(block, layout),
+        // Never free a block from outside the region: a restored snapshot may still use it.
+        Some(_) => {}
+        // SAFETY: the block was allocated with this layout, as the caller promises.
+        None => unsafe { System.dealloc(block, class_of(layout).map_or(layout, layout_of)) },
+    }
+}
+
 // SAFETY: a block is either in use or in one list. All blocks of a list have the same size and
 // alignment. Blocks in no list are the system's, with the layout that they were asked for with, or
 // with that of their class.
 unsafe impl GlobalAlloc for RunAllocator {
     // These methods must not be `#[inline]`: that would compile them into the binary crate, which is not optimised.
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
-        let active = ACTIVE.get();
-        let class = class_of(layout);
-        // SAFETY: the active pool is only used by this thread, and by no one else meanwhile.
-        match (class, unsafe { active.as_mut() }) {
-            (Some(class), Some(pool)) => match pool.small[class].pop() {
-                Some(block) => block,
-                None => pool.new_small(class),
-            },
-            (None, Some(pool)) if pool.is_region() => pool.new_large(layout),
-            // SAFETY: the size is not zero, as the caller promises.
-            (class, _) => unsafe { System.alloc(class.map_or(layout, layout_of)) },
+        // SAFETY: only this thread uses the active pool. The caller promises that the size is not zero.
+        unsafe {
+            let cached = ACTIVE.get().as_mut().and_then(|pool| pool.small[class_of(layout)?].pop());
+            cached.unwrap_or_else(|| allocate_uncached(layout))
         }
     }
 
     unsafe fn dealloc(&self, block: *mut u8, layout: Layout) {
-        let active = ACTIVE.get();
-        let class = class_of(layout);
-        // SAFETY: as in `alloc`.
-        let pool = unsafe { active.as_mut() };
-        if let Some(pool) = pool {
-            if pool.is_region() {
-                // Never free a block from outside the region: a restored snapshot may still use it.
-                if pool.contains(block) {
-                    match class {
-                        Some(class) => pool.small[class].push(block),
-                        None => pool.free_large(block, layout),
-                    }
-                }
-                return;
-            }
-            if let Some(class) = class
-                && pool.small[class].length < MOST
-            {
-                return pool.small[class].push(block);
+        // SAFETY: only this thread uses the active pool. The block was allocated with this layout.
+        unsafe {
+            match (class_of(layout), ACTIVE.get().as_mut()) {
+                (Some(class), Some(pool)) if pool.may_cache(block, class) => pool.small[class].push(block),
+                _ => free_uncached(block, layout),
             }
         }
-        // SAFETY: the block was allocated with this layout.
-        unsafe { System.dealloc(block, class.map_or(layout, layout_of)) };
     }
 
     unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {

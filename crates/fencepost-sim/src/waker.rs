@@ -60,15 +60,16 @@ pub(crate) fn task_of(waker: &Waker) -> Option<u32> {
     std::ptr::eq(waker.vtable(), &VTABLE).then(|| waker.data() as u64 as u32)
 }
 
-/// Moves the tasks that were woken through wakers to `ready`. Returns whether there were any.
 #[inline]
-pub(crate) fn take_woken(ready: &mut std::collections::VecDeque<u32>) -> bool {
-    let any = ANY.get();
-    if any {
-        ANY.set(false);
-        WOKEN.with_borrow_mut(|woken| ready.extend(woken.tasks.drain(..)));
-    }
-    any
+pub(crate) fn has_woken() -> bool {
+    ANY.get()
+}
+
+/// Moves the tasks that were woken through wakers to `ready`.
+#[inline(never)]
+pub(crate) fn take_woken(ready: &mut std::collections::VecDeque<u32>) {
+    ANY.set(false);
+    WOKEN.with_borrow_mut(|woken| ready.extend(woken.tasks.drain(..)));
 }
 
 #[cfg(test)]
@@ -82,8 +83,9 @@ mod tests {
         old.wake_by_ref();
         new.wake_by_ref();
         let mut ready = std::collections::VecDeque::new();
-        assert!(take_woken(&mut ready));
-        assert!(!take_woken(&mut ready), "each is woken once");
+        assert!(has_woken());
+        take_woken(&mut ready);
+        assert!(!has_woken(), "each is woken once");
         assert_eq!(ready, [9]);
         assert_eq!(task_of(&new), Some(9));
         assert_eq!(task_of(Waker::noop()), None);

@@ -91,7 +91,7 @@ impl Lock for SharedLock {
         {
             Rc::make_mut(&mut mutex.settings).ttl = short.min(self.mutex.settings.ttl);
         }
-        match mutex.take(&AcquireRequest { name, ..ask }).await {
+        match mutex.acquire(AcquireRequest { name, ..ask }).await {
             // A writer that only waits may have kept a reader out.
             Acquired::Refused(Refusal::Held) if self.settings.writers_first => {
                 Acquired::Refused(Refusal::TimedOut)

@@ -40,13 +40,6 @@ impl<E: Env, P: KeyValue> CleanUp<E, P> {
         CleanUp { undo: Some(Undo { env, server, removal, sent_at: Some(sent_at), pace }) }
     }
 
-    /// Records that the command is sent again.
-    pub fn sent_again(&mut self) {
-        if let Some(undo) = &mut self.undo {
-            undo.sent_at = Some(undo.env.mono());
-        }
-    }
-
     /// Records that the command was answered. It has taken effect, so one answered removal is
     /// enough.
     pub fn answered(&mut self) {

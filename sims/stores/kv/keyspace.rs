@@ -273,6 +273,13 @@ impl Keyspace {
         self.changes.drain(..)
     }
 
+    /// Like [`Keyspace::take_changes`], but cheaper for a caller that does not keep the keys.
+    #[inline]
+    pub(super) fn for_each_change(&mut self, mut report: impl FnMut(&Arc<str>, RowChange)) {
+        self.changes.iter().for_each(|(key, change)| report(key, *change));
+        self.changes.clear();
+    }
+
     /// The value of a key. Removes the key if it has expired.
     fn get(&mut self, key: &Arc<str>, now: i64) -> Option<StoreValue> {
         let row = self.rows.get(key)?;

@@ -168,7 +168,10 @@ impl KvServer {
 
     fn carry_out(&mut self, world: &mut ServerContext<'_>, input: Input) {
         match input {
-            Input::Command(from, command, copies) => return self.execute(world, from, &command, copies),
+            Input::Command(from, command, copies) => {
+                let answer = self.execute(world, from, &command, copies);
+                return self.answers.extend(answer);
+            }
             Input::Listening(from, asked) => {
                 return self.answers.extend(self.subscriptions.take(from, asked));
             }
@@ -188,15 +191,15 @@ impl KvServer {
         self.arm_cycle(world);
     }
 
-    /// Executes a command. If it wrote something and uses `WAIT`, the reply is delayed until replicas
-    /// acknowledge the write.
+    /// Executes a command and returns its reply; `None` if `WAIT` delays the reply until replicas acknowledge the write.
+    #[inline(always)]
     fn execute(
         &mut self,
         world: &mut ServerContext<'_>,
         from: ReplyTo,
         command: &Command,
         copies: Option<RequiredCopies>,
-    ) {
+    ) -> Option<(ReplyTo, Answer)> {
         let answer = match command {
             _ if self.is_replica() => Answer::ReadOnly,
             Command::Redis(words) => self.run_redis(words, world.wall()),
@@ -213,15 +216,30 @@ impl KvServer {
         if let (Some(copies), Some(replication)) = (copies, &mut self.replication)
             && Some(replication.offset()) != before
         {
-            return replication.wait(world, from, answer, copies);
+            replication.wait(world, from, answer, copies);
+            return None;
         }
-        self.answers.push((from, answer));
+        Some((from, answer))
     }
 
     /// Reports what happened to the keys, and makes records of it for the log and for replicas.
+    #[inline(always)]
     pub(super) fn report_changes(&mut self, world: &mut ServerContext<'_>) {
+        if self.is_plain() {
+            self.keys.for_each_change(|key, change| world.report_row(key, change));
+        } else {
+            self.report_and_record_changes(world);
+        }
+    }
+
+    /// Whether the server has neither a log nor replicas, so that nothing has to happen before it replies.
+    fn is_plain(&self) -> bool {
+        self.persistence == Persistence::None && self.replication.is_none()
+    }
+
+    fn report_and_record_changes(&mut self, world: &mut ServerContext<'_>) {
         let (logs, is_replica) = (self.persistence != Persistence::None, self.is_replica());
-        let records = logs || self.replication.is_some();
+
         for (key, change) in self.keys.take_changes() {
             if is_replica {
                 world.report_replica_row(&key, change);
@@ -229,7 +247,7 @@ impl KvServer {
                 world.report_row(&key, change);
             }
             // A key that expired and was set in one step gets one record, with its final state.
-            if records && change != RowChange::Attempted && !self.changed.contains(&key) {
+            if change != RowChange::Attempted && !self.changed.contains(&key) {
                 self.changed.push(key);
             }
         }
@@ -267,15 +285,7 @@ impl KvServer {
 
     fn answer(&mut self, world: &mut ServerContext<'_>) {
         for (to, answer) in self.answers.drain(..) {
-            let promises_nothing = matches!(answer, Answer::ReadOnly | Answer::TooFewCopies);
-            // Replies to releases and subscriptions must not count as evidence that a client's renewals get
-            // through.
-            let no_sign = [Purpose::Release, Purpose::Subscribe, Purpose::Listen];
-            if promises_nothing || no_sign.iter().any(|purpose| to.label() == purpose.label().answer) {
-                world.reply_without_effect(&to, answer);
-            } else {
-                world.reply(&to, answer);
-            }
+            reply(world, &to, answer);
         }
         if let Some(replication) = &mut self.replication {
             replication.flush(world);
@@ -315,6 +325,18 @@ impl KvServer {
     }
 }
 
+#[inline]
+fn reply(world: &mut ServerContext<'_>, to: &ReplyTo, answer: Answer) {
+    let promises_nothing = matches!(answer, Answer::ReadOnly | Answer::TooFewCopies);
+    // Replies to releases and subscriptions must not count as evidence that a client's renewals get through.
+    let no_sign = [Purpose::Release, Purpose::Subscribe, Purpose::Listen];
+    if promises_nothing || no_sign.iter().any(|purpose| to.label() == purpose.label().answer) {
+        world.reply_without_effect(to, answer);
+    } else {
+        world.reply(to, answer);
+    }
+}
+
 /// Sets a timer to the next multiple of `every`.
 pub(super) fn arm(world: &mut ServerContext<'_>, every: Span, timer: u32) {
     let beat = world.mono().0 / every.0 + 1;
@@ -349,23 +371,26 @@ impl Server for KvServer {
         if self.is_silent {
             return;
         }
-        let body = match body.downcast::<SubscriptionRequest>() {
-            Ok(asked) => return self.take(world, Input::Listening(from, *asked)),
-            Err(body) => body,
-        };
-        let (command, copies) = match body.downcast::<Command>() {
-            Ok(command) => (command, None),
-            Err(body) => {
-                let waited =
-                    body.downcast::<CommandWithWait>().expect("the server is asked in its port's types");
-                (Box::new(waited.command), Some(waited.copies))
+        let input = match body.downcast::<Command>() {
+            Ok(command) if self.is_plain() => {
+                let answer = self.execute(world, from, &command, None);
+                if !self.answers.is_empty() {
+                    self.answer(world);
+                }
+                if let Some((to, answer)) = answer {
+                    reply(world, &to, answer);
+                }
+                return;
             }
+            Ok(command) => Input::Command(from, command, None),
+            Err(body) => match body.downcast::<CommandWithWait>() {
+                Ok(waited) => Input::Command(from, Box::new(waited.command), Some(waited.copies)),
+                Err(body) => {
+                    Input::Listening(from, *body.downcast().expect("the server is asked in its port's types"))
+                }
+            },
         };
-        if self.waits_for_sync {
-            return self.inputs.push_back(Input::Command(from, command, copies));
-        }
-        self.execute(world, from, &command, copies);
-        self.end_turn(world);
+        self.take(world, input);
     }
 
     fn disconnected(&mut self, _: &mut ServerContext<'_>, _: ProcessId, connection: ConnectionId) {

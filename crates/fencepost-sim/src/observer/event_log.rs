@@ -50,11 +50,14 @@ impl EventLog {
         EventLog { places, is_detailed: self.is_detailed || places != FaultPlaceListing::Off, ..self }
     }
 
-    /// Gives an event its number and processes it.
     #[inline]
-    pub fn tell(&mut self, event: &mut Event) {
-        event.n = self.count;
+    pub fn next_number(&mut self) -> u64 {
         self.count += 1;
+        self.count - 1
+    }
+
+    /// Adds an event to the digest, and passes it to the judge.
+    pub fn tell(&mut self, event: &Event) {
         // A local copy stays in a register while the fields are added one by one.
         let mut digest = self.digest;
         digest.fold(event.at.0);

@@ -100,38 +100,54 @@ impl Observer {
         self.named_requests.get(&name).copied()
     }
 
-    /// Reports an event, and what it means for tenures.
-    ///
-    /// The event is created here so that it is not moved again. Events are large, and there are
-    /// many.
-    #[inline]
+    /// Reports an event that is not a store's. Inlined, so that the large event is built in place.
+    #[inline(always)]
     pub fn emit(&mut self, moment: Moment<'_>, kind: EventKind) {
-        self.take_in(moment, Event { n: 0, at: moment.now, kind });
+        let event = Event { n: self.log.next_number(), at: moment.now, kind };
+        self.log.tell(&event);
+        if self.collects_triggers {
+            self.note_trigger(&event.kind);
+        }
     }
 
-    fn take_in(&mut self, moment: Moment<'_>, mut event: Event) {
-        if let EventKind::Store(event) = &event.kind {
-            let wall = |node| moment.machines.clock_of(node).wall(moment.now);
-            self.projection.project(event, &wall, &mut self.changes);
-            match event {
-                StoreEvent::Promoted { node } => {
-                    self.tenures.promoted(*node);
-                    self.leader = Some(*node);
-                }
-                StoreEvent::Log { node, change: LogChange::Elected { .. } } => self.leader = Some(*node),
-                _ => {}
+    /// Reports an event of a store, followed by the changes of tenures that it implies.
+    #[inline(always)]
+    pub fn emit_store(&mut self, moment: Moment<'_>, event: StoreEvent) {
+        match event {
+            StoreEvent::Promoted { node } => {
+                self.tenures.promoted(node);
+                self.leader = Some(node);
             }
+            StoreEvent::Log { node, change: LogChange::Elected { .. } } => self.leader = Some(node),
+            _ => {}
         }
-        let trigger = if self.collects_triggers { trigger_of(&event.kind, &self.tenures) } else { None };
-        self.log.tell(&mut event);
+        let event = Event { n: self.log.next_number(), at: moment.now, kind: EventKind::Store(event) };
+        if let EventKind::Store(event) = &event.kind {
+            let wall = move |node| moment.machines.clock_of(node).wall(moment.now);
+            self.projection.project(event, &wall, &mut self.changes);
+        }
+        self.log.tell(&event);
         if !self.changes.is_empty() {
-            let mut changes = std::mem::take(&mut self.changes);
-            changes.drain(..).for_each(|change| self.tenure_changed(moment, change));
-            self.changes = changes;
+            self.report_changes(moment);
         }
-        if let Some(trigger) = trigger {
+        if self.collects_triggers {
+            self.note_trigger(&event.kind);
+        }
+    }
+
+    #[inline(never)]
+    fn note_trigger(&mut self, kind: &EventKind) {
+        if let Some(trigger) = trigger_of(kind, &self.tenures) {
             self.triggers.push(trigger);
         }
+    }
+
+    #[inline(never)]
+    fn report_changes(&mut self, moment: Moment<'_>) {
+        for index in 0..self.changes.len() {
+            self.tenure_changed(moment, self.changes[index]);
+        }
+        self.changes.clear();
     }
 
     fn tenure_changed(&mut self, moment: Moment<'_>, change: TenureChange) {

@@ -1,8 +1,9 @@
 //! Identifies tenures, and keeps the grants and the belief that belong to each of them.
 
 use fencepost_model::{BeliefEnd, Instant, MachineId, Mono, NodeId, OpTag, OwnerId, ProcessId, TenureId};
+use smallvec::SmallVec;
 use std::cmp::Reverse;
-use std::collections::{BinaryHeap, VecDeque};
+use std::collections::BinaryHeap;
 
 /// The number of an owner's latest tenures that can be looked up by their acquire. If a late message from an
 /// older acquire still takes the lock, it starts a new tenure.
@@ -55,14 +56,14 @@ struct Tenure {
     owner: OwnerId,
     /// The id from `Projection::state`, which distinguishes the tries of one acquire.
     state: u64,
-    promises: Vec<Promise>,
+    promises: SmallVec<[Promise; 1]>,
     belief: Option<Belief>,
 }
 
 /// The latest tenures of an owner, in the order in which they began.
 #[derive(Clone, Default)]
 struct Attempts {
-    known: VecDeque<(OpTag, TenureId)>,
+    known: Vec<(OpTag, TenureId)>,
     /// Whether `known` is not sorted by attempt. If it is sorted, a lookup can stop early.
     is_mixed: bool,
 }
@@ -75,17 +76,27 @@ impl Attempts {
     }
 
     fn add(&mut self, tag: OpTag, tenure: TenureId) {
-        self.is_mixed |= self.known.back().is_some_and(|(last, _)| *last > tag);
-        if self.known.len() == REMEMBERED {
-            self.known.pop_front();
+        self.is_mixed |= self.known.last().is_some_and(|(last, _)| *last > tag);
+        if self.known.len() == 2 * REMEMBERED {
+            self.known.drain(..REMEMBERED);
         }
-        self.known.push_back((tag, tenure));
+        self.known.push((tag, tenure));
     }
 
     /// The tenures of an operation, newest first.
     fn tenures_of(&self, tag: OpTag) -> impl Iterator<Item = TenureId> + '_ {
-        let near = self.known.iter().rev().take_while(move |(of, _)| self.is_mixed || *of >= tag);
-        near.filter(move |(of, _)| *of == tag).map(|(_, tenure)| *tenure)
+        let mut recent = self.known[self.known.len().saturating_sub(REMEMBERED)..].iter();
+        std::iter::from_fn(move || {
+            loop {
+                let (of, tenure) = recent.next_back()?;
+                if *of == tag {
+                    return Some(*tenure);
+                }
+                if !self.is_mixed && (of.incarnation, of.attempt) < (tag.incarnation, tag.attempt) {
+                    return None;
+                }
+            }
+        })
     }
 }
 
@@ -144,8 +155,9 @@ impl Tenures {
             let promises = &self.tenures[tenure.index()].promises;
             promises.iter().filter(|promise| !promise.gone).count()
         };
-        let most = self.tenures_of(tag).map(|tenure| keepers(&tenure)).max();
-        let won = self.tenures_of(tag).find(|tenure| Some(keepers(tenure)) == most);
+        let won = self
+            .tenures_of(tag)
+            .reduce(|newer, older| if keepers(&older) > keepers(&newer) { older } else { newer });
         won.unwrap_or_else(|| self.new_tenure(tag, 0))
     }
 
@@ -191,7 +203,7 @@ impl Tenures {
 
     fn new_tenure(&mut self, created_by: OpTag, state: u64) -> TenureId {
         let tenure = TenureId(u32::try_from(self.tenures.len()).expect("fewer than 2^32 tenures"));
-        self.tenures.push(Tenure { owner: created_by.owner, state, promises: Vec::new(), belief: None });
+        self.tenures.push(Tenure { owner: created_by.owner, state, promises: SmallVec::new(), belief: None });
         self.attempts[created_by.owner.index()].add(created_by, tenure);
         tenure
     }
@@ -269,6 +281,10 @@ impl Tenures {
     }
 
     pub fn arm(&mut self, due: Instant, timer: ObserverTimer) {
+        // Most locks are released long before they expire. Dropping their timers early keeps the heap small.
+        while self.timers.peek().is_some_and(|Reverse((.., first))| self.reading(*first).is_none()) {
+            self.timers.pop();
+        }
         self.sequence += 1;
         self.timers.push(Reverse((due, self.sequence, timer)));
     }

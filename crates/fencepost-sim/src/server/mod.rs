@@ -208,7 +208,7 @@ impl<'a> ServerContext<'a> {
 
     fn report_answer(&mut self, to: &ReplyTo, sent: Instant) {
         if let Some(tag) = to.0.cause.get().tag {
-            self.state.emit(EventKind::Store(StoreEvent::Answered { node: self.process, tag, sent }));
+            self.state.emit_store(StoreEvent::Answered { node: self.process, tag, sent });
         }
     }
 
@@ -226,12 +226,12 @@ impl<'a> ServerContext<'a> {
         let (tag, sent) = self.cause.map_or((None, None), |cause| (cause.tag, cause.sent));
         let event =
             StoreEvent::Row { node: self.process, key: key.clone(), change, tag, sent, primary: true };
-        self.state.emit(EventKind::Store(event));
+        self.state.emit_store(event);
     }
 
     /// Reports a change of the server's part of a replicated log.
     pub fn report_log_change(&mut self, change: LogChange) {
-        self.state.emit(EventKind::Store(StoreEvent::Log { node: self.process, change }));
+        self.state.emit_store(StoreEvent::Log { node: self.process, change });
     }
 
     /// Reports a change of a replica's copy of a row. It belongs to no operation, and it is not a
@@ -239,20 +239,20 @@ impl<'a> ServerContext<'a> {
     pub fn report_replica_row(&mut self, key: &Arc<str>, change: RowChange) {
         let (node, key) = (self.process, key.clone());
         let event = StoreEvent::Row { node, key, change, tag: None, sent: None, primary: false };
-        self.state.emit(EventKind::Store(event));
+        self.state.emit_store(event);
     }
 
     pub fn promoted(&mut self) {
-        self.state.emit(EventKind::Store(StoreEvent::Promoted { node: self.process }));
+        self.state.emit_store(StoreEvent::Promoted { node: self.process });
     }
 
     pub fn demoted(&mut self) {
-        self.state.emit(EventKind::Store(StoreEvent::Demoted { node: self.process }));
+        self.state.emit_store(StoreEvent::Demoted { node: self.process });
     }
 
     /// Reports that the server is in service again, and whether it lost rows that it had before.
     pub fn report_up(&mut self, lost_rows: bool) {
-        self.state.emit(EventKind::Store(StoreEvent::NodeUp { node: self.process, lost_rows }));
+        self.state.emit_store(StoreEvent::NodeUp { node: self.process, lost_rows });
     }
 
     /// The operation that is being handled. Only the resource may use this; no server may base a

@@ -104,7 +104,8 @@ impl<'a> World<'a> {
                 self.notify(notification);
             } else if let Some(task) = state.clients.ready.pop_front() {
                 self.poll(state, task);
-            } else if waker::take_woken(&mut state.clients.ready) {
+            } else if waker::has_woken() {
+                waker::take_woken(&mut state.clients.ready);
                 continue;
             } else {
                 return;

@@ -44,7 +44,7 @@ pub(crate) enum ScheduledStep {
 /// into a tree.
 #[derive(Default)]
 pub(crate) struct Queue {
-    /// The earliest steps, with the next one last.
+    /// The earliest steps, with the next one last. Only empty if the whole queue is.
     near: Vec<(Instant, ScheduledStep)>,
     /// The steps that come after all of `near`, by time and then by a number that breaks ties.
     far: BTreeMap<(Instant, i64), ScheduledStep>,
@@ -63,10 +63,22 @@ impl Queue {
 
     #[inline(always)]
     fn insert_near(&mut self, at: Instant, step: ScheduledStep) {
-        let later = self.near.iter().rposition(|(other, _)| *other > at);
-        self.near.insert(later.map_or(0, |index| index + 1), (at, step));
+        self.near.reserve(1);
+        // SAFETY: there is room for one more entry. The gap at the end moves down past the entries that come first,
+        // and is then filled. Nothing in between can panic. A search followed by `Vec::insert` costs twice as much.
+        unsafe {
+            let first = self.near.as_mut_ptr();
+            let mut gap = first.add(self.near.len());
+            while gap != first && (*gap.sub(1)).0 <= at {
+                gap.copy_from_nonoverlapping(gap.sub(1), 1);
+                gap = gap.sub(1);
+            }
+            gap.write((at, step));
+            self.near.set_len(self.near.len() + 1);
+        }
     }
 
+    #[cold]
     fn push_with_overflow(&mut self, at: Instant, step: ScheduledStep) {
         self.sequence += 1;
         if self.far.first_key_value().is_some_and(|((first, _), _)| *first <= at) {
@@ -88,7 +100,7 @@ impl Queue {
 
     #[inline]
     pub fn next_at(&self) -> Option<Instant> {
-        self.near.last().map(|(at, _)| *at).or_else(|| self.far.first_key_value().map(|((at, _), _)| *at))
+        self.near.last().map(|(at, _)| *at)
     }
 
     /// The scheduled steps, earliest first.
@@ -100,7 +112,18 @@ impl Queue {
     /// Removes and returns the earliest step.
     #[inline]
     pub fn pop(&mut self) -> Option<ScheduledStep> {
-        self.near.pop().map(|(_, step)| step).or_else(|| self.far.pop_first().map(|(_, step)| step))
+        if self.near.len() == 1 {
+            self.refill();
+        }
+        self.near.pop().map(|(_, step)| step)
+    }
+
+    #[cold]
+    fn refill(&mut self) {
+        self.near.extend(
+            std::iter::from_fn(|| self.far.pop_first()).take(NEAR / 2).map(|((at, _), step)| (at, step)),
+        );
+        self.near.reverse();
     }
 }
 

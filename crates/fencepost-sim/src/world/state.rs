@@ -14,7 +14,7 @@ use crate::system::Projection;
 use crate::topology::Topology;
 use fencepost_model::{
     BeliefEnd, Budget, Call, Cast, ClientEvent, DrawPurpose, EventKind, Finding, Instant, LockId, Mode, Mono,
-    OpTag, Outcome, OwnerId, Plan, ProcessId, Slot, TenureId, TraceEvent,
+    OpTag, Outcome, OwnerId, Plan, ProcessId, Slot, StoreEvent, TenureId, TraceEvent,
 };
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -106,13 +106,18 @@ impl WorldState {
     // Reporting events.
 
     /// Lets the observer report something, and schedules the faults that it triggers.
-    #[inline]
+    #[inline(always)]
     pub fn observe<T>(&mut self, report: impl FnOnce(&mut Observer, Moment<'_>) -> T) -> T {
         let result = report(&mut self.observer, Moment { now: self.now, machines: &self.machines });
+        self.check_triggers();
+        result
+    }
+
+    #[inline(always)]
+    fn check_triggers(&mut self) {
         if self.observer.has_triggers() {
             self.trigger_observed();
         }
-        result
     }
 
     #[cold]
@@ -120,10 +125,17 @@ impl WorldState {
         self.observer.take_triggers().into_iter().for_each(|event| self.trigger_faults(event));
     }
 
-    /// Reports an event.
-    #[inline]
+    /// Reports an event that is not a store's.
+    #[inline(always)]
     pub fn emit(&mut self, kind: EventKind) {
-        self.observe(|observer, moment| observer.emit(moment, kind));
+        self.observer.emit(Moment { now: self.now, machines: &self.machines }, kind);
+        self.check_triggers();
+    }
+
+    #[inline(always)]
+    pub fn emit_store(&mut self, event: StoreEvent) {
+        self.observer.emit_store(Moment { now: self.now, machines: &self.machines }, event);
+        self.check_triggers();
     }
 
     /// Records an event that is only for display, if the run is being recorded.
