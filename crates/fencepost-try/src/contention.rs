@@ -2,6 +2,8 @@
 //!
 //! Calls of the lock library are not visible. An acquire begins with the first command that takes
 //! the lock or finds it taken. It ends when the copy holds the lock, or as a time-out when the copy ends.
+//! If grants are known only from printed lines, only the first acquire of each copy is measured,
+//! from the first request to the server.
 
 use crate::fault::InjectedFault;
 use crate::history::History;
@@ -16,7 +18,7 @@ use fencepost_model::{
     ServiceLevel, Span, TenureId,
 };
 use fencepost_report::monitoring::MonitoredLock;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The least time to allow for a hand-over, because one run shows only few of them.
 const HAND_OVER: Span = Span::from_secs(1);
@@ -47,7 +49,8 @@ pub fn monitored(program: &str, calm: &FaultFreeRun, with_faults: &ContentionMet
 /// Measures one run.
 pub fn measure(outcome: &RunOutcome, history: &History, locks: &Locks) -> ContentionMetrics {
     let judge = Judge::with(history.cast.clone(), Rules::default(), Vec::new()).with_measures();
-    let mut calls = Calls { judge, open: BTreeMap::new(), holders: Vec::new(), count: 0 };
+    let mut calls =
+        Calls { judge, open: BTreeMap::new(), holders: Vec::new(), started: BTreeSet::new(), count: 0 };
     let (words, mut events) = (commands(&outcome.log), history.events.iter().peekable());
     for entry in &outcome.log {
         while let Some(event) = events.next_if(|event| event.at < entry.at) {
@@ -68,6 +71,8 @@ struct Calls {
     judge: Judge,
     open: BTreeMap<(OwnerId, LockId), OpTag>,
     holders: Vec<(TenureId, OwnerId, LockId)>,
+    /// The copies that have sent a request to the lock's server.
+    started: BTreeSet<usize>,
     count: u32,
 }
 
@@ -80,6 +85,11 @@ impl Calls {
                 {
                     self.begin(OwnerId(*copy as u32), LockId(lock as u16), entry.at);
                 }
+            }
+            Observation::Sent { copy, server: Some(server), .. }
+                if locks.is_by_lines() && locks.servers.contains(server) && self.started.insert(*copy) =>
+            {
+                self.begin(OwnerId(*copy as u32), LockId(0), entry.at);
             }
             Observation::Ended { copy, .. } => {
                 let outcome = Outcome::Refused { reason: Refusal::TimedOut };

@@ -2,6 +2,7 @@
 
 mod jobs;
 mod result;
+mod semaphore;
 
 use crate::fault::InjectedFault;
 use crate::history::{History, ObservedWrite};
@@ -40,6 +41,8 @@ pub enum ProgramFinding {
     DoneAgain { job: String, times: usize },
     /// Every copy of the program succeeded, but none did this job, which the fault-free run does.
     NotDone(String),
+    /// More copies were in the critical section at once than the semaphore has permits.
+    OverCapacity { holders: usize, permits: usize },
     /// Nobody can get the lock any more, because its holder does not know that it holds it.
     Stuck,
     /// The programs did not end, although they do without a fault.
@@ -77,6 +80,7 @@ impl ProgramFinding {
                 | ProgramFinding::WrongResult { .. }
                 | ProgramFinding::DoneAgain { .. }
                 | ProgramFinding::NotDone(_)
+                | ProgramFinding::OverCapacity { .. }
                 | ProgramFinding::Stuck
                 | ProgramFinding::NeverEnds
         )
@@ -190,6 +194,9 @@ pub fn judge(outcome: &RunOutcome, locks: &Locks, copies: usize, calm: Option<&R
             .find(|it| overlaps(it))
             .map(|_| ProgramFinding::Overlap),
     );
+    if let Some(permits) = locks.permits {
+        semaphore::revise(&mut findings, &history, permits);
+    }
     findings.sort();
     findings.dedup();
     JudgedRun { history, judgement, findings }

@@ -21,6 +21,8 @@ pub struct Locks {
     pub store: ServerKind,
     /// The indices of the servers that store the locks.
     pub servers: Vec<usize>,
+    /// The permits of a semaphore; `None` for a mutex.
+    pub permits: Option<usize>,
 }
 
 /// Observations about a key that may be a lock.
@@ -72,23 +74,30 @@ impl Locks {
     }
 
     /// If no Redis key is a lock, assumes that the lock is in the first non-Redis server. This requires the
-    /// program to print when it holds the lock.
+    /// program to print when it holds the lock. A semaphore is always known by these lines, in Redis too.
     pub fn or_by_lines(mut self, log: &[LogEntry], setup: &Setup, lease: Option<Span>) -> Locks {
         let other = setup.servers.iter().position(|(kind, _)| *kind != ServerKind::Redis);
         let is_told = self.are_lines_inside && setup.lines.has_outside();
-        if let Some(server) = other.filter(|_| is_told && self.leases.is_empty()) {
+        if setup.permits.is_some() {
+            self =
+                Locks { are_lines_inside: self.are_lines_inside, permits: setup.permits, ..Locks::default() };
+        }
+        if let Some(server) = other.or(setup.permits.map(|_| 0)).filter(|_| is_told && self.leases.is_empty())
+        {
             (self.store, self.servers) = (setup.servers[server].0, vec![server]);
-            let name = format!("a lock in {}", self.store.name()).into_bytes();
+            let kind = if self.permits.is_some() { "permit" } else { "lock" };
+            let name = format!("a {kind} in {}", self.store.name()).into_bytes();
             self.leases.insert(StoreKey { database: u32::MAX, name }, lease);
             self.was_taken_again =
                 log.iter().filter(|entry| entry.enters().is_some()).count() > setup.copies.len();
         }
+
         self
     }
 
     /// Whether grants are known only from the lines that the program prints.
     pub fn is_by_lines(&self) -> bool {
-        self.store != ServerKind::Redis
+        self.store != ServerKind::Redis || self.permits.is_some()
     }
 
     /// Whether the program uses this command to release a lock.

@@ -129,12 +129,14 @@ fn without_lock(outcome: &RunOutcome, copies: usize, program: &str, setup: &Setu
         let help = trouble.unwrap_or_else(|| "name the port of its Redis with `--redis PORT`".to_owned());
         return obstacle(format!("the program did not connect to Redis on port {port}: {how}"), &help);
     }
-    if let Some((kind, _)) = setup.servers.iter().find(|(kind, _)| *kind != ServerKind::Redis) {
+    if let Some((kind, _)) =
+        setup.servers.iter().find(|(kind, _)| *kind != ServerKind::Redis || setup.permits.is_some())
+    {
         let message = format!("a lock in {} is known only by what the program prints", kind.name());
         let help = "name the first and the last line of the critical section with `--inside REGEX` and `--outside REGEX`";
         return without_line(outcome, copies, &setup.lines).or_else(|| obstacle(message, help));
     }
-    let help = "if it takes one, name the key with `--lock KEY`; the copies have to want it at the same time";
+    let help = "if it takes one, name the key with `--lock KEY`, or type `--permits N` for a semaphore; the copies have to want it at the same time";
     obstacle("no key of the program looks like a lock".to_owned(), trouble.as_deref().unwrap_or(help))
 }
 

@@ -3,7 +3,7 @@
 mod wording;
 
 use crate::fault::PlacedFault;
-use crate::finding::{JudgedRun, ProgramFinding};
+use crate::finding::{JudgedRun, ProgramFinding, gave_up};
 use crate::log::{LogEntry, Observation};
 use crate::obstacle::{is_sent, trouble_in_words};
 use crate::output_lines::LineMeaning;
@@ -191,6 +191,11 @@ impl<'a> Results<'a> {
                 "put the name of the job into `--effect` as a group `(…)`, or check the result with `--after COMMAND`"
             }
             // If the program's work is not observable, it is unknown whether the overlap did damage.
+            ProgramFinding::Overlap
+                if self.calm.locks.longest_lease().is_none() && !self.calm.locks.is_by_lines() =>
+            {
+                "if it is a semaphore, say so with `--permits N`; otherwise check the data with `--after COMMAND`"
+            }
             ProgramFinding::Overlap if !self.has_effects() => {
                 "their work is not visible here, so check it with `--after COMMAND`, or name the line that means \
                  that it is done with `--effect REGEX`"
@@ -301,6 +306,18 @@ impl<'a> Results<'a> {
     fn note_troubles(&mut self, outcome: &RunOutcome) {
         for (copy, trouble) in &outcome.troubles {
             self.unclear.insert(trouble_in_words(&name(*copy), trouble), ());
+        }
+        let (locks, copies) = (&self.calm.locks, self.calm.judged.history.cast.owners.len());
+        let is_left = |(key, lease): (_, &Option<Span>)| {
+            lease.is_none() && (locks.permits.is_some() || outcome.data.contains_key(key))
+        };
+        if locks.leases.iter().any(is_left)
+            && gave_up(outcome, locks, copies)
+            && !gave_up(&self.calm.outcome, locks, copies)
+        {
+            let text =
+                "a copy gave up waiting for a lock without a known lease, which may stay taken for ever";
+            self.unclear.insert(text.to_owned(), ());
         }
         if outcome.end == StopReason::Busy {
             let text =

@@ -33,6 +33,8 @@ pub struct Setup {
     /// Checks the data after the run. An exit code other than 0 means that they are wrong.
     pub after: Option<ProgramCommand>,
     pub lines: LinePatterns,
+    /// The number of copies that may be in the critical section at once; `None` for a mutex.
+    pub permits: Option<usize>,
     /// Ends the run with [`std::io::ErrorKind::Interrupted`].
     pub stop: StopFlag,
 }
@@ -52,6 +54,7 @@ impl Setup {
             before: None,
             after: None,
             lines: LinePatterns::default(),
+            permits: None,
             stop: StopFlag::new(),
         }
     }

@@ -15,7 +15,7 @@ pub struct MonitoredLock {
     /// The labels of its metrics, as names and values.
     pub labels: Vec<(&'static str, String)>,
     pub metrics: ContentionMetrics,
-    /// Whether acquires and leases were visible. If not, only holds are reported.
+    /// Whether leases were visible. If not, only waits and holds are reported.
     pub is_store_visible: bool,
     /// The claims and limits from which alerts follow.
     pub rules: Rules,

@@ -12,13 +12,10 @@ enum Reading {
 /// The name, help text and value of each metric family.
 type Family = (&'static str, &'static str, Reading);
 
-const OF_HOLDS: &[Family] = &[
+const OF_CLIENTS: &[Family] = &[
     ("lock_observed_seconds", "Virtual time that was observed.", Reading::Counter(|it| it.observed)),
     ("lock_hold_seconds", "Duration of holds that ended.", Reading::Histogram(|it| &it.holds)),
     ("lock_hold_max_seconds", "Longest hold, ended or not.", Reading::Gauge(|it| it.longest_hold)),
-];
-
-const OF_STORE: &[Family] = &[
     ("lock_wait_seconds", "Duration of granted acquires.", Reading::Histogram(|it| &it.waits)),
     (
         "lock_queue_length",
@@ -26,6 +23,9 @@ const OF_STORE: &[Family] = &[
         Reading::Histogram(|it| &it.queue),
     ),
     ("lock_timeouts", "Acquires whose caller gave up waiting.", Reading::Counter(|it| it.timeouts)),
+];
+
+const OF_STORE: &[Family] = &[
     ("lock_errors", "Acquires without an answer from the store.", Reading::Counter(|it| it.errors)),
     ("lock_losses", "Leases that ended before the release.", Reading::Counter(|it| it.losses)),
     (
@@ -47,7 +47,7 @@ const OF_RENEWALS: &[Family] = &[
 /// Returns the metrics of these locks as one exposition.
 pub fn open_metrics(locks: &[MonitoredLock]) -> String {
     let mut locks: Vec<&MonitoredLock> = locks.iter().collect();
-    let mut text: String = OF_HOLDS.iter().map(|it| family(it, &locks)).collect();
+    let mut text: String = OF_CLIENTS.iter().map(|it| family(it, &locks)).collect();
     locks.retain(|lock| lock.is_store_visible);
     text.extend(OF_STORE.iter().map(|it| family(it, &locks)));
     // A client may keep its session alive without telling the owner.

@@ -34,6 +34,9 @@ pub fn describe(finding: &ProgramFinding) -> String {
             let length = Span::from_secs((length.as_millis() + 500) / 1000);
             format!("nobody could get the lock for {}, although nobody used it", time(length))
         }
+        ProgramFinding::OverCapacity { holders, permits } => {
+            format!("{holders} copies worked at once, but the semaphore allows {permits}")
+        }
         ProgramFinding::Stuck => "nobody could get the lock any more".to_owned(),
         ProgramFinding::NeverEnds => "a copy never finished its work after the fault".to_owned(),
         ProgramFinding::LateWrite(key) => {

@@ -90,7 +90,7 @@ pub(crate) struct Options {
     /// Redis server to use [default: a `redis-server` of this machine, or else the built-in model]
     #[arg(long, value_enum, help_heading = "Servers")]
     pub server: Option<Server>,
-    /// Number of copies of the program [default: 2]
+    /// Number of copies of the program [default: 2, or one more than `--permits`]
     #[arg(long, value_name = "N")]
     pub copies: Option<usize>,
     /// Start each copy this much later than the one before it
@@ -99,9 +99,12 @@ pub(crate) struct Options {
     /// Virtual time after which a run without faults is stopped [default: 5m]
     #[arg(long, value_name = "TIME")]
     pub limit: Option<Span>,
-    /// Lease or session time-out of a lock that is not in Redis [default: 30s]
+    /// Lease or session time-out of a semaphore, or of a lock that is not in Redis [default: 30s]
     #[arg(long, value_name = "TIME")]
     pub lease: Option<Span>,
+    /// Test a semaphore: at most this many copies may be between `--inside` and `--outside`
+    #[arg(long, value_name = "N")]
+    pub permits: Option<usize>,
     /// Key of the lock, if it is not found automatically
     #[arg(long, value_name = "KEY")]
     pub lock: Vec<String>,
@@ -240,6 +243,7 @@ impl TryArgs {
             outside: own.outside.or(file.outside),
             server: own.server.or(file.server),
             copies: own.copies.or(file.copies),
+            permits: own.permits.or(file.permits),
             program: Vec::new(),
             lock: either(own.lock, file.lock),
             postgres: either(own.postgres, file.postgres),

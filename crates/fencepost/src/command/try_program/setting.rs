@@ -62,9 +62,11 @@ impl Setting {
             before: options.before.as_deref().map(shell),
             after: options.after.as_deref().map(shell),
             lines: line_patterns(options)?,
+            permits: options.permits,
             stop: stop.clone(),
             ..Setup::new(copies(&args)?)
         };
+        check_permits(&setup)?;
         servers::choose(&mut setup, options, is_own)?;
         let kinds = fault_kinds(&args, &setup)?;
         let jobs = options.jobs.unwrap_or_else(|| available_parallelism().map_or(1, NonZero::get)).max(1);
@@ -131,6 +133,7 @@ impl Setting {
             ("zookeeper", texts(options.zookeeper)),
             ("consul", texts(options.consul)),
             ("copies", texts(options.copies)),
+            ("permits", texts(options.permits)),
             ("stagger", texts(options.stagger)),
             ("limit", texts(options.limit)),
             ("lease", texts(options.lease)),
@@ -182,6 +185,20 @@ impl Setting {
     }
 }
 
+fn check_permits(setup: &Setup) -> Result<(), Refused> {
+    match setup.permits {
+        Some(permits) if !(1..setup.copies.len()).contains(&permits) => Err(bad(
+            "`--permits` has to be at least 1, and less than the number of copies",
+            "start more with `--copies N`",
+        )),
+        Some(_) if !setup.lines.has_inside() || !setup.lines.has_outside() => Err(bad(
+            "the holders of a semaphore are known only by what the program prints",
+            "name the first and the last line of the work with `--inside REGEX` and `--outside REGEX`",
+        )),
+        _ => Ok(()),
+    }
+}
+
 fn use_case(name: &str) -> Result<UseCase, Refused> {
     UseCase::of(name).ok_or_else(|| {
         let names: Vec<&str> = UseCase::ALL.iter().map(|(_, name, _)| *name).collect();
@@ -196,7 +213,10 @@ fn copies(args: &TryArgs) -> Result<Vec<ProgramCommand>, Refused> {
     if programs.iter().any(|program| program.is_empty()) {
         return Err(bad("there is no program", "type `fencepost try -- python worker.py`"));
     }
-    let copies: Vec<_> = match (programs.as_slice(), args.options.copies.unwrap_or(2)) {
+    let copies: Vec<_> = match (
+        programs.as_slice(),
+        args.options.copies.unwrap_or(args.options.permits.unwrap_or(1).saturating_add(1).max(2)),
+    ) {
         ([only], copies @ 2..=MOST_COPIES) => vec![ProgramCommand::new(only); copies],
         ([_], _) => {
             return Err(bad(
