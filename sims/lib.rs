@@ -84,6 +84,7 @@ pub fn catalogue() -> Catalogue {
         .with("redis-rwlock", redis::recipes::read_write())
         .with("zookeeper-semaphore", zookeeper::recipes::semaphore())
         .with("zookeeper-rwlock", zookeeper::recipes::read_write())
+        .with("etcd-rwlock", etcd::read_write::system())
         .with("consul-semaphore", consul::semaphore::system())
         .with("postgres-advisory", sql_session::SqlSessionLock::Advisory)
         .with("mysql-get-lock", sql_session::SqlSessionLock::GetLock)

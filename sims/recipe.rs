@@ -81,3 +81,12 @@ pub(crate) fn semaphore_claims(mut of_mutex: Vec<Claim>) -> Vec<Claim> {
         .for_each(|claim| claim.property = CAPACITY);
     of_mutex
 }
+
+pub(crate) fn read_write_features(mutex: &Descriptor, settings: &Settings) -> Features {
+    Features { shared: true, tokens: false, status: false, ..(mutex.features)(settings) }
+}
+
+pub(crate) fn without_fencing(mut claims: Vec<Claim>) -> Vec<Claim> {
+    claims.retain(|claim| claim.property != FENCING);
+    claims
+}

@@ -21,6 +21,7 @@ fn as_many_owners_hold_a_lock_as_it_allows() {
         ("consul-semaphore", 2),
         ("redis-rwlock", 5),
         ("zookeeper-rwlock", 5),
+        ("etcd-rwlock", 5),
         ("postgres-advisory", 5),
         ("file", 5),
     ] {

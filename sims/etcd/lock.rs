@@ -1,7 +1,7 @@
 //! Acquire, extend, release and status of the mutex.
 
 use super::commands::{self, Place};
-use super::{EtcdDefect, EtcdSettings};
+use super::{EtcdDefect, EtcdSettings, read_write};
 use crate::session::{CleanUp, Session, SessionRules, repeat_attempts};
 use crate::stores::Purpose;
 use crate::stores::etcd::{
@@ -28,12 +28,21 @@ pub struct EtcdLock<E: Env, P> {
     pub(super) rules: Rc<SessionRules>,
     /// Sessions that no acquire uses at the moment.
     pub(super) idle: IdleSessions<E, P>,
+    /// Whether this is `RWMutex`, whose readers share the lock.
+    pub(super) has_readers: bool,
 }
 
 impl<E: Env, P: Clone> Clone for EtcdLock<E, P> {
     fn clone(&self) -> Self {
         let (env, log, settings) = (self.env.clone(), self.log.clone(), self.settings.clone());
-        EtcdLock { env, log, settings, rules: self.rules.clone(), idle: self.idle.clone() }
+        EtcdLock {
+            env,
+            log,
+            settings,
+            rules: self.rules.clone(),
+            idle: self.idle.clone(),
+            has_readers: self.has_readers,
+        }
     }
 }
 
@@ -59,7 +68,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
     pub fn new(env: E, members: P, settings: EtcdSettings) -> EtcdLock<E, P> {
         let log = LogClient::new(env.clone(), members, settings.command_timeout, settings.retry);
         let rules = Rc::new(settings.session_rules());
-        EtcdLock { env, log, settings: Rc::new(settings), rules, idle: Rc::default() }
+        EtcdLock { env, log, settings: Rc::new(settings), rules, idle: Rc::default(), has_readers: false }
     }
 
     /// Returns a session that nobody else uses, and keeps it alive.
@@ -100,7 +109,11 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         };
         let clean_up = CleanUp::of(&self.env, &session);
         let prefix = commands::prefix_of(&ask.name);
-        let key = commands::key_of(&prefix, session.id);
+        let (own, rivals) = match self.has_readers {
+            true => read_write::prefixes(&prefix, ask.mode),
+            false => (prefix.clone(), prefix.clone()),
+        };
+        let key = commands::key_of(&own, session.id);
         let queue_up = commands::queue_up(&prefix, &key, session.id);
         let Place { created, is_first } =
             match self.log.send(Purpose::Acquire, queue_up, ask.wait_until).await {
@@ -109,7 +122,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
                 Reply::Unknown => return Ok(Acquired::Unknown),
             };
         if !is_first {
-            self.wait_for_turn(ask, &prefix, created).await?;
+            self.wait_for_turn(ask, &rivals, created).await?;
         }
         let has_key = is_first || self.has_key(ask, &key, created).await;
         if !has_key || !self.is_renewed(ask, &session).await || session.is_given_up() {
@@ -119,7 +132,8 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         let lease = Lease::until(session.deadline());
         session.protect(created, &lease);
         let proof = EtcdProof { session, key, created, is_held: Cell::new(true) };
-        Ok(Acquired::Granted(Grant { proof, lease, token: Some(Token(created)), slot: Slot(0) }))
+        let token = (!self.has_readers).then_some(Token(created));
+        Ok(Acquired::Granted(Grant { proof, lease, token, slot: Slot(0) }))
     }
 
     /// Waits until no key is left that was created before `created`.

@@ -7,6 +7,7 @@ mod defective;
 mod defects;
 mod descriptor;
 mod lock;
+pub(crate) mod read_write;
 mod settings;
 mod tolerance;
 

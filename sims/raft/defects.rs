@@ -13,5 +13,7 @@ defects! {
         DeposedLeaderRevokes = "deposed-leader-revokes",
         /// a release only wakes the first waiter, so a newcomer can get the lock before it
         NewcomerBarges = "newcomer-barges",
+        /// a waiter is dropped as dead after `waiter-timeout` although it is alive, and is not told
+        DropsLiveWaiter = "fair-queue-drops-live-waiter",
     }
 }

@@ -5,7 +5,8 @@ use super::{RaftDefect, RaftSettings};
 use crate::stores::log::{AppliedEntry, Name, RowChanges, StateMachine};
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, VecDeque};
+use std::cell::OnceCell;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -13,6 +14,8 @@ use std::sync::Arc;
 pub struct LockTable {
     settings: Rc<RaftSettings>,
     locks: Locks,
+    /// An index of all queues, so that thousands of watches do not each search one. Every change clears it.
+    waiters: OnceCell<BTreeSet<Name>>,
 }
 
 type Locks = BTreeMap<Arc<str>, Lock>;
@@ -51,7 +54,7 @@ fn value_of(tenure: Name) -> StoreValue {
 
 impl LockTable {
     pub fn new(settings: Rc<RaftSettings>) -> LockTable {
-        LockTable { settings, locks: Locks::new() }
+        LockTable { settings, locks: Locks::new(), waiters: OnceCell::new() }
     }
 
     fn acquire(
@@ -219,6 +222,7 @@ impl StateMachine for LockTable {
     type Deadline = Deadline;
 
     fn apply(&mut self, entry: AppliedEntry, command: RaftCommand, told: &mut RowChanges) -> RaftOutcome {
+        self.waiters.take();
         self.expire_by_entries(entry.index, told);
         match command {
             RaftCommand::Acquire { lock, wait } => self.acquire(entry, lock, wait, told),
@@ -239,16 +243,20 @@ impl StateMachine for LockTable {
     }
 
     fn watch(&self, watch: &TurnWatch) -> Option<LockView> {
+        let waiters =
+            self.waiters.get_or_init(|| self.locks.values().flat_map(|it| &it.queue).copied().collect());
         let still = self.locks.get(&watch.lock).is_some_and(|state| {
             let is_first = state.queue.front() == Some(&watch.tenure);
             let woken = state.holder.is_none() && is_first;
-            state.queue.contains(&watch.tenure) && !woken
+            let is_unaware = self.settings.has(RaftDefect::DropsLiveWaiter)
+                && state.holder.is_none_or(|holder| holder.tenure != watch.tenure);
+            (waiters.contains(&watch.tenure) && !woken) || is_unaware
         });
         (!still).then_some(LockView::WaitsNoMore)
     }
 
     fn deadline_restarted_by(&self, watch: &TurnWatch) -> Option<Deadline> {
-        Some(Deadline::Place { tenure: watch.tenure })
+        (!self.settings.has(RaftDefect::DropsLiveWaiter)).then_some(Deadline::Place { tenure: watch.tenure })
     }
 
     fn deadlines(&self) -> Vec<(Deadline, Span)> {
@@ -279,6 +287,7 @@ impl StateMachine for LockTable {
     }
 
     fn restore(&mut self, snapshot: &[u8]) {
+        self.waiters.take();
         self.locks = match snapshot {
             [] => Locks::new(),
             bytes => postcard::from_bytes(bytes).expect("a snapshot is read as it was written"),

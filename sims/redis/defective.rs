@@ -6,6 +6,7 @@ use crate::stores::Purpose;
 use crate::stores::kv::{Answer, Command, Entry, KeyValue, PubSub, Script};
 use fencepost_lock::{AcquireRequest, Acquired, Env, Reply, channel};
 use fencepost_model::StoreValue;
+use std::rc::Rc;
 
 /// Implements the defect `setnx-then-expire`.
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
@@ -73,4 +74,24 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
             _ => Reply::Done(Answer::Nil),
         }
     }
+}
+
+/// Implements `identity-by-thread-id`: each command names a random thread of the process as the owner. A
+/// thread that finds its own name in the key enters the lock again.
+pub(super) fn as_current_thread(env: impl Env) -> Rc<dyn Fn(Command) -> Command> {
+    const THREADS: u64 = 2;
+    let process = env.random();
+    Rc::new(move |command| {
+        let value = StoreValue::Opaque(process ^ (env.random() % THREADS));
+        Command::Eval(match command {
+            Command::SetIfAbsent { key, lives, .. } => {
+                Script::SetIfAbsentOrEqual { key, value, lives, counter: None }
+            }
+            Command::Eval(Script::DeleteIfEqual { key, .. }) => Script::DeleteIfEqual { key, value },
+            Command::Eval(Script::ExpireIfEqual { key, lives, .. }) => {
+                Script::ExpireIfEqual { key, value, lives }
+            }
+            other => return other,
+        })
+    })
 }

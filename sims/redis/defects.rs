@@ -33,5 +33,7 @@ defects! {
         WallClockExpiry = "wall-clock-expiry",
         /// a nested acquire or release without an answer is retried, and counts twice
         ReentryDoubleCount = "reentry-double-count",
+        /// the key names the current thread as its owner, although tasks move between the threads of a pool
+        IdentityByThreadId = "identity-by-thread-id",
     }
 }

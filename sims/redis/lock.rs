@@ -26,7 +26,7 @@ pub struct RedisLock<E, P> {
     pub(super) env: E,
     pub(super) store: P,
     pub(super) settings: Rc<RedisSettings>,
-    /// Turns the commands of the mutex into those of a semaphore or a read-write lock.
+    /// Turns the commands of the mutex into those of a semaphore, a read-write lock or a defect.
     pub(super) rewrite: Option<Rc<dyn Fn(Command) -> Command>>,
 }
 
@@ -75,7 +75,10 @@ pub(super) struct TenureState {
 
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
     pub fn new(env: E, store: P, settings: RedisSettings) -> RedisLock<E, P> {
-        RedisLock { env, store, settings: Rc::new(settings), rewrite: None }
+        let rewrite = settings
+            .has(RedisDefect::IdentityByThreadId)
+            .then(|| super::defective::as_current_thread(env.clone()));
+        RedisLock { env, store, settings: Rc::new(settings), rewrite }
     }
 
     /// Sends a command once and waits for its answer for up to `command_timeout`.

@@ -17,7 +17,7 @@ use crate::stores::kv::failover::{FailoverManager, Sentinel, SimFailoverKeyValue
 use fencepost_lock::{AnyLock, ErasedLock, Lock};
 use fencepost_model::{Cast, Descriptor, Plan, ProcessId};
 use fencepost_sim::{ClientContext, Projection, Server, SimEnv, SimSystem};
-use projection::FailoverProjection;
+pub(crate) use projection::FailoverProjection;
 use std::rc::Rc;
 
 /// Sets up your own lock to run on a simulated Redis with replicas. `make` builds the lock's code for one
@@ -105,20 +105,24 @@ where
     }
 
     fn lock(&self, client: ClientContext) -> Rc<dyn AnyLock> {
-        let settings = FailoverSettings::of_plan(&client.plan);
-        let guides = client.servers[settings.replicas.servers()..].into();
-        let store = SimFailoverKeyValue::new(client.env.clone(), guides, settings.replicas.required_copies());
+        let (store, settings) = (connect(&client), FailoverSettings::of_plan(&client.plan));
         ErasedLock::boxed((self.make)(client.env, store, settings.redis))
     }
 
     fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection> {
-        let resends = FailoverSettings::of_plan(plan).redis.command_retries > 0;
-        Box::new(FailoverProjection::new(cast, self.keys, processes_of(plan)[0], resends))
+        Box::new(FailoverProjection::new(plan).watching(cast, self.keys))
     }
 
     fn is_self_contained(&self) -> bool {
         external::is_shipped(&self.sheet, &DESCRIPTOR)
     }
+}
+
+/// Creates a client's connection to whichever server is the primary.
+pub(crate) fn connect(client: &ClientContext) -> SimFailoverKeyValue {
+    let replicas = FailoverSettings::of_plan(&client.plan).replicas;
+    let guides = client.servers[replicas.servers()..].into();
+    SimFailoverKeyValue::new(client.env.clone(), guides, replicas.required_copies())
 }
 
 /// The system's processes, in the order of [`Descriptor::machines`].

@@ -5,11 +5,12 @@
 //! is answered, but its key is treated as rolled back from the start. No tenure ends when the primary dies,
 //! because only a restart or a promotion shows what was lost.
 
+use super::{FailoverSettings, processes_of};
 use crate::redis::Keys;
 use crate::stores::classify_end;
 use fencepost_model::{
-    Cast, EndReason, Instant, LockId, Mode, NodeId, OpTag, RowChange, Slot, Span, StoreEvent, StoreValue,
-    Token,
+    Cast, EndReason, Instant, LockId, Mode, NodeId, OpTag, Plan, RowChange, Slot, Span, StoreEvent,
+    StoreValue, Token,
 };
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::{BTreeMap, VecDeque};
@@ -19,13 +20,16 @@ use std::sync::Arc;
 /// failover may bring some of them back.
 const REMEMBERED: usize = 64;
 
-pub(super) struct FailoverProjection {
+pub(crate) struct FailoverProjection {
+    /// Whether clients retry an unanswered acquire.
+    resends: bool,
     locks: Vec<Watched>,
     primary: NodeId,
 }
 
 struct Watched {
     lock: LockId,
+    mode: Mode,
     key: Arc<str>,
     /// Whether clients retry an unanswered acquire. A retry may find the key that the first request set.
     resends: bool,
@@ -75,14 +79,29 @@ struct Maker {
 }
 
 impl FailoverProjection {
-    /// `primary` is the server that is primary at first. `resends` says whether clients resend an
-    /// unanswered acquire.
-    pub fn new(cast: &Cast, keys: Keys, primary: NodeId, resends: bool) -> FailoverProjection {
-        let watched = cast.locks.iter().enumerate().map(|(index, lock)| Watched {
-            lock: LockId(index as u16),
-            key: (keys.lock)(&lock.name).into(),
-            resends,
-            counter: keys.counter_of(&lock.name),
+    /// Creates a projection that watches no key yet.
+    pub fn new(plan: &Plan) -> FailoverProjection {
+        let resends = FailoverSettings::of_plan(plan).redis.command_retries > 0;
+        FailoverProjection { resends, locks: Vec::new(), primary: processes_of(plan)[0] }
+    }
+
+    /// Watches the key of each mutex.
+    pub fn watching(mut self, cast: &Cast, keys: Keys) -> FailoverProjection {
+        for (index, lock) in cast.locks.iter().enumerate() {
+            let (key, counter) = ((keys.lock)(&lock.name).into(), keys.counter_of(&lock.name));
+            self.watch(LockId(index as u16), Mode::Exclusive, key, counter);
+        }
+        self
+    }
+
+    /// Treats a key as a grant of `lock` in this mode. `counter` is the key that counts its tokens.
+    pub fn watch(&mut self, lock: LockId, mode: Mode, key: Arc<str>, counter: Arc<str>) {
+        self.locks.push(Watched {
+            lock,
+            mode,
+            key,
+            resends: self.resends,
+            counter,
             has: BTreeMap::new(),
             counted: BTreeMap::new(),
             counters: BTreeMap::new(),
@@ -91,7 +110,6 @@ impl FailoverProjection {
             comes_back: false,
             shortened: None,
         });
-        FailoverProjection { locks: watched.collect(), primary }
     }
 }
 
@@ -346,7 +364,7 @@ impl Watched {
         promised: Option<Span>,
         token: Option<Token>,
     ) -> TenureChange {
-        let (lock, slot, mode) = (self.lock, Slot(0), Mode::Exclusive);
+        let (lock, slot, mode) = (self.lock, Slot(0), self.mode);
         TenureChange::Granted { node, created_by, lock, slot, mode, promised, token }
     }
 

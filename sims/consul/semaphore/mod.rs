@@ -8,7 +8,7 @@ use crate::owner_claims::of_service;
 use crate::recipe::{Recipe, SemaphoreSettings, semaphore_claims, semaphore_features, settings_with};
 use crate::stores::consul::ConsulState;
 use crate::stores::log::{LogServer, members_of, properties};
-use fencepost_model::Descriptor;
+use fencepost_model::{ClaimContext, Descriptor, SettingValue, Span, ToleranceContext};
 
 /// The name of the key that lists the holders, in the folder of the semaphore.
 const HOLDERS: &str = ".lock";
@@ -23,7 +23,12 @@ pub(crate) fn system() -> Recipe {
         defects: &[],
         // `capacity` is missing: the lock-delay concerns only the dead session's own key, so nobody waits for it.
         claims: |_| semaphore_claims(of_service()),
-        tolerances: |_| Vec::new(),
+        tolerances: |around| {
+            let mut settings = around.context.settings.clone();
+            settings.set("lock-delay", SettingValue::Span(Span::ZERO));
+            let context = ClaimContext { settings: &settings, ..around.context };
+            (DESCRIPTOR.tolerances)(&ToleranceContext { context, ..*around })
+        },
         ..DESCRIPTOR
     };
     Recipe {

@@ -1,9 +1,10 @@
 //! Each acquire takes a mutex of its own, `NAME/KIND/RANDOM`. A script sets that key only if the keys of
 //! the other holders leave room. Leases, retries and renewal are those of the mutex.
 
-use super::{ReadWriteSettings, defects};
+use super::{ReadWriteSettings, defects, has_replicas};
 use crate::redis::{RedisLock, RedisProof, RedisSettings};
-use crate::stores::kv::{Command, KeyLimit, Script, SimKeyValue};
+use crate::redis_failover;
+use crate::stores::kv::{Command, KeyLimit, PubSub, Script, SimKeyValue};
 use fencepost_lock::{AcquireRequest, Acquired, AnyLock, Env, ErasedLock, Extended, Lock, Released, Status};
 use fencepost_model::{Mode, Refusal};
 use fencepost_sim::{ClientContext, SimEnv};
@@ -16,16 +17,23 @@ pub(super) const WRITE: &str = "write";
 /// The kind of key that a writer leaves while it waits.
 pub(super) const WAITS: &str = "waits";
 
-pub(super) struct SharedLock {
-    mutex: RedisLock<SimEnv, SimKeyValue>,
+struct SharedLock<P> {
+    mutex: RedisLock<SimEnv, P>,
     /// `None` for a read-write lock.
     permits: Option<usize>,
     settings: ReadWriteSettings,
 }
 
-impl SharedLock {
-    pub fn boxed(permits: Option<usize>, client: ClientContext) -> Rc<dyn AnyLock> {
-        let store = SimKeyValue::new(client.env.clone(), client.servers[0]);
+/// Builds the lock for one client process. `permits` is `None` for a read-write lock.
+pub(super) fn boxed(permits: Option<usize>, client: ClientContext) -> Rc<dyn AnyLock> {
+    match has_replicas(&client.plan.variant.settings) {
+        true => SharedLock::boxed(redis_failover::connect(&client), permits, client),
+        false => SharedLock::boxed(SimKeyValue::new(client.env.clone(), client.servers[0]), permits, client),
+    }
+}
+
+impl<P: PubSub> SharedLock<P> {
+    fn boxed(store: P, permits: Option<usize>, client: ClientContext) -> Rc<dyn AnyLock> {
         let mut mutex = RedisLock::new(
             client.env.clone(),
             store,
@@ -74,7 +82,7 @@ fn limited(command: Command, room: &Arc<KeyLimit>) -> Command {
     }
 }
 
-impl Lock for SharedLock {
+impl<P: PubSub> Lock for SharedLock<P> {
     type Proof = RedisProof<SimEnv>;
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<Self::Proof> {

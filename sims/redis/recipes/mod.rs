@@ -1,26 +1,37 @@
-//! The data sheets of the semaphore and the read-write lock on one Redis.
+//! The data sheets of the semaphore and the read-write lock on Redis, with or without replicas.
 
 mod defects;
 mod lock;
 mod projection;
 
 use super::{DESCRIPTOR, RedisSettings};
-use crate::declare::PART_OF_LEASE;
+use crate::declare::{PART_OF_LEASE, number};
 use crate::owner_claims::always;
 use crate::recipe::{
-    Recipe, SemaphoreSettings, permits, semaphore_claims, semaphore_features, settings_with,
+    Recipe, SemaphoreSettings, permits, read_write_features, semaphore_claims, semaphore_features,
+    settings_with,
 };
+use crate::redis_failover::{self, FailoverProjection};
 use crate::stores::kv::KvServer;
 use defects::RecipeDefect;
 use fencepost_lock::AnyLock;
 use fencepost_model::{
     Claim, ClaimContext, Descriptor, Features, SettingValue, Settings, Span, property_name,
 };
-use fencepost_sim::ClientContext;
-use lock::SharedLock;
+use fencepost_sim::{ClientContext, SimSystem};
+
 use std::rc::Rc;
 
-const MUTEX_ONLY: &[&str] = &["fencing", "reentrant", "wait-by"];
+/// Settings of `redis-failover` that the recipes lack, or declare with another default.
+const LEFT_OUT: &[&str] = &["fencing", "fence-epoch", "reentrant", "wait-by", "replicas"];
+
+settings! {
+    /// The setting that chooses between the servers of `redis` and those of `redis-failover`.
+    pub struct ReplicaCount {
+        /// number of replicas; the settings for a failover apply only if there are any
+        replicas: usize = 0, number(0, 2);
+    }
+}
 
 settings! {
     /// The settings that the read-write lock adds to those of the mutex.
@@ -35,35 +46,33 @@ settings! {
 pub(crate) fn semaphore() -> Recipe {
     let sheet = Descriptor {
         name: "redis-semaphore",
-        about: "a semaphore on one Redis, in the style of Redisson: each permit has a name and a lease",
-        not_modelled: "replication, several permits in one call, waiting for a message; permits expire by the server's \
+        about: "a semaphore on Redis, in the style of Redisson: each permit has a name and a lease",
+        not_modelled: "several permits in one call, waiting for a message; permits expire by the server's \
                        clock, and as in Redisson only with the defect `permit-by-client-clock`",
         features: |settings| semaphore_features(&DESCRIPTOR, settings),
-        settings: settings_with(SemaphoreSettings::SPECS, &DESCRIPTOR, MUTEX_ONLY),
+        settings: SemaphoreSettings::SPECS,
         defects: RecipeDefect::BY_RECIPE.0,
-        claims: |context| semaphore_claims((DESCRIPTOR.claims)(context)),
+        claims: |context| semaphore_claims((mutex(context.settings).claims)(context)),
         ..DESCRIPTOR
     };
-    recipe(sheet, |client| SharedLock::boxed(Some(permits(&client.plan.variant.settings)), client))
+    recipe(sheet, |client| lock::boxed(Some(permits(&client.plan.variant.settings)), client))
 }
 
 pub(crate) fn read_write() -> Recipe {
     let sheet = Descriptor {
         name: "redis-rwlock",
-        about: "a read-write lock on one Redis, in the style of Redisson: each reader has a lease of its own",
-        not_modelled: "replication, re-entry, waiting for a message",
+        about: "a read-write lock on Redis, in the style of Redisson: each reader has a lease of its own",
+        not_modelled: "re-entry, waiting for a message",
         features: |settings| Features {
-            shared: true,
-            waiting_writers: true,
-            status: false,
-            ..(DESCRIPTOR.features)(&with_shortest_lease(settings))
+            waiting_writers: !has_replicas(settings),
+            ..read_write_features(&DESCRIPTOR, &with_shortest_lease(settings))
         },
-        settings: settings_with(ReadWriteSettings::SPECS, &DESCRIPTOR, MUTEX_ONLY),
+        settings: ReadWriteSettings::SPECS,
         defects: RecipeDefect::BY_RECIPE.1,
         claims: read_write_claims,
         ..DESCRIPTOR
     };
-    recipe(sheet, |client| SharedLock::boxed(None, client))
+    recipe(sheet, |client| lock::boxed(None, client))
 }
 
 /// The lock promises what the mutex would with the shortest lease that anybody asks for.
@@ -77,20 +86,45 @@ fn with_shortest_lease(settings: &Settings) -> Settings {
 
 fn read_write_claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let (own, settings) = (ReadWriteSettings::of(context.settings), with_shortest_lease(context.settings));
-    let mut claims = (DESCRIPTOR.claims)(&ClaimContext { settings: &settings, ..*context });
-    claims.extend(own.writers_first.then(|| always(property_name::FAIR)));
+    let mut claims = (mutex(&settings).claims)(&ClaimContext { settings: &settings, ..*context });
+    claims.extend((own.writers_first && !has_replicas(&settings)).then(|| always(property_name::FAIR)));
     claims
 }
 
+fn has_replicas(settings: &Settings) -> bool {
+    ReplicaCount::of(settings).replicas > 0
+}
+
+/// The data sheet of the mutex on the same servers.
+fn mutex(settings: &Settings) -> Descriptor {
+    if has_replicas(settings) { redis_failover::DESCRIPTOR } else { DESCRIPTOR }
+}
+
+/// Adds the servers, settings and limits of the mutex to a recipe's own data sheet.
 fn recipe(sheet: Descriptor, lock: fn(ClientContext) -> Rc<dyn AnyLock>) -> Recipe {
+    let own = [sheet.settings, ReplicaCount::SPECS].concat();
     Recipe {
-        sheet: Descriptor { libraries: |_| &[], ..sheet },
-        server: |plan, _| {
+        sheet: Descriptor {
+            libraries: |_| &[],
+            settings: settings_with(&own, &redis_failover::DESCRIPTOR, LEFT_OUT),
+            roles: redis_failover::DESCRIPTOR.roles,
+            machines: |settings| (mutex(settings).machines)(settings),
+            bounds: |settings| (mutex(settings).bounds)(settings),
+            tolerances: |around| (mutex(around.context.settings).tolerances)(around),
+            ..sheet
+        },
+        server: |plan, index| {
+            if has_replicas(&plan.variant.settings) {
+                return redis_failover::shipped().server(plan, index);
+            }
             let settings = plan.variant.settings.parse_cached(RedisSettings::of);
             Box::new(KvServer::new(settings.persistence, settings.eviction))
         },
         lock,
-        projection: |_, cast| Box::new(projection::HolderKeys::new(cast)),
+        projection: |plan, cast| {
+            let replicated = has_replicas(&plan.variant.settings).then(|| FailoverProjection::new(plan));
+            Box::new(projection::HolderKeys::new(cast, replicated))
+        },
         properties: Vec::new,
     }
 }

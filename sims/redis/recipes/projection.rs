@@ -1,6 +1,7 @@
 //! Derives tenures and waiting writers from the keys `NAME/KIND/RANDOM`.
 
 use super::lock::{PERMIT, READ, WAITS};
+use crate::redis_failover::FailoverProjection;
 use crate::stores::classify_end;
 use fencepost_model::{Cast, LockEntry, LockId, Mode, OpTag, RowChange, Slot, StoreEvent};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
@@ -11,11 +12,13 @@ pub(super) struct HolderKeys {
     locks: Vec<LockEntry>,
     /// The acquire behind each key. It is kept, because a restart may bring a deleted key back.
     makers: BTreeMap<Arc<str>, OpTag>,
+    /// Follows the keys through failovers; `None` if there are no replicas.
+    replicated: Option<FailoverProjection>,
 }
 
 impl HolderKeys {
-    pub fn new(cast: &Cast) -> HolderKeys {
-        HolderKeys { locks: cast.locks.clone(), makers: BTreeMap::new() }
+    pub fn new(cast: &Cast, replicated: Option<FailoverProjection>) -> HolderKeys {
+        HolderKeys { locks: cast.locks.clone(), makers: BTreeMap::new(), replicated }
     }
 
     fn change(&mut self, event: &StoreEvent) -> Option<TenureChange> {
@@ -24,15 +27,19 @@ impl HolderKeys {
         let (name, kind) = (parts.next()?, parts.next()?);
         let lock = LockId(self.locks.iter().position(|lock| *lock.name == *name)? as u16);
         let by = tag.as_ref().map(OpTag::of_attempt);
-        if let (RowChange::Created { .. }, Some(by)) = (change, by) {
-            self.makers.insert(key.clone(), by);
-        }
-        let created_by = *self.makers.get(key)?;
+
         let mode = match kind {
             PERMIT => Mode::Permit,
             READ => Mode::Shared,
             _ => Mode::Exclusive,
         };
+        if let (RowChange::Created { .. }, Some(by)) = (change, by) {
+            let is_new_holder = self.makers.insert(key.clone(), by).is_none() && kind != WAITS;
+            if let Some(replicated) = self.replicated.as_mut().filter(|_| is_new_holder) {
+                replicated.watch(lock, mode, key.clone(), Arc::default());
+            }
+        }
+        let created_by = *self.makers.get(key)?;
         Some(match (kind, change) {
             (WAITS, RowChange::Created { .. }) => TenureChange::Waits { node, created_by, lock },
             (WAITS, RowChange::Removed { .. }) => TenureChange::WaitsNoMore { node, created_by, lock },
@@ -51,7 +58,11 @@ impl HolderKeys {
 }
 
 impl Projection for HolderKeys {
-    fn project(&mut self, event: &StoreEvent, _: &WallClocks<'_>, changes: &mut Vec<TenureChange>) {
-        changes.extend(self.change(event));
+    fn project(&mut self, event: &StoreEvent, wall: &WallClocks<'_>, changes: &mut Vec<TenureChange>) {
+        let on_one_server = self.change(event);
+        match &mut self.replicated {
+            Some(replicated) => replicated.project(event, wall, changes),
+            None => changes.extend(on_one_server),
+        }
     }
 }

@@ -164,8 +164,12 @@ impl Keyspace {
 
     /// Checks the limit, and sets or deletes its mark.
     fn has_room(&mut self, room: &KeyLimit, now: i64) -> bool {
-        let counts = |key: &&Arc<str>| room.prefixes.iter().any(|prefix| key.starts_with(prefix));
-        let keys: Vec<_> = self.rows.keys().filter(counts).cloned().collect();
+        let mut keys = Vec::new();
+        for prefix in &room.prefixes {
+            let from = self.rows.range::<str, _>((Bound::Included(&**prefix), Bound::Unbounded));
+            keys.extend(from.map(|(key, _)| key.clone()).take_while(|key| key.starts_with(prefix)));
+        }
+        keys.sort();
         let has_room = keys.iter().filter(|key| self.get(key, now).is_some()).count() < room.limit
             || room.pass.as_ref().is_some_and(|pass| self.get(pass, now).is_some());
         match &room.mark {

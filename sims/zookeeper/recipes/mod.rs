@@ -6,11 +6,12 @@ mod node_name;
 use super::{DESCRIPTOR, ZooKeeperSettings};
 use crate::contender_queue::{Admission, ContenderQueue};
 use crate::recipe::{
-    Recipe, SemaphoreSettings, permits, semaphore_claims, semaphore_features, settings_with,
+    Recipe, SemaphoreSettings, permits, read_write_features, semaphore_claims, semaphore_features,
+    settings_with, without_fencing,
 };
 use crate::stores::log::{LogServer, members_of, properties};
 use crate::stores::zookeeper::Tree;
-use fencepost_model::{Bounds, Descriptor, Features, Plan, property_name};
+use fencepost_model::{Bounds, Descriptor, Plan};
 use fencepost_sim::Server;
 use lock::SharedLock;
 
@@ -55,19 +56,10 @@ pub(crate) fn read_write() -> Recipe {
         about: "Curator's read-write lock on ZooKeeper: one queue, in which a reader waits only for the writers before it",
         not_modelled: "followers that serve clients, re-entry",
         libraries: |_| &["`InterProcessReadWriteLock` of Apache Curator"],
-        features: |settings| Features {
-            shared: true,
-            tokens: false,
-            status: false,
-            ..(DESCRIPTOR.features)(settings)
-        },
+        features: |settings| read_write_features(&DESCRIPTOR, settings),
         settings: settings_with(&[], &DESCRIPTOR, &["reentrant"]),
         defects: ReadWriteDefect::SPECS,
-        claims: |context| {
-            let mut claims = (DESCRIPTOR.claims)(context);
-            claims.retain(|claim| claim.property != property_name::FENCING);
-            claims
-        },
+        claims: |context| without_fencing((DESCRIPTOR.claims)(context)),
         ..DESCRIPTOR
     };
     Recipe {

@@ -1,0 +1,57 @@
+//! `RWMutex` of etcd's package `experimental/recipes`: the queue of the mutex, in which a reader waits
+//! only for the writers before it. Source: `rwmutex.go`.
+
+use super::{DESCRIPTOR, EtcdLock, EtcdSettings};
+use crate::contender_queue::{Admission, ContenderQueue};
+use crate::recipe::{Recipe, read_write_features, settings_with, without_fencing};
+use crate::stores::etcd::EtcdKeyspace;
+use crate::stores::log::{LogServer, SimMembers, members_of, properties};
+use fencepost_lock::ErasedLock;
+use fencepost_model::{ClaimContext, Descriptor, Mode, SettingValue};
+use std::sync::Arc;
+
+pub(crate) fn system() -> Recipe {
+    let sheet = Descriptor {
+        name: "etcd-rwlock",
+        about: "`RWMutex` of etcd's recipes: one queue, in which a reader waits only for the writers before it",
+        libraries: |_| &["`RWMutex` of etcd's package `experimental/recipes`"],
+        features: |settings| read_write_features(&DESCRIPTOR, settings),
+        settings: settings_with(&[], &DESCRIPTOR, &["campaign"]),
+        defects: &[],
+        claims: |context| {
+            let mut settings = context.settings.clone();
+            settings.set("campaign", SettingValue::Flag(true));
+            without_fencing((DESCRIPTOR.claims)(&ClaimContext { settings: &settings, ..*context }))
+        },
+        ..DESCRIPTOR
+    };
+    Recipe {
+        sheet,
+        server: |plan, index| {
+            let log = EtcdSettings::of_plan(plan).log();
+            Box::new(LogServer::new(log, members_of(plan), index, EtcdKeyspace::default()))
+        },
+        lock: |client| {
+            let members = SimMembers::new(client.env.clone(), client.servers);
+            let mut settings = EtcdSettings::of_plan(&client.plan);
+            // Like `Campaign`, `RWMutex` does not check after waiting that its own key still exists.
+            settings.campaign = true;
+            ErasedLock::boxed(EtcdLock { has_readers: true, ..EtcdLock::new(client.env, members, settings) })
+        },
+        projection: |_, cast| {
+            let mode =
+                |key: &str| (if key.contains("/read/") { Mode::Shared } else { Mode::Exclusive }, false);
+            Box::new(ContenderQueue::admitting(cast, Admission::ReadWrite(mode)))
+        },
+        properties: properties::all,
+    }
+}
+
+/// Returns the prefix of a contender's own key, and the prefix of the keys that it waits for.
+pub(super) fn prefixes(of_lock: &Arc<str>, mode: Mode) -> (Arc<str>, Arc<str>) {
+    let writers = format!("{of_lock}write/").into();
+    match mode {
+        Mode::Shared => (format!("{of_lock}read/").into(), writers),
+        _ => (writers, of_lock.clone()),
+    }
+}
