@@ -13,6 +13,7 @@ mod mark;
 mod narrative;
 pub(crate) mod recorded_run;
 mod svg;
+mod total_loss;
 mod verdicts;
 
 use crate::paint::{BAD, COMMAND, HEAD, paint};

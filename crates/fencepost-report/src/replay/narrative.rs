@@ -32,6 +32,7 @@ pub(super) fn account(told: &RecordedRun<'_>) -> Vec<String> {
     if more > 0 {
         sentences.push(format!("{} more events follow.", thousands(more as u64)));
     }
+    sentences.extend(super::total_loss::total_loss(told));
     sentences
 }
 

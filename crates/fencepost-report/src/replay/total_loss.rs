@@ -1,0 +1,103 @@
+//! Adds up the loss of a whole run in the units of its workload: items, money, edits or jobs.
+//!
+//! The resource stores only versions. The value of a version is that of the version which its writer had
+//! read, plus the writer's change. So one late write undoes all the writes that it did not see.
+
+use super::recorded_run::RecordedRun;
+use crate::formatting::counted;
+use fencepost_model::{
+    Access, Call, ClientEvent, Event, EventKind, LockId, OpTag, ResourceEvent, TenureId, UseCase,
+};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The amount of each transfer, in dollars.
+const AMOUNT: i64 = 100;
+
+/// Describes the loss in a sentence; `None` if there is none, or the workload has no units.
+pub(super) fn total_loss(run: &RecordedRun<'_>) -> Option<String> {
+    let missing = |noun| {
+        let (made, kept) = sums(run.history, &mut |_| 1);
+        (made > kept).then(|| (counted(made as u64, noun), made - kept))
+    };
+    let overwritten = |noun| missing(noun).map(|(all, lost)| format!("late writes undid {lost} of {all}"));
+    let repeated = |noun, verb| {
+        let jobs = jobs(run.history);
+        let (times, distinct) = (jobs.len(), BTreeSet::from_iter(jobs).len());
+        (times > distinct).then(|| format!("clients {verb} {} {times} times", counted(distinct as u64, noun)))
+    };
+    let loss = match run.cast.use_case? {
+        UseCase::FlashSale => missing("item")
+            .map(|(all, lost)| format!("the shop sold {all}, {lost} more than it took from the stock")),
+        UseCase::Transfer => money(run.history),
+        UseCase::Document => overwritten("edit"),
+        UseCase::PackageManager => overwritten("upgrade step"),
+        UseCase::Leader => overwritten("decision"),
+        UseCase::Queue => repeated("message", "processed"),
+        UseCase::Scheduler => repeated("job", "ran"),
+        UseCase::CacheRefill => repeated("cache value", "computed"),
+        UseCase::Pool | UseCase::Recursive | UseCase::Downgrade | UseCase::Upgrade => None,
+    };
+    Some(format!("In the whole run, {}.", loss?))
+}
+
+fn accepted(event: &Event) -> Option<(OpTag, TenureId, LockId, Access)> {
+    match event.kind {
+        EventKind::Resource(ResourceEvent::Decided { tag, tenure, lock, access, accepted: true, .. }) => {
+            Some((tag, tenure, lock, access))
+        }
+        _ => None,
+    }
+}
+
+/// Returns the sum of all committed changes, and the sum that the final data shows.
+fn sums(history: &[Event], change_of: &mut dyn FnMut(OpTag) -> i64) -> (i64, i64) {
+    let (mut made, mut staged, mut values, mut last) = (0, BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
+    for (tag, tenure, lock, access) in history.iter().filter_map(accepted) {
+        if let Access::Write { .. } | Access::Stage { .. } = access {
+            *staged.entry(tenure).or_insert(0) += change_of(tag);
+        }
+        if let Access::Write { parent, version } | Access::Commit { parent, version } = access {
+            let change = staged.remove(&tenure).unwrap_or(0);
+            let value = values.get(&(lock, parent)).unwrap_or(&0) + change;
+            made += change;
+            values.insert((lock, version), value);
+            last.insert(lock, value);
+        }
+    }
+    (made, last.values().sum())
+}
+
+/// The jobs that were done, with repetitions: those of the provider, or else the updates.
+fn jobs(history: &[Event]) -> Vec<(LockId, u64)> {
+    let (mut outside, mut updates) = (Vec::new(), Vec::new());
+    for (_, _, lock, access) in history.iter().filter_map(accepted) {
+        match access {
+            Access::Charge { job, .. } => outside.push((lock, job)),
+            Access::Write { parent, .. } | Access::Commit { parent, .. } => updates.push((lock, parent)),
+            Access::Read { .. } | Access::Stage { .. } => {}
+        }
+    }
+    if outside.is_empty() { updates } else { outside }
+}
+
+/// A transfer lasts from an owner's acquire to its next release. Its first write is the debit.
+fn money(history: &[Event]) -> Option<String> {
+    let (mut open, mut transfer_of, mut debits) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
+    for event in history {
+        if let EventKind::Client(ClientEvent::Invoked { tag, call, .. }) = event.kind {
+            let owner = (tag.owner, tag.incarnation);
+            if call == Call::Acquire {
+                transfer_of.insert(tag.of_attempt(), *open.entry(owner).or_insert(tag));
+            } else if call == Call::Release {
+                open.remove(&owner);
+            }
+        }
+    }
+    let (_, balance) = sums(history, &mut |write| {
+        let debit = *debits.entry(transfer_of.get(&write.of_attempt())).or_insert(write);
+        if write == debit { -AMOUNT } else { AMOUNT }
+    });
+    let fate = if balance < 0 { "vanished" } else { "appeared from nowhere" };
+    let transfers = counted(debits.len() as u64, "transfer");
+    (balance != 0).then(|| format!("${} {fate} in {transfers} of ${AMOUNT}", balance.abs()))
+}
