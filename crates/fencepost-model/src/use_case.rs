@@ -1,7 +1,7 @@
 //! The workloads that people recognise, and their own words for what goes wrong.
 
 use crate::property_name::{
-    COMPLETE, EXCLUSIVE_BELIEF, EXCLUSIVE_GRANT, NO_LOST_UPDATE, PROGRESS, plain_description,
+    CAPACITY, COMPLETE, EXCLUSIVE_BELIEF, EXCLUSIVE_GRANT, NO_LOST_UPDATE, PROGRESS, plain_description,
 };
 
 named! {
@@ -57,6 +57,8 @@ impl UseCase {
             (UseCase::Scheduler, COMPLETE) => ("missed jobs", "a job never ran"),
             (UseCase::PackageManager, NO_LOST_UPDATE) => ("mixed upgrades", "two upgrades ran at once"),
             (UseCase::CacheRefill, NO_LOST_UPDATE) => ("wasted work", "work was done twice, without harm"),
+            (UseCase::CacheRefill, PROGRESS) => ("empty cache", "the cache was never filled again"),
+            (UseCase::Pool, CAPACITY) => ("over capacity", "too many clients used the pool at once"),
             (UseCase::Leader, NO_LOST_UPDATE) => ("split brain", "two leaders contradicted each other"),
             (UseCase::Leader, EXCLUSIVE_GRANT) => ("two leaders", "two leaders were elected"),
             (UseCase::Leader, EXCLUSIVE_BELIEF) => ("two leaders", "a leader did not know that it had lost"),

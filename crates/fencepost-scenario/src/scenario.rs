@@ -74,6 +74,11 @@ impl Variant {
         !self.defects.is_empty() || self.gate.is_flawed() || self.provider.is_some_and(Gate::is_flawed)
     }
 
+    /// Whether the lock hands out permits.
+    pub fn is_semaphore(&self) -> bool {
+        (self.descriptor.features)(&self.settings).permits.is_some()
+    }
+
     pub(crate) fn has_tokens(&self) -> bool {
         (self.descriptor.features)(&self.settings).tokens
     }

@@ -259,16 +259,10 @@ pub(crate) fn advised(
     settings(&mut variant, top, mistakes);
     let settled = mistakes.len() == before;
     surroundings(&mut variant, top, settled, mistakes);
-    if settled && (variant.descriptor.features)(&variant.settings).permits.is_some() {
-        let help = "name the mutex of the same store, or see `fencepost run semaphore-overrun`";
-        let message = "`advise` judges locks that protect data".to_owned();
-        mistakes.add(
-            "unknown-lock",
-            top.key_span("lock"),
-            message,
-            "a semaphore lets several owners in",
-            help,
-        );
+    if settled && variant.is_semaphore() && (variant.gate != Gate::None || variant.provider.is_some()) {
+        let message = "`advise` judges only the number of holders of a semaphore".to_owned();
+        let help = "remove `gate` and `provider`, or name the mutex of the same store";
+        mistakes.add("unknown-gate", top.key_span("lock"), message, "it protects no data", help);
     }
     (mistakes.len() == before).then_some(variant)
 }

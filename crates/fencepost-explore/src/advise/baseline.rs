@@ -44,6 +44,11 @@ impl BaselineFigures {
         if environment.clock.as_ref().and_then(|clock| clock.drift_ppm).is_none() {
             assumed.push(format!("`clock.drift` is not given: taken as {WORST_DRIFT} ppm at most"));
         }
+        if advice.variant.is_semaphore() {
+            assumed.push(
+                "all other permits are taken to be in use, so clients compete for the last one".to_owned(),
+            );
+        }
         BaselineFigures { hold, round_trip, assumed }
     }
 
@@ -113,11 +118,16 @@ pub(crate) fn lock(advice: &Advice) -> String {
     let variant = &advice.variant;
     let mut text = format!("\n[variant.{}]\nlock = \"{}\"\n", variant.name, variant.descriptor.name);
     let _ = writeln!(text, "gate = \"{}\"\ncommit = \"{}\"", variant.gate.word(), variant.commit.word());
+    let mut settings = variant.settings.clone();
+    if variant.is_semaphore() {
+        settings.set("permits", SettingValue::Number(1));
+        text += "workload = { use = \"pool\" }\n";
+    }
     if let Some(gate) = variant.provider {
         let _ = writeln!(text, "provider = \"{}\"", gate.word());
     }
     let _ = writeln!(text, "\n[variant.{}.settings]", variant.name);
-    for (name, value) in variant.settings.iter() {
+    for (name, value) in settings.iter() {
         let _ = writeln!(text, "{name} = {}", written(value));
     }
     text

@@ -63,6 +63,7 @@ pub(crate) fn harmful_properties(gate: Gate) -> &'static [&'static str] {
         Gate::None => &[
             property_name::EXCLUSIVE_GRANT,
             property_name::EXCLUSIVE_BELIEF,
+            property_name::CAPACITY,
             property_name::EXCLUSIVE_EFFECT,
             property_name::NO_LOST_UPDATE,
             property_name::PROGRESS,

@@ -63,6 +63,10 @@ pub(super) fn changes(
     let mut all = vec![(RemedyChange::AsItIs, advice.clone())];
     all.extend(other_options(advice, advised));
     all.extend(settings(advice, advised));
+    // Neither a mutex nor a check by the resource replaces a semaphore.
+    if advice.variant.is_semaphore() {
+        return all;
+    }
     all.extend(gates(advice));
     all.extend(OTHERS.iter().filter_map(|name| {
         let like = &advice.variant;

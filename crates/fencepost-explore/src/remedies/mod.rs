@@ -21,9 +21,10 @@ use fencepost_model::{Gate, Hazard, Span, property_name};
 use fencepost_scenario::Advice;
 
 /// The properties whose violations are reported.
-pub const REPORTED_PROPERTIES: [&str; 5] = [
+pub const REPORTED_PROPERTIES: [&str; 6] = [
     property_name::EXCLUSIVE_GRANT,
     property_name::EXCLUSIVE_BELIEF,
+    property_name::CAPACITY,
     property_name::EXCLUSIVE_EFFECT,
     property_name::NO_LOST_UPDATE,
     property_name::PROGRESS,

@@ -11,11 +11,23 @@ use fencepost_scenario::Advice;
 pub fn headline(advice: &Advice, advised: &AdviceResult) -> String {
     let mut text = answer(advice, advised);
     let Some(use_case) = advice.use_case else { return text };
+    if use_case == UseCase::CacheRefill
+        && let Some(why) = text.strip_prefix("No: ")
+        && only_wastes_work(advised)
+    {
+        return format!(
+            "Good enough for a cache: an entry may be computed twice, which wastes work but does no harm. For other data it is not safe: {why}"
+        );
+    }
     let witness = advised.worst().and_then(|worst| worst.witness.as_ref());
     let is_stuck = witness.is_some_and(|(property, _)| *property == property_name::PROGRESS);
     let is_outlived = advised.long_work.as_ref().is_some_and(|work| work.harm.is_some());
-    let property =
-        if is_stuck && !is_outlived { property_name::PROGRESS } else { property_name::NO_LOST_UPDATE };
+    let property = match use_case {
+        _ if is_stuck && !is_outlived => property_name::PROGRESS,
+        UseCase::CacheRefill => return text + " The cache may then stay empty.",
+        UseCase::Pool => property_name::CAPACITY,
+        _ => property_name::NO_LOST_UPDATE,
+    };
     if let Some(loss) = use_case.loss(property).filter(|_| witness.is_some() || is_outlived) {
         text += &format!(" You may then find that {}.", loss.sentence);
     }
@@ -26,6 +38,15 @@ pub fn headline(advice: &Advice, advised: &AdviceResult) -> String {
         UseCase::Transfer => " No lock alone keeps a transfer whole: see `fencepost run transfer-half-done`.",
         _ => "",
     }
+}
+
+/// Whether the lock always becomes free again and all work gets done, even if it is done twice.
+fn only_wastes_work(advised: &AdviceResult) -> bool {
+    let is_stuck = |row: &HazardResult| {
+        row.measured == MeasuredTolerance::Never || matches!(row.witness, Some((property_name::PROGRESS, _)))
+    };
+    !advised.rows.iter().any(is_stuck)
+        && advised.long_work.as_ref().is_none_or(|work| work.is_harmless || work.does_harm() && !work.stops)
 }
 
 fn answer(advice: &Advice, advised: &AdviceResult) -> String {

@@ -66,6 +66,7 @@ pub fn parse_advice(
     let floor = top.section("floor", &keys::FLOOR, found);
     let floor = floor.map(|section| floor::floor(&section, found)).unwrap_or_default();
     let Some(variant) = variant.filter(|_| mistakes.is_empty()) else { return Err(mistakes.sorted()) };
+    let use_case = if variant.is_semaphore() { Some(UseCase::Pool) } else { use_case };
     Ok(Advice {
         path: path.to_owned(),
         title,
