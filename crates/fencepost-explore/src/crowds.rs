@@ -1,9 +1,12 @@
-//! Derives scenarios with 1 to 10,000 contenders from a scenario.
+//! Runs a scenario with 1 to 10,000 contenders.
 
 use crate::external_locks::add_external_locks;
-use crate::{Catalogue, Refused, SelectedScenario, Selection};
-use fencepost_model::Span;
-use fencepost_scenario::parse;
+use crate::guarded_run::{catch_panic, named};
+use crate::{Catalogue, Refused, ReplayError};
+use fencepost_check::measure::ContentionMetrics;
+use fencepost_model::{SettingValue, Span};
+use fencepost_scenario::{Scenario, parse};
+use fencepost_sim::{RunOptions, Runtime, run};
 use toml::Table;
 
 /// The numbers of contenders.
@@ -12,30 +15,39 @@ pub const CROWDS: [u64; 9] = [1, 3, 10, 30, 100, 300, 1_000, 3_000, 10_000];
 /// The simulated time of all clients of a run together, so that small crowds run for longer.
 const CLIENT_TIME: Span = Span::from_secs(300);
 
-/// The chosen variants with each of [`CROWDS`] clients, without faults and with one seed.
-pub fn crowds(catalogue: &Catalogue, chosen: &SelectedScenario) -> Result<Selection, Refused> {
-    let (original, vocabulary) = (&chosen.scenario, catalogue.vocabulary());
+/// Measures one run of a variant with `count` clients and without faults.
+pub fn measure_crowd(
+    catalogue: &Catalogue,
+    original: &Scenario,
+    variant: &str,
+    count: u64,
+    runtime: Runtime,
+) -> Result<ContentionMetrics, ReplayError> {
     let mut file: Table = original.text().parse().expect("a scenario is TOML");
-    file.retain(|key, _| {
-        !["fault", "expect", "within", "seeds", "seeds-max", "length", "clients"].contains(&key)
-    });
+    file.retain(|key, _| !["fault", "expect", "within", "length", "clients"].contains(&key));
     let rest: String = file.iter().map(|(key, value)| format!("{key} = {value}\n")).collect();
-    let work = original.plan(&original.variants[0].name, 0).workload;
-    // Every client has time to ask, and to be served or to give up.
-    let least = work.think.max() + work.patience + work.hold.max();
-    let mut scenarios = Vec::new();
-    for count in CROWDS {
-        let length = least.max(Span(CLIENT_TIME.0 / count));
-        let text = format!("seeds = 1\nlength = \"{length}\"\nclients = {{ count = {count} }}\n{rest}");
-        let scenario = parse(&original.id, &original.path, &text, &vocabulary).map_err(|mistakes| {
-            let message =
-                format!("`{}` cannot run with {count} clients:\n{}", original.id, mistakes.render(false));
-            Refused::bad(message, "choose another scenario, such as `contention`")
-        })?;
-        let scenario = add_external_locks(catalogue, scenario, &vocabulary);
-        let place = |name: &str| scenario.variants.iter().position(|variant| variant.name == name);
-        let variants = chosen.variants().filter_map(|variant| place(&variant.name)).collect();
-        scenarios.push(SelectedScenario { scenario, variants, called: chosen.called.clone() });
-    }
-    Ok(Selection { scenarios, fatal_runs: Vec::new() })
+    let length = length(original, variant, count);
+    let text = format!("length = \"{length}\"\nclients = {{ count = {count} }}\n{rest}");
+    let vocabulary = catalogue.vocabulary();
+    let scenario = parse(&original.id, &original.path, &text, &vocabulary).map_err(|mistakes| {
+        let message =
+            format!("`{}` cannot run with {count} clients:\n{}", original.id, mistakes.render(false));
+        Refused::bad(message, "choose another scenario, such as `contention`")
+    })?;
+    let plan = add_external_locks(catalogue, scenario, &vocabulary).plan(variant, 0);
+    let (system, workload) = named(catalogue, &plan).map_err(ReplayError::Internal)?;
+    let options = RunOptions { runtime, judge: false, measure: true, ..RunOptions::default() };
+    let result = catch_panic(|| run(&plan, system, workload, options)).map_err(ReplayError::Internal)?;
+    Ok(result.measures.unwrap_or_default().contention)
+}
+
+/// Leaves time for the servers to elect a leader, and then for every client to be served or to give up.
+fn length(scenario: &Scenario, variant: &str, count: u64) -> Span {
+    let plan = scenario.plan(variant, 0);
+    let election = match plan.variant.settings.get("election-timeout") {
+        Some(SettingValue::Span(timeout)) => timeout.saturating_mul(2),
+        _ => Span::ZERO,
+    };
+    let work = &plan.workload;
+    election + (work.think.max() + work.patience + work.hold.max()).max(Span(CLIENT_TIME.0 / count))
 }

@@ -26,7 +26,7 @@ pub(crate) fn run_guarded(
 }
 
 /// Finds the lock and the workload that the plan names.
-fn named<'a>(
+pub(crate) fn named<'a>(
     catalogue: &'a Catalogue,
     plan: &Plan,
 ) -> Result<(&'a dyn SimSystem, &'a dyn Workload<SimEnv>), String> {

@@ -42,7 +42,7 @@ mod testing;
 mod threads;
 
 pub use catalogue::{COMPARISON, Catalogue, EmbeddedScenario};
-pub use crowds::{CROWDS, crowds};
+pub use crowds::{CROWDS, measure_crowd};
 pub use event::{EVENT_FORMAT, NotRepeated, Row, RunEvent, Started, Summary};
 pub use exit::Exit;
 pub use expectation::{Expectation, Opinion, RowStatus, SightOpinion};

@@ -4,7 +4,8 @@ use super::Histogram;
 use crate::LockState;
 use crate::state::{Boundary, ChangedLocks};
 use fencepost_model::{
-    BeliefEnd, Call, ClientEvent, Event, EventKind, Instant, LockId, Outcome, Refusal, TenureEvent, TenureId,
+    BeliefEnd, Call, ClientEvent, Event, EventKind, Instant, LockId, LogChange, Outcome, Refusal, StoreEvent,
+    TenureEvent, TenureId,
 };
 
 /// The contention in one run or in many, for all their locks together. Times are in microseconds.
@@ -54,6 +55,8 @@ impl ContentionMetrics {
 pub(super) struct ContentionMeter {
     metrics: ContentionMetrics,
     holds: Vec<Hold>,
+    /// When a replicated log elected its first leader. The time before that is not measured.
+    ready: Option<Instant>,
     /// Whether the store reports each renewal once.
     is_store_renewing: bool,
     /// For each lock: since when it is blocked now, and for how long it was before, since the last hold.
@@ -75,6 +78,11 @@ impl ContentionMeter {
     pub fn note(&mut self, event: &Event, scene: &LockState) {
         match &event.kind {
             EventKind::Client(event) => self.client(event, scene),
+            EventKind::Store(StoreEvent::Log { change: LogChange::Elected { .. }, .. })
+                if self.ready.is_none() =>
+            {
+                *self = ContentionMeter { ready: Some(scene.now()), ..ContentionMeter::default() };
+            }
             EventKind::Tenure(TenureEvent::Extended { tenure, .. }) if scene.rules().quorum <= 1 => {
                 self.is_store_renewing = true;
                 self.renewed(*tenure, scene.now());
@@ -97,6 +105,8 @@ impl ContentionMeter {
             ClientEvent::Invoked { call: Call::Acquire, lock, .. } => {
                 metrics.queue.add(u64::from(scene.open_acquires(lock).saturating_sub(1)));
             }
+            ClientEvent::Returned { tag, .. }
+                if scene.attempt(tag).is_some_and(|it| Some(it.invoked) < self.ready) => {}
             ClientEvent::Returned { call: Call::Acquire, tag, outcome, .. } => match outcome {
                 Outcome::Granted { .. } => {
                     metrics.waits.add(scene.attempt(tag).map_or(0, |attempt| micros(attempt.invoked, now)));
@@ -145,7 +155,7 @@ impl ContentionMeter {
     pub fn close(mut self, scene: &LockState, until: Instant) -> ContentionMetrics {
         scene.locks().for_each(|lock| self.look_at(lock, scene, until));
         self.holds.iter().for_each(|hold| hold.lasted_until(until, &mut self.metrics));
-        ContentionMetrics { observed: micros(Instant::START, until), ..self.metrics }
+        ContentionMetrics { observed: micros(self.ready.unwrap_or(Instant::START), until), ..self.metrics }
     }
 }
 

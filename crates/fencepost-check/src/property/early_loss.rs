@@ -169,7 +169,7 @@ impl<'a> Loss<'a> {
             || self.level.max_hold.is_some_and(|limit| scene.now().since(promised) >= limit)
             // A power cut closes no connections. Each dead one in the pool costs a renewal later.
             || health.has_lost_power
- || !health.hung.is_empty()
+            || !health.hung.is_empty()
             || health.hang_ended >= Some(promised)
             || health.clock_changed.is_some_and(|at| at + self.level.lease >= promised)
             || (self.cause == LossCause::Notice && self.level.after_outage == AfterOutage::MayGiveUp)

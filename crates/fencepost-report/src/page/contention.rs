@@ -4,7 +4,7 @@ use super::document;
 use super::figure::{counted, share, thousands, time, time_cell};
 use super::plot::{Curve, Panel, PlotAxis};
 use fencepost_check::measure::ContentionMetrics;
-use fencepost_explore::{CROWDS, Row};
+use fencepost_explore::CROWDS;
 use fencepost_model::{Span, WorkloadPlan};
 use maud::{Markup, PreEscaped, html};
 
@@ -12,22 +12,14 @@ use maud::{Markup, PreEscaped, html};
 const COLOURS: usize = 4;
 
 /// A variant, with its metrics for each number of clients.
-struct Series<'a> {
-    name: &'a str,
-    points: Vec<(u64, &'a ContentionMetrics)>,
+pub struct CrowdSeries<'a> {
+    pub name: &'a str,
+    /// Fewer than [`CROWDS`] if there was no time for the largest ones.
+    pub points: Vec<(u64, ContentionMetrics)>,
 }
 
-/// Renders the rows of a sweep over [`crowds`](fencepost_explore::crowds).
-pub fn contention_page(scenario: &str, work: &WorkloadPlan, rows: &[Row]) -> String {
-    let variants = rows.len() / CROWDS.len();
-    let series = |first: usize| Series {
-        name: &rows[first].variant,
-        points: CROWDS
-            .into_iter()
-            .zip(rows[first..].iter().step_by(variants).map(|row| &row.tally.contention))
-            .collect(),
-    };
-    let all: Vec<Series<'_>> = (0..variants).map(series).collect();
+/// Renders the results of [`measure_crowd`](fencepost_explore::measure_crowd).
+pub fn contention_page(scenario: &str, work: &WorkloadPlan, all: &[CrowdSeries<'_>]) -> String {
     let (title, span) =
         (format!("From 1 to {} clients", thousands(10_000)), |span: Span| time(span.0 / 1_000));
     let body = html! { main {
@@ -37,12 +29,12 @@ pub fn contention_page(scenario: &str, work: &WorkloadPlan, rows: &[Row]) -> Str
             (span(work.hold.max())) ", pauses for up to " (span(work.think.max())) ", and gives up after waiting for "
             (span(work.patience)) "."
         }
-        ul { @for one in &all { li { strong { (one.name) } " " (capacity(one)) } } }
+        ul { @for one in all { li { strong { (one.name) } ": " (capacity(one)) } } }
         @for group in all.chunks(COLOURS) { (panels(group)) }
         p { "Each point is one simulated run. Messages and disks take time, but servers have no limit of processor \
              time, so a real server may be overloaded earlier. Waits count only acquires that were granted, and \
-             renewals of a session only if a holder is told of them." }
-        @for one in &all { details.section open[variants == 1] { summary { h2 { (one.name) } } (table(one)) } }
+             renewals of a session only if a holder is told of them. The time before the first election is left out." }
+        @for one in all { details.section open[all.len() == 1] { summary { h2 { (one.name) } } (table(one)) } }
     } };
     document(&title, &body)
 }
@@ -59,28 +51,31 @@ fn per_second(count: u64, metrics: &ContentionMetrics) -> f64 {
     count as f64 * 1e6 / metrics.observed.max(1) as f64
 }
 
-fn capacity(series: &Series<'_>) -> String {
+fn capacity(series: &CrowdSeries<'_>) -> String {
     let served = series
         .points
         .iter()
         .take_while(|(_, it)| it.waits.count > 0 && failed(it) * 100 <= ended(it))
         .count();
     let enough = series.points[..served].last().map(|(clients, _)| {
-        format!("grants at least 99 % of the acquires of {}. ", counted(*clients, "client"))
+        format!("It grants at least 99 % of the acquires of {}. ", counted(*clients, "client"))
     });
     let too_many = series.points.get(served).map(|(clients, it)| {
-        format!("With {}, {} fail.", counted(*clients, "client"), share(failed(it), ended(it)))
+        format!("With {}, {} fail. ", counted(*clients, "client"), share(failed(it), ended(it)))
     });
-    enough.unwrap_or_else(|| "does not serve even one client. ".to_owned()) + &too_many.unwrap_or_default()
+    let not_run = CROWDS
+        .get(series.points.len())
+        .map(|clients| format!("There was no time to run it with {} or more.", counted(*clients, "client")));
+    [enough, too_many, not_run].into_iter().flatten().collect()
 }
 
-fn panels(group: &[Series<'_>]) -> Markup {
+fn panels(group: &[CrowdSeries<'_>]) -> Markup {
     let powers = |from: i32, to: i32| {
         let marks = (from..=to).map(|power| 10_f64.powi(power)).map(|at| (at, at.to_string()));
         PlotAxis::log(0.8 * 10_f64.powi(from), 1.4 * 10_f64.powi(to), marks.collect())
     };
     let panel = |name: &str, y: PlotAxis, height: fn(&ContentionMetrics) -> Option<f64>| {
-        let curve = |(series, one): (usize, &Series<'_>)| {
+        let curve = |(series, one): (usize, &CrowdSeries<'_>)| {
             let points =
                 one.points.iter().filter_map(|(clients, it)| Some((*clients as f64, height(it)?))).collect();
             Curve { series, is_dashed: false, has_dots: true, points, whiskers: Vec::new() }
@@ -109,7 +104,7 @@ fn panels(group: &[Series<'_>]) -> Markup {
     }
 }
 
-fn table(series: &Series<'_>) -> Markup {
+fn table(series: &CrowdSeries<'_>) -> Markup {
     let heads = [
         "clients",
         "observed",

@@ -26,7 +26,7 @@ mod summary;
 #[cfg(test)]
 mod tests;
 
-pub use contention::contention_page;
+pub use contention::{CrowdSeries, contention_page};
 pub use data_sheets::DataSheets;
 pub use decision::decision;
 pub use loaded_run::LoadedRun;

@@ -1,14 +1,17 @@
 //! The metrics of a sweep, and the page about 1 to 10,000 contenders.
 
 use crate::command::monitoring::save;
+use crate::output::print_stderr;
 use crate::output_file::OutputFile;
 use crate::progress::Progress;
+use crate::stopwatch::Stopwatch;
 use fencepost_check::Rules;
 use fencepost_explore::{
-    Catalogue, Exit, Refused, Row, RunEvent, Selection, StopFlag, SweepOptions, crowds, sweep,
+    CROWDS, Catalogue, Exit, Refused, ReplayError, Row, SelectedScenario, Selection, StopFlag, measure_crowd,
 };
 use fencepost_report::monitoring::MonitoredLock;
-use fencepost_report::page::contention_page;
+use fencepost_report::page::{CrowdSeries, contention_page};
+use fencepost_sim::Runtime;
 use std::path::Path;
 
 /// `rows` are the results of the selection, in its order.
@@ -30,48 +33,64 @@ pub(super) fn monitored(selection: &Selection, rows: &[Row]) -> Vec<MonitoredLoc
     locks.collect()
 }
 
-/// Returns the runs for the page. Fails before anything is run if it cannot be written.
-pub(super) fn prepare(
-    catalogue: &Catalogue,
-    selection: &Selection,
-    path: &Path,
-) -> Result<Selection, Refused> {
-    let [chosen] = &selection.scenarios[..] else {
-        return Err(Refused::Bad {
-            message: format!(
-                "`--contention` needs one scenario, but {} are selected",
-                selection.scenarios.len()
-            ),
+/// A crowd is left out if its run is expected to take more seconds than this.
+const LONGEST_RUN: f64 = 60.0;
+
+/// Fails before anything is run if the page cannot be written.
+pub(super) fn check(selection: &Selection, path: &Path) -> Result<(), Refused> {
+    match selection.scenarios.len() {
+        1 => OutputFile::create(path).map(drop),
+        count => Err(Refused::Bad {
+            message: format!("`--contention` needs one scenario, but {count} are selected"),
             help: "name your own scenario, or the built-in one called `contention`".to_owned(),
-        });
-    };
-    OutputFile::create(path)?;
-    crowds(catalogue, chosen)
+        }),
+    }
 }
 
+/// Runs each variant with more and more clients. After Ctrl-C, the page has the runs so far.
 pub(super) fn write_page(
     catalogue: &Catalogue,
-    crowds: &Selection,
-    options: SweepOptions,
+    chosen: &SelectedScenario,
+    runtime: Runtime,
     stop: &StopFlag,
     path: &Path,
 ) -> Result<Exit, Refused> {
-    let options = SweepOptions { seeds: None, partition: None, watch: None, measure: true, ..options };
-    let (mut rows, progress) = (Vec::new(), Progress::start(true));
-    let summary = sweep(catalogue, crowds, options, stop, &mut |event| match event {
-        RunEvent::Progress { done, of } => progress.at(*done, *of),
-        RunEvent::Row(row) => rows.push((**row).clone()),
-        _ => {}
-    });
+    let (mut all, progress) = (Vec::new(), Progress::start(true));
+    for variant in chosen.variants() {
+        let (name, mut points, mut seconds) = (&*variant.name, Vec::new(), [0.0; 2]);
+        for count in CROWDS {
+            if stop.is_raised() || next_duration(seconds) > LONGEST_RUN {
+                break;
+            }
+            progress.at(
+                (all.len() * CROWDS.len() + points.len()) as u64,
+                (chosen.variants.len() * CROWDS.len()) as u64,
+            );
+            let watch = Stopwatch::start();
+            match measure_crowd(catalogue, &chosen.scenario, name, count, runtime) {
+                Ok(metrics) => points.push((count, metrics)),
+                Err(ReplayError::Refused(refused)) => return Err(refused),
+                Err(ReplayError::Internal(message)) => {
+                    print_stderr(&format!("error: fencepost itself failed: {message}\n"));
+                    return Ok(Exit::Internal);
+                }
+            }
+            seconds = [seconds[1], watch.elapsed().as_secs_f64()];
+        }
+        all.push(CrowdSeries { name, points });
+    }
     progress.finish();
-    if let Some(crash) = rows.iter().find_map(|row| row.tally.first_crash.as_ref()) {
-        crate::output::print_stderr(&format!("error: fencepost itself failed: {}\n", crash.message));
-        return Ok(summary.exit);
+    for CrowdSeries { name, points } in &all {
+        if let Some(count) = CROWDS.get(points.len()) {
+            print_stderr(&format!("note: no time to run `{name}` with {count} clients or more\n"));
+        }
     }
-    if stop.is_raised() {
-        return Ok(Exit::Stopped);
-    }
-    let scenario = &crowds.scenarios[0].scenario;
-    let work = scenario.plan(&scenario.variants[0].name, 0).workload;
-    save(path, &contention_page(&scenario.id, &work, &rows)).map(|()| Exit::AsExpected)
+    let work = chosen.scenario.plan(all[0].name, 0).workload;
+    save(path, &contention_page(&chosen.scenario.id, &work, &all))?;
+    Ok(if stop.is_raised() { Exit::Stopped } else { Exit::AsExpected })
+}
+
+/// Extrapolates from the last two runs. Three times the clients cost between 3 and 27 times as much.
+fn next_duration([before, last]: [f64; 2]) -> f64 {
+    last * (last / before.max(0.1)).clamp(3.0, 27.0)
 }

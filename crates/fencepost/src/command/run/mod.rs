@@ -32,8 +32,6 @@ pub(crate) fn run(catalogue: &Catalogue, args: &RunArgs, kept: &Supervision) -> 
 struct Work {
     args: RunArgs,
     selection: Selection,
-    /// The runs for `--contention`.
-    crowds: Option<Selection>,
     options: SweepOptions,
     wishes: RequestedReports,
     head: Head,
@@ -62,9 +60,8 @@ fn prepare(catalogue: &Catalogue, args: &RunArgs, kept: &Supervision) -> Result<
     let asked = Asked::of(&args.request(), seeds);
     let head = Head::of(catalogue, &selection, asked, partition, runtime, &kept.began().at());
     args.monitoring.check()?;
-    let crowds =
-        args.contention.as_ref().map(|path| contention::prepare(catalogue, &selection, path)).transpose()?;
-    Ok(Work { args, selection, crowds, options, wishes, head })
+    args.contention.iter().try_for_each(|path| contention::check(&selection, path))?;
+    Ok(Work { args, selection, options, wishes, head })
 }
 
 impl Work {
@@ -85,13 +82,15 @@ impl Work {
         }
         let exit = self.after(catalogue, swept, &mut output)?;
         // A lock that hangs or ends the process must not run without supervision.
-        let page = self
-            .crowds
-            .as_ref()
-            .zip(self.args.contention.as_ref())
-            .filter(|_| self.selection.fatal_runs.is_empty());
-        let Some((crowds, path)) = page else { return Ok(exit) };
-        Ok(exit.worst(contention::write_page(catalogue, crowds, self.options, &stop, path)?))
+        let page = self.args.contention.as_ref().filter(|_| self.selection.fatal_runs.is_empty());
+        let Some(path) = page else { return Ok(exit) };
+        Ok(exit.worst(contention::write_page(
+            catalogue,
+            &self.selection.scenarios[0],
+            self.options.runtime,
+            &stop,
+            path,
+        )?))
     }
 
     fn sweep(
