@@ -116,8 +116,8 @@ bounded-pause (assumption)
 
   assumed     by redis, redlock, paxos, raft, etcd, zookeeper, consul, dynamodb,
               coordinator, redis-failover, redis-semaphore, redis-rwlock,
-              zookeeper-semaphore, zookeeper-rwlock, sql-lease, with default
-              settings
+              zookeeper-semaphore, zookeeper-rwlock, etcd-rwlock, sql-lease,
+              with default settings
   broken      by garbage collection, a frozen container, the migration of a
               virtual machine, or a debugger
   what helps  a larger `reserve` against short pauses; a token that the resource

@@ -38,10 +38,11 @@ impl Property for BoundedHold {
         }
         let (health, rules) = (scene.health(), scene.rules());
         for (owner, since) in &health.hung {
-            let max_hold = rules.features.service_level.and_then(|level| level.max_hold);
-            let bounds = rules.healthy_bounds().unwrap_or(rules.bounds_in_force());
-            let bound = bounds.dead_holder + max_hold.unwrap_or_default();
-            let due = health.since().max(*since) + bound + health.clock_error(bound);
+            let max_hold = rules.features.service_level.and_then(|level| level.max_hold).unwrap_or_default();
+            let expiry = rules.healthy_bounds().unwrap_or(rules.bounds_in_force()).dead_holder;
+            // Faults do not restart `max-hold`, unless the holder's clock may have stood still.
+            let from = if health.clock_changed.is_some() { health.since().max(*since) } else { *since };
+            let due = health.since().max(from + max_hold) + expiry + health.clock_error(max_hold + expiry);
             let is_theirs = |id: &&TenureId| scene.tenure(**id).is_some_and(|it| it.owner() == *owner);
             let grants = scene.locks().flat_map(|lock| scene.granted(lock)).filter(is_theirs);
             self.watched.extend(grants.map(|id| (*id, *since, due)));
