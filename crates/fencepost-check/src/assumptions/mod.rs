@@ -14,7 +14,7 @@
 //! | owner obeys its deadline | operations sent past the deadline, and beliefs that outlived it while the owner was running | `owner` |
 //! | owner commits before it releases | commits sent after release was called | `owner` |
 //! | owner records what was done outside | beliefs that ended before a job done by the provider was recorded | `owner` |
-//! | monotonic clock counts suspended time | total time that the owner's machine was suspended since the first promise | `owner` |
+//! | monotonic clock counts suspended time | total time that the owner's machine was suspended since it sent the request that was granted | `owner` |
 //! | renewals get through | the longest time during a belief without an answer from the store | `owner` |
 //! | work within the lease | the duration of the belief | `owner` |
 //! | bounded delay | the longest time from sending to processing of a message under the tenure's attempt | `link` |

@@ -1,6 +1,7 @@
 //! Measures how a tenure's owner, its process and its machine broke assumptions.
 
 use super::{ExcessCause, Scope};
+use crate::Tenure;
 use fencepost_model::{Instant, Span, TenureId};
 
 pub(super) fn stopped(scope: &Scope<'_>, tenure: TenureId) -> Option<(Span, ExcessCause)> {
@@ -40,18 +41,25 @@ fn ran_past_deadline(scope: &Scope<'_>, id: TenureId) -> Option<Span> {
     (ran > Span::ZERO).then_some(ran)
 }
 
-/// The time for which the owner's machine was suspended since the grant. Time before the reply arrived counts
-/// too, because the lease was already running.
+/// The earliest time from which the lease may have been running. A database computes the expiry when a
+/// statement arrives, but grants the lock only at the commit, which a slow disk can hold up.
+fn lease_start(scope: &Scope<'_>, tenure: &Tenure) -> Option<Instant> {
+    let granted = tenure.promised.or(tenure.belief.since)?;
+    let asked = scope.scene.attempt(tenure.attempt).and_then(|attempt| attempt.asked);
+    Some(asked.map_or(granted, |asked| asked.min(granted)))
+}
+
+/// The time for which the owner's machine was suspended since the start of the lease.
 pub(super) fn suspended(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
     let tenure = scope.scene.tenure(id)?;
     let machine = scope.scene.machine_of(scope.scene.process_of(tenure.owner())?)?;
     let suspensions = &scope.scene.machine(machine)?.suspensions;
-    let from = tenure.promised.or(tenure.belief.since)?;
+    let from = lease_start(scope, tenure)?;
     Some((suspensions.total(from, scope.to), ExcessCause::Machine(machine)))
 }
 
-/// The time for which the owner's machine was suspended between the grant and the deadline. Later suspensions
-/// are left out, because [`stopped`] already counts them.
+/// The time for which the owner's machine was suspended between the start of the lease and the deadline.
+/// Later suspensions are left out, because [`stopped`] already counts them.
 pub(super) fn suspended_before_deadline(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
     let tenure = scope.scene.tenure(id)?;
     let belief = &tenure.belief;
@@ -59,7 +67,7 @@ pub(super) fn suspended_before_deadline(scope: &Scope<'_>, id: TenureId) -> Opti
         if belief.has_deadline { belief.deadline_passed_at } else { tenure.promised.or(belief.since) };
     let until = stops_count_from.unwrap_or(scope.to);
     let machine = scope.scene.machine_of(scope.scene.process_of(tenure.owner())?)?;
-    let from = tenure.promised.or(belief.since)?;
+    let from = lease_start(scope, tenure)?;
     let suspensions = &scope.scene.machine(machine)?.suspensions;
     Some((suspensions.total(from.min(until), until), ExcessCause::Machine(machine)))
 }

@@ -226,6 +226,20 @@ fn time_suspended_before_the_answer_was_heard_counts() {
     assert_inside(&story("awake", "6s"), EXCLUSIVE_BELIEF);
 }
 
+/// The lease of a row runs from its statement, however long the commit takes.
+#[test]
+fn time_suspended_during_a_slow_commit_counts() {
+    let story = |sent: &str| {
+        let claimed =
+            HistoryBuilder::new().claim(EXCLUSIVE_BELIEF, &[&[(MonotonicCountsSuspension, for_("0s"))]]);
+        let refused = claimed.at("1s").asks("a1").processed("a1", "n1", "1s");
+        let woken = refused.at("2s").suspended("a").at("6s").woken("a").at("7s");
+        woken.processed("a1", "n1", sent).granted("a1").believes("a1").at("8s").believes("b1").judged()
+    };
+    assert_eq!(broken(&story("2s"), EXCLUSIVE_BELIEF), (MonotonicCountsSuspension, for_("4s"), "a"));
+    assert_inside(&story("6s"), EXCLUSIVE_BELIEF);
+}
+
 #[test]
 fn renewals_get_through() {
     let story = |answered: &[&str]| {

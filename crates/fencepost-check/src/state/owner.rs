@@ -32,6 +32,8 @@ pub struct AcquireAttempt {
     pub longest_delay: Span,
     /// The node that processed the message with the longest delay; `None` for the resource.
     pub flight_to: Option<ProcessId>,
+    /// When the last request was sent that reached a row before the acquire returned; `None` if none did.
+    pub asked: Option<Instant>,
     /// When the store last answered this attempt, or when it granted the lock.
     pub heard: Instant,
     /// The longest time without an answer since its belief started.
@@ -58,6 +60,7 @@ impl OwnerAttempts {
             refused: false,
             longest_delay: Span::ZERO,
             flight_to: None,
+            asked: None,
             heard: at,
             longest_silence: Span::ZERO,
         });

@@ -333,6 +333,9 @@ impl LockState {
         let took: Span = self.now.since(sent);
         if let Some(attempt) = self.attempt_mut(tag) {
             attempt.flew(took, to);
+            if attempt.open {
+                attempt.asked = attempt.asked.max(Some(sent));
+            }
         }
     }
 
