@@ -5,7 +5,7 @@ use crate::session::{Session, SessionRules, SessionStore};
 use crate::stores::Purpose;
 use crate::stores::log::{LogClient, Members};
 use crate::stores::zookeeper::{
-    RequestId, SessionId, Tree, ZooKeeperAnswer, ZooKeeperCommand, ZooKeeperQuery, ZooKeeperView,
+    RequestId, Tree, ZooKeeperAnswer, ZooKeeperCommand, ZooKeeperQuery, ZooKeeperSessionId, ZooKeeperView,
 };
 use fencepost_lock::{Env, Reply};
 use fencepost_model::Mono;
@@ -80,14 +80,14 @@ impl<E: Env, P: Members<Tree>> Client<E, P> {
 }
 
 impl SessionStore for Tree {
-    fn opened(answer: &ZooKeeperAnswer) -> Option<SessionId> {
+    fn opened(answer: &ZooKeeperAnswer) -> Option<ZooKeeperSessionId> {
         match answer {
             ZooKeeperAnswer::Opened { session } => Some(*session),
             _ => None,
         }
     }
 
-    fn keep_alive(session: SessionId) -> ZooKeeperQuery {
+    fn keep_alive(session: ZooKeeperSessionId) -> ZooKeeperQuery {
         ZooKeeperQuery::Ping { session }
     }
 
@@ -95,7 +95,7 @@ impl SessionStore for Tree {
         *view == ZooKeeperView::Alive
     }
 
-    fn close(session: SessionId) -> ZooKeeperCommand {
+    fn close(session: ZooKeeperSessionId) -> ZooKeeperCommand {
         ZooKeeperCommand::Close { session }
     }
 }

@@ -4,7 +4,7 @@ use fencepost_model::Span;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-pub type SessionId = u64;
+pub type ConsulSessionId = u64;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionOptions {
@@ -22,7 +22,7 @@ pub struct SessionOptions {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ConsulKey {
     /// The session that has locked the key.
-    pub session: Option<SessionId>,
+    pub session: Option<ConsulSessionId>,
     /// How often the key was locked (`LockIndex`). Starts again when the key is deleted.
     pub lock_index: u64,
     /// Number of the last change (`ModifyIndex`).
@@ -35,25 +35,25 @@ pub enum ConsulCommand {
     Open(SessionOptions),
     /// End a session, on its client's request.
     Destroy {
-        session: SessionId,
+        session: ConsulSessionId,
     },
     /// End the session or lock-delay whose deadline has passed. Only leaders propose this.
     End(ConsulDeadline),
     /// Lock the key for a session (`?acquire=`).
     Acquire {
         key: Arc<str>,
-        session: SessionId,
+        session: ConsulSessionId,
     },
     /// Unlock the key, if this session has it (`?release=`).
     Release {
         key: Arc<str>,
-        session: SessionId,
+        session: ConsulSessionId,
     },
     /// Write a list of sessions into the key, if its last change is still this one (`?cas=`).
     Swap {
         key: Arc<str>,
         modified: u64,
-        list: Vec<SessionId>,
+        list: Vec<ConsulSessionId>,
     },
 }
 
@@ -61,9 +61,9 @@ pub enum ConsulCommand {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum ConsulDeadline {
     /// The session was not renewed.
-    Ttl(SessionId),
+    Ttl(ConsulSessionId),
     /// The health check of the session's node fails.
-    Check(SessionId),
+    Check(ConsulSessionId),
     /// The lock-delay that began at this log index is over.
     Delay(u64),
 }
@@ -72,7 +72,7 @@ pub enum ConsulDeadline {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ConsulAnswer {
     Opened {
-        session: SessionId,
+        session: ConsulSessionId,
     },
     /// A session or a lock-delay has ended.
     Ended,
@@ -98,11 +98,11 @@ pub enum ConsulQuery {
     /// All keys that begin with this (`?recurse`).
     Folder(Arc<str>),
     Renew {
-        session: SessionId,
+        session: ConsulSessionId,
     },
     /// A heartbeat from the session's node.
     Alive {
-        session: SessionId,
+        session: ConsulSessionId,
     },
 }
 
@@ -131,8 +131,8 @@ pub struct ConsulFolder {
     /// The last change of any of them (`X-Consul-Index`).
     pub modified: u64,
     /// The sessions that have locked one of them.
-    pub sessions: Vec<SessionId>,
-    pub list: Vec<SessionId>,
+    pub sessions: Vec<ConsulSessionId>,
+    pub list: Vec<ConsulSessionId>,
     /// The last change of the list; 0 if it was never written.
     pub list_modified: u64,
 }

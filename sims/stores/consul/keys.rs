@@ -1,8 +1,8 @@
 //! The state machine: keys, sessions and lock-delays.
 
 use super::command::{
-    ConsulAnswer, ConsulCommand, ConsulDeadline, ConsulFolder, ConsulKey, ConsulQuery, ConsulView, KeyChange,
-    SessionId, SessionOptions,
+    ConsulAnswer, ConsulCommand, ConsulDeadline, ConsulFolder, ConsulKey, ConsulQuery, ConsulSessionId,
+    ConsulView, KeyChange, SessionOptions,
 };
 use crate::stores::log::{AppliedEntry, RowChanges, StateMachine};
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
@@ -14,16 +14,16 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ConsulState {
     keys: BTreeMap<Arc<str>, ConsulKey>,
-    sessions: BTreeMap<SessionId, SessionOptions>,
+    sessions: BTreeMap<ConsulSessionId, SessionOptions>,
     /// The active lock-delays, by the log index at which they began: the key and the duration.
     delays: BTreeMap<u64, (Arc<str>, Span)>,
     /// The values of those keys that have one.
-    lists: Vec<(Arc<str>, Vec<SessionId>)>,
+    lists: Vec<(Arc<str>, Vec<ConsulSessionId>)>,
 }
 
 /// The name under which a session's lock on a key is reported in store events. It differs from the key, which
 /// outlives the lock.
-fn row_of(key: &str, session: SessionId) -> Arc<str> {
+fn row_of(key: &str, session: ConsulSessionId) -> Arc<str> {
     Arc::from(format!("{key}/{session:x}"))
 }
 
@@ -32,7 +32,7 @@ impl ConsulState {
         &mut self,
         index: u64,
         key: Arc<str>,
-        session: SessionId,
+        session: ConsulSessionId,
         told: &mut RowChanges,
     ) -> ConsulAnswer {
         if !self.sessions.contains_key(&session) {
@@ -55,7 +55,13 @@ impl ConsulState {
         }
     }
 
-    fn release(&mut self, index: u64, key: &str, session: SessionId, told: &mut RowChanges) -> ConsulAnswer {
+    fn release(
+        &mut self,
+        index: u64,
+        key: &str,
+        session: ConsulSessionId,
+        told: &mut RowChanges,
+    ) -> ConsulAnswer {
         match self.keys.get_mut(key).filter(|entry| entry.session == Some(session)) {
             Some(entry) => {
                 *entry = ConsulKey { session: None, modified: index, ..*entry };
@@ -70,7 +76,7 @@ impl ConsulState {
     fn end(
         &mut self,
         index: u64,
-        session: SessionId,
+        session: ConsulSessionId,
         mut tell: impl FnMut(&Arc<str>, StoreValue),
     ) -> ConsulAnswer {
         let Some(options) = self.sessions.remove(&session) else { return ConsulAnswer::NoSession };
@@ -100,7 +106,7 @@ impl ConsulState {
         &mut self,
         index: u64,
         key: Arc<str>,
-        list: Vec<SessionId>,
+        list: Vec<ConsulSessionId>,
         told: &mut RowChanges,
     ) -> ConsulAnswer {
         let place = self.lists.iter().position(|(other, _)| *other == key);
@@ -194,7 +200,7 @@ impl StateMachine for ConsulState {
     }
 
     fn deadlines(&self) -> Vec<(ConsulDeadline, Span)> {
-        let of_session = |(id, options): (&SessionId, &SessionOptions)| {
+        let of_session = |(id, options): (&ConsulSessionId, &SessionOptions)| {
             // Consul guarantees only `ttl`, but expires the session after twice that.
             [
                 (ConsulDeadline::Ttl(*id), options.ttl.saturating_mul(2)),
@@ -250,7 +256,7 @@ mod tests {
         ConsulCommand::Open(SessionOptions { ttl: second, check: second, lock_delay: second, deletes })
     }
 
-    fn acquire(session: SessionId) -> ConsulCommand {
+    fn acquire(session: ConsulSessionId) -> ConsulCommand {
         ConsulCommand::Acquire { key: "x".into(), session }
     }
 

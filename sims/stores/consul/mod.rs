@@ -4,7 +4,7 @@ mod command;
 mod keys;
 
 pub use command::{
-    ConsulAnswer, ConsulCommand, ConsulDeadline, ConsulFolder, ConsulKey, ConsulQuery, ConsulView, KeyChange,
-    SessionId, SessionOptions,
+    ConsulAnswer, ConsulCommand, ConsulDeadline, ConsulFolder, ConsulKey, ConsulQuery, ConsulSessionId,
+    ConsulView, KeyChange, SessionOptions,
 };
 pub use keys::ConsulState;

@@ -7,12 +7,12 @@ use std::sync::Arc;
 /// A ZooKeeper transaction id. Later changes have larger ids.
 pub type Zxid = u64;
 
-pub type SessionId = u64;
+pub type ZooKeeperSessionId = u64;
 
 /// Identifies a request by its session and its sequence number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RequestId {
-    pub session: SessionId,
+    pub session: ZooKeeperSessionId,
     pub xid: u64,
 }
 
@@ -32,7 +32,7 @@ pub struct Znode {
     /// The change that created the node (`czxid`).
     pub created: Zxid,
     /// The session whose end deletes the node (`ephemeralOwner`).
-    pub owner: SessionId,
+    pub owner: ZooKeeperSessionId,
 }
 
 /// A request that goes through the log.
@@ -44,11 +44,11 @@ pub enum ZooKeeperCommand {
     },
     /// End a session, and delete its nodes.
     Close {
-        session: SessionId,
+        session: ZooKeeperSessionId,
     },
     /// End a session that has timed out, and delete its nodes. Only leaders propose this.
     Expire {
-        session: SessionId,
+        session: ZooKeeperSessionId,
     },
     /// Create an ephemeral sequential node with `id` in its name.
     Create {
@@ -85,7 +85,7 @@ impl ZooKeeperCommand {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ZooKeeperAnswer {
     Opened {
-        session: SessionId,
+        session: ZooKeeperSessionId,
     },
     Closed,
     Created(Znode),
@@ -104,16 +104,16 @@ pub enum ZooKeeperAnswer {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ZooKeeperQuery {
     Ping {
-        session: SessionId,
+        session: ZooKeeperSessionId,
     },
     /// Find a znode's position among its siblings (`getChildren`). This also keeps the session alive.
     Place {
-        session: SessionId,
+        session: ZooKeeperSessionId,
         path: NodePath,
     },
     /// All children: `getChildren`. It is a sign of life, too.
     Children {
-        session: SessionId,
+        session: ZooKeeperSessionId,
         parent: Arc<str>,
     },
     /// Get the child with the lowest sequence number.

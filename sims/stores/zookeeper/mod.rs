@@ -4,7 +4,7 @@ mod command;
 mod tree;
 
 pub use command::{
-    NodePath, RequestId, SessionId, Znode, ZooKeeperAnswer, ZooKeeperCommand, ZooKeeperQuery, ZooKeeperView,
-    Zxid,
+    NodePath, RequestId, Znode, ZooKeeperAnswer, ZooKeeperCommand, ZooKeeperQuery, ZooKeeperSessionId,
+    ZooKeeperView, Zxid,
 };
 pub use tree::Tree;

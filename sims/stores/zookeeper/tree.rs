@@ -1,8 +1,8 @@
 //! The state machine: sessions and their nodes.
 
 use super::command::{
-    NodePath, RequestId, SessionId, Znode, ZooKeeperAnswer, ZooKeeperCommand, ZooKeeperQuery, ZooKeeperView,
-    Zxid,
+    NodePath, RequestId, Znode, ZooKeeperAnswer, ZooKeeperCommand, ZooKeeperQuery, ZooKeeperSessionId,
+    ZooKeeperView, Zxid,
 };
 use crate::stores::log::{AppliedEntry, RowChanges, StateMachine};
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
@@ -14,7 +14,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tree {
     parents: BTreeMap<Arc<str>, Parent>,
-    sessions: BTreeMap<SessionId, OpenSession>,
+    sessions: BTreeMap<ZooKeeperSessionId, OpenSession>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,7 +55,7 @@ impl Tree {
 
     fn create(
         &mut self,
-        (owner, created): (SessionId, Zxid),
+        (owner, created): (ZooKeeperSessionId, Zxid),
         parent: Arc<str>,
         id: u64,
         told: &mut RowChanges,
@@ -80,7 +80,12 @@ impl Tree {
     }
 
     /// Ends a session, and deletes its nodes. `too_early` is the time that the session still had.
-    fn end(&mut self, session: SessionId, too_early: Option<Span>, told: &mut RowChanges) -> ZooKeeperAnswer {
+    fn end(
+        &mut self,
+        session: ZooKeeperSessionId,
+        too_early: Option<Span>,
+        told: &mut RowChanges,
+    ) -> ZooKeeperAnswer {
         if self.sessions.remove(&session).is_none() {
             return ZooKeeperAnswer::SessionExpired;
         }
@@ -119,7 +124,7 @@ impl StateMachine for Tree {
     /// A node whose deletion a client waits for.
     type Watch = NodePath;
     type View = ZooKeeperView;
-    type Deadline = SessionId;
+    type Deadline = ZooKeeperSessionId;
 
     fn apply(
         &mut self,
@@ -177,15 +182,15 @@ impl StateMachine for Tree {
         (!parent.children.contains_key(&path.sequence)).then_some(ZooKeeperView::Deleted)
     }
 
-    fn deadline_restarted_by(&self, _watch: &NodePath) -> Option<SessionId> {
+    fn deadline_restarted_by(&self, _watch: &NodePath) -> Option<ZooKeeperSessionId> {
         None
     }
 
-    fn deadlines(&self) -> Vec<(SessionId, Span)> {
+    fn deadlines(&self) -> Vec<(ZooKeeperSessionId, Span)> {
         self.sessions.iter().map(|(id, session)| (*id, session.timeout)).collect()
     }
 
-    fn renewed_by(&self, query: &ZooKeeperQuery) -> Option<SessionId> {
+    fn renewed_by(&self, query: &ZooKeeperQuery) -> Option<ZooKeeperSessionId> {
         let (ZooKeeperQuery::Ping { session }
         | ZooKeeperQuery::Place { session, .. }
         | ZooKeeperQuery::Children { session, .. }) = query
@@ -195,7 +200,7 @@ impl StateMachine for Tree {
         self.sessions.contains_key(session).then_some(*session)
     }
 
-    fn renewed_by_command(&self, command: &ZooKeeperCommand) -> Option<SessionId> {
+    fn renewed_by_command(&self, command: &ZooKeeperCommand) -> Option<ZooKeeperSessionId> {
         command.request().map(|request| request.session)
     }
 
@@ -204,14 +209,14 @@ impl StateMachine for Tree {
         matches!(query, ZooKeeperQuery::Ping { .. })
     }
 
-    fn ended_by(&self, command: &ZooKeeperCommand) -> Option<SessionId> {
+    fn ended_by(&self, command: &ZooKeeperCommand) -> Option<ZooKeeperSessionId> {
         match command {
             ZooKeeperCommand::Expire { session } => Some(*session),
             _ => None,
         }
     }
 
-    fn command_at_deadline(&self, session: SessionId) -> ZooKeeperCommand {
+    fn command_at_deadline(&self, session: ZooKeeperSessionId) -> ZooKeeperCommand {
         ZooKeeperCommand::Expire { session }
     }
 
@@ -235,7 +240,7 @@ mod tests {
         tree.apply(AppliedEntry { index, name: None, too_early: None }, command, &mut RowChanges::default())
     }
 
-    fn create(session: SessionId, xid: u64, id: u64) -> ZooKeeperCommand {
+    fn create(session: ZooKeeperSessionId, xid: u64, id: u64) -> ZooKeeperCommand {
         ZooKeeperCommand::Create { request: RequestId { session, xid }, parent: "x".into(), id }
     }
 

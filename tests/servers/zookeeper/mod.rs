@@ -5,7 +5,7 @@ mod wire;
 use crate::lockstep::{Agreed, Both, Sequence, compare};
 use crate::sequences::{Choices, sequence_count};
 use fencepost_catalogue::stores::zookeeper::{
-    NodePath, RequestId, SessionId, Tree, Znode, ZooKeeperAnswer, ZooKeeperCommand, ZooKeeperQuery,
+    NodePath, RequestId, Tree, Znode, ZooKeeperAnswer, ZooKeeperCommand, ZooKeeperQuery, ZooKeeperSessionId,
     ZooKeeperView,
 };
 use fencepost_model::Span;
@@ -16,7 +16,7 @@ use wire::{CHILDREN, CLOSE, CREATE, DELETE, EXISTS, PING, RealSession, ZooKeeper
 struct ZooKeeperSequence {
     parent: Arc<str>,
     /// The first one outlasts the sequence and only reads. The others may have ended.
-    sessions: Vec<(SessionId, RealSession)>,
+    sessions: Vec<(ZooKeeperSessionId, RealSession)>,
     /// All nodes that were created, by their sequence number, each with the real server's zxid.
     nodes: Vec<(Znode, u64)>,
     requests: u64,
