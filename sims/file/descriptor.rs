@@ -5,7 +5,7 @@ use super::settings::FileMethod;
 use super::tolerance::tolerances;
 use super::{FileDefect, FileSettings};
 use crate::stores::files::{Mount, RESEND_AFTER};
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Settings, Span};
+use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "file",
@@ -27,6 +27,7 @@ fn features(settings: &Settings) -> Features {
     Features {
         keep_alive: true,
         shared: FileSettings::of(settings).method == FileMethod::Flock,
+        service_level: bounds(settings).map(|_| ServiceLevel::WITHOUT_LEASE),
         ..Features::default()
     }
 }

@@ -34,6 +34,9 @@ pub(super) fn on_database(
 ) -> MappedSettings {
     settings.push(("command-timeout", span_value(NO_TIMEOUT)));
     settings.push(("loss-notice", SettingValue::Flag(false)));
+    if !matches!(lock, "sql-lease" | "sql-row") {
+        settings.push(("lock-timeout", span_value(NO_TIMEOUT)));
+    }
     for name in ["replication", "pooler"] {
         settings.extend(options.get(name).map(|value| (name, value.clone())));
     }

@@ -5,7 +5,7 @@ use super::defects::SqlSessionDefect;
 use super::settings::{Setup, SqlSessionSettings};
 use super::tolerance::tolerances;
 use crate::stores::sql::{SQL_DESCRIPTOR, SqlSettings};
-use fencepost_model::{Bounds, DefectSpec, Descriptor, EndReason, Features, Settings, Span};
+use fencepost_model::{Bounds, DefectSpec, Descriptor, EndReason, Features, ServiceLevel, Settings, Span};
 
 const DEFECTS: (&[DefectSpec], &[DefectSpec]) =
     SqlSessionDefect::SPECS.split_at(SqlSessionDefect::ImplicitRelease as usize);
@@ -13,14 +13,15 @@ const DEFECTS: (&[DefectSpec], &[DefectSpec]) =
 pub(super) const ADVISORY: Descriptor = Descriptor {
     name: "postgres-advisory",
     about: "an advisory lock of PostgreSQL, held until it is unlocked, or its transaction or session ends",
-    not_modelled: "work on the lock's own connection, `FOR SHARE`, the size of a pool, a second failover",
+    not_modelled: "work on the lock's own connection, the size of a pool, a second failover",
     libraries: |_| &["PALs for Python", "`with_advisory_lock` for Ruby", "`advisory-lock` for Node"],
     features: |settings| Features {
         extend: true,
         reentrant: Setup::of(settings).client.uses_one_connection(),
-        // Only advisory locks have this setting.
-        shared: settings.get("scope").is_some(),
+        // Only `GET_LOCK` has this setting.
+        shared: settings.get("one-lock-per-session").is_none(),
         loss_notice: Setup::of(settings).longest_unnoticed().is_some(),
+        service_level: bounds(settings).map(|_| ServiceLevel::WITHOUT_LEASE),
         ..Features::default()
     },
     settings: specs_without!(SqlSessionSettings, SqlSettings; "dialect", "isolation", "one-lock-per-session"),
@@ -43,7 +44,7 @@ pub(super) const GET_LOCK: Descriptor = Descriptor {
 
 pub(super) const FOR_UPDATE: Descriptor = Descriptor {
     name: "sql-for-update",
-    about: "the lock on a row, held from `SELECT … FOR UPDATE` until the transaction ends",
+    about: "the lock on a row, held from `SELECT … FOR UPDATE` or `FOR SHARE` until the transaction ends",
     libraries: |_| &["`StdRowLockSemaphore` of Quartz"],
     settings: specs_without!(SqlSessionSettings, SqlSettings; "scope", "one-connection", "one-lock-per-session"),
     defects: &[],
@@ -54,9 +55,11 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
     let setup = Setup::of(settings);
     let Setup { client, server } = &setup;
     let retries = (client.command_timeout + client.reconnect_pause).saturating_mul(4);
-    let hand_over = retries + server.longest_failover() + Span::from_secs(1);
+    let hand_over = retries + client.lock_delay + server.longest_failover() + Span::from_secs(1);
     // The server may never hear that a connection was closed.
     let silence = server.longest_silence();
     let closed = silence + silence.millionths(10_000) + hand_over;
+    // A waiter notices a dead connection only when its statement times out.
+    let hand_over = hand_over + client.lock_timeout;
     (!setup.shares_sessions()).then_some(Bounds { hand_over, dead_holder: closed, orphan: closed })
 }

@@ -82,13 +82,18 @@ impl SessionLock {
         {
             return false;
         }
-        let wait = ask.wait_until.since(self.driver.env.mono());
+        let wait = ask.wait_until.since(self.driver.env.mono()).min(self.settings.lock_timeout);
         if self.kind != SqlSessionLock::ForUpdate {
             return self.run(on, Purpose::Acquire, Statement::Lock(self.named(ask), scope), wait).await
                 == DONE;
         }
         let on_row = |statement| Statement::Row(ask.name.clone(), statement);
-        let found = self.run(on, Purpose::Acquire, on_row(RowStatement::SelectForUpdate), wait).await;
+        let select = if ask.mode == Mode::Shared {
+            RowStatement::SelectForShare
+        } else {
+            RowStatement::SelectForUpdate
+        };
+        let found = self.run(on, Purpose::Acquire, on_row(select), wait).await;
         if found == Reply::Done(SqlAnswer::Nothing) {
             // Without a row, nothing is locked. The next attempt finds one.
             for statement in [Statement::Rollback, on_row(RowStatement::Insert(RowValues::EMPTY))] {

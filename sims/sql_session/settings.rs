@@ -23,6 +23,8 @@ settings! {
         drift_allowance: u64 = 1_000, DRIFT;
         /// time-out of a statement, not counting its wait for the lock; after it, the connection is closed
         command_timeout: Span = Span::from_millis(500), TIMEOUT;
+        /// longest wait in the server's queue, after which the client asks again on a new connection
+        lock_timeout: Span = Span::from_secs(30), TIMEOUT;
         /// pause before the next attempt after a connection has failed
         reconnect_pause: Span = Span::from_millis(50), TIMEOUT;
     }

@@ -5,7 +5,7 @@ use super::defects::SqlTableDefect;
 use super::settings::{Setup, SqlTableSettings};
 use super::tolerance::tolerances;
 use crate::stores::sql::{SQL_DESCRIPTOR, SqlSettings, StandbyMode};
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, Settings, Span};
+use fencepost_model::{AfterOutage, Bounds, Descriptor, EndReason, Features, ServiceLevel, Settings, Span};
 
 pub(super) const LEASE: Descriptor = Descriptor {
     name: "sql-lease",
@@ -53,7 +53,17 @@ fn features(settings: &Settings) -> Features {
         extend: true,
         status: true,
         loss_notice: lease.loss_notice,
+        service_level: lease.expiry.then(|| service_level(settings)),
         ..Features::default()
+    }
+}
+
+fn service_level(settings: &Settings) -> ServiceLevel {
+    let Setup { client, server, lease } = Setup::of(settings);
+    ServiceLevel {
+        renewal: client.renew,
+        after_outage: if client.renew_after_error { AfterOutage::Renews } else { AfterOutage::MayExpire },
+        ..ServiceLevel::of_lease(lease.validity(), client.command_timeout + server.longest_failover())
     }
 }
 

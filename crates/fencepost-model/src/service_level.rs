@@ -46,6 +46,14 @@ impl ServiceLevel {
         }
     }
 
+    /// A lock that lasts as long as its session or process.
+    pub const WITHOUT_LEASE: ServiceLevel = ServiceLevel::of_lease(Span::LONGEST, Span::ZERO);
+
+    /// Whether the lock ends by itself unless it is renewed.
+    pub fn has_lease(&self) -> bool {
+        self.lease < Span::LONGEST
+    }
+
     /// The same lease, renewed in the background.
     #[must_use]
     pub const fn renewed_every(self, interval: Span) -> ServiceLevel {
@@ -61,6 +69,7 @@ impl ServiceLevel {
             (self.after_outage != AfterOutage::MayExpire).then_some(KEEPS_RENEWING),
             (self.renewal.is_none() || self.max_hold.is_some()).then_some(BOUNDED_HOLD),
         ];
-        claims.into_iter().flatten()
+        let has_lease = self.has_lease();
+        claims.into_iter().flatten().filter(move |property| has_lease || *property == AVAILABLE)
     }
 }

@@ -2,6 +2,7 @@
 
 use super::lock_table::{Hold, LockTable, Lockable};
 use super::rows::{RowVersion, RowWrites};
+use super::serializable::{SerialOrder, SerialStep};
 use super::{Dialect, Isolation, LockScope, NamedLock, RowStatement, SqlAnswer, SqlError, Statement};
 use crate::holder_rows::holder_row;
 use fencepost_model::{EndReason, Mono, Span, Wall};
@@ -30,7 +31,7 @@ pub struct SqlRules {
 /// Something that happened in a session.
 pub enum SessionEffect {
     Answered(SqlAnswer),
-    /// It got a named lock, or a row by `SELECT … FOR UPDATE`.
+    /// It got a named lock, or a row by `SELECT … FOR UPDATE` or `FOR SHARE`.
     Locked(Arc<str>),
     Unlocked(Arc<str>, EndReason),
     /// It waits until these writes are durable. Then call [`SqlEngine::apply`] and [`SqlEngine::committed`].
@@ -79,6 +80,7 @@ pub struct SqlEngine {
     pub(super) sessions: Vec<Session>,
     pub(super) locks: LockTable,
     pub(super) table: RowWrites,
+    pub(super) order: SerialOrder,
     /// The number of the last write.
     pub(super) writes: u64,
     pub(super) effects: VecDeque<(SqlSessionId, SessionEffect)>,
@@ -89,8 +91,8 @@ pub struct SqlEngine {
 impl SqlEngine {
     /// Creates a database with an empty table.
     pub fn new(rules: SqlRules) -> SqlEngine {
-        let (sessions, locks, table, effects) = Default::default();
-        SqlEngine { rules, sessions, locks, table, writes: 0, effects, mono: Mono(0), wall: Wall(0) }
+        let (sessions, locks, table, order, effects) = Default::default();
+        SqlEngine { rules, sessions, locks, table, order, writes: 0, effects, mono: Mono(0), wall: Wall(0) }
     }
 
     /// Sets the clocks for the calls that follow.
@@ -143,8 +145,14 @@ impl SqlEngine {
             Statement::Row(_, RowStatement::Select) => true,
             _ => is_postgres,
         };
-        if takes_snapshot && self.rules.isolation == Isolation::RepeatableRead {
-            transaction.snapshot.get_or_insert_with(|| self.table.clone());
+        if takes_snapshot
+            && self.rules.isolation != Isolation::ReadCommitted
+            && transaction.snapshot.is_none()
+        {
+            transaction.snapshot = Some(self.table.clone());
+            if is_postgres && self.rules.isolation == Isolation::Serializable {
+                self.order.begin(id);
+            }
         }
         // In PostgreSQL, `now()` stands still during a transaction.
         let now = transaction.began.filter(|_| is_postgres).unwrap_or(self.wall);
@@ -163,6 +171,7 @@ impl SqlEngine {
             }
             Statement::Rollback => {
                 *transaction = Transaction::default();
+                self.order.end(id);
                 Ok(SqlAnswer::Done)
             }
             _ if transaction.has_failed => Ok(SqlAnswer::Failed(SqlError::TransactionAborted)),
@@ -209,7 +218,7 @@ impl SqlEngine {
     }
 
     fn wait(&mut self, mut running: Running, lockable: Lockable) {
-        let (id, is_named) = (running.session, !matches!(lockable, Lockable::Row(_)));
+        let (id, is_named) = (running.session, !lockable.is_row());
         if running.gives_up <= self.mono {
             let timeout = SqlAnswer::Failed(SqlError::LockTimeout);
             return self.finish(id, if is_named { SqlAnswer::Nothing } else { timeout });
@@ -230,8 +239,7 @@ impl SqlEngine {
     /// fails a session that is only queued ahead of a member of the cycle.
     fn is_deadlocked(&self, id: SqlSessionId, wanted: &Lockable) -> bool {
         let is_seen = |lockable: &&Lockable| {
-            self.rules.dialect == Dialect::Postgres
-                || std::mem::discriminant(*lockable) == std::mem::discriminant(wanted)
+            self.rules.dialect == Dialect::Postgres || lockable.is_row() == wanted.is_row()
         };
         let (mut open, mut visited) = (self.locks.blockers(wanted, id), Vec::new());
         while let Some(session) = open.pop() {
@@ -250,7 +258,12 @@ impl SqlEngine {
     }
 
     /// Ends a statement, and its transaction unless that stays open.
-    fn finish(&mut self, id: SqlSessionId, answer: SqlAnswer) {
+    fn finish(&mut self, id: SqlSessionId, mut answer: SqlAnswer) {
+        let commits = !self.is_in_transaction(id) && !matches!(answer, SqlAnswer::Failed(_));
+        if commits && !self.order.allows(id, SerialStep::Commit) {
+            self.sessions[id].transaction = Transaction::default();
+            answer = SqlAnswer::Failed(SqlError::Serialization);
+        }
         let Session { transaction, activity, .. } = &mut self.sessions[id];
         let began = transaction.began;
         if began.is_none() && !transaction.writes.is_empty() {
@@ -281,6 +294,7 @@ impl SqlEngine {
 
     fn end_transaction(&mut self, id: SqlSessionId, why: EndReason) {
         self.sessions[id].transaction = Transaction::default();
+        self.order.end(id);
         while self.unlock(id, LockScope::Transaction, None, why) {}
     }
 

@@ -5,12 +5,13 @@ use fencepost_model::Mode;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-#[derive(Clone, PartialEq)]
+#[derive(Clone)]
 pub(super) enum Lockable {
     Named(u64),
     /// The named lock with this key, in the shared mode.
     Shared(u64),
     Row(Arc<str>),
+    SharedRow(Arc<str>),
 }
 
 impl Lockable {
@@ -19,13 +20,21 @@ impl Lockable {
     }
 
     fn is_shared(&self) -> bool {
-        matches!(self, Lockable::Shared(_))
+        matches!(self, Lockable::Shared(_) | Lockable::SharedRow(_))
+    }
+
+    pub fn is_row(&self) -> bool {
+        matches!(self, Lockable::Row(_) | Lockable::SharedRow(_))
     }
 
     /// Whether both are the same lock, in any mode.
     fn is_same(&self, other: &Lockable) -> bool {
-        use Lockable::{Named, Shared};
-        self == other || matches!((self, other), (Named(a), Shared(b)) | (Shared(a), Named(b)) if a == b)
+        use Lockable::{Named, Row, Shared, SharedRow};
+        match (self, other) {
+            (Named(a) | Shared(a), Named(b) | Shared(b)) => a == b,
+            (Row(a) | SharedRow(a), Row(b) | SharedRow(b)) => a == b,
+            _ => false,
+        }
     }
 }
 
@@ -81,6 +90,11 @@ impl LockTable {
     /// The first of the [`blockers`](LockTable::blockers).
     pub fn blocker(&self, lockable: &Lockable, session: SqlSessionId) -> Option<SqlSessionId> {
         self.blockers(lockable, session).first().copied()
+    }
+
+    pub fn has_exclusive_holder(&self, lockable: &Lockable) -> bool {
+        let entry = self.entries.iter().find(|entry| entry.lockable.is_same(lockable));
+        entry.is_some_and(|it| it.holds.iter().any(|((_, is_shared), _)| !is_shared))
     }
 
     pub fn waits_behind(&self, lockable: &Lockable, later: SqlSessionId, earlier: SqlSessionId) -> bool {

@@ -7,6 +7,7 @@ mod lock_table;
 mod log;
 mod pooler;
 mod rows;
+mod serializable;
 mod server;
 mod settings;
 mod statement;

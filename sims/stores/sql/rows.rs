@@ -2,10 +2,14 @@
 
 use super::engine::{Progress, Running, SessionEffect, SqlEngine, SqlSessionId};
 use super::lock_table::{Hold, Lockable};
+use super::serializable::SerialStep;
 use super::{Dialect, Isolation, LockScope, RowCondition, RowStatement, RowValues};
 use super::{SqlAnswer, SqlError, SqlRow, SqlTime};
-use fencepost_model::Wall;
+use crate::holder_rows::holder_row;
+use fencepost_model::{Mode, Wall};
 use std::sync::Arc;
+
+const NOT_SERIALIZABLE: SqlAnswer = SqlAnswer::Failed(SqlError::Serialization);
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) struct RowVersion {
@@ -89,13 +93,24 @@ impl SqlEngine {
         key: &Arc<str>,
         statement: RowStatement,
     ) -> Progress {
-        let (id, lockable) = (running.session, Lockable::Row(key.clone()));
-        if matches!(statement, RowStatement::Select) {
-            return Ok(running.seen.map_or(SqlAnswer::Nothing, |seen| SqlAnswer::Row(seen.row)));
+        let id = running.session;
+        let is_allowed = match statement {
+            // PostgreSQL stores a new row before it looks for a duplicate.
+            RowStatement::Insert(_) => self.order.allows(id, SerialStep::Write),
+            _ => running.waits_for.is_some() || self.order.allows(id, SerialStep::Read),
+        };
+        if !is_allowed {
+            return Ok(NOT_SERIALIZABLE);
         }
         let latest = self.sessions[id].transaction.writes.get(key).or_else(|| self.table.get(key)).flatten();
-        let blocker = self.locks.blocker(&lockable, id);
+        let Some(mode) = self.lock_mode(id, statement, latest.is_some()) else {
+            return Ok(running.seen.map_or(SqlAnswer::Nothing, |seen| SqlAnswer::Row(seen.row)));
+        };
+        let lockable = if mode == Mode::Shared { Lockable::SharedRow } else { Lockable::Row }(key.clone());
+        let mut blocker = self.locks.blocker(&lockable, id);
         if self.rules.dialect == Dialect::Postgres {
+            // A new reader joins the readers of a row even if a writer waits.
+            blocker = blocker.filter(|_| mode != Mode::Shared || self.locks.has_exclusive_holder(&lockable));
             let is_written =
                 blocker.is_some_and(|it| self.sessions[it].transaction.writes.get(key).is_some());
             if let Some(answer) = self.answer_without_lock(running, statement, latest, is_written) {
@@ -107,15 +122,27 @@ impl SqlEngine {
         }
         let answer = self.change(running, key, statement, latest);
         // A row that does not match stays locked, too, unless InnoDB got it at once under read committed.
-        let keeps_lock = running.waits_for.is_some() || self.rules.isolation == Isolation::RepeatableRead;
+        let keeps_lock = running.waits_for.is_some() || self.rules.isolation != Isolation::ReadCommitted;
         if answer != SqlAnswer::Nothing || latest.is_some() && keeps_lock {
-            let name = matches!(statement, RowStatement::SelectForUpdate).then(|| key.clone());
-            if name.is_some() {
-                self.effects.push_back((id, SessionEffect::Locked(key.clone())));
-            }
+            let is_explicit =
+                matches!(statement, RowStatement::SelectForUpdate | RowStatement::SelectForShare);
+            let name = is_explicit.then(|| holder_row(key, mode, id as u64));
+            self.effects.extend(name.clone().map(|name| (id, SessionEffect::Locked(name))));
             self.locks.take(lockable, id, Hold { scope: LockScope::Transaction, name });
         }
         Ok(answer)
+    }
+
+    /// The mode in which a statement locks its row; `None` if it reads without a lock.
+    fn lock_mode(&self, id: SqlSessionId, statement: RowStatement, row_exists: bool) -> Option<Mode> {
+        let is_innodb = self.rules.dialect == Dialect::Mysql;
+        let locks_reads = is_innodb && self.rules.isolation == Isolation::Serializable;
+        match statement {
+            RowStatement::Select => (locks_reads && self.is_in_transaction(id)).then_some(Mode::Shared),
+            RowStatement::SelectForShare => Some(Mode::Shared),
+            RowStatement::Insert(_) if is_innodb && row_exists => Some(Mode::Shared),
+            _ => Some(Mode::Exclusive),
+        }
     }
 
     /// PostgreSQL looks at its snapshot first, and locks only a row that matches there. InnoDB locks
@@ -133,8 +160,8 @@ impl SqlEngine {
         let Some(seen) = running.seen.filter(|seen| statement.matches(seen.row, running.now)) else {
             return Some(SqlAnswer::Nothing);
         };
-        if self.rules.isolation == Isolation::RepeatableRead && latest != Some(seen) {
-            return Some(SqlAnswer::Failed(SqlError::Serialization));
+        if self.rules.isolation != Isolation::ReadCommitted && latest != Some(seen) {
+            return Some(NOT_SERIALIZABLE);
         }
         latest.is_none_or(|latest| latest.inserted != seen.inserted).then_some(SqlAnswer::Nothing)
     }
@@ -149,6 +176,11 @@ impl SqlEngine {
         let writes = &mut self.sessions[running.session].transaction.writes;
         match (statement, latest.filter(|latest| statement.matches(latest.row, running.now))) {
             (RowStatement::Insert(_), Some(_)) => SqlAnswer::Failed(SqlError::DuplicateKey),
+            (RowStatement::Update(..) | RowStatement::Delete(_), Some(_))
+                if !self.order.allows(running.session, SerialStep::Write) =>
+            {
+                NOT_SERIALIZABLE
+            }
             (RowStatement::Insert(values), None) | (RowStatement::Update(_, values), Some(_)) => {
                 self.writes += 1;
                 let RowValues { owner, until, increment } = values;

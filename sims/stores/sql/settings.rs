@@ -24,6 +24,8 @@ words! {
         ReadCommitted = "read-committed",
         /// a transaction reads from one snapshot; the default of MySQL
         RepeatableRead = "repeatable-read",
+        /// PostgreSQL fails transactions that may fit no serial order; MySQL locks each row that they read
+        Serializable = "serializable",
     }
 }
 

@@ -45,6 +45,8 @@ words! {
 pub enum RowStatement {
     Select,
     SelectForUpdate,
+    /// `FOR SHARE`, or `LOCK IN SHARE MODE` in MariaDB.
+    SelectForShare,
     Insert(RowValues),
     Update(RowCondition, RowValues),
     Delete(RowCondition),
@@ -108,7 +110,7 @@ pub enum SqlError {
     DuplicateKey,
     LockTimeout,
     Deadlock,
-    /// The row has changed since the transaction took its snapshot.
+    /// The row has changed since the transaction took its snapshot, or the transaction fits no serial order.
     Serialization,
     /// An earlier statement of the transaction has failed.
     TransactionAborted,

@@ -26,7 +26,11 @@ impl Database {
         let mut choices = Choices::new(number);
         let rules = SqlRules {
             dialect: self.dialect,
-            isolation: choices.one_of(&[Isolation::ReadCommitted, Isolation::RepeatableRead]),
+            isolation: choices.one_of(&[
+                Isolation::ReadCommitted,
+                Isolation::RepeatableRead,
+                Isolation::Serializable,
+            ]),
             idle_timeout: (choices.below(8) == 0).then_some(Span::from_secs(2)),
             one_lock_per_session: false,
         };
@@ -90,8 +94,8 @@ fn compare_on_one_server(
 }
 
 /// Parts of transcripts that have to occur.
-const IN_BOTH: [&str; 7] =
-    ["gets", "DuplicateKey", "LockTimeout", "Deadlock", "idle for", "disconnects", "restarts"];
+const IN_BOTH: [&str; 8] =
+    ["gets", "SHARE", "DuplicateKey", "LockTimeout", "Deadlock", "idle for", "disconnects", "restarts"];
 
 #[test]
 fn the_model_agrees_with_postgresql() {
@@ -99,7 +103,7 @@ fn the_model_agrees_with_postgresql() {
         ServerKind::Postgres,
         Dialect::Postgres,
         Dialect::Mysql,
-        &["Serialization", "TransactionAborted"],
+        &["Serialization", "no serial order", "TransactionAborted"],
     );
 }
 

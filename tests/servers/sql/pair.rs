@@ -4,10 +4,11 @@ use super::text::{self, WAIT};
 use super::wire::{log_in, query, take_reply};
 use crate::real_server::RealServer;
 use fencepost_catalogue::stores::sql::{
-    Dialect, SessionEffect, SqlAnswer, SqlEngine, SqlError, SqlRules, SqlSessionId, Statement,
+    Dialect, Isolation, SessionEffect, SqlAnswer, SqlEngine, SqlError, SqlRules, SqlSessionId, Statement,
 };
 use fencepost_model::{Mono, Span, Wall};
 use fencepost_try::store::StoreLink;
+use std::sync::Arc;
 
 /// The time between two steps. All other times are whole seconds, so no two deadlines are close together.
 const STEP: Span = Span::from_millis(11);
@@ -30,6 +31,8 @@ pub struct Twin {
     answer: Option<SqlAnswer>,
     pub last: Option<(Statement, SqlAnswer)>,
     has_ended: bool,
+    /// The names of its locks in the model.
+    pub locks: Vec<Arc<str>>,
 }
 
 pub struct Pair<'a> {
@@ -58,6 +61,10 @@ impl Pair<'_> {
         let link = used.filter(|link| self.real.is_open(*link)).unwrap_or_else(|| log_in(self.real, dialect));
         prepare(self.real, dialect, link, &text::reset(&self.rules));
         if self.twins.is_empty() {
+            if (dialect, self.rules.isolation) == (Dialect::Postgres, Isolation::Serializable) {
+                // A scan notices conflicts page by page, so all rows have to be on one.
+                prepare(self.real, dialect, link, "TRUNCATE locks");
+            }
             let micros =
                 prepare(self.real, dialect, link, &format!("SELECT floor({} * 1000000)", text::now(dialect)));
             self.lead = micros[0].parse::<i64>().expect("a number") * 1_000 - self.real.wall().0;
@@ -147,7 +154,8 @@ impl Pair<'_> {
                 SessionEffect::Ended => {
                     (self.twins[session].has_ended, self.twins[session].running) = (true, None)
                 }
-                SessionEffect::Locked(_) | SessionEffect::Unlocked(..) => {}
+                SessionEffect::Locked(name) => self.twins[session].locks.push(name),
+                SessionEffect::Unlocked(name, _) => self.twins[session].locks.retain(|held| *held != name),
             }
         }
     }
@@ -180,6 +188,9 @@ impl Pair<'_> {
                 (Some(statement), Some(model), Some(real)) if text::agrees(statement, model, &real) => {
                     twin.last = twin.running.take().zip(Some(model));
                     self.note(&format!("{session} gets {model:?}"));
+                    if real.error.is_some_and(|(_, text)| text.contains("read/write dependencies")) {
+                        self.note("there was no serial order");
+                    }
                 }
                 (_, model, real) => differences.push(format!("{session}: model {model:?}, server {real:?}")),
             }

@@ -4,14 +4,15 @@ use super::pair::{Pair, Stop};
 use super::text::WAIT;
 use crate::sequences::Choices;
 use fencepost_catalogue::stores::sql::{
-    Dialect, Isolation, LockScope, NamedLock, RowCondition, RowStatement, RowValues, SqlAnswer, SqlError,
-    SqlSessionId, SqlTime, Statement,
+    Dialect, Isolation, LockScope, NamedLock, RowCondition, RowStatement, RowValues, SqlAnswer, SqlSessionId,
+    SqlTime, Statement,
 };
 use fencepost_model::{Mode, Span, Wall};
 use fencepost_try::store::StoreLink;
 use std::sync::Arc;
 
 const STEPS: u64 = 20;
+const LOCKING_READS: [RowStatement; 2] = [RowStatement::SelectForUpdate, RowStatement::SelectForShare];
 
 pub struct SqlSequence<'a> {
     pub pair: Pair<'a>,
@@ -51,7 +52,9 @@ impl SqlSequence<'_> {
     /// Two sessions take a lock each, and the first one asks for that of the second.
     fn approach_deadlock(&mut self) -> Result<(), Stop> {
         let locks = [0, 1].map(|nth| {
-            let row = Statement::Row(self.row(nth), RowStatement::SelectForUpdate);
+            let select =
+                if nth == 0 { self.choices.one_of(&LOCKING_READS) } else { RowStatement::SelectForUpdate };
+            let row = Statement::Row(self.row(nth), select);
             self.choices.one_of(&[row, Statement::Lock(self.named(nth), LockScope::Session)])
         });
         for (session, lock) in locks.iter().enumerate() {
@@ -77,12 +80,14 @@ impl SqlSequence<'_> {
             10..12 => Statement::Rollback,
             24 => Statement::Ping,
             _ if self.choices.below(10) < share_of_named => self.on_named_lock(),
-            _ => self.on_row(is_open),
+            _ => return self.on_row(*session),
         };
-        let can_try =
-            matches!(statement, Statement::Lock(..) | Statement::Row(_, RowStatement::SelectForUpdate));
-        let wait = if can_try && self.choices.below(4) == 0 { Span::ZERO } else { WAIT };
+        let wait = self.wait(matches!(statement, Statement::Lock(..)));
         self.pair.execute(*session, statement, wait)
+    }
+
+    fn wait(&mut self, can_try: bool) -> Span {
+        if can_try && self.choices.below(4) == 0 { Span::ZERO } else { WAIT }
     }
 
     /// Only row 2 is ever missing.
@@ -105,7 +110,7 @@ impl SqlSequence<'_> {
         }
     }
 
-    fn on_row(&mut self, is_in_transaction: bool) -> Statement {
+    fn on_row(&mut self, session: SqlSessionId) -> Result<(), Stop> {
         let (row, now) = (self.choices.below(3), self.pair.wall());
         let mut time = |seconds| {
             let span = Span::from_secs(seconds);
@@ -115,42 +120,66 @@ impl SqlSequence<'_> {
         let values = RowValues { owner: self.choices.below(2), until, increment: 1 };
         let condition =
             self.choices.one_of(&[RowCondition::Always, RowCondition::Owner(0), expired, expired]);
-        let statement = match (row, self.choices.below(10)) {
+        let statement = match (row, self.choices.below(12)) {
             (_, 0..2) => RowStatement::Select,
             (_, 2..4) => RowStatement::SelectForUpdate,
+            (_, 10..) => RowStatement::SelectForShare,
             (2, 4..7) | (_, 4) => RowStatement::Insert(values),
-            (2, 7..9) => RowStatement::Delete(condition),
+            (2, 7 | 8) => RowStatement::Delete(condition),
             _ => RowStatement::Update(condition, values),
         };
         let key = self.row(row);
-        let is_left_out = self.is_left_out(&key, statement, is_in_transaction);
-        Statement::Row(key, if is_left_out { RowStatement::Select } else { statement })
+        let wait =
+            self.wait(matches!(statement, RowStatement::SelectForUpdate | RowStatement::SelectForShare));
+        let (statement, wait) =
+            self.substitute(session, &key, statement).map_or((statement, wait), |other| (other, Span::ZERO));
+        self.pair.execute(session, Statement::Row(key, statement), wait)
     }
 
-    /// See "What is left out" in the README of the model.
-    fn is_left_out(&self, key: &Arc<str>, statement: RowStatement, is_in_transaction: bool) -> bool {
-        let Pair { rules, twins, transcript, .. } = &self.pair;
+    /// Returns a statement to send with `NOWAIT` instead, if this one may meet something that the README of the
+    /// model lists as left out.
+    fn substitute(
+        &self,
+        session: SqlSessionId,
+        key: &Arc<str>,
+        statement: RowStatement,
+    ) -> Option<RowStatement> {
+        let Pair { model, rules, twins, transcript, .. } = &self.pair;
         let has_waiter =
             twins.iter().any(|twin| matches!(&twin.running, Some(Statement::Row(of, _)) if of == key));
-        let has_snapshot = rules.dialect == Dialect::Postgres
-            && rules.isolation == Isolation::RepeatableRead
-            && is_in_transaction;
-        let may_see_two_rows = has_snapshot
+        let is_postgres = rules.dialect == Dialect::Postgres;
+        let in_postgres_transaction = is_postgres && model.is_in_transaction(session);
+        if has_waiter {
+            return Some(if in_postgres_transaction {
+                RowStatement::Select
+            } else {
+                RowStatement::SelectForShare
+            });
+        }
+        let holds = |other: &usize| {
+            *other != session && twins[*other].locks.iter().any(|name| name.starts_with(&**key))
+        };
+        let has_two_readers = is_postgres && (0..twins.len()).filter(holds).count() > 1;
+        let may_see_two_rows = in_postgres_transaction
+            && rules.isolation != Isolation::ReadCommitted
             && matches!(statement, RowStatement::Insert(_))
             && transcript.iter().any(|line| line.contains("DELETE"));
-        has_waiter || may_see_two_rows
+        (has_two_readers || may_see_two_rows).then_some(RowStatement::SelectForUpdate)
     }
 
-    /// InnoDB keeps a shared lock after a duplicate key, and locks the gap of a missing row. The model has
-    /// neither, so such a transaction ends at once.
+    /// InnoDB locks the gap of a missing row. The model does not, so such a transaction ends at once.
     fn roll_back_other_locks(&mut self) -> Result<(), Stop> {
         let missing = self.row(2);
         let has_one = |pair: &Pair<'_>, session: SqlSessionId| {
             let twin = &pair.twins[session];
             let may_have = match &twin.last {
-                Some((Statement::Row(_, RowStatement::Select), _)) => false,
+                Some((Statement::Row(_, RowStatement::Select), _))
+                    if pair.rules.isolation != Isolation::Serializable =>
+                {
+                    false
+                }
                 Some((Statement::Row(key, _), SqlAnswer::Nothing)) => *key == missing,
-                last => matches!(last, Some((_, SqlAnswer::Failed(SqlError::DuplicateKey)))),
+                _ => false,
             };
             may_have && pair.rules.dialect == Dialect::Mysql && pair.model.is_in_transaction(session)
         };

@@ -16,13 +16,17 @@ pub const WAIT: Span = Span::from_secs(3);
 
 /// Frees the named locks of a session, and gives it these rules.
 pub fn reset(rules: &SqlRules) -> String {
-    let level =
-        if rules.isolation == Isolation::ReadCommitted { "read committed" } else { "repeatable read" };
+    let (level, uses_index) = match rules.isolation {
+        Isolation::ReadCommitted => ("read committed", true),
+        Isolation::RepeatableRead => ("repeatable read", true),
+        Isolation::Serializable => ("serializable", false),
+    };
     let (idle, wait) =
         (rules.idle_timeout.map_or(2_000_000, |idle| idle.as_millis() / 1_000), WAIT.as_millis() / 1_000);
     match rules.dialect {
         Dialect::Postgres => format!(
             "SELECT pg_advisory_unlock_all(); SET default_transaction_isolation = '{level}'; \
+             SET enable_indexscan = {uses_index}; SET enable_bitmapscan = off; \
              SET lock_timeout = '{wait}s'; SET idle_session_timeout = '{idle}s'; \
              SET idle_in_transaction_session_timeout = '{idle}s'"
         ),
@@ -70,11 +74,13 @@ fn on_row(dialect: Dialect, key: &str, statement: RowStatement, wait: Span) -> S
         RowCondition::Owner(owner) => format!("WHERE name = '{key}' AND owner = {owner}"),
         RowCondition::Expired(at) => format!("WHERE name = '{key}' AND expiry <= {}", time(at)),
     };
+    let nowait = if wait == Span::ZERO { " NOWAIT" } else { "" };
     let select = format!("SELECT owner, expiry, version FROM locks {}", filter(RowCondition::Always));
     match statement {
         RowStatement::Select => select,
-        RowStatement::SelectForUpdate if wait == Span::ZERO => select + " FOR UPDATE NOWAIT",
-        RowStatement::SelectForUpdate => select + " FOR UPDATE",
+        RowStatement::SelectForUpdate => select + " FOR UPDATE" + nowait,
+        RowStatement::SelectForShare if dialect == Dialect::Mysql => select + " LOCK IN SHARE MODE" + nowait,
+        RowStatement::SelectForShare => select + " FOR SHARE" + nowait,
         RowStatement::Insert(RowValues { owner, until, increment }) => {
             format!("INSERT INTO locks VALUES ('{key}', {owner}, {}, {increment})", time(until))
         }

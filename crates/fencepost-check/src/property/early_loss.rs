@@ -26,7 +26,7 @@ impl Property for UsableLease {
     }
 
     fn offered(&self, rules: &Rules, _: &Cast) -> bool {
-        rules.features.service_level.is_some()
+        rules.features.service_level.is_some_and(|level| level.has_lease())
     }
 
     fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
@@ -55,7 +55,7 @@ impl Property for KeepsRenewing {
 
     fn offered(&self, rules: &Rules, _: &Cast) -> bool {
         let fits = |level: ServiceLevel| level.renewal.unwrap_or_default() + rules.call_time < level.lease;
-        rules.features.service_level.is_some_and(fits)
+        rules.features.service_level.filter(ServiceLevel::has_lease).is_some_and(fits)
     }
 
     fn applied(&self) -> bool {

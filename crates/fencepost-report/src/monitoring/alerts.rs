@@ -66,7 +66,7 @@ fn of_promises(lock: &MonitoredLock) -> Vec<Alert> {
         query: format!("increase(lock_losses_total{{{labels}}}[5m]) > 0"),
         summary: "A lease ended before its release, so two clients may have worked at once.".to_owned(),
     });
-    if let Some(ServiceLevel { lease, renewal, .. }) = level {
+    if let Some(ServiceLevel { lease, renewal, .. }) = level.filter(ServiceLevel::has_lease) {
         // Half of the headroom is gone.
         let limit = Span((renewal.unwrap_or(work).min(lease) + lease).0 / 2);
         let summary = format!("A holder came close to the end of its lease of {}.", lease.in_seconds());

@@ -1,0 +1,123 @@
+//! PostgreSQL's level serializable: fails a transaction whose reads and writes may fit no serial order.
+//!
+//! A *pivot* has missed the write of a transaction that committed first, and has written something that a reader
+//! missed. Every anomaly has one (Ports and Grittner, "Serializable Snapshot Isolation in PostgreSQL", 2012).
+//! A small table is scanned without its index, so each read conflicts with each write, whatever the row.
+
+use super::SqlSessionId;
+
+/// The time of a step that has not happened yet.
+const LATER: u64 = u64::MAX;
+
+/// A transaction that can still commit, or has done so. Its times are values of `SerialOrder::clock`.
+struct Member {
+    session: SqlSessionId,
+    began: u64,
+    committed: u64,
+    /// When its writes became visible, which is after the sync of its commit.
+    ended: u64,
+    has_read: bool,
+    has_written: bool,
+    /// The earliest commit of a write that its reads have missed.
+    missed: u64,
+}
+
+/// A step of a transaction that can fail at this level.
+#[derive(Clone, Copy)]
+pub(super) enum SerialStep {
+    Read,
+    Write,
+    Commit,
+}
+
+/// The open transactions, and the committed ones that overlap them. Readers are in the order of their first reads.
+#[derive(Default)]
+pub(super) struct SerialOrder {
+    members: Vec<Member>,
+    /// Sessions whose transaction fails at its next step.
+    doomed: Vec<SqlSessionId>,
+    clock: u64,
+}
+
+impl SerialOrder {
+    /// Adds a transaction when it takes its snapshot.
+    pub fn begin(&mut self, session: SqlSessionId) {
+        let (began, [committed, ended, missed]) = (self.clock, [LATER; 3]);
+        self.members.push(Member {
+            session,
+            began,
+            committed,
+            ended,
+            missed,
+            has_read: false,
+            has_written: false,
+        });
+    }
+
+    /// Records the step, and returns whether it succeeds. It always does for a transaction that was never added.
+    pub fn allows(&mut self, session: SqlSessionId, step: SerialStep) -> bool {
+        if let Some(place) = self.place_of(session).filter(|place| self.members[*place].committed == LATER) {
+            self.clock += 1;
+            let member = &mut self.members[place];
+            match step {
+                SerialStep::Read if member.has_read => {}
+                SerialStep::Read => {
+                    member.has_read = true;
+                    self.members[place..].rotate_left(1);
+                }
+                SerialStep::Write => member.has_written = true,
+                SerialStep::Commit => member.committed = self.clock,
+            }
+            self.note_missed_commits();
+            while let Some(victim) = self.victim() {
+                self.doomed.push(self.members.remove(victim).session);
+            }
+        }
+        !self.doomed.contains(&session)
+    }
+
+    /// Ends the session's transaction. Without a commit, it leaves no conflicts behind.
+    pub fn end(&mut self, session: SqlSessionId) {
+        self.doomed.retain(|doomed| *doomed != session);
+        let Some(place) = self.place_of(session) else { return };
+        self.clock += 1;
+        self.members[place].ended = if self.members[place].committed == LATER { 0 } else { self.clock };
+        let oldest = self.members.iter().filter(|it| it.ended == LATER).map(|it| it.began).min();
+        self.members.retain(|it| it.ended > oldest.unwrap_or(LATER));
+    }
+
+    fn place_of(&self, session: SqlSessionId) -> Option<usize> {
+        self.members.iter().position(|it| it.session == session && it.ended == LATER)
+    }
+
+    fn note_missed_commits(&mut self) {
+        for place in 0..self.members.len() {
+            let reader = &self.members[place];
+            if reader.committed == LATER {
+                let missed = self.members.iter().filter(|writer| reader.misses(writer));
+                self.members[place].missed = missed.map(|writer| writer.committed).min().unwrap_or(LATER);
+            }
+        }
+    }
+
+    /// The place of a pivot, or of its reader if the pivot has already committed.
+    fn victim(&self) -> Option<usize> {
+        let members = || self.members.iter().enumerate();
+        members().filter(|(_, pivot)| pivot.missed != LATER).find_map(|(place, pivot)| {
+            let readers = members().filter(|(other, reader)| *other != place && reader.misses(pivot));
+            let pairs = readers.filter(|(_, reader)| pivot.missed <= reader.serial_time());
+            pairs.flat_map(|(other, _)| [place, other]).find(|it| self.members[*it].committed == LATER)
+        })
+    }
+}
+
+impl Member {
+    fn misses(&self, writer: &Member) -> bool {
+        self.has_read && writer.has_written && writer.ended > self.began
+    }
+
+    /// A transaction that committed without a write counts as having run at its snapshot.
+    fn serial_time(&self) -> u64 {
+        if self.has_written || self.committed == LATER { self.committed } else { self.began }
+    }
+}
