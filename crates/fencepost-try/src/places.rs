@@ -3,6 +3,7 @@
 use crate::fault::{FaultMoment, InjectedFault, PlacedFault};
 use crate::locks::Locks;
 use crate::log::{CommandId, LogEntry, Observation};
+use crate::output_lines::LineMeaning;
 use crate::store::{ServerKind, keys_of};
 use fencepost_model::{Instant, Span};
 use std::collections::{BTreeMap, BTreeSet};
@@ -139,6 +140,10 @@ impl Roles {
         if locks.is_by_lines() {
             roles.add_by_lines(log, locks);
         }
+        if locks.permits.is_some() {
+            // A semaphore's own keys look like data, but faults matter most during the work.
+            roles.writes = sent_inside(log);
+        }
         roles
     }
 
@@ -162,6 +167,20 @@ impl Roles {
             self.waits.extend(waits.map(|(_, command)| command));
         }
     }
+}
+
+/// The commands that copies sent between the two lines of their critical section.
+fn sent_inside(log: &[LogEntry]) -> BTreeSet<CommandId> {
+    let (mut inside, mut sent) = (BTreeSet::new(), BTreeSet::new());
+    for entry in log {
+        inside.extend(entry.enters());
+        match entry.what {
+            Observation::Printed { copy, meaning: LineMeaning::Outside, .. } => drop(inside.remove(&copy)),
+            Observation::Sent { copy, command, .. } if inside.contains(&copy) => drop(sent.insert(command)),
+            _ => {}
+        }
+    }
+    sent
 }
 
 /// Finds the points of a run at which a fault can make a difference.

@@ -63,6 +63,7 @@ pub(super) fn describe_for(use_case: Option<UseCase>, finding: &ProgramFinding) 
     let property = match finding {
         ProgramFinding::LostUpdate { .. } | ProgramFinding::DoneAgain { .. } => property_name::NO_LOST_UPDATE,
         ProgramFinding::NotDone(_) if use_case == Some(UseCase::Scheduler) => property_name::COMPLETE,
+        ProgramFinding::OverCapacity { .. } => property_name::CAPACITY,
         ProgramFinding::Overlap => property_name::EXCLUSIVE_BELIEF,
         ProgramFinding::Stuck | ProgramFinding::Blocked(_) => property_name::PROGRESS,
         _ => return text,

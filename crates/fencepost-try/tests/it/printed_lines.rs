@@ -1,6 +1,6 @@
 //! Tests programs without a database: what they do outside of Redis shows only in their output.
 
-use crate::{command, pauses};
+use crate::{command, pauses, shell};
 use fencepost_try::finding::ProgramFinding;
 use fencepost_try::output_lines::LinePatterns;
 use fencepost_try::places::CandidatePlace;
@@ -59,4 +59,28 @@ fn late_work_without_the_name_of_a_job_is_a_question() {
     assert!(!paused.judged.is_harmed(), "{:?}", paused.judged.findings);
     let late = ProgramFinding::LateWork("sent an invoice".to_owned());
     assert!(paused.judged.findings.contains(&late), "{:?}", paused.judged.findings);
+}
+
+/// Each of two keys is a permit, so the third copy waits for a second.
+#[test]
+fn a_semaphore_may_have_as_many_holders_as_permits() {
+    let program = shell(
+        r#"
+until [ "$(ask "SET permit:$((n % 2)) $$ NX EX 4")" = "+OK" ]; do n=$((n + 1)); sleep 0.1; done
+echo entered; ask "GET stock"; sleep 1; echo left
+ask "DEL permit:$((n % 2))"
+"#,
+    );
+    let mut search = pauses(program.clone());
+    search.setup.copies.push(program);
+    search.setup.lines = LinePatterns::new(Some("^entered"), Some("^left"), None).expect("it is right");
+    let too_many = ProgramFinding::OverCapacity { holders: 2, permits: 1 };
+    for (permits, findings) in [(2, vec![]), (1, vec![too_many])] {
+        search.setup.permits = Some(permits);
+        let calm = search.calm(0).expect("there is a bash");
+        assert_eq!(calm.judged.findings, findings);
+        let waits =
+            fencepost_try::contention::measure(&calm.outcome, &calm.judged.history, &calm.locks).waits;
+        assert_eq!((waits.count, waits.max / 1_000_000), (3, 1));
+    }
 }
