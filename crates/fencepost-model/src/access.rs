@@ -58,6 +58,16 @@ impl Access {
         matches!(self, Access::Write { .. } | Access::Stage { .. } | Access::Charge { .. })
     }
 
+    /// The version on which a completed update or job was based; `None` for a read or an uncommitted write.
+    pub const fn completed_from(&self) -> Option<u64> {
+        match *self {
+            Access::Write { parent, .. }
+            | Access::Commit { parent, .. }
+            | Access::Charge { job: parent, .. } => Some(parent),
+            Access::Read { .. } | Access::Stage { .. } => None,
+        }
+    }
+
     pub const fn site(&self) -> Site {
         match self {
             Access::Charge { .. } => Site::Provider,

@@ -18,6 +18,19 @@ pub struct Event {
     pub kind: EventKind,
 }
 
+impl Event {
+    /// The operation that the resource or a provider accepted; `None` for every other event.
+    #[inline]
+    pub const fn accepted(&self) -> Option<(OpTag, TenureId, LockId, Access)> {
+        match self.kind {
+            EventKind::Resource(ResourceEvent::Decided {
+                tag, tenure, lock, access, accepted: true, ..
+            }) => Some((tag, tenure, lock, access)),
+            _ => None,
+        }
+    }
+}
+
 /// An event, grouped by its source.
 #[derive(Clone, Debug, PartialEq, Hash, Serialize)]
 #[serde(tag = "from", rename_all = "kebab-case")]

@@ -46,12 +46,8 @@ impl Property for Complete {
     fn observe(&mut self, event: &Event, scene: &LockState, _: &mut Findings) {
         if scene.cast().use_case == Some(UseCase::Transfer) {
             self.follow_transfers(event);
-        } else if let EventKind::Resource(ResourceEvent::Decided { access, accepted: true, .. }) = event.kind
-            && let Access::Write { parent: job, .. }
-            | Access::Commit { parent: job, .. }
-            | Access::Charge { job, .. } = access
-        {
-            self.jobs.push(job);
+        } else {
+            self.jobs.extend(event.accepted().and_then(|(.., access)| access.completed_from()));
         }
     }
 

@@ -9,14 +9,13 @@
 
 use super::{EventSource, Property};
 use crate::{Findings, LockState};
-use fencepost_model::{
-    Access, Cast, Event, EventKind, Evidence, LockId, OpTag, ResourceEvent, Site, TenureId, property_name,
-};
+use fencepost_model::{Cast, Event, Evidence, LockId, OpTag, Site, TenureId, property_name};
+use std::collections::BTreeMap;
 
 /// No two accepted writes start from the same version.
 #[derive(Clone, Debug, Default)]
 pub struct NoLostUpdate {
-    writes: Vec<((LockId, Site), Vec<Write>)>,
+    writes: BTreeMap<(LockId, Site), Vec<Write>>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -36,16 +35,8 @@ impl Property for NoLostUpdate {
     }
 
     fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
-        let EventKind::Resource(ResourceEvent::Decided { tag, tenure, lock, access, accepted: true, .. }) =
-            event.kind
-        else {
-            return;
-        };
-        let (site, parent) = match access {
-            Access::Write { parent, .. } | Access::Commit { parent, .. } => (Site::Resource, parent),
-            Access::Charge { job, .. } => (Site::Provider, job),
-            Access::Read { .. } | Access::Stage { .. } => return,
-        };
+        let Some((tag, tenure, lock, access)) = event.accepted() else { return };
+        let (site, Some(parent)) = (access.site(), access.completed_from()) else { return };
         let write = Write { parent, tag, tenure };
         if let Some(first) = self.made_before((lock, site), write) {
             let evidence = Evidence::LostUpdate {
@@ -66,7 +57,7 @@ impl NoLostUpdate {
     /// Returns the earlier write from the same version. If there is none, records this one.
     /// Versions rise, so almost every write goes to the end of the sorted list.
     fn made_before(&mut self, place: (LockId, Site), write: Write) -> Option<Write> {
-        let writes = self.writes_of(place);
+        let writes = self.writes.entry(place).or_default();
         if writes.last().is_none_or(|last| last.parent < write.parent) {
             writes.push(write);
             return None;
@@ -78,17 +69,6 @@ impl NoLostUpdate {
                 None
             }
         }
-    }
-
-    fn writes_of(&mut self, place: (LockId, Site)) -> &mut Vec<Write> {
-        let index = match self.writes.iter().position(|(written, _)| *written == place) {
-            Some(index) => index,
-            None => {
-                self.writes.push((place, Vec::new()));
-                self.writes.len() - 1
-            }
-        };
-        &mut self.writes[index].1
     }
 }
 

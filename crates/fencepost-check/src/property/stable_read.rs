@@ -2,9 +2,7 @@
 
 use super::{EventSource, Property};
 use crate::{Findings, LockState, Rules};
-use fencepost_model::{
-    Access, Cast, Event, EventKind, Evidence, OwnerId, ResourceEvent, TenureId, property_name,
-};
+use fencepost_model::{Access, Cast, Event, Evidence, OwnerId, TenureId, property_name};
 
 /// A reader sees one version for as long as it holds the lock.
 #[derive(Default)]
@@ -29,11 +27,7 @@ impl Property for StableRead {
     }
 
     fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
-        let EventKind::Resource(ResourceEvent::Decided { tag, tenure, lock, access, accepted: true, .. }) =
-            event.kind
-        else {
-            return;
-        };
+        let Some((tag, tenure, lock, access)) = event.accepted() else { return };
         self.seen.resize(self.seen.len().max(tenure.index() + 1), None);
         self.writers.resize(scene.cast().locks.len(), None);
         let before = self.seen[tenure.index()].take();

@@ -5,9 +5,7 @@
 
 use super::recorded_run::RecordedRun;
 use crate::formatting::counted;
-use fencepost_model::{
-    Access, Call, ClientEvent, Event, EventKind, LockId, OpTag, ResourceEvent, TenureId, UseCase,
-};
+use fencepost_model::{Access, Call, ClientEvent, Event, EventKind, LockId, OpTag, Site, UseCase};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The amount of each transfer, in dollars.
@@ -40,19 +38,10 @@ pub(super) fn total_loss(run: &RecordedRun<'_>) -> Option<String> {
     Some(format!("In the whole run, {}.", loss?))
 }
 
-fn accepted(event: &Event) -> Option<(OpTag, TenureId, LockId, Access)> {
-    match event.kind {
-        EventKind::Resource(ResourceEvent::Decided { tag, tenure, lock, access, accepted: true, .. }) => {
-            Some((tag, tenure, lock, access))
-        }
-        _ => None,
-    }
-}
-
 /// Returns the sum of all committed changes, and the sum that the final data shows.
 fn sums(history: &[Event], change_of: &mut dyn FnMut(OpTag) -> i64) -> (i64, i64) {
     let (mut made, mut staged, mut values, mut last) = (0, BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-    for (tag, tenure, lock, access) in history.iter().filter_map(accepted) {
+    for (tag, tenure, lock, access) in history.iter().filter_map(Event::accepted) {
         if let Access::Write { .. } | Access::Stage { .. } = access {
             *staged.entry(tenure).or_insert(0) += change_of(tag);
         }
@@ -69,15 +58,12 @@ fn sums(history: &[Event], change_of: &mut dyn FnMut(OpTag) -> i64) -> (i64, i64
 
 /// The jobs that were done, with repetitions: those of the provider, or else the updates.
 fn jobs(history: &[Event]) -> Vec<(LockId, u64)> {
-    let (mut outside, mut updates) = (Vec::new(), Vec::new());
-    for (_, _, lock, access) in history.iter().filter_map(accepted) {
-        match access {
-            Access::Charge { job, .. } => outside.push((lock, job)),
-            Access::Write { parent, .. } | Access::Commit { parent, .. } => updates.push((lock, parent)),
-            Access::Read { .. } | Access::Stage { .. } => {}
-        }
-    }
-    if outside.is_empty() { updates } else { outside }
+    let at = |site| -> Vec<_> {
+        let there = history.iter().filter_map(Event::accepted).filter(|(.., access)| access.site() == site);
+        there.filter_map(|(_, _, lock, access)| Some((lock, access.completed_from()?))).collect()
+    };
+    let outside = at(Site::Provider);
+    if outside.is_empty() { at(Site::Resource) } else { outside }
 }
 
 /// A transfer lasts from an owner's acquire to its next release. Its first write is the debit.
