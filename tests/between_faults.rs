@@ -17,6 +17,7 @@ enum Bug {
     CountsFromFirstAttempt,
     GivesUpRenewing,
     RenewsForEver,
+    RestartsItsLimit,
 }
 
 #[derive(Clone)]
@@ -30,7 +31,7 @@ struct Renewing {
 impl Renewing {
     async fn renew(self, proof: Weak<RedisProof<SimEnv>>, lease: Lease) {
         let limit = self.settings.max_hold.filter(|_| self.bug != Bug::RenewsForEver);
-        let end = limit.map_or(Mono(u64::MAX), |limit| self.env.mono() + limit);
+        let mut end = limit.map_or(Mono(u64::MAX), |limit| self.env.mono() + limit);
         let is_valid = || Some(self.env.mono()) < lease.deadline();
         while self.env.mono() < end {
             self.env.sleep(Span(self.settings.validity().0 / 3)).await;
@@ -38,6 +39,9 @@ impl Renewing {
             match self.inner.extend(&proof).await {
                 Extended::Until(deadline) if is_valid() => lease.renew(deadline),
                 _ if self.bug == Bug::GivesUpRenewing => return,
+                _ if self.bug == Bug::RestartsItsLimit => {
+                    end = limit.map_or(end, |limit| self.env.mono() + limit)
+                }
                 _ => {}
             }
         }
@@ -89,6 +93,7 @@ fn compare_finds_each_bug_and_nothing_else() {
         (Bug::CountsFromFirstAttempt, Some("usable-lease")),
         (Bug::GivesUpRenewing, Some("keeps-renewing")),
         (Bug::RenewsForEver, Some("bounded-hold")),
+        (Bug::RestartsItsLimit, Some("bounded-hold")),
     ] {
         let system = redis::system(move |env: SimEnv, store, settings: RedisSettings| Renewing {
             inner: RedisLock::new(env.clone(), store, settings.clone()),

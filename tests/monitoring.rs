@@ -84,6 +84,12 @@ fn alerts_fire_for_each_bug_and_not_for_its_cure() {
     }
 }
 
+#[test]
+fn the_wait_for_the_first_election_is_not_measured() {
+    let folder = Folder::of("run fair-queue-drops-live-waiter/heartbeats --seeds 1");
+    assert!((29.0..29.8).contains(&folder.value("lock_observed_seconds_total")));
+}
+
 /// Both copies of the example work for half a second, and the second one polls every 0.2 s.
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 #[test]

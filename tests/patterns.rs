@@ -8,6 +8,7 @@ use fencepost_model::{ClientEvent, EventKind, UseCase, property_name};
 use fencepost_scenario::parse;
 use fencepost_sim::{RunOptions, Runtime};
 use std::path::Path;
+use std::process::Command;
 
 /// A mutex would keep every claim of a semaphore or a read-write lock, so the properties cannot show this.
 #[test]
@@ -92,4 +93,51 @@ fn a_shrunk_run_keeps_the_workload_of_its_variant() {
     );
     let text = shrunk::scenario_file(&smaller.unwrap_or_else(|_| panic!("two owners overlap in this run")));
     assert!(text.contains("lock = \"ledger\"") && !text.contains("alice"), "{text}");
+}
+
+#[test]
+fn advice_depends_on_what_the_lock_is_for() {
+    let catalogue = catalogue();
+    for (lock, start, part) in [
+        ("lock = 'redis'\nworkload = 'cache-refill'\nsettings.ttl = '2s'", "Good enough", "computed twice"),
+        ("lock = 'redis'\nworkload = 'cache-refill'\nsettings.expiry = false", "No", "nobody gets"),
+        ("lock = 'redis-semaphore'\nsettings = { ttl = '2s', permits = 9 }", "No", "too many clients"),
+        (
+            "lock = 'redis-semaphore'\nsettings = { ttl = '2m', persistence = 'aof-always' }",
+            "Yes",
+            "tolerates",
+        ),
+    ] {
+        let file = parse_file(&catalogue, &format!("{lock}\n{ORDINARY}"));
+        let answer = advice::headline(&file, &advised(&catalogue, &file));
+        assert!(answer.starts_with(start) && answer.contains(part), "{lock}: {answer}");
+    }
+}
+
+/// Three owners without a lock work once at the same time, so only the work of one of them is kept.
+#[test]
+fn a_replay_adds_up_the_loss() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let loss = |case: &str| {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_fencepost-under-test"));
+        let output = command.args(["replay", case]).current_dir(&folder).output().expect("it starts");
+        let text = String::from_utf8_lossy(&output.stdout);
+        assert!(text.contains("repeats exactly"), "{output:?}");
+        text.lines().find_map(|line| line.strip_prefix("In the whole run, ")).map(str::to_owned)
+    };
+    for (workload, expected) in [
+        ("flash-sale", "the shop sold 3 items, 2 more than it took from the stock."),
+        ("document", "late writes undid 6 of 9 edits."),
+        ("queue", "clients processed 1 message 3 times."),
+    ] {
+        let text = format!(
+            "title = 't'\nlocks = ['none', 'redis']\nclients.count = 3\n\
+             workload = {{ use = '{workload}', hold = '1s', per-owner = 1 }}"
+        );
+        std::fs::write(folder.path().join("t.toml"), text).expect("a file");
+        assert_eq!(loss("t.toml/none@0").as_deref(), Some(expected));
+        assert_eq!(loss("t.toml/redis@0"), None);
+    }
+    assert!(loss("transfer-half-done/fenced@0").is_some_and(|it| it.contains("00 vanished")));
+    assert_eq!(loss("transfer-half-done/transaction@0"), None);
 }

@@ -63,11 +63,14 @@ pub(super) fn replacement(command: &Command, settings: &ReadWriteSettings, env: 
         }
         Script::SetIfRoom { key, value, lives, room } => {
             let is_new_reader = key.split('/').nth(1) == Some(READ) && room.pass.is_none();
-            let parts: &[&str] = match () {
-                () if has(PermitOverRelease) => &[ADD_SURPLUS, TAKE],
-                () if has(PermitByClientClock) => &[REMOVE_LATE, TAKE, NOTE_END],
-                () if has(ReaderTtlClobber) && is_new_reader => &[TAKE, EXPIRE_ALL],
-                () => return None,
+            let parts: &[&str] = if has(PermitOverRelease) {
+                &[ADD_SURPLUS, TAKE]
+            } else if has(PermitByClientClock) {
+                &[REMOVE_LATE, TAKE, NOTE_END]
+            } else if has(ReaderTtlClobber) && is_new_reader {
+                &[TAKE, EXPIRE_ALL]
+            } else {
+                return None;
             };
             lua(parts, (&key, value, lives?), Some(&room), env)
         }

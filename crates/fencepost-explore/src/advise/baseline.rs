@@ -86,6 +86,9 @@ impl BaselineFigures {
             "\n[workload]\nhold = \"{work}\"\nthink = \"0s\"\nper-owner = 1\npatience = \"{length}\"\nresource-timeout = \"{length}\"\nobeys-deadline = {}\n",
             advice.obeys_deadline
         );
+        if advice.variant.is_semaphore() {
+            text += "use = \"pool\"\n";
+        }
         text + &lock(advice)
     }
 
@@ -121,7 +124,6 @@ pub(crate) fn lock(advice: &Advice) -> String {
     let mut settings = variant.settings.clone();
     if variant.is_semaphore() {
         settings.set("permits", SettingValue::Number(1));
-        text += "workload = { use = \"pool\" }\n";
     }
     if let Some(gate) = variant.provider {
         let _ = writeln!(text, "provider = \"{}\"", gate.word());

@@ -24,7 +24,7 @@ pub fn headline(advice: &Advice, advised: &AdviceResult) -> String {
     let is_outlived = advised.long_work.as_ref().is_some_and(|work| work.harm.is_some());
     let property = match use_case {
         _ if is_stuck && !is_outlived => property_name::PROGRESS,
-        UseCase::CacheRefill => return text + " The cache may then stay empty.",
+        UseCase::CacheRefill => return text,
         UseCase::Pool => property_name::CAPACITY,
         _ => property_name::NO_LOST_UPDATE,
     };

@@ -102,7 +102,7 @@ fn head(advice: &Advice, advised: &AdviceResult) -> String {
     let habits = [which_lock(advice), habits(advice, advised)].into_iter();
     for line in habits
         .chain(advised.calm.assumed.iter().cloned())
-        .chain(data_during_outage(advised))
+        .chain(data_during_outage(advised).filter(|_| !advice.variant.is_semaphore()))
         .chain(read(advice))
     {
         let _ = writeln!(text, "  - {}", wrapped(&line, 4));
