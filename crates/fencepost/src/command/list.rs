@@ -20,7 +20,7 @@ const OTHERS: &[(&str, &str)] = &[
     ("comparison", "every lock under the same faults, for `fencepost report`"),
     ("claims", "faults as large as each lock tolerates: nothing may break"),
     ("hunt", "mixed faults, for `explore`, `margin` and `necessary`"),
-    ("smoke", "two short scenarios, to see that everything works"),
+    ("smoke", "short scenarios, to see that everything works"),
 ];
 
 pub(crate) fn list(catalogue: &Catalogue, args: &ListArgs) -> Exit {
