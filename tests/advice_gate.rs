@@ -60,9 +60,9 @@ fn what_was_stopped_tells_no_room() {
     let how = AdviseOptions { runtime: Runtime::best(), jobs: None, places: PlaceSample::All };
     let advised = advise(&catalogue, &advice, how, &stop).unwrap_or_else(|error| panic!("{error:?}"));
     assert!(advised.stopped && advised.rows.is_empty());
-    let told = report::advice::told(&advice, &advised);
-    assert!(told.contains("not tried: pause, unreachable,"), "{told}");
-    assert!(!told.contains("enough"), "{told}");
+    let text = report::advice::describe(&advice, &advised);
+    assert!(text.contains("not tried: pause, unreachable,"), "{text}");
+    assert!(!text.contains("enough"), "{text}");
 }
 
 /// The search tests up to the tolerance that `[floor]` requires, even if it is far larger than the lease.
@@ -94,8 +94,8 @@ fn every_key_that_weakens_is_pointed_at() {
     let (old, old_advised) = with("settings = { persistence = \"aof-always\" }");
     let (new, new_advised) = with("settings = { persistence = \"none\" }");
     let closed = headroom_losses(&new, &new_advised, Some((&old, &old_advised)));
-    let told: Vec<_> = closed.iter().map(|one| (one.hazard, one.why, one.line)).collect();
-    assert_eq!(told, [(Hazard::Failover, HeadroomLossReason::NotEnoughAnyMore, 2)]);
+    let failures: Vec<_> = closed.iter().map(|one| (one.hazard, one.why, one.line)).collect();
+    assert_eq!(failures, [(Hazard::Failover, HeadroomLossReason::NotEnoughAnyMore, 2)]);
     let (cautious, _) = with("obeys-deadline = true");
     let (careless, _) = with("obeys-deadline = false");
     assert_eq!(

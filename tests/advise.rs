@@ -37,8 +37,8 @@ fn safe_millis(advised: &AdviceResult, hazard: Hazard) -> u64 {
 
 /// The first line of the report, which gives the verdict.
 fn headline(advice: &Advice, advised: &AdviceResult) -> String {
-    let told = report::advice::told(advice, advised);
-    told.split("\n\n").next().unwrap_or_default().replace('\n', " ")
+    let text = report::advice::describe(advice, advised);
+    text.split("\n\n").next().unwrap_or_default().replace('\n', " ")
 }
 
 /// The report begins with yes, no or not known. The rest fits a terminal of 80 columns.
@@ -52,11 +52,11 @@ fn the_answer_comes_first_and_the_rest_fits_80_columns() {
         ("[environment]\nholds = { max = '40s' }", "No: ", Some(false)),
     ] {
         let (advice, advised) = advise_on_file(&catalogue, &format!("{lock}\n{environment}"));
-        let told = report::advice::told(&advice, &advised);
-        assert!(told.starts_with(answer), "{told}");
-        assert_eq!(advised.is_safe(), is_safe, "{told}");
-        let long = told.lines().skip(1).find(|line| line.chars().count() > 80);
-        assert_eq!(long, None, "{told}");
+        let text = report::advice::describe(&advice, &advised);
+        assert!(text.starts_with(answer), "{text}");
+        assert_eq!(advised.is_safe(), is_safe, "{text}");
+        let long = text.lines().skip(1).find(|line| line.chars().count() > 80);
+        assert_eq!(long, None, "{text}");
     }
 }
 
@@ -71,7 +71,7 @@ fn a_restart_must_not_outlast_the_lease() {
              [environment]\nfailover = {{ detect = '{takes}' }}\nholds = {{ max = '10m' }}"
         );
         let (advice, advised) = advise_on_file(&catalogue, &file);
-        assert_eq!(advised.disagreements().count(), 0, "{}", report::advice::told(&advice, &advised));
+        assert_eq!(advised.disagreements().count(), 0, "{}", report::advice::describe(&advice, &advised));
         row(&advised, Hazard::Failover).headroom
     };
     assert!(matches!(headroom("5s"), Headroom::Left(_)));
@@ -91,14 +91,14 @@ fn work_that_outlives_its_lease_comes_first() {
     ] {
         let file = format!("lock = {{ {lock} }}\n[environment]\nholds = {{ max = '{hold}' }}");
         let (advice, advised) = advise_on_file(&catalogue, &file);
-        let told = report::advice::told(&advice, &advised);
-        assert!(told.starts_with("No: the work takes up to "), "{told}");
-        assert!(told.contains(helps), "{lock}\n{told}");
-        assert_eq!(row(&advised, Hazard::Pause).headroom, Headroom::BrokenAnyway, "{told}");
-        assert!(!told.contains("enough") && advised.disagreements().next().is_none(), "{told}");
+        let text = report::advice::describe(&advice, &advised);
+        assert!(text.starts_with("No: the work takes up to "), "{text}");
+        assert!(text.contains(helps), "{lock}\n{text}");
+        assert_eq!(row(&advised, Hazard::Pause).headroom, Headroom::BrokenAnyway, "{text}");
+        assert!(!text.contains("enough") && advised.disagreements().next().is_none(), "{text}");
         // Control: the same lock with work that fits into the lease.
         let (advice, advised) = advise_on_file(&catalogue, &file.replace(hold, "1s"));
-        assert!(advised.long_work.is_none(), "{}", report::advice::told(&advice, &advised));
+        assert!(advised.long_work.is_none(), "{}", report::advice::describe(&advice, &advised));
     }
 }
 
@@ -126,16 +126,16 @@ fn without_holds_nothing_is_called_enough_that_depends_on_them() {
     for hazard in [Hazard::Pause, Hazard::Unreachable, Hazard::LostReply] {
         assert_eq!(row(&advised, hazard).headroom, Headroom::NotKnown(MissingFigure::Holds), "{hazard}");
     }
-    let told = report::advice::told(&advice, &advised);
-    assert!(told.starts_with("Not known: it depends on ") && told.contains("  holds = "), "{told}");
-    assert!(!told.contains("enough"), "{told}");
+    let text = report::advice::describe(&advice, &advised);
+    assert!(text.starts_with("Not known: it depends on ") && text.contains("  holds = "), "{text}");
+    assert!(!text.contains("enough"), "{text}");
     let watched = file("preset = 'redisson-rlock', lockWatchdogTimeout = '60s'");
     let (advice, advised) = advise_on_file(&catalogue, &watched);
     let unreachable = row(&advised, Hazard::Unreachable);
     assert!(
         matches!(unreachable.headroom, Headroom::Short(_)),
         "{}",
-        report::advice::told(&advice, &advised)
+        report::advice::describe(&advice, &advised)
     );
 }
 
@@ -146,7 +146,7 @@ fn tolerated_outage(catalogue: &Catalogue, lock: &str) -> u64 {
     );
     let (advice, advised) = advise_on_file(catalogue, &file);
     let wrong = advised.disagreements().count();
-    assert_eq!(wrong, 0, "{lock}\n{}", report::advice::told(&advice, &advised));
+    assert_eq!(wrong, 0, "{lock}\n{}", report::advice::describe(&advice, &advised));
     match row(&advised, Hazard::Unreachable).measured {
         MeasuredTolerance::UpTo { safe, .. } => safe / 1_000_000,
         MeasuredTolerance::Nothing => 0,
@@ -189,7 +189,7 @@ fn a_lost_reply_locks_everybody_out_without_an_expiry() {
     let file = "lock = { preset = 'redis-py' }\n[environment]\nholds = { max = '1s' }";
     let (advice, advised) = advise_on_file(&catalogue, file);
     let lost = row(&advised, Hazard::LostReply);
-    assert_eq!(lost.headroom, Headroom::None, "{}", report::advice::told(&advice, &advised));
+    assert_eq!(lost.headroom, Headroom::None, "{}", report::advice::describe(&advice, &advised));
     assert_eq!(lost.witness.as_ref().map(|(property, _)| *property), Some(property_name::PROGRESS));
     let expires = file.replace("'redis-py'", "'redis-py', timeout = '30s'");
     let (_, advised) = advise_on_file(&catalogue, &expires);
@@ -204,20 +204,23 @@ fn the_deployment_is_asked_for() {
     let file = |more: &str| {
         format!("lock = {{ preset = 'redisson-rlock'{more} }}\n[environment]\nholds = {{ max = '2s' }}")
     };
-    let room = |more: &str| {
+    let headroom = |more: &str| {
         let (advice, advised) = advise_on_file(&catalogue, &file(more));
-        let told = report::advice::told(&advice, &advised);
-        (row(&advised, Hazard::Failover).headroom, told)
+        let text = report::advice::describe(&advice, &advised);
+        (row(&advised, Hazard::Failover).headroom, text)
     };
-    let (unknown, told) = room("");
-    assert_eq!(unknown, Headroom::NotKnown(MissingFigure::Deployment), "{told}");
-    assert!(told.contains("  replicas = ") && told.contains("  persistence = "), "{told}");
-    assert!(matches!(room(", persistence = 'aof-always'").0, Headroom::NotKnown(_)), "there may be replicas");
-    assert_eq!(room(", persistence = 'none'").0, Headroom::None);
-    let (unpromised, told) = room(", replicas = 1");
-    assert_eq!(unpromised, Headroom::NotPromised, "{told}");
-    assert!(told.starts_with("No: nothing guarantees that this lock survives"), "{told}");
-    assert_eq!(room(", replicas = 0, persistence = 'aof-always'").0, Headroom::Unlimited);
+    let (unknown, text) = headroom("");
+    assert_eq!(unknown, Headroom::NotKnown(MissingFigure::Deployment), "{text}");
+    assert!(text.contains("  replicas = ") && text.contains("  persistence = "), "{text}");
+    assert!(
+        matches!(headroom(", persistence = 'aof-always'").0, Headroom::NotKnown(_)),
+        "there may be replicas"
+    );
+    assert_eq!(headroom(", persistence = 'none'").0, Headroom::None);
+    let (unpromised, text) = headroom(", replicas = 1");
+    assert_eq!(unpromised, Headroom::NotPromised, "{text}");
+    assert!(text.starts_with("No: nothing guarantees that this lock survives"), "{text}");
+    assert_eq!(headroom(", replicas = 0, persistence = 'aof-always'").0, Headroom::Unlimited);
 }
 
 /// If the lock fails even without faults, the report's first line says why, and does not blame a pause.
@@ -238,8 +241,8 @@ fn the_first_line_names_the_cause_and_not_a_fault() {
         ),
     ] {
         let (advice, advised) = advise_on_file(&catalogue, file);
-        let told = report::advice::told(&advice, &advised);
-        assert!(told.starts_with(cause) && told.contains(remedy), "{told}");
+        let text = report::advice::describe(&advice, &advised);
+        assert!(text.starts_with(cause) && text.contains(remedy), "{text}");
     }
 }
 
@@ -251,7 +254,7 @@ fn a_short_job_may_be_done_twice_under_any_lock() {
         let lock = "lock = { preset = 'python-redis-lock', expire = '599s' }";
         let file = format!("{lock}\n{gate}\n[environment]\nholds = {holds}");
         let (advice, advised) = advise_on_file(&catalogue, &file);
-        report::advice::told(&advice, &advised).contains("not one after the other")
+        report::advice::describe(&advice, &advised).contains("not one after the other")
     };
     assert!(is_told("{ per-day = 144, max = '220ms' }", ""));
     assert!(!is_told("{ per-day = 144, max = '5m' }", ""), "the others find the lock taken");
@@ -269,7 +272,7 @@ fn a_lease_may_last_a_year() {
         let (advice, advised) =
             advise_on_file(&catalogue, &format!("{lock}\n[environment]\nholds = {{ max = '6h' }}"));
         let MeasuredTolerance::UpTo { safe, .. } = row(&advised, Hazard::Pause).measured else {
-            panic!("{}", report::advice::told(&advice, &advised));
+            panic!("{}", report::advice::describe(&advice, &advised));
         };
         assert!(safe > 17 * 3_600_000_000_000, "{safe}");
     }
@@ -293,7 +296,7 @@ fn formula_and_search_agree_for_every_preset() {
                 wrong.is_empty(),
                 "{}{more}: {wrong:?}\n{}",
                 preset.name,
-                report::advice::told(&advice, &advised)
+                report::advice::describe(&advice, &advised)
             );
             let is_open =
                 |row: &HazardResult| row.placements > 0 || matches!(row.headroom, Headroom::NotKnown(_));
@@ -320,7 +323,7 @@ fn formula_and_search_agree_behind_every_gate() {
                 let text = format!("{lock}\n{tokens}\ngate = '{gate}'\n{outside}");
                 let (advice, advised) = advise_on_lock(&catalogue, &text);
                 let wrong = advised.disagreements().count();
-                assert_eq!(wrong, 0, "{text}\n{}", report::advice::told(&advice, &advised));
+                assert_eq!(wrong, 0, "{text}\n{}", report::advice::describe(&advice, &advised));
             }
         }
     }
@@ -336,7 +339,7 @@ fn no_formula_rests_on_a_gate_that_does_not_hold() {
         let text = format!("{lock}\ngate = '{gate}'\ncommit = '{commit}'");
         let (advice, advised) = advise_on_lock(&catalogue, &text);
         let wrong = advised.disagreements().count();
-        assert_eq!(wrong, 0, "{text}\n{}", report::advice::told(&advice, &advised));
+        assert_eq!(wrong, 0, "{text}\n{}", report::advice::describe(&advice, &advised));
         row(&advised, Hazard::Pause).formula.as_ref().map(|stand| stand.limit)
     };
     for flawed in ["token-writes-only", "token-two-step"] {
@@ -376,7 +379,7 @@ fn formula_and_search_agree_for_work_that_outlives_its_lease() {
         let advice = parse_file(&catalogue, &format!("lock = {lock}\n{long}"));
         let advised = advised(&catalogue, &advice);
         let wrong: Vec<_> = advised.disagreements().map(|row| (row.hazard, row.measured)).collect();
-        assert!(wrong.is_empty(), "{lock}: {wrong:?}\n{}", report::advice::told(&advice, &advised));
+        assert!(wrong.is_empty(), "{lock}: {wrong:?}\n{}", report::advice::describe(&advice, &advised));
         let safe = safe_millis(&advised, Hazard::Unreachable);
         assert!((limit..limit + 1_500).contains(&safe), "{lock}: {safe} ms");
     }
@@ -458,7 +461,7 @@ fn a_death_does_harm_at_a_provider_without_keys() {
         "the lock comes free: {:?}",
         death.measured
     );
-    assert_eq!(death.headroom, Headroom::None, "{}", report::advice::told(&advice, &open));
+    assert_eq!(death.headroom, Headroom::None, "{}", report::advice::describe(&advice, &open));
     let (property, witness) = death.witness.as_ref().expect("a run shows it");
     assert_eq!(
         (*property, witness.violation.evidence.site()),

@@ -124,7 +124,7 @@ fn compare(catalogue: &Catalogue, text: &str, advice: &Advice, places: PlaceSamp
         wrong => Err(format!(
             "{text}\n{}\n\n{}",
             wrong.join("\n"),
-            report::advice::told(advice, &advised) + &report::advice::derivation(&advised)
+            report::advice::describe(advice, &advised) + &report::advice::derivation(&advised)
         )),
     }
 }

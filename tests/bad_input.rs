@@ -15,20 +15,20 @@ fn fencepost(folder: &Path, args: &[&str]) -> Output {
 /// Runs a command that has to fail without output, and returns its error message.
 fn error_from(folder: &Path, args: &[&str]) -> String {
     let output = fencepost(folder, args);
-    let told = String::from_utf8_lossy(&output.stderr).into_owned();
-    assert_eq!(output.status.code(), Some(254), "{args:?}: {told}");
+    let text = String::from_utf8_lossy(&output.stderr).into_owned();
+    assert_eq!(output.status.code(), Some(254), "{args:?}: {text}");
     assert!(output.stdout.is_empty(), "{args:?} printed {}", String::from_utf8_lossy(&output.stdout));
-    assert!(told.starts_with("error") && told.contains("help: "), "{args:?}: {told}");
-    assert!(!told.contains("panicked"), "{args:?}: {told}");
-    told
+    assert!(text.starts_with("error") && text.contains("help: "), "{args:?}: {text}");
+    assert!(!text.contains("panicked"), "{args:?}: {text}");
+    text
 }
 
 /// Writes a scenario and returns the error message, the same from `run` and `replay`.
 fn scenario_error(folder: &TempDir, text: &[u8]) -> String {
     fs::write(folder.path().join("bad.toml"), text).expect("a temporary folder");
-    let told = error_from(folder.path(), &["run", "bad.toml"]);
-    assert_eq!(error_from(folder.path(), &["replay", "bad.toml"]), told);
-    told
+    let message = error_from(folder.path(), &["run", "bad.toml"]);
+    assert_eq!(error_from(folder.path(), &["replay", "bad.toml"]), message);
+    message
 }
 
 fn folder() -> TempDir {
@@ -61,9 +61,9 @@ fn a_bad_line_is_named() {
         ("title = 'twice'", "duplicate key"),
     ] {
         let locks = if line.contains("lock") { "" } else { "locks = ['redis']\n" };
-        let told = scenario_error(&folder, format!("title = 'bad'\n{locks}{line}\n").as_bytes());
-        assert!(told.contains(names), "{line}: {told}");
-        assert!(told.contains("bad.toml:"), "{line}: {told}");
+        let text = scenario_error(&folder, format!("title = 'bad'\n{locks}{line}\n").as_bytes());
+        assert!(text.contains(names), "{line}: {text}");
+        assert!(text.contains("bad.toml:"), "{line}: {text}");
     }
 }
 
@@ -84,9 +84,9 @@ fn what_is_no_scenario_at_all_is_refused() {
         (closed.as_bytes(), "nested too deeply"),
         (dots.as_bytes(), "nested too deeply"),
     ] {
-        let told = scenario_error(&folder, text);
-        assert!(told.contains(says), "{told}");
-        assert!(told.len() < 20_000, "{} bytes are told", told.len());
+        let message = scenario_error(&folder, text);
+        assert!(message.contains(says), "{message}");
+        assert!(message.len() < 20_000, "{} bytes are told", message.len());
     }
 }
 
@@ -96,8 +96,8 @@ fn a_file_of_100_mb_is_refused_at_once() {
     let folder = folder();
     let file = fs::File::create(folder.path().join("bad.toml")).expect("a temporary folder");
     file.set_len(100_000_000).expect("a hole takes no room");
-    let told = error_from(folder.path(), &["run", "bad.toml"]);
-    assert!(told.contains("100000000 bytes are too many for a scenario"), "{told}");
+    let text = error_from(folder.path(), &["run", "bad.toml"]);
+    assert!(text.contains("100000000 bytes are too many for a scenario"), "{text}");
 }
 
 #[test]
@@ -118,8 +118,8 @@ fn what_is_not_there_is_named() {
         (&["check", "missing.jsonl"], "`missing.jsonl` cannot be read"),
         (&["explain", "fencign"], "did you mean `fencing`?"),
     ] {
-        let told = error_from(folder.path(), args);
-        assert!(told.contains(names), "{args:?}: {told}");
+        let text = error_from(folder.path(), args);
+        assert!(text.contains(names), "{args:?}: {text}");
     }
 }
 
@@ -133,9 +133,9 @@ fn a_known_role_that_a_lock_lacks_is_not_offered() {
                 expect.may-break.none = ['exclusive-effect', 'no-lost-update']\n";
     fs::write(folder.path().join("lacking.toml"), text).expect("a temporary folder");
     let output = fencepost(folder.path(), &["run", "lacking.toml", "-v"]);
-    let told = String::from_utf8_lossy(&output.stdout);
-    assert_eq!(output.status.code(), Some(0), "{told}");
-    assert!(told.contains("kill 0 fired, 2 not offered"), "{told}");
+    let message = String::from_utf8_lossy(&output.stdout);
+    assert_eq!(output.status.code(), Some(0), "{message}");
+    assert!(message.contains("kill 0 fired, 2 not offered"), "{message}");
 }
 
 /// If a file cannot be written, the command says so before it runs anything.
@@ -154,9 +154,9 @@ fn what_cannot_be_written_leaves_nothing() {
         &["new", "mine", "--out", "taken.toml/below.toml"],
         &["new", "../mine"],
     ] {
-        let told = error_from(folder.path(), args);
+        let text = error_from(folder.path(), args);
         let left: Vec<_> = fs::read_dir(folder.path()).expect("it is there").collect();
-        assert_eq!(left.len(), 1, "{args:?} left {left:?}: {told}");
+        assert_eq!(left.len(), 1, "{args:?} left {left:?}: {text}");
     }
     assert_eq!(fs::read_to_string(folder.path().join("taken.toml")).expect("it is there"), "mine");
 }
@@ -167,8 +167,8 @@ fn a_full_disk_is_told() {
     for args in [&["list"][..], &["run", "trivial", "--seeds", "2"], &["explain", "redis"]] {
         let full = fs::OpenOptions::new().write(true).open("/dev/full").expect("Linux has it");
         let output = Command::new(BINARY).args(args).stdout(full).output().expect("the binary runs");
-        let told = String::from_utf8_lossy(&output.stderr);
-        assert_eq!(output.status.code(), Some(254), "{args:?}: {told}");
-        assert!(told.contains("error: standard output cannot be written"), "{args:?}: {told}");
+        let text = String::from_utf8_lossy(&output.stderr);
+        assert_eq!(output.status.code(), Some(254), "{args:?}: {text}");
+        assert!(text.contains("error: standard output cannot be written"), "{args:?}: {text}");
     }
 }

@@ -21,12 +21,12 @@ type MessageName = (String, u16, u32, usize);
 fn flights(result: &RunResult) -> BTreeMap<MessageName, Span> {
     let mut sends: BTreeMap<OpTag, Vec<(Instant, Instant)>> = BTreeMap::new();
     for event in &result.history {
-        let told = match &event.kind {
+        let reported = match &event.kind {
             EventKind::Resource(ResourceEvent::Decided { tag, sent, .. }) => Some((*tag, *sent)),
             EventKind::Store(StoreEvent::Row { tag: Some(tag), sent: Some(sent), .. }) => Some((*tag, *sent)),
             _ => None,
         };
-        if let Some((tag, sent)) = told {
+        if let Some((tag, sent)) = reported {
             let known = sends.entry(tag).or_default();
             if known.iter().all(|(before, _)| *before != sent) {
                 known.push((sent, event.at));

@@ -74,7 +74,7 @@ fn made_worse_it_is_red_at_the_right_line_and_made_right_again_green() {
     for property in ["exclusive-grant", "ownership"] {
         let line = line_of(&format!("\"{property}\""));
         let place = format!("::error file=scenarios/sleep.toml,line={line},title=sleep/mine%3A {property}");
-        assert!(text.lines().any(|told| told.starts_with(&place)), "{place}\n{text}");
+        assert!(text.lines().any(|message| message.starts_with(&place)), "{place}\n{text}");
         assert!(text.contains(&format!("WORSE  sleep/mine  {property}: held before, broke now")), "{text}");
     }
     let junit = fs::read_to_string(dir.join("junit.xml")).expect("it was written");
@@ -112,23 +112,23 @@ fn a_break_is_accepted_where_that_is_allowed_and_comments_stay() {
     let folder = folder(&strict);
     let (dir, file) = (folder.path(), folder.path().join("scenarios/sleep.toml"));
     let text = || fs::read_to_string(&file).expect("it is there");
-    let (exit, told) = run(dir, false, &["sleep", "--accept"]);
-    assert_eq!(exit, 1, "{told}");
-    assert!(told.contains("add `--accept-weaker` to accept violations of safety"), "{told}");
+    let (exit, message) = run(dir, false, &["sleep", "--accept"]);
+    assert_eq!(exit, 1, "{message}");
+    assert!(message.contains("add `--accept-weaker` to accept violations of safety"), "{message}");
     assert_eq!(text(), strict, "safety is not weakened by the way");
-    let (exit, told) = run(dir, false, &["sleep", "--accept-weaker"]);
-    assert_eq!(exit, 0, "{told}");
+    let (exit, message) = run(dir, false, &["sleep", "--accept-weaker"]);
+    assert_eq!(exit, 0, "{message}");
     assert_eq!(text(), format!("{strict}\n[expect.broken]\nmine = [\"exclusive-belief\"]\n"));
     assert_eq!(run(dir, false, &["sleep"]).0, 0, "what was accepted is expected");
-    let (exit, told) = run(dir, true, &["sleep", "--accept-weaker"]);
-    assert_eq!(exit, 1, "{told}");
-    assert!(told.contains("this is never accepted"), "{told}");
+    let (exit, message) = run(dir, true, &["sleep", "--accept-weaker"]);
+    assert_eq!(exit, 1, "{message}");
+    assert!(message.contains("this is never accepted"), "{message}");
     // Removing an expected break that no longer happens makes the expectations stronger.
     let calm = text().replace("hold = { min = \"1200ms\", max = \"2500ms\" }", "hold = \"1ms\"");
     fs::write(&file, &calm).expect("written");
     assert_eq!(run(dir, false, &["sleep"]).0, 1, "a break is expected and does not come");
-    let (exit, told) = run(dir, false, &["sleep", "--accept"]);
-    assert_eq!(exit, 0, "{told}");
+    let (exit, message) = run(dir, false, &["sleep", "--accept"]);
+    assert_eq!(exit, 0, "{message}");
     assert!(!text().contains("exclusive-belief"), "{}", text());
 }
 

@@ -31,13 +31,13 @@ fn stdout(args: &[&str]) -> String {
 fn session(args: &[&str]) -> String {
     let output = output(args);
     let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
-    let told: String = stderr
+    let text: String = stderr
         .lines()
         .filter(|line| !line.contains("Add -v for details"))
         .map(|l| format!("{l}\n"))
         .collect();
     let code = output.status.code().expect("nobody killed it");
-    format!("$ fencepost {}\n{stdout}{told}exit {code}\n", args.join(" "))
+    format!("$ fencepost {}\n{stdout}{text}exit {code}\n", args.join(" "))
 }
 
 #[test]
@@ -190,22 +190,22 @@ fn wrong_arguments_are_254_and_help_is_0() {
 #[test]
 fn threads_do_not_show() {
     for detail in [&["-v"][..], &["-q"], &["--format", "json"]] {
-        let told = |jobs: &str| {
+        let text_of = |jobs: &str| {
             let what = ["run", "smoke", "classics", "--seeds", "4", "--jobs", jobs];
             stdout(&[&what, detail].concat())
         };
-        let one = told("1");
+        let one = text_of("1");
         assert!(one.contains("classics") || one.contains("Summary"), "{one}");
-        assert_eq!(told("2"), one);
-        assert_eq!(told("7"), one);
+        assert_eq!(text_of("2"), one);
+        assert_eq!(text_of("7"), one);
     }
 }
 
 #[test]
 fn the_runtimes_agree() {
     let digest = |runtime: &str| {
-        let told = stdout(&["run", "trivial", "--seeds", "5", "--format", "json", "--runtime", runtime]);
-        let rows = told.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).expect("JSON"));
+        let text = stdout(&["run", "trivial", "--seeds", "5", "--format", "json", "--runtime", runtime]);
+        let rows = text.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).expect("JSON"));
         rows.map(|row| row["tally"]["digest"].clone()).filter(|digest| !digest.is_null()).collect::<Vec<_>>()
     };
     assert_eq!(digest("madsim").len(), 3);
@@ -215,8 +215,8 @@ fn the_runtimes_agree() {
 #[test]
 fn json_lines_begin_with_their_format() {
     for (args, number) in [(&["run", "trivial", "--seeds", "2"][..], 1), (&["replay", "trivial/none@0"], 1)] {
-        let told = stdout(&[args, &["--format", "json"]].concat());
-        let lines: Vec<serde_json::Value> = told
+        let text = stdout(&[args, &["--format", "json"]].concat());
+        let lines: Vec<serde_json::Value> = text
             .lines()
             .map(|line| serde_json::from_str(line).unwrap_or_else(|error| panic!("{error}: {line}")))
             .collect();
@@ -231,9 +231,9 @@ fn a_printed_plan_replays() {
     let path = folder.path().join("plan.json");
     std::fs::write(&path, stdout(&["replay", "trivial/none@3", "--plan"])).expect("written");
     let digest = |what: &str| {
-        let told = stdout(&["replay", what, "--format", "json"]);
+        let text = stdout(&["replay", what, "--format", "json"]);
         let head: serde_json::Value =
-            serde_json::from_str(told.lines().next().expect("a head")).expect("JSON");
+            serde_json::from_str(text.lines().next().expect("a head")).expect("JSON");
         head["digest"].as_str().expect("a digest").to_owned()
     };
     assert_eq!(digest(path.to_str().expect("a path of letters")), digest("trivial/none@3"));
@@ -248,8 +248,8 @@ fn a_reader_that_goes_away_is_no_mistake() {
         .spawn()
         .expect("the binary runs");
     drop(child.stdout.take());
-    let mut told = String::new();
-    child.stderr.take().expect("piped").read_to_string(&mut told).expect("text");
+    let mut text = String::new();
+    child.stderr.take().expect("piped").read_to_string(&mut text).expect("text");
     assert!(child.wait().expect("it ends").code().is_some());
-    assert!(!told.contains("panicked"), "{told}");
+    assert!(!text.contains("panicked"), "{text}");
 }

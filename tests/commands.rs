@@ -82,9 +82,9 @@ impl Sandbox {
         if output.status.code() == Some(wanted) {
             return Ok(());
         }
-        let told = String::from_utf8_lossy(&output.stderr).into_owned();
+        let text = String::from_utf8_lossy(&output.stderr).into_owned();
         Err(format!(
-            "`fencepost {command}` ends with {:?} and not with {wanted}\n{told}",
+            "`fencepost {command}` ends with {:?} and not with {wanted}\n{text}",
             output.status.code()
         ))
     }
@@ -221,11 +221,11 @@ fn what_a_page_shows_is_what_comes_out() {
             else {
                 continue;
             };
-            let told = String::from_utf8(place.run(command).stdout).expect("text");
-            let mut told = told.lines();
+            let message = String::from_utf8(place.run(command).stdout).expect("text");
+            let mut message = message.lines();
             for line in output.lines().filter(|line| line.trim() != "..." && !line.trim().is_empty()) {
                 assert!(
-                    told.any(|other| other.trim_end() == line.trim_end()),
+                    message.any(|other| other.trim_end() == line.trim_end()),
                     "{page}: `{command}` does not say\n{line}"
                 );
                 shown += 1;

@@ -13,11 +13,11 @@ fn compared() -> Vec<Scenario> {
 fn every_scenario_of_the_comparison_has_the_same_variants() {
     let scenarios = compared();
     let of = |scenario: &Scenario| -> Vec<String> {
-        let told = scenario.variants.iter().map(|variant| {
+        let text = scenario.variants.iter().map(|variant| {
             let (lock, gate) = (variant.descriptor.name, variant.gate.word());
             format!("{} {lock} {gate} {:?} {:?}", variant.name, variant.defects, variant.settings)
         });
-        told.collect()
+        text.collect()
     };
     let first = of(scenarios.first().expect("there is a comparison"));
     for scenario in &scenarios {

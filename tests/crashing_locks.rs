@@ -38,11 +38,11 @@ fn stdout(output: &Output) -> String {
 }
 
 /// The seed that is reported for this lock, and the description of what it did.
-fn finding<'a>(told: &'a str, lock: &str) -> (u64, &'a str) {
+fn finding<'a>(text: &'a str, lock: &str) -> (u64, &'a str) {
     let lead = format!("UNEXPECTED planted/{lock}@");
     let mut lines =
-        told.lines().skip_while(|line| !(line.starts_with(&lead) && line.contains(": well-behaved")));
-    let line = lines.next().unwrap_or_else(|| panic!("nothing is told of {lock}: {told}"));
+        text.lines().skip_while(|line| !(line.starts_with(&lead) && line.contains(": well-behaved")));
+    let line = lines.next().unwrap_or_else(|| panic!("nothing is told of {lock}: {text}"));
     let (seed, _) = line[lead.len()..].split_once(':').expect("the case ends there");
     (seed.parse().expect("a seed"), lines.next().expect("a sentence").trim())
 }
@@ -53,21 +53,21 @@ fn assert_reported(locks: &[(&str, &str)]) {
     let names: Vec<&str> = locks.iter().map(|(name, _)| *name).chain(["nothing"]).collect();
     let folder = folder(&names);
     let output = fencepost(&folder, &["run", "planted.toml"]);
-    let told = stdout(&output);
-    assert_eq!(output.status.code(), Some(1), "{told}{}", String::from_utf8_lossy(&output.stderr));
+    let text = stdout(&output);
+    assert_eq!(output.status.code(), Some(1), "{text}{}", String::from_utf8_lossy(&output.stderr));
     for (lock, sentence) in locks {
-        let (seed, said) = finding(&told, lock);
+        let (seed, said) = finding(&text, lock);
         assert!(said.contains(sentence), "{lock}: {said}");
         let again = fencepost(&folder, &["replay", &format!("planted.toml/{lock}@{seed}")]);
         assert_eq!(again.status.code(), Some(1), "{lock}: {}", stdout(&again));
         assert!(stdout(&again).contains(sentence), "{lock}: {}", stdout(&again));
     }
-    let line = told
+    let line = text
         .lines()
         .find(|line| line.trim_start().starts_with("nothing "))
         .expect("the last lock has its line");
     assert!(line.contains("40 runs") && !line.contains("UNEXPECTED"), "{line}");
-    assert_eq!(told.matches("Summary").count(), 1, "the table is told once: {told}");
+    assert_eq!(text.matches("Summary").count(), 1, "the table is told once: {text}");
 }
 
 #[test]
@@ -96,8 +96,8 @@ fn what_hangs_is_named() {
 #[test]
 fn the_table_is_the_same_on_any_number_of_threads() {
     let folder = folder(&["nothing", "exits", "panics"]);
-    let told = |jobs: &str| stdout(&fencepost(&folder, &["run", "planted.toml", "--jobs", jobs]));
-    assert_eq!(told("1"), told("3"));
+    let text_of = |jobs: &str| stdout(&fencepost(&folder, &["run", "planted.toml", "--jobs", jobs]));
+    assert_eq!(text_of("1"), text_of("3"));
 }
 
 /// A search saves the plan that crashed the process to a file, because no seed reproduces it.
@@ -109,10 +109,10 @@ fn a_search_names_the_plan_that_ends_the_process() {
         let folder = folder(&[lock, "nothing"]);
         let output = fencepost(&folder, &["explore", "planted.toml", "--runs", "40", "--jobs", "3"]);
         assert_plan_named(&folder, lock, sentence, &output);
-        let told = stdout(&output);
-        let mut lines = told.lines().skip_while(|line| !line.starts_with("planted/nothing"));
-        assert!(lines.any(|line| line.trim_start().starts_with("limit reached")), "{told}");
-        assert!(told.contains("well-behaved (its code failed) broke in"), "{told}");
+        let text = stdout(&output);
+        let mut lines = text.lines().skip_while(|line| !line.starts_with("planted/nothing"));
+        assert!(lines.any(|line| line.trim_start().starts_with("limit reached")), "{text}");
+        assert!(text.contains("well-behaved (its code failed) broke in"), "{text}");
     }
 }
 
@@ -131,8 +131,8 @@ fn margins_assumptions_and_shrinking_name_the_plan_that_ends_the_process() {
         vec!["shrink", "planted.toml/exits@SEED"],
     ] {
         let folder = folder(&["exits"]);
-        let told = stdout(&fencepost(&folder, &["run", "planted.toml"]));
-        let (seed, _) = finding(&told, "exits");
+        let text = stdout(&fencepost(&folder, &["run", "planted.toml"]));
+        let (seed, _) = finding(&text, "exits");
         let args: Vec<String> = args.iter().map(|arg| arg.replace("SEED", &seed.to_string())).collect();
         let args: Vec<&str> = args.iter().map(String::as_str).collect();
         assert_plan_named(&folder, "exits", "ended the process that ran it", &fencepost(&folder, &args));

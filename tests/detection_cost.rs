@@ -20,8 +20,8 @@ const MOST: u64 = 2_000;
 #[test]
 fn every_defect_is_found_as_soon_as_before() {
     let catalogue = fencepost::catalogue();
-    let shelf = ScenarioIndex::open(&catalogue, Path::new("only what is built in")).expect("it can be read");
-    let planted = planted(&catalogue, &shelf).unwrap_or_else(|refused| panic!("{refused}"));
+    let index = ScenarioIndex::open(&catalogue, Path::new("only what is built in")).expect("it can be read");
+    let planted = planted(&catalogue, &index).unwrap_or_else(|refused| panic!("{refused}"));
     let (mut table, mut worse) = (String::new(), Vec::new());
     for tooth in planted {
         let name = format!("{} {}", tooth.lock, tooth.defect);

@@ -62,8 +62,8 @@ fn libraries_behave_as_published() {
         ("symfony-lock", "symfony-lock", "long-work,told"),
     ] {
         if is_installed(project) {
-            let (code, told) = survey(Path::new(PUBLISHED), &["--only", id, "--check", questions]);
-            assert_eq!(code, Some(0), "{told}");
+            let (code, text) = survey(Path::new(PUBLISHED), &["--only", id, "--check", questions]);
+            assert_eq!(code, Some(0), "{text}");
         }
     }
 }
@@ -77,8 +77,8 @@ fn a_wrong_figure_in_the_survey_is_noticed() {
     let path = folder.path().join("results/redsync.json");
     let text = fs::read_to_string(&path).expect("it was copied");
     fs::write(path, text.replace(r#""text":"7."#, r#""text":"9."#)).expect("written");
-    let (code, told) = survey(folder.path(), &["--only", "redsync", "--check", "pause"]);
-    assert!(code == Some(1) && told.contains("instead of `9."), "{told}");
+    let (code, message) = survey(folder.path(), &["--only", "redsync", "--check", "pause"]);
+    assert!(code == Some(1) && message.contains("instead of `9."), "{message}");
 }
 
 #[test]

@@ -200,8 +200,8 @@ fn cargo(project: &Path, args: &str) -> String {
         sleep(Duration::from_secs(1));
         seconds += 1;
     };
-    let told = |path: &Path| std::fs::read_to_string(path).expect("text");
-    let (stdout, stderr) = (told(&logs.0), told(&logs.1));
+    let text_of = |path: &Path| std::fs::read_to_string(path).expect("text");
+    let (stdout, stderr) = (text_of(&logs.0), text_of(&logs.1));
     assert!(status.success(), "cargo {args}\n{stdout}\n{stderr}");
     stdout
 }

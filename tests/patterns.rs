@@ -64,12 +64,12 @@ fn a_run_and_an_advice_use_the_words_of_the_workload() {
     let scenario =
         shipped_scenarios().into_iter().find(|it| it.id == "queue-message-twice").expect("it ships");
     let run = run_plan(&scenario.plan("unprotected", 0), RunOptions::default());
-    let told = sentence::violation(
+    let text = sentence::violation(
         property,
         &run.judgement.of(property).expect("it is judged").violations()[0],
         &run.cast,
     );
-    assert!(told.starts_with("a message was processed twice: "), "{told}");
+    assert!(text.starts_with("a message was processed twice: "), "{text}");
 
     let file = parse_file(
         &catalogue,

@@ -20,7 +20,7 @@ fn remedies_for(catalogue: &Catalogue, lock: &str) -> RemedyReport {
     let advised = advise(catalogue, &advice, how, &stop).unwrap_or_else(|error| panic!("{error:?}"));
     let remedies = remedies(catalogue, &advice, &advised, how, &stop, &mut |_| {});
     let remedies = remedies.unwrap_or_else(|error| panic!("{error:?}"));
-    let text = report::remedies::told(&advice, &advised, &remedies);
+    let text = report::remedies::describe(&advice, &advised, &remedies);
     assert!(text.lines().all(|line| line.chars().count() <= 80), "{text}");
     // Undo the report's line wrapping.
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -58,16 +58,16 @@ fn is_lock(wanted: &str) -> impl Fn(&RemedyChange) -> bool + '_ {
 #[test]
 fn a_check_at_the_resource_cures_the_effect_and_not_the_belief() {
     let catalogue = fencepost::catalogue();
-    let told =
+    let tried =
         remedies_for(&catalogue, "lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }");
-    let pause = |is: &dyn Fn(&RemedyChange) -> bool| told.broken(Hazard::Pause, is);
+    let pause = |is: &dyn Fn(&RemedyChange) -> bool| tried.broken(Hazard::Pause, is);
     let all =
         [property_name::EXCLUSIVE_BELIEF, property_name::EXCLUSIVE_EFFECT, property_name::NO_LOST_UPDATE];
-    assert_eq!(pause(&as_it_is), all, "{}", told.text);
-    assert_eq!(pause(&is_gate(Gate::TokenSeq)), [property_name::EXCLUSIVE_BELIEF], "{}", told.text);
-    assert_eq!(pause(&|change| matches!(change, RemedyChange::Option(_))), [""; 0], "{}", told.text);
+    assert_eq!(pause(&as_it_is), all, "{}", tried.text);
+    assert_eq!(pause(&is_gate(Gate::TokenSeq)), [property_name::EXCLUSIVE_BELIEF], "{}", tried.text);
+    assert_eq!(pause(&|change| matches!(change, RemedyChange::Option(_))), [""; 0], "{}", tried.text);
     for gate in [Gate::OncePerKey, Gate::IfVersion] {
-        assert!(!pause(&is_gate(gate)).contains(&property_name::NO_LOST_UPDATE), "{}", told.text);
+        assert!(!pause(&is_gate(gate)).contains(&property_name::NO_LOST_UPDATE), "{}", tried.text);
     }
 }
 
@@ -75,29 +75,29 @@ fn a_check_at_the_resource_cures_the_effect_and_not_the_belief() {
 #[test]
 fn another_lock_cures_a_failover() {
     let catalogue = fencepost::catalogue();
-    let told = remedies_for(&catalogue, "lock = { preset = \"redis-py\", timeout = \"5s\", replicas = 1 }");
-    let failover = |is: &dyn Fn(&RemedyChange) -> bool| told.broken(Hazard::Failover, is);
-    assert!(failover(&as_it_is).contains(&property_name::EXCLUSIVE_GRANT), "{}", told.text);
-    assert_eq!(failover(&is_lock("raft")), [""; 0], "{}", told.text);
-    assert!(told.text.contains("`raft` instead"), "{}", told.text);
+    let tried = remedies_for(&catalogue, "lock = { preset = \"redis-py\", timeout = \"5s\", replicas = 1 }");
+    let failover = |is: &dyn Fn(&RemedyChange) -> bool| tried.broken(Hazard::Failover, is);
+    assert!(failover(&as_it_is).contains(&property_name::EXCLUSIVE_GRANT), "{}", tried.text);
+    assert_eq!(failover(&is_lock("raft")), [""; 0], "{}", tried.text);
+    assert!(tried.text.contains("`raft` instead"), "{}", tried.text);
     let raft = RemedyChange::Lock { name: "raft", ttl: Some(Span::from_secs(8)) };
-    assert_eq!(told.row(is_lock("raft")).change, raft, "nothing renews it, so it lasts for twice the work");
+    assert_eq!(tried.row(is_lock("raft")).change, raft, "nothing renews it, so it lasts for twice the work");
 }
 
 #[test]
 fn an_expiry_cures_a_dead_holder_and_a_check_does_not() {
     let catalogue = fencepost::catalogue();
-    let told = remedies_for(&catalogue, "lock = { preset = \"python-redis-lock\" }");
-    let death = |is: &dyn Fn(&RemedyChange) -> bool| told.broken(Hazard::Death, is);
+    let tried = remedies_for(&catalogue, "lock = { preset = \"python-redis-lock\" }");
+    let death = |is: &dyn Fn(&RemedyChange) -> bool| tried.broken(Hazard::Death, is);
     let expires = |change: &RemedyChange| matches!(change, RemedyChange::Expiry(_));
-    assert_eq!(death(&as_it_is), [property_name::PROGRESS], "{}", told.text);
-    assert_eq!(told.row(as_it_is).free_after, None);
-    assert_eq!(death(&expires), [""; 0], "{}", told.text);
-    assert!(told.row(expires).free_after.is_some());
+    assert_eq!(death(&as_it_is), [property_name::PROGRESS], "{}", tried.text);
+    assert_eq!(tried.row(as_it_is).free_after, None);
+    assert_eq!(death(&expires), [""; 0], "{}", tried.text);
+    assert!(tried.row(expires).free_after.is_some());
     let twice = RemedyChange::Expiry(Span::from_secs(17));
-    assert_eq!(told.row(expires).change, twice, "twice the work of 4s and the pause of 4.1s");
-    assert_eq!(death(&is_gate(Gate::OncePerKey)), [property_name::PROGRESS], "{}", told.text);
-    assert!(told.row(is_gate(Gate::OncePerKey)).harm().contains(&property_name::PROGRESS));
+    assert_eq!(tried.row(expires).change, twice, "twice the work of 4s and the pause of 4.1s");
+    assert_eq!(death(&is_gate(Gate::OncePerKey)), [property_name::PROGRESS], "{}", tried.text);
+    assert!(tried.row(is_gate(Gate::OncePerKey)).harm().contains(&property_name::PROGRESS));
 }
 
 /// With an idempotency key, no run loses an update even without a lock, so the report says that no lock is
@@ -105,9 +105,9 @@ fn an_expiry_cures_a_dead_holder_and_a_check_does_not() {
 #[test]
 fn with_a_unique_key_no_lock_is_needed() {
     let catalogue = fencepost::catalogue();
-    let mut told =
+    let mut tried =
         remedies_for(&catalogue, "lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }");
-    for row in told.remedies.rows.iter().filter(|row| row.gate == Gate::OncePerKey) {
+    for row in tried.remedies.rows.iter().filter(|row| row.gate == Gate::OncePerKey) {
         let broken = row.cells.iter().flat_map(|cell| &cell.broken);
         assert!(
             broken
@@ -115,31 +115,31 @@ fn with_a_unique_key_no_lock_is_needed() {
                 .all(|property| *property != property_name::NO_LOST_UPDATE)
         );
     }
-    let none = told.row(|change| *change == RemedyChange::NoLock(Gate::OncePerKey));
+    let none = tried.row(|change| *change == RemedyChange::NoLock(Gate::OncePerKey));
     let days = none.bad_days.as_ref().expect("without a lock there are bad days");
     assert_eq!(days.plans, 200);
     assert!(days.broken.contains(property_name::EXCLUSIVE_BELIEF), "they did meet: {:?}", days.broken);
     assert!(none.costs[1].in_vain > 0, "without a lock some work is in vain");
-    assert_eq!(told.row(as_it_is).costs[1].in_vain, 0, "with one there is none");
-    assert!(told.text.contains("You do not need this lock"), "{}", told.text);
-    for row in &mut told.remedies.rows {
+    assert_eq!(tried.row(as_it_is).costs[1].in_vain, 0, "with one there is none");
+    assert!(tried.text.contains("You do not need this lock"), "{}", tried.text);
+    for row in &mut tried.remedies.rows {
         if let Some(days) = &mut row.bad_days {
             days.broken.insert(property_name::NO_LOST_UPDATE);
         }
     }
-    assert!(!report::remedies::markdown(&told.remedies).contains("You do not need this lock"));
+    assert!(!report::remedies::markdown(&tried.remedies).contains("You do not need this lock"));
 }
 
 /// Control: with no lock and no check at the resource, the injected faults do cause lost updates.
 #[test]
 fn bad_days_are_bad() {
     let catalogue = fencepost::catalogue();
-    let told = remedies_for(&catalogue, "lock = \"none\"");
+    let tried = remedies_for(&catalogue, "lock = \"none\"");
     let days =
-        |is: &dyn Fn(&RemedyChange) -> bool| told.row(is).bad_days.clone().expect("there is no lock").broken;
-    assert!(days(&as_it_is).contains(property_name::NO_LOST_UPDATE), "{}", told.text);
+        |is: &dyn Fn(&RemedyChange) -> bool| tried.row(is).bad_days.clone().expect("there is no lock").broken;
+    assert!(days(&as_it_is).contains(property_name::NO_LOST_UPDATE), "{}", tried.text);
     for gate in [Gate::OncePerKey, Gate::IfVersion] {
-        assert!(!days(&is_gate(gate)).contains(property_name::NO_LOST_UPDATE), "{}", told.text);
+        assert!(!days(&is_gate(gate)).contains(property_name::NO_LOST_UPDATE), "{}", tried.text);
     }
 }
 
@@ -154,18 +154,18 @@ fn what_was_not_tried_tells_nothing() {
     let remedies = remedies(&catalogue, &advice, &advised, how, &stop, &mut |_| {});
     let remedies = remedies.unwrap_or_else(|error| panic!("{error:?}"));
     assert!(remedies.stopped && remedies.rows.is_empty());
-    let text = report::remedies::told(&advice, &advised, &remedies);
+    let text = report::remedies::describe(&advice, &advised, &remedies);
     assert_eq!(text, "`redis`\nStopped before anything was tried.\n");
 }
 
 #[test]
 fn a_lock_that_stands_everything_is_left_alone() {
     let catalogue = fencepost::catalogue();
-    let told =
+    let tried =
         remedies_for(&catalogue, "lock = \"raft\"\nobeys-deadline = true\nsettings = { ttl = \"10s\" }");
-    assert_eq!(told.row(as_it_is).harm(), [""; 0], "{}", told.text);
-    assert!(told.text.contains("There is nothing to remedy"), "{}", told.text);
-    let others = told.remedies.rows.iter();
+    assert_eq!(tried.row(as_it_is).harm(), [""; 0], "{}", tried.text);
+    assert!(tried.text.contains("There is nothing to remedy"), "{}", tried.text);
+    let others = tried.remedies.rows.iter();
     let others = others.filter(|row| !matches!(row.change, RemedyChange::AsItIs | RemedyChange::NoLock(_)));
     assert_eq!(others.count(), 0, "nothing is tried that is not needed");
 }
@@ -176,14 +176,14 @@ fn a_lock_that_stands_everything_is_left_alone() {
 fn no_other_lock_cures_a_commit_that_comes_too_late() {
     let catalogue = fencepost::catalogue();
     let lock = "lock = { preset = \"redis-py\", timeout = \"10s\" }\ncommit = \"after-release\"";
-    let told = remedies_for(&catalogue, lock);
+    let tried = remedies_for(&catalogue, lock);
     let loses =
-        |is: &dyn Fn(&RemedyChange) -> bool| told.row(is).harm().contains(&property_name::NO_LOST_UPDATE);
-    assert!(loses(&as_it_is), "{}", told.text);
-    assert!(loses(&is_lock("raft")), "{}", told.text);
-    assert!(!loses(&|change| *change == RemedyChange::CommitFirst), "{}", told.text);
-    assert!(!loses(&is_gate(Gate::IfVersion)), "{}", told.text);
-    assert!(told.text.contains("the owner commits, then releases"), "{}", told.text);
+        |is: &dyn Fn(&RemedyChange) -> bool| tried.row(is).harm().contains(&property_name::NO_LOST_UPDATE);
+    assert!(loses(&as_it_is), "{}", tried.text);
+    assert!(loses(&is_lock("raft")), "{}", tried.text);
+    assert!(!loses(&|change| *change == RemedyChange::CommitFirst), "{}", tried.text);
+    assert!(!loses(&is_gate(Gate::IfVersion)), "{}", tried.text);
+    assert!(tried.text.contains("the owner commits, then releases"), "{}", tried.text);
 }
 
 /// Only an idempotency key protects an external provider; fencing tokens and other locks do not.
@@ -192,26 +192,27 @@ fn a_provider_is_cured_by_a_key_and_by_nothing_else() {
     let catalogue = fencepost::catalogue();
     let lock = "lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\", replicas = 0, \
                 persistence = \"aof-always\" }";
-    let mut told = remedies_for(&catalogue, &format!("{lock}\ngate = \"once-per-key\"\nprovider = \"none\""));
+    let mut tried =
+        remedies_for(&catalogue, &format!("{lock}\ngate = \"once-per-key\"\nprovider = \"none\""));
     let loses = |change: &RemedyChange| {
-        told.row(|known| known == change).harm().contains(&property_name::NO_LOST_UPDATE)
+        tried.row(|known| known == change).harm().contains(&property_name::NO_LOST_UPDATE)
     };
-    assert!(loses(&RemedyChange::AsItIs), "{}", told.text);
-    assert!(!loses(&RemedyChange::Provider), "{}", told.text);
-    let others = told.remedies.rows.iter().map(|row| &row.change);
+    assert!(loses(&RemedyChange::AsItIs), "{}", tried.text);
+    assert!(!loses(&RemedyChange::Provider), "{}", tried.text);
+    let others = tried.remedies.rows.iter().map(|row| &row.change);
     for change in others.filter(|change| !matches!(change, RemedyChange::Provider | RemedyChange::NoLock(_)))
     {
-        assert!(loses(change), "{change:?}\n{}", told.text);
+        assert!(loses(change), "{change:?}\n{}", tried.text);
     }
     assert!(!loses(&RemedyChange::NoLock(Gate::OncePerKey)), "that one has a key at the provider, too");
-    assert!(told.text.contains("Stops all harm: a unique key at the provider"), "{}", told.text);
+    assert!(tried.text.contains("Stops all harm: a unique key at the provider"), "{}", tried.text);
     assert!(
-        told.text.contains(", and the provider takes a key for each job: without any lock"),
+        tried.text.contains(", and the provider takes a key for each job: without any lock"),
         "{}",
-        told.text
+        tried.text
     );
-    told.remedies.rows.retain(|row| !matches!(row.change, RemedyChange::Provider | RemedyChange::NoLock(_)));
-    let without = report::remedies::markdown(&told.remedies);
+    tried.remedies.rows.retain(|row| !matches!(row.change, RemedyChange::Provider | RemedyChange::NoLock(_)));
+    let without = report::remedies::markdown(&tried.remedies);
     assert!(
         !without.contains("You do not need this lock") && !without.contains("Stops all harm"),
         "{without}"

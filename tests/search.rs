@@ -156,13 +156,13 @@ fn neither_threads_nor_a_stop_change_what_is_found() {
     let (catalogue, cold) = (fencepost::catalogue(), scenario("cold-start"));
     let field = field(&catalogue, &cold, "redis");
     let strategy = RandomStrategy::default();
-    let told = |progress: &SearchProgress| {
+    let on_progress = |progress: &SearchProgress| {
         (progress.unit, progress.findings.runs, found_breaks(progress), progress.findings.behaviours.clone())
     };
     let up_to = |runs, jobs| SearchOptions { jobs: NonZero::new(jobs), runs: Some(runs), until: None };
     let (_, alone) = run(&field, &strategy, up_to(60, 1));
     let (_, three) = run(&field, &strategy, up_to(60, 3));
-    assert_eq!(told(&alone), told(&three));
+    assert_eq!(on_progress(&alone), on_progress(&three));
     let folder = tempfile::tempdir().expect("a folder for the state");
     let file = folder.path().join("deep").join("state.json");
     let (_, first) = run(&field, &strategy, up_to(24, 2));
@@ -170,7 +170,7 @@ fn neither_threads_nor_a_stop_change_what_is_found() {
     let read = SearchState::read(&file, &field, &strategy).expect("it can be read");
     let mut on = read.expect("there is one");
     search(&field, &strategy, up_to(60, 2), &mut on, &StopFlag::new(), &mut |_| {});
-    assert_eq!(told(&on), told(&alone));
+    assert_eq!(on_progress(&on), on_progress(&alone));
 }
 
 /// Given only the kinds of faults to try, the search quickly breaks every lock in the scenario.
@@ -184,8 +184,9 @@ fn cold_starts_end_in_small_stories() {
         let (end, progress) = run(&field, &RandomStrategy::default(), options);
         assert_eq!(end, SearchEnd::Broken, "{}", variant.name);
         let found = progress.findings.most_severe(&field).expect("it broke");
-        let kept = ViolationSignature::of(found.property, &found.violation, &found.cast);
-        let shrunk = shrink_found(&catalogue, &cold, &found.plan, &kept, Runtime::best(), &StopFlag::new());
+        let signature = ViolationSignature::of(found.property, &found.violation, &found.cast);
+        let shrunk =
+            shrink_found(&catalogue, &cold, &found.plan, &signature, Runtime::best(), &StopFlag::new());
         let Ok(shrunk) = shrunk else { panic!("{} cannot be shrunk", variant.name) };
         let (faults, clients) = (shrunk.after.faults, shrunk.after.clients);
         assert!(faults <= 3 && clients <= 2, "{}: {faults} faults, {clients} clients", variant.name);
@@ -248,9 +249,9 @@ fn what_cannot_be_tried_is_no_safety() {
 #[test]
 fn a_violation_names_what_it_needs() {
     let catalogue = fencepost::catalogue();
-    let shelf = ScenarioIndex::open(&catalogue, Path::new("only what is built in")).expect("it can be read");
+    let index = ScenarioIndex::open(&catalogue, Path::new("only what is built in")).expect("it can be read");
     let case = "pause-past-lease/plain@0";
-    let found = necessary(&catalogue, &shelf, case, Some(property_name::EXCLUSIVE_BELIEF), Runtime::best());
+    let found = necessary(&catalogue, &index, case, Some(property_name::EXCLUSIVE_BELIEF), Runtime::best());
     let Ok(found) = found else { panic!("{case} breaks belief") };
     assert!(found.faults.len() > 1 && found.faults.iter().all(|need| need.need == Necessity::No));
     assert!(

@@ -21,20 +21,20 @@ const CASES: &[(&str, &str, usize)] = &[
     ("watchdog-dies-silently/dies", "exclusive-belief", 2),
 ];
 
-fn shelf(catalogue: &Catalogue) -> ScenarioIndex {
+fn index(catalogue: &Catalogue) -> ScenarioIndex {
     ScenarioIndex::open(catalogue, Path::new("only what is built in")).expect("what is built in can be read")
 }
 
 /// Shrinks the first run of a variant that breaks the property.
 fn shrunk_from(catalogue: &Catalogue, variant: &str, property: &str) -> Shrunk {
-    let shelf = shelf(catalogue);
+    let index = index(catalogue);
     for seed in 0..50 {
         let case = format!("{variant}@{seed}");
         let replayed =
-            replay(catalogue, &shelf, &case, Runtime::best()).unwrap_or_else(|_| panic!("{case} runs"));
+            replay(catalogue, &index, &case, Runtime::best()).unwrap_or_else(|_| panic!("{case} runs"));
         let verdict = replayed.result.judgement.of(property);
         if verdict.is_some_and(|verdict| verdict.is_violated()) {
-            let shrunk = shrink(catalogue, &shelf, &case, Some(property), Runtime::best(), &StopFlag::new());
+            let shrunk = shrink(catalogue, &index, &case, Some(property), Runtime::best(), &StopFlag::new());
             return shrunk.unwrap_or_else(|_| panic!("{case} breaks {property}"));
         }
     }
@@ -47,7 +47,7 @@ fn the_smallest_story_is_small_and_runs_as_it_expects() {
     for (variant, property, faults) in CASES {
         let smaller = shrunk_from(&catalogue, variant, property);
         let text = shrunk::scenario_file(&smaller);
-        assert_eq!(smaller.kept.property, *property);
+        assert_eq!(smaller.signature.property, *property);
         assert!(!smaller.stopped && smaller.attempts < 5_000, "{variant}: {} attempts", smaller.attempts);
         assert!(smaller.after.clients <= 2, "{variant} needs {} clients:\n{text}", smaller.after.clients);
         assert!(smaller.after.faults <= *faults, "{variant} needs {} faults:\n{text}", smaller.after.faults);
@@ -55,7 +55,7 @@ fn the_smallest_story_is_small_and_runs_as_it_expects() {
 
         let again = fencepost::catalogue().with_scenario("regressions/shrunk.toml", text.clone().leak());
         let request = RunRequest { what: vec!["regressions".to_owned()], ..RunRequest::default() };
-        let selection = Selection::resolve(&again, &shelf(&again), &request);
+        let selection = Selection::resolve(&again, &index(&again), &request);
         let selection = selection.unwrap_or_else(|refused| panic!("{variant}: {refused}\n{text}"));
         let mut violated = 0;
         let summary = sweep(&again, &selection, SweepOptions::default(), &StopFlag::new(), &mut |event| {
@@ -82,10 +82,10 @@ fn shrinking_repeats() {
 fn what_is_stopped_is_told_and_still_breaks() {
     let (catalogue, stop) = (fencepost::catalogue(), StopFlag::new());
     stop.raise();
-    let shelf = shelf(&catalogue);
+    let index = index(&catalogue);
     let case = (0..50).map(|seed| format!("pause-past-lease/plain@{seed}"));
     let mut shrunk = case.filter_map(|case| {
-        shrink(&catalogue, &shelf, &case, Some("exclusive-effect"), Runtime::best(), &stop).ok()
+        shrink(&catalogue, &index, &case, Some("exclusive-effect"), Runtime::best(), &stop).ok()
     });
     let shrunk = shrunk.next().expect("one of them breaks it");
     assert!(shrunk.stopped);
@@ -95,10 +95,10 @@ fn what_is_stopped_is_told_and_still_breaks() {
 #[test]
 fn what_does_not_break_cannot_be_shrunk() {
     let catalogue = fencepost::catalogue();
-    let shelf = shelf(&catalogue);
+    let index = index(&catalogue);
     let refused = |case: &str, property: Option<&str>| match shrink(
         &catalogue,
-        &shelf,
+        &index,
         case,
         property,
         Runtime::best(),

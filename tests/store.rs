@@ -86,11 +86,11 @@ fn merged_parts_are_the_whole_to_the_last_byte() {
 fn rows_counted_from_the_store_are_the_rows_of_the_sweep() {
     let folder = tempfile::tempdir().expect("a folder");
     let (catalogue, seeds) = (fencepost::catalogue(), Some(Seeds::first(12)));
-    let shelf = ScenarioIndex::open(&catalogue, Path::new("only what is built in")).expect("nothing is read");
+    let index = ScenarioIndex::open(&catalogue, Path::new("only what is built in")).expect("nothing is read");
     let what = ["pause-past-lease", "trivial", "setnx-no-ttl", "store-restart"].map(str::to_owned);
     let request = RunRequest { what: what.to_vec(), ..RunRequest::default() };
     let selection =
-        Selection::resolve(&catalogue, &shelf, &request).unwrap_or_else(|refused| panic!("{refused}"));
+        Selection::resolve(&catalogue, &index, &request).unwrap_or_else(|refused| panic!("{refused}"));
     let options = SweepOptions { seeds, ..SweepOptions::default() };
     let asked = Asked::of(&request, seeds);
     let head = Head::of(&catalogue, &selection, asked, None, options.runtime, "2026-11-20T00:00:00Z");
@@ -227,10 +227,10 @@ fn lose_worker(part: &Path) {
 fn a_replaced_worker_writes_nothing_more() {
     let folder = tempfile::tempdir().expect("a folder");
     let catalogue = fencepost::catalogue();
-    let shelf = ScenarioIndex::open(&catalogue, Path::new("only what is built in")).expect("nothing is read");
+    let index = ScenarioIndex::open(&catalogue, Path::new("only what is built in")).expect("nothing is read");
     let request = RunRequest { what: vec!["trivial".to_owned()], ..RunRequest::default() };
     let selection =
-        Selection::resolve(&catalogue, &shelf, &request).unwrap_or_else(|refused| panic!("{refused}"));
+        Selection::resolve(&catalogue, &index, &request).unwrap_or_else(|refused| panic!("{refused}"));
     let seeds = Some(Seeds::first(6));
     let partition = Some("1/2".parse().expect("a part"));
     let options = SweepOptions { seeds, partition, ..SweepOptions::default() };

@@ -55,8 +55,8 @@ fn repository(folder: &TempDir) -> std::path::PathBuf {
 fn a_workflow_checks_settings() {
     let folder = tempfile::tempdir().expect("a folder");
     let dir = repository(&folder);
-    let told = fencepost(&dir, "new workflow");
-    assert!(told.contains("Wrote  lock.toml") && told.contains("Wrote  .github/fencepost.gz"), "{told}");
+    let text = fencepost(&dir, "new workflow");
+    assert!(text.contains("Wrote  lock.toml") && text.contains("Wrote  .github/fencepost.gz"), "{text}");
     let output = run_workflow(&dir, ".github/workflows/fencepost-advice.yml");
     assert!(output.contains("CI check passed"), "{output}");
 }
@@ -83,8 +83,8 @@ fn a_workflow_tests_a_lock_in_rust() {
     let dir = folder.path().join("repository");
     succeed(Command::new("git").args(["clone", "--quiet", ROOT, "fencepost"]).current_dir(folder.path()));
     fencepost(folder.path(), "new lock mine --out repository --checkout fencepost");
-    let told = fencepost(&dir, "new workflow lock");
-    assert!(told.contains("Next   cargo test"), "{told}");
+    let message = fencepost(&dir, "new workflow lock");
+    assert!(message.contains("Next   cargo test"), "{message}");
     let cargo = std::env::var("CARGO").unwrap_or_else(|_| "cargo".to_owned());
     let home = std::env::var("HOME").expect("there is a HOME");
     let script = format!("test \"$*\" = 'test --release' && HOME='{home}' '{cargo}' tree --offline");
@@ -183,8 +183,8 @@ fn what_cannot_work_is_refused_before_anything_is_written() {
     ] {
         let mut command = Command::new(BINARY);
         let output = command.args(args.split(' ')).current_dir(folder.path()).output().expect("it runs");
-        let told = String::from_utf8_lossy(&output.stderr);
-        assert!(output.status.code() == Some(254) && told.contains(error), "{args}: {told}");
+        let text = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.code() == Some(254) && text.contains(error), "{args}: {text}");
     }
     assert_eq!(fs::read_dir(folder.path()).expect("a folder").count(), 0);
 }

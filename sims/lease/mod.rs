@@ -160,11 +160,11 @@ impl LeaseTiming {
         let late = *tries.iter().find(|after| **after > slack)?;
         let before = *tries.iter().rfind(|after| **after <= slack)?;
         let parts = self.longest_unrenewed().1;
-        let told = format!(
+        let text = format!(
             "an answer to the acquire after {late} is too late for ttl {ttl} − {parts}; the try before, at {before} − a \
              round trip of {round_trip}"
         );
-        Some((before.saturating_sub(round_trip), told))
+        Some((before.saturating_sub(round_trip), text))
     }
 
     /// The times at which a delayed reply to an acquire can arrive, measured from the first request. Each is
@@ -208,7 +208,7 @@ impl LeaseTiming {
         let weakest =
             unrenewed.into_iter().chain(self.answer_delay_tolerance(ttl)).min_by_key(|(limit, _)| *limit);
         match weakest {
-            Some((limit, told)) => (span(limit), told),
+            Some((limit, text)) => (span(limit), text),
             None => (ToleratedAmount::Everything, renewals.err().unwrap_or_default().to_owned()),
         }
     }

@@ -267,7 +267,7 @@ mod tests {
                 let event = StoreEvent::Row { node, key, change, tag, sent: None, primary: true };
                 self.0.project(&event, &|_| Wall(0), &mut changes);
             }
-            changes.iter().map(told).collect()
+            changes.iter().map(describe).collect()
         }
 
         /// A node accepts a version with the content of owner `of`, proposed by owner `by`.
@@ -284,7 +284,7 @@ mod tests {
         OpTag { owner: OwnerId(owner), ..OpTag::default() }
     }
 
-    fn told(change: &TenureChange) -> String {
+    fn describe(change: &TenureChange) -> String {
         match change {
             TenureChange::Granted { node, created_by, promised, .. } => {
                 let copied = if *promised == Some(Span::ZERO) { " copied" } else { "" };

@@ -62,7 +62,7 @@ impl LockTable {
         entry: AppliedEntry,
         lock: Arc<str>,
         wait: bool,
-        told: &mut RowChanges,
+        changes: &mut RowChanges,
     ) -> RaftOutcome {
         let Some(tenure) = entry.name else { return RaftOutcome::NotHeld };
         let state = self.locks.entry(lock.clone()).or_default();
@@ -73,62 +73,62 @@ impl LockTable {
                 RaftOutcome::Granted { token: holder.token }
             }
             Some(_) if wait => {
-                told.row(&place_row(&lock), RowChange::Created { value: value_of(tenure), lives: None });
+                changes.row(&place_row(&lock), RowChange::Created { value: value_of(tenure), lives: None });
                 state.queue.push_back(tenure);
                 RaftOutcome::Queued
             }
             Some(_) => {
-                told.row(&lock, RowChange::Attempted);
+                changes.row(&lock, RowChange::Attempted);
                 RaftOutcome::Held
             }
             None => {
-                self.grant(entry.index, &lock, tenure, told);
+                self.grant(entry.index, &lock, tenure, changes);
                 RaftOutcome::Granted { token: entry.index }
             }
         }
     }
 
-    fn grant(&mut self, index: u64, lock: &Arc<str>, tenure: Name, told: &mut RowChanges) {
+    fn grant(&mut self, index: u64, lock: &Arc<str>, tenure: Name, changes: &mut RowChanges) {
         let token = RowChange::Changed { value: StoreValue::Integer(index as i64), lives: None };
-        told.row_of(tenure, &token_row(lock), token);
+        changes.row_of(tenure, &token_row(lock), token);
         let lives = self.settings.promised_ttl();
-        told.row_of(tenure, lock, RowChange::Created { value: value_of(tenure), lives });
+        changes.row_of(tenure, lock, RowChange::Created { value: value_of(tenure), lives });
         let holder = Holder { tenure, token: index, extended: index, holds: 1 };
         self.locks.entry(lock.clone()).or_default().holder = Some(holder);
     }
 
     /// Grants the free lock to the first waiter in its queue.
-    fn hand_over(&mut self, index: u64, lock: &Arc<str>, told: &mut RowChanges) {
+    fn hand_over(&mut self, index: u64, lock: &Arc<str>, changes: &mut RowChanges) {
         if self.settings.has(RaftDefect::NewcomerBarges) {
             return; // The first is woken up, and asks for it like everybody else.
         }
         let next = self.locks.get_mut(lock).and_then(|state| state.queue.pop_front());
         if let Some(tenure) = next {
-            self.grant(index, lock, tenure, told);
+            self.grant(index, lock, tenure, changes);
         }
     }
 
-    fn extend(&mut self, index: u64, lock: &Arc<str>, tenure: Name, told: &mut RowChanges) -> RaftOutcome {
+    fn extend(&mut self, index: u64, lock: &Arc<str>, tenure: Name, changes: &mut RowChanges) -> RaftOutcome {
         let state = self.locks.entry(lock.clone()).or_default();
         if state.holder.is_none() && state.queue.front() == Some(&tenure) {
             // This happens only with the defect `newcomer-barges`, where a waiter is woken up and
             // has to ask.
             state.queue.pop_front();
-            self.grant(index, lock, tenure, told);
+            self.grant(index, lock, tenure, changes);
             return RaftOutcome::Granted { token: index };
         }
         let Some(holder) = state.holder.as_mut().filter(|holder| holder.tenure == tenure) else {
-            told.row(lock, RowChange::Attempted);
+            changes.row(lock, RowChange::Attempted);
             return if state.queue.contains(&tenure) { RaftOutcome::Queued } else { RaftOutcome::NotHeld };
         };
         holder.extended = index;
         let lives = self.settings.promised_ttl();
-        told.row(lock, RowChange::Changed { value: value_of(tenure), lives });
+        changes.row(lock, RowChange::Changed { value: value_of(tenure), lives });
         RaftOutcome::Granted { token: holder.token }
     }
 
-    fn count(&mut self, lock: &Arc<str>, tenure: Name, up: bool, told: &mut RowChanges) -> RaftOutcome {
-        told.row(lock, RowChange::Attempted);
+    fn count(&mut self, lock: &Arc<str>, tenure: Name, up: bool, changes: &mut RowChanges) -> RaftOutcome {
+        changes.row(lock, RowChange::Attempted);
         let holder = self.locks.get_mut(lock).and_then(|state| state.holder.as_mut());
         match holder.filter(|holder| holder.tenure == tenure) {
             Some(holder) => {
@@ -144,7 +144,7 @@ impl LockTable {
         index: u64,
         lock: &Arc<str>,
         (tenure, holds): (Name, u32),
-        told: &mut RowChanges,
+        changes: &mut RowChanges,
     ) -> RaftOutcome {
         let Some(state) = self.locks.get_mut(lock) else { return RaftOutcome::NotHeld };
         match &mut state.holder {
@@ -154,28 +154,28 @@ impl LockTable {
             }
             Some(holder) if holder.tenure == tenure => {
                 state.holder = None;
-                told.row(lock, RowChange::Removed { reason: EndReason::Deleted });
-                self.hand_over(index, lock, told);
+                changes.row(lock, RowChange::Removed { reason: EndReason::Deleted });
+                self.hand_over(index, lock, changes);
                 RaftOutcome::Released
             }
-            _ => self.leave_queue(lock, tenure, told),
+            _ => self.leave_queue(lock, tenure, changes),
         }
     }
 
-    fn leave_queue(&mut self, lock: &Arc<str>, tenure: Name, told: &mut RowChanges) -> RaftOutcome {
+    fn leave_queue(&mut self, lock: &Arc<str>, tenure: Name, changes: &mut RowChanges) -> RaftOutcome {
         let place = self.locks.get_mut(lock).and_then(|state| {
             let place = state.queue.iter().position(|waiter| *waiter == tenure)?;
             state.queue.remove(place)
         });
         if place.is_none() {
-            told.row(lock, RowChange::Attempted);
+            changes.row(lock, RowChange::Attempted);
             return RaftOutcome::NotHeld;
         }
-        told.row_of(tenure, &place_row(lock), RowChange::Removed { reason: EndReason::Deleted });
+        changes.row_of(tenure, &place_row(lock), RowChange::Removed { reason: EndReason::Deleted });
         RaftOutcome::Released
     }
 
-    fn expire(&mut self, index: u64, tenure: Name, extended: u64, told: &mut RowChanges) -> RaftOutcome {
+    fn expire(&mut self, index: u64, tenure: Name, extended: u64, changes: &mut RowChanges) -> RaftOutcome {
         let any_extension = self.settings.has(RaftDefect::DeposedLeaderRevokes);
         let is_meant =
             |holder: &Holder| holder.tenure == tenure && (holder.extended == extended || any_extension);
@@ -184,13 +184,13 @@ impl LockTable {
         if let Some(state) = self.locks.get_mut(&lock) {
             state.holder = None;
         }
-        told.row(&lock, RowChange::Removed { reason: EndReason::Expired });
-        self.hand_over(index, &lock, told);
+        changes.row(&lock, RowChange::Removed { reason: EndReason::Expired });
+        self.hand_over(index, &lock, changes);
         RaftOutcome::Released
     }
 
     /// If leases are counted in log entries, ends those that are over at this entry.
-    fn expire_by_entries(&mut self, index: u64, told: &mut RowChanges) {
+    fn expire_by_entries(&mut self, index: u64, changes: &mut RowChanges) {
         let Some(entries) = self.settings.lease_entries() else { return };
         let is_over = |holder: &&Holder| holder.extended + entries <= index;
         let over = |(lock, state): (&Arc<str>, &Lock)| {
@@ -201,15 +201,15 @@ impl LockTable {
             if let Some(state) = self.locks.get_mut(&lock) {
                 state.holder = None;
             }
-            told.row_of(tenure, &lock, RowChange::Removed { reason: EndReason::Expired });
-            self.hand_over(index, &lock, told);
+            changes.row_of(tenure, &lock, RowChange::Removed { reason: EndReason::Expired });
+            self.hand_over(index, &lock, changes);
         }
     }
 
-    fn forget(&mut self, tenure: Name, told: &mut RowChanges) -> RaftOutcome {
+    fn forget(&mut self, tenure: Name, changes: &mut RowChanges) -> RaftOutcome {
         let waits = |state: &Lock| state.queue.contains(&tenure);
         let queue = self.locks.iter().find(|(_, state)| waits(state)).map(|(lock, _)| lock.clone());
-        queue.map_or(RaftOutcome::NotHeld, |lock| self.leave_queue(&lock, tenure, told))
+        queue.map_or(RaftOutcome::NotHeld, |lock| self.leave_queue(&lock, tenure, changes))
     }
 }
 
@@ -221,19 +221,19 @@ impl StateMachine for LockTable {
     type View = LockView;
     type Deadline = Deadline;
 
-    fn apply(&mut self, entry: AppliedEntry, command: RaftCommand, told: &mut RowChanges) -> RaftOutcome {
+    fn apply(&mut self, entry: AppliedEntry, command: RaftCommand, changes: &mut RowChanges) -> RaftOutcome {
         self.waiters.take();
-        self.expire_by_entries(entry.index, told);
+        self.expire_by_entries(entry.index, changes);
         match command {
-            RaftCommand::Acquire { lock, wait } => self.acquire(entry, lock, wait, told),
-            RaftCommand::Extend { lock, tenure } => self.extend(entry.index, &lock, tenure, told),
-            RaftCommand::Enter { lock, tenure } => self.count(&lock, tenure, true, told),
-            RaftCommand::Leave { lock, tenure } => self.count(&lock, tenure, false, told),
+            RaftCommand::Acquire { lock, wait } => self.acquire(entry, lock, wait, changes),
+            RaftCommand::Extend { lock, tenure } => self.extend(entry.index, &lock, tenure, changes),
+            RaftCommand::Enter { lock, tenure } => self.count(&lock, tenure, true, changes),
+            RaftCommand::Leave { lock, tenure } => self.count(&lock, tenure, false, changes),
             RaftCommand::Release { lock, tenure, holds } => {
-                self.release(entry.index, &lock, (tenure, holds), told)
+                self.release(entry.index, &lock, (tenure, holds), changes)
             }
-            RaftCommand::Expire { tenure, extended } => self.expire(entry.index, tenure, extended, told),
-            RaftCommand::Forget { tenure } => self.forget(tenure, told),
+            RaftCommand::Expire { tenure, extended } => self.expire(entry.index, tenure, extended, changes),
+            RaftCommand::Forget { tenure } => self.forget(tenure, changes),
         }
     }
 

@@ -8,9 +8,9 @@ use fencepost_model::{Hazard, Span, Tolerance, ToleranceContext, ToleratedAmount
 pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let settings = RedisSettings::of(around.context.settings);
     let lease = lease(&settings, around);
-    let mut stands = lease.tolerances();
-    stands.push(restart(settings.persistence, &lease));
-    stands
+    let mut tolerances = lease.tolerances();
+    tolerances.push(restart(settings.persistence, &lease));
+    tolerances
 }
 
 /// The timing of the lease on one server, or on the current primary.

@@ -216,11 +216,11 @@ impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
             return Extended::Until(Some(until));
         }
         // A node that did not answer the acquire may still get the key, so its "no" proves nothing.
-        let told = votes.iter().zip(&proof.kept).map(|(vote, kept)| match (vote, kept) {
+        let reported = votes.iter().zip(&proof.kept).map(|(vote, kept)| match (vote, kept) {
             (Vote::No, NodeState::Unanswered(_)) => Vote::Silent,
             _ => *vote,
         });
-        match Count::of(told) {
+        match Count::of(reported) {
             count if count.is_denied(&self.settings) => Extended::NotHeld,
             count if count.is_unasked(&self.settings) => Extended::Unreachable,
             _ => Extended::Unknown,

@@ -15,7 +15,7 @@ pub struct Run {
 
 impl Run {
     pub fn new(result: RunResult, said: &[String]) -> Run {
-        let line = |event: &Event| Some((event.at, told(event, &result.cast, said)?));
+        let line = |event: &Event| Some((event.at, describe(event, &result.cast, said)?));
         let lines = result.history.iter().filter_map(line).collect();
         Run { result, lines }
     }
@@ -123,7 +123,7 @@ impl Run {
 }
 
 /// Formats an event as a line of text; `None` if it is not shown.
-fn told(event: &Event, cast: &Cast, said: &[String]) -> Option<String> {
+fn describe(event: &Event, cast: &Cast, said: &[String]) -> Option<String> {
     let owner_of = |tag: &OpTag| cast.owner(tag.owner);
     Some(match &event.kind {
         EventKind::Client(event) => return of_client(event, cast, said),

@@ -112,8 +112,8 @@ impl ScriptedRun {
     }
 
     /// Sets the latency of every message, as in a scenario file.
-    pub fn latency(mut self, law: &str) -> ScriptedRun {
-        self.network = self.network.replace("latency = '1ms'", &format!("latency = {law}"));
+    pub fn latency(mut self, distribution: &str) -> ScriptedRun {
+        self.network = self.network.replace("latency = '1ms'", &format!("latency = {distribution}"));
         self
     }
 

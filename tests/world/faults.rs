@@ -247,7 +247,7 @@ fn fates_and_histories_agree_in_every_shipped_scenario() {
                 let result = run_plan(&plan, RunOptions { record: true, ..RunOptions::default() });
                 assert_eq!(result.fates.len(), plan.faults.len(), "{}", plan.case);
                 for (index, fate) in result.fates.iter().enumerate() {
-                    let told = result.history.iter().find_map(|event| match &event.kind {
+                    let reported = result.history.iter().find_map(|event| match &event.kind {
                         EventKind::World(WorldEvent::Fired { fault, target, .. })
                             if fault.index() == index =>
                         {
@@ -255,10 +255,10 @@ fn fates_and_histories_agree_in_every_shipped_scenario() {
                         }
                         _ => None,
                     });
-                    fired += u32::from(told.is_some());
+                    fired += u32::from(reported.is_some());
                     let silent = matches!(fate, FaultOutcome::NotFired | FaultOutcome::NotOffered)
                         .then(|| fate.clone());
-                    assert_eq!(Some(fate.clone()), told.or(silent), "{} fault {index}", plan.case);
+                    assert_eq!(Some(fate.clone()), reported.or(silent), "{} fault {index}", plan.case);
                 }
                 assert!(result.history.is_sorted_by_key(|event| event.at), "{}: time goes back", plan.case);
             }

@@ -21,13 +21,13 @@ impl Findings {
         Findings { property, violations: Vec::new(), unclear: None }
     }
 
-    /// Reports a violation at the last event of `scene`. Only what happened to `tenures`, which are
+    /// Reports a violation at the last event of `state`. Only what happened to `tenures`, which are
     /// those in the evidence, can excuse it.
-    pub fn violated(&mut self, scene: &LockState, evidence: Evidence, tenures: &[TenureId]) {
+    pub fn violated(&mut self, state: &LockState, evidence: Evidence, tenures: &[TenureId]) {
         if self.is_settled() {
             return;
         }
-        let verdict = assumptions::check_claims(scene, self.property, evidence.site(), tenures);
+        let verdict = assumptions::check_claims(state, self.property, evidence.site(), tenures);
         let broken = verdict.broken();
         let is_like =
             |(kept, found): &(u32, Violation)| *kept == broken && found.evidence.site() == evidence.site();
@@ -39,7 +39,7 @@ impl Findings {
             return;
         }
         let violation =
-            Violation { at: scene.now(), event: scene.event(), evidence, standing: verdict.told(scene) };
+            Violation { at: state.now(), event: state.event(), evidence, standing: verdict.to_report(state) };
         self.violations.push((broken, violation));
     }
 
@@ -84,7 +84,7 @@ mod tests {
     #[test]
     fn a_violation_inside_the_claims_is_never_crowded_out() {
         let claims = vec![Claim { property: WELL_BEHAVED, alternatives: vec![vec![]] }];
-        let scene = LockState::new(Cast::default().into(), Rules { claims, ..Rules::default() }.into());
+        let state = LockState::new(Cast::default().into(), Rules { claims, ..Rules::default() }.into());
         let evidence = || Evidence::Misbehaviour { owner: None, finding: Finding::Spun };
         let excused = |broken: u32| {
             let standing = Standing::Outside(Vec::new());
@@ -92,7 +92,7 @@ mod tests {
         };
         let mut findings = Findings::new(WELL_BEHAVED);
         findings.violations = (1..=KEPT as u32).map(excused).collect();
-        findings.violated(&scene, evidence(), &[]);
+        findings.violated(&state, evidence(), &[]);
         let Verdict::Violated(violations) = findings.into_verdict() else { panic!("there were nine") };
         assert_eq!((violations.len(), &violations[0].standing), (KEPT + 1, &Standing::Inside));
     }

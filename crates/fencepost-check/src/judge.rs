@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 /// Judges one run, event by event.
 pub struct Judge {
-    scene: LockState,
+    state: LockState,
     seats: Vec<PropertyState>,
     /// For each event source, the properties that look at its events.
     hearers: [PropertySet; EventSource::ALL.len()],
@@ -49,11 +49,11 @@ impl Judge {
         let rules = rules.into();
         let seats = properties.into_iter().map(|property| PropertyState::new(property, &rules, &cast));
         let seats: Vec<PropertyState> = seats.collect();
-        let hearers = EventSource::ALL.map(|teller| {
-            PropertySet::of(&seats, |seat| seat.judges() && seat.property.subscribes_to(teller, &cast))
+        let hearers = EventSource::ALL.map(|source| {
+            PropertySet::of(&seats, |seat| seat.judges() && seat.property.subscribes_to(source, &cast))
         });
         Judge {
-            scene: LockState::new(cast, rules),
+            state: LockState::new(cast, rules),
             seats,
             hearers,
             seen: MetConditions::default(),
@@ -63,24 +63,24 @@ impl Judge {
 
     /// Makes the judge also collect measurements, such as how long acquires take.
     pub fn with_measures(mut self) -> Judge {
-        self.meter = Some(Meter::new(self.scene.cast()));
+        self.meter = Some(Meter::new(self.state.cast()));
         self
     }
 
     /// Processes the next event. Events must be passed in order.
     pub fn observe(&mut self, event: &Event) {
-        let Some(teller) = EventSource::of(&event.kind) else { return };
+        let Some(source) = EventSource::of(&event.kind) else { return };
         if let Some(meter) = &mut self.meter {
-            meter.before(event, &self.scene);
+            meter.before(event, &self.state);
         }
-        self.scene.take(event);
+        self.state.take(event);
         if let Some(meter) = &mut self.meter {
-            meter.observe(event, &self.scene);
+            meter.observe(event, &self.state);
         }
-        self.seen.note(event, &self.scene);
-        let hearers = self.hearers[teller as usize];
+        self.seen.note(event, &self.state);
+        let hearers = self.hearers[source as usize];
         if !hearers.is_empty() {
-            self.ask(hearers, |property, scene, findings| property.observe(event, scene, findings));
+            self.ask(hearers, |property, state, findings| property.observe(event, state, findings));
         }
     }
 
@@ -91,13 +91,13 @@ impl Judge {
     /// Returns the verdicts, and the measurements if they were requested. The caller must fill in the message
     /// and sync counts, because no event reports them.
     pub fn finish_measured(mut self, how: EndOfRun, at: Instant) -> (Judgement, Option<Measures>) {
-        self.scene.close(at);
-        let end = RunEnd { how, at, n: self.scene.event() };
+        self.state.close(at);
+        let end = RunEnd { how, at, n: self.state.event() };
         let judging = PropertySet::of(&self.seats, PropertyState::judges);
-        self.ask(judging, |property, scene, findings| property.finish(&end, scene, findings));
-        let measures = self.meter.map(|meter| meter.finish(&self.scene));
+        self.ask(judging, |property, state, findings| property.finish(&end, state, findings));
+        let measures = self.meter.map(|meter| meter.finish(&self.state));
         let judgement = Judgement {
-            seen: self.seen.words(self.scene.rules()),
+            seen: self.seen.words(self.state.rules()),
             properties: self.seats.into_iter().map(PropertyState::into_report).collect(),
         };
         (judgement, measures)
@@ -110,7 +110,7 @@ impl Judge {
         mut places: PropertySet,
         mut question: impl FnMut(&mut dyn Property, &LockState, &mut Findings),
     ) {
-        let Judge { scene, seats, .. } = self;
+        let Judge { state, seats, .. } = self;
         let mut running = 0;
         while !places.is_empty() {
             let round = catch_unwind(AssertUnwindSafe(|| {
@@ -118,7 +118,7 @@ impl Judge {
                     let seat = &mut seats[place];
                     if seat.judges() {
                         running = place;
-                        question(&mut *seat.property, scene, &mut seat.findings);
+                        question(&mut *seat.property, state, &mut seat.findings);
                     }
                 }
             }));
@@ -218,9 +218,9 @@ mod tests {
     #[test]
     fn properties_are_told_in_the_order_of_tables() {
         let judged = HistoryBuilder::new().judged();
-        let told: Vec<_> = judged.judgement.properties.iter().map(|report| report.property).collect();
+        let reported: Vec<_> = judged.judgement.properties.iter().map(|report| report.property).collect();
         let table: Vec<_> = property_name::PROPERTIES.iter().map(|(name, _)| *name).collect();
-        assert_eq!(told, table);
+        assert_eq!(reported, table);
     }
 
     /// An excused violation must not hide a later one inside the claims.

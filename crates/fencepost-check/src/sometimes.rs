@@ -43,9 +43,9 @@ pub(crate) struct MetConditions {
 }
 
 impl MetConditions {
-    pub(crate) fn note(&mut self, event: &Event, scene: &LockState) {
+    pub(crate) fn note(&mut self, event: &Event, state: &LockState) {
         match &event.kind {
-            EventKind::Client(event) => self.note_client(event, scene),
+            EventKind::Client(event) => self.note_client(event, state),
             EventKind::Tenure(TenureEvent::Extended { .. }) => self.see(Condition::Extension),
             EventKind::Tenure(TenureEvent::PromiseEnded { .. })
             | EventKind::Tenure(TenureEvent::Gone {
@@ -70,20 +70,20 @@ impl MetConditions {
             }
             _ => {}
         }
-        if let Some((tenure, Some(before))) = scene.changes().ranked
-            && has_other_owner(scene, tenure, before)
+        if let Some((tenure, Some(before))) = state.changes().ranked
+            && has_other_owner(state, tenure, before)
         {
             self.see(Condition::HandOver);
         }
     }
 
-    fn note_client(&mut self, event: &ClientEvent, scene: &LockState) {
+    fn note_client(&mut self, event: &ClientEvent, state: &LockState) {
         match event {
             ClientEvent::Invoked { tag, call: Call::Acquire, lock } => {
-                let others = scene.granted(*lock).iter().chain(scene.believed(*lock));
-                let mut others = others.filter_map(|tenure| scene.tenure(*tenure));
+                let others = state.granted(*lock).iter().chain(state.believed(*lock));
+                let mut others = others.filter_map(|tenure| state.tenure(*tenure));
                 let taken = others.any(|tenure| is_foreign(tenure.attempt, *tag));
-                if taken || scene.open_acquires(*lock) > 1 {
+                if taken || state.open_acquires(*lock) > 1 {
                     self.see(Condition::Contention);
                 }
             }
@@ -95,7 +95,7 @@ impl MetConditions {
             }
             ClientEvent::BeliefExtended { .. } => self.see(Condition::Extension),
             ClientEvent::BeliefEnded { why: BeliefEnd::Lost, .. }
-                if matches!(scene.changes().belief, Some((_, Boundary::End))) =>
+                if matches!(state.changes().belief, Some((_, Boundary::End))) =>
             {
                 self.see(Condition::LossNotice);
             }
@@ -122,8 +122,8 @@ fn is_foreign(attempt: OpTag, tag: OpTag) -> bool {
     (attempt.owner, attempt.incarnation) != (tag.owner, tag.incarnation)
 }
 
-fn has_other_owner(scene: &LockState, tenure: TenureId, before: TenureId) -> bool {
-    match (scene.tenure(tenure), scene.tenure(before)) {
+fn has_other_owner(state: &LockState, tenure: TenureId, before: TenureId) -> bool {
+    match (state.tenure(tenure), state.tenure(before)) {
         (Some(tenure), Some(before)) => tenure.owner() != before.owner(),
         _ => false,
     }

@@ -86,16 +86,16 @@ fn a_folder_comes_back_as_it_was() {
     let url = "s3://sweeps/of/today";
     for (from, to) in [(place("parts").as_str(), url), (url, &place("back"))] {
         let output = server.copy(from, to);
-        let told = String::from_utf8_lossy(&output.stderr);
-        assert!(output.status.success() && told.contains("Copied 3 files"), "{told}");
+        let text = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.success() && text.contains("Copied 3 files"), "{text}");
     }
     for (name, bytes) in files {
         assert!(fs::read(Path::new(&place("back")).join(name)).expect("it came back") == bytes, "{name}");
     }
     for (from, error) in [("s3://sweeps/none", "there is nothing"), ("s3://other/of", "NoSuchBucket")] {
         let output = server.copy(from, &place("none"));
-        let told = String::from_utf8_lossy(&output.stderr);
-        assert!(output.status.code() == Some(254) && told.contains(error), "{told}");
+        let text = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.code() == Some(254) && text.contains(error), "{text}");
         assert!(!Path::new(&place("none")).exists());
     }
 }

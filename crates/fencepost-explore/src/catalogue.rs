@@ -93,8 +93,8 @@ impl Catalogue {
     }
 
     pub fn external_locks(&self) -> impl Iterator<Item = &'static str> + '_ {
-        let guests = if self.shipped == 0 { &[] } else { &self.systems[self.shipped..] };
-        guests.iter().map(|entry| entry.name)
+        let external_locks = if self.shipped == 0 { &[] } else { &self.systems[self.shipped..] };
+        external_locks.iter().map(|entry| entry.name)
     }
 
     /// Adds a workload. The first one is the default for scenarios without `workload.use`.

@@ -241,9 +241,9 @@ mod tests {
     #[test]
     fn a_variant_with_a_flaw_has_something_in_its_list_of_defects() {
         let catalogue = testing::catalogue();
-        let shelf = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
+        let index = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
         let selection =
-            Selection::resolve(&catalogue, &shelf, &RunRequest::default()).expect("all are there");
+            Selection::resolve(&catalogue, &index, &RunRequest::default()).expect("all are there");
         let variant = selection.scenarios[0].variants().next().expect("there is one");
         for (gate, word, _) in Gate::ALL {
             for variant in [

@@ -18,15 +18,15 @@ pub(crate) fn add_external_locks(
     let sound = scenario.own_variants().iter().filter(|variant| !variant.is_planted());
     let others: Vec<String> = sound.map(|variant| variant.name.clone()).collect();
     for lock in catalogue.external_locks() {
-        let guest = ExternalLock { lock: lock.to_owned(), ..ExternalLock::default() };
-        let alone = ExternalLock { name: lock.to_owned(), lenient: is_comparison, ..guest.clone() };
+        let external = ExternalLock { lock: lock.to_owned(), ..ExternalLock::default() };
+        let alone = ExternalLock { name: lock.to_owned(), lenient: is_comparison, ..external.clone() };
         let like = |other: &String| ExternalLock {
             name: stand_in(lock, other),
             like: Some(other.clone()),
-            ..guest.clone()
+            ..external.clone()
         };
-        for guest in std::iter::once(alone).chain(others.iter().map(like)) {
-            scenario = scenario.clone().with_external_lock(&guest, vocabulary).unwrap_or(scenario);
+        for external in std::iter::once(alone).chain(others.iter().map(like)) {
+            scenario = scenario.clone().with_external_lock(&external, vocabulary).unwrap_or(scenario);
         }
     }
     scenario
@@ -46,9 +46,9 @@ impl Catalogue {
     /// Finds a scenario by its name, in the index or as a file, and parses it.
     ///
     /// Fails if there is no such scenario, or if its file has errors.
-    pub fn scenario(&self, shelf: &ScenarioIndex, name: &str) -> Result<Scenario, Refused> {
-        let source = selection::source_of(shelf, name).ok_or_else(|| {
-            let ids = shelf.sources().iter().map(|source| source.id.as_str());
+    pub fn scenario(&self, index: &ScenarioIndex, name: &str) -> Result<Scenario, Refused> {
+        let source = selection::source_of(index, name).ok_or_else(|| {
+            let ids = index.sources().iter().map(|source| source.id.as_str());
             Refused::no_such("scenario", name, ids, "`fencepost list` shows what there is")
         })?;
         selection::read(self, &source, &self.vocabulary())
@@ -82,13 +82,13 @@ mod tests {
 
     fn rows(what: &str, lock: Option<&str>) -> Result<Vec<String>, Refused> {
         let catalogue = catalogue();
-        let shelf = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
+        let index = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
         let request = RunRequest {
             what: vec![what.to_owned()],
             lock: lock.map(str::to_owned),
             ..RunRequest::default()
         };
-        let selection = Selection::resolve(&catalogue, &shelf, &request)?;
+        let selection = Selection::resolve(&catalogue, &index, &request)?;
         let rows = selection.scenarios.iter().flat_map(|chosen| {
             chosen.variants().map(|variant| format!("{}/{}", chosen.scenario.id, variant.name))
         });
@@ -107,15 +107,15 @@ mod tests {
         assert_eq!(rows("steady", Some("mine")).unwrap(), ["steady/mine"]);
         assert_eq!(rows("steady/mine", None).unwrap(), ["steady/mine"]);
         assert_eq!(rows("steady/mine-as-left", None).unwrap(), ["steady/mine-as-left"]);
-        let told = rows("steady/mine-as-lefd", None).expect_err("there is no such variant").to_string();
-        assert!(told.contains("did you mean `mine-as-left`?"), "{told}");
+        let text = rows("steady/mine-as-lefd", None).expect_err("there is no such variant").to_string();
+        assert!(text.contains("did you mean `mine-as-left`?"), "{text}");
     }
 
     #[test]
     fn a_guest_may_break_in_a_comparison_what_the_others_may() {
         let catalogue = catalogue();
-        let shelf = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
-        let compared = catalogue.scenario(&shelf, "compared").expect("it is built in");
+        let index = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
+        let compared = catalogue.scenario(&index, "compared").expect("it is built in");
         assert!(compared.expect.may_violate("mine", "fair"));
         assert!(!compared.expect.may_violate("mine", "truthful"));
     }
@@ -123,15 +123,15 @@ mod tests {
     #[test]
     fn a_case_of_a_guest_can_be_named_and_one_run_stays_one_run() {
         let catalogue = catalogue().with_scenario("one.toml", "title = 'One'\nseeds = 1\nlocks = ['stub']\n");
-        let shelf = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
-        let (plan, _) = plan_of(&catalogue, &shelf, "steady/mine@3").expect("a case");
+        let index = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
+        let (plan, _) = plan_of(&catalogue, &index, "steady/mine@3").expect("a case");
         assert_eq!(plan.variant.lock, "mine");
-        let (plan, _) = plan_of(&catalogue, &shelf, "one").expect("one variant and one seed");
+        let (plan, _) = plan_of(&catalogue, &index, "one").expect("one variant and one seed");
         assert_eq!(plan.variant.lock, "stub");
     }
 
     #[test]
-    fn what_ships_has_no_guests() {
+    fn what_ships_has_no_external_locks() {
         assert_eq!(testing::catalogue().external_locks().count(), 0);
         assert_eq!(testing::catalogue().mark_as_shipped().external_locks().count(), 0);
         assert_eq!(catalogue().external_locks().collect::<Vec<_>>(), ["mine"]);

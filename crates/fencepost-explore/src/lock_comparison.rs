@@ -89,7 +89,7 @@ impl ComparedLocks {
     /// `reference` to the built-in lock for the same servers.
     pub fn resolve(
         catalogue: &Catalogue,
-        shelf: &ScenarioIndex,
+        index: &ScenarioIndex,
         lock: Option<&str>,
         reference: Option<&str>,
     ) -> Result<ComparedLocks, Refused> {
@@ -102,7 +102,7 @@ impl ComparedLocks {
         check_service_level(catalogue, lock, reference)?;
         let (mut scenarios, mut left_out) = (Vec::new(), BTreeMap::new());
         let vocabulary = catalogue.vocabulary();
-        for source in shelf.sources().iter().filter(|source| SUITES.contains(&source.folder.as_str())) {
+        for source in index.sources().iter().filter(|source| SUITES.contains(&source.folder.as_str())) {
             let scenario = selection::read(catalogue, source, &vocabulary)?;
             let variants = pairs(catalogue, &scenario, [reference, lock], &mut left_out);
             if !variants.is_empty() {
@@ -169,12 +169,12 @@ impl LockComparison {
     }
 
     /// Finds out which faults each difference needs, with a few more runs.
-    pub fn find_needed_faults(&mut self, catalogue: &Catalogue, shelf: &ScenarioIndex, runtime: Runtime) {
+    pub fn find_needed_faults(&mut self, catalogue: &Catalogue, index: &ScenarioIndex, runtime: Runtime) {
         for difference in &mut self.differences {
             // A lock that hangs or ends the process must not be run outside a sweep.
             if difference.property != name::WELL_BEHAVED {
                 let case = &difference.rows[0].case;
-                let found = necessary(catalogue, shelf, case, Some(difference.property), runtime);
+                let found = necessary(catalogue, index, case, Some(difference.property), runtime);
                 difference.needed = found.ok().map(|found| found.enough);
             }
         }

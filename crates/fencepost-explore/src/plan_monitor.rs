@@ -27,7 +27,7 @@ struct Places {
 }
 
 struct Place {
-    pulse: &'static Heartbeat,
+    heartbeat: &'static Heartbeat,
     plan: Option<Arc<Plan>>,
 }
 
@@ -70,7 +70,7 @@ impl PlanMonitor {
         let places = self.places();
         let turn = |(index, place): (usize, &Place)| {
             let plan = place.plan.clone()?;
-            Some(ActivePlanCall { plan, place: index, number: place.pulse.current_call()? })
+            Some(ActivePlanCall { plan, place: index, number: place.heartbeat.current_call()? })
         };
         places.all.iter().enumerate().filter_map(turn).collect()
     }
@@ -116,12 +116,12 @@ impl PlanMonitor {
         let mut places = self.places();
         let index = places.idle.pop().unwrap_or_else(|| {
             // Leaked, because a heartbeat must outlive every thread that it monitors.
-            places.all.push(Place { pulse: Box::leak(Box::default()), plan: None });
+            places.all.push(Place { heartbeat: Box::leak(Box::default()), plan: None });
             places.all.len() - 1
         });
         let place = &mut places.all[index];
         place.plan = Some(plan.clone());
-        place.pulse.attach_to_this_thread();
+        place.heartbeat.attach_to_this_thread();
         index
     }
 

@@ -56,11 +56,11 @@ impl From<Refused> for ReplayError {
 /// variant and one seed, or a plan that was printed as JSON.
 pub fn replay(
     catalogue: &Catalogue,
-    shelf: &ScenarioIndex,
+    index: &ScenarioIndex,
     what: &str,
     runtime: Runtime,
 ) -> Result<Replayed, ReplayError> {
-    let (plan, scenario) = plan_of(catalogue, shelf, what)?;
+    let (plan, scenario) = plan_of(catalogue, index, what)?;
     replay_plan(catalogue, what, plan, scenario, runtime).map_err(ReplayError::Internal)
 }
 
@@ -86,7 +86,7 @@ pub fn replay_plan(
 /// Finds the plan of a case, and the scenario that it was drawn from.
 pub fn plan_of(
     catalogue: &Catalogue,
-    shelf: &ScenarioIndex,
+    index: &ScenarioIndex,
     what: &str,
 ) -> Result<(Plan, Option<Scenario>), Refused> {
     if what.ends_with(".json") && Path::new(what).is_file() {
@@ -105,7 +105,7 @@ pub fn plan_of(
             }
         },
     };
-    let (source, variant) = locate(shelf, place)?;
+    let (source, variant) = locate(index, place)?;
     let scenario = read(catalogue, &source, &catalogue.vocabulary())?;
     let variant = match (variant, scenario.own_variants()) {
         (Some(name), _) => scenario.variants[place_of(&scenario, &name)?].name.clone(),
@@ -121,13 +121,13 @@ pub fn plan_of(
 }
 
 /// The scenario, and the name of the variant if there is one.
-fn locate(shelf: &ScenarioIndex, place: &str) -> Result<(ScenarioSource, Option<String>), Refused> {
-    if let Some(source) = source_of(shelf, place) {
+fn locate(index: &ScenarioIndex, place: &str) -> Result<(ScenarioSource, Option<String>), Refused> {
+    if let Some(source) = source_of(index, place) {
         return Ok((source, None));
     }
     let (id, variant) = place.rsplit_once('/').unwrap_or((place, ""));
-    let source = source_of(shelf, id).ok_or_else(|| {
-        let ids = shelf.sources().iter().map(|source| source.id.as_str());
+    let source = source_of(index, id).ok_or_else(|| {
+        let ids = index.sources().iter().map(|source| source.id.as_str());
         Refused::no_such(
             "scenario",
             id,

@@ -39,7 +39,7 @@ pub struct RunMonitor {
 
 #[derive(Default)]
 struct Slot {
-    pulse: Heartbeat,
+    heartbeat: Heartbeat,
     row: AtomicU64,
     seed: AtomicU64,
 }
@@ -64,7 +64,7 @@ impl RunMonitor {
     /// returns an equal [`ActiveCall`], that call has been running ever since.
     pub fn active_calls(&self) -> impl Iterator<Item = ActiveCall> + '_ {
         self.slots.iter().enumerate().filter_map(|(thread, slot)| {
-            let number = slot.pulse.current_call()?;
+            let number = slot.heartbeat.current_call()?;
             let (row, seed) = (slot.row.load(Ordering::Relaxed), slot.seed.load(Ordering::Relaxed));
             Some(ActiveCall { thread, row: row as usize, seed, number })
         })
@@ -72,7 +72,7 @@ impl RunMonitor {
 
     /// Registers the current thread under this number.
     pub fn follow_this_thread(&'static self, thread: usize) {
-        self.slots[thread].pulse.attach_to_this_thread();
+        self.slots[thread].heartbeat.attach_to_this_thread();
     }
 
     pub(crate) fn announce(&self, thread: usize, row: usize, seeds: Seeds) {

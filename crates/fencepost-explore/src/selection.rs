@@ -57,21 +57,21 @@ struct Pick {
 impl Selection {
     pub fn resolve(
         catalogue: &Catalogue,
-        shelf: &ScenarioIndex,
+        index: &ScenarioIndex,
         request: &RunRequest,
     ) -> Result<Selection, Refused> {
         check_lock(catalogue, request)?;
-        let mut picks = picks(shelf, request)?;
+        let mut picks = picks(index, request)?;
         picks.sort_by_key(|pick| !pick.source.is_regression());
         if let Some(glob) = &request.scenario {
-            if !is_glob(glob) && shelf.sources().iter().all(|source| source.id != *glob) {
-                let ids = shelf.sources().iter().map(|source| source.id.as_str());
+            if !is_glob(glob) && index.sources().iter().all(|source| source.id != *glob) {
+                let ids = index.sources().iter().map(|source| source.id.as_str());
                 return Err(Refused::no_such("scenario", glob, ids, LIST));
             }
             picks.retain(|pick| fits(glob, &pick.source.id));
         }
         one_of_each_id(&picks)?;
-        let scenarios = read_all(catalogue, shelf, &picks, request.lock.is_some())?;
+        let scenarios = read_all(catalogue, index, &picks, request.lock.is_some())?;
         let mut selection = Selection { scenarios, fatal_runs: Vec::new() };
         if let Some(glob) = &request.lock {
             for SelectedScenario { scenario, variants, .. } in &mut selection.scenarios {
@@ -116,12 +116,12 @@ fn nothing(request: &RunRequest) -> Refused {
     Refused::Nothing { asked: if asked.is_empty() { "this".to_owned() } else { asked.join(" with ") } }
 }
 
-fn picks(shelf: &ScenarioIndex, request: &RunRequest) -> Result<Vec<Pick>, Refused> {
+fn picks(index: &ScenarioIndex, request: &RunRequest) -> Result<Vec<Pick>, Refused> {
     let mut picks: Vec<Pick> = Vec::new();
     let suites: Vec<String> = SUITES.iter().map(|suite| (*suite).to_owned()).collect();
     let words = if request.what.is_empty() { &suites } else { &request.what };
     for word in words {
-        let found = if request.what.is_empty() { named(shelf, word) } else { find(shelf, word)? };
+        let found = if request.what.is_empty() { named(index, word) } else { find(index, word)? };
         for pick in found {
             match picks.iter_mut().find(|other| other.source.path == pick.source.path) {
                 Some(other) => other.variants = both(other.variants.take(), pick.variants),
@@ -137,13 +137,13 @@ fn both(left: Option<Vec<String>>, right: Option<Vec<String>>) -> Option<Vec<Str
 }
 
 /// Finds the scenarios for one command-line argument. Looks on disk first if it resembles a path.
-fn find(shelf: &ScenarioIndex, word: &str) -> Result<Vec<Pick>, Refused> {
+fn find(index: &ScenarioIndex, word: &str) -> Result<Vec<Pick>, Refused> {
     let word = word.trim_end_matches('/');
     let is_path = word.contains(['/', '\\']) || word.ends_with(".toml") || word == "." || word == "..";
     if is_path && let Some(found) = on_disk(Path::new(word))? {
         return Ok(found);
     }
-    let found = if is_glob(word) { fitting(shelf, word) } else { named(shelf, word) };
+    let found = if is_glob(word) { fitting(index, word) } else { named(index, word) };
     if !found.is_empty() || is_glob(word) {
         return Ok(found);
     }
@@ -153,15 +153,15 @@ fn find(shelf: &ScenarioIndex, word: &str) -> Result<Vec<Pick>, Refused> {
         return Err(Refused::bad(format!("`{word}` is one run"), help));
     }
     if let Some((id, variant)) = word.rsplit_once('/')
-        && let Some(source) = source_of(shelf, id)
+        && let Some(source) = source_of(index, id)
     {
         return Ok(vec![Pick { source, variants: Some(vec![variant.to_owned()]) }]);
     }
     if !is_path && let Some(found) = on_disk(Path::new(word))? {
         return Ok(found);
     }
-    let ids = shelf.sources().iter().map(|source| source.id.as_str());
-    let names: Vec<&str> = shelf.folders().into_iter().chain(ids).collect();
+    let ids = index.sources().iter().map(|source| source.id.as_str());
+    let names: Vec<&str> = index.folders().into_iter().chain(ids).collect();
     let noun = if is_path { "scenario, file or folder" } else { "scenario" };
     Err(Refused::no_such(noun, word, names, LIST))
 }
@@ -186,7 +186,7 @@ fn on_disk(path: &Path) -> Result<Option<Vec<Pick>>, Refused> {
 }
 
 /// The scenarios of a folder, or the one with this id or path, from the index.
-fn named(shelf: &ScenarioIndex, word: &str) -> Vec<Pick> {
+fn named(index: &ScenarioIndex, word: &str) -> Vec<Pick> {
     let word = word
         .strip_prefix(scenario_index::SCENARIO_FOLDER)
         .and_then(|rest| rest.strip_prefix('/'))
@@ -194,7 +194,7 @@ fn named(shelf: &ScenarioIndex, word: &str) -> Vec<Pick> {
     let inside = |folder: &str| {
         folder == word || (word, folder) == (COMPARISON, PATTERNS) || folder.starts_with(&format!("{word}/"))
     };
-    let sources = shelf.sources().iter().filter(|source| inside(&source.folder) || is_called(source, word));
+    let sources = index.sources().iter().filter(|source| inside(&source.folder) || is_called(source, word));
     sources.map(|source| Pick { source: source.clone(), variants: None }).collect()
 }
 
@@ -204,15 +204,15 @@ fn is_called(source: &ScenarioSource, word: &str) -> bool {
 }
 
 /// Finds the scenario that the first part of a case names, by id or by path.
-pub(crate) fn source_of(shelf: &ScenarioIndex, word: &str) -> Option<ScenarioSource> {
+pub(crate) fn source_of(index: &ScenarioIndex, word: &str) -> Option<ScenarioSource> {
     let path = Path::new(word);
     if word.ends_with(".toml") && path.is_file() {
         return Some(ScenarioSource::file(path));
     }
-    shelf.sources().iter().find(|source| is_called(source, word)).cloned()
+    index.sources().iter().find(|source| is_called(source, word)).cloned()
 }
 
-fn fitting(shelf: &ScenarioIndex, glob: &str) -> Vec<Pick> {
+fn fitting(index: &ScenarioIndex, glob: &str) -> Vec<Pick> {
     let glob = glob.strip_suffix(".toml").unwrap_or(glob);
     let glob = glob
         .strip_prefix(scenario_index::SCENARIO_FOLDER)
@@ -222,7 +222,7 @@ fn fitting(shelf: &ScenarioIndex, glob: &str) -> Vec<Pick> {
         let whole = format!("{}/{}", source.folder, source.id);
         fits(glob, &source.id) || fits(glob, &source.folder) || fits(glob, &whole)
     };
-    shelf.sources().iter().filter(fit).map(|source| Pick { source: source.clone(), variants: None }).collect()
+    index.sources().iter().filter(fit).map(|source| Pick { source: source.clone(), variants: None }).collect()
 }
 
 /// Fails if two selected files have the same stem, because case ids begin with it.
@@ -244,7 +244,7 @@ fn one_of_each_id(picks: &[Pick]) -> Result<(), Refused> {
 /// `by_lock` means that the user chose locks by name, so external locks are included.
 fn read_all(
     catalogue: &Catalogue,
-    shelf: &ScenarioIndex,
+    index: &ScenarioIndex,
     picks: &[Pick],
     by_lock: bool,
 ) -> Result<Vec<SelectedScenario>, Refused> {
@@ -253,11 +253,11 @@ fn read_all(
     for pick in picks {
         match read(catalogue, &pick.source, &vocabulary) {
             Ok(scenario) => {
-                let is_shelved = shelf.sources().iter().any(|source| source.path == pick.source.path);
-                let called = if is_shelved { &pick.source.id } else { &pick.source.path };
-                let with_guests = by_lock || external_locks::is_comparison(&pick.source.path);
+                let is_indexed = index.sources().iter().any(|source| source.path == pick.source.path);
+                let called = if is_indexed { &pick.source.id } else { &pick.source.path };
+                let with_external_locks = by_lock || external_locks::is_comparison(&pick.source.path);
                 let (variants, called) =
-                    (variants_of(catalogue, &scenario, pick, with_guests)?, called.clone());
+                    (variants_of(catalogue, &scenario, pick, with_external_locks)?, called.clone());
                 chosen.push(SelectedScenario { scenario, variants, called });
             }
             Err(Refused::Mistakes(found)) => mistakes.extend(found),
@@ -291,13 +291,13 @@ fn variants_of(
     catalogue: &Catalogue,
     scenario: &Scenario,
     pick: &Pick,
-    with_guests: bool,
+    with_external_locks: bool,
 ) -> Result<Vec<usize>, Refused> {
     let own = scenario.own_variants().len();
     let Some(names) = &pick.variants else {
         let is_wanted = |index: &usize| {
             let name = &scenario.variants[*index].name;
-            *index < own || with_guests && catalogue.external_locks().any(|guest| guest == name)
+            *index < own || with_external_locks && catalogue.external_locks().any(|external| external == name)
         };
         return Ok((0..scenario.variants.len()).filter(is_wanted).collect());
     };
@@ -324,13 +324,13 @@ mod tests {
 
     fn select(what: &[&str], lock: Option<&str>, scenario: Option<&str>) -> Result<Vec<String>, Refused> {
         let catalogue = testing::catalogue();
-        let shelf = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
+        let index = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
         let request = RunRequest {
             what: what.iter().map(|word| (*word).to_owned()).collect(),
             lock: lock.map(str::to_owned),
             scenario: scenario.map(str::to_owned),
         };
-        let selection = Selection::resolve(&catalogue, &shelf, &request)?;
+        let selection = Selection::resolve(&catalogue, &index, &request)?;
         let rows = selection.scenarios.iter().flat_map(|chosen| {
             chosen.variants().map(|variant| format!("{}/{}", chosen.scenario.id, variant.name))
         });
@@ -389,12 +389,16 @@ mod tests {
 
     #[test]
     fn a_slip_of_the_fingers_gets_a_suggestion() {
-        let told = |what: &str| select(&[what], None, None).expect_err("it does not exist").to_string();
-        assert_eq!(told("paus"), "error: no scenario is called `paus`\n  help: did you mean `pause`?");
+        let text_of = |what: &str| select(&[what], None, None).expect_err("it does not exist").to_string();
+        assert_eq!(text_of("paus"), "error: no scenario is called `paus`\n  help: did you mean `pause`?");
         assert_eq!(
-            told("steady/rigth"),
+            text_of("steady/rigth"),
             "error: no variant is called `rigth`\n  help: did you mean `right`?"
         );
-        assert!(told("pause/stub@3").contains("fencepost replay pause/stub@3"), "{}", told("pause/stub@3"));
+        assert!(
+            text_of("pause/stub@3").contains("fencepost replay pause/stub@3"),
+            "{}",
+            text_of("pause/stub@3")
+        );
     }
 }

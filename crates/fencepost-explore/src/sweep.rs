@@ -86,8 +86,8 @@ pub fn sweep_and_store(
     hear(&RunEvent::Started(started(selection, &work, options)));
     let mut rows = Vec::new();
     let mut summary = Summary::default();
-    let told = SweepReporter { work: &work, hear, rows: &mut rows, summary: &mut summary };
-    count_all(catalogue, &work, options, stop, store, told);
+    let reporter = SweepReporter { work: &work, hear, rows: &mut rows, summary: &mut summary };
+    count_all(catalogue, &work, options, stop, store, reporter);
     let repeats = repeat::Repeats::of(&work, &rows, options);
     let repeated = if stop.is_raised() { 0 } else { repeats.count() };
     let differing = if stop.is_raised() { Vec::new() } else { repeats.run(catalogue, &work, store) };
@@ -159,7 +159,7 @@ fn count_all(
     options: SweepOptions,
     stop: &StopFlag,
     store: Option<&Store>,
-    mut told: SweepReporter<'_, '_>,
+    mut reporter: SweepReporter<'_, '_>,
 ) {
     let counted =
         |lane: &RowWork<'_>| Mutex::new(Counted { tally: RunCounts::default(), missing: lane.runs() });
@@ -173,12 +173,12 @@ fn count_all(
             scope.spawn(move || counter.work(counts, next, done, &sender));
         }
         drop(sender);
-        told.listen(&receiver, &counts, &done);
+        reporter.listen(&receiver, &counts, &done);
     });
     if let Some(store) = store {
         store.close_runs();
     }
-    told.tell_up_to(work.lanes.len(), &counts);
+    reporter.tell_up_to(work.lanes.len(), &counts);
 }
 
 /// One worker thread of a sweep.
@@ -315,9 +315,9 @@ mod tests {
 
     fn events(stop: &StopFlag, jobs: usize) -> (Vec<RunEvent>, Summary) {
         let catalogue = testing::catalogue();
-        let shelf = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
+        let index = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
         let selection =
-            Selection::resolve(&catalogue, &shelf, &RunRequest::default()).expect("all are there");
+            Selection::resolve(&catalogue, &index, &RunRequest::default()).expect("all are there");
         let options =
             SweepOptions { jobs: NonZero::new(jobs), runtime: Runtime::Bare, ..SweepOptions::default() };
         let mut events = Vec::new();
@@ -350,10 +350,10 @@ mod tests {
 
     #[test]
     fn rows_come_in_the_order_of_the_selection_on_any_number_of_threads() {
-        let told = |jobs| format!("{:?}", events(&StopFlag::new(), jobs).0);
-        let one = told(1);
-        assert_eq!(told(4), one);
-        assert_eq!(told(9), one);
+        let reporter = |jobs| format!("{:?}", events(&StopFlag::new(), jobs).0);
+        let one = reporter(1);
+        assert_eq!(reporter(4), one);
+        assert_eq!(reporter(9), one);
     }
 
     #[test]

@@ -174,14 +174,14 @@ impl SequentialSpec for Lock {
         }
     }
 
-    fn is_valid_step(&mut self, op: &Op, told: &u64) -> bool {
+    fn is_valid_step(&mut self, op: &Op, text: &u64) -> bool {
         let is_legal = match op {
-            Op::Acquire(_) => self.holder.is_none() && *told > self.token,
+            Op::Acquire(_) => self.holder.is_none() && *text > self.token,
             Op::Release(who) => self.holder == Some(*who),
         };
         if is_legal {
             self.invoke(op);
-            self.token = self.token.max(*told);
+            self.token = self.token.max(*text);
         }
         is_legal
     }

@@ -101,25 +101,25 @@ mod tests {
 
     #[test]
     fn a_lost_lease_is_told_once_and_never_renewed() {
-        let (lease, told) = (Lease::until(Some(Mono(5))), Rc::new(RefCell::new(Vec::new())));
-        let heard = told.clone();
+        let (lease, replies) = (Lease::until(Some(Mono(5))), Rc::new(RefCell::new(Vec::new())));
+        let heard = replies.clone();
         lease.listen(move |news| heard.borrow_mut().push(news));
         lease.renew(Some(Mono(9)));
         lease.lose();
         lease.lose();
         lease.renew(Some(Mono(12)));
-        assert_eq!(*told.borrow(), [LeaseChange::Renewed(Some(Mono(9))), LeaseChange::Lost]);
+        assert_eq!(*replies.borrow(), [LeaseChange::Renewed(Some(Mono(9))), LeaseChange::Lost]);
         assert_eq!(lease.deadline(), Some(Mono(9)));
     }
 
     #[test]
     fn a_closed_guard_hears_nothing() {
-        let (lease, told) = (Lease::default(), Rc::new(Cell::new(0)));
-        let heard = told.clone();
+        let (lease, replies) = (Lease::default(), Rc::new(Cell::new(0)));
+        let heard = replies.clone();
         lease.listen(move |_| heard.set(heard.get() + 1));
         lease.stop_listening();
         lease.lose();
-        assert_eq!(told.get(), 0);
+        assert_eq!(replies.get(), 0);
         assert!(lease.is_lost());
     }
 }

@@ -14,12 +14,12 @@ pub fn comparison(comparison: &Comparison, baseline: &str) -> String {
         text += &line(change);
     }
     let names = |rows: &[String]| rows.join(", ");
-    let told = [
+    let message = [
         (&comparison.gone, "not in this run"),
         (&comparison.new, "not in that run"),
         (&comparison.edited, "edited since"),
     ];
-    for (rows, word) in told.iter().filter(|(rows, _)| !rows.is_empty()) {
+    for (rows, word) in message.iter().filter(|(rows, _)| !rows.is_empty()) {
         text += &paint(MUTED, format!("  {word}: {}\n", names(rows)));
     }
     let worse = comparison.worse().count() as u64;

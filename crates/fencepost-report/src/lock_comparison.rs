@@ -17,7 +17,7 @@ const LABEL: usize = 11;
 pub fn to_text(locks: &ComparedLocks, comparison: &LockComparison, whole: bool) -> String {
     let (own, reference) = (&locks.lock, &locks.reference);
     let differences = comparison.differences.iter();
-    let mut text: String = differences.map(|difference| told(locks, difference, whole)).collect();
+    let mut text: String = differences.map(|difference| describe(locks, difference, whole)).collect();
     let runs = comparison.summary.runs / comparison.pairs.max(1) / 2;
     let extent = format!("{}, {} each", counted(comparison.pairs, "test"), counted(runs, "run"));
     text += &match comparison.differences.len() as u64 {
@@ -52,7 +52,7 @@ pub fn to_text(locks: &ComparedLocks, comparison: &LockComparison, whole: bool) 
     text
 }
 
-fn told(locks: &ComparedLocks, difference: &LockDifference, whole: bool) -> String {
+fn describe(locks: &ComparedLocks, difference: &LockDifference, whole: bool) -> String {
     let Some((first, others)) = difference.rows.split_first() else { return String::new() };
     let property = difference.property;
     let head = format!("{} ({property})", plain_description(property));

@@ -11,12 +11,12 @@ use std::fmt::Write;
 
 /// Lists the faults of a run and says which of them the violation needs.
 pub fn to_text(case: &str, necessary: &Necessary) -> String {
-    let property = necessary.kept.property;
+    let property = necessary.signature.property;
     let plain = property_name::plain_description(property);
     let mut text = wrapped(
         "",
         "  ",
-        &format!("{case}: {property} ({plain}) breaks, {}", claim_status(&necessary.kept.standing)),
+        &format!("{case}: {property} ({plain}) breaks, {}", claim_status(&necessary.signature.standing)),
         TEXT,
     );
     let line = |need: &FaultNeed| {

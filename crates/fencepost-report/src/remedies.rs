@@ -37,7 +37,7 @@ fn check(gate: Gate) -> &'static str {
 }
 
 /// Formats the answer, the conclusions and the table for the terminal.
-pub fn told(advice: &Advice, advised: &AdviceResult, remedies: &Remedies) -> String {
+pub fn describe(advice: &Advice, advised: &AdviceResult, remedies: &Remedies) -> String {
     if remedies.rows.is_empty() {
         return format!("{}\nStopped before anything was tried.\n", which_lock(advice));
     }

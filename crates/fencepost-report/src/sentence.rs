@@ -330,7 +330,7 @@ mod tests {
     fn a_second_token_of_one_tenure_reads_differently_from_an_older_token() {
         let (cast, judgement) = (testing::cast(), testing::judgement());
         let some = &judgement.of(property_name::EXCLUSIVE_BELIEF).expect("it was judged").violations()[0];
-        let told = |before: u32| {
+        let text_of = |before: u32| {
             let evidence = Evidence::Token {
                 lock: LockId(0),
                 tenure: TenureId(5),
@@ -342,16 +342,16 @@ mod tests {
             violation(property_name::FENCING, &Violation { evidence, ..some.clone() }, &cast)
         };
         assert_eq!(
-            told(3),
+            text_of(3),
             "c2.1 got token 1 for tenure #5 of `orders`, but tenure #3 before it had token 4"
         );
-        assert_eq!(told(5), "c2.1 got two tokens, 4 and 1, for tenure #5 of `orders`");
+        assert_eq!(text_of(5), "c2.1 got two tokens, 4 and 1, for tenure #5 of `orders`");
     }
 
     #[test]
     fn foreign_text_stays_in_its_line() {
-        let told = finding(&Finding::Panicked(format!("a\nb\u{1b}[31m{}", "c".repeat(500))));
-        assert!(!told.contains(['\n', '\u{1b}']), "{told}");
-        assert!(told.chars().count() < 230, "{told}");
+        let text = finding(&Finding::Panicked(format!("a\nb\u{1b}[31m{}", "c".repeat(500))));
+        assert!(!text.contains(['\n', '\u{1b}']), "{text}");
+        assert!(text.chars().count() < 230, "{text}");
     }
 }

@@ -15,9 +15,9 @@ const COMMENT: usize = 100;
 /// Compares the sizes of the run before and after shrinking, for the terminal.
 pub fn to_text(shrunk: &Shrunk) -> String {
     let (before, after) = (shrunk.before, shrunk.after);
-    let plain = property_name::plain_description(shrunk.kept.property);
-    let still = format!("Still breaks {} ({plain}),", shrunk.kept.property);
-    let mut text = wrapped("", "  ", &format!("{still} {}", claim_status(&shrunk.kept.standing)), TEXT);
+    let plain = property_name::plain_description(shrunk.signature.property);
+    let still = format!("Still breaks {} ({plain}),", shrunk.signature.property);
+    let mut text = wrapped("", "  ", &format!("{still} {}", claim_status(&shrunk.signature.standing)), TEXT);
     text += &holds(shrunk).map(|holds| wrapped("", "  ", &holds, TEXT)).unwrap_or_default();
     text += "\n";
     let mut row = |what: &str, before: String, after: String| {
@@ -33,8 +33,8 @@ pub fn to_text(shrunk: &Shrunk) -> String {
     ];
     counts.iter().for_each(|(what, before, after)| row(what, thousands(*before), thousands(*after)));
     row("length", before.length.to_string(), after.length.to_string());
-    let (kept, tried) = (thousands(shrunk.successes), counted(shrunk.attempts, "attempt"));
-    let _ = write!(text, "\n{kept} of {tried} kept the violation; ");
+    let (signature, tried) = (thousands(shrunk.successes), counted(shrunk.attempts, "attempt"));
+    let _ = write!(text, "\n{signature} of {tried} kept the violation; ");
     text + if shrunk.stopped {
         "stopped before it was as small as possible\n"
     } else {
@@ -44,12 +44,12 @@ pub fn to_text(shrunk: &Shrunk) -> String {
 
 /// Returns the scenario file of the shrunk run. A comment at its top describes the violation.
 pub fn scenario_file(shrunk: &Shrunk) -> String {
-    let kept = &shrunk.kept;
-    let plain = property_name::plain_description(kept.property);
-    let violation = sentence::violation(kept.property, &shrunk.violation, &shrunk.cast);
+    let signature = &shrunk.signature;
+    let plain = property_name::plain_description(signature.property);
+    let violation = sentence::violation(signature.property, &shrunk.violation, &shrunk.cast);
     let at = shrunk.violation.at.in_seconds();
-    let lead = format!("Shrunk from {}. It breaks {} ({plain}),", shrunk.case, kept.property);
-    let lead = format!("{lead} {}.", claim_status(&kept.standing));
+    let lead = format!("Shrunk from {}. It breaks {} ({plain}),", shrunk.case, signature.property);
+    let lead = format!("{lead} {}.", claim_status(&signature.standing));
     let story = format!("At {at}, {violation}. Why: {}.", sentence::standing(&shrunk.violation.standing));
     let holds = holds(shrunk).map(|holds| comment(&holds)).unwrap_or_default();
     format!("{}{}{holds}\n{}", comment(&lead), comment(&story), shrunk.text)

@@ -77,10 +77,11 @@ pub fn merged(rows: &[StoredRow], not_repeated: &[NotRepeated], summary: &Summar
         (summary.crashed, "crashed"),
         (summary.not_repeated, "not repeated"),
     ];
-    let told = counts.iter().enumerate().filter(|(place, (count, _))| *place == 0 || *count > 0);
-    let told: Vec<String> = told.map(|(_, (count, word))| format!("{} {word}", thousands(*count))).collect();
+    let message = counts.iter().enumerate().filter(|(place, (count, _))| *place == 0 || *count > 0);
+    let message: Vec<String> =
+        message.map(|(_, (count, word))| format!("{} {word}", thousands(*count))).collect();
     let repeated = format!("{} repeated", thousands(summary.repeated));
     let stopped = if summary.stopped { paint(MUTED, " · stopped early") } else { String::new() };
     let head = paint(HEAD, "Summary");
-    text + &format!("\n{head}  {runs} · {time} simulated · {repeated} · {}{stopped}\n", told.join(", "))
+    text + &format!("\n{head}  {runs} · {time} simulated · {repeated} · {}{stopped}\n", message.join(", "))
 }

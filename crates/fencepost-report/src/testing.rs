@@ -162,7 +162,7 @@ fn write(owner: OwnerId, tenure: u32, version: u64, sent: Instant) -> EventKind 
 pub(crate) fn history() -> Vec<Event> {
     let c1 = ProcessId(1);
     let gone = TenureEvent::Gone { tenure: TenureId(1), node: STORE, reason: EndReason::Expired };
-    let told = [
+    let reported = [
         (7_412, granted(C1, 1)),
         (7_413, believes(C1, 1)),
         (7_415, EventKind::World(WorldEvent::Paused { process: c1 })),
@@ -177,7 +177,7 @@ pub(crate) fn history() -> Vec<Event> {
         (10_502, releases(1)),
     ];
     let event = |(n, (at, kind)): (usize, (u64, EventKind))| Event { n: n as u64, at: ms(at), kind };
-    told.into_iter().enumerate().map(event).collect()
+    reported.into_iter().enumerate().map(event).collect()
 }
 
 /// The verdicts on [`history`]: an overlap of beliefs and a late write.

@@ -22,7 +22,7 @@ struct Changes {
     /// The changed keys in order of change, possibly with duplicates.
     keys: Vec<Bytes>,
     /// The number of `keys` that have been reported to clients that use `CLIENT TRACKING`.
-    told: usize,
+    reported: usize,
 }
 
 /// A value and its expiry.
@@ -125,7 +125,7 @@ impl RedisDatabase {
     /// them.
     pub fn clear(&mut self) {
         self.changes.keys.extend(std::mem::take(&mut self.entries).into_keys());
-        self.changes.told = self.changes.keys.len();
+        self.changes.reported = self.changes.keys.len();
     }
 
     /// All keys, expired or not.
@@ -136,7 +136,7 @@ impl RedisDatabase {
     /// Marks these keys as changed, without notifying clients that use `CLIENT TRACKING`.
     pub fn touch(&mut self, keys: &[Bytes]) {
         self.changes.keys.extend_from_slice(keys);
-        self.changes.told = self.changes.keys.len();
+        self.changes.reported = self.changes.keys.len();
     }
 
     /// All entries that have not expired, in the order of their keys.
@@ -152,8 +152,8 @@ impl RedisDatabase {
 
     /// The changed keys that have not yet been reported to clients that use `CLIENT TRACKING`.
     pub fn untold(&mut self) -> &[Bytes] {
-        let told = std::mem::replace(&mut self.changes.told, self.changes.keys.len());
-        &self.changes.keys[told..]
+        let reported = std::mem::replace(&mut self.changes.reported, self.changes.keys.len());
+        &self.changes.keys[reported..]
     }
 
     pub fn remove_expired(&mut self) {

@@ -19,19 +19,19 @@ pub(crate) struct Clients {
 impl Clients {
     /// Reads `[clients]`. A file can list clients by name instead of their number. So a client can
     /// be removed without renaming the others, whose random draws depend on their names.
-    pub(crate) fn read(section: Option<Section<'_>>, mistakes: &mut Diagnostics) -> Clients {
+    pub(crate) fn read(section: Option<Section<'_>>, errors: &mut Diagnostics) -> Clients {
         let Some(section) = section else { return Clients { numbers: up_to(USUAL), owners: 1 } };
         let numbers = match section.get("names") {
-            Some(_) => named(&section, mistakes),
-            None => up_to(section.count("count", mistakes).unwrap_or(USUAL)),
+            Some(_) => named(&section, errors),
+            None => up_to(section.count("count", errors).unwrap_or(USUAL)),
         };
-        let owners = section.count("owners-per-client", mistakes).unwrap_or(1);
+        let owners = section.count("owners-per-client", errors).unwrap_or(1);
         let (count, most) = (numbers.len() as u64, MOST_OWNERS);
         if count * owners > most {
             let message = format!("{count} clients with {owners} owners each are {} owners", count * owners);
             let span = section.key_span("owners-per-client");
             let help = format!("a scenario has at most {most} owners");
-            mistakes.add("too-many-owners", span, message, "too many", help);
+            errors.add("too-many-owners", span, message, "too many", help);
         }
         Clients { numbers, owners: owners as u32 }
     }
@@ -77,12 +77,12 @@ fn up_to(count: u64) -> Vec<u32> {
     (1..=count as u32).collect()
 }
 
-fn named(section: &Section<'_>, mistakes: &mut Diagnostics) -> Vec<u32> {
+fn named(section: &Section<'_>, errors: &mut Diagnostics) -> Vec<u32> {
     if section.get("count").is_some() {
         let message = "`count` and `names` both say which clients there are";
-        mistakes.add("two-counts", section.key_span("count"), message, "one too many", "keep one of them");
+        errors.add("two-counts", section.key_span("count"), message, "one too many", "keep one of them");
     }
-    let words = section.words("names", mistakes).unwrap_or_default();
+    let words = section.words("names", errors).unwrap_or_default();
     let mut numbers = Vec::new();
     for word in &words {
         match client_number(word.text) {
@@ -90,13 +90,13 @@ fn named(section: &Section<'_>, mistakes: &mut Diagnostics) -> Vec<u32> {
             None => {
                 let message = format!("{} is no name of a client", crate::words::quote(word.text));
                 let help = "clients are called `c1` to `c100000`";
-                mistakes.add("bad-client", word.span.clone(), message, "not a client", help);
+                errors.add("bad-client", word.span.clone(), message, "not a client", help);
             }
         }
     }
     if words.is_empty() {
         let help = "name at least one, such as `names = [\"c1\"]`";
-        mistakes.add("no-clients", section.key_span("names"), "there is no client", "nobody", help);
+        errors.add("no-clients", section.key_span("names"), "there is no client", "nobody", help);
     }
     numbers.sort_unstable();
     // Errors have been reported already. The rest of the file is checked with the default clients.

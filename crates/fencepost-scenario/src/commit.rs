@@ -9,18 +9,12 @@ pub(crate) fn check_transport(
     top: &Section<'_>,
     variants: &[Variant],
     datagrams: bool,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) {
     for variant in variants.iter().filter(|variant| datagrams && variant.commit.is_transaction()) {
         let message = format!("the transactions of `{}` need a stream to the resource", variant.name);
         let label = "a transaction lives on a connection, and datagrams have none";
         let help = "take `transport = \"datagram\"` away, or write `commit = \"at-once\"`";
-        mistakes.add(
-            "needs-stream",
-            place(top, &variant.name, "commit").unwrap_or(0..0),
-            message,
-            label,
-            help,
-        );
+        errors.add("needs-stream", place(top, &variant.name, "commit").unwrap_or(0..0), message, label, help);
     }
 }

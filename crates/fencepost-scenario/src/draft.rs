@@ -2,7 +2,7 @@
 
 use crate::clients::Clients;
 use crate::target::TargetSpec;
-use crate::times::SignedLaw;
+use crate::times::SignedDistribution;
 use crate::world::DrawnAs;
 use fencepost_model::{
     Budget, DiskPlan, Distribution, Fault, NetworkPlan, PointKind, Span, TriggerEvent, WorkloadPlan,
@@ -61,7 +61,7 @@ pub(crate) enum Placing {
 }
 
 /// The kind of fault with its target, before values are drawn.
-pub(crate) type FaultAction = Fault<TargetSpec, Distribution, SignedLaw>;
+pub(crate) type FaultAction = Fault<TargetSpec, Distribution, SignedDistribution>;
 
 /// The fault's kind and target, which start the name that seeds its random draws.
 pub(crate) fn identity(what: &FaultAction) -> String {

@@ -3,7 +3,7 @@
 use crate::draft::{FaultDraft, Placing};
 use crate::draw::cause;
 use crate::target::{SERVER, TargetSpec};
-use crate::times::SignedLaw;
+use crate::times::SignedDistribution;
 use crate::{Scenario, Variant};
 use fencepost_model::{
     Distribution, DrawKey, Fault, MachineSpec, PacketFault, Placement, PlannedFault, Point, Span, Split,
@@ -27,7 +27,7 @@ impl FaultDraws<'_> {
         let one = |place| vec![self.occurrence(draft, draft.place.to_string(), place, 0)];
         let values = Values { key: self.key, identity: &draft.identity, n: 0 };
         match &draft.placing {
-            Placing::At(law) => one(Placement::At(values.span("at", law))),
+            Placing::At(distribution) => one(Placement::At(values.span("at", distribution))),
             Placing::On { event, owner, nth, after } => one(Placement::On(Trigger {
                 event: *event,
                 owner: owner.clone(),
@@ -68,9 +68,9 @@ impl FaultDraws<'_> {
     fn what(&self, draft: &FaultDraft, n: u32) -> Fault {
         let values = Values { key: self.key, identity: &draft.identity, n };
         let aim = |who: &TargetSpec| self.aim("who", who, &values);
-        let span = |value: &str, law: &Distribution| values.span(value, law);
-        let may = |value: &str, law: &Option<Distribution>| law.as_ref().map(|law| span(value, law));
-        let hold = |law: &Distribution| span("hold", law);
+        let span = |value: &str, time: &Distribution| values.span(value, time);
+        let may = |value: &str, time: &Option<Distribution>| time.as_ref().map(|time| span(value, time));
+        let hold = |time: &Distribution| span("hold", time);
         match &draft.what {
             Fault::Kill { who, restart_after } => {
                 Fault::Kill { who: aim(who), restart_after: may("restart-after", restart_after) }
@@ -79,44 +79,44 @@ impl FaultDraws<'_> {
             Fault::PowerCut { who, restart_after } => {
                 Fault::PowerCut { who: aim(who), restart_after: may("restart-after", restart_after) }
             }
-            Fault::Pause { who, hold: law } => Fault::Pause { who: aim(who), hold: hold(law) },
-            Fault::Suspend { who, hold: law } => Fault::Suspend { who: aim(who), hold: hold(law) },
+            Fault::Pause { who, hold: time } => Fault::Pause { who: aim(who), hold: hold(time) },
+            Fault::Suspend { who, hold: time } => Fault::Suspend { who: aim(who), hold: hold(time) },
             Fault::Skew { who, by } => Fault::Skew { who: aim(who), by: values.signed("by", by) },
             Fault::Jump { who, by } => Fault::Jump { who: aim(who), by: values.signed("by", by) },
             Fault::Drift { who, ppm, hold } => {
                 Fault::Drift { who: aim(who), ppm: *ppm, hold: may("hold", hold) }
             }
-            Fault::Stall { who, slower, hold: law } => {
-                Fault::Stall { who: aim(who), slower: may("slower", slower), hold: hold(law) }
+            Fault::Stall { who, slower, hold: time } => {
+                Fault::Stall { who: aim(who), slower: may("slower", slower), hold: hold(time) }
             }
             Fault::Evict { who } => Fault::Evict { who: aim(who) },
-            Fault::Hang { who, hold: law, background } => {
-                Fault::Hang { who: aim(who), hold: hold(law), background: *background }
+            Fault::Hang { who, hold: time, background } => {
+                Fault::Hang { who: aim(who), hold: hold(time), background: *background }
             }
             Fault::Cancel { who } => Fault::Cancel { who: aim(who) },
-            Fault::Partition { who, split, direction, hold: law } => {
+            Fault::Partition { who, split, direction, hold: time } => {
                 let who = aim(who);
                 let split = match split {
                     Split::Isolate => Split::Isolate,
                     Split::Between(from) => Split::Between(self.other(from, &who, &values)),
                 };
-                Fault::Partition { who, split, direction: *direction, hold: hold(law) }
+                Fault::Partition { who, split, direction: *direction, hold: hold(time) }
             }
-            Fault::Delay { who, by, direction, hold: law } => {
-                Fault::Delay { who: aim(who), by: span("by", by), direction: *direction, hold: hold(law) }
+            Fault::Delay { who, by, direction, hold: time } => {
+                Fault::Delay { who: aim(who), by: span("by", by), direction: *direction, hold: hold(time) }
             }
-            Fault::Reorder { who, by, direction, hold: law } => {
-                Fault::Reorder { who: aim(who), by: span("by", by), direction: *direction, hold: hold(law) }
+            Fault::Reorder { who, by, direction, hold: time } => {
+                Fault::Reorder { who: aim(who), by: span("by", by), direction: *direction, hold: hold(time) }
             }
-            Fault::Loss { who, rate, direction, hold: law } => {
-                Fault::Loss { who: aim(who), rate: *rate, direction: *direction, hold: hold(law) }
+            Fault::Loss { who, rate, direction, hold: time } => {
+                Fault::Loss { who: aim(who), rate: *rate, direction: *direction, hold: hold(time) }
             }
-            Fault::Duplicate { who, rate, direction, hold: law } => {
-                Fault::Duplicate { who: aim(who), rate: *rate, direction: *direction, hold: hold(law) }
+            Fault::Duplicate { who, rate, direction, hold: time } => {
+                Fault::Duplicate { who: aim(who), rate: *rate, direction: *direction, hold: hold(time) }
             }
             Fault::Message { kind, nth, client, upset } => {
                 let upset = match upset {
-                    PacketFault::Delay(law) => PacketFault::Delay(span("delay", law)),
+                    PacketFault::Delay(time) => PacketFault::Delay(span("delay", time)),
                     PacketFault::Lose => PacketFault::Lose,
                     PacketFault::Duplicate => PacketFault::Duplicate,
                 };
@@ -191,11 +191,11 @@ impl Values<'_> {
         self.key.draw(cause(&[self.identity, value], self.n))
     }
 
-    fn span(&self, value: &str, law: &Distribution) -> Span {
-        law.quantile(self.rank(value))
+    fn span(&self, value: &str, distribution: &Distribution) -> Span {
+        distribution.quantile(self.rank(value))
     }
 
-    fn signed(&self, value: &str, law: &SignedLaw) -> i64 {
-        law.at(self.rank(value))
+    fn signed(&self, value: &str, distribution: &SignedDistribution) -> i64 {
+        distribution.at(self.rank(value))
     }
 }

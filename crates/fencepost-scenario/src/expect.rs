@@ -65,17 +65,17 @@ pub(crate) fn expect(
     variants: &Variants,
     kinds: &[&str],
     within_claims: bool,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Expectations {
     let Some(section) = section else {
         return Expectations { always: vocabulary.properties.clone(), line: 1, ..Expectations::default() };
     };
-    let line = words::line_at(&mistakes.text, section.span.start);
+    let line = words::line_at(&errors.text, section.span.start);
     let expect = Expectations { line, ..Expectations::default() };
-    let mut reader = Reader { vocabulary, variants, kinds, within_claims, expect, mistakes };
+    let mut reader = Reader { vocabulary, variants, kinds, within_claims, expect, errors };
     reader.expect.always = match section.get("always") {
         Some(value) => {
-            let words = read::words("always", value, reader.mistakes).unwrap_or_default();
+            let words = read::words("always", value, reader.errors).unwrap_or_default();
             words.iter().filter_map(|word| reader.property("", word)).collect()
         }
         None => vocabulary.properties.clone(),
@@ -92,7 +92,7 @@ struct Reader<'a> {
     kinds: &'a [&'a str],
     within_claims: bool,
     expect: Expectations,
-    mistakes: &'a mut Diagnostics,
+    errors: &'a mut Diagnostics,
 }
 
 impl Reader<'_> {
@@ -104,19 +104,19 @@ impl Reader<'_> {
             None => {
                 let valid = &self.vocabulary.properties;
                 let span = word.span.clone();
-                self.mistakes.add_unknown("unknown-property", span, word.text, valid, "the properties are");
+                self.errors.add_unknown("unknown-property", span, word.text, valid, "the properties are");
             }
         }
         known
     }
 
     fn note(&mut self, variant: &str, word: &Word<'_>) {
-        let line = words::line_at(&self.mistakes.text, word.span.start);
+        let line = words::line_at(&self.errors.text, word.span.start);
         self.expect.lines.insert((variant.to_owned(), word.text.to_owned()), line);
     }
 
     fn sometimes(&mut self, section: &Section<'_>) -> Vec<String> {
-        let sights = section.words("sometimes", self.mistakes).unwrap_or_default();
+        let sights = section.words("sometimes", self.errors).unwrap_or_default();
         for word in &sights {
             self.note("", word);
             match word.text.strip_prefix("fired:") {
@@ -126,13 +126,7 @@ impl Reader<'_> {
                     let mut valid: Vec<&str> = SOMETIMES_EVENTS.iter().map(|(sight, _)| *sight).collect();
                     valid.push("fired:<fault>");
                     let span = word.span.clone();
-                    self.mistakes.add_unknown(
-                        "unknown-sight",
-                        span,
-                        word.text,
-                        &valid,
-                        "what can be seen is",
-                    );
+                    self.errors.add_unknown("unknown-sight", span, word.text, &valid, "what can be seen is");
                 }
             }
         }
@@ -142,23 +136,23 @@ impl Reader<'_> {
     /// Reports `fired:<fault>` if the file has no such fault, because it can never fire.
     fn fired(&mut self, kind: &str, word: &Word<'_>) {
         if !KINDS.contains(&kind) {
-            self.mistakes.add_unknown("unknown-fault", word.span.clone(), kind, KINDS, "the faults are");
+            self.errors.add_unknown("unknown-fault", word.span.clone(), kind, KINDS, "the faults are");
             return;
         }
         if !self.kinds.contains(&kind) {
             let message = format!("`{}` can never be seen", word.text);
             let help = format!("add a `[[fault]]` with `{kind}`, or take the word away");
-            self.mistakes.add("never-fires", word.span.clone(), message, "no fault of this kind", help);
+            self.errors.add("never-fires", word.span.clone(), message, "no fault of this kind", help);
         }
     }
 
     fn by_variant(&mut self, section: &Section<'_>, key: &str) -> BTreeMap<String, Vec<&'static str>> {
-        let Some(table) = section.get(key).and_then(|value| table_of(key, value, self.mistakes)) else {
+        let Some(table) = section.get(key).and_then(|value| table_of(key, value, self.errors)) else {
             return BTreeMap::new();
         };
         let mut map = BTreeMap::new();
         for (name, value) in in_file_order(table) {
-            let words = read::words(key, value, self.mistakes).unwrap_or_default();
+            let words = read::words(key, value, self.errors).unwrap_or_default();
             let named = |variant: &&Variant| variant.name == name.get_ref().as_ref();
             let Some(variant) = self.variants.whole.iter().find(named) else {
                 self.unknown_variant(name);
@@ -177,7 +171,7 @@ impl Reader<'_> {
         }
         let valid: Vec<&str> = self.variants.whole.iter().map(|variant| variant.name.as_str()).collect();
         let whole = "the variants are";
-        self.mistakes.add_unknown("unknown-variant", name.span(), name.get_ref(), &valid, whole);
+        self.errors.add_unknown("unknown-variant", name.span(), name.get_ref(), &valid, whole);
     }
 
     /// Reads a property that a variant is expected to violate, and reports contradictions.
@@ -206,7 +200,7 @@ impl Reader<'_> {
         } else {
             return Some(property);
         };
-        self.mistakes.add(code, word.span.clone(), message, label, help);
+        self.errors.add(code, word.span.clone(), message, label, help);
         None
     }
 }

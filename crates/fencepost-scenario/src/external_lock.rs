@@ -44,43 +44,43 @@ impl Scenario {
     /// not into the file.
     pub fn with_external_lock(
         mut self,
-        guest: &ExternalLock,
+        external: &ExternalLock,
         vocabulary: &Vocabulary,
     ) -> Result<Scenario, Diagnostics> {
-        let like = match &guest.like {
+        let like = match &external.like {
             None => None,
-            Some(name) => Some(self.own_variant(name).ok_or_else(|| self.no_such_variant(guest, name))?),
+            Some(name) => Some(self.own_variant(name).ok_or_else(|| self.no_such_variant(external, name))?),
         };
         let sound = || self.own_variants().iter().filter(|variant| !variant.is_planted()).collect();
         let beside: Vec<&Variant> = like.map_or_else(sound, |one| vec![one]);
-        let mut variant = read(guest, vocabulary)?;
+        let mut variant = read(external, vocabulary)?;
         if self.variant(&variant.name).is_some() {
-            let message = format!("two variants are called {}", words::quote(&guest.name));
-            return Err(mistake(guest, "two-variants", message, "call the guest something else"));
+            let message = format!("two variants are called {}", words::quote(&external.name));
+            return Err(mistake(external, "two-variants", message, "call the guest something else"));
         }
-        variant.settings = merged(&variant, &beside, guest);
+        variant.settings = merged(&variant, &beside, external);
         variant.own_workload = same(&beside, |variant| variant.own_workload.clone());
         variant.commit = same(&beside, |variant| variant.commit);
         variant.provider = same(&beside, |variant| variant.provider);
         if variant.provider.is_some_and(Gate::needs_tokens) && !variant.has_tokens() {
             variant.provider = Some(Gate::None);
         }
-        if guest.gate.is_none() {
+        if external.gate.is_none() {
             let gate = same(&beside, |variant| variant.gate);
-            let fits = guest.like.is_some() || !gate.needs_tokens() || variant.has_tokens();
+            let fits = external.like.is_some() || !gate.needs_tokens() || variant.has_tokens();
             variant.gate = if fits { gate } else { Gate::None };
         }
         if variant.gate.needs_tokens() && !variant.has_tokens() {
             let message = format!(
                 "gate `{}` compares tokens, and `{}` hands out none",
                 variant.gate.word(),
-                guest.lock
+                external.lock
             );
             let help = "choose settings under which the lock hands out tokens, or another gate";
-            return Err(mistake(guest, "gate-needs-tokens", message, help));
+            return Err(mistake(external, "gate-needs-tokens", message, help));
         }
-        let may = self.may_break(guest, &variant, vocabulary)?;
-        let must = known(guest, &guest.broken, &variant, vocabulary)?;
+        let may = self.may_break(external, &variant, vocabulary)?;
+        let must = known(external, &external.broken, &variant, vocabulary)?;
         self.expect.may_break.insert(variant.name.clone(), may);
         self.expect.broken.insert(variant.name.clone(), must);
         self.variants.push(variant);
@@ -91,23 +91,23 @@ impl Scenario {
         self.own_variants().iter().find(|variant| variant.name == name)
     }
 
-    fn no_such_variant(&self, guest: &ExternalLock, name: &str) -> Diagnostics {
+    fn no_such_variant(&self, external: &ExternalLock, name: &str) -> Diagnostics {
         let names: Vec<&str> = self.own_variants().iter().map(|variant| variant.name.as_str()).collect();
         let message = format!("`{}` has no variant {}", self.id, words::quote(name));
-        mistake(guest, "unknown-variant", message, &format!("its variants are: {}", words::list(&names)))
+        mistake(external, "unknown-variant", message, &format!("its variants are: {}", words::list(&names)))
     }
 
     /// The properties that the external lock may violate; empty for a scenario with `within = "claims"`.
     fn may_break(
         &self,
-        guest: &ExternalLock,
+        external: &ExternalLock,
         variant: &Variant,
         vocabulary: &Vocabulary,
     ) -> Result<Vec<&'static str>, Diagnostics> {
-        let mut may = known(guest, &guest.may_break, variant, vocabulary)?;
-        let others = self.own_variants().iter().filter(|other| match &guest.like {
+        let mut may = known(external, &external.may_break, variant, vocabulary)?;
+        let others = self.own_variants().iter().filter(|other| match &external.like {
             Some(like) => other.name == *like,
-            None => guest.lenient && !other.is_planted(),
+            None => external.lenient && !other.is_planted(),
         });
         for other in others {
             let theirs = [&self.expect.broken, &self.expect.may_break].map(|map| map.get(&other.name));
@@ -122,44 +122,44 @@ impl Scenario {
 
 /// Writes the external lock as text of a scenario file, to read it like any other variant. The gate
 /// is left out, because it may need tokens that depend on a setting of the file.
-fn text(guest: &ExternalLock) -> String {
+fn text(external: &ExternalLock) -> String {
     let quoted = |word: &str| toml::Value::String(word.to_owned()).to_string();
     let setting = |(name, value): &(String, String)| {
         let bare = value.parse::<bool>().is_ok() || value.parse::<u64>().is_ok();
         format!("{} = {}", quoted(name), if bare { value.clone() } else { quoted(value) })
     };
-    let settings: Vec<String> = guest.settings.iter().map(setting).collect();
-    let (name, lock) = (quoted(&guest.name), quoted(&guest.lock));
+    let settings: Vec<String> = external.settings.iter().map(setting).collect();
+    let (name, lock) = (quoted(&external.name), quoted(&external.lock));
     format!("[variant.{name}]\nlock = {lock}\nsettings = {{ {} }}\n", settings.join(", "))
 }
 
 /// The name that error messages show in place of a file path.
-fn path(guest: &ExternalLock) -> String {
-    format!("the guest `{}`", guest.name)
+fn path(external: &ExternalLock) -> String {
+    format!("the guest `{}`", external.name)
 }
 
-fn mistake(guest: &ExternalLock, code: &'static str, message: String, help: &str) -> Diagnostics {
-    let mut mistakes = Diagnostics::none(&path(guest), "");
-    mistakes.add(code, 0..0, message, "", help);
-    mistakes
+fn mistake(external: &ExternalLock, code: &'static str, message: String, help: &str) -> Diagnostics {
+    let mut errors = Diagnostics::none(&path(external), "");
+    errors.add(code, 0..0, message, "", help);
+    errors
 }
 
 /// Reads the variant with its own settings only.
-fn read(guest: &ExternalLock, vocabulary: &Vocabulary) -> Result<Variant, Diagnostics> {
-    let (path, text) = (path(guest), text(guest));
+fn read(external: &ExternalLock, vocabulary: &Vocabulary) -> Result<Variant, Diagnostics> {
+    let (path, text) = (path(external), text(external));
     let document = toml_text::document(&path, &text, &toml_text::SCENARIO)?;
-    let mut mistakes = Diagnostics::none(&path, &text);
-    let top = Section::open(&keys::TOP, document.get_ref(), 0..0, &mut mistakes);
-    let found = variants::variants(&top, vocabulary, &mut mistakes);
-    let Some(mut variant) = found.whole.into_iter().next().filter(|_| mistakes.is_empty()) else {
-        return Err(mistakes.sorted());
+    let mut errors = Diagnostics::none(&path, &text);
+    let top = Section::open(&keys::TOP, document.get_ref(), 0..0, &mut errors);
+    let found = variants::variants(&top, vocabulary, &mut errors);
+    let Some(mut variant) = found.whole.into_iter().next().filter(|_| errors.is_empty()) else {
+        return Err(errors.sorted());
     };
-    if let Some(word) = &guest.gate {
+    if let Some(word) = &external.gate {
         let Some((gate, ..)) = Gate::ALL.iter().find(|(_, name, _)| name == word) else {
             let valid: Vec<&str> = Gate::ALL.iter().map(|(_, name, _)| *name).collect();
             let message = format!("unknown gate {}", words::quote(word));
             return Err(mistake(
-                guest,
+                external,
                 "unknown-gate",
                 message,
                 &format!("the gates are: {}", words::list(&valid)),
@@ -172,10 +172,10 @@ fn read(guest: &ExternalLock, vocabulary: &Vocabulary) -> Result<Variant, Diagno
 
 /// Merges the external lock's settings. Its own take precedence, then values on which the variants in
 /// `beside` agree, then defaults.
-fn merged(variant: &Variant, beside: &[&Variant], guest: &ExternalLock) -> Settings {
+fn merged(variant: &Variant, beside: &[&Variant], external: &ExternalLock) -> Settings {
     let mut settings = variant.settings.clone();
     for spec in variant.descriptor.settings {
-        if guest.settings.iter().any(|(name, _)| name == spec.name) {
+        if external.settings.iter().any(|(name, _)| name == spec.name) {
             continue;
         }
         let having = beside.iter().filter(|other| has(&other.descriptor, spec.name));
@@ -200,7 +200,7 @@ fn same<T: Default + PartialEq>(beside: &[&Variant], of: fn(&Variant) -> T) -> T
 }
 
 fn known(
-    guest: &ExternalLock,
+    external: &ExternalLock,
     names: &[String],
     variant: &Variant,
     vocabulary: &Vocabulary,
@@ -209,18 +209,18 @@ fn known(
         let property = vocabulary.properties.iter().copied().find(|property| property == name);
         match property {
             Some(property) if !variant.offers(property) => {
-                let message = format!("`{}` does not offer `{property}`", guest.name);
-                Err(mistake(guest, "not-offered", message, "what is not offered cannot break"))
+                let message = format!("`{}` does not offer `{property}`", external.name);
+                Err(mistake(external, "not-offered", message, "what is not offered cannot break"))
             }
             Some(WELL_BEHAVED) => {
-                let message = format!("`{}` has no defect, so it must be well-behaved", guest.name);
-                Err(mistake(guest, "not-planted", message, "only a planted variant may misbehave"))
+                let message = format!("`{}` has no defect, so it must be well-behaved", external.name);
+                Err(mistake(external, "not-planted", message, "only a planted variant may misbehave"))
             }
             Some(property) => Ok(property),
             None => {
                 let message = format!("unknown property {}", words::quote(name));
                 let valid = words::list(&vocabulary.properties);
-                Err(mistake(guest, "unknown-property", message, &format!("the properties are: {valid}")))
+                Err(mistake(external, "unknown-property", message, &format!("the properties are: {valid}")))
             }
         }
     };

@@ -22,15 +22,15 @@ pub(crate) fn what(
     kind: &'static str,
     targets: &Targets,
     datagrams: bool,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<FaultAction> {
-    let before = mistakes.len();
+    let before = errors.len();
     let of_datagrams = matches!(kind, "loss" | "duplicate" | "reorder");
     if of_datagrams && !targets.server_datagrams {
-        target_rules::check_transport(kind, fault.key_span(kind), datagrams, mistakes);
+        target_rules::check_transport(kind, fault.key_span(kind), datagrams, errors);
     }
-    let section = fault.section(kind, table(kind), mistakes)?;
-    let mut reader = Reader { section, kind, targets, datagrams, mistakes };
+    let section = fault.section(kind, table(kind), errors)?;
+    let mut reader = Reader { section, kind, targets, datagrams, errors };
     let what = match kind {
         "message" => reader.message(),
         // Read every key, so that all errors are found. An invalid value has already been reported, so any
@@ -40,13 +40,13 @@ pub(crate) fn what(
             // Datagrams between servers only make this fault valid if it targets a server. For other targets,
             // check the workload's transport.
             if of_datagrams && targets.server_datagrams && !matches!(who, Some(TargetSpec::Part(_)) | None) {
-                target_rules::check_transport(kind, fault.key_span(kind), datagrams, reader.mistakes);
+                target_rules::check_transport(kind, fault.key_span(kind), datagrams, reader.errors);
             }
             let what = reader.aimed(who.clone().unwrap_or(TargetSpec::AnyClient));
             who.and(what)
         }
     };
-    what.filter(|_| mistakes.len() == before)
+    what.filter(|_| errors.len() == before)
 }
 
 struct Reader<'a, 'm> {
@@ -54,7 +54,7 @@ struct Reader<'a, 'm> {
     kind: &'static str,
     targets: &'m Targets,
     datagrams: bool,
-    mistakes: &'m mut Diagnostics,
+    errors: &'m mut Diagnostics,
 }
 
 impl Reader<'_, '_> {
@@ -63,26 +63,26 @@ impl Reader<'_, '_> {
             "kill" => Fault::Kill { who, restart_after: self.may("restart-after") },
             "restart" => Fault::Restart { who },
             "power-cut" => Fault::PowerCut { who, restart_after: self.may("restart-after") },
-            "pause" => Fault::Pause { who, hold: self.law("hold")? },
-            "suspend" => Fault::Suspend { who, hold: self.law("hold")? },
+            "pause" => Fault::Pause { who, hold: self.distribution("hold")? },
+            "suspend" => Fault::Suspend { who, hold: self.distribution("hold")? },
             "hang" => {
-                let background = self.section.flag("background", self.mistakes).unwrap_or(false);
-                Fault::Hang { who, hold: self.law("hold")?, background }
+                let background = self.section.flag("background", self.errors).unwrap_or(false);
+                Fault::Hang { who, hold: self.distribution("hold")?, background }
             }
             "partition" => {
                 let split = self.from(&who).map_or(Split::Isolate, Split::Between);
                 let direction = self.direction();
-                Fault::Partition { who, split, direction, hold: self.law("hold")? }
+                Fault::Partition { who, split, direction, hold: self.distribution("hold")? }
             }
             "delay" | "reorder" => self.late(who)?,
             "loss" | "duplicate" => self.share(who)?,
-            "skew" => Fault::Skew { who, by: self.section.need_signed("by", self.mistakes)? },
-            "jump" => Fault::Jump { who, by: self.section.need_signed("by", self.mistakes)? },
+            "skew" => Fault::Skew { who, by: self.section.need_signed("by", self.errors)? },
+            "jump" => Fault::Jump { who, by: self.section.need_signed("by", self.errors)? },
             "drift" => {
                 let (ppm, hold) = (self.ppm(), self.may("hold"));
                 Fault::Drift { who, ppm: ppm?, hold }
             }
-            "stall" => Fault::Stall { who, slower: self.may("slower"), hold: self.law("hold")? },
+            "stall" => Fault::Stall { who, slower: self.may("slower"), hold: self.distribution("hold")? },
             "evict" => Fault::Evict { who },
             "cancel" => Fault::Cancel { who },
             kind => unreachable!("the kind `{kind}` is listed and not read"),
@@ -90,7 +90,7 @@ impl Reader<'_, '_> {
     }
 
     fn late(&mut self, who: TargetSpec) -> Option<FaultAction> {
-        let (by, direction, hold) = (self.law("by"), self.direction(), self.law("hold"));
+        let (by, direction, hold) = (self.distribution("by"), self.direction(), self.distribution("hold"));
         let (by, hold) = (by?, hold?);
         Some(match self.kind {
             "reorder" => Fault::Reorder { who, by, direction, hold },
@@ -99,7 +99,7 @@ impl Reader<'_, '_> {
     }
 
     fn share(&mut self, who: TargetSpec) -> Option<FaultAction> {
-        let (rate, direction, hold) = (self.rate(), self.direction(), self.law("hold"));
+        let (rate, direction, hold) = (self.rate(), self.direction(), self.distribution("hold"));
         let (rate, hold) = (rate?, hold?);
         Some(match self.kind {
             "loss" => Fault::Loss { who, rate, direction, hold },
@@ -107,72 +107,72 @@ impl Reader<'_, '_> {
         })
     }
 
-    fn law(&mut self, key: &str) -> Option<Distribution> {
-        self.section.need_law(key, self.mistakes)
+    fn distribution(&mut self, key: &str) -> Option<Distribution> {
+        self.section.need_distribution(key, self.errors)
     }
 
     fn may(&mut self, key: &str) -> Option<Distribution> {
-        self.section.law(key, self.mistakes)
+        self.section.distribution(key, self.errors)
     }
 
     fn ppm(&mut self) -> Option<i32> {
-        self.section.require("ppm", self.mistakes)?;
-        i32::try_from(self.section.ppm("ppm", self.mistakes)?).ok()
+        self.section.require("ppm", self.errors)?;
+        i32::try_from(self.section.ppm("ppm", self.errors)?).ok()
     }
 
     fn rate(&mut self) -> Option<u32> {
-        self.section.require("rate", self.mistakes)?;
-        self.section.rate("rate", self.mistakes)
+        self.section.require("rate", self.errors)?;
+        self.section.rate("rate", self.errors)
     }
 
     fn who(&mut self) -> Option<TargetSpec> {
-        let value = self.section.require("who", self.mistakes)?;
-        let word = read::word("who", value, self.mistakes)?;
-        target_rules::aim(self.kind, &word, self.targets, self.mistakes)
+        let value = self.section.require("who", self.errors)?;
+        let word = read::word("who", value, self.errors)?;
+        target_rules::aim(self.kind, &word, self.targets, self.errors)
     }
 
     fn from(&mut self, who: &TargetSpec) -> Option<TargetSpec> {
-        let word = self.section.word("from", self.mistakes)?;
-        let from = self.targets.who(&word, self.mistakes)?;
+        let word = self.section.word("from", self.errors)?;
+        let from = self.targets.who(&word, self.errors)?;
         if from == *who && !matches!(who, TargetSpec::AnyClient | TargetSpec::Part(_)) {
             let help = "name another target, or leave `from` out to cut it off from everybody";
             let message = format!("`{}` cannot be cut off from itself", who.word());
-            self.mistakes.add("self-partition", word.span, message, "the same as `who`", help);
+            self.errors.add("self-partition", word.span, message, "the same as `who`", help);
         }
         Some(from)
     }
 
     fn direction(&mut self) -> Direction {
-        let Some(word) = self.section.word("direction", self.mistakes) else { return Direction::Both };
+        let Some(word) = self.section.word("direction", self.errors) else { return Direction::Both };
         if let Some((_, direction)) = DIRECTIONS.iter().find(|(name, _)| *name == word.text) {
             return *direction;
         }
         let valid = DIRECTIONS.map(|(name, _)| name);
-        self.mistakes.add_unknown("unknown-direction", word.span, word.text, &valid, "directions are");
+        self.errors.add_unknown("unknown-direction", word.span, word.text, &valid, "directions are");
         Direction::Both
     }
 
     fn message(&mut self) -> Option<FaultAction> {
         let kind = self.message_kind();
-        let nth = self.section.count("nth", self.mistakes).unwrap_or(1) as u32;
-        let client = self.section.word("client", self.mistakes);
-        let client = client.and_then(|word| self.targets.client(&word, self.mistakes));
+        let nth = self.section.count("nth", self.errors).unwrap_or(1) as u32;
+        let client = self.section.word("client", self.errors);
+        let client = client.and_then(|word| self.targets.client(&word, self.errors));
         let upset = self.upset();
         if let (Some(kind), Some(PacketFault::Duplicate)) = (&kind, &upset) {
             let span = self.section.key_span("duplicate");
-            target_rules::check_doubled(kind, span, self.datagrams, self.mistakes);
+            target_rules::check_doubled(kind, span, self.datagrams, self.errors);
         }
         Some(Fault::Message { kind: kind?, nth, client, upset: upset? })
     }
 
     fn message_kind(&mut self) -> Option<String> {
-        let value = self.section.require("kind", self.mistakes)?;
-        let word = read::word("kind", value, self.mistakes)?;
+        let value = self.section.require("kind", self.errors)?;
+        let word = read::word("kind", value, self.errors)?;
         if MESSAGE_KINDS.contains(&word.text) {
             return Some(word.text.to_owned());
         }
         let whole = "the kinds of messages are";
-        self.mistakes.add_unknown("unknown-message-kind", word.span, word.text, MESSAGE_KINDS, whole);
+        self.errors.add_unknown("unknown-message-kind", word.span, word.text, MESSAGE_KINDS, whole);
         None
     }
 
@@ -182,15 +182,15 @@ impl Reader<'_, '_> {
         let given = WAYS.map(|way| self.section.get(way).filter(|value| is_meant(value.get_ref())));
         match given {
             [Some(_), None, None] => self.may("delay").map(PacketFault::Delay),
-            [None, Some(_), None] => self.section.flag("lose", self.mistakes).map(|_| PacketFault::Lose),
+            [None, Some(_), None] => self.section.flag("lose", self.errors).map(|_| PacketFault::Lose),
             [None, None, Some(_)] => {
-                self.section.flag("duplicate", self.mistakes).map(|_| PacketFault::Duplicate)
+                self.section.flag("duplicate", self.errors).map(|_| PacketFault::Duplicate)
             }
             _ => {
                 let message = "a message fault needs exactly one of `delay`, `lose` and `duplicate`";
                 let help = "write `delay = \"3s\"`, `lose = true` or `duplicate = true`";
                 let label = "late, lost or doubled?";
-                self.mistakes.add("one-upset", self.section.span.clone(), message, label, help);
+                self.errors.add("one-upset", self.section.span.clone(), message, label, help);
                 None
             }
         }

@@ -17,19 +17,19 @@ pub(crate) fn faults(
     length: Span,
     targets: &Targets,
     datagrams: bool,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Vec<FaultDraft> {
     let Some(value) = top.get("fault") else { return Vec::new() };
     let DeValue::Array(items) = value.get_ref() else {
-        wrong_type::<()>("fault", "a list of tables", "`[[fault]]` with two brackets", value, mistakes);
+        wrong_type::<()>("fault", "a list of tables", "`[[fault]]` with two brackets", value, errors);
         return Vec::new();
     };
     let mut drafts: Vec<FaultDraft> = Vec::new();
     let mut twins: BTreeMap<String, u32> = BTreeMap::new();
     let mut planned = 0;
     for (index, item) in items.iter().enumerate() {
-        let Some(mut draft) = fault(index + 1, item, length, targets, datagrams, mistakes) else { continue };
-        planned = count_planned(planned, &draft, item, length, mistakes);
+        let Some(mut draft) = fault(index + 1, item, length, targets, datagrams, errors) else { continue };
+        planned = count_planned(planned, &draft, item, length, errors);
         let twin = twins.entry(draft.identity.clone()).or_default();
         *twin += 1;
         draft.identity = format!("fault/{}/{twin}", draft.identity);
@@ -56,7 +56,7 @@ fn count_planned(
     draft: &FaultDraft,
     item: &Value<'_>,
     length: Span,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> u64 {
     let sum = planned.saturating_add(draft.placing.most(length));
     if planned <= MOST_FAULTS && sum > MOST_FAULTS {
@@ -64,7 +64,7 @@ fn count_planned(
         let label = "with this one there can be too many";
         let help =
             format!("a plan has at most {MOST_FAULTS} faults: raise the `min` of `every`, or lower `length`");
-        mistakes.add("too-many-faults", item.span(), message, label, help);
+        errors.add("too-many-faults", item.span(), message, label, help);
     }
     sum
 }
@@ -75,29 +75,29 @@ fn fault(
     length: Span,
     targets: &Targets,
     datagrams: bool,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<FaultDraft> {
-    let before = mistakes.len();
-    let section = Section::of(&keys::FAULT, item, mistakes)?;
+    let before = errors.len();
+    let section = Section::of(&keys::FAULT, item, errors)?;
     let given: Vec<&str> = KINDS.iter().copied().filter(|kind| section.get(kind).is_some()).collect();
     let kind = match given[..] {
         [kind] => kind,
         // A misspelt kind has been reported already.
-        [] if mistakes.len() > before => return None,
+        [] if errors.len() > before => return None,
         [] => {
             let help = format!("add one of {}", words::list(KINDS));
-            mistakes.add("empty-fault", item.span(), "the fault does not say what goes wrong", "what?", help);
+            errors.add("empty-fault", item.span(), "the fault does not say what goes wrong", "what?", help);
             return None;
         }
         [_, second, ..] => {
             let message = format!("a fault is one of {}", words::list(&given));
             let help = "write another `[[fault]]` for it";
-            mistakes.add("two-faults", section.key_span(second), message, "one too many", help);
+            errors.add("two-faults", section.key_span(second), message, "one too many", help);
             return None;
         }
     };
-    let placing = placing(&section, kind, length, targets, mistakes);
-    let what = fault_kind::what(&section, kind, targets, datagrams, mistakes);
+    let placing = placing(&section, kind, length, targets, errors);
+    let what = fault_kind::what(&section, kind, targets, datagrams, errors);
     let (placing, what) = (placing?, what?);
     let identity = format!("{}/{}", identity(&what), placing.word());
     Some(FaultDraft { place, identity, placing, what })

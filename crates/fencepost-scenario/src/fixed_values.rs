@@ -16,13 +16,13 @@ pub(crate) fn check(
     variants: &[Variant],
     network: &NetworkPlan,
     workload: &WorkloadPlan,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) {
     let latency = network.latency.max();
     for variant in variants {
         let workload = &variant.workload(workload);
         let limits = Limits::of(variant, &variant.settings, workload);
-        let mut fit = Fit { top, within, variant, workload, mistakes: &mut *mistakes };
+        let mut fit = Fit { top, within, variant, workload, errors: &mut *errors };
         if limits.times(Assumption::OwnerObeysDeadline) == Some(0) && !workload.obeys_deadline {
             fit.disobeys();
         }
@@ -49,7 +49,7 @@ struct Fit<'a, 'm> {
     within: &'a Range<usize>,
     variant: &'a Variant,
     workload: &'a WorkloadPlan,
-    mistakes: &'m mut Diagnostics,
+    errors: &'m mut Diagnostics,
 }
 
 impl Fit<'_, '_> {
@@ -64,7 +64,7 @@ impl Fit<'_, '_> {
         let message = format!("`{variant}` claims nothing of an owner that commits when it has released");
         let help = "write `commit = \"before-release\"`, or remove `within`";
         let span = place(self.top, variant, "commit").unwrap_or(self.within.clone());
-        self.mistakes.add("outside-claims", span, message, "outside the claims", help);
+        self.errors.add("outside-claims", span, message, "outside the claims", help);
     }
 
     fn has_a_provider_without_keys(&mut self) {
@@ -72,7 +72,7 @@ impl Fit<'_, '_> {
         let message = format!("`{variant}` claims nothing of jobs that are done outside and not recorded");
         let help = "write `provider = \"once-per-key\"`, or remove `within`";
         let span = place(self.top, variant, "provider").unwrap_or(self.within.clone());
-        self.mistakes.add("outside-claims", span, message, "outside the claims", help);
+        self.errors.add("outside-claims", span, message, "outside the claims", help);
     }
 
     fn too_slow(&mut self, latency: Span, limit: Span) {
@@ -121,6 +121,6 @@ impl Fit<'_, '_> {
             _ => None,
         });
         let span = said.map_or(self.within.clone(), |value| value.span());
-        self.mistakes.add("outside-claims", span, message, label, help);
+        self.errors.add("outside-claims", span, message, label, help);
     }
 }

@@ -23,7 +23,7 @@ pub(crate) fn placing(
     kind: &str,
     length: Span,
     targets: &Targets,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<Placing> {
     let given: Vec<&str> = PLACINGS.iter().copied().filter(|key| section.get(key).is_some()).collect();
     match given[..] {
@@ -32,51 +32,39 @@ pub(crate) fn placing(
             let message = format!("the fault `{kind}` does not say when");
             let help = "add one of `at = \"20s\"`, `every = { min, max }`, `on = { event = \"acquired\" }` and \
                         `at-point = { kind = \"send\" }`";
-            mistakes.add("no-placing", section.key_span(kind), message, "when?", help);
+            errors.add("no-placing", section.key_span(kind), message, "when?", help);
             None
         }
         [key, ..] if is_implied(kind) => {
             let message = format!("`{kind}` takes no `{key}`");
             let label =
                 if kind == "skew" { "a skew is there from the beginning" } else { "the message says when" };
-            mistakes.add(
-                "needless-placing",
-                section.key_span(key),
-                message,
-                label,
-                format!("remove `{key}`"),
-            );
+            errors.add("needless-placing", section.key_span(key), message, label, format!("remove `{key}`"));
             None
         }
-        ["at"] => at(section, length, mistakes),
-        ["every"] => every(section, length, mistakes),
-        ["on"] => on(section, targets, mistakes),
-        ["at-point"] => at_point(section, targets, mistakes),
+        ["at"] => at(section, length, errors),
+        ["every"] => every(section, length, errors),
+        ["on"] => on(section, targets, errors),
+        ["at-point"] => at_point(section, targets, errors),
         [_, second, ..] => {
             let message = format!("a fault fires by one of {}", words::list(&given));
-            mistakes.add(
-                "two-placings",
-                section.key_span(second),
-                message,
-                "one too many",
-                "keep one of them",
-            );
+            errors.add("two-placings", section.key_span(second), message, "one too many", "keep one of them");
             None
         }
         [_] => unreachable!("every placing is matched above"),
     }
 }
 
-fn at(section: &Section<'_>, length: Span, mistakes: &mut Diagnostics) -> Option<Placing> {
-    let law = section.law("at", mistakes)?;
-    not_after(length, law.max(), "at", section, mistakes)?;
-    Some(Placing::At(law))
+fn at(section: &Section<'_>, length: Span, errors: &mut Diagnostics) -> Option<Placing> {
+    let distribution = section.distribution("at", errors)?;
+    not_after(length, distribution.max(), "at", section, errors)?;
+    Some(Placing::At(distribution))
 }
 
-fn every(section: &Section<'_>, length: Span, mistakes: &mut Diagnostics) -> Option<Placing> {
-    let law = section.law("every", mistakes)?;
-    not_after(length, law.min(), "every", section, mistakes)?;
-    Some(Placing::Every(law))
+fn every(section: &Section<'_>, length: Span, errors: &mut Diagnostics) -> Option<Placing> {
+    let distribution = section.distribution("every", errors)?;
+    not_after(length, distribution.min(), "every", section, errors)?;
+    Some(Placing::Every(distribution))
 }
 
 /// Reports a time that is after the end of the scenario, because no fault fires then.
@@ -85,32 +73,26 @@ fn not_after(
     time: Span,
     key: &str,
     section: &Section<'_>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<()> {
     if time <= length {
         return Some(());
     }
     let label = format!("the scenario's `length` is {length}");
     let help = "fire it earlier, or raise `length`";
-    mistakes.add(
-        "fires-too-late",
-        section.get(key)?.span(),
-        "this fault can fire after the end",
-        label,
-        help,
-    );
+    errors.add("fires-too-late", section.get(key)?.span(), "this fault can fire after the end", label, help);
     None
 }
 
-fn on(section: &Section<'_>, targets: &Targets, mistakes: &mut Diagnostics) -> Option<Placing> {
-    let on = section.section("on", &keys::ON, mistakes)?;
-    let event = on.require("event", mistakes);
-    let event = event.and_then(|value| crate::read::word("event", value, mistakes));
+fn on(section: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Option<Placing> {
+    let on = section.section("on", &keys::ON, errors)?;
+    let event = on.require("event", errors);
+    let event = event.and_then(|value| crate::read::word("event", value, errors));
     let event =
-        event.and_then(|word| word.one_of(TriggerEvent::ALL, "unknown-event", "the events are", mistakes));
-    let owner = on.word("owner", mistakes).map(|word| targets.owner(&word, mistakes));
-    let nth = on.count("nth", mistakes).unwrap_or(1) as u32;
-    let after = on.law("after", mistakes).unwrap_or(Distribution::constant(Span::ZERO));
+        event.and_then(|word| word.one_of(TriggerEvent::ALL, "unknown-event", "the events are", errors));
+    let owner = on.word("owner", errors).map(|word| targets.owner(&word, errors));
+    let nth = on.count("nth", errors).unwrap_or(1) as u32;
+    let after = on.distribution("after", errors).unwrap_or(Distribution::constant(Span::ZERO));
     let owner = match owner {
         Some(known) => Some(known?),
         None => None,
@@ -118,31 +100,31 @@ fn on(section: &Section<'_>, targets: &Targets, mistakes: &mut Diagnostics) -> O
     Some(Placing::On { event: event?, owner, nth, after })
 }
 
-fn at_point(section: &Section<'_>, targets: &Targets, mistakes: &mut Diagnostics) -> Option<Placing> {
-    let before = mistakes.len();
-    let point = section.section("at-point", &keys::AT_POINT, mistakes)?;
-    let kind = point.require("kind", mistakes);
-    let kind = kind.and_then(|value| crate::read::word("kind", value, mistakes));
+fn at_point(section: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Option<Placing> {
+    let before = errors.len();
+    let point = section.section("at-point", &keys::AT_POINT, errors)?;
+    let kind = point.require("kind", errors);
+    let kind = kind.and_then(|value| crate::read::word("kind", value, errors));
     let kind = kind.and_then(|word| {
         let whole = "the kinds of decision points are";
-        word.one_of(PointKind::ALL, "unknown-decision-point", whole, mistakes)
+        word.one_of(PointKind::ALL, "unknown-decision-point", whole, errors)
     });
-    let message = point.word("message", mistakes);
-    let message = message.and_then(|word| point_message(kind, &word, mistakes));
-    let who = point.word("who", mistakes).and_then(|word| point_who(kind, &word, targets, mistakes));
-    let nth = point.count("nth", mistakes).unwrap_or(1) as u32;
-    let kind = kind.filter(|_| mistakes.len() == before)?;
+    let message = point.word("message", errors);
+    let message = message.and_then(|word| point_message(kind, &word, errors));
+    let who = point.word("who", errors).and_then(|word| point_who(kind, &word, targets, errors));
+    let nth = point.count("nth", errors).unwrap_or(1) as u32;
+    let kind = kind.filter(|_| errors.len() == before)?;
     Some(Placing::AtPoint { kind, message, who, nth })
 }
 
-fn point_message(kind: Option<PointKind>, word: &Word<'_>, mistakes: &mut Diagnostics) -> Option<String> {
+fn point_message(kind: Option<PointKind>, word: &Word<'_>, errors: &mut Diagnostics) -> Option<String> {
     if !MESSAGE_KINDS.contains(&word.text) {
         let whole = "the kinds of messages are";
-        mistakes.add_unknown("unknown-message-kind", word.span.clone(), word.text, MESSAGE_KINDS, whole);
+        errors.add_unknown("unknown-message-kind", word.span.clone(), word.text, MESSAGE_KINDS, whole);
     } else if !matches!(kind, None | Some(PointKind::Send | PointKind::Deliver)) {
         let message = "this decision point has no message";
         let help = "remove `message`, or take `send` or `deliver`";
-        mistakes.add("no-message", word.span.clone(), message, "of which message?", help);
+        errors.add("no-message", word.span.clone(), message, "of which message?", help);
     }
     Some(word.text.to_owned())
 }
@@ -153,10 +135,10 @@ fn point_who(
     kind: Option<PointKind>,
     word: &Word<'_>,
     targets: &Targets,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<TargetSpec> {
     let is_client = |who: &TargetSpec| !matches!(who, TargetSpec::Part(_)) && !who.is_behind();
-    let who = targets.point_in(word, mistakes)?;
+    let who = targets.point_in(word, errors)?;
     let wanted = match kind? {
         _ if who == TargetSpec::Holder => "a client, an owner or a machine by name",
         PointKind::Send | PointKind::ClockRead if !is_client(&who) => "a client or an owner",
@@ -168,7 +150,7 @@ fn point_who(
     };
     let message = format!("{} never comes to this decision point", words::quote(word.text));
     let help = format!("name {wanted}, or leave `who` out");
-    mistakes.add("point-elsewhere", word.span.clone(), message, "not here", help);
+    errors.add("point-elsewhere", word.span.clone(), message, "not here", help);
     None
 }
 

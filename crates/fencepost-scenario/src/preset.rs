@@ -46,39 +46,39 @@ impl ChosenPreset {
 pub(crate) fn preset(
     value: &Value<'_>,
     vocabulary: &Vocabulary,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<(Descriptor, Settings, ChosenPreset)> {
-    let table = table_of("lock", value, mistakes)?;
+    let table = table_of("lock", value, errors)?;
     let Some(named) = table.get(PRESET) else {
         let help = format!("add `preset`: one of {}", listed(vocabulary));
-        mistakes.add("missing-key", value.span(), "a lock that is a table needs `preset`", "here", help);
+        errors.add("missing-key", value.span(), "a lock that is a table needs `preset`", "here", help);
         return None;
     };
-    let word = read::word(PRESET, named, mistakes)?;
+    let word = read::word(PRESET, named, errors)?;
     let Some(preset) = vocabulary.preset(word.text) else {
         let valid: Vec<&str> = vocabulary.presets.iter().map(|preset| preset.name).collect();
-        mistakes.add_unknown("unknown-preset", word.span, word.text, &valid, "the presets are");
+        errors.add_unknown("unknown-preset", word.span, word.text, &valid, "the presets are");
         return None;
     };
-    let before = mistakes.len();
+    let before = errors.len();
     let mut chosen = ChosenPreset { preset: *preset, options: defaults(preset), written: Vec::new() };
     for (key, value) in in_file_order(table).into_iter().filter(|(key, _)| key.get_ref() != PRESET) {
         let Some(option) = preset.options.iter().find(|option| option.spec.name == key.get_ref()) else {
             let valid: Vec<&str> = preset.options.iter().map(|option| option.spec.name).collect();
             let whole = format!("the options of `{}` are", preset.name);
-            mistakes.add_unknown("unknown-option", key.span(), key.get_ref(), &valid, &whole);
+            errors.add_unknown("unknown-option", key.span(), key.get_ref(), &valid, &whole);
             continue;
         };
-        if let Some(told) = option_value(&option.spec, value, mistakes) {
-            chosen.options.set(option.spec.name, told);
+        if let Some(parsed) = option_value(&option.spec, value, errors) {
+            chosen.options.set(option.spec.name, parsed);
             chosen.written.push((option.spec.name.to_owned(), key.span().start..value.span().end));
         }
     }
-    if mistakes.len() > before {
+    if errors.len() > before {
         return None;
     }
     chosen.take_older_defaults();
-    let (descriptor, settings) = settle(&chosen, vocabulary, mistakes, &word.span)?;
+    let (descriptor, settings) = settle(&chosen, vocabulary, errors, &word.span)?;
     Some((descriptor, settings, chosen))
 }
 
@@ -95,14 +95,14 @@ fn listed(vocabulary: &Vocabulary) -> String {
 fn settle(
     chosen: &ChosenPreset,
     vocabulary: &Vocabulary,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
     place: &Range<usize>,
 ) -> Option<(Descriptor, Settings)> {
     let MappedSettings { lock, settings: mapped } = match (chosen.preset.convert)(&chosen.options) {
         Ok(mapped) => mapped,
         Err(OptionConflict { option, why, instead }) => {
             let place = chosen.place(option).unwrap_or(place.clone());
-            mistakes.add("misfit", place, format!("`{option}` does not fit: {why}"), "this", instead);
+            errors.add("misfit", place, format!("`{option}` does not fit: {why}"), "this", instead);
             return None;
         }
     };
@@ -116,7 +116,7 @@ fn settle(
         if spec.kind.check(&value).is_err() {
             let message = format!("these options make `{name}` of `{lock}` {value}, which is out of range");
             let help = format!("choose options under which it is {}", spec.kind);
-            mistakes.add("out-of-range", place.clone(), message, "this preset", help);
+            errors.add("out-of-range", place.clone(), message, "this preset", help);
             return None;
         }
         settings.set(name, value);
@@ -125,22 +125,22 @@ fn settle(
 }
 
 /// Factors may be written as decimal numbers: `0.01` is stored as 10,000 millionths.
-fn option_value(spec: &SettingSpec, value: &Value<'_>, mistakes: &mut Diagnostics) -> Option<SettingValue> {
+fn option_value(spec: &SettingSpec, value: &Value<'_>, errors: &mut Diagnostics) -> Option<SettingValue> {
     if let (VERSION, SettingKind::Word(listed), Some(text)) = (spec.name, spec.kind, value.get_ref().as_str())
         && let Some(version) = listed_version(text, listed)
     {
         return Some(SettingValue::Word(version.to_owned()));
     }
-    let SettingKind::Number { .. } = spec.kind else { return setting_value(spec, value, mistakes) };
+    let SettingKind::Number { .. } = spec.kind else { return setting_value(spec, value, errors) };
     let millionths = match value.get_ref() {
         DeValue::Float(number) => factor(number.as_str()),
         DeValue::String(text) => read::millionths(text.trim()),
-        _ => return setting_value(spec, value, mistakes),
+        _ => return setting_value(spec, value, errors),
     };
-    let told = millionths.and_then(|parts| u64::try_from(parts).ok()).map(SettingValue::Number);
-    let fitting = told.filter(|told| spec.kind.check(told).is_ok());
+    let parsed = millionths.and_then(|parts| u64::try_from(parts).ok()).map(SettingValue::Number);
+    let fitting = parsed.filter(|parsed| spec.kind.check(parsed).is_ok());
     if fitting.is_none() {
-        mistakes.add_out_of_range(value.span(), spec.name, "not a value of it", &spec.kind.to_string());
+        errors.add_out_of_range(value.span(), spec.name, "not a value of it", &spec.kind.to_string());
     }
     fitting
 }

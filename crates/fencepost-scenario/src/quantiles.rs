@@ -25,9 +25,9 @@ pub(crate) fn points(
     name: &str,
     section: &Section<'_>,
     bounds: &RangeInclusive<i64>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<Vec<Point>> {
-    let before = mistakes.len();
+    let before = errors.len();
     let mut found: Vec<(Point, Range<usize>)> = Vec::new();
     let ends = [("min", 0), ("max", WHOLE)];
     let inner = QUANTILES.iter().map(|(key, rank)| (key.name, *rank));
@@ -36,14 +36,14 @@ pub(crate) fn points(
         let nanos = match value.get_ref() {
             DeValue::Table(_) if rank != WHOLE => {
                 let cure = "a time; a point parts a key of TOML in two, so 99.9 % is `p999`";
-                wrong_type::<i64>(key, "a time", cure, value, mistakes)
+                wrong_type::<i64>(key, "a time", cure, value, errors)
             }
-            _ => time(key, value, bounds, mistakes),
+            _ => time(key, value, bounds, errors),
         };
         found.extend(nanos.map(|nanos| ((key, rank, nanos), value.span())));
     }
-    section.require("max", mistakes)?;
-    if mistakes.len() > before {
+    section.require("max", errors)?;
+    if errors.len() > before {
         return None;
     }
     found.sort_by_key(|((_, rank, _), _)| *rank);
@@ -53,7 +53,7 @@ pub(crate) fn points(
     }
     for (point, place) in found {
         if let Some(before) = points.last().filter(|before| before.2 > point.2) {
-            falls(name, before, &point, place, section, mistakes);
+            falls(name, before, &point, place, section, errors);
             return None;
         }
         points.push(point);
@@ -68,7 +68,7 @@ fn falls(
     point: &Point,
     place: Range<usize>,
     section: &Section<'_>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) {
     let least = signed(before.2);
     let (message, help) = if before.0 == "min" && section.get("min").is_none() {
@@ -84,5 +84,5 @@ fn falls(
             format!("quantiles rise with their rank: write \"{least}\" or more, or lower `{}`", before.0),
         )
     };
-    mistakes.add("falling-quantiles", place, message, format!("less than \"{least}\""), help);
+    errors.add("falling-quantiles", place, message, format!("less than \"{least}\""), help);
 }

@@ -1,6 +1,6 @@
 //! Reads text, numbers, flags and lists from values of the file.
 //!
-//! The functions return `None` after they have added an error to `mistakes`.
+//! The functions return `None` after they have added an error to `errors`.
 
 use crate::Diagnostics;
 use crate::section::{Section, Value, wrong_type};
@@ -21,28 +21,28 @@ impl Word<'_> {
         all: &[(T, &str, &str)],
         code: &'static str,
         whole: &str,
-        mistakes: &mut Diagnostics,
+        errors: &mut Diagnostics,
     ) -> Option<T> {
         let known = all.iter().find(|(_, name, _)| *name == self.text);
         if known.is_none() {
             let valid: Vec<&str> = all.iter().map(|(_, name, _)| *name).collect();
-            mistakes.add_unknown(code, self.span.clone(), self.text, &valid, whole);
+            errors.add_unknown(code, self.span.clone(), self.text, &valid, whole);
         }
         known.map(|(variant, ..)| *variant)
     }
 }
 
-pub(crate) fn word<'a>(name: &str, value: &'a Value<'a>, mistakes: &mut Diagnostics) -> Option<Word<'a>> {
+pub(crate) fn word<'a>(name: &str, value: &'a Value<'a>, errors: &mut Diagnostics) -> Option<Word<'a>> {
     match value.get_ref() {
         DeValue::String(text) => Some(Word { text, span: value.span() }),
-        _ => wrong_type(name, "text", "text in quotes", value, mistakes),
+        _ => wrong_type(name, "text", "text in quotes", value, errors),
     }
 }
 
-pub(crate) fn flag(name: &str, value: &Value<'_>, mistakes: &mut Diagnostics) -> Option<bool> {
+pub(crate) fn flag(name: &str, value: &Value<'_>, errors: &mut Diagnostics) -> Option<bool> {
     match value.get_ref() {
         DeValue::Boolean(flag) => Some(*flag),
-        _ => wrong_type(name, "`true` or `false`", "`true` or `false`", value, mistakes),
+        _ => wrong_type(name, "`true` or `false`", "`true` or `false`", value, errors),
     }
 }
 
@@ -50,14 +50,14 @@ pub(crate) fn count(
     name: &str,
     value: &Value<'_>,
     bounds: RangeInclusive<u64>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<u64> {
     let words = format!("a whole number from {} to {}", bounds.start(), bounds.end());
     let DeValue::Integer(_) = value.get_ref() else {
-        return wrong_type(name, "a whole number", &words, value, mistakes);
+        return wrong_type(name, "a whole number", &words, value, errors);
     };
     let number = integer(value).and_then(|number| u64::try_from(number).ok());
-    within(name, number, &bounds, &words, value, mistakes)
+    within(name, number, &bounds, &words, value, errors)
 }
 
 /// Reads parts per million: a number, or text such as `200ppm`.
@@ -65,7 +65,7 @@ pub(crate) fn ppm(
     name: &str,
     value: &Value<'_>,
     bounds: RangeInclusive<i64>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<i64> {
     let words = format!("\"{}ppm\" to \"{}ppm\"", bounds.start(), bounds.end());
     let number = match value.get_ref() {
@@ -75,27 +75,27 @@ pub(crate) fn ppm(
             _ => {
                 let message = format!("`{name}` is not in parts per million");
                 let help = "write a number with its unit, such as \"200ppm\"";
-                mistakes.add("bad-ppm", value.span(), message, "not a whole number of ppm", help);
+                errors.add("bad-ppm", value.span(), message, "not a whole number of ppm", help);
                 return None;
             }
         },
-        _ => return wrong_type(name, "parts per million", &words, value, mistakes),
+        _ => return wrong_type(name, "parts per million", &words, value, errors),
     };
-    within(name, number, &bounds, &words, value, mistakes)
+    within(name, number, &bounds, &words, value, errors)
 }
 
 /// Reads a fraction such as `5%` or `50000ppm`, in parts per million.
-pub(crate) fn rate(name: &str, value: &Value<'_>, mistakes: &mut Diagnostics) -> Option<u32> {
+pub(crate) fn rate(name: &str, value: &Value<'_>, errors: &mut Diagnostics) -> Option<u32> {
     let words = "\"0%\" to \"100%\", or \"0ppm\" to \"1000000ppm\"";
     let DeValue::String(text) = value.get_ref() else {
-        return wrong_type(name, "a rate", words, value, mistakes);
+        return wrong_type(name, "a rate", words, value, errors);
     };
     let Some(rate) = millionths(text.trim()) else {
         let help = "write a number with its unit, such as \"5%\", \"0.5%\" or \"50000ppm\"";
-        mistakes.add("bad-rate", value.span(), format!("`{name}` is not a rate"), "not a share of all", help);
+        errors.add("bad-rate", value.span(), format!("`{name}` is not a rate"), "not a share of all", help);
         return None;
     };
-    let rate = within(name, Some(rate), &(0..=1_000_000), words, value, mistakes)?;
+    let rate = within(name, Some(rate), &(0..=1_000_000), words, value, errors)?;
     u32::try_from(rate).ok()
 }
 
@@ -115,23 +115,19 @@ pub(crate) fn millionths(text: &str) -> Option<i64> {
 }
 
 /// Reads a list of words and reports words that occur twice.
-pub(crate) fn words<'a>(
-    name: &str,
-    value: &'a Value<'a>,
-    mistakes: &mut Diagnostics,
-) -> Option<Vec<Word<'a>>> {
+pub(crate) fn words<'a>(name: &str, value: &'a Value<'a>, errors: &mut Diagnostics) -> Option<Vec<Word<'a>>> {
     let DeValue::Array(items) = value.get_ref() else {
-        return wrong_type(name, "a list of words", "a list such as `[\"one\", \"two\"]`", value, mistakes);
+        return wrong_type(name, "a list of words", "a list such as `[\"one\", \"two\"]`", value, errors);
     };
     let mut seen = std::collections::BTreeSet::new();
     let mut words = Vec::new();
     for item in items.iter() {
-        let Some(word) = word(name, item, mistakes) else { continue };
+        let Some(word) = word(name, item, errors) else { continue };
         if seen.insert(word.text) {
             words.push(word);
         } else {
             let message = format!("{} stands twice in `{name}`", words::quote(word.text));
-            mistakes.add("twice", word.span, message, "the second time", "take one of them away");
+            errors.add("twice", word.span, message, "the second time", "take one of them away");
         }
     }
     Some(words)
@@ -151,13 +147,13 @@ fn within<N: PartialOrd + Copy>(
     bounds: &RangeInclusive<N>,
     words: &str,
     value: &Value<'_>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<N> {
     let fitting = number.filter(|number| bounds.contains(number));
     if fitting.is_none() {
         let below = number.is_some_and(|number| number < *bounds.start());
         let why = if below || is_negative(value) { "too small" } else { "too large" };
-        mistakes.add_out_of_range(value.span(), name, why, words);
+        errors.add_out_of_range(value.span(), name, why, words);
     }
     fitting
 }
@@ -168,28 +164,28 @@ fn is_negative(value: &Value<'_>) -> bool {
 
 impl<'a> Section<'a> {
     /// Returns `None` if the key is absent or its value is invalid, like all readers below.
-    pub(crate) fn word(&self, key: &str, mistakes: &mut Diagnostics) -> Option<Word<'a>> {
-        word(key, self.get(key)?, mistakes)
+    pub(crate) fn word(&self, key: &str, errors: &mut Diagnostics) -> Option<Word<'a>> {
+        word(key, self.get(key)?, errors)
     }
 
-    pub(crate) fn flag(&self, key: &str, mistakes: &mut Diagnostics) -> Option<bool> {
-        flag(key, self.get(key)?, mistakes)
+    pub(crate) fn flag(&self, key: &str, errors: &mut Diagnostics) -> Option<bool> {
+        flag(key, self.get(key)?, errors)
     }
 
-    pub(crate) fn count(&self, key: &str, mistakes: &mut Diagnostics) -> Option<u64> {
-        count(key, self.get(key)?, self.takes(key).counts(), mistakes)
+    pub(crate) fn count(&self, key: &str, errors: &mut Diagnostics) -> Option<u64> {
+        count(key, self.get(key)?, self.takes(key).counts(), errors)
     }
 
-    pub(crate) fn ppm(&self, key: &str, mistakes: &mut Diagnostics) -> Option<i64> {
-        ppm(key, self.get(key)?, self.takes(key).ppms(), mistakes)
+    pub(crate) fn ppm(&self, key: &str, errors: &mut Diagnostics) -> Option<i64> {
+        ppm(key, self.get(key)?, self.takes(key).ppms(), errors)
     }
 
-    pub(crate) fn rate(&self, key: &str, mistakes: &mut Diagnostics) -> Option<u32> {
-        rate(key, self.get(key)?, mistakes)
+    pub(crate) fn rate(&self, key: &str, errors: &mut Diagnostics) -> Option<u32> {
+        rate(key, self.get(key)?, errors)
     }
 
-    pub(crate) fn words(&self, key: &str, mistakes: &mut Diagnostics) -> Option<Vec<Word<'a>>> {
-        words(key, self.get(key)?, mistakes)
+    pub(crate) fn words(&self, key: &str, errors: &mut Diagnostics) -> Option<Vec<Word<'a>>> {
+        words(key, self.get(key)?, errors)
     }
 }
 

@@ -127,8 +127,8 @@ impl Scenario {
 /// Fails with all errors in the text, or only syntax errors if it is not valid TOML.
 pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Result<Scenario, Diagnostics> {
     let document = toml_text::document(path, text, &toml_text::SCENARIO)?;
-    let mut mistakes = Diagnostics::none(path, text);
-    let found = &mut mistakes;
+    let mut errors = Diagnostics::none(path, text);
+    let found = &mut errors;
     let top = Section::open(&keys::TOP, document.get_ref(), 0..0, found);
     let plain = world::top(&top, found);
     let mut variants = variants::variants(&top, vocabulary, found);
@@ -148,8 +148,8 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     if let Some(within) = &plain.within {
         fixed_values::check(&top, within, &variants.whole, &network, &workload, found);
     }
-    if !mistakes.is_empty() {
-        return Err(mistakes.sorted());
+    if !errors.is_empty() {
+        return Err(errors.sorted());
     }
     let (length, progress_bound) = (plain.length, plain.progress_bound);
     Ok(Scenario {

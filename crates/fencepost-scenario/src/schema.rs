@@ -6,8 +6,8 @@
 
 use crate::Vocabulary;
 use crate::keys::{
-    ADVICE, ADVICE_TABLES, HazardUnit, KINDS, KeySpec, KeyType, LAW, MOST_PPM, QUANTILES, TABLES, TOP,
-    TableSpec, WordKind,
+    ADVICE, ADVICE_TABLES, DISTRIBUTION, HazardUnit, KINDS, KeySpec, KeyType, MOST_PPM, QUANTILES, TABLES,
+    TOP, TableSpec, WordKind,
 };
 use crate::preset::PRESET;
 use fencepost_model::{PresetOption, SettingKind, SettingSpec, VERSION};
@@ -89,8 +89,8 @@ fn takes(takes: &KeyType, vocabulary: &Vocabulary) -> Value {
         KeyType::Ppm { min, max } => ppm(*min, *max),
         KeyType::Rate => reference("rate"),
         KeyType::Time { .. } | KeyType::DistributionPoint => reference("time"),
-        KeyType::Law { .. } => reference("time-or-law"),
-        KeyType::SignedDistribution => reference("signed-time-or-law"),
+        KeyType::Distribution { .. } => reference("time-or-distribution"),
+        KeyType::SignedDistribution => reference("signed-time-or-distribution"),
         KeyType::Word(noun) => word(*noun, vocabulary),
         KeyType::Words(noun) => words(*noun, vocabulary),
         KeyType::WordsByVariant => {
@@ -158,7 +158,8 @@ fn values() -> Vec<(String, Value)> {
             "description": "a number with a unit, such as 150ms, 2s or 1m 30s",
         })
     };
-    let law = |end: &str| json!({ "anyOf": [reference(end), ends_and_mean(end), ends_and_quantiles(end)] });
+    let distribution =
+        |end: &str| json!({ "anyOf": [reference(end), ends_and_mean(end), ends_and_quantiles(end)] });
     let rate = json!({
         "type": "string",
         "pattern": "^ *([0-9]+(\\.[0-9]{1,4})? *%|[0-9]+ *ppm) *$",
@@ -167,8 +168,8 @@ fn values() -> Vec<(String, Value)> {
     let values = [
         ("time", time("\\+?")),
         ("signed-time", time("[+-]?")),
-        ("time-or-law", law("time")),
-        ("signed-time-or-law", law("signed-time")),
+        ("time-or-distribution", distribution("time")),
+        ("signed-time-or-distribution", distribution("signed-time")),
         ("rate", rate),
     ];
     values.map(|(name, value)| (name.to_owned(), value)).to_vec()
@@ -180,7 +181,7 @@ fn ends_and_mean(end: &str) -> Value {
         ["min", "mean", "max"].iter().map(|key| ((*key).to_owned(), reference(end))).collect();
     json!({
         "type": "object",
-        "description": LAW.about,
+        "description": DISTRIBUTION.about,
         "properties": keys,
         "required": ["min", "max"],
         "additionalProperties": false,
@@ -194,7 +195,7 @@ fn ends_and_quantiles(end: &str) -> Value {
         ["min", "max"].into_iter().chain(names).map(|key| (key.to_owned(), reference(end))).collect();
     json!({
         "type": "object",
-        "description": LAW.about,
+        "description": DISTRIBUTION.about,
         "properties": keys,
         "required": ["max"],
         "minProperties": 2,

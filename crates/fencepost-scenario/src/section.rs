@@ -23,12 +23,12 @@ impl<'a> Section<'a> {
         kind: &'static TableSpec,
         table: &'a DeTable<'a>,
         span: Range<usize>,
-        mistakes: &mut Diagnostics,
+        errors: &mut Diagnostics,
     ) -> Section<'a> {
         let valid = kind.names();
         for key in table.keys().filter(|key| !valid.contains(&key.get_ref().as_ref())) {
             let whole = format!("the keys of {} are", kind.name);
-            mistakes.add_unknown("unknown-key", key.span(), key.get_ref(), &valid, &whole);
+            errors.add_unknown("unknown-key", key.span(), key.get_ref(), &valid, &whole);
         }
         Section { kind, table, span }
     }
@@ -37,10 +37,10 @@ impl<'a> Section<'a> {
     pub(crate) fn of(
         kind: &'static TableSpec,
         value: &'a Value<'a>,
-        mistakes: &mut Diagnostics,
+        errors: &mut Diagnostics,
     ) -> Option<Section<'a>> {
-        let table = table_of(kind.name, value, mistakes)?;
-        Some(Section::open(kind, table, value.span(), mistakes))
+        let table = table_of(kind.name, value, errors)?;
+        Some(Section::open(kind, table, value.span(), errors))
     }
 
     pub(crate) fn get(&self, key: &str) -> Option<&'a Value<'a>> {
@@ -56,7 +56,7 @@ impl<'a> Section<'a> {
     }
 
     /// Returns the value of a required key, and reports an error if it is missing.
-    pub(crate) fn require(&self, key: &str, mistakes: &mut Diagnostics) -> Option<&'a Value<'a>> {
+    pub(crate) fn require(&self, key: &str, errors: &mut Diagnostics) -> Option<&'a Value<'a>> {
         let value = self.get(key);
         let misspelt = || {
             // An unknown key that was probably meant to be this one has been reported already.
@@ -69,7 +69,7 @@ impl<'a> Section<'a> {
         if value.is_none() && !misspelt() {
             let message = format!("{} needs `{key}`", self.kind.name);
             let help = format!("add `{key}`: {}", self.takes(key));
-            mistakes.add("missing-key", self.span.clone(), message, "here", help);
+            errors.add("missing-key", self.span.clone(), message, "here", help);
         }
         value
     }
@@ -78,9 +78,9 @@ impl<'a> Section<'a> {
         &self,
         key: &str,
         kind: &'static TableSpec,
-        mistakes: &mut Diagnostics,
+        errors: &mut Diagnostics,
     ) -> Option<Section<'a>> {
-        Section::of(kind, self.get(key)?, mistakes)
+        Section::of(kind, self.get(key)?, errors)
     }
 
     /// The position of the key, or of the whole table if the key is absent.
@@ -93,11 +93,11 @@ impl<'a> Section<'a> {
 pub(crate) fn table_of<'a>(
     name: &str,
     value: &'a Value<'a>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<&'a DeTable<'a>> {
     match value.get_ref() {
         DeValue::Table(table) => Some(table),
-        _ => wrong_type(name, "a table", "a table such as `{ key = value }`", value, mistakes),
+        _ => wrong_type(name, "a table", "a table such as `{ key = value }`", value, errors),
     }
 }
 
@@ -116,7 +116,7 @@ pub(crate) fn wrong_type<T>(
     wanted: &str,
     cure: &str,
     value: &Value<'_>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<T> {
     let is = match value.get_ref() {
         DeValue::String(_) => "text",
@@ -128,6 +128,6 @@ pub(crate) fn wrong_type<T>(
         DeValue::Table(_) => "a table",
     };
     let message = format!("{} takes {wanted}, not {is}", words::quote(name));
-    mistakes.add("wrong-type", value.span(), message, format!("this is {is}"), format!("write {cure}"));
+    errors.add("wrong-type", value.span(), message, format!("this is {is}"), format!("write {cure}"));
     None
 }

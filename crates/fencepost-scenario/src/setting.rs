@@ -8,33 +8,33 @@ use fencepost_model::{SettingKind, SettingSpec, SettingValue, Span};
 pub(crate) fn setting_value(
     spec: &SettingSpec,
     value: &Value<'_>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<SettingValue> {
     let is_text = value.get_ref().is_str();
     match spec.kind {
-        SettingKind::Flag => read::flag(spec.name, value, mistakes).map(SettingValue::Flag),
+        SettingKind::Flag => read::flag(spec.name, value, errors).map(SettingValue::Flag),
         SettingKind::Number { min, max } if is_text => {
             let bounds = clamp(min)..=clamp(max);
-            read::ppm(spec.name, value, bounds, mistakes).map(|ppm| SettingValue::Number(ppm.unsigned_abs()))
+            read::ppm(spec.name, value, bounds, errors).map(|ppm| SettingValue::Number(ppm.unsigned_abs()))
         }
         SettingKind::Number { min, max } => {
-            read::count(spec.name, value, min..=max, mistakes).map(SettingValue::Number)
+            read::count(spec.name, value, min..=max, errors).map(SettingValue::Number)
         }
         SettingKind::Span { min: Span(min), max: Span(max) } => {
-            times::span(spec.name, value, clamp(min)..=clamp(max), mistakes).map(SettingValue::Span)
+            times::span(spec.name, value, clamp(min)..=clamp(max), errors).map(SettingValue::Span)
         }
         SettingKind::Word(_) if !is_text => {
-            wrong_type(spec.name, "a word", &spec.kind.to_string(), value, mistakes)
+            wrong_type(spec.name, "a word", &spec.kind.to_string(), value, errors)
         }
         SettingKind::Word(valid) => {
-            let word = read::word(spec.name, value, mistakes)?;
+            let word = read::word(spec.name, value, errors)?;
             let checked = SettingValue::Word(word.text.to_owned());
             if spec.kind.check(&checked).is_ok() {
                 return Some(checked);
             }
             let valid: Vec<&str> = valid.iter().map(|(word, _)| *word).collect();
             let whole = format!("`{}` is one of", spec.name);
-            mistakes.add_unknown("unknown-value", word.span, word.text, &valid, &whole);
+            errors.add_unknown("unknown-value", word.span, word.text, &valid, &whole);
             None
         }
     }

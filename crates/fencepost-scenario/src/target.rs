@@ -62,7 +62,7 @@ impl Targets {
     }
 
     /// Reads a target. Reports an error if it is unknown.
-    pub(crate) fn who(&self, word: &Word<'_>, mistakes: &mut Diagnostics) -> Option<TargetSpec> {
+    pub(crate) fn who(&self, word: &Word<'_>, errors: &mut Diagnostics) -> Option<TargetSpec> {
         match word.text {
             SERVER => return Some(TargetSpec::Part(word.text.to_owned())),
             "holder" => return Some(TargetSpec::Holder),
@@ -78,7 +78,7 @@ impl Targets {
             return if self.clients.have(client, owner) {
                 Some(TargetSpec::Machine(format!("c{client}")))
             } else {
-                self.absent(word, mistakes)
+                self.absent(word, errors)
             };
         }
         let mut valid = vec!["holder", "client", SERVER, "resource"];
@@ -86,23 +86,23 @@ impl Targets {
         valid.extend(&self.roles);
         valid.extend(self.machines.iter().map(String::as_str));
         let whole = format!("targets are clients ({}), owners (`c1.1`) and", self.clients.in_words());
-        mistakes.add_unknown("unknown-target", word.span.clone(), word.text, &valid, &whole);
+        errors.add_unknown("unknown-target", word.span.clone(), word.text, &valid, &whole);
         None
     }
 
     /// Reads who asks for the lock: `client`, `c1` or `c1.1`.
-    pub(crate) fn asker(&self, word: &Word<'_>, mistakes: &mut Diagnostics) -> Option<TargetSpec> {
+    pub(crate) fn asker(&self, word: &Word<'_>, errors: &mut Diagnostics) -> Option<TargetSpec> {
         if word.text == "client" {
             return Some(TargetSpec::AnyClient);
         }
         let named = client_and_owner(word.text);
-        self.named("unknown-client", "client", named, word, mistakes).map(TargetSpec::Machine)
+        self.named("unknown-client", "client", named, word, errors).map(TargetSpec::Machine)
     }
 
     /// Reads the process or owner that an `at-point` fault targets. Unlike [`who`](Targets::who), this does
     /// not replace an owner with its client.
-    pub(crate) fn point_in(&self, word: &Word<'_>, mistakes: &mut Diagnostics) -> Option<TargetSpec> {
-        let who = self.who(word, mistakes)?;
+    pub(crate) fn point_in(&self, word: &Word<'_>, errors: &mut Diagnostics) -> Option<TargetSpec> {
+        let who = self.who(word, errors)?;
         Some(if Targets::is_owner(word.text) { TargetSpec::Machine(word.text.to_owned()) } else { who })
     }
 
@@ -111,14 +111,14 @@ impl Targets {
         word.contains('.') && client_and_owner(word).is_some()
     }
 
-    pub(crate) fn client(&self, word: &Word<'_>, mistakes: &mut Diagnostics) -> Option<String> {
+    pub(crate) fn client(&self, word: &Word<'_>, errors: &mut Diagnostics) -> Option<String> {
         let named = client_and_owner(word.text).filter(|_| !word.text.contains('.'));
-        self.named("unknown-client", "c1", named, word, mistakes)
+        self.named("unknown-client", "c1", named, word, errors)
     }
 
-    pub(crate) fn owner(&self, word: &Word<'_>, mistakes: &mut Diagnostics) -> Option<String> {
+    pub(crate) fn owner(&self, word: &Word<'_>, errors: &mut Diagnostics) -> Option<String> {
         let named = client_and_owner(word.text).filter(|_| word.text.contains('.'));
-        self.named("unknown-owner", "c1.1", named, word, mistakes)
+        self.named("unknown-owner", "c1.1", named, word, errors)
     }
 
     fn named(
@@ -127,28 +127,28 @@ impl Targets {
         first: &str,
         named: Option<(u64, u64)>,
         word: &Word<'_>,
-        mistakes: &mut Diagnostics,
+        errors: &mut Diagnostics,
     ) -> Option<String> {
         match named {
             Some((client, owner)) if self.clients.have(client, owner) => Some(word.text.to_owned()),
-            Some(_) => self.absent(word, mistakes),
+            Some(_) => self.absent(word, errors),
             None => {
                 let whole =
                     format!("clients are {}, owners are such as `c1.1`; write", self.clients.in_words());
-                mistakes.add_unknown(code, word.span.clone(), word.text, &[first], &whole);
+                errors.add_unknown(code, word.span.clone(), word.text, &[first], &whole);
                 None
             }
         }
     }
 
-    fn absent<T>(&self, word: &Word<'_>, mistakes: &mut Diagnostics) -> Option<T> {
+    fn absent<T>(&self, word: &Word<'_>, errors: &mut Diagnostics) -> Option<T> {
         let message = format!("unknown target {}", crate::words::quote(word.text));
         let owners = self.clients.owners;
         let label =
             format!("this scenario has clients {}, each with {owners} owners", self.clients.in_words());
         let label = if owners == 1 { label.replace("1 owners", "one owner") } else { label };
         let help = "raise `clients.count` or `clients.owners-per-client`, or use a role such as `holder`";
-        mistakes.add("unknown-target", word.span.clone(), message, label, help);
+        errors.add("unknown-target", word.span.clone(), message, label, help);
         None
     }
 }

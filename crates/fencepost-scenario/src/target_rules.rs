@@ -10,12 +10,12 @@ pub(crate) fn aim(
     kind: &str,
     word: &Word<'_>,
     targets: &Targets,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<TargetSpec> {
     if kind == "cancel" {
-        return targets.asker(word, mistakes);
+        return targets.asker(word, errors);
     }
-    let who = targets.who(word, mistakes)?;
+    let who = targets.who(word, errors)?;
     let is_behind = who.is_behind();
     let is_server = matches!(&who, TargetSpec::Part(_));
     let (code, label, help) = match kind {
@@ -45,7 +45,7 @@ pub(crate) fn aim(
         _ => return Some(who),
     };
     let message = format!("`{kind}` cannot hit {}", shown(word, is_behind));
-    mistakes.add(code, word.span.clone(), message, label, help);
+    errors.add(code, word.span.clone(), message, label, help);
     None
 }
 
@@ -55,7 +55,7 @@ fn shown(word: &Word<'_>, is_behind: bool) -> String {
 
 /// Reports loss, duplication and reordering on streams. They only happen to datagrams: a stream
 /// hides them or breaks.
-pub(crate) fn check_transport(kind: &str, span: Range<usize>, datagrams: bool, mistakes: &mut Diagnostics) {
+pub(crate) fn check_transport(kind: &str, span: Range<usize>, datagrams: bool, errors: &mut Diagnostics) {
     if datagrams {
         return;
     }
@@ -63,14 +63,14 @@ pub(crate) fn check_transport(kind: &str, span: Range<usize>, datagrams: bool, m
     let label = "the resource is spoken to by a stream: in order and exactly once";
     let help = "write `transport = \"datagram\"` under `[workload]`; for streams there are `delay`, `partition` and \
                 `message = { …, lose = true }`";
-    mistakes.add("needs-datagrams", span, message, label, help);
+    errors.add("needs-datagrams", span, message, label, help);
 }
 
 /// Reports a duplicated message that is not a datagram. Only messages between clients and the
 /// resource or provider can be datagrams.
-pub(crate) fn check_doubled(kind: &str, span: Range<usize>, datagrams: bool, mistakes: &mut Diagnostics) {
+pub(crate) fn check_doubled(kind: &str, span: Range<usize>, datagrams: bool, errors: &mut Diagnostics) {
     if matches!(kind, "read" | "read-reply" | "write" | "write-reply" | "charge" | "charge-reply") {
-        return check_transport("duplicate", span, datagrams, mistakes);
+        return check_transport("duplicate", span, datagrams, errors);
     }
     let message = format!("`duplicate` is not offered for `{kind}`");
     let of_transaction = matches!(kind, "commit" | "commit-reply" | "rollback" | "rollback-reply");
@@ -80,5 +80,5 @@ pub(crate) fn check_doubled(kind: &str, span: Range<usize>, datagrams: bool, mis
         "locks are spoken to by streams: in order and exactly once"
     };
     let help = "double a `read`, a `write` or one of their replies, with `transport = \"datagram\"`";
-    mistakes.add("needs-datagrams", span, message, label, help);
+    errors.add("needs-datagrams", span, message, label, help);
 }

@@ -12,12 +12,12 @@ const ADVICE: &str = "write a number with a unit, such as \"150ms\", \"2s\" or \
 
 /// A distribution of signed times: the smallest one, and how far the others are above it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct SignedLaw {
+pub(crate) struct SignedDistribution {
     low: i64,
     above: Distribution,
 }
 
-impl SignedLaw {
+impl SignedDistribution {
     /// The value in nanoseconds at the quantile `rank / 2^64`.
     pub(crate) fn at(&self, rank: u64) -> i64 {
         self.low.saturating_add(i64::try_from(self.above.quantile(rank).0).unwrap_or(i64::MAX))
@@ -29,10 +29,10 @@ pub(crate) fn time(
     name: &str,
     value: &Value<'_>,
     bounds: &RangeInclusive<i64>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<i64> {
     let DeValue::String(text) = value.get_ref() else {
-        return wrong_type(name, "a time", &ADVICE["write ".len()..], value, mistakes);
+        return wrong_type(name, "a time", &ADVICE["write ".len()..], value, errors);
     };
     let (sign, digits) = match text.trim().strip_prefix(['-', '+']) {
         Some(digits) if text.trim().starts_with('-') => (-1, digits),
@@ -41,10 +41,10 @@ pub(crate) fn time(
     };
     match digits.parse::<Span>() {
         // A `Span` is at most ten years, so the cast and the sign are safe.
-        Ok(span) => bounded(name, sign * span.0 as i64, bounds, value.span(), mistakes),
+        Ok(span) => bounded(name, sign * span.0 as i64, bounds, value.span(), errors),
         Err(error) => {
             let label = words::clip_to(error.split(';').next().unwrap_or_default(), 100);
-            mistakes.add("bad-time", value.span(), format!("`{name}` is not a time"), label, ADVICE);
+            errors.add("bad-time", value.span(), format!("`{name}` is not a time"), label, ADVICE);
             None
         }
     }
@@ -55,7 +55,7 @@ fn bounded(
     nanos: i64,
     bounds: &RangeInclusive<i64>,
     span: Range<usize>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<i64> {
     if bounds.contains(&nanos) {
         return Some(nanos);
@@ -66,7 +66,7 @@ fn bounded(
         _ => "too long",
     };
     let words = format!("a time from \"{}\" to \"{}\"", signed(*bounds.start()), signed(*bounds.end()));
-    mistakes.add_out_of_range(span, name, why, &words);
+    errors.add_out_of_range(span, name, why, &words);
     None
 }
 
@@ -88,23 +88,23 @@ fn shape(
     name: &str,
     value: &Value<'_>,
     bounds: &RangeInclusive<i64>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<Shape> {
     if !matches!(value.get_ref(), DeValue::Table(_)) {
-        let nanos = time(name, value, bounds, mistakes)?;
+        let nanos = time(name, value, bounds, errors)?;
         return Some(Shape::Ends { min: nanos, mean: None, max: nanos });
     }
-    let section = Section::of(&keys::LAW, value, mistakes)?;
+    let section = Section::of(&keys::DISTRIBUTION, value, errors)?;
     if has_quantiles(&section) {
-        return by_quantiles(name, &section, bounds, mistakes);
+        return by_quantiles(name, &section, bounds, errors);
     }
-    let mut end = |key| time(key, section.require(key, mistakes)?, bounds, mistakes);
+    let mut end = |key| time(key, section.require(key, errors)?, bounds, errors);
     let (min, max) = (end("min"), end("max"));
-    let mean = section.get("mean").map(|value| (time("mean", value, bounds, mistakes), value.span()));
+    let mean = section.get("mean").map(|value| (time("mean", value, bounds, errors), value.span()));
     let (min, max) = (min?, max?);
     if min > max {
         let message = format!("`{name}` has a `min` above its `max`");
-        mistakes.add("min-above-max", value.span(), message, "empty", "exchange the two");
+        errors.add("min-above-max", value.span(), message, "empty", "exchange the two");
         return None;
     }
     let Some((mean, span)) = mean else { return Some(Shape::Ends { min, mean: None, max }) };
@@ -112,7 +112,7 @@ fn shape(
     if !(min..=max).contains(&mean) {
         let message = format!("the mean of `{name}` is outside its law");
         let help = format!("write a time from \"{}\" to \"{}\"", signed(min), signed(max));
-        mistakes.add("mean-outside", span, message, "outside", help);
+        errors.add("mean-outside", span, message, "outside", help);
         return None;
     }
     Some(Shape::Ends { min, mean: Some(mean), max })
@@ -122,15 +122,15 @@ fn by_quantiles(
     name: &str,
     section: &Section<'_>,
     bounds: &RangeInclusive<i64>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<Shape> {
     let mean = section.get("mean");
     if mean.is_some() {
         let message = format!("`{name}` has a `mean` beside quantiles");
         let help = "keep one of them: the mean follows from the quantiles";
-        mistakes.add("exclusive-keys", section.key_span("mean"), message, "beside quantiles", help);
+        errors.add("exclusive-keys", section.key_span("mean"), message, "beside quantiles", help);
     }
-    let points = points(name, section, bounds, mistakes)?;
+    let points = points(name, section, bounds, errors)?;
     mean.is_none().then(|| Shape::Points(points.into_iter().map(|(_, rank, value)| (rank, value)).collect()))
 }
 
@@ -143,7 +143,7 @@ impl Shape {
     }
 
     /// Builds the distribution, shifted so that its minimum is `start`.
-    fn law(&self, start: u64) -> Distribution {
+    fn distribution(&self, start: u64) -> Distribution {
         let above = |nanos: i64| Span(start + nanos.abs_diff(self.min()));
         match self {
             Shape::Ends { min, mean: Some(mean), max } => {
@@ -162,41 +162,41 @@ impl Shape {
 }
 
 /// Reads a distribution of times that are not negative.
-pub(crate) fn law(
+pub(crate) fn distribution(
     name: &str,
     value: &Value<'_>,
     bounds: RangeInclusive<i64>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<Distribution> {
-    let shape = shape(name, value, &bounds, mistakes)?;
-    Some(shape.law(shape.min().unsigned_abs()))
+    let shape = shape(name, value, &bounds, errors)?;
+    Some(shape.distribution(shape.min().unsigned_abs()))
 }
 
 pub(crate) fn span(
     name: &str,
     value: &Value<'_>,
     bounds: RangeInclusive<i64>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<Span> {
-    Some(Span(time(name, value, &bounds, mistakes)?.unsigned_abs()))
+    Some(Span(time(name, value, &bounds, errors)?.unsigned_abs()))
 }
 
 impl Section<'_> {
-    pub(crate) fn law(&self, key: &str, mistakes: &mut Diagnostics) -> Option<Distribution> {
-        law(key, self.get(key)?, self.takes(key).times(), mistakes)
+    pub(crate) fn distribution(&self, key: &str, errors: &mut Diagnostics) -> Option<Distribution> {
+        distribution(key, self.get(key)?, self.takes(key).times(), errors)
     }
 
-    /// Like [`law`](Section::law), but reports an error if the key is missing.
-    pub(crate) fn need_law(&self, key: &str, mistakes: &mut Diagnostics) -> Option<Distribution> {
-        law(key, self.require(key, mistakes)?, self.takes(key).times(), mistakes)
+    /// Like [`distribution`](Section::law), but reports an error if the key is missing.
+    pub(crate) fn need_distribution(&self, key: &str, errors: &mut Diagnostics) -> Option<Distribution> {
+        distribution(key, self.require(key, errors)?, self.takes(key).times(), errors)
     }
 
-    pub(crate) fn need_signed(&self, key: &str, mistakes: &mut Diagnostics) -> Option<SignedLaw> {
-        let shape = shape(key, self.require(key, mistakes)?, &self.takes(key).times(), mistakes)?;
-        Some(SignedLaw { low: shape.min(), above: shape.law(0) })
+    pub(crate) fn need_signed(&self, key: &str, errors: &mut Diagnostics) -> Option<SignedDistribution> {
+        let shape = shape(key, self.require(key, errors)?, &self.takes(key).times(), errors)?;
+        Some(SignedDistribution { low: shape.min(), above: shape.distribution(0) })
     }
 
-    pub(crate) fn span(&self, key: &str, mistakes: &mut Diagnostics) -> Option<Span> {
-        span(key, self.get(key)?, self.takes(key).times(), mistakes)
+    pub(crate) fn span(&self, key: &str, errors: &mut Diagnostics) -> Option<Span> {
+        span(key, self.get(key)?, self.takes(key).times(), errors)
     }
 }

@@ -18,59 +18,53 @@ pub(crate) struct Variants {
     pub(crate) broken: Vec<String>,
 }
 
-pub(crate) fn variants(top: &Section<'_>, vocabulary: &Vocabulary, mistakes: &mut Diagnostics) -> Variants {
-    let before = mistakes.len();
-    let shared = top.word("lock-list", mistakes).and_then(|word| lock_list(&word, vocabulary, mistakes));
+pub(crate) fn variants(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> Variants {
+    let before = errors.len();
+    let shared = top.word("lock-list", errors).and_then(|word| lock_list(&word, vocabulary, errors));
     let mut found: Vec<(usize, Variant)> =
         shared.unwrap_or_default().into_iter().map(|variant| (0, variant)).collect();
     let mut broken: Vec<String> = Vec::new();
-    let mut add = |variant: Option<Variant>, name: Word<'_>, mistakes: &mut Diagnostics| {
+    let mut add = |variant: Option<Variant>, name: Word<'_>, errors: &mut Diagnostics| {
         let Some(variant) = variant else {
             broken.push(name.text.to_owned());
             return;
         };
         if found.iter().any(|(_, known)| known.name == variant.name) {
             let message = format!("two variants are called {}", words::quote(name.text));
-            mistakes.add(
-                "two-variants",
-                name.span,
-                message,
-                "another one has this name",
-                "rename one of them",
-            );
+            errors.add("two-variants", name.span, message, "another one has this name", "rename one of them");
         } else {
             found.push((name.span.start, variant));
         }
     };
-    for word in top.words("locks", mistakes).unwrap_or_default() {
-        let system = lock(&word, vocabulary, mistakes);
-        add(system.map(|system| with_defaults(word.text, system)), word, mistakes);
+    for word in top.words("locks", errors).unwrap_or_default() {
+        let system = lock(&word, vocabulary, errors);
+        add(system.map(|system| with_defaults(word.text, system)), word, errors);
     }
-    if let Some(table) = top.get("variant").and_then(|value| table_of("variant", value, mistakes)) {
+    if let Some(table) = top.get("variant").and_then(|value| table_of("variant", value, errors)) {
         for (key, value) in in_file_order(table) {
             let name = Word { text: key.get_ref(), span: key.span() };
-            add(variant(key, value, vocabulary, mistakes), name, mistakes);
+            add(variant(key, value, vocabulary, errors), name, errors);
         }
     }
-    if found.is_empty() && mistakes.len() == before {
+    if found.is_empty() && errors.len() == before {
         let help = "add `locks = [\"…\"]`, or a table such as `[variant.plain]`";
-        mistakes.add("no-variant", 0..0, "a scenario needs at least one variant", "no lock is named", help);
+        errors.add("no-variant", 0..0, "a scenario needs at least one variant", "no lock is named", help);
     }
     found.sort_by_key(|(place, _)| *place);
     Variants { whole: found.into_iter().map(|(_, variant)| variant).collect(), broken }
 }
 
 /// Reads a shared list of variants. Reports an unknown list; panics if a list that ships is invalid.
-fn lock_list(word: &Word<'_>, vocabulary: &Vocabulary, mistakes: &mut Diagnostics) -> Option<Vec<Variant>> {
+fn lock_list(word: &Word<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> Option<Vec<Variant>> {
     let Some(list) = vocabulary.lock_lists.iter().find(|list| list.name == word.text) else {
         let valid: Vec<&str> = vocabulary.lock_lists.iter().map(|list| list.name).collect();
-        mistakes.add_unknown("unknown-lock-list", word.span.clone(), word.text, &valid, "the lists are");
+        errors.add_unknown("unknown-lock-list", word.span.clone(), word.text, &valid, "the lists are");
         return None;
     };
     let path = format!("{}.toml", list.name);
     let mut own = Diagnostics::none(&path, list.text);
     let document = toml_text::document(&path, list.text, &toml_text::SCENARIO)
-        .unwrap_or_else(|mistakes| panic!("{}", mistakes.render(false)));
+        .unwrap_or_else(|errors| panic!("{}", errors.render(false)));
     let top = Section::open(&keys::TOP, document.get_ref(), 0..0, &mut own);
     let variants = variants(&top, vocabulary, &mut own);
     assert!(own.is_empty(), "{}", own.render(false));
@@ -100,11 +94,7 @@ fn of_preset(name: &str, (descriptor, settings, chosen): (Descriptor, Settings, 
 }
 
 /// Finds a lock by its name. Reports an unknown lock, and a preset in place of a lock.
-fn lock<'v>(
-    word: &Word<'_>,
-    vocabulary: &'v Vocabulary,
-    mistakes: &mut Diagnostics,
-) -> Option<&'v Descriptor> {
+fn lock<'v>(word: &Word<'_>, vocabulary: &'v Vocabulary, errors: &mut Diagnostics) -> Option<&'v Descriptor> {
     let system = vocabulary.system(word.text);
     if vocabulary.preset(word.text).is_some() {
         let message = format!("{} is a preset, and not a lock", words::quote(word.text));
@@ -112,13 +102,13 @@ fn lock<'v>(
             "write `lock = {{ preset = \"{}\" }}`; in a scenario it stands in a `[variant.NAME]`",
             word.text
         );
-        mistakes.add("preset-as-lock", word.span.clone(), message, "no lock", help);
+        errors.add("preset-as-lock", word.span.clone(), message, "no lock", help);
     } else if system.is_none() && word.text == "quorum" {
         let message = "the lock `quorum` is now called `paxos`";
-        mistakes.add("unknown-lock", word.span.clone(), message, "the old name", "write `paxos` instead");
+        errors.add("unknown-lock", word.span.clone(), message, "the old name", "write `paxos` instead");
     } else if system.is_none() {
         let valid: Vec<&str> = vocabulary.systems.iter().map(|system| system.name).collect();
-        mistakes.add_unknown("unknown-lock", word.span.clone(), word.text, &valid, "the locks are");
+        errors.add_unknown("unknown-lock", word.span.clone(), word.text, &valid, "the locks are");
     }
     system
 }
@@ -127,32 +117,32 @@ fn variant<'a>(
     name: &'a Spanned<DeString<'a>>,
     value: &'a Value<'a>,
     vocabulary: &Vocabulary,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<Variant> {
     if !words::is_name(name.get_ref()) {
         let message = format!("{} is no name for a variant", words::quote(name.get_ref()));
-        mistakes.add("bad-name", name.span(), message, "not a name", words::NAMES);
+        errors.add("bad-name", name.span(), message, "not a name", words::NAMES);
     }
-    let before = mistakes.len();
-    let section = Section::of(&keys::VARIANT, value, mistakes)?;
+    let before = errors.len();
+    let section = Section::of(&keys::VARIANT, value, errors)?;
     let mut variant = match section.get("lock") {
-        Some(value) => chosen(Some(name.get_ref()), value, vocabulary, mistakes)?,
+        Some(value) => chosen(Some(name.get_ref()), value, vocabulary, errors)?,
         None if vocabulary.system(name.get_ref()).is_none() => {
-            section.require("lock", mistakes)?;
+            section.require("lock", errors)?;
             return None;
         }
         None => {
             let word = Word { text: name.get_ref(), span: name.span() };
-            with_defaults(name.get_ref(), lock(&word, vocabulary, mistakes)?)
+            with_defaults(name.get_ref(), lock(&word, vocabulary, errors)?)
         }
     };
-    settings(&mut variant, &section, mistakes);
-    for word in section.words("defects", mistakes).unwrap_or_default() {
-        defect(&mut variant, &word, mistakes);
+    settings(&mut variant, &section, errors);
+    for word in section.words("defects", errors).unwrap_or_default() {
+        defect(&mut variant, &word, errors);
     }
-    let settled = mistakes.len() == before;
-    surroundings(&mut variant, &section, settled, mistakes);
-    (mistakes.len() == before).then_some(variant)
+    let settled = errors.len() == before;
+    surroundings(&mut variant, &section, settled, errors);
+    (errors.len() == before).then_some(variant)
 }
 
 /// Reads the value of `lock`: a lock's name, or a preset with its options. If `name` is `None`, the
@@ -161,88 +151,83 @@ fn chosen(
     name: Option<&str>,
     value: &Value<'_>,
     vocabulary: &Vocabulary,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<Variant> {
     if value.get_ref().is_table() {
-        let found = preset::preset(value, vocabulary, mistakes)?;
+        let found = preset::preset(value, vocabulary, errors)?;
         let name = name.unwrap_or(found.2.preset.name).to_owned();
         return Some(of_preset(&name, found));
     }
-    let word = read::word("lock", value, mistakes)?;
-    Some(with_defaults(name.unwrap_or(word.text), lock(&word, vocabulary, mistakes)?))
+    let word = read::word("lock", value, errors)?;
+    Some(with_defaults(name.unwrap_or(word.text), lock(&word, vocabulary, errors)?))
 }
 
-fn settings(variant: &mut Variant, section: &Section<'_>, mistakes: &mut Diagnostics) {
-    if let Some(table) = section.get("settings").and_then(|value| table_of("settings", value, mistakes)) {
+fn settings(variant: &mut Variant, section: &Section<'_>, errors: &mut Diagnostics) {
+    if let Some(table) = section.get("settings").and_then(|value| table_of("settings", value, errors)) {
         for (key, value) in in_file_order(table) {
-            setting(variant, key, value, mistakes);
+            setting(variant, key, value, errors);
         }
     }
 }
 
-fn setting(
-    variant: &mut Variant,
-    key: &Spanned<DeString<'_>>,
-    value: &Value<'_>,
-    mistakes: &mut Diagnostics,
-) {
+fn setting(variant: &mut Variant, key: &Spanned<DeString<'_>>, value: &Value<'_>, errors: &mut Diagnostics) {
     let specs = variant.descriptor.settings;
     let Some(spec) = specs.iter().find(|spec| spec.name == key.get_ref().as_ref()) else {
         let valid: Vec<&str> = specs.iter().map(|spec| spec.name).collect();
         let whole = format!("the settings of `{}` are", variant.descriptor.name);
-        mistakes.add_unknown("unknown-setting", key.span(), key.get_ref(), &valid, &whole);
+        errors.add_unknown("unknown-setting", key.span(), key.get_ref(), &valid, &whole);
         return;
     };
-    if let Some(value) = setting_value(spec, value, mistakes) {
+    if let Some(value) = setting_value(spec, value, errors) {
         variant.settings.set(spec.name, value);
     }
 }
 
-fn defect(variant: &mut Variant, word: &Word<'_>, mistakes: &mut Diagnostics) {
+fn defect(variant: &mut Variant, word: &Word<'_>, errors: &mut Diagnostics) {
     let valid: Vec<&str> = variant.descriptor.defects.iter().map(|defect| defect.name).collect();
     if valid.contains(&word.text) {
         variant.defects.push(word.text.to_owned());
     } else {
         let whole = format!("the defects of `{}` are", variant.descriptor.name);
-        mistakes.add_unknown("unknown-defect", word.span.clone(), word.text, &valid, &whole);
+        errors.add_unknown("unknown-defect", word.span.clone(), word.text, &valid, &whole);
     }
 }
 
 /// Reads a variant's `gate`, `provider` and `commit`. `settled` says whether its settings are valid.
-fn surroundings(variant: &mut Variant, section: &Section<'_>, settled: bool, mistakes: &mut Diagnostics) {
-    if let Some(word) = section.word("gate", mistakes) {
-        variant.gate = gate(variant, &word, settled, mistakes).unwrap_or_default();
+fn surroundings(variant: &mut Variant, section: &Section<'_>, settled: bool, errors: &mut Diagnostics) {
+    if let Some(word) = section.word("gate", errors) {
+        variant.gate = gate(variant, &word, settled, errors).unwrap_or_default();
     }
-    if let Some(word) = section.word("provider", mistakes) {
-        let gate = gate(variant, &word, settled, mistakes);
-        variant.provider = gate.filter(|gate| fits_provider(*gate, &word, mistakes));
+    if let Some(word) = section.word("provider", errors) {
+        let gate = gate(variant, &word, settled, errors);
+        variant.provider = gate.filter(|gate| fits_provider(*gate, &word, errors));
     }
-    if let Some(word) = section.word("commit", mistakes) {
+    if let Some(word) = section.word("commit", errors) {
         variant.commit =
-            word.one_of(Commit::ALL, "unknown-commit", "the choices are", mistakes).unwrap_or_default();
+            word.one_of(Commit::ALL, "unknown-commit", "the choices are", errors).unwrap_or_default();
     }
 }
 
-fn fits_provider(gate: Gate, word: &Word<'_>, mistakes: &mut Diagnostics) -> bool {
+fn fits_provider(gate: Gate, word: &Word<'_>, errors: &mut Diagnostics) -> bool {
     if !gate.fits_provider() {
         let message = format!("a provider cannot check `{}`", gate.word());
         let label = "it knows no versions of ours";
         let help = "write \"once-per-key\" where it takes a key for each job, or \"none\"";
-        mistakes.add("no-provider-gate", word.span.clone(), message, label, help);
+        errors.add("no-provider-gate", word.span.clone(), message, label, help);
     }
     gate.fits_provider()
 }
 
 /// Reads a gate, and reports an error if it needs tokens that the lock does not issue. That check is skipped
 /// unless the settings are valid (`settled`).
-fn gate(variant: &Variant, word: &Word<'_>, settled: bool, mistakes: &mut Diagnostics) -> Option<Gate> {
-    let gate = word.one_of(Gate::ALL, "unknown-gate", "the gates are", mistakes)?;
+fn gate(variant: &Variant, word: &Word<'_>, settled: bool, errors: &mut Diagnostics) -> Option<Gate> {
+    let gate = word.one_of(Gate::ALL, "unknown-gate", "the gates are", errors)?;
     if settled && gate.needs_tokens() && !variant.has_tokens() {
         let lock = variant.descriptor.name;
         let message = format!("gate `{}` compares tokens, and `{lock}` hands out none", gate.word());
         let label = "there is nothing to compare";
         let help = "choose settings under which the lock hands out tokens, or gate `none`";
-        mistakes.add("gate-needs-tokens", word.span.clone(), message, label, help);
+        errors.add("gate-needs-tokens", word.span.clone(), message, label, help);
         return None;
     }
     Some(gate)
@@ -252,19 +237,19 @@ fn gate(variant: &Variant, word: &Word<'_>, settled: bool, mistakes: &mut Diagno
 pub(crate) fn advised(
     top: &Section<'_>,
     vocabulary: &Vocabulary,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<Variant> {
-    let before = mistakes.len();
-    let mut variant = chosen(None, top.require("lock", mistakes)?, vocabulary, mistakes)?;
-    settings(&mut variant, top, mistakes);
-    let settled = mistakes.len() == before;
-    surroundings(&mut variant, top, settled, mistakes);
+    let before = errors.len();
+    let mut variant = chosen(None, top.require("lock", errors)?, vocabulary, errors)?;
+    settings(&mut variant, top, errors);
+    let settled = errors.len() == before;
+    surroundings(&mut variant, top, settled, errors);
     if settled && variant.is_semaphore() && (variant.gate != Gate::None || variant.provider.is_some()) {
         let message = "`advise` judges only the number of holders of a semaphore".to_owned();
         let help = "remove `gate` and `provider`, or name the mutex of the same store";
-        mistakes.add("unknown-gate", top.key_span("lock"), message, "it protects no data", help);
+        errors.add("unknown-gate", top.key_span("lock"), message, "it protects no data", help);
     }
-    (mistakes.len() == before).then_some(variant)
+    (errors.len() == before).then_some(variant)
 }
 
 /// The position of a value in `[variant.NAME]`; `None` if the file does not have it.

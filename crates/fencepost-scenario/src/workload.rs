@@ -12,7 +12,7 @@ const MOST_LOCKS: usize = 1_000;
 pub(crate) fn workload(
     section: Option<Section<'_>>,
     vocabulary: &Vocabulary,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> WorkloadPlan {
     let millis = Span::from_millis;
     let workload = WorkloadPlan {
@@ -34,8 +34,8 @@ pub(crate) fn workload(
         extend_every: None,
     };
     let Some(section) = section else { return workload };
-    let datagrams = datagrams(&section, mistakes);
-    changed(WorkloadPlan { datagrams, ..workload }, &section, vocabulary, mistakes)
+    let datagrams = datagrams(&section, errors);
+    changed(WorkloadPlan { datagrams, ..workload }, &section, vocabulary, errors)
 }
 
 /// Reads `workload` of each variant that has one. Its keys replace those of `[workload]`.
@@ -44,16 +44,16 @@ pub(crate) fn of_variants(
     variants: &mut [Variant],
     of_file: &WorkloadPlan,
     vocabulary: &Vocabulary,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) {
     for variant in variants {
         let value = crate::variants::value(top, &variant.name, "workload");
-        let Some(section) = value.and_then(|value| Section::of(&keys::WORKLOAD, value, mistakes)) else {
+        let Some(section) = value.and_then(|value| Section::of(&keys::WORKLOAD, value, errors)) else {
             continue;
         };
         if section.get("transport").is_some() {
             let message = "all variants have the same `transport`".to_owned();
-            mistakes.add(
+            errors.add(
                 "exclusive-keys",
                 section.key_span("transport"),
                 message,
@@ -61,7 +61,7 @@ pub(crate) fn of_variants(
                 "move it to `[workload]`",
             );
         }
-        variant.own_workload = Some(changed(of_file.clone(), &section, vocabulary, mistakes));
+        variant.own_workload = Some(changed(of_file.clone(), &section, vocabulary, errors));
     }
 }
 
@@ -69,23 +69,22 @@ fn changed(
     mut workload: WorkloadPlan,
     section: &Section<'_>,
     vocabulary: &Vocabulary,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> WorkloadPlan {
-    set(&mut workload.name, workload_name("use", section, vocabulary, mistakes));
-    if let (Some(locks), takes) = locks(section, mistakes) {
+    set(&mut workload.name, workload_name("use", section, vocabulary, errors));
+    if let (Some(locks), takes) = locks(section, errors) {
         (workload.locks, workload.takes) = (locks, takes);
     }
-    set(&mut workload.ordered, section.flag("ordered", mistakes));
-    set(&mut workload.readers, section.rate("readers", mistakes));
-    set(&mut workload.hold, section.law("hold", mistakes));
-    set(&mut workload.think, section.law("think", mistakes));
-    workload.per_owner =
-        section.count("per-owner", mistakes).map(|count| count as u32).or(workload.per_owner);
-    set(&mut workload.patience, section.span("patience", mistakes));
-    set(&mut workload.resource_timeout, section.span("resource-timeout", mistakes));
-    set(&mut workload.obeys_deadline, section.flag("obeys-deadline", mistakes));
-    workload.extend_every = section.span("extend-every", mistakes).or(workload.extend_every);
-    set(&mut workload.ask_status, section.rate("ask-status", mistakes));
+    set(&mut workload.ordered, section.flag("ordered", errors));
+    set(&mut workload.readers, section.rate("readers", errors));
+    set(&mut workload.hold, section.distribution("hold", errors));
+    set(&mut workload.think, section.distribution("think", errors));
+    workload.per_owner = section.count("per-owner", errors).map(|count| count as u32).or(workload.per_owner);
+    set(&mut workload.patience, section.span("patience", errors));
+    set(&mut workload.resource_timeout, section.span("resource-timeout", errors));
+    set(&mut workload.obeys_deadline, section.flag("obeys-deadline", errors));
+    workload.extend_every = section.span("extend-every", errors).or(workload.extend_every);
+    set(&mut workload.ask_status, section.rate("ask-status", errors));
 
     workload
 }
@@ -94,43 +93,43 @@ pub(crate) fn workload_name(
     key: &str,
     section: &Section<'_>,
     vocabulary: &Vocabulary,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<String> {
-    let word = section.word(key, mistakes)?;
+    let word = section.word(key, errors)?;
     let valid: Vec<&str> = vocabulary.workloads.iter().map(|spec| spec.name).collect();
     if valid.contains(&word.text) {
         return Some(word.text.to_owned());
     }
-    mistakes.add_unknown("unknown-workload", word.span, word.text, &valid, "the workloads are");
+    errors.add_unknown("unknown-workload", word.span, word.text, &valid, "the workloads are");
     None
 }
 
-fn datagrams(section: &Section<'_>, mistakes: &mut Diagnostics) -> bool {
-    let Some(word) = section.word("transport", mistakes) else { return false };
+fn datagrams(section: &Section<'_>, errors: &mut Diagnostics) -> bool {
+    let Some(word) = section.word("transport", errors) else { return false };
     let valid: Vec<&str> = TRANSPORTS.iter().map(|(name, _)| *name).collect();
     if !valid.contains(&word.text) {
-        mistakes.add_unknown("unknown-transport", word.span, word.text, &valid, "the transports are");
+        errors.add_unknown("unknown-transport", word.span, word.text, &valid, "the transports are");
     }
     word.text == "datagram"
 }
 
 /// The names of the locks, if the file has any, and how many an owner takes together.
-fn locks(section: &Section<'_>, mistakes: &mut Diagnostics) -> (Option<Vec<String>>, usize) {
-    let one = section.word("lock", mistakes);
-    let locks = several("locks", 1, section, mistakes);
-    let together = several("takes", 2, section, mistakes);
+fn locks(section: &Section<'_>, errors: &mut Diagnostics) -> (Option<Vec<String>>, usize) {
+    let one = section.word("lock", errors);
+    let locks = several("locks", 1, section, errors);
+    let together = several("takes", 2, section, errors);
     let given: Vec<&str> =
         ["lock", "locks", "takes"].into_iter().filter(|key| section.get(key).is_some()).collect();
     if let [first, second, ..] = given[..] {
         let message = format!("`{first}` and `{second}` name the same thing");
         let label = format!("beside `{first}`");
-        mistakes.add("exclusive-keys", section.key_span(second), message, label, "keep one of them");
+        errors.add("exclusive-keys", section.key_span(second), message, label, "keep one of them");
     }
     let takes = together.as_ref().map_or(1, Vec::len);
     let named: Vec<Word<'_>> = one.into_iter().chain(locks.into_iter().chain(together).flatten()).collect();
     for word in named.iter().filter(|word| !words::is_name(word.text)) {
         let message = format!("{} is no name for a lock", words::quote(word.text));
-        mistakes.add("bad-name", word.span.clone(), message, "not a name", words::NAMES);
+        errors.add("bad-name", word.span.clone(), message, "not a name", words::NAMES);
     }
     let names = (!named.is_empty()).then(|| named.iter().map(|word| word.text.to_owned()).collect());
     (names, takes)
@@ -141,12 +140,12 @@ fn several<'a>(
     key: &str,
     least: usize,
     section: &Section<'a>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<Vec<Word<'a>>> {
-    let names = section.words(key, mistakes)?;
+    let names = section.words(key, errors)?;
     if !(least..=MOST_LOCKS).contains(&names.len()) {
         let bounds = format!("{least} to {MOST_LOCKS} names");
-        mistakes.add_out_of_range(section.key_span(key), key, "too few or too many names", &bounds);
+        errors.add_out_of_range(section.key_span(key), key, "too few or too many names", &bounds);
     }
     Some(names)
 }

@@ -5,7 +5,7 @@ use crate::section::Section;
 use fencepost_model::{Budget, DiskPlan, Distribution, NetworkPlan, Span};
 use std::ops::Range;
 
-pub(crate) fn network(section: Option<Section<'_>>, mistakes: &mut Diagnostics) -> NetworkPlan {
+pub(crate) fn network(section: Option<Section<'_>>, errors: &mut Diagnostics) -> NetworkPlan {
     let millis = Span::from_millis;
     let mut network = NetworkPlan {
         latency: Distribution::with_mean(millis(1), millis(2), millis(20)),
@@ -13,33 +13,33 @@ pub(crate) fn network(section: Option<Section<'_>>, mistakes: &mut Diagnostics) 
         give_up: Span::from_secs(15 * 60),
     };
     let Some(section) = section else { return network };
-    set(&mut network.latency, section.law("latency", mistakes));
-    set(&mut network.retransmit, section.span("retransmit", mistakes));
-    set(&mut network.give_up, section.span("give-up", mistakes));
+    set(&mut network.latency, section.distribution("latency", errors));
+    set(&mut network.retransmit, section.span("retransmit", errors));
+    set(&mut network.give_up, section.span("give-up", errors));
     network
 }
 
-pub(crate) fn disk(section: Option<Section<'_>>, mistakes: &mut Diagnostics) -> DiskPlan {
+pub(crate) fn disk(section: Option<Section<'_>>, errors: &mut Diagnostics) -> DiskPlan {
     let millis = Span::from_millis;
-    let sync = section.and_then(|section| section.law("sync", mistakes));
+    let sync = section.and_then(|section| section.distribution("sync", errors));
     DiskPlan {
         sync: sync.unwrap_or_else(|| Distribution::with_mean(Span::from_micros(200), millis(1), millis(20))),
     }
 }
 
 /// Returns the largest drift in parts per million and the largest skew, in either direction.
-pub(crate) fn clock(section: Option<Section<'_>>, mistakes: &mut Diagnostics) -> (u32, Span) {
+pub(crate) fn clock(section: Option<Section<'_>>, errors: &mut Diagnostics) -> (u32, Span) {
     let Some(section) = section else { return (0, Span::ZERO) };
-    let drift = section.ppm("drift", mistakes);
-    let skew = section.span("skew", mistakes);
+    let drift = section.ppm("drift", errors);
+    let skew = section.span("skew", errors);
     (drift.unwrap_or(0) as u32, skew.unwrap_or(Span::ZERO))
 }
 
-pub(crate) fn budget(section: Option<Section<'_>>, mistakes: &mut Diagnostics) -> Budget {
+pub(crate) fn budget(section: Option<Section<'_>>, errors: &mut Diagnostics) -> Budget {
     let mut budget = Budget::default();
     let Some(section) = section else { return budget };
-    set(&mut budget.steps, section.count("steps", mistakes));
-    set(&mut budget.bytes, section.count("bytes", mistakes));
+    set(&mut budget.steps, section.count("steps", errors));
+    set(&mut budget.bytes, section.count("bytes", errors));
     budget
 }
 
@@ -64,59 +64,59 @@ pub(crate) struct DrawnAs {
     pub(crate) seed: u64,
 }
 
-pub(crate) fn top(section: &Section<'_>, mistakes: &mut Diagnostics) -> Top {
-    let title = section.require("title", mistakes);
-    let title = title.and_then(|value| crate::read::word("title", value, mistakes));
+pub(crate) fn top(section: &Section<'_>, errors: &mut Diagnostics) -> Top {
+    let title = section.require("title", errors);
+    let title = title.and_then(|value| crate::read::word("title", value, errors));
     if let Some(title) = title.as_ref().filter(|title| title.text.trim().is_empty()) {
-        mistakes.add("empty-title", title.span.clone(), "the title is empty", "nothing", "say what happens");
+        errors.add("empty-title", title.span.clone(), "the title is empty", "nothing", "say what happens");
     }
-    let seeds_max = section.count("seeds-max", mistakes);
+    let seeds_max = section.count("seeds-max", errors);
     let text = |word: crate::read::Word<'_>| word.text.to_owned();
     let minute = Span::from_secs(60);
     Top {
         title: title.map(text).unwrap_or_default(),
-        about: section.word("about", mistakes).map(text).unwrap_or_default(),
-        cure: section.word("cure", mistakes).map(text).unwrap_or_default(),
-        seeds: seeds(section, seeds_max, mistakes),
+        about: section.word("about", errors).map(text).unwrap_or_default(),
+        cure: section.word("cure", errors).map(text).unwrap_or_default(),
+        seeds: seeds(section, seeds_max, errors),
         seeds_max,
-        length: section.span("length", mistakes).unwrap_or(minute),
-        progress_bound: section.span("progress-bound", mistakes).unwrap_or(minute),
-        within: within(section, mistakes),
-        drawn_as: drawn_as(section, mistakes),
+        length: section.span("length", errors).unwrap_or(minute),
+        progress_bound: section.span("progress-bound", errors).unwrap_or(minute),
+        within: within(section, errors),
+        drawn_as: drawn_as(section, errors),
     }
 }
 
 /// Reads `seeds`, the number of runs, and reports an error if it is larger than `seeds-max`.
-fn seeds(section: &Section<'_>, most: Option<u64>, mistakes: &mut Diagnostics) -> u64 {
+fn seeds(section: &Section<'_>, most: Option<u64>, errors: &mut Diagnostics) -> u64 {
     let Some(value) = section.get("seeds") else { return most.unwrap_or(100).min(100) };
-    let seeds = section.count("seeds", mistakes).unwrap_or(100);
+    let seeds = section.count("seeds", errors).unwrap_or(100);
     if most.is_some_and(|most| seeds > most) {
         let message = "`seeds` is larger than `seeds-max`";
         let help = "lower `seeds`, or raise `seeds-max`";
-        mistakes.add("seeds-above-max", value.span(), message, "these runs are never all made", help);
+        errors.add("seeds-above-max", value.span(), message, "these runs are never all made", help);
     }
     seeds
 }
 
-fn within(section: &Section<'_>, mistakes: &mut Diagnostics) -> Option<Range<usize>> {
-    let word = section.word("within", mistakes)?;
+fn within(section: &Section<'_>, errors: &mut Diagnostics) -> Option<Range<usize>> {
+    let word = section.word("within", errors)?;
     if word.text == "claims" {
         return Some(word.span);
     }
     let whole = "drawn faults can stay within";
-    mistakes.add_unknown("unknown-bounds", word.span, word.text, &["claims"], whole);
+    errors.add_unknown("unknown-bounds", word.span, word.text, &["claims"], whole);
     None
 }
 
-fn drawn_as(section: &Section<'_>, mistakes: &mut Diagnostics) -> Option<DrawnAs> {
-    let word = section.word("drawn-as", mistakes)?;
+fn drawn_as(section: &Section<'_>, errors: &mut Diagnostics) -> Option<DrawnAs> {
+    let word = section.word("drawn-as", errors)?;
     let parts = word.text.rsplit_once('@').filter(|(scenario, _)| !scenario.is_empty());
     match parts.and_then(|(scenario, seed)| Some((scenario, seed.parse().ok()?))) {
         Some((scenario, seed)) => Some(DrawnAs { scenario: scenario.to_owned(), seed }),
         None => {
             let message = format!("{} names no run of a scenario", crate::words::quote(word.text));
             let help = "write the id of the scenario and the seed, such as \"pause-past-lease@17\"";
-            mistakes.add("bad-drawn-as", word.span, message, "no `scenario@seed`", help);
+            errors.add("bad-drawn-as", word.span, message, "no `scenario@seed`", help);
             None
         }
     }

@@ -37,8 +37,8 @@ impl Heartbeat {
 /// Reports that code under test begins to run, or returns, on this thread.
 #[inline]
 pub(crate) fn beat() {
-    if let Some(pulse) = MINE.get() {
-        pulse.beat();
+    if let Some(heartbeat) = MINE.get() {
+        heartbeat.beat();
     }
 }
 

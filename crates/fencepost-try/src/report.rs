@@ -125,7 +125,7 @@ impl<'a> Results<'a> {
     }
 
     /// Describes a run as one in which nothing went wrong.
-    pub fn told(&self, attempt: &FaultRun) -> Found {
+    pub fn to_report(&self, attempt: &FaultRun) -> Found {
         let what = "nothing went wrong in this run".to_owned();
         let mut found =
             self.found_after(&ProgramFinding::Overlap, attempt, std::slice::from_ref(&attempt.faults));

@@ -188,7 +188,7 @@ store = true
         profile.under(&args)
     }
 
-    fn told(text: &str, name: Option<&str>) -> String {
+    fn error_text(text: &str, name: Option<&str>) -> String {
         profile_of(CONFIG, text, name).expect_err("there is a mistake").render(false)
     }
 
@@ -208,16 +208,16 @@ store = true
 
     #[test]
     fn a_mistake_is_pointed_at() {
-        let text = told("[profile.ci]\nsedes = 5\n", Some("ci"));
+        let text = error_text("[profile.ci]\nsedes = 5\n", Some("ci"));
         assert!(
             text.contains("unknown field `sedes`") && text.contains(".config/fencepost.toml:2:1"),
             "{text}"
         );
         assert!(text.contains("`seeds`"), "{text}");
-        let text = told("[profile.ci]\nformat = \"xml\"\n", Some("ci"));
+        let text = error_text("[profile.ci]\nformat = \"xml\"\n", Some("ci"));
         assert!(text.contains(":2:10") && text.contains("`github`"), "{text}");
-        let text = told("[profile.ci]\nseeds = 0\n", Some("ci"));
+        let text = error_text("[profile.ci]\nseeds = 0\n", Some("ci"));
         assert!(text.contains("no seed is left"), "{text}");
-        assert!(told(TEXT, Some("cy")).contains("did you mean `ci`?"));
+        assert!(error_text(TEXT, Some("cy")).contains("did you mean `ci`?"));
     }
 }

@@ -156,7 +156,7 @@ mod tests {
     use super::*;
 
     /// The part, or the first line of the error message.
-    fn told(arg: &str, variables: &[(&str, &str)]) -> String {
+    fn error_text(arg: &str, variables: &[(&str, &str)]) -> String {
         let Ok(PartitionArg::Auto(of)) = arg.parse() else { panic!("{arg}") };
         let variable = |name: &str| {
             variables.iter().find(|(known, _)| *known == name).map(|(_, value)| (*value).to_owned())
@@ -179,7 +179,7 @@ mod tests {
             ("auto", &[("BUILDKITE_PARALLEL_JOB", "0"), ("BUILDKITE_PARALLEL_JOB_COUNT", "3")], "1/3"),
             ("auto/3", &[("FENCEPOST_JOB_INDEX", "1"), ("FENCEPOST_JOB_TOTAL", "3")], "2/3"),
         ] {
-            assert_eq!(told(arg, variables), part, "{variables:?}");
+            assert_eq!(error_text(arg, variables), part, "{variables:?}");
         }
     }
 
@@ -196,8 +196,8 @@ mod tests {
             ("auto/8", &[("CI_NODE_INDEX", "1"), ("CI_NODE_TOTAL", "3")], "contradicts CI_NODE_TOTAL=3"),
             ("auto/8", &[("CI_NODE_INDEX", "1"), ("JOB_COMPLETION_INDEX", "1")], "several schedulers"),
         ] {
-            let told = told(arg, variables);
-            assert!(told.contains(error), "{variables:?}: {told}");
+            let text = error_text(arg, variables);
+            assert!(text.contains(error), "{variables:?}: {text}");
         }
         for wrong in ["automatic", "auto/", "auto/0", "auto/x", "1/auto"] {
             assert!(wrong.parse::<PartitionArg>().is_err(), "{wrong}");

@@ -33,7 +33,7 @@ impl ConsulState {
         index: u64,
         key: Arc<str>,
         session: ConsulSessionId,
-        told: &mut RowChanges,
+        changes: &mut RowChanges,
     ) -> ConsulAnswer {
         if !self.sessions.contains_key(&session) {
             return ConsulAnswer::NoSession;
@@ -49,7 +49,7 @@ impl ConsulState {
                 *entry =
                     ConsulKey { session: Some(session), lock_index: entry.lock_index + 1, modified: index };
                 let value = StoreValue::Integer(entry.lock_index as i64);
-                told.row(&row_of(&key, session), RowChange::Created { value, lives: None });
+                changes.row(&row_of(&key, session), RowChange::Created { value, lives: None });
                 ConsulAnswer::Acquired(*entry)
             }
         }
@@ -60,12 +60,12 @@ impl ConsulState {
         index: u64,
         key: &str,
         session: ConsulSessionId,
-        told: &mut RowChanges,
+        changes: &mut RowChanges,
     ) -> ConsulAnswer {
         match self.keys.get_mut(key).filter(|entry| entry.session == Some(session)) {
             Some(entry) => {
                 *entry = ConsulKey { session: None, modified: index, ..*entry };
-                told.row(&row_of(key, session), RowChange::Removed { reason: EndReason::Deleted });
+                changes.row(&row_of(key, session), RowChange::Removed { reason: EndReason::Deleted });
                 ConsulAnswer::Released
             }
             None => ConsulAnswer::NotHeld,
@@ -107,15 +107,15 @@ impl ConsulState {
         index: u64,
         key: Arc<str>,
         list: Vec<ConsulSessionId>,
-        told: &mut RowChanges,
+        changes: &mut RowChanges,
     ) -> ConsulAnswer {
         let place = self.lists.iter().position(|(other, _)| *other == key);
         let old = place.map(|place| self.lists.remove(place).1).unwrap_or_default();
         for gone in old.iter().filter(|session| !list.contains(session)) {
-            told.row(&row_of(&key, *gone), RowChange::Removed { reason: EndReason::Deleted });
+            changes.row(&row_of(&key, *gone), RowChange::Removed { reason: EndReason::Deleted });
         }
         for new in list.iter().filter(|session| !old.contains(session)) {
-            told.row(
+            changes.row(
                 &row_of(&key, *new),
                 RowChange::Created { value: StoreValue::Opaque(*new), lives: None },
             );
@@ -150,7 +150,12 @@ impl StateMachine for ConsulState {
     type View = ConsulView;
     type Deadline = ConsulDeadline;
 
-    fn apply(&mut self, entry: AppliedEntry, command: ConsulCommand, told: &mut RowChanges) -> ConsulAnswer {
+    fn apply(
+        &mut self,
+        entry: AppliedEntry,
+        command: ConsulCommand,
+        changes: &mut RowChanges,
+    ) -> ConsulAnswer {
         let index = entry.index;
         match command {
             ConsulCommand::Open(options) => {
@@ -158,18 +163,18 @@ impl StateMachine for ConsulState {
                 ConsulAnswer::Opened { session: index }
             }
             ConsulCommand::Destroy { session } => self.end(index, session, |row, _| {
-                told.row(row, RowChange::Removed { reason: EndReason::Deleted });
+                changes.row(row, RowChange::Removed { reason: EndReason::Deleted });
             }),
             ConsulCommand::End(ConsulDeadline::Ttl(session) | ConsulDeadline::Check(session)) => {
-                self.end(index, session, |row, value| told.ended_with_session(row, value, entry.too_early))
+                self.end(index, session, |row, value| changes.ended_with_session(row, value, entry.too_early))
             }
             ConsulCommand::End(ConsulDeadline::Delay(began)) => self.end_delay(index, began),
             ConsulCommand::Swap { key, modified, .. } if self.key(&key).modified != modified => {
                 ConsulAnswer::Swapped(false)
             }
-            ConsulCommand::Swap { key, list, .. } => self.swap(index, key, list, told),
-            ConsulCommand::Acquire { key, session } => self.acquire(index, key, session, told),
-            ConsulCommand::Release { key, session } => self.release(index, &key, session, told),
+            ConsulCommand::Swap { key, list, .. } => self.swap(index, key, list, changes),
+            ConsulCommand::Acquire { key, session } => self.acquire(index, key, session, changes),
+            ConsulCommand::Release { key, session } => self.release(index, &key, session, changes),
         }
     }
 

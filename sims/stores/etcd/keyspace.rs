@@ -20,7 +20,7 @@ pub struct EtcdKeyspace {
 }
 
 impl EtcdKeyspace {
-    fn transact(&mut self, transaction: EtcdTransaction, told: &mut RowChanges) -> EtcdAnswer {
+    fn transact(&mut self, transaction: EtcdTransaction, changes: &mut RowChanges) -> EtcdAnswer {
         let EtcdTransaction { when, then, otherwise } = transaction;
         let held = self.holds(&when);
         let operations = if held { then } else { otherwise };
@@ -34,13 +34,13 @@ impl EtcdKeyspace {
         let (revision, mut found) = (self.revision + 1, Vec::new());
         for operation in operations {
             match operation {
-                KeyOperation::Put { key, lease } => self.put(key, lease, revision, told),
+                KeyOperation::Put { key, lease } => self.put(key, lease, revision, changes),
                 KeyOperation::Delete { key } => match self.keys.remove(&key) {
                     Some(_) => {
-                        told.row(&key, RowChange::Removed { reason: EndReason::Deleted });
+                        changes.row(&key, RowChange::Removed { reason: EndReason::Deleted });
                         self.revision = revision;
                     }
-                    None => told.row(&key, RowChange::Attempted),
+                    None => changes.row(&key, RowChange::Attempted),
                 },
                 KeyOperation::Get(selection) => found.push(self.find(&selection).cloned()),
             }
@@ -55,10 +55,10 @@ impl EtcdKeyspace {
         }
     }
 
-    fn put(&mut self, key: Arc<str>, lease: LeaseId, revision: Revision, told: &mut RowChanges) {
+    fn put(&mut self, key: Arc<str>, lease: LeaseId, revision: Revision, changes: &mut RowChanges) {
         let created = self.keys.get(&key).map_or(revision, |entry| entry.created);
         let value = StoreValue::Integer(created as i64);
-        told.row(
+        changes.row(
             &key,
             match created == revision {
                 true => RowChange::Created { value, lives: None },
@@ -107,19 +107,19 @@ impl StateMachine for EtcdKeyspace {
     type View = EtcdView;
     type Deadline = LeaseId;
 
-    fn apply(&mut self, entry: AppliedEntry, command: EtcdCommand, told: &mut RowChanges) -> EtcdAnswer {
+    fn apply(&mut self, entry: AppliedEntry, command: EtcdCommand, changes: &mut RowChanges) -> EtcdAnswer {
         match command {
             EtcdCommand::Grant { ttl } => {
                 self.leases.insert(entry.index, ttl);
                 EtcdAnswer::Granted { lease: entry.index }
             }
             EtcdCommand::Revoke { lease } => {
-                self.end(lease, |key, _| told.row(key, RowChange::Removed { reason: EndReason::Deleted }))
+                self.end(lease, |key, _| changes.row(key, RowChange::Removed { reason: EndReason::Deleted }))
             }
             EtcdCommand::Expire { lease } => {
-                self.end(lease, |key, value| told.ended_with_session(key, value, entry.too_early))
+                self.end(lease, |key, value| changes.ended_with_session(key, value, entry.too_early))
             }
-            EtcdCommand::Transact(transaction) => self.transact(transaction, told),
+            EtcdCommand::Transact(transaction) => self.transact(transaction, changes),
         }
     }
 

@@ -64,15 +64,15 @@ impl StateMachine for LeaseObjects {
     type View = Option<LeaseObject>;
     type Deadline = Infallible;
 
-    fn apply(&mut self, entry: AppliedEntry, update: LeaseUpdate, told: &mut RowChanges) -> LeaseAnswer {
+    fn apply(&mut self, entry: AppliedEntry, update: LeaseUpdate, changes: &mut RowChanges) -> LeaseAnswer {
         let LeaseUpdate { name, replaces, record } = update;
         let existing = self.objects.get(&name).map(|object| object.version);
         if existing != replaces {
-            told.row(&name, RowChange::Attempted);
+            changes.row(&name, RowChange::Attempted);
             return LeaseAnswer::Conflict;
         }
         let value = StoreValue::Opaque(record.holder.unwrap_or(0));
-        told.row(
+        changes.row(
             &name,
             match existing {
                 None => RowChange::Created { value, lives: None },

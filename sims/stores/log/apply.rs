@@ -62,9 +62,9 @@ impl<M: StateMachine> LogServer<M> {
         };
         let ended = self.machine.ended_by(&command);
         let too_early = ended.and_then(|deadline| self.leading.deadlines.left(deadline, world.mono()));
-        let mut told = RowChanges::default();
-        let answer = self.machine.apply(AppliedEntry { index, name, too_early }, command, &mut told);
-        for (whose, key, change) in told.rows {
+        let mut changes = RowChanges::default();
+        let answer = self.machine.apply(AppliedEntry { index, name, too_early }, command, &mut changes);
+        for (whose, key, change) in changes.rows {
             match (whose, name) {
                 (ChangedBy::Earlier(name), _) | (ChangedBy::Current, Some(name)) => {
                     world.on_behalf_of_named((name.session, name.sequence));

@@ -42,8 +42,13 @@ pub trait StateMachine: 'static {
     /// Something that ends after a time, such as a lease.
     type Deadline: Copy + Ord + 'static;
 
-    /// Applies a command, and records the changes to keys in `told`.
-    fn apply(&mut self, entry: AppliedEntry, command: Self::Command, told: &mut RowChanges) -> Self::Answer;
+    /// Applies a command, and records the changes to keys in `changes`.
+    fn apply(
+        &mut self,
+        entry: AppliedEntry,
+        command: Self::Command,
+        changes: &mut RowChanges,
+    ) -> Self::Answer;
 
     fn query(&self, query: &Self::Query) -> Self::View;
 

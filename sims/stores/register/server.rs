@@ -187,9 +187,9 @@ impl Server for RegisterServer {
         }
         world.by_itself();
         for (key, register) in &registers {
-            let told = self.visible.register(key);
-            if told.accepted != register.accepted {
-                tell_accepted(world, key, told, register.accepted);
+            let reported = self.visible.register(key);
+            if reported.accepted != register.accepted {
+                tell_accepted(world, key, reported, register.accepted);
             }
         }
         self.visible = self.acceptor.clone();
@@ -219,17 +219,17 @@ impl Server for RegisterServer {
         let (registers, _) = log::load(world.disk().read(FILE));
         let on_disk = |key: &str| registers.get(key).copied().unwrap_or_default();
         let mut lost = Vec::new();
-        for (key, told) in self.visible.iter() {
+        for (key, reported) in self.visible.iter() {
             let kept = on_disk(key);
-            self.lost |= kept.promised < told.promised;
-            if kept.accepted_under() < told.accepted_under() {
-                lost.push((key.clone(), *told));
+            self.lost |= kept.promised < reported.promised;
+            if kept.accepted_under() < reported.accepted_under() {
+                lost.push((key.clone(), *reported));
             }
         }
         self.lost |= !lost.is_empty();
-        for (key, told) in lost {
+        for (key, reported) in lost {
             world.report_row(&version_row(&key), RowChange::Removed { reason: EndReason::LostInRestart });
-            if told.accepted.is_some_and(|accepted| accepted.version.content.is_some()) {
+            if reported.accepted.is_some_and(|accepted| accepted.version.content.is_some()) {
                 world.report_row(&key, RowChange::Removed { reason: EndReason::LostInRestart });
             }
             self.visible.set(&key, RegisterState::default());

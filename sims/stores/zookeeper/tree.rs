@@ -58,21 +58,21 @@ impl Tree {
         (owner, created): (ZooKeeperSessionId, Zxid),
         parent: Arc<str>,
         id: u64,
-        told: &mut RowChanges,
+        changes: &mut RowChanges,
     ) -> ZooKeeperAnswer {
         let siblings = self.parents.entry(parent.clone()).or_default();
         let path = NodePath { parent, sequence: siblings.next };
         let node = Znode { path, id, created, owner };
         siblings.next += 1;
         siblings.children.insert(node.path.sequence, node.clone());
-        told.row(&name_of(&node), RowChange::Created { value: value_of(&node), lives: None });
+        changes.row(&name_of(&node), RowChange::Created { value: value_of(&node), lives: None });
         ZooKeeperAnswer::Created(node)
     }
 
-    fn delete(&mut self, path: &NodePath, told: &mut RowChanges) -> ZooKeeperAnswer {
+    fn delete(&mut self, path: &NodePath, changes: &mut RowChanges) -> ZooKeeperAnswer {
         match self.parents.get_mut(&path.parent).and_then(|parent| parent.children.remove(&path.sequence)) {
             Some(node) => {
-                told.row(&name_of(&node), RowChange::Removed { reason: EndReason::Deleted });
+                changes.row(&name_of(&node), RowChange::Removed { reason: EndReason::Deleted });
                 ZooKeeperAnswer::Deleted
             }
             None => ZooKeeperAnswer::NoNode,
@@ -84,7 +84,7 @@ impl Tree {
         &mut self,
         session: ZooKeeperSessionId,
         too_early: Option<Span>,
-        told: &mut RowChanges,
+        changes: &mut RowChanges,
     ) -> ZooKeeperAnswer {
         if self.sessions.remove(&session).is_none() {
             return ZooKeeperAnswer::SessionExpired;
@@ -93,7 +93,7 @@ impl Tree {
             parent.children.retain(|_, node| {
                 let is_kept = node.owner != session;
                 if !is_kept {
-                    told.ended_with_session(&name_of(node), value_of(node), too_early);
+                    changes.ended_with_session(&name_of(node), value_of(node), too_early);
                 }
                 is_kept
             });
@@ -130,7 +130,7 @@ impl StateMachine for Tree {
         &mut self,
         entry: AppliedEntry,
         command: ZooKeeperCommand,
-        told: &mut RowChanges,
+        changes: &mut RowChanges,
     ) -> ZooKeeperAnswer {
         if let Some(request) = command.request()
             && let Err(refusal) = self.accept(request)
@@ -142,16 +142,16 @@ impl StateMachine for Tree {
                 self.sessions.insert(entry.index, OpenSession { timeout, last: 0 });
                 ZooKeeperAnswer::Opened { session: entry.index }
             }
-            ZooKeeperCommand::Close { session } => self.end(session, None, told),
-            ZooKeeperCommand::Expire { session } => self.end(session, entry.too_early, told),
+            ZooKeeperCommand::Close { session } => self.end(session, None, changes),
+            ZooKeeperCommand::Expire { session } => self.end(session, entry.too_early, changes),
             ZooKeeperCommand::Create { request, parent, id } => {
-                self.create((request.session, entry.index), parent, id, told)
+                self.create((request.session, entry.index), parent, id, changes)
             }
             ZooKeeperCommand::Find { parent, id, .. } => {
                 let mut children = self.children(&parent).into_iter().flat_map(BTreeMap::values);
                 ZooKeeperAnswer::Found(children.find(|node| node.id == id).cloned())
             }
-            ZooKeeperCommand::Delete { path, .. } => self.delete(&path, told),
+            ZooKeeperCommand::Delete { path, .. } => self.delete(&path, changes),
         }
     }
 

@@ -18,7 +18,7 @@ pub(super) fn drift(scope: &Scope<'_>) -> Measure {
 }
 
 fn largest_rate_difference(scope: &Scope<'_>, first: MachineId, second: MachineId) -> u64 {
-    let (Some(first), Some(second)) = (scope.scene.machine(first), scope.scene.machine(second)) else {
+    let (Some(first), Some(second)) = (scope.state.machine(first), scope.state.machine(second)) else {
         return 0;
     };
     let changes = first.rate_changes(scope.from, scope.to).chain(second.rate_changes(scope.from, scope.to));
@@ -41,7 +41,7 @@ pub(super) fn skew(scope: &Scope<'_>) -> Measure {
 }
 
 fn largest_wall_difference(scope: &Scope<'_>, first: MachineId, second: MachineId) -> u64 {
-    let (Some(first), Some(second)) = (scope.scene.machine(first), scope.scene.machine(second)) else {
+    let (Some(first), Some(second)) = (scope.state.machine(first), scope.state.machine(second)) else {
         return 0;
     };
     let steps = first.steps(scope.from, scope.to).chain(second.steps(scope.from, scope.to));
@@ -52,9 +52,9 @@ fn largest_wall_difference(scope: &Scope<'_>, first: MachineId, second: MachineI
 /// The machine with the largest error is named as the cause.
 pub(super) fn spread_of_clients(scope: &Scope<'_>) -> Measure {
     let (mut least, mut most, mut worst) = (i64::MAX, i64::MIN, (0, ExcessCause::Nobody));
-    for process in &scope.scene.cast().processes {
+    for process in &scope.state.cast().processes {
         let is_client = matches!(process.role, ProcessRole::Client | ProcessRole::Probe);
-        let Some(clocks) = scope.scene.machine(process.machine).filter(|_| is_client) else { continue };
+        let Some(clocks) = scope.state.machine(process.machine).filter(|_| is_client) else { continue };
         let changes = clocks.steps(scope.from, scope.to).chain(clocks.rate_changes(scope.from, scope.to));
         for error in changes.chain([scope.from, scope.to]).map(|at| clocks.wall_error_at(at)) {
             (least, most) = (least.min(error), most.max(error));
@@ -69,7 +69,7 @@ pub(super) fn spread_of_clients(scope: &Scope<'_>) -> Measure {
 pub(super) fn steps(scope: &Scope<'_>) -> Measure {
     let nodes = all_node_machines(scope);
     let counted = nodes.iter().map(|node| {
-        let machine = scope.scene.machine(*node);
+        let machine = scope.state.machine(*node);
         (*node, machine.map_or(0, |machine| machine.steps(scope.from, scope.to).count() as u64))
     });
     let stepped: Vec<_> = counted.filter(|(_, times)| *times > 0).collect();
@@ -79,12 +79,12 @@ pub(super) fn steps(scope: &Scope<'_>) -> Measure {
 }
 
 fn owner_machine(scope: &Scope<'_>, id: TenureId) -> Option<MachineId> {
-    scope.scene.machine_of(scope.scene.process_of(scope.scene.tenure(id)?.owner())?)
+    scope.state.machine_of(scope.state.process_of(scope.state.tenure(id)?.owner())?)
 }
 
 fn node_machines<'a>(scope: &'a Scope<'_>, id: TenureId) -> impl Iterator<Item = MachineId> + 'a {
-    let promises = scope.scene.tenure(id).into_iter().flat_map(|tenure| tenure.promises.iter());
-    promises.filter_map(|promise| scope.scene.machine_of(promise.node))
+    let promises = scope.state.tenure(id).into_iter().flat_map(|tenure| tenure.promises.iter());
+    promises.filter_map(|promise| scope.state.machine_of(promise.node))
 }
 
 fn all_node_machines(scope: &Scope<'_>) -> Vec<MachineId> {

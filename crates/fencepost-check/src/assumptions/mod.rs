@@ -85,7 +85,7 @@ struct Measure {
 
 /// The part of a run in which an exceeded assumption can excuse a violation.
 struct Scope<'a> {
-    scene: &'a LockState,
+    state: &'a LockState,
     tenures: Vec<TenureId>,
     /// When the earlier tenure's acquire was called.
     from: Instant,
@@ -93,17 +93,17 @@ struct Scope<'a> {
     to: Instant,
 }
 
-/// Checks a violation at the last event of `scene` against what the lock claims at this site.
+/// Checks a violation at the last event of `state` against what the lock claims at this site.
 pub(crate) fn check_claims(
-    scene: &LockState,
+    state: &LockState,
     property: &str,
     site: Site,
     tenures: &[TenureId],
 ) -> AssumptionCheck {
-    let Some(alternatives) = scene.rules().claim_at(site, property) else {
+    let Some(alternatives) = state.rules().claim_at(site, property) else {
         return AssumptionCheck::NotClaimed;
     };
-    let scope = Scope::of(scene, tenures);
+    let scope = Scope::of(state, tenures);
     let mut excesses = Vec::new();
     for alternative in alternatives {
         match scope.first_excess(alternative) {
@@ -127,35 +127,35 @@ impl AssumptionCheck {
     }
 
     /// Replaces ids by names, for the report.
-    pub(crate) fn told(self, scene: &LockState) -> Standing {
+    pub(crate) fn to_report(self, state: &LockState) -> Standing {
         match self {
             AssumptionCheck::Inside => Standing::Inside,
             AssumptionCheck::NotClaimed => Standing::NotClaimed,
             AssumptionCheck::Outside(excesses) => {
-                Standing::Outside(excesses.iter().map(|excess| excess.told(scene)).collect())
+                Standing::Outside(excesses.iter().map(|excess| excess.to_report(state)).collect())
             }
         }
     }
 }
 
 impl ExceededAssumption {
-    fn told(&self, scene: &LockState) -> Exceeded {
+    fn to_report(&self, state: &LockState) -> Exceeded {
         let ExceededAssumption { assumption, measured, limit, by } = *self;
-        Exceeded { assumption, measured, limit, by: by.name(scene) }
+        Exceeded { assumption, measured, limit, by: by.name(state) }
     }
 }
 
 impl<'a> Scope<'a> {
-    fn of(scene: &'a LockState, tenures: &[TenureId]) -> Scope<'a> {
+    fn of(state: &'a LockState, tenures: &[TenureId]) -> Scope<'a> {
         let mut tenures = tenures.to_vec();
         tenures.sort_unstable();
         tenures.dedup();
         let invoked = tenures.iter().filter_map(|tenure| {
-            let tenure = scene.tenure(*tenure)?;
-            scene.attempt(tenure.attempt).map(|attempt| attempt.invoked)
+            let tenure = state.tenure(*tenure)?;
+            state.attempt(tenure.attempt).map(|attempt| attempt.invoked)
         });
         let from = invoked.min().unwrap_or(Instant::START);
-        Scope { scene, tenures, from, to: scene.now() }
+        Scope { state, tenures, from, to: state.now() }
     }
 
     fn first_excess(&self, alternative: &Alternative) -> Option<ExceededAssumption> {
@@ -279,8 +279,8 @@ fn exceeds(measured: Quantity, limit: Quantity) -> bool {
 }
 
 impl ExcessCause {
-    fn name(self, scene: &LockState) -> String {
-        let cast = scene.cast();
+    fn name(self, state: &LockState) -> String {
+        let cast = state.cast();
         let resource = || {
             let entry = cast.processes.iter().find(|entry| entry.role == ProcessRole::Resource);
             entry.map_or("the resource", |entry| &entry.name)

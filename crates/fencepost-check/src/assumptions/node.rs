@@ -8,7 +8,7 @@ pub(super) fn restarts_with_loss(scope: &Scope<'_>) -> Measure {
     let mut nodes: Vec<NodeId> = scope
         .tenures
         .iter()
-        .filter_map(|id| scope.scene.tenure(*id))
+        .filter_map(|id| scope.state.tenure(*id))
         .flat_map(|tenure| tenure.promises.iter().map(|promise| promise.node))
         .collect();
     nodes.sort_unstable();
@@ -16,7 +16,7 @@ pub(super) fn restarts_with_loss(scope: &Scope<'_>) -> Measure {
     let mut measure = Measure { amount: Quantity::Times(0), by: ExcessCause::Nobody };
     let mut times = 0;
     for node in nodes {
-        let losses = scope.scene.process(node).map_or(&[][..], |process| &process.losses);
+        let losses = scope.state.process(node).map_or(&[][..], |process| &process.losses);
         let in_window = losses.iter().filter(|at| (scope.from..=scope.to).contains(at)).count() as u64;
         if in_window > 0 {
             times += in_window;
@@ -45,7 +45,7 @@ pub(super) fn forced(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCaus
 /// Sums `of` over the nodes that granted the tenure. The last node with a non-zero count is reported as the
 /// cause.
 fn count(scope: &Scope<'_>, id: TenureId, of: fn(&NodePromise) -> u32) -> Option<(u64, ExcessCause)> {
-    let promises = || scope.scene.tenure(id).into_iter().flat_map(|tenure| tenure.promises.iter());
+    let promises = || scope.state.tenure(id).into_iter().flat_map(|tenure| tenure.promises.iter());
     let by = promises().filter(|promise| of(promise) > 0).last()?;
     Some((promises().map(|promise| u64::from(of(promise))).sum(), ExcessCause::Process(by.node)))
 }

@@ -5,38 +5,38 @@ use crate::Tenure;
 use fencepost_model::{Instant, Span, TenureId};
 
 pub(super) fn stopped(scope: &Scope<'_>, tenure: TenureId) -> Option<(Span, ExcessCause)> {
-    let owner = scope.scene.tenure(tenure)?.owner();
-    let process = scope.scene.process_of(owner)?;
-    Some((scope.scene.longest_pause_past_deadline(tenure), ExcessCause::Process(process)))
+    let owner = scope.state.tenure(tenure)?.owner();
+    let process = scope.state.process_of(owner)?;
+    Some((scope.state.longest_pause_past_deadline(tenure), ExcessCause::Process(process)))
 }
 
 /// Counts the operations sent after the deadline. Adds one if the workload ignores deadlines and the owner
 /// kept running past its deadline, still thinking that it held the lock.
 pub(super) fn disobeyed(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCause)> {
-    let tenure = scope.scene.tenure(id)?;
-    let outlived = !scope.scene.rules().obeys_deadline && ran_past_deadline(scope, id).is_some();
+    let tenure = scope.state.tenure(id)?;
+    let outlived = !scope.state.rules().obeys_deadline && ran_past_deadline(scope, id).is_some();
     Some((u64::from(tenure.sent_late) + u64::from(outlived), ExcessCause::Owner(tenure.owner())))
 }
 
 /// Counts the commits sent after the release. The next owner may read before they are visible.
 pub(super) fn committed_late(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCause)> {
-    let tenure = scope.scene.tenure(id)?;
+    let tenure = scope.state.tenure(id)?;
     Some((u64::from(tenure.committed_late), ExcessCause::Owner(tenure.owner())))
 }
 
 /// Counts 1 if the owner stopped holding the lock without recording a job that the provider did. A job done
 /// in the current event is ignored, because it could not have been recorded yet.
 pub(super) fn left_unrecorded(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCause)> {
-    let tenure = scope.scene.tenure(id)?;
-    let is_left = tenure.unrecorded_job.is_some_and(|event| event < scope.scene.event());
+    let tenure = scope.state.tenure(id)?;
+    let is_left = tenure.unrecorded_job.is_some_and(|event| event < scope.state.event());
     Some((u64::from(is_left && tenure.belief.ended.is_some()), ExcessCause::Owner(tenure.owner())))
 }
 
 /// Time that the process ran between its deadline and the end of the belief; `None` if it did not.
 fn ran_past_deadline(scope: &Scope<'_>, id: TenureId) -> Option<Span> {
-    let tenure = scope.scene.tenure(id)?;
+    let tenure = scope.state.tenure(id)?;
     let (reached, end) = (tenure.belief.deadline_passed_at?, end_of_belief(scope, id)?);
-    let process = scope.scene.process(scope.scene.process_of(tenure.owner())?)?;
+    let process = scope.state.process(scope.state.process_of(tenure.owner())?)?;
     let ran = end.since(reached).saturating_sub(process.stops.total(reached, end));
     (ran > Span::ZERO).then_some(ran)
 }
@@ -45,15 +45,15 @@ fn ran_past_deadline(scope: &Scope<'_>, id: TenureId) -> Option<Span> {
 /// statement arrives, but grants the lock only at the commit, which a slow disk can hold up.
 fn lease_start(scope: &Scope<'_>, tenure: &Tenure) -> Option<Instant> {
     let granted = tenure.promised.or(tenure.belief.since)?;
-    let asked = scope.scene.attempt(tenure.attempt).and_then(|attempt| attempt.asked);
+    let asked = scope.state.attempt(tenure.attempt).and_then(|attempt| attempt.asked);
     Some(asked.map_or(granted, |asked| asked.min(granted)))
 }
 
 /// The time for which the owner's machine was suspended since the start of the lease.
 pub(super) fn suspended(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
-    let tenure = scope.scene.tenure(id)?;
-    let machine = scope.scene.machine_of(scope.scene.process_of(tenure.owner())?)?;
-    let suspensions = &scope.scene.machine(machine)?.suspensions;
+    let tenure = scope.state.tenure(id)?;
+    let machine = scope.state.machine_of(scope.state.process_of(tenure.owner())?)?;
+    let suspensions = &scope.state.machine(machine)?.suspensions;
     let from = lease_start(scope, tenure)?;
     Some((suspensions.total(from, scope.to), ExcessCause::Machine(machine)))
 }
@@ -61,22 +61,22 @@ pub(super) fn suspended(scope: &Scope<'_>, id: TenureId) -> Option<(Span, Excess
 /// The time for which the owner's machine was suspended between the start of the lease and the deadline.
 /// Later suspensions are left out, because [`stopped`] already counts them.
 pub(super) fn suspended_before_deadline(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
-    let tenure = scope.scene.tenure(id)?;
+    let tenure = scope.state.tenure(id)?;
     let belief = &tenure.belief;
     let stops_count_from =
         if belief.has_deadline { belief.deadline_passed_at } else { tenure.promised.or(belief.since) };
     let until = stops_count_from.unwrap_or(scope.to);
-    let machine = scope.scene.machine_of(scope.scene.process_of(tenure.owner())?)?;
+    let machine = scope.state.machine_of(scope.state.process_of(tenure.owner())?)?;
     let from = lease_start(scope, tenure)?;
-    let suspensions = &scope.scene.machine(machine)?.suspensions;
+    let suspensions = &scope.state.machine(machine)?.suspensions;
     Some((suspensions.total(from.min(until), until), ExcessCause::Machine(machine)))
 }
 
 /// The longest time that the holder went without an answer from the store. Answers count when they are sent;
 /// their travel time falls under bounded delay.
 pub(super) fn unanswered(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
-    let tenure = scope.scene.tenure(id)?;
-    let attempt = scope.scene.attempt(tenure.attempt)?;
+    let tenure = scope.state.tenure(id)?;
+    let attempt = scope.state.attempt(tenure.attempt)?;
     let still_waiting = end_of_belief(scope, id)?.since(attempt.heard);
     Some((attempt.longest_silence.max(still_waiting), ExcessCause::Owner(tenure.owner())))
 }
@@ -84,7 +84,7 @@ pub(super) fn unanswered(scope: &Scope<'_>, id: TenureId) -> Option<(Span, Exces
 /// The time for which the owner thought it held the lock. Messages still in flight after that fall under
 /// bounded delay.
 pub(super) fn worked(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
-    let tenure = scope.scene.tenure(id)?;
+    let tenure = scope.state.tenure(id)?;
     let lasted = end_of_belief(scope, id)?.since(tenure.belief.since?);
     Some((lasted, ExcessCause::Owner(tenure.owner())))
 }
@@ -92,7 +92,7 @@ pub(super) fn worked(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCau
 /// When the owner stopped thinking that it held the lock, or the time of the violation if it still does.
 /// `None` if it never thought so.
 fn end_of_belief(scope: &Scope<'_>, id: TenureId) -> Option<Instant> {
-    let belief = scope.scene.tenure(id)?.belief;
+    let belief = scope.state.tenure(id)?.belief;
     belief.since?;
     Some(belief.ended.unwrap_or(scope.to))
 }

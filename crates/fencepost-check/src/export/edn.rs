@@ -31,7 +31,7 @@ impl Writer<'_> {
             LineContent::Write { .. } => ("info", "write", false),
             LineContent::Charge { .. } => ("info", "charge", false),
         };
-        let process = if is_call { self.process(line) } else { format!(":{}", teller(line.what)) };
+        let process = if is_call { self.process(line) } else { format!(":{}", source(line.what)) };
         let (index, time, value) = (self.index, line.at.0, self.value(line));
         self.index += 1;
         // Writing to a string cannot fail.
@@ -78,7 +78,7 @@ fn word(call: Call, shared: bool) -> &'static str {
     }
 }
 
-fn teller(what: LineContent) -> &'static str {
+fn source(what: LineContent) -> &'static str {
     match what {
         LineContent::Lost => "owner",
         LineContent::Granted | LineContent::Ended => "service",

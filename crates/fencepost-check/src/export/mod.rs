@@ -83,10 +83,10 @@ fn who(tag: OpTag) -> OwnerIncarnation {
 /// Passes the lines of a run to `write`, in order.
 fn tell(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event], write: &mut dyn FnMut(Line)) {
     let known = TenureFacts::of(cast, rules, events);
-    let mut scene = LockState::new(cast.clone(), rules.clone());
+    let mut state = LockState::new(cast.clone(), rules.clone());
     let mut open: BTreeMap<OwnerIncarnation, (OpTag, Call, LockId)> = BTreeMap::new();
     for event in events {
-        scene.take(event);
+        state.take(event);
         if let EventKind::Client(ClientEvent::Invoked { tag, .. }) = &event.kind
             && let Some((dropped, call, lock)) = open.remove(&who(*tag))
         {
@@ -122,7 +122,7 @@ fn tell(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event], write: &mut dyn 
             }
             _ => {}
         }
-        if let Some((tenure, edge)) = scene.changes().grant {
+        if let Some((tenure, edge)) = state.changes().grant {
             let what = if edge == Boundary::Start { LineContent::Granted } else { LineContent::Ended };
             known.tell(event, tenure, what, write);
         }
@@ -161,11 +161,11 @@ struct Tenure {
 
 impl TenureFacts {
     fn of(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event]) -> TenureFacts {
-        let mut scene = LockState::new(cast.clone(), rules.clone());
+        let mut state = LockState::new(cast.clone(), rules.clone());
         let (mut of, mut tokens, mut minted) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
         let mut promised_to_nobody = BTreeSet::new();
         for event in events {
-            scene.take(event);
+            state.take(event);
             match &event.kind {
                 EventKind::Client(ClientEvent::BeliefStarted { tag, tenure, .. }) => {
                     of.insert(*tag, *tenure);
@@ -186,7 +186,7 @@ impl TenureFacts {
         }
         // Leave out tokens that nobody received, because they may be issued again.
         minted.retain(|tenure, _| !promised_to_nobody.contains(tenure));
-        let tenures = scene.tenures().map(|(id, tenure)| {
+        let tenures = state.tenures().map(|(id, tenure)| {
             let minted = minted.get(&id).copied();
             let (lock, mode, rank) = (tenure.lock, tenure.mode, tenure.rank);
             (id, Tenure { who: who(tenure.attempt), lock, mode, rank, minted })

@@ -75,41 +75,41 @@ fn micros(from: Instant, to: Instant) -> u64 {
 }
 
 impl ContentionMeter {
-    pub fn note(&mut self, event: &Event, scene: &LockState) {
+    pub fn note(&mut self, event: &Event, state: &LockState) {
         match &event.kind {
-            EventKind::Client(event) => self.client(event, scene),
+            EventKind::Client(event) => self.client(event, state),
             EventKind::Store(StoreEvent::Log { change: LogChange::Elected { .. }, .. })
                 if self.ready.is_none() =>
             {
-                *self = ContentionMeter { ready: Some(scene.now()), ..ContentionMeter::default() };
+                *self = ContentionMeter { ready: Some(state.now()), ..ContentionMeter::default() };
             }
-            EventKind::Tenure(TenureEvent::Extended { tenure, .. }) if scene.rules().quorum <= 1 => {
+            EventKind::Tenure(TenureEvent::Extended { tenure, .. }) if state.rules().quorum <= 1 => {
                 self.is_store_renewing = true;
-                self.renewed(*tenure, scene.now());
+                self.renewed(*tenure, state.now());
             }
             _ => {}
         }
-        if let Some((tenure, Boundary::Start)) = scene.changes().belief {
-            self.holds.push(Hold { tenure, since: scene.now(), renewed: scene.now() });
+        if let Some((tenure, Boundary::Start)) = state.changes().belief {
+            self.holds.push(Hold { tenure, since: state.now(), renewed: state.now() });
         }
-        match scene.changes().touched {
+        match state.changes().touched {
             ChangedLocks::Nothing => {}
-            ChangedLocks::One(lock) => self.look_at(lock, scene, scene.now()),
-            ChangedLocks::All => scene.locks().for_each(|lock| self.look_at(lock, scene, scene.now())),
+            ChangedLocks::One(lock) => self.look_at(lock, state, state.now()),
+            ChangedLocks::All => state.locks().for_each(|lock| self.look_at(lock, state, state.now())),
         }
     }
 
-    fn client(&mut self, event: &ClientEvent, scene: &LockState) {
-        let (metrics, now) = (&mut self.metrics, scene.now());
+    fn client(&mut self, event: &ClientEvent, state: &LockState) {
+        let (metrics, now) = (&mut self.metrics, state.now());
         match *event {
             ClientEvent::Invoked { call: Call::Acquire, lock, .. } => {
-                metrics.queue.add(u64::from(scene.open_acquires(lock).saturating_sub(1)));
+                metrics.queue.add(u64::from(state.open_acquires(lock).saturating_sub(1)));
             }
             ClientEvent::Returned { tag, .. }
-                if scene.attempt(tag).is_some_and(|it| Some(it.invoked) < self.ready) => {}
+                if state.attempt(tag).is_some_and(|it| Some(it.invoked) < self.ready) => {}
             ClientEvent::Returned { call: Call::Acquire, tag, outcome, .. } => match outcome {
                 Outcome::Granted { .. } => {
-                    metrics.waits.add(scene.attempt(tag).map_or(0, |attempt| micros(attempt.invoked, now)));
+                    metrics.waits.add(state.attempt(tag).map_or(0, |attempt| micros(attempt.invoked, now)));
                 }
                 Outcome::Refused { reason } if reason != Refusal::Unreachable => metrics.timeouts += 1,
                 _ => metrics.errors += 1,
@@ -121,7 +121,7 @@ impl ContentionMeter {
             ClientEvent::BeliefEnded { tenure, why } => {
                 let Some(index) = self.holds.iter().position(|hold| hold.tenure == tenure) else { return };
                 let hold = self.holds.swap_remove(index);
-                let is_gone = scene
+                let is_gone = state
                     .tenure(tenure)
                     .is_some_and(|it| it.promised.is_some() && !(it.granted && it.presence.is_there()));
                 metrics.losses +=
@@ -141,19 +141,19 @@ impl ContentionMeter {
         }
     }
 
-    fn look_at(&mut self, lock: LockId, scene: &LockState, now: Instant) {
+    fn look_at(&mut self, lock: LockId, state: &LockState, now: Instant) {
         self.blocked.resize(self.blocked.len().max(lock.index() + 1), (None, 0));
         let (since, total) = &mut self.blocked[lock.index()];
         *total += since.take().map_or(0, |since| micros(since, now));
         self.metrics.longest_blocked = self.metrics.longest_blocked.max(*total);
-        match scene.believed(lock) {
-            [] => *since = scene.is_asked(lock).then_some(now),
+        match state.believed(lock) {
+            [] => *since = state.is_asked(lock).then_some(now),
             _ => *total = 0,
         }
     }
 
-    pub fn close(mut self, scene: &LockState, until: Instant) -> ContentionMetrics {
-        scene.locks().for_each(|lock| self.look_at(lock, scene, until));
+    pub fn close(mut self, state: &LockState, until: Instant) -> ContentionMetrics {
+        state.locks().for_each(|lock| self.look_at(lock, state, until));
         self.holds.iter().for_each(|hold| hold.lasted_until(until, &mut self.metrics));
         ContentionMetrics { observed: micros(self.ready.unwrap_or(Instant::START), until), ..self.metrics }
     }

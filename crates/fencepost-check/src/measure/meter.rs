@@ -44,59 +44,59 @@ impl Meter {
         }
     }
 
-    /// Processes an event before it is applied to `scene`.
-    pub fn before(&mut self, event: &Event, scene: &LockState) {
-        if scene.calm_tail_start().is_none() {
-            self.recoveries.before(event, scene);
+    /// Processes an event before it is applied to `state`.
+    pub fn before(&mut self, event: &Event, state: &LockState) {
+        if state.calm_tail_start().is_none() {
+            self.recoveries.before(event, state);
         }
     }
 
-    /// Processes an event after it was applied to `scene`. Measuring stops when the final fault-free period
+    /// Processes an event after it was applied to `state`. Measuring stops when the final fault-free period
     /// begins.
-    pub fn observe(&mut self, event: &Event, scene: &LockState) {
-        if scene.calm_tail_start().is_some() {
+    pub fn observe(&mut self, event: &Event, state: &LockState) {
+        if state.calm_tail_start().is_some() {
             return;
         }
         if let EventKind::Client(client) = &event.kind {
-            self.client(client, scene);
+            self.client(client, state);
         }
-        if let Some((tenure, _)) = scene.changes().ranked {
-            self.recoveries.began(tenure, scene);
+        if let Some((tenure, _)) = state.changes().ranked {
+            self.recoveries.began(tenure, state);
         }
-        self.windows.note(event, scene, &self.recoveries);
-        self.clerk.note(scene);
-        self.contention.note(event, scene);
-        self.grants.note(scene.changes().grant, LockState::granted, scene);
-        self.beliefs.note(scene.changes().belief, LockState::believed, scene);
-        if self.effects.late_write(event, scene).is_some() {
+        self.windows.note(event, state, &self.recoveries);
+        self.clerk.note(state);
+        self.contention.note(event, state);
+        self.grants.note(state.changes().grant, LockState::granted, state);
+        self.beliefs.note(state.changes().belief, LockState::believed, state);
+        if self.effects.late_write(event, state).is_some() {
             self.measures.stale_writes += 1;
         }
     }
 
-    fn client(&mut self, event: &ClientEvent, scene: &LockState) {
+    fn client(&mut self, event: &ClientEvent, state: &LockState) {
         match *event {
             ClientEvent::Returned { tag, call: Call::Acquire, outcome, .. } => {
-                self.returned(tag, outcome, scene);
+                self.returned(tag, outcome, state);
             }
             ClientEvent::Invoked { call: Call::Release, lock, .. } => {
-                let is_wanted = scene.open_acquires(lock) > 0;
+                let is_wanted = state.open_acquires(lock) > 0;
                 if let Some(released) = self.released.get_mut(lock.index()) {
-                    *released = is_wanted.then(|| scene.now());
+                    *released = is_wanted.then(|| state.now());
                 }
             }
-            ClientEvent::BeliefStarted { lock, .. } => self.taken_over(lock, scene),
+            ClientEvent::BeliefStarted { lock, .. } => self.taken_over(lock, state),
             _ => {}
         }
     }
 
-    fn returned(&mut self, tag: OpTag, outcome: Outcome, scene: &LockState) {
+    fn returned(&mut self, tag: OpTag, outcome: Outcome, state: &LockState) {
         let measures = &mut self.measures;
         match outcome {
             Outcome::Granted { .. } => {
-                let Some(invoked) = scene.attempt(tag).map(|attempt| attempt.invoked) else { return };
+                let Some(invoked) = state.attempt(tag).map(|attempt| attempt.invoked) else { return };
                 measures.grants.push(GrantTaken {
-                    at_us: scene.now().0 / 1_000,
-                    took_us: scene.now().since(invoked).0 / 1_000,
+                    at_us: state.now().0 / 1_000,
+                    took_us: state.now().since(invoked).0 / 1_000,
                     owner: tag.owner.0,
                     under_fault: self.windows.met_since(invoked),
                 });
@@ -107,15 +107,15 @@ impl Meter {
         }
     }
 
-    fn taken_over(&mut self, lock: LockId, scene: &LockState) {
+    fn taken_over(&mut self, lock: LockId, state: &LockState) {
         let released = self.released.get_mut(lock.index()).and_then(Option::take);
         if let Some(released) = released {
-            self.measures.hand_overs_us.push(scene.now().since(released).0 / 1_000);
+            self.measures.hand_overs_us.push(state.now().since(released).0 / 1_000);
         }
     }
 
-    pub fn finish(self, scene: &LockState) -> Measures {
-        let until = scene.calm_tail_start().unwrap_or_else(|| scene.now());
+    pub fn finish(self, state: &LockState) -> Measures {
+        let until = state.calm_tail_start().unwrap_or_else(|| state.now());
         Measures {
             until_us: until.0 / 1_000,
             time: self.clerk.close(until),
@@ -123,7 +123,7 @@ impl Meter {
             belief_overlaps_us: self.beliefs.close(until),
             recoveries: self.recoveries.close(),
             windows: self.windows.close(until),
-            contention: self.contention.close(scene, until),
+            contention: self.contention.close(state, until),
             ..self.measures
         }
     }

@@ -24,15 +24,15 @@ impl Overlaps {
         &mut self,
         change: Option<(TenureId, Boundary)>,
         open: fn(&LockState, LockId) -> &[TenureId],
-        scene: &LockState,
+        state: &LockState,
     ) {
-        let Some(lock) = change.and_then(|(tenure, _)| Some(scene.tenure(tenure)?.lock)) else { return };
+        let Some(lock) = change.and_then(|(tenure, _)| Some(state.tenure(tenure)?.lock)) else { return };
         let Some(since) = self.since.get_mut(lock.index()) else { return };
-        match (*since, conflict(open(scene, lock), scene)) {
-            (None, true) => *since = Some(scene.now()),
+        match (*since, conflict(open(state, lock), state)) {
+            (None, true) => *since = Some(state.now()),
             (Some(from), false) => {
                 *since = None;
-                self.lengths_us.push(scene.now().since(from).0 / 1_000);
+                self.lengths_us.push(state.now().since(from).0 / 1_000);
             }
             _ => {}
         }
@@ -46,7 +46,7 @@ impl Overlaps {
 }
 
 /// Whether any two of these tenures conflict. There are few enough to compare all pairs.
-fn conflict(open: &[TenureId], scene: &LockState) -> bool {
-    let tenures = || open.iter().filter_map(|tenure| scene.tenure(*tenure));
+fn conflict(open: &[TenureId], state: &LockState) -> bool {
+    let tenures = || open.iter().filter_map(|tenure| state.tenure(*tenure));
     tenures().enumerate().any(|(place, one)| tenures().skip(place + 1).any(|other| one.conflicts(other)))
 }

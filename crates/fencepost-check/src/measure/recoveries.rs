@@ -30,22 +30,22 @@ struct Open {
 }
 
 impl RecoveryTracker {
-    /// Processes an event before it is applied to `scene`, while a dying owner still counts as a holder.
-    pub fn before(&mut self, event: &Event, scene: &LockState) {
+    /// Processes an event before it is applied to `state`, while a dying owner still counts as a holder.
+    pub fn before(&mut self, event: &Event, state: &LockState) {
         match event.kind {
             EventKind::World(WorldEvent::PowerLost { machine }) => self.powerless = Some(machine),
-            EventKind::World(WorldEvent::Killed { process }) => self.died(process, event.at, scene),
+            EventKind::World(WorldEvent::Killed { process }) => self.died(process, event.at, state),
             EventKind::World(WorldEvent::Started { process, .. }) => self.started(process, event.at),
             _ => {}
         }
     }
 
-    fn died(&mut self, process: ProcessId, at: Instant, scene: &LockState) {
-        let Some(entry) = scene.cast().processes.get(process.index()) else { return };
+    fn died(&mut self, process: ProcessId, at: Instant, state: &LockState) {
+        let Some(entry) = state.cast().processes.get(process.index()) else { return };
         let powerless = self.powerless.take() == Some(entry.machine);
         let (of, locks) = match entry.role {
             ProcessRole::Server => (Bereft::Server, None),
-            ProcessRole::Client => match believed_in(process, scene) {
+            ProcessRole::Client => match believed_in(process, state) {
                 locks if locks.is_empty() => return,
                 locks => (Bereft::Holder, Some(locks)),
             },
@@ -67,9 +67,9 @@ impl RecoveryTracker {
         }
     }
 
-    pub fn began(&mut self, tenure: TenureId, scene: &LockState) {
-        let Some(lock) = scene.tenure(tenure).map(|tenure| tenure.lock) else { return };
-        let now = scene.now().0 / 1_000;
+    pub fn began(&mut self, tenure: TenureId, state: &LockState) {
+        let Some(lock) = state.tenure(tenure).map(|tenure| tenure.lock) else { return };
+        let now = state.now().0 / 1_000;
         let done = &mut self.done;
         self.open.retain(|open| {
             let concerned = open.locks.as_ref().is_none_or(|locks| locks.contains(&lock));
@@ -91,11 +91,11 @@ impl RecoveryTracker {
     }
 }
 
-fn believed_in(process: ProcessId, scene: &LockState) -> Vec<LockId> {
-    let theirs = |owner: OwnerId| scene.process_of(owner) == Some(process);
+fn believed_in(process: ProcessId, state: &LockState) -> Vec<LockId> {
+    let theirs = |owner: OwnerId| state.process_of(owner) == Some(process);
     let believes = |lock: &LockId| {
-        let owners = scene.believed(*lock).iter().filter_map(|tenure| scene.tenure(*tenure));
+        let owners = state.believed(*lock).iter().filter_map(|tenure| state.tenure(*tenure));
         owners.map(|tenure| tenure.owner()).any(theirs)
     };
-    scene.locks().filter(believes).collect()
+    state.locks().filter(believes).collect()
 }

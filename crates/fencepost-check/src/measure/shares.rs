@@ -13,10 +13,10 @@ enum Spent {
 }
 
 impl Spent {
-    fn of(lock: LockId, scene: &LockState) -> Spent {
-        if !scene.believed(lock).is_empty() {
+    fn of(lock: LockId, state: &LockState) -> Spent {
+        if !state.believed(lock).is_empty() {
             Spent::Held
-        } else if scene.is_asked(lock) {
+        } else if state.is_asked(lock) {
             Spent::Blocked
         } else {
             Spent::Free
@@ -35,21 +35,21 @@ impl StateDurations {
         StateDurations { locks: vec![(Spent::Free, Instant::START); locks], spent: TimeShares::default() }
     }
 
-    pub fn note(&mut self, scene: &LockState) {
-        match scene.changes().touched {
+    pub fn note(&mut self, state: &LockState) {
+        match state.changes().touched {
             ChangedLocks::Nothing => {}
-            ChangedLocks::One(lock) => self.look_at(lock, scene),
-            ChangedLocks::All => scene.locks().for_each(|lock| self.look_at(lock, scene)),
+            ChangedLocks::One(lock) => self.look_at(lock, state),
+            ChangedLocks::All => state.locks().for_each(|lock| self.look_at(lock, state)),
         }
     }
 
-    fn look_at(&mut self, lock: LockId, scene: &LockState) {
+    fn look_at(&mut self, lock: LockId, state: &LockState) {
         let Some((spent, since)) = self.locks.get_mut(lock.index()) else { return };
-        let now = Spent::of(lock, scene);
+        let now = Spent::of(lock, state);
         if now != *spent {
             let was = std::mem::replace(spent, now);
-            let from = std::mem::replace(since, scene.now());
-            self.spent.add(was, from, scene.now());
+            let from = std::mem::replace(since, state.now());
+            self.spent.add(was, from, state.now());
         }
     }
 

@@ -10,7 +10,7 @@ use fencepost_model::{Event, EventKind, FaultId, Instant, ProcessId, ProcessRole
 /// instantaneous fault, such as a clock jump, has no duration.
 #[derive(Debug, Default)]
 pub struct FaultWindows {
-    told: Vec<Window>,
+    finished: Vec<Window>,
     open: Vec<Open>,
     /// When a fault last ended.
     last: Option<Instant>,
@@ -36,10 +36,10 @@ const LASTING: [&str; 9] =
 const DEADLY: [&str; 3] = ["kill", "power-cut", "restart"];
 
 impl FaultWindows {
-    /// Processes an event after it was applied to `scene` and `recoveries`.
-    pub fn note(&mut self, event: &Event, scene: &LockState, recoveries: &RecoveryTracker) {
+    /// Processes an event after it was applied to `state` and `recoveries`.
+    pub fn note(&mut self, event: &Event, state: &LockState, recoveries: &RecoveryTracker) {
         match &event.kind {
-            EventKind::World(WorldEvent::Fired { fault, target, .. }) => self.fired(*fault, target, scene),
+            EventKind::World(WorldEvent::Fired { fault, target, .. }) => self.fired(*fault, target, state),
             EventKind::World(WorldEvent::Healed { fault }) => self.end(event.at, &Ends::Healed(*fault)),
             EventKind::World(WorldEvent::Started { process, .. }) => {
                 self.end(event.at, &Ends::Started(*process));
@@ -55,12 +55,12 @@ impl FaultWindows {
         }
     }
 
-    fn fired(&mut self, fault: FaultId, target: &str, scene: &LockState) {
-        let word = scene.rules().fault_names.get(fault.index()).copied().unwrap_or("fault");
-        let at_us = scene.now().0 / 1_000;
-        let place = self.told.len();
+    fn fired(&mut self, fault: FaultId, target: &str, state: &LockState) {
+        let word = state.rules().fault_names.get(fault.index()).copied().unwrap_or("fault");
+        let at_us = state.now().0 / 1_000;
+        let place = self.finished.len();
         let (word_said, target_said) = (word.to_owned(), target.to_owned());
-        self.told.push(Window {
+        self.finished.push(Window {
             fault: fault.0,
             word: word_said,
             target: target_said,
@@ -70,7 +70,7 @@ impl FaultWindows {
         let ends = if LASTING.contains(&word) {
             Some(Ends::Healed(fault))
         } else if DEADLY.contains(&word) {
-            process_named(target, scene).map(|(process, role)| match role {
+            process_named(target, state).map(|(process, role)| match role {
                 ProcessRole::Client => Ends::Recovered(process),
                 _ => Ends::Started(process),
             })
@@ -79,7 +79,7 @@ impl FaultWindows {
         };
         match ends {
             Some(ends) => self.open.push(Open { place, ends }),
-            None => self.last = Some(scene.now()),
+            None => self.last = Some(state.now()),
         }
     }
 
@@ -88,10 +88,10 @@ impl FaultWindows {
     }
 
     fn close_where(&mut self, at: Instant, over: impl Fn(&Open) -> bool) {
-        let FaultWindows { told, open, last } = self;
+        let FaultWindows { finished, open, last } = self;
         open.retain(|one| {
             if over(one) {
-                told[one.place].until_us = at.0 / 1_000;
+                finished[one.place].until_us = at.0 / 1_000;
                 *last = Some(at);
             }
             !over(one)
@@ -104,13 +104,13 @@ impl FaultWindows {
 
     pub fn close(mut self, at: Instant) -> Vec<Window> {
         self.close_where(at, |_| true);
-        self.told
+        self.finished
     }
 }
 
 /// The process with this name, or the process of the owner with this name.
-fn process_named(name: &str, scene: &LockState) -> Option<(ProcessId, ProcessRole)> {
-    let cast = scene.cast();
+fn process_named(name: &str, state: &LockState) -> Option<(ProcessId, ProcessRole)> {
+    let cast = state.cast();
     let by_name = cast.processes.iter().position(|process| *process.name == *name);
     let by_owner = || cast.owners.iter().find(|owner| *owner.name == *name).map(|owner| owner.process);
     let id = by_name.map(|place| ProcessId(place as u32)).or_else(by_owner)?;

@@ -42,32 +42,32 @@ impl Property for Available {
         matches!(source, EventSource::Client | EventSource::Tenure | EventSource::World)
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
-        match (&event.kind, scene.changes().touched) {
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
+        match (&event.kind, state.changes().touched) {
             (EventKind::World(_), _) | (_, ChangedLocks::All) => {
-                scene.locks().for_each(|lock| self.look_at(lock, scene, findings));
+                state.locks().for_each(|lock| self.look_at(lock, state, findings));
             }
-            (_, ChangedLocks::One(lock)) => self.look_at(lock, scene, findings),
+            (_, ChangedLocks::One(lock)) => self.look_at(lock, state, findings),
             (_, ChangedLocks::Nothing) => {}
         }
     }
 }
 
 impl Available {
-    fn look_at(&mut self, lock: LockId, scene: &LockState, findings: &mut Findings) {
+    fn look_at(&mut self, lock: LockId, state: &LockState, findings: &mut Findings) {
         if self.waits.len() <= lock.index() {
             self.waits.resize(lock.index() + 1, None);
         }
         let slot = &mut self.waits[lock.index()];
-        if let (Some(wait), Some(bounds)) = (&slot, scene.rules().healthy_bounds())
-            && !wait.goes_on(lock, bounds, scene, findings)
+        if let (Some(wait), Some(bounds)) = (&slot, state.rules().healthy_bounds())
+            && !wait.goes_on(lock, bounds, state, findings)
         {
             *slot = None;
         }
-        if !scene.believed(lock).is_empty() || scene.calm_tail_start().is_some() {
+        if !state.believed(lock).is_empty() || state.calm_tail_start().is_some() {
             *slot = None;
-        } else if slot.is_some() || scene.is_asked(lock) {
-            slot.get_or_insert(Wait::new(scene.now())).update(lock, scene);
+        } else if slot.is_some() || state.is_asked(lock) {
+            slot.get_or_insert(Wait::new(state.now())).update(lock, state);
         }
     }
 }
@@ -78,31 +78,31 @@ impl Wait {
     }
 
     /// Reports a wait that has become too long. Returns `false` then, or if the owners gave up.
-    fn goes_on(&self, lock: LockId, bounds: Bounds, scene: &LockState, findings: &mut Findings) -> bool {
+    fn goes_on(&self, lock: LockId, bounds: Bounds, state: &LockState, findings: &mut Findings) -> bool {
         if let Some(unasked) = self.unasked_since {
             // An owner that is refused and soon asks again is still waiting.
-            return scene.now().since(unasked) <= Span(bounds.hand_over.0 / 2);
+            return state.now().since(unasked) <= Span(bounds.hand_over.0 / 2);
         }
         let since = self.began.max(self.healthy_since);
-        let waited = scene.now().since(since);
+        let waited = state.now().since(since);
         let expiry = if self.needs_expiry { bounds.dead_holder } else { Span::ZERO };
-        let bound = bounds.hand_over + bounds.orphan.max(expiry) + scene.rules().call_time;
-        if waited <= bound || waited <= bound + scene.health().clock_error(bound) {
+        let bound = bounds.hand_over + bounds.orphan.max(expiry) + state.rules().call_time;
+        if waited <= bound || waited <= bound + state.health().clock_error(bound) {
             return true;
         }
-        findings.violated(scene, Evidence::Blocked { lock, kept_for: self.kept_for, since, bound }, &[]);
+        findings.violated(state, Evidence::Blocked { lock, kept_for: self.kept_for, since, bound }, &[]);
         false
     }
 
-    fn update(&mut self, lock: LockId, scene: &LockState) {
-        let health = scene.health();
+    fn update(&mut self, lock: LockId, state: &LockState) {
+        let health = state.health();
         // The lock of a hung worker is a matter for `bounded-hold`.
         self.healthy_since = if health.hung.is_empty() { health.since() } else { Instant::NEVER };
-        self.unasked_since = (!scene.is_asked(lock)).then(|| self.unasked_since.unwrap_or(scene.now()));
+        self.unasked_since = (!state.is_asked(lock)).then(|| self.unasked_since.unwrap_or(state.now()));
         self.kept_for = None;
-        for tenure in scene.on_some_node(lock).iter().filter_map(|id| scene.tenure(*id)) {
+        for tenure in state.on_some_node(lock).iter().filter_map(|id| state.tenure(*id)) {
             self.kept_for = Some(tenure.owner());
-            self.needs_expiry = self.needs_expiry || scene.is_left_to_expire(tenure);
+            self.needs_expiry = self.needs_expiry || state.is_left_to_expire(tenure);
         }
     }
 }

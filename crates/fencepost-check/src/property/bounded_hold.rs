@@ -28,29 +28,29 @@ impl Property for BoundedHold {
         matches!(source, EventSource::Tenure | EventSource::World)
     }
 
-    fn observe(&mut self, _: &Event, scene: &LockState, findings: &mut Findings) {
+    fn observe(&mut self, _: &Event, state: &LockState, findings: &mut Findings) {
         while let Some((id, since, due)) = self.watched.pop() {
-            if let Some(tenure) = scene.tenure(id).filter(|_| scene.now() > due) {
+            if let Some(tenure) = state.tenure(id).filter(|_| state.now() > due) {
                 let (lock, owner, flaw) = (tenure.lock, tenure.owner(), LeaseFlaw::OutlivedWork);
-                findings.violated(scene, Evidence::Lease { lock, tenure: id, owner, flaw, since }, &[id]);
+                findings.violated(state, Evidence::Lease { lock, tenure: id, owner, flaw, since }, &[id]);
                 self.applied = true;
             }
         }
-        let (health, rules) = (scene.health(), scene.rules());
+        let (health, rules) = (state.health(), state.rules());
         for (owner, since) in &health.hung {
             let max_hold = rules.features.service_level.and_then(|level| level.max_hold).unwrap_or_default();
             let expiry = rules.healthy_bounds().unwrap_or(rules.bounds_in_force()).dead_holder;
             // Faults do not restart `max-hold`, unless the holder's clock may have stood still.
             let from = if health.clock_changed.is_some() { health.since().max(*since) } else { *since };
             let due = health.since().max(from + max_hold) + expiry + health.clock_error(max_hold + expiry);
-            let is_theirs = |id: &&TenureId| scene.tenure(**id).is_some_and(|it| it.owner() == *owner);
-            let grants = scene.locks().flat_map(|lock| scene.granted(lock)).filter(is_theirs);
+            let is_theirs = |id: &&TenureId| state.tenure(**id).is_some_and(|it| it.owner() == *owner);
+            let grants = state.locks().flat_map(|lock| state.granted(lock)).filter(is_theirs);
             self.watched.extend(grants.map(|id| (*id, *since, due)));
         }
     }
 
     /// A lock that renews without a limit does not pass just because nobody hung for long enough.
-    fn finish(&mut self, _: &RunEnd, scene: &LockState, _: &mut Findings) {
-        self.applied |= scene.rules().claim(property_name::BOUNDED_HOLD).is_some();
+    fn finish(&mut self, _: &RunEnd, state: &LockState, _: &mut Findings) {
+        self.applied |= state.rules().claim(property_name::BOUNDED_HOLD).is_some();
     }
 }

@@ -20,12 +20,12 @@ impl Property for Capacity {
         rules.features.permits.is_some()
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        teller == EventSource::Client
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        source == EventSource::Client
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
-        ExclusiveBelief.observe(event, scene, findings);
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
+        ExclusiveBelief.observe(event, state, findings);
     }
 }
 

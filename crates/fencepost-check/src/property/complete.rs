@@ -39,39 +39,39 @@ impl Property for Complete {
         matches!(cast.use_case, Some(UseCase::Transfer | UseCase::Scheduler))
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        matches!(teller, EventSource::Client | EventSource::Resource)
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        matches!(source, EventSource::Client | EventSource::Resource)
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, _: &mut Findings) {
-        if scene.cast().use_case == Some(UseCase::Transfer) {
+    fn observe(&mut self, event: &Event, state: &LockState, _: &mut Findings) {
+        if state.cast().use_case == Some(UseCase::Transfer) {
             self.follow_transfers(event);
         } else {
             self.jobs.extend(event.accepted().and_then(|(.., access)| access.completed_from()));
         }
     }
 
-    fn finish(&mut self, end: &RunEnd, scene: &LockState, findings: &mut Findings) {
+    fn finish(&mut self, end: &RunEnd, state: &LockState, findings: &mut Findings) {
         if end.how == EndOfRun::OutOfBudget {
             return findings.unclear(UnclearReason::TailCutShort);
         }
         for transfer in self.transfers.iter().filter(|transfer| transfer.updates == 1) {
             let owner = transfer.first_acquire.owner;
-            let is_over = transfer.is_released || scene.death_of(transfer.first_acquire).is_some();
+            let is_over = transfer.is_released || state.death_of(transfer.first_acquire).is_some();
             match transfer.last.filter(|_| is_over) {
                 Some((tenure, at)) => {
-                    findings.violated(scene, Evidence::HalfDone { tenure, owner, at }, &[tenure])
+                    findings.violated(state, Evidence::HalfDone { tenure, owner, at }, &[tenure])
                 }
                 None => findings.unclear(UnclearReason::TailCutShort),
             }
         }
-        if scene.cast().use_case == Some(UseCase::Scheduler) {
-            let period = scene.rules().period.0;
+        if state.cast().use_case == Some(UseCase::Scheduler) {
+            let period = state.rules().period.0;
             // The last job is left out: owners with slow clocks meet it in the calm tail, and begin no work.
-            let jobs = (scene.calm_tail_start().unwrap_or(end.at).0 / period).saturating_sub(1);
+            let jobs = (state.calm_tail_start().unwrap_or(end.at).0 / period).saturating_sub(1);
             self.jobs.sort_unstable();
             if let Some(job) = (0..jobs).find(|job| self.jobs.binary_search(job).is_err()) {
-                findings.violated(scene, Evidence::MissedJob { job, due: Instant((job + 1) * period) }, &[]);
+                findings.violated(state, Evidence::MissedJob { job, due: Instant((job + 1) * period) }, &[]);
             }
         }
     }

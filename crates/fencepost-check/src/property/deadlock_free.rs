@@ -41,7 +41,7 @@ struct WaitCycle {
     /// Each acquire waits for the owner of the next one, and the last for the owner of the first.
     links: Vec<PendingAcquire>,
     since: Instant,
-    told: bool,
+    reported: bool,
 }
 
 impl Property for DeadlockFree {
@@ -55,73 +55,73 @@ impl Property for DeadlockFree {
         cast.locks.len() >= 2 || cast.use_case.is_some_and(UseCase::asks_again)
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         if !self.circles.is_empty() {
-            self.judge_circles(scene, findings);
-            self.circles.retain(|circle| circle.stands(scene));
+            self.judge_circles(state, findings);
+            self.circles.retain(|circle| circle.stands(state));
         }
         if let EventKind::Client(ClientEvent::Invoked { tag, call: Call::Acquire, lock }) = event.kind {
-            self.note(PendingAcquire { tag, lock }, scene);
-            self.look_from(tag.owner, scene);
+            self.note(PendingAcquire { tag, lock }, state);
+            self.look_from(tag.owner, state);
         }
-        if let Some((tenure, Boundary::Start)) = scene.changes().grant
-            && let Some(tenure) = scene.tenure(tenure)
+        if let Some((tenure, Boundary::Start)) = state.changes().grant
+            && let Some(tenure) = state.tenure(tenure)
         {
-            self.look_from(tenure.owner(), scene);
+            self.look_from(tenure.owner(), state);
         }
     }
 
-    fn finish(&mut self, _: &RunEnd, scene: &LockState, findings: &mut Findings) {
-        self.judge_circles(scene, findings);
+    fn finish(&mut self, _: &RunEnd, state: &LockState, findings: &mut Findings) {
+        self.judge_circles(state, findings);
     }
 }
 
 impl DeadlockFree {
-    fn note(&mut self, ask: PendingAcquire, scene: &LockState) {
+    fn note(&mut self, ask: PendingAcquire, state: &LockState) {
         let owner = ask.tag.owner.index();
         if self.asks.len() <= owner {
             self.asks.resize_with(owner + 1, Vec::new);
         }
-        self.asks[owner].retain(|ask| ask.is_open(scene));
+        self.asks[owner].retain(|ask| ask.is_open(state));
         self.asks[owner].push(ask);
     }
 
-    fn judge_circles(&mut self, scene: &LockState, findings: &mut Findings) {
-        let bound = scene.rules().bounds_in_force().dead_holder;
+    fn judge_circles(&mut self, state: &LockState, findings: &mut Findings) {
+        let bound = state.rules().bounds_in_force().dead_holder;
         for circle in &mut self.circles {
-            if !circle.told && scene.now().since(circle.since) > bound {
-                circle.told = true;
-                circle.report(bound, scene, findings);
+            if !circle.reported && state.now().since(circle.since) > bound {
+                circle.reported = true;
+                circle.report(bound, state, findings);
             }
         }
     }
 
     /// Looks for a new cycle through this owner, after an edge to or from it was added.
-    fn look_from(&mut self, owner: OwnerId, scene: &LockState) {
+    fn look_from(&mut self, owner: OwnerId, state: &LockState) {
         let Some(asks) = self.asks.get(owner.index()) else { return };
         for ask in asks.clone() {
             let mut links = vec![ask];
-            if self.closes(&mut links, &mut vec![owner], scene) {
-                self.add(WaitCycle { links, since: scene.now(), told: false });
+            if self.closes(&mut links, &mut vec![owner], state) {
+                self.add(WaitCycle { links, since: state.now(), reported: false });
             }
         }
     }
 
     /// Returns true if a wait from the last link leads back to the owner of the first.
-    fn closes(&self, links: &mut Vec<PendingAcquire>, seen: &mut Vec<OwnerId>, scene: &LockState) -> bool {
+    fn closes(&self, links: &mut Vec<PendingAcquire>, seen: &mut Vec<OwnerId>, state: &LockState) -> bool {
         let (first, last) = (links[0], links[links.len() - 1]);
-        if last.waits_for(first, scene) {
+        if last.waits_for(first, state) {
             return true;
         }
-        for holder in last.holders(scene) {
+        for holder in last.holders(state) {
             if seen.contains(&holder.owner) {
                 continue;
             }
             seen.push(holder.owner);
             let asks = self.asks.get(holder.owner.index()).map_or(&[][..], |asks| asks);
-            for next in asks.iter().filter(|next| last.waits_for(**next, scene)) {
+            for next in asks.iter().filter(|next| last.waits_for(**next, state)) {
                 links.push(*next);
-                if self.closes(links, seen, scene) {
+                if self.closes(links, seen, state) {
                     return true;
                 }
                 links.pop();
@@ -142,39 +142,39 @@ impl DeadlockFree {
 
 impl PendingAcquire {
     /// Whether the acquire has not returned and its owner is alive.
-    fn is_open(self, scene: &LockState) -> bool {
-        scene.attempt(self.tag).is_some_and(|attempt| attempt.open)
+    fn is_open(self, state: &LockState) -> bool {
+        state.attempt(self.tag).is_some_and(|attempt| attempt.open)
     }
 
     /// The acquires of other owners that hold the lock which this acquire waits for. Empty once it has been
     /// granted or has returned.
-    fn holders(self, scene: &LockState) -> impl Iterator<Item = OpTag> {
-        let granted = if self.is_open(scene) { scene.granted(self.lock) } else { &[] };
-        let tenures = || granted.iter().filter_map(|id| scene.tenure(*id));
+    fn holders(self, state: &LockState) -> impl Iterator<Item = OpTag> {
+        let granted = if self.is_open(state) { state.granted(self.lock) } else { &[] };
+        let tenures = || granted.iter().filter_map(|id| state.tenure(*id));
         let is_mine = tenures().any(|tenure| tenure.attempt == self.tag);
         tenures()
             .filter(move |tenure| !is_mine && (tenure.owner() != self.tag.owner || tenure.belief.is_open()))
             .map(|tenure| tenure.attempt)
     }
 
-    fn waits_for(self, other: PendingAcquire, scene: &LockState) -> bool {
+    fn waits_for(self, other: PendingAcquire, state: &LockState) -> bool {
         let is_theirs =
             |holder: OpTag| (holder.owner, holder.incarnation) == (other.tag.owner, other.tag.incarnation);
-        other.is_open(scene) && self.holders(scene).any(is_theirs)
+        other.is_open(state) && self.holders(state).any(is_theirs)
     }
 }
 
 impl WaitCycle {
-    fn stands(&self, scene: &LockState) -> bool {
+    fn stands(&self, state: &LockState) -> bool {
         let next = self.links.iter().cycle().skip(1);
-        self.links.iter().zip(next).all(|(ask, next)| ask.waits_for(*next, scene))
+        self.links.iter().zip(next).all(|(ask, next)| ask.waits_for(*next, state))
     }
 
-    fn report(&self, bound: Span, scene: &LockState, findings: &mut Findings) {
+    fn report(&self, bound: Span, state: &LockState, findings: &mut Findings) {
         let owners = self.links.iter().map(|ask| ask.tag.owner).collect();
-        let held = self.links.iter().flat_map(|ask| scene.granted(ask.lock)).copied();
+        let held = self.links.iter().flat_map(|ask| state.granted(ask.lock)).copied();
         let tenures: Vec<TenureId> = held.collect();
-        findings.violated(scene, Evidence::Circle { owners, since: self.since, bound }, &tenures);
+        findings.violated(state, Evidence::Circle { owners, since: self.since, bound }, &tenures);
     }
 }
 

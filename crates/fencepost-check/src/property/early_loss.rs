@@ -33,17 +33,17 @@ impl Property for UsableLease {
         matches!(source, EventSource::Client | EventSource::Tenure)
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
-        let Some(loss) = Loss::at(event, scene) else { return };
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
+        let Some(loss) = Loss::at(event, state) else { return };
         let ServiceLevel { lease, renewal, recovery, .. } = loss.level;
-        let left = scene.now().since(loss.told);
-        let used = Span(lease.0 / 2).max(renewal.unwrap_or_default()) + scene.rules().call_time;
-        let is_calm = scene.health().longest_calm(scene.now(), lease, recovery) == lease;
-        let is_new = loss.tenure.belief.since == Some(scene.now());
+        let left = state.now().since(loss.notified);
+        let used = Span(lease.0 / 2).max(renewal.unwrap_or_default()) + state.rules().call_time;
+        let is_calm = state.health().longest_calm(state.now(), lease, recovery) == lease;
+        let is_new = loss.tenure.belief.since == Some(state.now());
         if is_new && (is_calm && used < lease || loss.cause == LossCause::Deadline) {
-            loss.report(LeaseFlaw::Expired, scene, findings);
-        } else if is_calm && left + used < loss.shortest_lease(scene) {
-            loss.report(LeaseFlaw::Short, scene, findings);
+            loss.report(LeaseFlaw::Expired, state, findings);
+        } else if is_calm && left + used < loss.shortest_lease(state) {
+            loss.report(LeaseFlaw::Short, state, findings);
         }
     }
 }
@@ -66,32 +66,32 @@ impl Property for KeepsRenewing {
         matches!(source, EventSource::Client | EventSource::Tenure)
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
-        let stated = scene.rules().features.service_level.as_ref().and_then(|level| level.renewal);
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
+        let stated = state.rules().features.service_level.as_ref().and_then(|level| level.renewal);
         let Some(interval) = stated.or(self.observed) else {
-            self.observed = background_renewal(event, scene);
+            self.observed = background_renewal(event, state);
             return;
         };
         self.applied = true;
-        let Some(loss) = Loss::at(event, scene).filter(|loss| !loss.is_excused(scene)) else { return };
+        let Some(loss) = Loss::at(event, state).filter(|loss| !loss.is_excused(state)) else { return };
 
         // A renewal in this time would have made the lease last until now.
-        let calm = scene.health().longest_calm(scene.now(), loss.shortest_lease(scene), loss.level.recovery);
-        if calm > interval + scene.health().clock_error(interval) + scene.rules().call_time {
-            loss.report(LeaseFlaw::NotRenewed, scene, findings);
+        let calm = state.health().longest_calm(state.now(), loss.shortest_lease(state), loss.level.recovery);
+        if calm > interval + state.health().clock_error(interval) + state.rules().call_time {
+            loss.report(LeaseFlaw::NotRenewed, state, findings);
         }
     }
 }
 
 /// If the event is a renewal that the owner did not ask for, returns the age of the grant.
-fn background_renewal(event: &Event, scene: &LockState) -> Option<Span> {
+fn background_renewal(event: &Event, state: &LockState) -> Option<Span> {
     let EventKind::Tenure(TenureEvent::Extended { tenure, node, .. }) = event.kind else { return None };
-    let tenure = scene.tenure(tenure).filter(|tenure| tenure.belief.is_open())?;
+    let tenure = state.tenure(tenure).filter(|tenure| tenure.belief.is_open())?;
     // Tasks carry the tag of the acquire that started them. So do late copies of its requests.
-    let is_by_task = scene.operation_behind(node) == Some(tenure.attempt);
-    let is_calm = scene.health().since() <= scene.attempt(tenure.attempt)?.invoked;
-    let is_later = scene.now().since(tenure.belief.since?) > scene.rules().call_time;
-    (is_by_task && is_calm && is_later).then_some(scene.now().since(tenure.promised?))
+    let is_by_task = state.operation_behind(node) == Some(tenure.attempt);
+    let is_calm = state.health().since() <= state.attempt(tenure.attempt)?.invoked;
+    let is_later = state.now().since(tenure.belief.since?) > state.rules().call_time;
+    (is_by_task && is_calm && is_later).then_some(state.now().since(tenure.promised?))
 }
 
 /// The end of a lease whose owner has not given it back.
@@ -100,7 +100,7 @@ struct Loss<'a> {
     tenure: &'a Tenure,
     cause: LossCause,
     /// When the owner was last given a lease.
-    told: Instant,
+    notified: Instant,
     level: ServiceLevel,
 }
 
@@ -114,7 +114,7 @@ enum LossCause {
 
 impl<'a> Loss<'a> {
     #[inline]
-    fn at(event: &Event, scene: &'a LockState) -> Option<Loss<'a>> {
+    fn at(event: &Event, state: &'a LockState) -> Option<Loss<'a>> {
         let (id, cause) = match event.kind {
             EventKind::Client(ClientEvent::DeadlineReached { tenure }) => (tenure, LossCause::Deadline),
             EventKind::Client(ClientEvent::BeliefEnded { tenure, why: BeliefEnd::Lost }) => {
@@ -122,51 +122,51 @@ impl<'a> Loss<'a> {
             }
             // An owner that checks its deadline at once gives the lock back before any timer fires.
             EventKind::Client(ClientEvent::HeldBack { tag }) => {
-                let tenure = scene.tenure_of_guard(tag)?;
-                let is_new = scene.tenure(tenure)?.belief.since == Some(scene.now());
-                let is_paused = scene.process(scene.process_of(tag.owner)?)?.stops.is_open();
+                let tenure = state.tenure_of_guard(tag)?;
+                let is_new = state.tenure(tenure)?.belief.since == Some(state.now());
+                let is_paused = state.process(state.process_of(tag.owner)?)?.stops.is_open();
                 (is_new && !is_paused).then_some((tenure, LossCause::Deadline))?
             }
             EventKind::Client(ClientEvent::BeliefStarted { tenure, .. }) => {
-                let known = scene.tenure(tenure)?;
-                let ran_out = !known.granted && known.promises.iter().count() >= scene.rules().quorum.max(1);
-                return ran_out.then(|| Loss::of(tenure, LossCause::Expiry, scene))?;
+                let known = state.tenure(tenure)?;
+                let ran_out = !known.granted && known.promises.iter().count() >= state.rules().quorum.max(1);
+                return ran_out.then(|| Loss::of(tenure, LossCause::Expiry, state))?;
             }
             EventKind::Tenure(
                 TenureEvent::PromiseEnded { tenure, .. }
                 | TenureEvent::Gone { tenure, reason: EndReason::Expired | EndReason::SessionEnded, .. },
-            ) if scene.changes().grant == Some((tenure, Boundary::End)) => (tenure, LossCause::Expiry),
+            ) if state.changes().grant == Some((tenure, Boundary::End)) => (tenure, LossCause::Expiry),
             _ => return None,
         };
-        Loss::of(id, cause, scene)
+        Loss::of(id, cause, state)
     }
 
-    fn of(id: TenureId, cause: LossCause, scene: &'a LockState) -> Option<Loss<'a>> {
-        let (tenure, level) = (scene.tenure(id)?, scene.rules().features.service_level?);
+    fn of(id: TenureId, cause: LossCause, state: &'a LockState) -> Option<Loss<'a>> {
+        let (tenure, level) = (state.tenure(id)?, state.rules().features.service_level?);
         let belief = &tenure.belief;
         // Only the first sign of a loss counts. Other properties are about data that was removed.
         let is_intact = tenure.granted && tenure.presence.is_there();
         let is_first = match cause {
-            LossCause::Deadline => is_intact || belief.since == Some(scene.now()),
+            LossCause::Deadline => is_intact || belief.since == Some(state.now()),
             LossCause::Notice => is_intact && belief.deadline_passed_at.is_none(),
             LossCause::Expiry => {
                 belief.is_open() && belief.deadline_passed_at.is_none() && !tenure.was_removed
             }
         };
-        is_first.then_some(Loss { id, tenure, cause, told: belief.extended.or(belief.since)?, level })
+        is_first.then_some(Loss { id, tenure, cause, notified: belief.extended.or(belief.since)?, level })
     }
 
     /// The length of a lease on the fastest clock.
-    fn shortest_lease(&self, scene: &LockState) -> Span {
-        self.level.lease.saturating_sub(scene.health().clock_error(self.level.lease))
+    fn shortest_lease(&self, state: &LockState) -> Span {
+        self.level.lease.saturating_sub(state.health().clock_error(self.level.lease))
     }
 
     /// Whether the lock had nothing to renew, may stop renewing, or could not know that it was time.
-    fn is_excused(&self, scene: &LockState) -> bool {
+    fn is_excused(&self, state: &LockState) -> bool {
         let Some(promised) = self.tenure.promised else { return true };
-        let health = scene.health();
-        self.tenure.belief.since == Some(scene.now())
-            || self.level.max_hold.is_some_and(|limit| scene.now().since(promised) >= limit)
+        let health = state.health();
+        self.tenure.belief.since == Some(state.now())
+            || self.level.max_hold.is_some_and(|limit| state.now().since(promised) >= limit)
             // A power cut closes no connections. Each dead one in the pool costs a renewal later.
             || health.has_lost_power
             || !health.hung.is_empty()
@@ -175,9 +175,9 @@ impl<'a> Loss<'a> {
             || (self.cause == LossCause::Notice && self.level.after_outage == AfterOutage::MayGiveUp)
     }
 
-    fn report(&self, flaw: LeaseFlaw, scene: &LockState, findings: &mut Findings) {
+    fn report(&self, flaw: LeaseFlaw, state: &LockState, findings: &mut Findings) {
         let (lock, owner) = (self.tenure.lock, self.tenure.owner());
-        let evidence = Evidence::Lease { lock, tenure: self.id, owner, flaw, since: self.told };
-        findings.violated(scene, evidence, &[self.id]);
+        let evidence = Evidence::Lease { lock, tenure: self.id, owner, flaw, since: self.notified };
+        findings.violated(state, evidence, &[self.id]);
     }
 }

@@ -21,17 +21,17 @@ impl Property for ExclusiveBelief {
         rules.features.permits.is_none() && !rules.features.optimistic
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        teller == EventSource::Client
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        source == EventSource::Client
     }
 
-    fn observe(&mut self, _: &Event, scene: &LockState, findings: &mut Findings) {
-        overlap::check_overlaps(scene.changes().belief, believed, scene, findings);
+    fn observe(&mut self, _: &Event, state: &LockState, findings: &mut Findings) {
+        overlap::check_overlaps(state.changes().belief, believed, state, findings);
     }
 }
 
-fn believed(scene: &LockState, tenure: TenureId) -> &[TenureId] {
-    scene.tenure(tenure).map_or(&[], |tenure| scene.believed(tenure.lock))
+fn believed(state: &LockState, tenure: TenureId) -> &[TenureId] {
+    state.tenure(tenure).map_or(&[], |tenure| state.believed(tenure.lock))
 }
 
 #[cfg(test)]

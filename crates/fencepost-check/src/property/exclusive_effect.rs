@@ -48,13 +48,13 @@ impl Property for ExclusiveEffect {
         !rules.features.optimistic
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        teller == EventSource::Resource
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        source == EventSource::Resource
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
-        if let Some((evidence, tenures)) = self.late_write(event, scene) {
-            findings.violated(scene, evidence, &tenures);
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
+        if let Some((evidence, tenures)) = self.late_write(event, state) {
+            findings.violated(state, evidence, &tenures);
         }
     }
 }
@@ -64,7 +64,7 @@ impl ExclusiveEffect {
     pub(crate) fn late_write(
         &mut self,
         event: &Event,
-        scene: &LockState,
+        state: &LockState,
     ) -> Option<(Evidence, [TenureId; 2])> {
         let EventKind::Resource(ResourceEvent::Decided { tag, tenure: id, access, accepted: true, .. }) =
             event.kind
@@ -76,7 +76,7 @@ impl ExclusiveEffect {
         }
         // The tenure always has a `rank` (its position in the order of grants), because an operation requires
         // a successful acquire.
-        let (tenure, rank) = scene.tenure(id).and_then(|tenure| Some((tenure, tenure.rank?)))?;
+        let (tenure, rank) = state.tenure(id).and_then(|tenure| Some((tenure, tenure.rank?)))?;
         let site = access.site();
         let marks = self.marks_of(tenure, site);
         let newest = marks.conflicting(tenure.mode).filter(|mark| mark.rank > rank);

@@ -21,17 +21,17 @@ impl Property for ExclusiveGrant {
         !rules.features.optimistic
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        teller == EventSource::Tenure
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        source == EventSource::Tenure
     }
 
-    fn observe(&mut self, _: &Event, scene: &LockState, findings: &mut Findings) {
-        overlap::check_overlaps(scene.changes().grant, granted, scene, findings);
+    fn observe(&mut self, _: &Event, state: &LockState, findings: &mut Findings) {
+        overlap::check_overlaps(state.changes().grant, granted, state, findings);
     }
 }
 
-fn granted(scene: &LockState, tenure: TenureId) -> &[TenureId] {
-    scene.tenure(tenure).map_or(&[], |tenure| scene.granted(tenure.lock))
+fn granted(state: &LockState, tenure: TenureId) -> &[TenureId] {
+    state.tenure(tenure).map_or(&[], |tenure| state.granted(tenure.lock))
 }
 
 #[cfg(test)]

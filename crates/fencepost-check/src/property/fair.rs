@@ -31,11 +31,11 @@ impl Property for Fair {
         rules.features.fair || rules.features.waiting_writers
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        teller == EventSource::Tenure
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        source == EventSource::Tenure
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         match event.kind {
             EventKind::Tenure(TenureEvent::Waits { tag, lock, .. }) => {
                 self.queue_of(lock).push((tag.of_attempt(), event.at));
@@ -50,13 +50,13 @@ impl Property for Fair {
                 leave(queue, tag.of_attempt());
                 let Some((overtaken, since)) = ahead else { return };
                 let starves = mode == Mode::Shared
-                    && event.at.since(since) > scene.rules().bounds_in_force().dead_holder;
-                let mut holders = scene.on_some_node(lock).iter().filter_map(|id| scene.tenure(*id));
+                    && event.at.since(since) > state.rules().bounds_in_force().dead_holder;
+                let mut holders = state.on_some_node(lock).iter().filter_map(|id| state.tenure(*id));
                 let keeps_turn =
-                    scene.tenure(tenure).is_some_and(|new| holders.any(|old| old.is_other_mode_of(new)));
-                if (scene.rules().features.fair || starves) && !keeps_turn {
+                    state.tenure(tenure).is_some_and(|new| holders.any(|old| old.is_other_mode_of(new)));
+                if (state.rules().features.fair || starves) && !keeps_turn {
                     let evidence = Evidence::Overtaken { lock, tenure, owner: tag.owner, overtaken };
-                    findings.violated(scene, evidence, &[tenure]);
+                    findings.violated(state, evidence, &[tenure]);
                 }
             }
             _ => {}

@@ -43,49 +43,49 @@ impl Property for Fencing {
         rules.features.tokens
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        matches!(teller, EventSource::Client | EventSource::Tenure)
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        matches!(source, EventSource::Client | EventSource::Tenure)
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
-        let told = match event.kind {
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
+        let reported = match event.kind {
             EventKind::Tenure(TenureEvent::Granted { tenure, token, .. })
             | EventKind::Client(ClientEvent::BeliefStarted { tenure, token, .. }) => Some((tenure, token)),
             EventKind::Client(ClientEvent::Returned {
                 tag,
                 outcome: Outcome::CountedWithToken { token, .. },
                 ..
-            }) => scene.tenure_of_guard(tag).map(|tenure| (tenure, Some(token))),
+            }) => state.tenure_of_guard(tag).map(|tenure| (tenure, Some(token))),
             _ => None,
         };
-        if let Some((id, Some(token))) = told {
-            keeps_its_token(id, token, scene, findings);
+        if let Some((id, Some(token))) = reported {
+            keeps_its_token(id, token, state, findings);
         }
         if let EventKind::Tenure(TenureEvent::Gone { tenure, reason: EndReason::NeverPromised, .. }) =
             event.kind
         {
             self.forget(tenure);
         }
-        let newly_ranked = scene.changes().ranked.map(|(id, _)| id);
-        for id in told.map(|(id, _)| id).into_iter().chain(newly_ranked) {
-            if let Some((tenure, ranked)) = ranked(id, scene) {
-                self.judge(tenure, ranked, scene, findings);
+        let newly_ranked = state.changes().ranked.map(|(id, _)| id);
+        for id in reported.map(|(id, _)| id).into_iter().chain(newly_ranked) {
+            if let Some((tenure, ranked)) = ranked(id, state) {
+                self.judge(tenure, ranked, state, findings);
             }
         }
     }
 }
 
-fn keeps_its_token(id: TenureId, token: Token, scene: &LockState, findings: &mut Findings) {
-    let Some(tenure) = scene.tenure(id) else { return };
+fn keeps_its_token(id: TenureId, token: Token, state: &LockState, findings: &mut Findings) {
+    let Some(tenure) = state.tenure(id) else { return };
     if let Some(before_token) = tenure.token.filter(|before| *before != token) {
         let (lock, owner) = (tenure.lock, tenure.owner());
         let evidence = Evidence::Token { lock, tenure: id, owner, token, before: id, before_token };
-        findings.violated(scene, evidence, &[id]);
+        findings.violated(state, evidence, &[id]);
     }
 }
 
-fn ranked(id: TenureId, scene: &LockState) -> Option<(&Tenure, Ranked)> {
-    let tenure = scene.tenure(id)?;
+fn ranked(id: TenureId, state: &LockState) -> Option<(&Tenure, Ranked)> {
+    let tenure = state.tenure(id)?;
     Some((tenure, Ranked { rank: tenure.rank?, tenure: id, token: tenure.token? }))
 }
 
@@ -101,7 +101,7 @@ impl Fencing {
         });
     }
 
-    fn judge(&mut self, tenure: &Tenure, new: Ranked, scene: &LockState, findings: &mut Findings) {
+    fn judge(&mut self, tenure: &Tenure, new: Ranked, state: &LockState, findings: &mut Findings) {
         let place = (tenure.lock, tenure.slot);
         let Some((_, mark)) = self.marks.iter_mut().find(|(marked, _)| *marked == place) else {
             self.marks.push((place, Mark { newest_rank: new.rank, largest: new, second: None }));
@@ -112,31 +112,31 @@ impl Fencing {
             if new.token > mark.largest.token {
                 mark.second = Some(std::mem::replace(&mut mark.largest, new));
             } else {
-                report(new, mark.largest, scene, findings);
+                report(new, mark.largest, state, findings);
             }
         } else if new.rank < mark.newest_rank {
-            judge_late(place, new, scene, findings);
+            judge_late(place, new, state, findings);
         }
     }
 }
 
 /// Compares a tenure that became known after a newer one with all others: slow, but rare.
-fn judge_late(place: (LockId, Slot), late: Ranked, scene: &LockState, findings: &mut Findings) {
-    for (id, tenure) in scene.tenures() {
+fn judge_late(place: (LockId, Slot), late: Ranked, state: &LockState, findings: &mut Findings) {
+    for (id, tenure) in state.tenures() {
         if (tenure.lock, tenure.slot) != place || id == late.tenure {
             continue;
         }
-        let Some((_, other)) = ranked(id, scene) else { continue };
+        let Some((_, other)) = ranked(id, state) else { continue };
         let (older, newer) = if late.rank < other.rank { (late, other) } else { (other, late) };
         if newer.token <= older.token {
-            report(newer, older, scene, findings);
+            report(newer, older, state, findings);
             return;
         }
     }
 }
 
-fn report(new: Ranked, before: Ranked, scene: &LockState, findings: &mut Findings) {
-    let Some(tenure) = scene.tenure(new.tenure) else { return };
+fn report(new: Ranked, before: Ranked, state: &LockState, findings: &mut Findings) {
+    let Some(tenure) = state.tenure(new.tenure) else { return };
     let evidence = Evidence::Token {
         lock: tenure.lock,
         tenure: new.tenure,
@@ -145,7 +145,7 @@ fn report(new: Ranked, before: Ranked, scene: &LockState, findings: &mut Finding
         before: before.tenure,
         before_token: before.token,
     };
-    findings.violated(scene, evidence, &[before.tenure, new.tenure]);
+    findings.violated(state, evidence, &[before.tenure, new.tenure]);
 }
 
 #[cfg(test)]
@@ -211,12 +211,12 @@ mod tests {
     /// The order of the tenures counts, not the order in which owners learn their tokens.
     #[test]
     fn a_token_that_is_told_late_still_belongs_to_the_older_tenure() {
-        let told = |older: u64, newer: u64| {
+        let reported = |older: u64, newer: u64| {
             let story = with_tokens().granted("a1").at("2s").granted("b1");
             story.believes_with("b1", Some(newer)).believes_with("a1", Some(older)).judged()
         };
-        told(1, 2).holds(FENCING);
-        let judged = told(2, 1);
+        reported(1, 2).holds(FENCING);
+        let judged = reported(2, 1);
         let violation = judged.violation(FENCING);
         assert!(
             matches!(violation.evidence, Evidence::Token { tenure, .. } if judged.name(tenure) == "b1"),

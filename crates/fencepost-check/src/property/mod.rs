@@ -114,8 +114,8 @@ pub trait Property {
         true
     }
 
-    /// Checks one event, which has already been applied to `scene`.
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings);
+    /// Checks one event, which has already been applied to `state`.
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings);
 
     /// Reports violations that can only be detected at the end of the run.
     fn finish(&mut self, _end: &RunEnd, _scene: &LockState, _findings: &mut Findings) {}

@@ -30,11 +30,11 @@ impl Property for NoLostUpdate {
         property_name::NO_LOST_UPDATE
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        teller == EventSource::Resource
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        source == EventSource::Resource
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         let Some((tag, tenure, lock, access)) = event.accepted() else { return };
         let (site, Some(parent)) = (access.site(), access.completed_from()) else { return };
         let write = Write { parent, tag, tenure };
@@ -48,7 +48,7 @@ impl Property for NoLostUpdate {
                 second: tag,
                 second_tenure: tenure,
             };
-            findings.violated(scene, evidence, &[first.tenure, tenure]);
+            findings.violated(state, evidence, &[first.tenure, tenure]);
         }
     }
 }

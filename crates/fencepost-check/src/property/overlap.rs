@@ -12,34 +12,34 @@ use fencepost_model::{Evidence, TenureId};
 pub(super) fn check_overlaps(
     change: Option<(TenureId, Boundary)>,
     open: fn(&LockState, TenureId) -> &[TenureId],
-    scene: &LockState,
+    state: &LockState,
     findings: &mut Findings,
 ) {
     match change {
         None => {}
-        Some((tenure, Boundary::End)) => findings.overlap_ended(tenure, scene.now()),
+        Some((tenure, Boundary::End)) => findings.overlap_ended(tenure, state.now()),
         Some((tenure, Boundary::Start)) => {
-            if let Some(permits) = scene.rules().features.permits {
-                return count(open(scene, tenure), permits, scene, findings);
+            if let Some(permits) = state.rules().features.permits {
+                return count(open(state, tenure), permits, state, findings);
             }
-            for other in open(scene, tenure) {
+            for other in open(state, tenure) {
                 if *other != tenure {
-                    compare(*other, tenure, scene, findings);
+                    compare(*other, tenure, state, findings);
                 }
             }
         }
     }
 }
 
-fn count(open: &[TenureId], permits: usize, scene: &LockState, findings: &mut Findings) {
-    let Some(surplus) = open.get(permits).and_then(|id| scene.tenure(*id)) else { return };
-    let owners = open.iter().filter_map(|id| Some(scene.tenure(*id)?.owner())).collect();
+fn count(open: &[TenureId], permits: usize, state: &LockState, findings: &mut Findings) {
+    let Some(surplus) = open.get(permits).and_then(|id| state.tenure(*id)) else { return };
+    let owners = open.iter().filter_map(|id| Some(state.tenure(*id)?.owner())).collect();
     let evidence = Evidence::OverCapacity { lock: surplus.lock, permits, tenures: open.to_vec(), owners };
-    findings.violated(scene, evidence, open);
+    findings.violated(state, evidence, open);
 }
 
-fn compare(first: TenureId, second: TenureId, scene: &LockState, findings: &mut Findings) {
-    let (Some(stood), Some(began)) = (scene.tenure(first), scene.tenure(second)) else { return };
+fn compare(first: TenureId, second: TenureId, state: &LockState, findings: &mut Findings) {
+    let (Some(stood), Some(began)) = (state.tenure(first), state.tenure(second)) else { return };
     if stood.conflicts(began) {
         let evidence = Evidence::Overlap {
             lock: began.lock,
@@ -47,9 +47,9 @@ fn compare(first: TenureId, second: TenureId, scene: &LockState, findings: &mut 
             first_owner: stood.owner(),
             second,
             second_owner: began.owner(),
-            from: scene.now(),
+            from: state.now(),
             until: None,
         };
-        findings.violated(scene, evidence, &[first, second]);
+        findings.violated(state, evidence, &[first, second]);
     }
 }

@@ -21,17 +21,17 @@ impl Property for Ownership {
         property_name::OWNERSHIP
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        teller == EventSource::Tenure
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        source == EventSource::Tenure
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         match event.kind {
             EventKind::Tenure(TenureEvent::Extended { tenure, node, .. }) => {
-                judge(tenure, node, false, scene, findings);
+                judge(tenure, node, false, state, findings);
             }
             EventKind::Tenure(TenureEvent::Gone { tenure, node, reason }) if is_of_an_operation(reason) => {
-                judge(tenure, node, true, scene, findings);
+                judge(tenure, node, true, state, findings);
             }
             _ => {}
         }
@@ -49,13 +49,13 @@ fn is_of_an_operation(reason: EndReason) -> bool {
 
 /// Reports a violation if another tenure's operation ended or extended this one. This goes by who sent the
 /// operation, not by the reason that the server gives.
-fn judge(id: TenureId, node: NodeId, ended: bool, scene: &LockState, findings: &mut Findings) {
-    let (Some(tenure), Some(by)) = (scene.tenure(id), scene.operation_behind(node)) else { return };
+fn judge(id: TenureId, node: NodeId, ended: bool, state: &LockState, findings: &mut Findings) {
+    let (Some(tenure), Some(by)) = (state.tenure(id), state.operation_behind(node)) else { return };
     if by.of_attempt() != tenure.attempt {
         let (lock, owner) = (tenure.lock, tenure.owner());
-        let strangers = scene.tenures_of(by).chain([id]);
+        let strangers = state.tenures_of(by).chain([id]);
         let evidence = Evidence::Foreign { lock, tenure: id, owner, by, ended };
-        findings.violated(scene, evidence, &strangers.collect::<Vec<_>>());
+        findings.violated(state, evidence, &strangers.collect::<Vec<_>>());
     }
 }
 
@@ -72,7 +72,7 @@ mod tests {
     }
 
     fn is_foreign(judged: &JudgedHistory, ended: bool) -> bool {
-        matches!(judged.violation(OWNERSHIP).evidence, Evidence::Foreign { ended: told, .. } if told == ended)
+        matches!(judged.violation(OWNERSHIP).evidence, Evidence::Foreign { ended: reported, .. } if reported == ended)
     }
 
     #[test]

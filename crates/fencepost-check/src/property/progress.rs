@@ -41,36 +41,36 @@ impl Property for Progress {
         property_name::PROGRESS
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        matches!(teller, EventSource::Client | EventSource::Tenure | EventSource::World)
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        matches!(source, EventSource::Client | EventSource::Tenure | EventSource::World)
     }
 
-    fn observe(&mut self, _: &Event, scene: &LockState, findings: &mut Findings) {
-        let Some(tail) = scene.calm_tail_start() else { return };
-        let changes = scene.changes();
+    fn observe(&mut self, _: &Event, state: &LockState, findings: &mut Findings) {
+        let Some(tail) = state.calm_tail_start() else { return };
+        let changes = state.changes();
         for begun in [changes.grant, changes.belief] {
             if let Some((tenure, Boundary::Start)) = begun {
-                self.served(tenure, scene, findings);
+                self.served(tenure, state, findings);
             }
         }
         if let Some((tenure, Boundary::End, since)) = changes.kept {
-            judge_kept(tenure, since, tail, scene, findings);
+            judge_kept(tenure, since, tail, state, findings);
         }
         match changes.touched {
             ChangedLocks::Nothing => {}
-            ChangedLocks::One(lock) => self.look_at(lock, scene, findings),
-            ChangedLocks::All => scene.locks().for_each(|lock| self.look_at(lock, scene, findings)),
+            ChangedLocks::One(lock) => self.look_at(lock, state, findings),
+            ChangedLocks::All => state.locks().for_each(|lock| self.look_at(lock, state, findings)),
         }
     }
 
-    fn finish(&mut self, end: &RunEnd, scene: &LockState, findings: &mut Findings) {
-        for lock in scene.locks() {
-            self.end_wait(lock, scene, findings);
-            for id in scene.on_some_node(lock) {
+    fn finish(&mut self, end: &RunEnd, state: &LockState, findings: &mut Findings) {
+        for lock in state.locks() {
+            self.end_wait(lock, state, findings);
+            for id in state.on_some_node(lock) {
                 if let Some((tail, since)) =
-                    scene.calm_tail_start().zip(scene.tenure(*id).and_then(|it| it.kept_since))
+                    state.calm_tail_start().zip(state.tenure(*id).and_then(|it| it.kept_since))
                 {
-                    judge_kept(*id, since, tail, scene, findings);
+                    judge_kept(*id, since, tail, state, findings);
                 }
             }
         }
@@ -83,29 +83,29 @@ impl Property for Progress {
 }
 
 impl Progress {
-    fn served(&mut self, tenure: TenureId, scene: &LockState, findings: &mut Findings) {
-        if let Some(tenure) = scene.tenure(tenure) {
-            self.end_wait(tenure.lock, scene, findings);
+    fn served(&mut self, tenure: TenureId, state: &LockState, findings: &mut Findings) {
+        if let Some(tenure) = state.tenure(tenure) {
+            self.end_wait(tenure.lock, state, findings);
         }
     }
 
-    fn look_at(&mut self, lock: LockId, scene: &LockState, findings: &mut Findings) {
-        if !scene.is_asked(lock) {
-            self.end_wait(lock, scene, findings);
+    fn look_at(&mut self, lock: LockId, state: &LockState, findings: &mut Findings) {
+        if !state.is_asked(lock) {
+            self.end_wait(lock, state, findings);
             return;
         }
         self.was_asked = true;
-        if scene.is_free(lock) {
-            self.wait_of(lock).get_or_insert(scene.now());
+        if state.is_free(lock) {
+            self.wait_of(lock).get_or_insert(state.now());
         }
     }
 
     /// Ends the wait for a lock, and reports it if it was too long.
-    fn end_wait(&mut self, lock: LockId, scene: &LockState, findings: &mut Findings) {
+    fn end_wait(&mut self, lock: LockId, state: &LockState, findings: &mut Findings) {
         let Some(since) = self.wait_of(lock).take() else { return };
-        let bound = scene.rules().bounds_in_force().hand_over;
-        if scene.now().since(since) > bound {
-            findings.violated(scene, Evidence::NoHandOver { lock, since, bound }, &[]);
+        let bound = state.rules().bounds_in_force().hand_over;
+        if state.now().since(since) > bound {
+            findings.violated(state, Evidence::NoHandOver { lock, since, bound }, &[]);
         }
     }
 
@@ -119,27 +119,27 @@ impl Progress {
 
 /// Reports a tenure that the service kept too long after its owner died or gave it up. `appeared` is when the
 /// service stored it, and `tail` is when all faults ended.
-fn judge_kept(id: TenureId, appeared: Instant, tail: Instant, scene: &LockState, findings: &mut Findings) {
-    let Some(tenure) = scene.tenure(id) else { return };
+fn judge_kept(id: TenureId, appeared: Instant, tail: Instant, state: &LockState, findings: &mut Findings) {
+    let Some(tenure) = state.tenure(id) else { return };
     let (lock, owner) = (tenure.lock, tenure.owner());
-    let bounds = scene.rules().bounds_in_force();
-    let died = scene.death_of(tenure.attempt);
-    let Some(began) = died.or_else(|| unwanted_since(tenure, scene)) else { return };
+    let bounds = state.rules().bounds_in_force();
+    let died = state.death_of(tenure.attempt);
+    let Some(began) = died.or_else(|| unwanted_since(tenure, state)) else { return };
     let since = appeared.max(began).max(tail);
     let bound = if died.is_some() { bounds.dead_holder } else { bounds.orphan };
-    if scene.now().since(since) > bound {
+    if state.now().since(since) > bound {
         let evidence = match died {
             Some(_) => Evidence::DeadHolder { lock, tenure: id, owner, since, bound },
             None => Evidence::Orphan { lock, tenure: id, owner, since, bound },
         };
-        findings.violated(scene, evidence, &[id]);
+        findings.violated(state, evidence, &[id]);
     }
 }
 
 /// Since when a living owner has had no use for the tenure. `None` if it thinks it holds the lock, has an
 /// open call for it, or stopped holding it without a release.
-fn unwanted_since(tenure: &Tenure, scene: &LockState) -> Option<Instant> {
+fn unwanted_since(tenure: &Tenure, state: &LockState) -> Option<Instant> {
     let gave_it_back = tenure.belief.end_reason == Some(BeliefEnd::Released);
     let never_heard_of_it = tenure.belief.since.is_none();
-    if gave_it_back || never_heard_of_it { scene.idle_since(tenure.attempt) } else { None }
+    if gave_it_back || never_heard_of_it { state.idle_since(tenure.attempt) } else { None }
 }

@@ -38,22 +38,22 @@ impl Property for Reentrant {
         rules.features.reentrant
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        matches!(teller, EventSource::Client | EventSource::Tenure)
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        matches!(source, EventSource::Client | EventSource::Tenure)
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         match event.kind {
             EventKind::Client(ClientEvent::Invoked { tag, call, .. }) if counts(call) => {
                 self.holds.entry(tag.of_attempt()).or_default().in_doubt += 1;
             }
             EventKind::Client(ClientEvent::Returned { tag, call, outcome, .. }) => {
-                self.returned(tag, call, outcome, scene, findings);
+                self.returned(tag, call, outcome, state, findings);
             }
             EventKind::Tenure(TenureEvent::Gone { tenure, reason: EndReason::Released, .. })
-                if scene.changes().present.is_some_and(|(_, edge)| edge == Boundary::End) =>
+                if state.changes().present.is_some_and(|(_, edge)| edge == Boundary::End) =>
             {
-                self.ended(tenure, scene, findings);
+                self.ended(tenure, state, findings);
             }
             _ => {}
         }
@@ -71,7 +71,7 @@ impl Reentrant {
         tag: OpTag,
         call: Call,
         outcome: Outcome,
-        scene: &LockState,
+        state: &LockState,
         findings: &mut Findings,
     ) {
         let attempt = tag.of_attempt();
@@ -101,9 +101,9 @@ impl Reentrant {
             && said != holds.count
         {
             let (owner, count) = (tag.owner, holds.count);
-            if let Some(tenure) = scene.tenure_of_guard(tag) {
+            if let Some(tenure) = state.tenure_of_guard(tag) {
                 let evidence = Evidence::Unbalanced { tenure, owner, holds: count };
-                findings.violated(scene, evidence, &[tenure]);
+                findings.violated(state, evidence, &[tenure]);
             }
         }
         if holds.count > 0 || holds.in_doubt > 0 {
@@ -111,19 +111,19 @@ impl Reentrant {
         }
         self.holds.remove(&attempt);
         let kept =
-            scene.tenures_of(tag).find(|id| scene.tenure(*id).is_some_and(|it| it.presence.is_there()));
+            state.tenures_of(tag).find(|id| state.tenure(*id).is_some_and(|it| it.presence.is_there()));
         if let (Call::Release, Some(tenure)) = (call, kept) {
             let evidence = Evidence::Unbalanced { tenure, owner: tag.owner, holds: 0 };
-            findings.violated(scene, evidence, &[tenure]);
+            findings.violated(state, evidence, &[tenure]);
         }
     }
 
-    fn ended(&mut self, id: TenureId, scene: &LockState, findings: &mut Findings) {
-        let Some(tenure) = scene.tenure(id) else { return };
+    fn ended(&mut self, id: TenureId, state: &LockState, findings: &mut Findings) {
+        let Some(tenure) = state.tenure(id) else { return };
         let holds = self.holds.get(&tenure.attempt).copied().unwrap_or_default();
         if holds.count > 0 && holds.in_doubt == 0 {
             let evidence = Evidence::Unbalanced { tenure: id, owner: tenure.owner(), holds: holds.count };
-            findings.violated(scene, evidence, &[id]);
+            findings.violated(state, evidence, &[id]);
         }
     }
 }

@@ -93,9 +93,9 @@ fn renewals_may_meet_connections_from_before_a_power_cut() {
 
 #[test]
 fn a_holder_is_not_stopped_at_the_first_failure() {
-    let told =
+    let reported =
         |at| held(Some("3s")).at("2s").world(fault("20s")).at(at).stops_believing("a1", BeliefEnd::Lost);
-    twins(KEEPS_RENEWING, told("4s"), told("9900ms"));
+    twins(KEEPS_RENEWING, reported("4s"), reported("9900ms"));
 }
 
 #[test]

@@ -22,14 +22,14 @@ impl Property for StableRead {
         rules.has_readers
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        teller == EventSource::Resource
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        source == EventSource::Resource
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         let Some((tag, tenure, lock, access)) = event.accepted() else { return };
         self.seen.resize(self.seen.len().max(tenure.index() + 1), None);
-        self.writers.resize(scene.cast().locks.len(), None);
+        self.writers.resize(state.cast().locks.len(), None);
         let before = self.seen[tenure.index()].take();
         match access {
             Access::Read { version } => {
@@ -39,7 +39,7 @@ impl Property for StableRead {
                 {
                     let tenures = [tenure, written_under];
                     let evidence = Evidence::ChangedRead { lock, tenures, reader: tag.owner, writer };
-                    findings.violated(scene, evidence, &tenures);
+                    findings.violated(state, evidence, &tenures);
                 }
             }
             Access::Write { .. } | Access::Commit { .. } => {

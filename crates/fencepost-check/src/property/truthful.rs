@@ -73,25 +73,25 @@ impl Property for Truthful {
         cast.processes.iter().any(|process| process.role == ProcessRole::Server)
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        matches!(teller, EventSource::Client | EventSource::Tenure)
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        matches!(source, EventSource::Client | EventSource::Tenure)
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
-        if let Some((tenure, edge)) = scene.changes().present {
-            self.state_changed(tenure, edge, scene);
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
+        if let Some((tenure, edge)) = state.changes().present {
+            self.state_changed(tenure, edge, state);
         }
-        if let Some((tenure, Boundary::Start)) = scene.changes().grant {
-            self.made_by_acquire(tenure, scene);
+        if let Some((tenure, Boundary::Start)) = state.changes().grant {
+            self.made_by_acquire(tenure, state);
         }
         match event.kind {
-            EventKind::Client(ClientEvent::Invoked { tag, .. }) => self.invoked(tag, scene),
+            EventKind::Client(ClientEvent::Invoked { tag, .. }) => self.invoked(tag, state),
             EventKind::Client(ClientEvent::Returned { tag, call, lock, outcome }) => {
                 let Some(open) = self.take(tag) else { return };
-                if !self.is_true(open, lock, outcome, scene) {
+                if !self.is_true(open, lock, outcome, state) {
                     let since = open.since;
                     let evidence = Evidence::FalseReply { lock, tag, call, outcome, since };
-                    findings.violated(scene, evidence, &self.subjects(open, lock));
+                    findings.violated(state, evidence, &self.subjects(open, lock));
                 }
             }
             _ => {}
@@ -100,9 +100,9 @@ impl Property for Truthful {
 }
 
 impl Truthful {
-    fn invoked(&mut self, tag: OpTag, scene: &LockState) {
-        let own = scene.tenure_of_guard(tag);
-        let call = OpenCall { tag, since: scene.now(), event: scene.event(), own };
+    fn invoked(&mut self, tag: OpTag, state: &LockState) {
+        let own = state.tenure_of_guard(tag);
+        let call = OpenCall { tag, since: state.now(), event: state.event(), own };
         let calls = self.calls_of(tag.owner);
         // Calls from before a restart never return.
         calls.retain(|call| call.tag.incarnation == tag.incarnation);
@@ -115,27 +115,27 @@ impl Truthful {
         Some(calls.swap_remove(index))
     }
 
-    fn state_changed(&mut self, id: TenureId, edge: Boundary, scene: &LockState) {
-        let Some(tenure) = scene.tenure(id) else { return };
-        let (attempt, event) = (tenure.attempt, scene.event());
-        let is_taken = !scene.on_enough_nodes(tenure.lock).is_empty();
+    fn state_changed(&mut self, id: TenureId, edge: Boundary, state: &LockState) {
+        let Some(tenure) = state.tenure(id) else { return };
+        let (attempt, event) = (tenure.attempt, state.event());
+        let is_taken = !state.on_enough_nodes(tenure.lock).is_empty();
         let held = self.held_mut(tenure.lock);
         held.by_anybody.set(is_taken, event);
         match edge {
             Boundary::End => held.note_gone(Gone { attempt, tenure: id, event }),
-            Boundary::Start => self.made_by_acquire(id, scene),
+            Boundary::Start => self.made_by_acquire(id, state),
         }
     }
 
     /// Records the tenure for the acquire that created it, if that call is still open.
-    fn made_by_acquire(&mut self, id: TenureId, scene: &LockState) {
-        let Some(attempt) = scene.tenure(id).map(|tenure| tenure.attempt) else { return };
+    fn made_by_acquire(&mut self, id: TenureId, state: &LockState) {
+        let Some(attempt) = state.tenure(id).map(|tenure| tenure.attempt) else { return };
         let acquire = self.calls_of(attempt.owner).iter_mut().find(|call| call.tag == attempt);
         acquire.into_iter().for_each(|call| call.own = Some(id));
     }
 
-    fn is_true(&self, open: OpenCall, lock: LockId, outcome: Outcome, scene: &LockState) -> bool {
-        let own = open.own.and_then(|id| scene.tenure(id)).map(|tenure| tenure.presence).unwrap_or_default();
+    fn is_true(&self, open: OpenCall, lock: LockId, outcome: Outcome, state: &LockState) -> bool {
+        let own = open.own.and_then(|id| state.tenure(id)).map(|tenure| tenure.presence).unwrap_or_default();
         let had_own = own.was_there(open.event);
         match outcome {
             // `own` is set only if the store granted the lock while this acquire was open.
@@ -148,15 +148,15 @@ impl Truthful {
             Outcome::NotHeld => own.was_absent(open.event),
             Outcome::Free => self.held(lock).by_anybody.was_absent(open.event),
             Outcome::Held { by_me: false } | Outcome::Refused { reason: Refusal::Held } => {
-                self.had_another(open, lock, scene)
+                self.had_another(open, lock, state)
             }
             Outcome::Refused { .. } | Outcome::Unknown => true,
         }
     }
 
-    fn had_another(&self, open: OpenCall, lock: LockId, scene: &LockState) -> bool {
+    fn had_another(&self, open: OpenCall, lock: LockId, state: &LockState) -> bool {
         let is_another = |attempt: OpTag| attempt != open.tag.of_attempt();
-        let mut present = scene.on_enough_nodes(lock).iter().filter_map(|id| scene.tenure(*id));
+        let mut present = state.on_enough_nodes(lock).iter().filter_map(|id| state.tenure(*id));
         let mut gone = self.held(lock).gone.into_iter().flatten();
         present.any(|tenure| is_another(tenure.attempt))
             || gone.any(|gone| is_another(gone.attempt) && gone.event > open.event)
@@ -440,8 +440,8 @@ mod tests {
     fn who_had_the_lock_is_remembered_behind_the_callers_own_tenures() {
         let lost = |story: HistoryBuilder| story.granted("b1").gone("b1", EndReason::Evicted);
         let story = a_has_it().at("2s").asks("b1").at("3s").gone("a1", EndReason::Released);
-        let told = lost(lost(story)).returns("b1", Call::Acquire, HELD).judged();
-        told.holds(TRUTHFUL);
+        let reported = lost(lost(story)).returns("b1", Call::Acquire, HELD).judged();
+        reported.holds(TRUTHFUL);
         let alone = HistoryBuilder::new().at("2s").asks("b1");
         is_false(&lost(lost(alone)).returns("b1", Call::Acquire, HELD).judged(), HELD);
     }

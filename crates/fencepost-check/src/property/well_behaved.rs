@@ -13,14 +13,14 @@ impl Property for WellBehaved {
         property_name::WELL_BEHAVED
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        teller == EventSource::Client
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        source == EventSource::Client
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         if let EventKind::Client(ClientEvent::Misbehaved { owner, finding }) = &event.kind {
             let evidence = Evidence::Misbehaviour { owner: *owner, finding: finding.clone() };
-            findings.violated(scene, evidence, &[]);
+            findings.violated(state, evidence, &[]);
         }
     }
 }

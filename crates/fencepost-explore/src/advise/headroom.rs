@@ -57,7 +57,7 @@ pub enum Headroom {
 
 /// Computes the headroom for the user's amount `yours`. If the formula promises no tolerance and a run shows
 /// harm, there is no headroom, even if smaller amounts were harmless.
-pub(super) fn room(
+pub(super) fn headroom(
     measured: MeasuredTolerance,
     limit: Option<ToleratedAmount>,
     agreement: Agreement,
@@ -249,7 +249,7 @@ mod tests {
 
     #[test]
     fn room_is_what_is_left() {
-        let left = |measured, yours| room(measured, None, Agreement::Agree, yours);
+        let left = |measured, yours| headroom(measured, None, Agreement::Agree, yours);
         assert_eq!(left(up_to(2_000), Some(500_000_000)), Headroom::Left(1_500_000_000));
         assert_eq!(left(up_to(2_000), Some(2_500_000_000)), Headroom::Short(500_000_000));
         assert_eq!(left(up_to(2_000), Some(2_000_000_000)), Headroom::Left(0), "just enough");
@@ -257,7 +257,7 @@ mod tests {
         assert_eq!(left(up_to(0), None), Headroom::None);
         assert_eq!(left(MeasuredTolerance::NotTried, Some(1)), Headroom::NotTried);
         let nothing =
-            |agreement| room(up_to(2_000), Some(ToleratedAmount::Nothing), agreement, Some(500_000_000));
+            |agreement| headroom(up_to(2_000), Some(ToleratedAmount::Nothing), agreement, Some(500_000_000));
         assert_eq!(nothing(Agreement::Agree), Headroom::None);
         assert_eq!(nothing(Agreement::NotShown), Headroom::NotPromised);
     }

@@ -127,7 +127,7 @@ fn ppm_of(name: &str) -> Option<u64> {
 /// The share of the time in which somebody holds the lock, in parts per million.
 fn held(advice: &Advice) -> Option<u64> {
     let holds = advice.environment.holds.as_ref()?;
-    Some(share(u128::from(holds.per_day?) * u128::from(mean(&holds.sample.law).0)))
+    Some(share(u128::from(holds.per_day?) * u128::from(mean(&holds.sample.distribution).0)))
 }
 
 /// Converts nanoseconds per day to parts per million, capped at 100 %.
@@ -136,10 +136,10 @@ fn share(nanos: u128) -> u64 {
 }
 
 /// The mean of a distribution, from about a thousand of its quantiles.
-fn mean(law: &Distribution) -> Span {
+fn mean(distribution: &Distribution) -> Span {
     const PARTS: u64 = 1_024;
     let middle = |part: u64| (u64::MAX / PARTS) * part + u64::MAX / PARTS / 2;
-    let sum: u128 = (0..PARTS).map(|part| u128::from(law.quantile(middle(part)).0)).sum();
+    let sum: u128 = (0..PARTS).map(|part| u128::from(distribution.quantile(middle(part)).0)).sum();
     Span((sum / u128::from(PARTS)) as u64)
 }
 
@@ -183,7 +183,7 @@ mod tests {
         let month = Span(30 * DAY as u64);
         let seconds = Span::from_secs;
         let sample = TimeSample {
-            law: Distribution::constant(seconds(1)),
+            distribution: Distribution::constant(seconds(1)),
             points: vec![
                 ("p50", seconds(1)),
                 ("p99", seconds(2)),

@@ -107,7 +107,7 @@ impl AdviceResult {
     pub fn is_safe(&self) -> Option<bool> {
         let any = |is: fn(Headroom) -> bool| self.rows.iter().any(|row| is(row.headroom));
         let is_too_long = self.long_work.as_ref().is_some_and(|work| !work.is_harmless);
-        if is_too_long || self.worst().is_some() || any(|room| room == Headroom::NotPromised) {
+        if is_too_long || self.worst().is_some() || any(|headroom| headroom == Headroom::NotPromised) {
             return Some(false);
         }
         let is_unknown = self.rows.iter().any(|row| match row.headroom {

@@ -78,8 +78,8 @@ fn row(advised: &AdviceResult, hazard: Hazard) -> Option<&HazardResult> {
 }
 
 /// Ranks the headroom: too little, not promised, sufficient.
-const fn rank(room: Headroom) -> u8 {
-    match room {
+const fn rank(headroom: Headroom) -> u8 {
+    match headroom {
         Headroom::Short(_) | Headroom::None | Headroom::BrokenAnyway => 0,
         Headroom::NotPromised | Headroom::NotKnown(_) => 1,
         Headroom::NotAsked | Headroom::NotTried | Headroom::Unlimited | Headroom::Left(_) => 2,

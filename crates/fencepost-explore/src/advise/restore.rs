@@ -27,7 +27,7 @@ fn wanted(study: &Study<'_>, row: &HazardResult) -> Option<u64> {
     let yours = row.user_amount?;
     let more = match row.hazard {
         Hazard::Drift => yours,
-        _ => study.advice.headroom.map_or(yours, |room| room.0),
+        _ => study.advice.headroom.map_or(yours, |headroom| headroom.0),
     };
     Some(yours.saturating_add(more))
 }

@@ -2,7 +2,7 @@
 
 use super::baseline::BaselineFigures;
 use super::hazard::{amounts, axes, blamed, harmful_properties, has_gaps, reach, yours};
-use super::headroom::{agreement, amount, room, weaker};
+use super::headroom::{agreement, amount, headroom, weaker};
 use super::missing::{MissingFigure, has_replicas, lease_of, missing, span_of};
 use super::search::HazardSearch;
 use super::simplified::{LONGEST_REPLICATED, on_one_member, with_rare_heartbeats, without_replicas};
@@ -206,7 +206,7 @@ impl<'a> Study<'a> {
             // Report the formula's longer wait, to be on the safe side.
             row.measured = MeasuredTolerance::Within(amount(wait));
         }
-        row.headroom = room(row.measured, limit, row.agreement, yours);
+        row.headroom = headroom(row.measured, limit, row.agreement, yours);
         if hazard == Hazard::Death && row.witness.is_some() {
             row.headroom = Headroom::None;
         }

@@ -29,7 +29,7 @@ pub enum ToleranceCell {
     /// The options do not allow this combination.
     Misfit,
     /// The tolerance by formula, and the result of the search.
-    Stands {
+    Tolerated {
         /// `None` if there is no formula.
         limit: Option<ToleratedAmount>,
         /// Whether the user's amount did no harm in the search; `None` if it was not searched.
@@ -115,21 +115,21 @@ fn with(advice: &Advice, knobs: &[TimeOption], turned: &[Option<(usize, Span)>])
 fn cell(study: &Study<'_>, hazard: Hazard) -> Result<ToleranceCell, String> {
     let limit = study.stand(hazard).map(|stand| stand.limit);
     let Some(yours) = hazard::yours(hazard, &study.advice.environment, study.variant()) else {
-        return Ok(ToleranceCell::Stands { limit, holds: None });
+        return Ok(ToleranceCell::Tolerated { limit, holds: None });
     };
     let (harm, mut holds) = (hazard::blamed(hazard, hazard::harmful_properties(study.variant().gate)), None);
     for axis in hazard::axes(hazard, study.variant()) {
         let found = study.search(*axis)?.is_harmless(&hazard::amounts(*axis, yours), &harm)?;
         holds = if holds == Some(false) { holds } else { found.or(holds) };
     }
-    Ok(ToleranceCell::Stands { limit, holds })
+    Ok(ToleranceCell::Tolerated { limit, holds })
 }
 
 impl ToleranceCell {
     /// The tolerance by formula as a number; `None` if the formula gives no number.
     pub fn amount(self) -> Option<u64> {
         match self {
-            ToleranceCell::Stands { limit: Some(ToleratedAmount::UpTo(limit)), .. } => Some(amount(limit)),
+            ToleranceCell::Tolerated { limit: Some(ToleratedAmount::UpTo(limit)), .. } => Some(amount(limit)),
             _ => None,
         }
     }

@@ -76,9 +76,9 @@ impl DetectionMethod {
 }
 
 /// Every defect of every lock, with the first scenario that has a variant with only this defect.
-pub fn planted(catalogue: &Catalogue, shelf: &ScenarioIndex) -> Result<Vec<PlantedDefect>, Refused> {
-    let folders: Vec<String> = shelf.folders().into_iter().map(str::to_owned).collect();
-    let all = Selection::resolve(catalogue, shelf, &RunRequest { what: folders, ..RunRequest::default() })?;
+pub fn planted(catalogue: &Catalogue, index: &ScenarioIndex) -> Result<Vec<PlantedDefect>, Refused> {
+    let folders: Vec<String> = index.folders().into_iter().map(str::to_owned).collect();
+    let all = Selection::resolve(catalogue, index, &RunRequest { what: folders, ..RunRequest::default() })?;
     let mut planted = Vec::new();
     for descriptor in catalogue.descriptors() {
         for defect in descriptor.defects {

@@ -15,7 +15,7 @@ use crate::shrink::what_to_keep;
 use crate::{Catalogue, Refused, ReplayError, ScenarioIndex, ViolationSignature, plan_of};
 use fencepost_model::{Plan, PlannedFault};
 use fencepost_sim::{FaultOutcome, RunResult, Runtime};
-use size::{resized, size_of, told};
+use size::{describe, resized, size_of};
 use std::sync::Arc;
 
 /// The smallest sufficient size of a fault is found to within `1 / PART` of its original size.
@@ -23,7 +23,7 @@ const PART: u64 = 256;
 
 #[derive(Clone, Debug)]
 pub struct Necessary {
-    pub kept: ViolationSignature,
+    pub signature: ViolationSignature,
     /// Each fault of the plan, in order.
     pub faults: Vec<FaultNeed>,
     /// A sufficient set of faults in which each is needed, found by removing one after the other.
@@ -52,29 +52,29 @@ pub enum Necessity {
 /// Finds out what a violation of this property needs; `None` for the most severe violation.
 pub fn necessary(
     catalogue: &Catalogue,
-    shelf: &ScenarioIndex,
+    index: &ScenarioIndex,
     what: &str,
     property: Option<&str>,
     runtime: Runtime,
 ) -> Result<Necessary, ReplayError> {
-    let (plan, scenario) = plan_of(catalogue, shelf, what)?;
+    let (plan, scenario) = plan_of(catalogue, index, what)?;
     let Some(scenario) = scenario else {
         let help = "name a case, such as `pause-past-lease/plain@0`";
         return Err(Refused::bad(format!("`{what}` is a plan, not a run of a scenario"), help).into());
     };
     let field = SearchTarget::new(catalogue, &scenario, &plan.case.variant, runtime)?;
     let seen = field.run(&Arc::new(plan.clone()), false).map_err(ReplayError::Internal)?;
-    let kept = what_to_keep(&seen, property, what)?;
-    needed(&field, &plan, &seen, kept).map_err(ReplayError::Internal)
+    let signature = what_to_keep(&seen, property, what)?;
+    needed(&field, &plan, &seen, signature).map_err(ReplayError::Internal)
 }
 
 fn needed(
     field: &SearchTarget<'_>,
     plan: &Plan,
     seen: &RunResult,
-    kept: ViolationSignature,
+    signature: ViolationSignature,
 ) -> Result<Necessary, String> {
-    let mut trial = Trial { field, plan, kept: &kept, runs: 0 };
+    let mut trial = Trial { field, plan, signature: &signature, runs: 0 };
     let mut faults = Vec::new();
     for (place, (fault, fate)) in plan.faults.iter().zip(&seen.fates).enumerate() {
         let need = match fate {
@@ -90,14 +90,14 @@ fn needed(
         enough.push(FaultNeed { fault: fault.clone(), need: trial.need(place)? });
     }
     let runs = trial.runs;
-    Ok(Necessary { kept, faults, enough, runs })
+    Ok(Necessary { signature, faults, enough, runs })
 }
 
 /// Reruns a plan with modified faults, to see whether the violation remains.
 struct Trial<'a> {
     field: &'a SearchTarget<'a>,
     plan: &'a Plan,
-    kept: &'a ViolationSignature,
+    signature: &'a ViolationSignature,
     runs: u64,
 }
 
@@ -106,7 +106,7 @@ impl Trial<'_> {
         self.runs += 1;
         let plan = Plan { faults, ..self.plan.clone() };
         let result = self.field.run(&Arc::new(plan), false)?;
-        Ok(self.kept.violation(&result).is_some())
+        Ok(self.signature.violation(&result).is_some())
     }
 
     /// Removes faults one at a time as long as the violation remains, and returns the reduced plan.
@@ -139,6 +139,6 @@ impl Trial<'_> {
                 false => gone = middle,
             }
         }
-        Ok(Necessity::Yes(Some((told(&fault.what, stays), told(&fault.what, size)))))
+        Ok(Necessity::Yes(Some((describe(&fault.what, stays), describe(&fault.what, size)))))
     }
 }

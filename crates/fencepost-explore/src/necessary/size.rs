@@ -41,7 +41,7 @@ pub(super) fn resized(fault: &Fault, size: u64) -> Fault {
 }
 
 /// Formats a size for the user.
-pub(super) fn told(fault: &Fault, size: u64) -> String {
+pub(super) fn describe(fault: &Fault, size: u64) -> String {
     match fault {
         Fault::Drift { .. } => format!("{size} ppm"),
         _ => Span(size).to_string(),

@@ -123,8 +123,8 @@ fn settings(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advic
         let changed = set(&[("expiry", SettingValue::Flag(true)), ("ttl", SettingValue::Span(ttl))]);
         all.push((RemedyChange::Expiry(ttl), changed));
     } else if is_off("deadline") {
-        let told = set(&[("deadline", SettingValue::Flag(true))]);
-        all.push((RemedyChange::Deadline, Advice { obeys_deadline: true, ..told }));
+        let with_deadline = set(&[("deadline", SettingValue::Flag(true))]);
+        all.push((RemedyChange::Deadline, Advice { obeys_deadline: true, ..with_deadline }));
     } else if !advice.obeys_deadline && (variant.descriptor.features)(&variant.settings).deadline {
         all.push((RemedyChange::Deadline, Advice { obeys_deadline: true, ..advice.clone() }));
     }

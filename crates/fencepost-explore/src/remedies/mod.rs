@@ -65,7 +65,7 @@ impl RemedyResult {
         let anyway = self.long_work.iter().flat_map(|work| &work.harm).map(|(property, _)| property);
         let mut left: Vec<&str> =
             all.chain(bad_days).chain(anyway).copied().filter(|property| self.is_harm(property)).collect();
-        left.sort_by_key(|property| REPORTED_PROPERTIES.iter().position(|told| told == property));
+        left.sort_by_key(|property| REPORTED_PROPERTIES.iter().position(|text| text == property));
         left.dedup();
         left
     }

@@ -140,8 +140,8 @@ impl SearchFindings {
     /// The violation to show first: unexpected before expected, then by severity.
     pub fn most_severe<'a>(&'a self, field: &SearchTarget<'_>) -> Option<&'a FoundViolation> {
         self.breaks.iter().min_by_key(|found| {
-            let kept = ViolationSignature::of(found.property, &found.violation, &found.cast);
-            (!found.is_unexpected(field), gravity(&kept), found.run)
+            let signature = ViolationSignature::of(found.property, &found.violation, &found.cast);
+            (!found.is_unexpected(field), gravity(&signature), found.run)
         })
     }
 

@@ -120,7 +120,7 @@ mod tests {
     #[test]
     fn every_part_of_the_configuration_is_drawn() {
         let (mut lengths, mut clients) = ([0; 3], [0; 4]);
-        let (mut kept, mut whole) = (0, 0);
+        let (mut signature, mut whole) = (0, 0);
         for seed in 0..SEEDS {
             let mut drawn = plan(seed);
             let full = drawn.clone();
@@ -146,10 +146,10 @@ mod tests {
             };
             let left = repeated(&drawn);
             assert!(left == 0 || left == repeated(&full), "{left} of {}", repeated(&full));
-            kept += u64::from(left > 0);
+            signature += u64::from(left > 0);
             whole += 1;
         }
-        assert!((SEEDS * 2 / 5..SEEDS * 3 / 5).contains(&kept), "{kept} of {whole}");
+        assert!((SEEDS * 2 / 5..SEEDS * 3 / 5).contains(&signature), "{signature} of {whole}");
         assert!(lengths.iter().all(|runs| *runs > SEEDS / 4), "{lengths:?}");
         assert!(clients.iter().all(|runs| *runs > SEEDS / 6), "{clients:?}");
     }

@@ -16,7 +16,7 @@ pub(super) struct Attempts<'a> {
     catalogue: &'a Catalogue,
     vocabulary: Vocabulary,
     case: &'a CaseId,
-    kept: ViolationSignature,
+    signature: ViolationSignature,
     runtime: Runtime,
     stop: &'a StopFlag,
     /// The twins, each with the properties that it violates in the smallest story so far.
@@ -31,7 +31,7 @@ impl<'a> Attempts<'a> {
     pub fn new(
         catalogue: &'a Catalogue,
         case: &'a CaseId,
-        kept: ViolationSignature,
+        signature: ViolationSignature,
         runtime: Runtime,
         stop: &'a StopFlag,
     ) -> Attempts<'a> {
@@ -40,7 +40,7 @@ impl<'a> Attempts<'a> {
             catalogue,
             vocabulary,
             case,
-            kept,
+            signature,
             runtime,
             stop,
             twins: Vec::new(),
@@ -55,8 +55,8 @@ impl<'a> Attempts<'a> {
         self.stop.is_raised() || self.tried >= MOST
     }
 
-    pub fn kept(&self) -> &ViolationSignature {
-        &self.kept
+    pub fn signature(&self) -> &ViolationSignature {
+        &self.signature
     }
 
     /// The plan of a draft; `None` if the draft is invalid, for example because a fault names a removed
@@ -70,7 +70,7 @@ impl<'a> Attempts<'a> {
     pub fn run(&self, story: &ScenarioDraft) -> Option<RunResult> {
         let plan = self.plan_of(story)?;
         let result = run_guarded(self.catalogue, &plan, self.runtime, false).ok()?;
-        self.kept.violation(&result).is_some().then_some(result)
+        self.signature.violation(&result).is_some().then_some(result)
     }
 
     /// Makes these twins a condition of every attempt. Those that cannot run the story are left out.
@@ -86,7 +86,7 @@ impl<'a> Attempts<'a> {
     pub fn survivors(&self) -> Vec<String> {
         self.twins
             .iter()
-            .filter(|(_, broken)| !broken.contains(&self.kept.property))
+            .filter(|(_, broken)| !broken.contains(&self.signature.property))
             .map(|(twin, _)| twin.words())
             .collect()
     }

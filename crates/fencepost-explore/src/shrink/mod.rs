@@ -45,7 +45,7 @@ pub struct ViolationSignature {
 }
 
 pub struct Shrunk {
-    pub kept: ViolationSignature,
+    pub signature: ViolationSignature,
     pub before: RunSize,
     pub after: RunSize,
     pub attempts: u64,
@@ -74,13 +74,13 @@ pub struct Shrunk {
 /// Fails if the case cannot be found or does not violate the property.
 pub fn shrink(
     catalogue: &Catalogue,
-    shelf: &ScenarioIndex,
+    index: &ScenarioIndex,
     what: &str,
     property: Option<&str>,
     runtime: Runtime,
     stop: &StopFlag,
 ) -> Result<Shrunk, ReplayError> {
-    let (plan, scenario) = plan_of(catalogue, shelf, what)?;
+    let (plan, scenario) = plan_of(catalogue, index, what)?;
     let Some(scenario) = scenario else {
         let help = "name a case, such as `pause-past-lease/plain@0`";
         return Err(Refused::bad(format!("`{what}` is a plan, not a run of a scenario"), help).into());
@@ -97,11 +97,11 @@ pub fn shrink_found(
     catalogue: &Catalogue,
     scenario: &Scenario,
     plan: &Plan,
-    kept: &ViolationSignature,
+    signature: &ViolationSignature,
     runtime: Runtime,
     stop: &StopFlag,
 ) -> Result<Shrunk, ReplayError> {
-    shrink_plan(catalogue, scenario, plan.clone(), |_| Ok(kept.clone()), runtime, stop)
+    shrink_plan(catalogue, scenario, plan.clone(), |_| Ok(signature.clone()), runtime, stop)
 }
 
 fn shrink_plan(
@@ -114,25 +114,25 @@ fn shrink_plan(
 ) -> Result<Shrunk, ReplayError> {
     let what = plan.case.to_string();
     let result = run_guarded(catalogue, &plan, runtime, true).map_err(ReplayError::Internal)?;
-    let kept = what_to_keep(&result)?;
-    if kept.violation(&result).is_some_and(Violation::ends_the_run) {
+    let signature = what_to_keep(&result)?;
+    if signature.violation(&result).is_some_and(Violation::ends_the_run) {
         let help = "`fencepost replay` tells what its code does";
         return Err(
             Refused::bad(format!("`{what}` does not come back, and cannot be made smaller"), help).into()
         );
     }
     let story = ScenarioDraft::of(&plan, scenario);
-    let mut attempts = Attempts::new(catalogue, &plan.case, kept.clone(), runtime, stop);
+    let mut attempts = Attempts::new(catalogue, &plan.case, signature.clone(), runtime, stop);
     let Some(first) = attempts.run(&story) else {
-        let message = format!("`{what}` does not break {} any more as a file of its own", kept.property);
+        let message = format!("`{what}` does not break {} any more as a file of its own", signature.property);
         let help = "a scenario `within = \"claims\"` keeps its faults in bounds: leave that key out";
         return Err(Refused::bad(message, help).into());
     };
-    attempts.watch(twin::Twin::all(catalogue, scenario, &plan, kept.property), &story);
+    attempts.watch(twin::Twin::all(catalogue, scenario, &plan, signature.property), &story);
     let mut story = passes::smallest(story, first, &mut attempts);
-    (story.title, story.about) = (title::title(&story.faults, kept.property), String::new());
+    (story.title, story.about) = (title::title(&story.faults, signature.property), String::new());
     let (smallest_plan, smallest) = attempts.conclude(&story).map_err(ReplayError::Internal)?;
-    let violation = kept.violation(&smallest).expect("every run that is kept has it").clone();
+    let violation = signature.violation(&smallest).expect("every run that is kept has it").clone();
     Ok(Shrunk {
         before: RunSize::of(&plan, &result),
         after: RunSize::of(&smallest_plan, &smallest),
@@ -146,7 +146,7 @@ fn shrink_plan(
         text: story.text(&properties_of(&broken_in(&smallest))),
         case: plan.case.clone(),
         name: format!("{}-{}-{}", plan.case.scenario, plan.case.variant, plan.case.seed),
-        kept,
+        signature,
     })
 }
 
@@ -158,9 +158,10 @@ pub(crate) fn what_to_keep(
 ) -> Result<ViolationSignature, Refused> {
     let broken = broken_in(result);
     let names = properties_of(&broken);
-    let wanted = |kept: &&ViolationSignature| property.is_none_or(|property| kept.property == property);
-    if let Some(kept) = broken.iter().find(wanted) {
-        return Ok(kept.clone());
+    let wanted =
+        |signature: &&ViolationSignature| property.is_none_or(|property| signature.property == property);
+    if let Some(signature) = broken.iter().find(wanted) {
+        return Ok(signature.clone());
     }
     let known = property_name::PROPERTIES.iter().map(|(name, _)| *name);
     match property {
@@ -182,9 +183,9 @@ pub(crate) fn what_to_keep(
 /// The broken properties, without duplicates.
 fn properties_of(broken: &[ViolationSignature]) -> Vec<&'static str> {
     let mut properties = Vec::new();
-    for kept in broken {
-        if !properties.contains(&kept.property) {
-            properties.push(kept.property);
+    for signature in broken {
+        if !properties.contains(&signature.property) {
+            properties.push(signature.property);
         }
     }
     properties
@@ -199,12 +200,12 @@ fn broken_in(result: &RunResult) -> Vec<ViolationSignature> {
             standings.map(|violation| ViolationSignature::of(report.property, violation, &result.cast))
         })
         .collect();
-    broken.sort_by_key(|kept| (gravity(kept), kept.property, kept.needs_probe));
+    broken.sort_by_key(|signature| (gravity(signature), signature.property, signature.needs_probe));
     broken
 }
 
 /// Sort key: violations inside the claims first, then those with damage, then the others.
-pub(crate) fn gravity(kept: &ViolationSignature) -> (bool, usize) {
+pub(crate) fn gravity(signature: &ViolationSignature) -> (bool, usize) {
     const ORDER: [&str; 5] = [
         property_name::EXCLUSIVE_EFFECT,
         property_name::NO_LOST_UPDATE,
@@ -212,8 +213,8 @@ pub(crate) fn gravity(kept: &ViolationSignature) -> (bool, usize) {
         property_name::EXCLUSIVE_BELIEF,
         property_name::FENCING,
     ];
-    let place = ORDER.iter().position(|property| *property == kept.property);
-    (kept.standing != StandingKind::Inside, place.unwrap_or(ORDER.len()))
+    let place = ORDER.iter().position(|property| *property == signature.property);
+    (signature.standing != StandingKind::Inside, place.unwrap_or(ORDER.len()))
 }
 
 impl ViolationSignature {

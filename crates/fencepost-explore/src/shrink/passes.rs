@@ -73,7 +73,8 @@ fn exhaust(
     attempts: &mut Attempts<'_>,
 ) -> (ScenarioDraft, RunResult) {
     loop {
-        let at = attempts.kept().violation(&run).map_or(story.length, |found| found.at.since(Instant::START));
+        let at =
+            attempts.signature().violation(&run).map_or(story.length, |found| found.at.since(Instant::START));
         let Some(plan) = attempts.plan_of(&story) else { return (story, run) };
         let mut smaller = None;
         for candidate in pass(&story, &Seen { fates: &run.fates, at, plan: &plan }) {
@@ -220,8 +221,8 @@ fn constants(story: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     ];
     let mut simpler = Vec::new();
     let Plan { network, workload, disk, .. } = seen.plan;
-    let laws = [&network.latency, &workload.think, &workload.hold, &disk.sync];
-    for ((table, key, times), law) in LAWS.into_iter().zip(laws) {
+    let distributions = [&network.latency, &workload.think, &workload.hold, &disk.sync];
+    for ((table, key, times), distribution) in LAWS.into_iter().zip(distributions) {
         let now = story.get(table, key);
         // Few violations depend on disks. If the scenario does not mention them, do not add them.
         if now.is_some_and(Value::is_str) || (table == "disk" && now.is_none()) {
@@ -232,7 +233,7 @@ fn constants(story: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
             .iter()
             .copied()
             .chain(ends)
-            .filter(|time| time.parse().is_ok_and(|time: Span| time <= law.max()))
+            .filter(|time| time.parse().is_ok_and(|time: Span| time <= distribution.max()))
         {
             simpler.push(story.with(table, key, Some(Value::String(time.to_owned()))));
         }

@@ -43,8 +43,8 @@ impl Store {
         let mut shows = Vec::new();
         for report in &result.judgement.properties {
             if let Verdict::Violated(violations) = &report.verdict {
-                let told = |one| StoredViolation::of(report.property, one, &result.cast, &*self.pen);
-                shows.extend(violations.iter().map(told));
+                let stored = |one| StoredViolation::of(report.property, one, &result.cast, &*self.pen);
+                shows.extend(violations.iter().map(stored));
             }
         }
         let head = CaseHead {

@@ -270,11 +270,11 @@ impl StoredProperty {
         }
         for unclear in run.unclear.iter().filter(|unclear| unclear.property == self.property) {
             self.unclear += 1;
-            let told = (run.seed, unclear.why.clone());
+            let stored = (run.seed, unclear.why.clone());
             if unclear.panicked {
-                keep_first(&mut self.first_panic, told.clone());
+                keep_first(&mut self.first_panic, stored.clone());
             }
-            keep_first(&mut self.first_unclear, told);
+            keep_first(&mut self.first_unclear, stored);
         }
         let mut is_broken = false;
         for violation in &run.broken {

@@ -38,9 +38,9 @@ impl StoredRun {
     /// Converts a run that hangs or ends the process. Nothing else is known about it.
     pub(crate) fn lost(case: &CaseId, lost: &FatalRun, pen: &dyn TextRenderer) -> StoredRun {
         let violation = violation_by(&lost.finding);
-        let told = StoredViolation::of(property_name::WELL_BEHAVED, &violation, &Cast::default(), pen);
+        let stored = StoredViolation::of(property_name::WELL_BEHAVED, &violation, &Cast::default(), pen);
         let finding: Option<Finding> = Some(lost.finding.clone());
-        StoredRun { broken: vec![told], lost: finding, ..StoredRun::named(case) }
+        StoredRun { broken: vec![stored], lost: finding, ..StoredRun::named(case) }
     }
 
     fn named(case: &CaseId) -> StoredRun {
@@ -59,8 +59,8 @@ impl StoredRun {
                 panicked: matches!(why, UnclearReason::CheckerPanicked(_)),
             }),
             Verdict::Violated(violations) => {
-                let told = |violation| StoredViolation::of(property, violation, cast, pen);
-                self.broken.extend(violations.iter().map(told));
+                let stored = |violation| StoredViolation::of(property, violation, cast, pen);
+                self.broken.extend(violations.iter().map(stored));
             }
         }
     }

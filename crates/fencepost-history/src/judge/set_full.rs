@@ -59,7 +59,7 @@ impl SetFull {
         }
         let asked = event.invoked.filter(|_| !F::has(Flaw::ReadsByReturn)).unwrap_or(event.stamp).n;
         for (value, element) in &mut self.elements {
-            let told = if seen.contains(value) {
+            let text = if seen.contains(value) {
                 if !F::has(Flaw::KnownByAddOnly) {
                     element.known.get_or_insert(witness);
                 }
@@ -67,8 +67,8 @@ impl SetFull {
             } else {
                 &mut element.absent
             };
-            if told.is_none_or(|(before, _)| before < asked) {
-                *told = Some((asked, witness));
+            if text.is_none_or(|(before, _)| before < asked) {
+                *text = Some((asked, witness));
             }
         }
     }

@@ -19,7 +19,7 @@ pub(super) struct Owner {
     /// `tenures` does not hold for such an owner.
     pub went_on: bool,
     /// Whether it was told that it lost the lock. A release after that is not a violation.
-    pub told: bool,
+    pub reported: bool,
 }
 
 #[derive(Clone, Debug)]

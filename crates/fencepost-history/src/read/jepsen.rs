@@ -145,8 +145,10 @@ impl Translator {
         let stamp = Stamp { n: self.events, line, at };
         let process = match record.get("process") {
             Some(Form::Int(process)) => *process,
-            Some(Form::Word(teller) | Form::Text(teller)) if OBSERVERS.contains(&teller.as_str()) => {
-                let Some(event) = self.told(stamp, teller, record)? else { return Ok(self.no_call()) };
+            Some(Form::Word(reporter) | Form::Text(reporter)) if OBSERVERS.contains(&reporter.as_str()) => {
+                let Some(event) = self.read_record(stamp, reporter, record)? else {
+                    return Ok(self.no_call());
+                };
                 self.events += 1;
                 return Ok(Some(event));
             }
@@ -176,14 +178,19 @@ impl Translator {
 
     /// Reads an observation by the service, an owner, the resource or the provider; `None` if the record is
     /// not one.
-    fn told(&mut self, stamp: Stamp, teller: &str, record: &Form) -> Result<Option<HistoryEvent>, ReadError> {
+    fn read_record(
+        &mut self,
+        stamp: Stamp,
+        process: &str,
+        record: &Form,
+    ) -> Result<Option<HistoryEvent>, ReadError> {
         let word = record.get("f").and_then(Form::name).unwrap_or_default();
         let value = record.get("value").unwrap_or(&Form::Nil);
         let keyed = self.keyed == Some(true) && matches!(value, Form::List(_));
         let (key, value) = self.key(stamp.line, keyed, value)?;
         let Some(client) = value.get("client").and_then(Form::name) else { return Ok(None) };
         let is = |key: &str, word: &str| value.get(key).and_then(Form::name) == Some(word);
-        let action = match (teller, word) {
+        let action = match (process, word) {
             ("service", "granted") if is("mode", "shared") => Action::GrantedShared,
             ("service", "granted") => Action::Granted,
             ("service", "ended") => Action::Ended,
@@ -241,19 +248,19 @@ impl Translator {
             return Err(refuse(stamp.line, format!("process {process} has no call in flight")));
         };
         let (mut token, mut holding) = (None, None);
-        let told = record.get("value").unwrap_or(&Form::Nil);
-        let phase = if phase == Phase::Ok && is_try && is_false(told) { Phase::Fail } else { phase };
+        let found = record.get("value").unwrap_or(&Form::Nil);
+        let phase = if phase == Phase::Ok && is_try && is_false(found) { Phase::Fail } else { phase };
         if phase == Phase::Ok {
-            let (told_key, told) = match (self.keyed, told) {
-                (Some(true), Form::Nil) => (key, told),
-                (keyed, told) => self.key(stamp.line, keyed == Some(true), told)?,
+            let (told_key, found) = match (self.keyed, found) {
+                (Some(true), Form::Nil) => (key, found),
+                (keyed, found) => self.key(stamp.line, keyed == Some(true), found)?,
             };
             if told_key != key {
                 return Err(refuse(stamp.line, "it completes a call of another key"));
             }
-            who = self.named(stamp.line, process, told)?.unwrap_or(who);
-            (token, holding) = (fence(told), tenure(told));
-            value = self.value(stamp.line, action, told)?;
+            who = self.named(stamp.line, process, found)?.unwrap_or(who);
+            (token, holding) = (fence(found), tenure(found));
+            value = self.value(stamp.line, action, found)?;
         }
         if phase == Phase::Info {
             // Jepsen never reuses a process number after an `:info`.

@@ -83,9 +83,9 @@ impl<R: BufRead> JsonLinesReader<R> {
             let key = self.keys.number(key).ok_or_else(|| too_many(number, "locks", KEYS))?;
             let stamp = Stamp { n: self.events, line: number, at: line.t };
             let (who, key) = (HistoryOwnerId(who), ObjectId(key));
-            let told = OptionalFields { tenure: line.tenure, accepted: line.accepted };
+            let optional = OptionalFields { tenure: line.tenure, accepted: line.accepted };
             let token = line.token.filter(|token| *token > 0);
-            let event = understand(&mut self.open, said, stamp, (who, key), token, told)?;
+            let event = understand(&mut self.open, said, stamp, (who, key), token, optional)?;
             self.events += 1;
             return Ok(Some(event));
         }
@@ -104,7 +104,7 @@ fn understand(
     stamp: Stamp,
     whose: (HistoryOwnerId, ObjectId),
     token: Option<u64>,
-    told: OptionalFields,
+    optional: OptionalFields,
 ) -> Result<HistoryEvent, ReadError> {
     let mut ended = |phase| {
         let Some((invoked, action)) = open.remove(&whose) else {
@@ -133,10 +133,10 @@ fn understand(
         }
         LineMeaning::ByService(action) => (action, Phase::Ok, None),
         LineMeaning::AtResource(action) => {
-            (action, if told.accepted == Some(false) { Phase::Fail } else { Phase::Ok }, None)
+            (action, if optional.accepted == Some(false) { Phase::Fail } else { Phase::Ok }, None)
         }
     };
-    let ((who, key), tenure, value) = (whose, told.tenure, CallValue::None);
+    let ((who, key), tenure, value) = (whose, optional.tenure, CallValue::None);
     Ok(HistoryEvent { stamp, invoked, key, who, action, phase, token, tenure, value })
 }
 

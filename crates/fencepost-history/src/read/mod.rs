@@ -196,13 +196,13 @@ impl<'a> Reader<'a> {
         if self.format == Format::Lines {
             return Ok(lock(self.look_ahead(is_shared)?.is_some()));
         }
-        let told = self.look_ahead(|event| match event.action {
+        let value = self.look_ahead(|event| match event.action {
             Action::Write | Action::Cas => Some(Model::CasRegister),
             Action::Add => Some(Model::SetFull),
             Action::Granted | Action::GrantedShared => Some(Model::Fenced),
             _ => None,
         })?;
-        match told {
+        match value {
             Some(Model::Fenced) => Ok(lock(self.look_ahead(is_shared)?.is_some())),
             other => Ok(other),
         }
@@ -217,8 +217,8 @@ impl<'a> Reader<'a> {
                 let Some(event) = self.read()? else { break };
                 self.ahead.push_back(event);
             }
-            if let Some(told) = tells(&self.ahead[place]) {
-                return Ok(Some(told));
+            if let Some(value) = tells(&self.ahead[place]) {
+                return Ok(Some(value));
             }
         }
         Ok(None)

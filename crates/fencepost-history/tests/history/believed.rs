@@ -7,18 +7,18 @@ use fencepost_model::Span;
 
 /// Inserts notices of loss at random places.
 pub fn with_losses(events: Vec<HistoryEvent>, chance: &mut Chance) -> Vec<HistoryEvent> {
-    let mut told: Vec<HistoryEvent> = Vec::new();
+    let mut reported: Vec<HistoryEvent> = Vec::new();
     let mut places: Vec<Stamp> = Vec::new();
     for event in events {
         if chance.percent(8) {
-            push(&mut told, event.who.0 as usize, Action::Lost, Phase::Ok, None, None, CallValue::None);
+            push(&mut reported, event.who.0 as usize, Action::Lost, Phase::Ok, None, None, CallValue::None);
         }
         let invoked = event.invoked.map(|invoked| places[invoked.n as usize]);
         let HistoryEvent { who, action, phase, token, value, .. } = event;
-        push(&mut told, who.0 as usize, action, phase, token, invoked, value);
-        places.push(told[told.len() - 1].stamp);
+        push(&mut reported, who.0 as usize, action, phase, token, invoked, value);
+        places.push(reported[reported.len() - 1].stamp);
     }
-    told
+    reported
 }
 
 struct Belief {

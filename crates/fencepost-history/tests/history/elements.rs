@@ -52,11 +52,11 @@ pub fn history(chance: &mut Chance) -> Vec<HistoryEvent> {
             Some(Open { asked, action, value, seen: Some(seen) }) => {
                 let phase = [Phase::Ok, Phase::Ok, Phase::Ok, Phase::Ok, Phase::Fail, Phase::Info]
                     [chance.below(6) as usize];
-                let told = match (action, phase) {
+                let reported = match (action, phase) {
                     (Action::Read, Phase::Ok) => CallValue::Many(seen.into()),
                     _ => value,
                 };
-                push(&mut events, who, action, phase, None, Some(asked), told);
+                push(&mut events, who, action, phase, None, Some(asked), reported);
             }
         }
     }
@@ -92,10 +92,10 @@ pub fn truth(events: &[HistoryEvent]) -> Option<bool> {
             return Some(false);
         }
         let last = |is_there: bool| {
-            let told = reads.iter().filter(|(_, returned, seen)| {
+            let reported = reads.iter().filter(|(_, returned, seen)| {
                 *returned > event.stamp.n && seen.contains(element) == is_there
             });
-            told.map(|(asked, ..)| *asked).max()
+            reported.map(|(asked, ..)| *asked).max()
         };
         any_stable |= last(true).is_some() && last(true) > last(false);
     }

@@ -74,9 +74,9 @@ pub fn survive(format: Format, number: u64) -> bool {
         mutilate(&mut text, &mut chance);
     }
     let lines = text.split(|byte| *byte == b'\n').count() as u64;
-    let told = chance.percent(70).then_some(format);
+    let reported = chance.percent(70).then_some(format);
     let rules = rules(&mut chance);
-    let judged = Reader::open(&text[..], told).and_then(|mut reader| judge_all(&mut reader, rules));
+    let judged = Reader::open(&text[..], reported).and_then(|mut reader| judge_all(&mut reader, rules));
     let Err(refusal) = judged else { return false };
     assert!((1..=lines).contains(&refusal.line), "{refusal:?} of {lines} lines: {}", text.escape_ascii());
     true

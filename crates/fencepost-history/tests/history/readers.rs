@@ -202,8 +202,8 @@ fn a_belief_past_the_lease_is_unclear() {
     };
     assert!(matches!(by(text, 51), Some(HistoryVerdict::Violated(_))));
     assert!(matches!(by(text, 50), Some(HistoryVerdict::Unclear(Uncertainty::SilentOwner(_)))));
-    let told = text.replace("releasing", "lost").replace(r#""refused""#, r#""read""#);
-    assert!(matches!(by(&told, 50), Some(HistoryVerdict::Violated(_))));
+    let reported = text.replace("releasing", "lost").replace(r#""refused""#, r#""read""#);
+    assert!(matches!(by(&reported, 50), Some(HistoryVerdict::Violated(_))));
 }
 
 /// The first leader's renewal has an unknown outcome. It still writes after somebody else got the

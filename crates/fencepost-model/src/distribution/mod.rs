@@ -157,8 +157,8 @@ fn fixed_power(base: u128, power: u128) -> u128 {
 }
 
 impl From<Distribution> for Stored {
-    fn from(law: Distribution) -> Stored {
-        match law.shape {
+    fn from(distribution: Distribution) -> Stored {
+        match distribution.shape {
             Shape::Even(quantiles) => Stored::Even(quantiles),
             Shape::Points(points) => Stored::Points { points: points.points() },
         }
@@ -189,32 +189,32 @@ impl TryFrom<Stored> for Distribution {
 mod tests {
     use super::*;
 
-    fn mean_of(law: &Distribution) -> u64 {
+    fn mean_of(distribution: &Distribution) -> u64 {
         let draws = 1 << 16;
-        let sum: u128 = (0..draws).map(|i| u128::from(law.quantile((i << 48) + (1 << 47)).0)).sum();
+        let sum: u128 = (0..draws).map(|i| u128::from(distribution.quantile((i << 48) + (1 << 47)).0)).sum();
         (sum / u128::from(draws)) as u64
     }
 
     #[test]
-    fn a_law_keeps_its_ends_and_its_mean() {
+    fn a_distribution_keeps_its_ends_and_its_mean() {
         for (min, mean, max) in [(1, 8, 250), (0, 100, 1000), (5, 50, 95), (10, 90, 100), (0, 500, 1000)] {
-            let law = Distribution::with_mean(
+            let distribution = Distribution::with_mean(
                 Span::from_millis(min),
                 Span::from_millis(mean),
                 Span::from_millis(max),
             );
-            assert_eq!(law.quantile(0), Span::from_millis(min));
-            assert!(law.quantile(u64::MAX) <= Span::from_millis(max));
-            assert!(law.quantile(u64::MAX) >= Span(max * 990_000));
-            let error = mean_of(&law).abs_diff(mean * 1_000_000);
-            assert!(error <= max * 10_000, "mean of {min}..{mean}..{max} is {}", mean_of(&law));
+            assert_eq!(distribution.quantile(0), Span::from_millis(min));
+            assert!(distribution.quantile(u64::MAX) <= Span::from_millis(max));
+            assert!(distribution.quantile(u64::MAX) >= Span(max * 990_000));
+            let error = mean_of(&distribution).abs_diff(mean * 1_000_000);
+            assert!(error <= max * 10_000, "mean of {min}..{mean}..{max} is {}", mean_of(&distribution));
         }
     }
 
     #[test]
-    fn a_law_rises_with_its_rank() {
-        let law = Distribution::with_mean(Span(10), Span(400), Span(9_000));
-        let values: Vec<_> = (0..1000).map(|i| law.quantile(i * (u64::MAX / 1000))).collect();
+    fn a_distribution_rises_with_its_rank() {
+        let distribution = Distribution::with_mean(Span(10), Span(400), Span(9_000));
+        let values: Vec<_> = (0..1000).map(|i| distribution.quantile(i * (u64::MAX / 1000))).collect();
         assert!(values.is_sorted());
     }
 
@@ -223,7 +223,7 @@ mod tests {
     fn laws_draw_what_they_ever_drew() {
         let (ms, ranks) =
             (Span::from_millis, [0, 0x048e_4239_6aee_cabc, 1 << 63, 0xdeca_fbad_dead_beef, u64::MAX]);
-        for (law, values) in [
+        for (distribution, values) in [
             (Distribution::constant(Span(7)), [7, 7, 7, 7, 7]),
             (
                 Distribution::uniform(ms(3), ms(100)),
@@ -238,7 +238,7 @@ mod tests {
                 [10, 14_831_872, 99_804_688, 99_999_999, 100_000_000],
             ),
         ] {
-            assert_eq!(ranks.map(|rank| law.quantile(rank).0), values);
+            assert_eq!(ranks.map(|rank| distribution.quantile(rank).0), values);
         }
     }
 

@@ -105,18 +105,18 @@ mod tests {
         (1_000_000, 4_100_000_000),
     ];
 
-    fn law(points: &[(u32, u64)]) -> Result<Distribution, &'static str> {
+    fn distribution(points: &[(u32, u64)]) -> Result<Distribution, &'static str> {
         Distribution::from_quantiles(
             &points.iter().map(|(rank, value)| (*rank, Span(*value))).collect::<Vec<_>>(),
         )
     }
 
     fn pauses() -> Distribution {
-        law(&PAUSES).expect("a law")
+        distribution(&PAUSES).expect("a law")
     }
 
     #[test]
-    fn a_law_meets_its_points() {
+    fn a_distribution_meets_its_points() {
         let rank = |ppm: u64| ((u128::from(ppm) << 64) / 1_000_000) as u64;
         for (ppm, value) in PAUSES.iter().take(4) {
             // Fixed-point rounding lowers the value by at most one nanosecond.
@@ -132,25 +132,26 @@ mod tests {
     #[test]
     fn it_never_falls_however_steep_it_is() {
         let steep = [(0, 0), (1, 5), (2, 5), (999_998, 6), (999_999, u64::MAX - 1), (1_000_000, u64::MAX)];
-        for law in [
+        for distribution in [
             pauses(),
-            law(&steep).expect("a law"),
-            law(&[(0, u64::MAX), (1_000_000, u64::MAX)]).expect("a law"),
+            distribution(&steep).expect("a law"),
+            distribution(&[(0, u64::MAX), (1_000_000, u64::MAX)]).expect("a law"),
         ] {
             let near = |rank: u64| [rank.saturating_sub(1), rank, rank.saturating_add(1)];
             let rough = (0..=100_000u64).map(|step| step * (u64::MAX / 100_000));
             let mut ranks: Vec<u64> = rough.flat_map(near).collect();
             ranks.sort();
-            let values: Vec<Span> = ranks.iter().map(|rank| law.quantile(*rank)).collect();
+            let values: Vec<Span> = ranks.iter().map(|rank| distribution.quantile(*rank)).collect();
             assert!(values.is_sorted());
-            assert!(values.iter().all(|value| (law.min()..=law.max()).contains(value)));
+            assert!(values.iter().all(|value| (distribution.min()..=distribution.max()).contains(value)));
         }
     }
 
     #[test]
     fn draws_have_the_quantiles_that_were_asked_for() {
-        let law = pauses();
-        let mut draws: Vec<u64> = (0..1u64 << 16).map(|i| law.quantile((i << 48) + (1 << 47)).0).collect();
+        let distribution = pauses();
+        let mut draws: Vec<u64> =
+            (0..1u64 << 16).map(|i| distribution.quantile((i << 48) + (1 << 47)).0).collect();
         draws.sort();
         let quantile = |ppm: usize| draws[draws.len() * ppm / 1_000_000];
         for (ppm, value) in [(500_000, 8_000_000u64), (990_000, 210_000_000)] {
@@ -170,7 +171,7 @@ mod tests {
             &[(0, 0), (6, 1), (5, 2), (1_000_000, 3)],
             &[(0, 0), (2_000_000, 1), (1_000_000, 3)],
         ] {
-            assert!(law(wrong).is_err(), "{wrong:?}");
+            assert!(distribution(wrong).is_err(), "{wrong:?}");
         }
     }
 

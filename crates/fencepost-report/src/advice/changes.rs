@@ -64,9 +64,9 @@ fn reason(advice: &Advice, advised: &AdviceResult, change: &SuggestedChange) -> 
         effects.push(format!("it tolerates {}{doubt}", listed(&hazards, "and")));
     }
     let is_doubled = advice.headroom.is_none() && rows.iter().any(|row| new_tolerance(row).is_some());
-    let room =
+    let headroom =
         if is_doubled { " The aim is twice your figure; `room = \"5s\"` sets another headroom." } else { "" };
-    format!("Now {now}. With the change, {}.{room}", effects.join(", and "))
+    format!("Now {now}. With the change, {}.{headroom}", effects.join(", and "))
 }
 
 /// The tolerance after the change; `None` if it is unlimited, or if the user has no figure to compare.
@@ -131,7 +131,7 @@ pub(super) fn remarks(advice: &Advice, advised: &AdviceResult) -> Vec<String> {
 }
 
 /// Formats all suggested changes and remarks. Empty if nothing has to change.
-pub(super) fn told(advice: &Advice, advised: &AdviceResult) -> String {
+pub(super) fn describe(advice: &Advice, advised: &AdviceResult) -> String {
     let (suggestions, remarks) = (suggestions(advice, advised), remarks(advice, advised));
     if suggestions.is_empty() && remarks.is_empty() {
         return String::new();

@@ -92,10 +92,10 @@ fn noun(hazard: Hazard) -> String {
 }
 
 fn change(change: &OptionDifference) -> String {
-    let told = |value: &Option<fencepost_model::SettingValue>| {
+    let text_of = |value: &Option<fencepost_model::SettingValue>| {
         value.as_ref().map_or_else(|| "none".to_owned(), ToString::to_string)
     };
-    format!("{} {} → {}", change.option, told(&change.before), told(&change.now))
+    format!("{} {} → {}", change.option, text_of(&change.before), text_of(&change.now))
 }
 
 fn measured(hazard: Hazard, measured: MeasuredTolerance) -> String {
@@ -133,7 +133,7 @@ pub fn markdown(
             text,
             "| {name} |{before} {} | {yours} | {} | {} |",
             stands(row),
-            super::room(row),
+            super::headroom(row),
             floor(advice, row)
         );
     }

@@ -11,7 +11,7 @@ use std::fmt::Write;
 const ALL: u64 = 1_000_000;
 
 /// Formats the estimate for each hazard. Empty if the user's figures are not sufficient.
-pub(super) fn told(advised: &AdviceResult) -> String {
+pub(super) fn describe(advised: &AdviceResult) -> String {
     if advised.losses.is_empty() {
         return String::new();
     }

@@ -26,16 +26,16 @@ pub fn map(map: &ToleranceMap) -> String {
     for (place, row) in map.cells.iter().enumerate() {
         let name = map.down.as_ref().map_or_else(String::new, |(_, values)| short(values[place]));
         let _ = write!(text, "  {name:>lead$}");
-        row.iter().for_each(|cell| text += &format!("  {:>12}", told(map, *cell)));
+        row.iter().for_each(|cell| text += &format!("  {:>12}", describe(map, *cell)));
         text.push('\n');
     }
     text
 }
 
-pub(super) fn told(map: &ToleranceMap, cell: ToleranceCell) -> String {
+pub(super) fn describe(map: &ToleranceMap, cell: ToleranceCell) -> String {
     match cell {
         ToleranceCell::Misfit => "does not fit".to_owned(),
-        ToleranceCell::Stands { limit, holds } => {
+        ToleranceCell::Tolerated { limit, holds } => {
             let limit = match limit {
                 None => "?".to_owned(),
                 Some(ToleratedAmount::Nothing) => "nothing".to_owned(),

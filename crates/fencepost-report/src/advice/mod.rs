@@ -24,10 +24,10 @@ pub(crate) use headline::{listed, noun};
 pub use map::map;
 pub use page::{PageExtras, page};
 pub(crate) use words::of_hazard;
-pub use words::{room, stands};
+pub use words::{headroom, stands};
 
 /// Formats the advice for the terminal: the answer, the table, what to change, and what was assumed.
-pub fn told(advice: &Advice, advised: &AdviceResult) -> String {
+pub fn describe(advice: &Advice, advised: &AdviceResult) -> String {
     let mut text = String::new();
     if !advised.stopped {
         let _ = writeln!(text, "{}\n", wrapped(&headline(advice, advised), 0));
@@ -40,9 +40,9 @@ pub fn told(advice: &Advice, advised: &AdviceResult) -> String {
     }
     if !advised.stopped {
         text += &asked(advice, advised);
-        text += &changes::told(advice, advised);
+        text += &changes::describe(advice, advised);
     }
-    text += &loss::told(advised);
+    text += &loss::describe(advised);
     text += &format!("\n{}", head(advice, advised));
     if advised.stopped {
         let rest = Hazard::ALL.iter().map(|(hazard, ..)| *hazard);
@@ -72,8 +72,9 @@ const INDENT: usize = 15;
 fn table(advised: &AdviceResult) -> String {
     let mut text = format!("  {:<12} {:<22} {:<10} headroom\n", "hazard", "tolerated", "yours");
     for row in &advised.rows {
-        let (name, stands, yours, room) = (row.hazard.word(), stands(row), headline::yours(row), room(row));
-        let _ = writeln!(text, "  {name:<12} {stands:<22} {yours:<10} {room}");
+        let (name, stands, yours, headroom) =
+            (row.hazard.word(), stands(row), headline::yours(row), headroom(row));
+        let _ = writeln!(text, "  {name:<12} {stands:<22} {yours:<10} {headroom}");
     }
     text
 }
@@ -239,7 +240,7 @@ pub fn value(advice: &Advice, advised: &AdviceResult) -> Value {
                 _ => None,
             },
             "yours": row.user_amount,
-            "room": room(row),
+            "room": headroom(row),
             "agrees": !matches!(row.agreement, Agreement::TooStrong | Agreement::TooWeak),
             "breaks": row.witness.as_ref().map(|(property, _)| property),
             "placements": row.placements,

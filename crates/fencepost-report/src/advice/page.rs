@@ -1,6 +1,6 @@
 //! The advice as a self-contained HTML page.
 
-use super::{changes, gate, habits, headline, loss, map, notes, read, room, stands, words};
+use super::{changes, gate, habits, headline, headroom, loss, map, notes, read, stands, words};
 use crate::page::document;
 use crate::page::figure;
 use crate::replay::{first_screen, story_of};
@@ -94,7 +94,7 @@ fn rooms(advised: &AdviceResult) -> Markup {
                 td data-label="tolerated" { (stands(row)) }
                 td data-label="yours" { (headline::yours(row)) }
                 td.plot { (bar(row)) }
-                td data-label="headroom" { @if matches!(row.headroom, Headroom::None | Headroom::Short(_) | Headroom::BrokenAnyway | Headroom::NotPromised) { strong.bad { (room(row)) } } @else { (room(row)) } }
+                td data-label="headroom" { @if matches!(row.headroom, Headroom::None | Headroom::Short(_) | Headroom::BrokenAnyway | Headroom::NotPromised) { strong.bad { (headroom(row)) } } @else { (headroom(row)) } }
             } } }
         } }
     }
@@ -120,9 +120,9 @@ fn bar(row: &HazardResult) -> Markup {
     let label = format!("tolerated {}, yours {}", stands(row), words::of_hazard(row.hazard, yours));
     html! {
         svg viewBox={ "0 0 " (WIDTH) " 14" } role="img" aria-label=(label) preserveAspectRatio="none" {
-            rect.room-back x="0" y="3" width=(WIDTH) height="8" rx="2" {}
-            rect.room-bar x="0" y="3" width=(if open { WIDTH } else { place(stood) }) height="8" rx="2" {}
-            @if row.user_amount.is_some() { rect.room-yours x=(place(yours).min(WIDTH - 2)) y="0" width="2" height="14" {} }
+            rect.headroom-back x="0" y="3" width=(WIDTH) height="8" rx="2" {}
+            rect.headroom-bar x="0" y="3" width=(if open { WIDTH } else { place(stood) }) height="8" rx="2" {}
+            @if row.user_amount.is_some() { rect.headroom-yours x=(place(yours).min(WIDTH - 2)) y="0" width="2" height="14" {} }
         }
     }
 }
@@ -178,8 +178,8 @@ fn swept(map: &ToleranceMap) -> Markup {
             tbody { @for (place, row) in map.cells.iter().enumerate() { tr {
                 th scope="row" { @if let Some((_, values)) = &map.down { (map::short(values[place])) } }
                 @for cell in row {
-                    @let told = map::told(map, *cell);
-                    td { @if told.starts_with('✗') { strong.bad { (told) } } @else { (told) } }
+                    @let text = map::describe(map, *cell);
+                    td { @if text.starts_with('✗') { strong.bad { (text) } } @else { (text) } }
                 }
             } } }
         } }

@@ -88,7 +88,7 @@ pub fn stands(row: &HazardResult) -> String {
 }
 
 /// Says how much headroom is left, or which figure is needed to tell.
-pub fn room(row: &HazardResult) -> String {
+pub fn headroom(row: &HazardResult) -> String {
     match row.headroom {
         Headroom::NotKnown(MissingFigure::Holds) => "give `holds`".to_owned(),
         Headroom::NotKnown(MissingFigure::Deployment) => "describe your store".to_owned(),

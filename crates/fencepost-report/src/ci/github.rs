@@ -77,9 +77,9 @@ mod tests {
             path: "scenarios/pause.toml".to_owned(),
             line: 12,
         };
-        let told = annotations(std::slice::from_ref(&finding), &|path| Some(path.to_owned()));
+        let message = annotations(std::slice::from_ref(&finding), &|path| Some(path.to_owned()));
         assert_eq!(
-            told,
+            message,
             "::error file=scenarios/pause.toml,line=12,title=pause/plain%3A exclusive-belief breaks%2C 100%25\
              ::two had it%0A::error::not a command%0ANext  fencepost replay pause/plain@3\n"
         );

@@ -27,7 +27,7 @@ pub fn job_summary(
         code(command)
     );
     for finding in found.iter().take(FULL) {
-        text += &told(finding);
+        text += &describe(finding);
     }
     if let Some(more) = found.len().checked_sub(FULL).filter(|more| *more > 0) {
         text += &format!("\nand {} more\n", thousands(more as u64));
@@ -50,7 +50,7 @@ fn verdict(summary: &Summary, found: &[CiFinding]) -> String {
     }
 }
 
-fn told(finding: &CiFinding) -> String {
+fn describe(finding: &CiFinding) -> String {
     let CiFinding { scenario, variant, title, text, next, path, line, .. } = finding;
     let lines: Vec<String> = text.lines().map(plain).collect();
     format!(
@@ -99,14 +99,14 @@ fn word(status: RowStatus) -> &'static str {
 
 fn broken(row: &StoredRow) -> String {
     let broken = row.properties.iter().filter(|property| property.broken > 0);
-    let told = broken.map(|property| {
+    let text = broken.map(|property| {
         let mark = match property.opinion {
             Opinion::Broke | Opinion::BrokeInsideClaims => "!",
             _ => "",
         };
         format!("{} {}{mark}", short(&property.property), property.broken)
     });
-    told.collect::<Vec<_>>().join(", ")
+    text.collect::<Vec<_>>().join(", ")
 }
 
 /// Escapes text for Markdown.

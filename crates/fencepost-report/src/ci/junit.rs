@@ -53,8 +53,8 @@ fn cases(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<TestCase> {
             _ => TestCaseStatus::success(),
         };
         let mut case = case(row, &property.property, status);
-        if let Some(told) = expected(row, property) {
-            case.set_system_out(told);
+        if let Some(text) = expected(row, property) {
+            case.set_system_out(text);
         }
         cases.push(case);
     }

@@ -2,7 +2,7 @@
 
 mod stored;
 
-pub use stored::{DetectionResults, TeethHead, Tooth, ToothColumn};
+pub use stored::{DetectionHead, DetectionResults, Tooth, ToothColumn};
 
 use crate::formatting::thousands;
 use fencepost_explore::detection::{DetectionMethod, DetectionResult};
@@ -55,7 +55,7 @@ impl StrategyResult {
         self.bites.iter().find_map(|(bite, _)| bite.caught.map(|(property, _)| property))
     }
 
-    fn told(&self) -> String {
+    fn describe(&self) -> String {
         let starts = self.bites.len();
         match (self.median(), self.property()) {
             (Some((runs, millis)), Some(property)) => format!(
@@ -85,7 +85,7 @@ impl DefectResult {
     }
 
     /// Formats the row as several lines.
-    pub fn told(&self) -> String {
+    pub fn describe(&self) -> String {
         let mut text = format!("{} · {}", self.lock, self.defect);
         match &self.place {
             Some(place) => {
@@ -94,7 +94,7 @@ impl DefectResult {
             None => text += " · NO SCENARIO plants it by itself\n",
         }
         for column in &self.columns {
-            let _ = writeln!(text, "  {:<11} {}", column.way.word(), column.told());
+            let _ = writeln!(text, "  {:<11} {}", column.way.word(), column.describe());
             for (variant, property, run) in &column.alarms {
                 let _ = writeln!(text, "  {:<11} FALSE ALARM: {property} in {variant}, run {run}", "");
             }

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 /// Results for all planted defects.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DetectionResults {
-    pub head: TeethHead,
+    pub head: DetectionHead,
     /// One entry per defect.
     pub defects: Vec<Tooth>,
 }
@@ -14,7 +14,7 @@ pub struct DetectionResults {
 /// The limits with which `fencepost teeth` searched for planted defects.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub struct TeethHead {
+pub struct DetectionHead {
     pub version: String,
     /// The time limit of one search, in milliseconds.
     pub most_millis: u64,
@@ -67,7 +67,7 @@ pub struct ToothColumn {
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", tag = "event")]
 enum Line {
-    Teeth(TeethHead),
+    Teeth(DetectionHead),
     Tooth(Tooth),
 }
 
@@ -85,7 +85,7 @@ impl DetectionResults {
     }
 }
 
-impl TeethHead {
+impl DetectionHead {
     /// Formats the limits as one line of JSON, with a line break.
     pub fn line(&self) -> String {
         line(&Line::Teeth(self.clone()))
@@ -141,7 +141,12 @@ mod tests {
 
     #[test]
     fn what_is_written_is_read() {
-        let head = TeethHead { version: "1.2.3".to_owned(), most_runs: 7, starts: 3, ..TeethHead::default() };
+        let head = DetectionHead {
+            version: "1.2.3".to_owned(),
+            most_runs: 7,
+            starts: 3,
+            ..DetectionHead::default()
+        };
         let column = ToothColumn {
             strategy: "random".to_owned(),
             starts: 3,

@@ -29,7 +29,7 @@ pub struct DataSheet {
 
 impl DataSheets {
     /// Collects the data sheets for a stored run. Skips locks and scenarios that are no longer known.
-    pub fn of(catalogue: &Catalogue, shelf: &ScenarioIndex, head: &Head) -> DataSheets {
+    pub fn of(catalogue: &Catalogue, index: &ScenarioIndex, head: &Head) -> DataSheets {
         let mut sheets = DataSheets::default();
         for descriptor in catalogue.descriptors() {
             let sheet = DataSheet {
@@ -41,7 +41,7 @@ impl DataSheets {
         }
         let vocabulary = catalogue.vocabulary();
         for wanted in &head.scenarios {
-            let source = shelf.sources().iter().find(|source| source.id == wanted.id);
+            let source = index.sources().iter().find(|source| source.id == wanted.id);
             let text = source.and_then(|source| source.read().ok());
             let scenario = text.and_then(|text| parse(&wanted.id, &wanted.path, &text, &vocabulary).ok());
             if let Some(scenario) = scenario.filter(|scenario| scenario.digest == wanted.digest) {

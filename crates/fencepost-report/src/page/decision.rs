@@ -12,8 +12,8 @@ use std::fmt::Write;
 
 /// Writes a draft decision record with the measurements filled in. The choice is left to the reader.
 pub fn decision(reading: &LoadedRun, sheets: &DataSheets) -> String {
-    let told = ReportContext::of(reading, sheets, None);
-    let answers = &told.answers;
+    let report = ReportContext::of(reading, sheets, None);
+    let answers = &report.answers;
     let mut text = String::new();
     let bad = reading.rows.iter().filter(|row| row.status >= RowStatus::Unexpected).count();
     let _ = writeln!(
@@ -62,7 +62,7 @@ pub fn decision(reading: &LoadedRun, sheets: &DataSheets) -> String {
         }
     }
     let _ = writeln!(text, "\n### Consequences\n");
-    for record in picked(&told) {
+    for record in picked(&report) {
         let _ = writeln!(text, "- {}: {}; {}.", plain(record.name), costs(record), broke(record));
     }
     let _ = writeln!(
@@ -78,9 +78,9 @@ pub fn decision(reading: &LoadedRun, sheets: &DataSheets) -> String {
     text
 }
 
-fn picked<'t, 'a>(told: &'t ReportContext<'a>) -> Vec<&'t LockResults<'a>> {
+fn picked<'t, 'a>(report: &'t ReportContext<'a>) -> Vec<&'t LockResults<'a>> {
     let mut picked: Vec<&LockResults<'a>> = Vec::new();
-    for record in Requirement::ALL.iter().flat_map(|(need, _)| told.answers.picks(*need)) {
+    for record in Requirement::ALL.iter().flat_map(|(need, _)| report.answers.picks(*need)) {
         if picked.iter().all(|known| known.name != record.name) {
             picked.push(record);
         }

@@ -114,9 +114,9 @@ mod tests {
 
     #[test]
     fn times_have_the_digits_that_matter() {
-        let told = [870, 2_440, 9_990, 117_300, 999_700, 1_349_000, 12_340_000].map(time);
-        let told = told.map(|text| text.replace(SPACE, " "));
-        assert_eq!(told, ["870 µs", "2.4 ms", "10 ms", "117 ms", "1.00 s", "1.35 s", "12.3 s"]);
+        let message = [870, 2_440, 9_990, 117_300, 999_700, 1_349_000, 12_340_000].map(time);
+        let message = message.map(|text| text.replace(SPACE, " "));
+        assert_eq!(message, ["870 µs", "2.4 ms", "10 ms", "117 ms", "1.00 s", "1.35 s", "12.3 s"]);
     }
 
     #[test]
@@ -129,8 +129,8 @@ mod tests {
 
     #[test]
     fn names_in_a_sentence_are_code_and_never_markup() {
-        let told = sentence("two had `<b>` at once").into_string();
-        assert_eq!(told, "two had <code>&lt;b&gt;</code> at once");
+        let text = sentence("two had `<b>` at once").into_string();
+        assert_eq!(text, "two had <code>&lt;b&gt;</code> at once");
     }
 
     #[test]

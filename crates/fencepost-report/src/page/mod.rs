@@ -70,25 +70,25 @@ impl<'a> ReportContext<'a> {
 
 /// Renders the report on a stored run. `against` is an earlier run to compare it with.
 pub fn page(reading: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedRun>) -> String {
-    let told = ReportContext::of(reading, sheets, against);
+    let report = ReportContext::of(reading, sheets, against);
     let sections: Vec<(&str, &str, Markup)> = section::SECTIONS
         .iter()
-        .filter_map(|section| Some((section.anchor, section.title, (section.tell)(&told)?)))
+        .filter_map(|section| Some((section.anchor, section.title, (section.tell)(&report)?)))
         .collect();
     let body = html! {
         (hatching())
         main {
-            (section::first(&told))
+            (section::first(&report))
             // A link to a place inside a closed element opens it.
             @for (anchor, title, body) in &sections {
-                details.section open[*anchor == "unexpected" && told.has_surprises()] {
+                details.section open[*anchor == "unexpected" && report.has_surprises()] {
                     summary { h2 { (title) } }
                     div id=(anchor) { (body) }
                 }
             }
         }
     };
-    document(&section::title(&told), &body)
+    document(&section::title(&report), &body)
 }
 
 /// Renders a self-contained page in the style that all pages share.

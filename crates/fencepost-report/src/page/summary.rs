@@ -16,7 +16,7 @@ const ROWS: usize = 20;
 
 /// Summarises whether the lock is safe or which one to choose, then unexpected results and changes.
 pub fn summary(reading: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedRun>) -> String {
-    let told = ReportContext::of(reading, sheets, against);
+    let report = ReportContext::of(reading, sheets, against);
     let mut text = String::new();
     let bad = reading.rows.iter().filter(|row| row.status >= RowStatus::Unexpected);
     let bad: Vec<_> = bad.collect();
@@ -26,7 +26,7 @@ pub fn summary(reading: &LoadedRun, sheets: &DataSheets, against: Option<&Loaded
         some => format!("{} not as expected", counted(some as u64, "row")),
     };
     let runs = thousands(reading.runs());
-    if told.contest.is_empty() {
+    if report.contest.is_empty() {
         let safety = Safety::of(reading);
         let _ = writeln!(text, "# Is it safe? {}: {}\n", safety.word(), plain(safety.why()));
     } else {
@@ -61,14 +61,14 @@ pub fn summary(reading: &LoadedRun, sheets: &DataSheets, against: Option<&Loaded
             let _ = writeln!(text, "- {row} `{}`: {}", plain(&change.property), change_in_words(change));
         }
     }
-    if !told.answers.records.is_empty() {
+    if !report.answers.records.is_empty() {
         let _ = writeln!(
             text,
             "| the work touches | take | cost | in runs with faults |\n| --- | --- | --- | --- |"
         );
         let _ = writeln!(text, "| {} | **no lock is enough**: {KEY} | | |", OUTSIDE.to_lowercase());
         for (need, question) in Requirement::ALL {
-            let picks = told.answers.picks(need);
+            let picks = report.answers.picks(need);
             let (name, cost, broke) = picks.first().map_or_else(
                 || ("none of these".to_owned(), String::new(), String::new()),
                 |record| (names(&picks), costs(record), broke(record)),

@@ -229,12 +229,12 @@ fn every_section_is_there_and_every_link_leads_somewhere() {
 fn the_answer_is_computed() {
     let reading = reading();
     let sheets = DataSheets::default();
-    let told = super::ReportContext::of(&reading, &sheets, None);
+    let report = super::ReportContext::of(&reading, &sheets, None);
     use super::recommendation::Requirement;
-    let names = |need| told.answers.picks(need).iter().map(|record| record.name).collect::<Vec<_>>();
+    let names = |need| report.answers.picks(need).iter().map(|record| record.name).collect::<Vec<_>>();
     assert_eq!(names(Requirement::Efficiency), [VARIANTS[0]], "the fewest messages");
     assert_eq!(names(Requirement::Correctness), [VARIANTS[1]], "no damage");
-    let record = told.answers.picks(Requirement::Correctness)[0];
+    let record = report.answers.picks(Requirement::Correctness)[0];
     assert_eq!((record.runs, record.damaged, record.believed_twice), (32, 0, 8));
     let cost = record.cost.expect("there is a calm scenario");
     assert_eq!((cost.messages, cost.syncs, cost.grants), (16.0, 2.0, 800));
@@ -259,11 +259,11 @@ fn locks_that_cost_nearly_the_same_are_a_tie() {
 #[test]
 fn a_recommendation_names_what_to_install() {
     let (reading, sheets) = (reading(), DataSheets::default());
-    let mut told = super::ReportContext::of(&reading, &sheets, None);
-    for record in &mut told.answers.records {
+    let mut report = super::ReportContext::of(&reading, &sheets, None);
+    for record in &mut report.answers.records {
         record.libraries = Some(&["`Lock` of redis-py", "redislock"]);
     }
-    let first = super::section::first(&told).into_string();
+    let first = super::section::first(&report).into_string();
     assert!(
         first.contains(
             "<code>Lock</code> of redis-py</p><p class=\"pick\"><span class=\"or\">or \
@@ -368,11 +368,11 @@ fn what_got_worse_is_told() {
     (held.broken, held.first) = (0, None);
     held.standings.clear();
     assert!(page(&now, &DataSheets::default(), Some(&baseline)).contains("worse: held before, broke now"));
-    let told = summary(&now, &DataSheets::default(), Some(&baseline));
-    assert!(told.contains("Against the baseline: 1 change, 1 for the worse."), "{told}");
+    let text = summary(&now, &DataSheets::default(), Some(&baseline));
+    assert!(text.contains("Against the baseline: 1 change, 1 for the worse."), "{text}");
     baseline.rows.iter_mut().for_each(|row| row.head.seeds = Seeds::first(1));
-    let told = summary(&now, &DataSheets::default(), Some(&baseline));
-    assert!(told.contains("0 for the worse"), "the older run did not try the seed that breaks: {told}");
+    let text = summary(&now, &DataSheets::default(), Some(&baseline));
+    assert!(text.contains("0 for the worse"), "the older run did not try the seed that breaks: {text}");
     let better = page(&baseline, &DataSheets::default(), Some(&now));
     assert!(better.contains("held now") && !better.contains("worse: "));
 }
@@ -386,14 +386,14 @@ fn teeth_are_told_where_there_are_any() {
 {"event":"tooth","lock":"x","defect":"b","place":null,"caught":false,"strategies":[]}"#;
     let teeth = crate::detection::DetectionResults::read(text).expect("it is right");
     let page = page(&reading(), &DataSheets::default().with_teeth(teeth), None);
-    for told in [
+    for message in [
         "<strong>1 of 2 were found</strong>, with 1 false alarm",
         "&lt;b&gt;",
         "fair</span> (2 of 3 starts)",
         "false alarm</strong>: fair in twin, run 4",
         "x b (no scenario has it alone)",
     ] {
-        assert!(page.contains(told), "{told}");
+        assert!(page.contains(message), "{message}");
     }
     assert!(!page.contains("<b>"));
 }

@@ -31,14 +31,10 @@ pub(super) fn titles(replayed: &Replayed) -> (&str, &str) {
     (&replayed.plan.variant.lock, replayed.scenario.as_ref().map_or("", |scenario| &scenario.title))
 }
 
-pub(super) fn figure(told: RecordedRun<'_>, titles: (&str, &str), choice: &Choice<'_>) -> (Markup, usize) {
+pub(super) fn figure(run: RecordedRun<'_>, titles: (&str, &str), choice: &Choice<'_>) -> (Markup, usize) {
     let picture = |form: PictureForm, suffix: &str| {
         let name = format!("{}{suffix}", choice.name);
-        drawn(
-            told,
-            titles,
-            &PictureOptions { name, every_event: choice.every_event, rows: choice.rows, form },
-        )
+        drawn(run, titles, &PictureOptions { name, every_event: choice.every_event, rows: choice.rows, form })
     };
     let (wide, narrow) = (picture(PictureForm::Page, ""), picture(PictureForm::Phone, "-phone"));
     let markup = html! {

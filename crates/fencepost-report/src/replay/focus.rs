@@ -36,10 +36,9 @@ struct Life {
 
 impl Focus {
     /// Selects what to show of a run, with lanes for at most `room` owners.
-    pub fn of(told: &RecordedRun<'_>, room: usize) -> Focus {
-        let lives = lives(told.history);
-        let firsts =
-            told.judgement.properties.iter().filter_map(|report| report.verdict.violations().first());
+    pub fn of(run: &RecordedRun<'_>, room: usize) -> Focus {
+        let lives = lives(run.history);
+        let firsts = run.judgement.properties.iter().filter_map(|report| report.verdict.violations().first());
         let firsts: Vec<&Violation> = firsts.collect();
         let mut tenures: Vec<TenureId> = Vec::new();
         let mut owners: Vec<OwnerId> = Vec::new();
@@ -60,7 +59,7 @@ impl Focus {
         let violated = || firsts.iter().map(|violation| violation.at);
         let from = followed().map(|life| life.first).min().or(violated().min()).unwrap_or(Instant::START);
         let to = followed().map(|life| life.last).chain(violated()).max().unwrap_or(Instant::NEVER);
-        Focus { tenures, owners, left_out, window: (from, to), attempts: attempts(told.history) }
+        Focus { tenures, owners, left_out, window: (from, to), attempts: attempts(run.history) }
     }
 }
 

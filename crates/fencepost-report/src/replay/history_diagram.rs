@@ -21,14 +21,14 @@ pub struct HistoryDiagram<'a> {
 }
 
 impl HistoryDiagram<'_> {
-    fn told(&self) -> RecordedRun<'_> {
+    fn recorded(&self) -> RecordedRun<'_> {
         let HistoryDiagram { cast, judgement, history, places, said, .. } = *self;
         RecordedRun { faults: &[], cast, judgement, history, elsewhere: Some(Elsewhere { places, said }) }
     }
 
     /// Draws the diagram as text. It may exceed `width` if there is no room for two owners.
     pub fn lanes(&self, width: usize) -> String {
-        lanes::lanes(&self.told(), &ReplayOptions { width, ..ReplayOptions::default() })
+        lanes::lanes(&self.recorded(), &ReplayOptions { width, ..ReplayOptions::default() })
     }
 
     /// Draws the diagram as SVG. `name` consists of letters, digits and `-`, and must be unique on a page.
@@ -39,14 +39,14 @@ impl HistoryDiagram<'_> {
             rows: usize::MAX,
             ..PictureOptions::default()
         };
-        svg::drawn(self.told(), (self.title, self.under), &detail).svg
+        svg::drawn(self.recorded(), (self.title, self.under), &detail).svg
     }
 
     /// Draws the most important events for a page, with the times of the events. The name is as for
     /// [`HistoryDiagram::svg`].
     pub fn figure(&self, name: &str) -> String {
-        let told = RecordedRun { elsewhere: None, ..self.told() };
-        figure::figure(told, (self.title, self.under), &figure::Choice::first_screen(name, true))
+        let run = RecordedRun { elsewhere: None, ..self.recorded() };
+        figure::figure(run, (self.title, self.under), &figure::Choice::first_screen(name, true))
             .0
             .into_string()
     }

@@ -105,11 +105,11 @@ fn verdicts(replayed: &Replayed) -> Markup {
 }
 
 fn violated(replayed: &Replayed, property: &str, violation: &Violation) -> Markup {
-    let told = sentence::violation(property, violation, &replayed.result.cast);
+    let text = sentence::violation(property, violation, &replayed.result.cast);
     html! {
         article.finding {
             h3 { strong.bad { "✗ " (property_name::plain_description(property)) } " " code { (property) } }
-            p.told { (format::opening(&told)) "." }
+            p.run { (format::opening(&text)) "." }
             p.aside { (format::opening(&sentence::standing(&violation.standing))) "." }
         }
     }

@@ -31,20 +31,20 @@ impl LaneState {
 }
 
 pub(super) struct LaneStates<'a> {
-    told: RecordedRun<'a>,
+    run: RecordedRun<'a>,
     choice: &'a Focus,
     every_event: bool,
-    stands: Vec<LaneState>,
+    states: Vec<LaneState>,
 }
 
 impl<'a> LaneStates<'a> {
     /// Starts with every owner running and holding no lock.
-    pub fn new(told: RecordedRun<'a>, choice: &'a Focus, every_event: bool) -> LaneStates<'a> {
-        LaneStates { told, choice, every_event, stands: vec![LaneState::default(); choice.owners.len()] }
+    pub fn new(run: RecordedRun<'a>, choice: &'a Focus, every_event: bool) -> LaneStates<'a> {
+        LaneStates { run, choice, every_event, states: vec![LaneState::default(); choice.owners.len()] }
     }
 
     pub fn all(&self) -> &[LaneState] {
-        &self.stands
+        &self.states
     }
 
     /// Updates the states. Beliefs in tenures that are not shown are ignored.
@@ -65,7 +65,7 @@ impl<'a> LaneStates<'a> {
     }
 
     fn step_world(&mut self, event: &WorldEvent) {
-        let cast = self.told.cast;
+        let cast = self.run.cast;
         let of = |process: ProcessId| move |owner: OwnerId| cast.process_of(owner) == process;
         let on =
             |machine: MachineId| move |owner: OwnerId| cast.machine_of(cast.process_of(owner)) == machine;
@@ -84,7 +84,7 @@ impl<'a> LaneStates<'a> {
     }
 
     fn each(&mut self, whose: impl Fn(OwnerId) -> bool, change: impl Fn(&mut LaneState)) {
-        let theirs = self.choice.owners.iter().zip(&mut self.stands).filter(|(owner, _)| whose(**owner));
+        let theirs = self.choice.owners.iter().zip(&mut self.states).filter(|(owner, _)| whose(**owner));
         theirs.for_each(|(_, stand)| change(stand));
     }
 }

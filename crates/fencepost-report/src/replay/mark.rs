@@ -40,19 +40,19 @@ pub(super) struct Mark {
 }
 
 pub(super) struct Marker<'a> {
-    told: RecordedRun<'a>,
+    run: RecordedRun<'a>,
     choice: &'a Focus,
     every_event: bool,
     messages: bool,
 }
 
 impl<'a> Marker<'a> {
-    pub fn new(told: RecordedRun<'a>, choice: &'a Focus, detail: &ReplayOptions) -> Marker<'a> {
-        Marker { told, choice, every_event: detail.every_event, messages: detail.messages }
+    pub fn new(run: RecordedRun<'a>, choice: &'a Focus, detail: &ReplayOptions) -> Marker<'a> {
+        Marker { run, choice, every_event: detail.every_event, messages: detail.messages }
     }
 
-    /// Returns the entry for an event, if it is shown. `stands` are the owners' states before it.
-    pub fn mark(&self, index: usize, event: &Event, stands: &[LaneState]) -> Option<Mark> {
+    /// Returns the entry for an event, if it is shown. `states` are the owners' states before it.
+    pub fn mark(&self, index: usize, event: &Event, states: &[LaneState]) -> Option<Mark> {
         if let Some(tenure) = tenure_of(&event.kind)
             && !self.follows(tenure)
         {
@@ -60,7 +60,7 @@ impl<'a> Marker<'a> {
         }
         let in_window = (self.choice.window.0..=self.choice.window.1).contains(&event.at) || self.every_event;
         match &event.kind {
-            EventKind::Client(client) => self.client(client, stands),
+            EventKind::Client(client) => self.client(client, states),
             // These events concern an acquire that has no tenure yet.
             EventKind::Tenure(TenureEvent::Waits { .. } | TenureEvent::WaitsNoMore { .. })
                 if !self.every_event =>
@@ -86,35 +86,35 @@ impl<'a> Marker<'a> {
 
     /// The lane of a process. A client's process uses the lane of its first owner that has one.
     fn lane_of(&self, process: ProcessId) -> Option<Lane> {
-        match self.told.cast.processes[process.index()].role {
+        match self.run.cast.processes[process.index()].role {
             ProcessRole::Server => Some(Lane::Service),
             ProcessRole::Resource => Some(Lane::Resource),
             ProcessRole::Client | ProcessRole::Probe => {
                 let theirs =
-                    self.choice.owners.iter().find(|owner| self.told.cast.process_of(**owner) == process);
+                    self.choice.owners.iter().find(|owner| self.run.cast.process_of(**owner) == process);
                 theirs.and_then(|owner| self.lane(*owner))
             }
         }
     }
 
     fn node(&self, node: ProcessId, text: String) -> String {
-        let servers = self.told.cast.processes.iter().filter(|process| process.role == ProcessRole::Server);
-        if servers.count() > 1 { format!("{}: {text}", self.told.cast.process(node)) } else { text }
+        let servers = self.run.cast.processes.iter().filter(|process| process.role == ProcessRole::Server);
+        if servers.count() > 1 { format!("{}: {text}", self.run.cast.process(node)) } else { text }
     }
 
     fn tenure(&self, event: &TenureEvent) -> String {
         match event {
             TenureEvent::Granted { tenure, node, tag, token, .. } => {
                 let text =
-                    format!("grants #{} to {}{}", tenure.0, self.told.cast.owner(tag.owner), with(*token));
+                    format!("grants #{} to {}{}", tenure.0, self.run.cast.owner(tag.owner), with(*token));
                 self.node(*node, text)
             }
             TenureEvent::Extended { tenure, node, .. } => self.node(*node, format!("extends #{}", tenure.0)),
             TenureEvent::Waits { tag, node, .. } => {
-                self.node(*node, format!("{} waits", self.told.cast.owner(tag.owner)))
+                self.node(*node, format!("{} waits", self.run.cast.owner(tag.owner)))
             }
             TenureEvent::WaitsNoMore { tag, node, .. } => {
-                self.node(*node, format!("{} stops waiting", self.told.cast.owner(tag.owner)))
+                self.node(*node, format!("{} stops waiting", self.run.cast.owner(tag.owner)))
             }
             TenureEvent::PromiseEnded { tenure, node } => {
                 self.node(*node, format!("lease of #{} ends", tenure.0))
@@ -125,7 +125,7 @@ impl<'a> Marker<'a> {
         }
     }
 
-    fn client(&self, event: &ClientEvent, stands: &[LaneState]) -> Option<Mark> {
+    fn client(&self, event: &ClientEvent, states: &[LaneState]) -> Option<Mark> {
         match event {
             ClientEvent::BeliefStarted { tenure, tag, .. } => {
                 Some(owner(self.lane(tag.owner)?, Some('┐'), format!("holds #{}", tenure.0)))
@@ -135,7 +135,7 @@ impl<'a> Marker<'a> {
                 let lane = self.lane(self.choice.owner_of(*tenure)?)?;
                 // A running owner notices its deadline at once, which ends its belief.
                 let Lane::Owner(index) = lane else { return None };
-                (stands[index].is_stopped()).then(|| owner(lane, None, "deadline missed".to_owned()))
+                (states[index].is_stopped()).then(|| owner(lane, None, "deadline missed".to_owned()))
             }
             ClientEvent::BeliefEnded { tenure, why } => self.of_tenure(*tenure, Some('┘'), belief_end(*why)),
             ClientEvent::Invoked { tag, call, .. } => {
@@ -155,7 +155,7 @@ impl<'a> Marker<'a> {
             ClientEvent::Misbehaved { owner: id, finding } => {
                 let text = format!("the lock's code {}", sentence::finding(finding));
                 let lane = id.and_then(|id| self.lane(id)).map_or(Lane::Service, |_| Lane::Across);
-                let who = id.map(|id| format!("{}: ", self.told.cast.owner(id))).unwrap_or_default();
+                let who = id.map(|id| format!("{}: ", self.run.cast.owner(id))).unwrap_or_default();
                 Some(Mark { lane, glyph: None, text: who + &text, answer: None })
             }
         }
@@ -199,7 +199,7 @@ impl<'a> Marker<'a> {
             Access::Charge { job, .. } => format!("job {job}"),
         };
         let is_late = at.at.since(*sent) > LONG_FLIGHT;
-        if self.told.elsewhere.is_some() {
+        if self.run.elsewhere.is_some() {
             // Imported histories do not have meaningful versions.
             answer = if *accepted { "accepted".to_owned() } else { "refused".to_owned() };
         } else if is_late {
@@ -210,7 +210,7 @@ impl<'a> Marker<'a> {
         match self.lane(tag.owner) {
             Some(lane) => Mark { lane, glyph: Some('├'), text, answer: Some(answer) },
             None => {
-                let text = format!("{} {text}: {answer}", self.told.cast.owner(tag.owner));
+                let text = format!("{} {text}: {answer}", self.run.cast.owner(tag.owner));
                 Mark { lane: Lane::Resource, glyph: None, text, answer: None }
             }
         }
@@ -246,14 +246,14 @@ impl<'a> Marker<'a> {
                 return None;
             }
             WorldEvent::Fired { fault, target, .. } => {
-                let fault = &self.told.faults[fault.index()].what;
+                let fault = &self.run.faults[fault.index()].what;
                 // All other faults have events of their own.
                 (!HAS_EVENTS.contains(&fault.word())).then_some(())?;
-                let process = self.told.cast.processes.iter().position(|process| process.name == *target)?;
+                let process = self.run.cast.processes.iter().position(|process| process.name == *target)?;
                 (ProcessId(process as u32), fault_text::what(fault))
             }
             WorldEvent::Healed { fault } => {
-                let fault = &self.told.faults[fault.index()].what;
+                let fault = &self.run.faults[fault.index()].what;
                 (!HAS_EVENTS.contains(&fault.word())).then_some(())?;
                 return Some(across(&format!("{} is over", fault.word())));
             }
@@ -267,10 +267,10 @@ impl<'a> Marker<'a> {
 
     /// Whether the process stops or wakes together with its machine, which has an event of its own.
     fn sleeps(&self, index: usize, process: ProcessId) -> bool {
-        let (at, of) = (self.told.history[index].at, self.told.cast.machine_of(process));
+        let (at, of) = (self.run.history[index].at, self.run.cast.machine_of(process));
         let is_now = |event: &&Event| event.at == at;
-        let before = self.told.history[..index].iter().rev().take_while(is_now);
-        let after = self.told.history[index..].iter().take_while(is_now);
+        let before = self.run.history[..index].iter().rev().take_while(is_now);
+        let after = self.run.history[index..].iter().take_while(is_now);
         before.chain(after).any(|event| match &event.kind {
             EventKind::World(WorldEvent::Suspended { machine } | WorldEvent::Woken { machine }) => {
                 *machine == of
@@ -280,7 +280,7 @@ impl<'a> Marker<'a> {
     }
 
     fn process_on(&self, machine: MachineId) -> Option<ProcessId> {
-        let on = self.told.cast.processes.iter().position(|process| process.machine == machine);
+        let on = self.run.cast.processes.iter().position(|process| process.machine == machine);
         on.map(|index| ProcessId(index as u32))
     }
 
@@ -295,12 +295,12 @@ impl<'a> Marker<'a> {
             }
             _ => false,
         };
-        let (began, later) = (self.told.history[index].at, &self.told.history[index..]);
+        let (began, later) = (self.run.history[index].at, &self.run.history[index..]);
         later.iter().find(ends).map_or(String::new(), |end| end.at.since(began).in_seconds())
     }
 
     fn trace(&self, event: &TraceEvent) -> Option<Mark> {
-        let name = |process: &ProcessId| self.told.cast.process(*process);
+        let name = |process: &ProcessId| self.run.cast.process(*process);
         // Only client peers are named. Servers and the resource need no name, because the label of
         // the message tells where it goes, and the lane is narrow.
         let beyond = |peer: &ProcessId, word: &str| match self.lane_of(*peer) {

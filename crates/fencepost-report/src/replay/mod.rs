@@ -51,11 +51,11 @@ pub fn replay_text(replayed: &Replayed, detail: &ReplayOptions) -> String {
 /// The text of a replay: its facts, diagram, story and verdicts.
 pub fn replay_story(replayed: &Replayed, detail: &ReplayOptions) -> String {
     let result = &replayed.result;
-    let told = recorded_run::RecordedRun::of(replayed);
+    let run = recorded_run::RecordedRun::of(replayed);
     let mut text = header(replayed);
     text += &fault_text::drew(&replayed.plan, &result.fates, detail.messages);
-    text += &format!("\n{}\n", lanes::lanes(&told, detail));
-    for sentence in narrative::account(&told) {
+    text += &format!("\n{}\n", lanes::lanes(&run, detail));
+    for sentence in narrative::account(&run) {
         text += &wrapped("", "  ", &sentence, detail.width.min(TEXT));
     }
     text + &format!("\n{}", verdicts::verdicts(replayed))

@@ -18,21 +18,21 @@ const FAULT: &str = "A fault";
 /// The maximum number of owners to describe. Unlike the diagram, the text is not limited by width.
 const OWNERS: usize = 8;
 
-pub(super) fn account(told: &RecordedRun<'_>) -> Vec<String> {
-    let choice = Focus::of(told, OWNERS);
-    let mut teller = Narrator::new(*told, &choice);
-    for (index, event) in told.history.iter().enumerate() {
-        if let Some(clause) = teller.clause(index, event) {
-            teller.say(clause);
+pub(super) fn account(run: &RecordedRun<'_>) -> Vec<String> {
+    let choice = Focus::of(run, OWNERS);
+    let mut source = Narrator::new(*run, &choice);
+    for (index, event) in run.history.iter().enumerate() {
+        if let Some(clause) = source.clause(index, event) {
+            source.say(clause);
         }
     }
-    let mut sentences: Vec<String> = teller.sentences.iter().map(Sentence::text).collect();
+    let mut sentences: Vec<String> = source.sentences.iter().map(Sentence::text).collect();
     let more = sentences.len().saturating_sub(SENTENCES);
     sentences.truncate(SENTENCES);
     if more > 0 {
         sentences.push(format!("{} more events follow.", thousands(more as u64)));
     }
-    sentences.extend(super::total_loss::total_loss(told));
+    sentences.extend(super::total_loss::total_loss(run));
     sentences
 }
 
@@ -55,7 +55,7 @@ impl Sentence {
 }
 
 struct Narrator<'a> {
-    told: RecordedRun<'a>,
+    run: RecordedRun<'a>,
     choice: &'a Focus,
     /// The numbers of events that violate a property.
     flagged: BTreeSet<u64>,
@@ -70,10 +70,10 @@ struct Narrator<'a> {
 }
 
 impl<'a> Narrator<'a> {
-    fn new(told: RecordedRun<'a>, choice: &'a Focus) -> Narrator<'a> {
+    fn new(run: RecordedRun<'a>, choice: &'a Focus) -> Narrator<'a> {
         Narrator {
-            flagged: flags(&told).into_keys().collect(),
-            told,
+            flagged: flags(&run).into_keys().collect(),
+            run,
             choice,
             granted: BTreeMap::new(),
             promise_over: BTreeSet::new(),
@@ -159,7 +159,7 @@ impl<'a> Narrator<'a> {
                 self.believed.insert(*tenure);
                 let late = self.granted.get(tenure).filter(|granted| at.since(**granted) > LONG_FLIGHT);
                 let late = late.map(|granted| format!(", granted at {}", granted.in_seconds()));
-                let (lock, late) = (self.told.cast.lock(*lock), late.unwrap_or_default());
+                let (lock, late) = (self.run.cast.lock(*lock), late.unwrap_or_default());
                 let token = with(*token);
                 let what = match mode {
                     Mode::Exclusive => "the lock",
@@ -213,7 +213,7 @@ impl<'a> Narrator<'a> {
     }
 
     fn world(&self, event: &WorldEvent, index: usize) -> Option<Clause> {
-        let at = self.told.history[index].at;
+        let at = self.run.history[index].at;
         let when = at.in_seconds();
         match event {
             // A process that stops with its machine is covered by the machine's event.
@@ -237,7 +237,7 @@ impl<'a> Narrator<'a> {
                 Some(clause(who, format!("had its clock changed by {} at {when}", fault_text::signed(*by))))
             }
             WorldEvent::Fired { fault, .. } => {
-                let fault = &self.told.faults[fault.index()].what;
+                let fault = &self.run.faults[fault.index()].what;
                 let has_events = HAS_EVENTS.contains(&fault.word());
                 let what = fault_text::what(fault);
                 (!has_events).then(|| clause(FAULT.to_owned(), format!("began at {when}: {what}")))
@@ -249,19 +249,19 @@ impl<'a> Narrator<'a> {
     /// Describes a pause or suspension, and how far it exceeds the deadline or lease of an owner in this
     /// process.
     fn stop(&self, process: ProcessId, verb: &str, index: usize) -> Option<Clause> {
-        let (who, from) = (self.shown(process)?, self.told.history[index].at);
+        let (who, from) = (self.shown(process)?, self.run.history[index].at);
         let is_end = |event: &&Event| match &event.kind {
             EventKind::World(WorldEvent::Resumed { process: other }) => *other == process,
-            EventKind::World(WorldEvent::Woken { machine }) => *machine == self.told.cast.machine_of(process),
+            EventKind::World(WorldEvent::Woken { machine }) => *machine == self.run.cast.machine_of(process),
             _ => false,
         };
-        let later = &self.told.history[index..];
+        let later = &self.run.history[index..];
         let Some(end) = later.iter().find(is_end).map(|event| event.at) else {
             return Some(clause(who, format!("{verb} at {} and never resumed", from.in_seconds())));
         };
         let theirs = |tenure: &TenureId| {
             self.believed.contains(tenure)
-                && self.choice.owner_of(*tenure).is_some_and(|it| self.told.cast.process_of(it) == process)
+                && self.choice.owner_of(*tenure).is_some_and(|it| self.run.cast.process_of(it) == process)
         };
         let during = later.iter().take_while(|event| event.at <= end);
         let passed = during.filter_map(|event| match &event.kind {
@@ -279,7 +279,7 @@ impl<'a> Narrator<'a> {
     }
 
     fn is_suspended(&self, index: usize, process: ProcessId) -> bool {
-        let machine = self.told.cast.machine_of(process);
+        let machine = self.run.cast.machine_of(process);
         self.at_the_same_time(
             index,
             |world| matches!(world, WorldEvent::Suspended { machine: it } if *it == machine),
@@ -287,7 +287,7 @@ impl<'a> Narrator<'a> {
     }
 
     fn lost_power(&self, index: usize, process: ProcessId) -> bool {
-        let machine = self.told.cast.machine_of(process);
+        let machine = self.run.cast.machine_of(process);
         self.at_the_same_time(
             index,
             |world| matches!(world, WorldEvent::PowerLost { machine: it } if *it == machine),
@@ -295,39 +295,39 @@ impl<'a> Narrator<'a> {
     }
 
     fn at_the_same_time(&self, index: usize, fits: impl Fn(&WorldEvent) -> bool) -> bool {
-        let at = self.told.history[index].at;
-        let before = self.told.history[..index].iter().rev().take_while(|event| event.at == at);
-        let after = self.told.history[index..].iter().take_while(|event| event.at == at);
+        let at = self.run.history[index].at;
+        let before = self.run.history[..index].iter().rev().take_while(|event| event.at == at);
+        let after = self.run.history[index..].iter().take_while(|event| event.at == at);
         before.chain(after).any(|event| matches!(&event.kind, EventKind::World(world) if fits(world)))
     }
 
     fn process_on(&self, machine: MachineId) -> Option<ProcessId> {
-        let on = self.told.cast.processes.iter().position(|process| process.machine == machine);
+        let on = self.run.cast.processes.iter().position(|process| process.machine == machine);
         on.map(|index| ProcessId(index as u32))
     }
 
     /// The name to show for a process: the server's name, or that of a described owner in it. `None` for
     /// other processes.
     fn shown(&self, process: ProcessId) -> Option<String> {
-        if self.told.cast.processes[process.index()].role == ProcessRole::Server {
+        if self.run.cast.processes[process.index()].role == ProcessRole::Server {
             return Some(self.process(process));
         }
-        let owner = self.choice.owners.iter().find(|owner| self.told.cast.process_of(**owner) == process)?;
+        let owner = self.choice.owners.iter().find(|owner| self.run.cast.process_of(**owner) == process)?;
         Some(self.owner(*owner))
     }
 
     fn process(&self, process: ProcessId) -> String {
-        self.told.cast.process(process).to_owned()
+        self.run.cast.process(process).to_owned()
     }
 
     fn owner(&self, owner: OwnerId) -> String {
-        self.told.cast.owner(owner).to_owned()
+        self.run.cast.owner(owner).to_owned()
     }
 
     /// Names the server if there are several, and is empty otherwise.
     fn at_node(&self, node: ProcessId) -> String {
-        let servers = self.told.cast.processes.iter().filter(|process| process.role == ProcessRole::Server);
-        if servers.count() > 1 { format!(" on {}", self.told.cast.process(node)) } else { String::new() }
+        let servers = self.run.cast.processes.iter().filter(|process| process.role == ProcessRole::Server);
+        if servers.count() > 1 { format!(" on {}", self.run.cast.process(node)) } else { String::new() }
     }
 }
 
@@ -351,9 +351,9 @@ mod tests {
     #[test]
     fn the_classic_in_sentences() {
         let run = testing::TestRun::default();
-        let told = run.recorded();
+        let recorded = run.recorded();
         assert_eq!(
-            account(&told),
+            account(&recorded),
             [
                 "c1.1 got the lock `orders` at 7.413s (tenure #1, token 1), then was paused at 7.415s for 3.000s, \
                  1.003s past its lease.",

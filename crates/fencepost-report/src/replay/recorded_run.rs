@@ -63,9 +63,9 @@ pub(crate) fn behind(cast: &Cast) -> &'static str {
 }
 
 /// The violated properties by event number.
-pub(crate) fn flags(told: &RecordedRun<'_>) -> BTreeMap<u64, Vec<&'static str>> {
+pub(crate) fn flags(run: &RecordedRun<'_>) -> BTreeMap<u64, Vec<&'static str>> {
     let mut flags: BTreeMap<u64, Vec<&'static str>> = BTreeMap::new();
-    for report in &told.judgement.properties {
+    for report in &run.judgement.properties {
         for violation in report.verdict.violations() {
             let names = flags.entry(violation.event).or_default();
             if !names.contains(&short(report.property)) {

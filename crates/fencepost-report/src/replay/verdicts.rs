@@ -40,10 +40,10 @@ fn those(reports: &[PropertyReport], wanted: impl Fn(&Verdict) -> bool) -> Vec<&
 fn violated(replayed: &Replayed, property: &str, violation: &Violation) -> String {
     let (mark, plain) =
         (paint(BAD, format!("✗ {}", violation.at.in_seconds())), property_name::plain_description(property));
-    let told = sentence::violation(property, violation, &replayed.result.cast);
+    let text = sentence::violation(property, violation, &replayed.result.cast);
     let why = format!("Why: {}", sentence::standing(&violation.standing));
     format!("{mark} {property} ({plain}), {}\n", expected(replayed, property, violation))
-        + &wrapped("  ", "  ", &told, TEXT)
+        + &wrapped("  ", "  ", &text, TEXT)
         + &wrapped("  ", "  ", &why, TEXT)
         + "\n"
 }

@@ -93,9 +93,9 @@ fn reasons(row: &Row) -> Vec<String> {
     }
     let more = kinds.len().saturating_sub(REASONS);
     kinds.truncate(REASONS);
-    let told = kinds.iter().map(|kind| sentence::standing(&kind.example.violation.standing));
+    let text = kinds.iter().map(|kind| sentence::standing(&kind.example.violation.standing));
     let more = (more > 0).then(|| format!("and {}", counted(more as u64, "other reason")));
-    told.chain(more).collect()
+    text.chain(more).collect()
 }
 
 fn seen(row: &Row) -> Vec<String> {
@@ -103,7 +103,7 @@ fn seen(row: &Row) -> Vec<String> {
 }
 
 fn fired(row: &Row) -> Vec<String> {
-    let told = row.tally.faults.iter().map(|fault| {
+    let text = row.tally.faults.iter().map(|fault| {
         let mut parts = vec![format!("{} fired", thousands(fault.fired))];
         if fault.not_fired > 0 {
             parts.push(format!("{} did not", thousands(fault.not_fired)));
@@ -113,5 +113,5 @@ fn fired(row: &Row) -> Vec<String> {
         }
         format!("{} {}", fault.word, parts.join(", "))
     });
-    told.collect()
+    text.collect()
 }

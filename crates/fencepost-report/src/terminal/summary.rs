@@ -68,8 +68,8 @@ fn next(rows: &[Row], not_repeated: &[NotRepeated]) -> Vec<String> {
 fn instructive(row: &Row) -> usize {
     let excused = |standing: &StandingTally| matches!(standing.standing, StandingKind::Outside(_));
     let is_told = |property: &&PropertyTally| property.standings.iter().any(excused);
-    let told = row.tally.properties.iter().filter(is_told);
-    told.map(|property| if property.property == property_name::EXCLUSIVE_EFFECT { 2 } else { 1 })
+    let text = row.tally.properties.iter().filter(is_told);
+    text.map(|property| if property.property == property_name::EXCLUSIVE_EFFECT { 2 } else { 1 })
         .max()
         .unwrap_or(0)
 }

@@ -48,18 +48,18 @@ fn a_scenario_is_a_line_with_its_worst_damage_and_its_cure() {
         row("plain", &[(EXCLUSIVE_BELIEF, 50), (EXCLUSIVE_EFFECT, 48), (NO_LOST_UPDATE, 47)]),
         row("fenced", &[(EXCLUSIVE_BELIEF, 50)]),
     ];
-    let told = plain(&(overview::header() + &overview::line(Some(&texts()), &rows)));
+    let text = plain(&(overview::header() + &overview::line(Some(&texts()), &rows)));
     let expected = "
 What goes wrong                         Damage         What prevents it
 A holder pauses past its lease          lost updates   a fencing token
 ";
-    assert_eq!(format!("\n{told}"), expected);
+    assert_eq!(format!("\n{text}"), expected);
     rows[1].status = RowStatus::Unexpected;
-    let told = plain(&overview::line(Some(&texts()), &rows));
-    assert!(told.ends_with("lost updates   UNEXPECTED\n"), "a cure that failed is not praised: {told}");
+    let text = plain(&overview::line(Some(&texts()), &rows));
+    assert!(text.ends_with("lost updates   UNEXPECTED\n"), "a cure that failed is not praised: {text}");
     rows[1].status = RowStatus::Deferred;
-    let told = plain(&overview::line(Some(&texts()), &rows));
-    assert!(told.ends_with("lost updates   needs more runs\n"), "{told}");
+    let text = plain(&overview::line(Some(&texts()), &rows));
+    assert!(text.ends_with("lost updates   needs more runs\n"), "{text}");
 }
 
 #[test]

@@ -46,10 +46,10 @@ fn of_property(row: &Row, property: &PropertyTally, opinion: Opinion) -> String 
         Opinion::Broke | Opinion::BrokeInsideClaims => {
             let Some(worst) = worst(&property.standings) else { return String::new() };
             let (case, violation) = (row.case(worst.example.seed), &worst.example.violation);
-            let told = sentence::violation(name, violation, &worst.example.cast);
+            let text = sentence::violation(name, violation, &worst.example.cast);
             let mark = paint(BAD, "UNEXPECTED");
             format!("\n{mark} {case}: {name} ({plain})\n")
-                + &wrapped("  ", "  ", &told, TEXT)
+                + &wrapped("  ", "  ", &text, TEXT)
                 + &wrapped("  ", "  ", &format!("Why: {}", sentence::standing(&violation.standing)), TEXT)
         }
         Opinion::NeverBroke => {

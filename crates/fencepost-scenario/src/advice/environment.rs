@@ -45,32 +45,32 @@ pub struct HoldFigures {
     pub sample: TimeSample,
 }
 
-pub(super) fn environment(section: &Section<'_>, logs: &Logs<'_>, mistakes: &mut Diagnostics) -> Environment {
-    let pause = part(section, "pause", &keys::PAUSES, TIMES, mistakes);
-    let unreachable = part(section, "unreachable", &keys::SAMPLE, TIMES, mistakes);
-    let round_trip = part(section, "round-trip", &keys::SAMPLE, TIMES, mistakes);
+pub(super) fn environment(section: &Section<'_>, logs: &Logs<'_>, errors: &mut Diagnostics) -> Environment {
+    let pause = part(section, "pause", &keys::PAUSES, TIMES, errors);
+    let unreachable = part(section, "unreachable", &keys::SAMPLE, TIMES, errors);
+    let round_trip = part(section, "round-trip", &keys::SAMPLE, TIMES, errors);
     let clock =
-        part(section, "clock", &keys::CLOCK_FIGURES, "{ step = \"200ms\", drift = \"200ppm\" }", mistakes);
+        part(section, "clock", &keys::CLOCK_FIGURES, "{ step = \"200ms\", drift = \"200ppm\" }", errors);
     let failover =
-        part(section, "failover", &keys::FAILOVER, "{ detect = \"5s\", promote = \"2s\" }", mistakes);
-    let holds = part(section, "holds", &keys::HOLDS, TIMES, mistakes);
+        part(section, "failover", &keys::FAILOVER, "{ detect = \"5s\", promote = \"2s\" }", errors);
+    let holds = part(section, "holds", &keys::HOLDS, TIMES, errors);
     Environment {
-        pause: pause.and_then(|section| pauses("pause", &section, logs, mistakes)),
-        unreachable: unreachable.and_then(|section| sample("unreachable", &section, mistakes)),
-        round_trip: round_trip.and_then(|section| sample("round-trip", &section, mistakes)),
+        pause: pause.and_then(|section| pauses("pause", &section, logs, errors)),
+        unreachable: unreachable.and_then(|section| sample("unreachable", &section, errors)),
+        round_trip: round_trip.and_then(|section| sample("round-trip", &section, errors)),
         clock: clock.map(|section| ClockFigures {
-            step: section.span("step", mistakes),
-            drift_ppm: section.ppm("drift", mistakes).map(i64::unsigned_abs),
+            step: section.span("step", errors),
+            drift_ppm: section.ppm("drift", errors).map(i64::unsigned_abs),
         }),
         failover: failover.map(|section| FailoverFigures {
-            detect: section.span("detect", mistakes),
-            promote: section.span("promote", mistakes),
-            lag: section.span("lag", mistakes),
-            per_year: section.count("per-year", mistakes),
+            detect: section.span("detect", errors),
+            promote: section.span("promote", errors),
+            lag: section.span("lag", errors),
+            per_year: section.count("per-year", errors),
         }),
         holds: holds.and_then(|section| {
-            let per_day = section.count("per-day", mistakes);
-            Some(HoldFigures { per_day, sample: sample("holds", &section, mistakes)? })
+            let per_day = section.count("per-day", errors);
+            Some(HoldFigures { per_day, sample: sample("holds", &section, errors)? })
         }),
     }
 }
@@ -84,11 +84,11 @@ fn part<'a>(
     key: &str,
     kind: &'static keys::TableSpec,
     example: &str,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<Section<'a>> {
     let value = section.get(key)?;
     if !value.get_ref().is_table() {
-        return wrong_type(key, "a table", &format!("a table such as `{example}`"), value, mistakes);
+        return wrong_type(key, "a table", &format!("a table such as `{example}`"), value, errors);
     }
-    Section::of(kind, value, mistakes)
+    Section::of(kind, value, errors)
 }

@@ -27,11 +27,11 @@ pub enum LeastTolerance {
     Hold,
 }
 
-pub(super) fn floor(section: &Section<'_>, mistakes: &mut Diagnostics) -> Vec<RequiredTolerance> {
+pub(super) fn floor(section: &Section<'_>, errors: &mut Diagnostics) -> Vec<RequiredTolerance> {
     let known = in_file_order(section.table).into_iter();
     let known = known.filter_map(|(key, value)| Some((Hazard::of(key.get_ref())?, value)));
     let one = |(hazard, value): (Hazard, &Value<'_>)| {
-        let least = least(section, hazard.word(), value, mistakes)?;
+        let least = least(section, hazard.word(), value, errors)?;
         Some(RequiredTolerance { hazard, least, place: value.span() })
     };
     known.filter_map(one).collect()
@@ -41,7 +41,7 @@ fn least(
     section: &Section<'_>,
     key: &str,
     value: &Value<'_>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<LeastTolerance> {
     let takes = section.takes(key);
     let KeyType::Least(measure) = takes else { unreachable!("`{key}` of a floor takes {takes}") };
@@ -51,11 +51,11 @@ fn least(
     }
     let is_word = text.is_some_and(|text| !text.contains(|letter: char| letter.is_ascii_digit()));
     let amount = match measure {
-        HazardUnit::Time if !is_word => Quantity::Span(times::span(key, value, takes.times(), mistakes)?),
+        HazardUnit::Time if !is_word => Quantity::Span(times::span(key, value, takes.times(), errors)?),
         HazardUnit::Ppm if !is_word => {
-            Quantity::Ppm(read::ppm(key, value, takes.ppms(), mistakes)?.unsigned_abs())
+            Quantity::Ppm(read::ppm(key, value, takes.ppms(), errors)?.unsigned_abs())
         }
-        _ => return no_floor(key, takes, measure, value, mistakes),
+        _ => return no_floor(key, takes, measure, value, errors),
     };
     Some(LeastTolerance::UpTo(amount))
 }
@@ -65,7 +65,7 @@ fn no_floor(
     takes: KeyType,
     measure: HazardUnit,
     value: &Value<'_>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<LeastTolerance> {
     let text = value.get_ref().as_str();
     let shown = text.map_or("this".to_owned(), words::quote);
@@ -77,6 +77,6 @@ fn no_floor(
         HazardUnit::Whole => format!("write \"{HOLD}\": there is no more or less of it"),
         _ => format!("write {takes}, such as {} or \"{HOLD}\"", takes.written()),
     };
-    mistakes.add("bad-floor", value.span(), format!("{shown} is no floor of `{key}`"), label, help);
+    errors.add("bad-floor", value.span(), format!("{shown} is no floor of `{key}`"), label, help);
     None
 }

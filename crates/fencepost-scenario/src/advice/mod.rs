@@ -51,21 +51,21 @@ pub fn parse_advice(
     logs: &dyn Fn(&str) -> Result<Vec<u8>, String>,
 ) -> Result<Advice, Diagnostics> {
     let document = toml_text::document(path, text, &toml_text::ADVICE)?;
-    let mut mistakes = Diagnostics::none(path, text);
-    let found = &mut mistakes;
+    let mut errors = Diagnostics::none(path, text);
+    let found = &mut errors;
     let top = Section::open(&keys::ADVICE, document.get_ref(), 0..0, found);
     let variant = variants::advised(&top, vocabulary, found);
     let title = top.word("title", found).map(|word| word.text.to_owned());
     let use_case = crate::workload::workload_name("workload", &top, vocabulary, found)
         .and_then(|name| UseCase::of(&name));
     let obeys_deadline = top.flag("obeys-deadline", found).unwrap_or(false);
-    let room = top.span("room", found);
+    let headroom = top.span("room", found);
     let section = top.section("environment", &keys::ENVIRONMENT, found);
     let environment =
         section.map(|section| environment::environment(&section, logs, found)).unwrap_or_default();
     let floor = top.section("floor", &keys::FLOOR, found);
     let floor = floor.map(|section| floor::floor(&section, found)).unwrap_or_default();
-    let Some(variant) = variant.filter(|_| mistakes.is_empty()) else { return Err(mistakes.sorted()) };
+    let Some(variant) = variant.filter(|_| errors.is_empty()) else { return Err(errors.sorted()) };
     let use_case = if variant.is_semaphore() { Some(UseCase::Pool) } else { use_case };
     Ok(Advice {
         path: path.to_owned(),
@@ -73,7 +73,7 @@ pub fn parse_advice(
         variant,
         use_case,
         obeys_deadline,
-        headroom: room,
+        headroom,
         environment,
         floor,
         places: KeyPositions::of_document(text, document.get_ref()),

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use toml::de::{DeTable, DeValue};
 
-/// The positions of all keys in a file, by their path: `room`, `lock.lockWatchdogTimeout`,
+/// The positions of all keys in a file, by their path: `headroom`, `lock.lockWatchdogTimeout`,
 /// `settings.ttl`, `environment.pause.p99`, `floor.pause`. The path is the same for inline tables
 /// and tables with a heading.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

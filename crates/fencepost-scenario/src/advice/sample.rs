@@ -14,7 +14,7 @@ pub(super) type Logs<'a> = dyn Fn(&str) -> Result<Vec<u8>, String> + 'a;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TimeSample {
     /// The distribution of the times, linear between the known quantiles.
-    pub law: Distribution,
+    pub distribution: Distribution,
     /// The known quantiles in ascending order, by their names in the file: `p50`, …, `max`. For a log, only
     /// those for which it has enough pauses.
     pub points: Vec<(&'static str, Span)>,
@@ -39,11 +39,11 @@ pub struct LogSource {
     pub examples: Vec<(usize, String)>,
 }
 
-pub(super) fn sample(name: &str, section: &Section<'_>, mistakes: &mut Diagnostics) -> Option<TimeSample> {
+pub(super) fn sample(name: &str, section: &Section<'_>, errors: &mut Diagnostics) -> Option<TimeSample> {
     let bounds = 0..=i64::try_from(LONGEST.0).unwrap_or(i64::MAX);
-    let over = section.span("over", mistakes);
-    let count = section.count("count", mistakes);
-    let points = points(name, section, &bounds, mistakes)?;
+    let over = section.span("over", errors);
+    let count = section.count("count", errors);
+    let points = points(name, section, &bounds, errors)?;
     let given = points.iter().filter(|(key, ..)| section.get(key).is_some());
     let given = given.map(|(key, _, value)| (*key, Span(value.unsigned_abs()))).collect();
     Some(TimeSample { over, count, ..of_points(&points, given) })
@@ -53,9 +53,9 @@ pub(super) fn sample(name: &str, section: &Section<'_>, mistakes: &mut Diagnosti
 fn of_points(points: &[Point], shown: Vec<(&'static str, Span)>) -> TimeSample {
     let points: Vec<(u32, Span)> =
         points.iter().map(|(_, rank, value)| (*rank, Span(value.unsigned_abs()))).collect();
-    let law = Distribution::from_quantiles(&points)
+    let distribution = Distribution::from_quantiles(&points)
         .unwrap_or_else(|error| unreachable!("points that were checked: {error}"));
-    TimeSample { max: law.max(), law, points: shown, over: None, count: None, from: None }
+    TimeSample { max: distribution.max(), distribution, points: shown, over: None, count: None, from: None }
 }
 
 /// Reads the table of pauses: quantiles, or the name of a log that contains the pauses.
@@ -63,21 +63,21 @@ pub(super) fn pauses(
     name: &str,
     section: &Section<'_>,
     logs: &Logs<'_>,
-    mistakes: &mut Diagnostics,
+    errors: &mut Diagnostics,
 ) -> Option<TimeSample> {
-    let Some(from) = section.get("from") else { return sample(name, section, mistakes) };
+    let Some(from) = section.get("from") else { return sample(name, section, errors) };
     let others = section.kind.keys.iter().filter(|key| !matches!(key.name, "from" | "over"));
     for key in others.filter(|key| section.get(key.name).is_some()) {
         let message = format!("`from` and `{}` say the same", key.name);
         let help = "keep one of them: a log says what its quantiles are";
-        mistakes.add("exclusive-keys", section.key_span(key.name), message, "beside `from`", help);
+        errors.add("exclusive-keys", section.key_span(key.name), message, "beside `from`", help);
     }
-    let over = section.span("over", mistakes);
-    let files = files(from, mistakes)?;
-    let (log, names) = read_all(&files, logs, mistakes)?;
+    let over = section.span("over", errors);
+    let files = files(from, errors)?;
+    let (log, names) = read_all(&files, logs, errors)?;
     if let (Some(covers), true) = (log.covered_time, over.is_some()) {
         let message = format!("`over` is not needed: the log covers {covers} by its stamps");
-        mistakes.add("exclusive-keys", section.key_span("over"), message, "beside `from`", "take it away");
+        errors.add("exclusive-keys", section.key_span("over"), message, "beside `from`", "take it away");
     }
     if log.pauses.is_empty() {
         let message = format!("the log {} reports no stop", words::quote(&names));
@@ -87,7 +87,7 @@ pub(super) fn pauses(
         };
         let help = "log with `-Xlog:gc,safepoint`; before JDK 9 with `-XX:+PrintGCDetails \
                     -XX:+PrintGCApplicationStoppedTime`";
-        mistakes.add("no-pauses", from.span(), message, label, help);
+        errors.add("no-pauses", from.span(), message, label, help);
         return None;
     }
     let from = LogSource {
@@ -99,22 +99,22 @@ pub(super) fn pauses(
     Some(TimeSample { over: log.covered_time.or(over), from: Some(from), ..of_log(&log) })
 }
 
-fn files<'a>(from: &'a Value<'a>, mistakes: &mut Diagnostics) -> Option<Vec<Word<'a>>> {
+fn files<'a>(from: &'a Value<'a>, errors: &mut Diagnostics) -> Option<Vec<Word<'a>>> {
     if !from.get_ref().is_array() {
-        return Some(vec![read::word("from", from, mistakes)?]);
+        return Some(vec![read::word("from", from, errors)?]);
     }
-    let before = mistakes.len();
-    let files = read::words("from", from, mistakes)?;
-    if files.is_empty() && mistakes.len() == before {
-        mistakes.add("no-files", from.span(), "`from` names no file", "empty", "name a log");
+    let before = errors.len();
+    let files = read::words("from", from, errors)?;
+    if files.is_empty() && errors.len() == before {
+        errors.add("no-files", from.span(), "`from` names no file", "empty", "name a log");
     }
     (!files.is_empty()).then_some(files)
 }
 
 /// Concatenates the files and parses them as one log. Also returns their names.
-fn read_all(files: &[Word<'_>], logs: &Logs<'_>, mistakes: &mut Diagnostics) -> Option<(GcLog, String)> {
+fn read_all(files: &[Word<'_>], logs: &Logs<'_>, errors: &mut Diagnostics) -> Option<(GcLog, String)> {
     let mut whole: Vec<u8> = Vec::new();
-    let before = mistakes.len();
+    let before = errors.len();
     for file in files {
         match logs(file.text) {
             Ok(part) => {
@@ -125,12 +125,12 @@ fn read_all(files: &[Word<'_>], logs: &Logs<'_>, mistakes: &mut Diagnostics) -> 
             Err(why) => {
                 let message = format!("the log {} cannot be read", words::quote(file.text));
                 let help = "write its path as seen from the advice file";
-                mistakes.add("unreadable-log", file.span.clone(), message, words::clip_to(&why, 100), help);
+                errors.add("unreadable-log", file.span.clone(), message, words::clip_to(&why, 100), help);
             }
         }
     }
     let names: Vec<&str> = files.iter().map(|file| file.text).collect();
-    (mistakes.len() == before).then(|| (parse_gc_log(&whole), names.join(", ")))
+    (errors.len() == before).then(|| (parse_gc_log(&whole), names.join(", ")))
 }
 
 /// Computes the exact quantiles of the pauses in a log; each is one of the measured pauses. A

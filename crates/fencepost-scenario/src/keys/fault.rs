@@ -1,13 +1,13 @@
 //! Defines the tables of faults: when they fire, what happens, and which target they hit.
 
-use super::{ABSENT, ANY_LAW, KeySpec, KeyType, MOST_PPM, NTH, REQUIRED, TableSpec, WordKind, key};
+use super::{ABSENT, KeySpec, KeyType, MOST_PPM, NTH, RANDOM_TIME, REQUIRED, TableSpec, WordKind, key};
 use fencepost_model::Span;
 
 const WHO: KeySpec = key("who", KeyType::Word(WordKind::Target), REQUIRED, "the target");
-const HOLD: KeySpec = key("hold", ANY_LAW, REQUIRED, "the duration");
+const HOLD: KeySpec = key("hold", RANDOM_TIME, REQUIRED, "the duration");
 const RATE: KeySpec = key("rate", KeyType::Rate, REQUIRED, "the share of messages");
 const RESTART_AFTER: KeySpec =
-    key("restart-after", ANY_LAW, "never; servers: after the last fault", "when it starts again");
+    key("restart-after", RANDOM_TIME, "never; servers: after the last fault", "when it starts again");
 const DIRECTION: KeySpec = key(
     "direction",
     KeyType::Word(WordKind::Direction),
@@ -20,8 +20,8 @@ pub const FAULT: TableSpec = TableSpec {
     about: "One fault. It needs a time (`at`, `every`, `on` or `at-point`; not for `skew` and `message`) \
             and one kind of fault.",
     keys: &[
-        key("at", ANY_LAW, ABSENT, "once, at this time"),
-        key("every", KeyType::Law { min: Span(1) }, ABSENT, "again and again, after this interval"),
+        key("at", RANDOM_TIME, ABSENT, "once, at this time"),
+        key("every", KeyType::Distribution { min: Span(1) }, ABSENT, "again and again, after this interval"),
         key("on", KeyType::Table(&ON), ABSENT, "once, when something happens"),
         key("at-point", KeyType::Table(&AT_POINT), ABSENT, "once, at a moment between two steps"),
         key("kill", KeyType::Table(&KILL), ABSENT, "a process dies"),
@@ -81,7 +81,7 @@ pub const ON: TableSpec = TableSpec {
         key("event", KeyType::Word(WordKind::Event), REQUIRED, "the event"),
         key("owner", KeyType::Word(WordKind::Owner), "any", "the owner that it concerns"),
         key("nth", NTH, "1", "which occurrence of it"),
-        key("after", ANY_LAW, "0s", "the time after the event"),
+        key("after", RANDOM_TIME, "0s", "the time after the event"),
     ],
 };
 
@@ -151,7 +151,7 @@ pub const PARTITION: TableSpec = TableSpec {
 pub const DELAY: TableSpec = TableSpec {
     name: "delay = { … }",
     about: "Messages of the target take longer.",
-    keys: &[WHO, key("by", ANY_LAW, REQUIRED, "the delay"), DIRECTION, HOLD],
+    keys: &[WHO, key("by", RANDOM_TIME, REQUIRED, "the delay"), DIRECTION, HOLD],
 };
 
 pub const LOSS: TableSpec = TableSpec {
@@ -172,7 +172,7 @@ pub const REORDER: TableSpec = TableSpec {
     name: "reorder = { … }",
     about: "Datagrams of the target are delayed by different times, so they overtake each other. For a \
             workload with `transport = \"datagram\"`, and for servers that speak by datagrams.",
-    keys: &[WHO, key("by", ANY_LAW, REQUIRED, "the longest delay"), DIRECTION, HOLD],
+    keys: &[WHO, key("by", RANDOM_TIME, REQUIRED, "the longest delay"), DIRECTION, HOLD],
 };
 
 pub const SKEW: TableSpec = TableSpec {
@@ -198,7 +198,7 @@ pub const DRIFT: TableSpec = TableSpec {
             REQUIRED,
             "how much faster, in parts per million",
         ),
-        key("hold", ANY_LAW, "until all faults end", "the duration"),
+        key("hold", RANDOM_TIME, "until all faults end", "the duration"),
     ],
 };
 
@@ -209,7 +209,7 @@ pub const STALL: TableSpec = TableSpec {
         WHO,
         key(
             "slower",
-            ANY_LAW,
+            RANDOM_TIME,
             "stuck",
             "how much longer a sync takes; `stuck`: no sync ends before the fault does",
         ),
@@ -241,7 +241,7 @@ pub const MESSAGE: TableSpec = TableSpec {
         key("kind", KeyType::Word(WordKind::MessageKind), REQUIRED, "which kind"),
         key("nth", NTH, "1", "which message of that kind"),
         key("client", KeyType::Word(WordKind::Client), "any", "the client that sends or receives it"),
-        key("delay", ANY_LAW, ABSENT, "the additional delay"),
+        key("delay", RANDOM_TIME, ABSENT, "the additional delay"),
         key("lose", KeyType::OnlyTrue, ABSENT, "a datagram is lost; a stream breaks at this message"),
         key("duplicate", KeyType::OnlyTrue, ABSENT, "it arrives twice; only for datagrams"),
     ],

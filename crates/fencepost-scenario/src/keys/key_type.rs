@@ -29,7 +29,7 @@ pub enum KeyType {
         max: Span,
     },
     /// A fixed time, or a distribution from which it is drawn.
-    Law {
+    Distribution {
         /// The shortest time. The longest is nine years.
         min: Span,
     },
@@ -185,7 +185,7 @@ impl fmt::Display for KeyType {
             KeyType::Ppm { min, max } => write!(f, "{min}ppm to {max}ppm"),
             KeyType::Rate => f.write_str("0% to 100%"),
             KeyType::Time { min, max } => write!(f, "{min} to {max}"),
-            KeyType::Law { .. } => f.write_str("a time or a distribution"),
+            KeyType::Distribution { .. } => f.write_str("a time or a distribution"),
             KeyType::SignedDistribution => f.write_str("a signed time or a distribution"),
             KeyType::DistributionPoint => f.write_str("a time"),
             KeyType::Word(noun) => f.write_str(noun.one()),
@@ -208,7 +208,7 @@ impl KeyType {
         let nanos = |span: Span| i64::try_from(span.0).unwrap_or(i64::MAX);
         match self {
             KeyType::Time { min, max } => nanos(*min)..=nanos(*max),
-            KeyType::Law { min } => nanos(*min)..=nanos(LONGEST),
+            KeyType::Distribution { min } => nanos(*min)..=nanos(LONGEST),
             KeyType::Least(HazardUnit::Time) => 0..=nanos(LONGEST),
             // A clock may be set by up to ten years in either direction.
             KeyType::SignedDistribution => -nanos(Span::LONGEST)..=nanos(Span::LONGEST),
@@ -258,8 +258,8 @@ impl KeyType {
             KeyType::Rate => "\"5%\"".to_owned(),
             KeyType::Time { .. } if is_value && default != "0s" => format!("\"{default}\""),
             KeyType::Time { .. } => "\"500ms\"".to_owned(),
-            KeyType::Law { .. } if default.starts_with('{') => default.to_owned(),
-            KeyType::Law { .. } => "{ min = \"1s\", max = \"4s\" }".to_owned(),
+            KeyType::Distribution { .. } if default.starts_with('{') => default.to_owned(),
+            KeyType::Distribution { .. } => "{ min = \"1s\", max = \"4s\" }".to_owned(),
             KeyType::SignedDistribution => "\"-2s\"".to_owned(),
             KeyType::DistributionPoint => "\"2s\"".to_owned(),
             KeyType::Word(noun) => format!("\"{}\"", noun.example(vocabulary)),

@@ -67,14 +67,42 @@ pub(crate) const MOST_PPM: i64 = 500_000;
 
 const ANY_TIME: KeyType = KeyType::Time { min: Span::ZERO, max: LONGEST };
 const SOME_TIME: KeyType = KeyType::Time { min: Span::from_millis(1), max: LONGEST };
-const ANY_LAW: KeyType = KeyType::Law { min: Span::ZERO };
+const RANDOM_TIME: KeyType = KeyType::Distribution { min: Span::ZERO };
 const NTH: KeyType = KeyType::Count { min: 1, max: 1_000_000 };
 
 /// All tables of scenario files, in the order in which the documentation explains them.
 pub const TABLES: &[TableSpec] = &[
-    TOP, CLIENTS, NETWORK, DISK, CLOCK, WORKLOAD, BUDGET, VARIANT, FAULT, ON, AT_POINT, KILL, RESTART,
-    POWER_CUT, PAUSE, SUSPEND, HANG, PARTITION, DELAY, LOSS, DUPLICATE, REORDER, SKEW, JUMP, DRIFT, STALL,
-    EVICT, CANCEL, MESSAGE, EXPECT, LAW,
+    TOP,
+    CLIENTS,
+    NETWORK,
+    DISK,
+    CLOCK,
+    WORKLOAD,
+    BUDGET,
+    VARIANT,
+    FAULT,
+    ON,
+    AT_POINT,
+    KILL,
+    RESTART,
+    POWER_CUT,
+    PAUSE,
+    SUSPEND,
+    HANG,
+    PARTITION,
+    DELAY,
+    LOSS,
+    DUPLICATE,
+    REORDER,
+    SKEW,
+    JUMP,
+    DRIFT,
+    STALL,
+    EVICT,
+    CANCEL,
+    MESSAGE,
+    EXPECT,
+    DISTRIBUTION,
 ];
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use super::quantile::{P50, P75, P90, P95, P99, P999, P9999};
 use super::{
-    ABSENT, ANY_LAW, ANY_TIME, FAULT, KeyType, MOST_PPM, REQUIRED, SOME_TIME, TableSpec, WordKind, key,
+    ABSENT, ANY_TIME, FAULT, KeyType, MOST_PPM, RANDOM_TIME, REQUIRED, SOME_TIME, TableSpec, WordKind, key,
 };
 
 pub const TOP: TableSpec = TableSpec {
@@ -88,7 +88,7 @@ pub const NETWORK: TableSpec = TableSpec {
     keys: &[
         key(
             "latency",
-            ANY_LAW,
+            RANDOM_TIME,
             "{ min = \"1ms\", mean = \"2ms\", max = \"20ms\" }",
             "the time that a message takes, one way",
         ),
@@ -107,7 +107,7 @@ pub const DISK: TableSpec = TableSpec {
     about: "The disks of servers, where their settings make them sync.",
     keys: &[key(
         "sync",
-        ANY_LAW,
+        RANDOM_TIME,
         "{ min = \"200us\", mean = \"1ms\", max = \"20ms\" }",
         "how long a sync takes",
     )],
@@ -142,10 +142,10 @@ pub const WORKLOAD: TableSpec = TableSpec {
         key("takes", KeyType::Words(WordKind::Name), ABSENT, "several locks that an owner takes together"),
         key("ordered", KeyType::Flag, "false", "whether owners take them in the order of the list"),
         key("readers", KeyType::Rate, "0%", "how often an owner only reads, under the shared mode"),
-        key("hold", ANY_LAW, "{ min = \"10ms\", max = \"100ms\" }", "how long a holder works"),
+        key("hold", RANDOM_TIME, "{ min = \"10ms\", max = \"100ms\" }", "how long a holder works"),
         key(
             "think",
-            ANY_LAW,
+            RANDOM_TIME,
             "{ min = \"0s\", max = \"200ms\" }",
             "how long an owner waits after each release",
         ),
@@ -224,7 +224,7 @@ pub const EXPECT: TableSpec = TableSpec {
 };
 
 /// A distribution of times.
-pub const LAW: TableSpec = TableSpec {
+pub const DISTRIBUTION: TableSpec = TableSpec {
     name: "a distribution",
     about: "A time may be fixed (`\"2s\"`) or random. With `{ min, max }`, all values between the two are \
             equally likely. With `mean`, most values are near it. Quantiles, as in `{ p50, p99, max }`, \

@@ -2,8 +2,8 @@
 
 mod advice;
 mod edited;
+mod external_locks;
 mod gc_logs;
-mod guests;
 mod mistakes;
 mod never_panics;
 mod plans;
@@ -24,11 +24,11 @@ fn scenario(text: &str) -> Scenario {
 }
 
 /// Returns the messages for a scenario that must be invalid.
-fn told(text: &str) -> String {
-    told_by(text, &vocabulary())
+fn error_text(text: &str) -> String {
+    error_text_with(text, &vocabulary())
 }
 
-fn told_by(text: &str, vocabulary: &Vocabulary) -> String {
+fn error_text_with(text: &str, vocabulary: &Vocabulary) -> String {
     match parse("test", "test.toml", text, vocabulary) {
         Ok(_) => panic!("this was accepted:\n{text}"),
         Err(mistakes) => mistakes.render(false),

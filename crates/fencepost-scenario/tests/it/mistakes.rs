@@ -4,7 +4,7 @@
 //! its title, its file and a line `----`, and run the tests with `SNAPSHOTS=overwrite`.
 
 use crate::vocabulary::vocabulary;
-use crate::{advice, told, told_by, within};
+use crate::{advice, error_text, error_text_with, within};
 use fencepost_model::{Fault, Plan, Target};
 use fencepost_scenario::parse;
 use snapbox::{Data, assert_data_eq};
@@ -12,7 +12,7 @@ use std::fmt::Write;
 use std::path::Path;
 
 #[track_caller]
-fn check(cases: &str, told: impl Fn(&str) -> String) {
+fn check(cases: &str, text_of: impl Fn(&str) -> String) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/it").join(cases);
     let known = std::fs::read_to_string(&path).expect("a list of cases");
     let mut cases = known.split("\n==== ");
@@ -20,7 +20,7 @@ fn check(cases: &str, told: impl Fn(&str) -> String) {
     for case in cases {
         let (title, case) = case.split_once('\n').expect("a title");
         let (file, _) = case.split_once("----\n").expect("a file that ends with ----");
-        write!(now, "\n==== {title}\n{file}----\n{}\n", told(file).trim_end()).expect("a string");
+        write!(now, "\n==== {title}\n{file}----\n{}\n", text_of(file).trim_end()).expect("a string");
     }
     assert_data_eq!(now, Data::read_from(&path, None).raw());
 }
@@ -30,15 +30,15 @@ fn in_scenarios() {
     for part in
         ["expect", "faults", "keys", "placings", "quantiles", "transport", "values", "variants", "workload"]
     {
-        check(&format!("mistakes/{part}.txt"), told);
+        check(&format!("mistakes/{part}.txt"), error_text);
     }
-    check("mistakes/outside_claims.txt", |text| told_by(text, &within::words()));
+    check("mistakes/outside_claims.txt", |text| error_text_with(text, &within::words()));
 }
 
 #[test]
 fn in_advice() {
-    check("advice/mistakes.txt", advice::told);
-    check("advice/wrong_figures.txt", advice::told);
+    check("advice/mistakes.txt", advice::error_text);
+    check("advice/wrong_figures.txt", advice::error_text);
 }
 
 #[test]
@@ -59,9 +59,9 @@ fn a_provider_that_nobody_has() {
             "title = \"t\"\n[variant.redis]\n{provider}\n[[fault]]\nat = \"1s\"\npause = {{ who = \"provider\", hold = \"1s\" }}\n"
         )
     };
-    let told =
+    let text =
         parse("test", "test.toml", &file(""), &vocabulary()).err().map(|mistakes| mistakes.render(false));
-    assert!(told.is_some_and(|told| told.contains("unknown target `provider`")));
+    assert!(text.is_some_and(|text| text.contains("unknown target `provider`")));
     let (with, beside) = ("provider = \"none\"", "provider = \"none\"\n[variant.other]\nlock = \"redis\"");
     for fine in [with, beside] {
         let scenario = parse("test", "test.toml", &file(fine), &vocabulary()).expect("some variant has one");

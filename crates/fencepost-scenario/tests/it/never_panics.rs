@@ -16,9 +16,9 @@ fn answer(text: &str) -> String {
         }
         Err(mistakes) => {
             assert!(!mistakes.is_empty());
-            let told = mistakes.render(false);
-            assert!(told.len() < LONGEST_ANSWER, "{} bytes of answer", told.len());
-            told
+            let message = mistakes.render(false);
+            assert!(message.len() < LONGEST_ANSWER, "{} bytes of answer", message.len());
+            message
         }
     }
 }
@@ -32,27 +32,27 @@ fn deep_nesting_is_refused_without_using_the_stack_up() {
         format!("{}a = 1", "a.".repeat(300_000)),
         format!("[{}a]", "a.".repeat(300_000)),
     ] {
-        let told = answer(&text);
-        assert!(told.contains("error[too-deep]: brackets or keys are nested too deeply"), "{told}");
-        assert!(told.len() < 4_000, "{told}");
+        let message = answer(&text);
+        assert!(message.contains("error[too-deep]: brackets or keys are nested too deeply"), "{message}");
+        assert!(message.len() < 4_000, "{message}");
     }
 }
 
 #[test]
 fn a_huge_file_is_refused_before_it_is_read() {
-    let told = answer(&"# nothing\n".repeat(200_000));
-    assert!(told.starts_with("error[too-large]: 2000000 bytes are too much for a scenario\n"), "{told}");
-    assert!(told.ends_with("help: a scenario has at most 1048576 bytes\n"), "{told}");
-    let told = answer(&"x".repeat(100 << 20));
-    assert!(told.starts_with("error[too-large]: 104857600 bytes are too much for a scenario\n"), "{told}");
+    let text = answer(&"# nothing\n".repeat(200_000));
+    assert!(text.starts_with("error[too-large]: 2000000 bytes are too much for a scenario\n"), "{text}");
+    assert!(text.ends_with("help: a scenario has at most 1048576 bytes\n"), "{text}");
+    let text = answer(&"x".repeat(100 << 20));
+    assert!(text.starts_with("error[too-large]: 104857600 bytes are too much for a scenario\n"), "{text}");
 }
 
 #[test]
 fn a_file_with_nothing_in_it_says_how_to_begin() {
     for text in ["", "\n \t\r\n", "\u{feff}"] {
-        let told = answer(text);
-        assert!(told.starts_with("error[empty-file]: the file is empty\n"), "{told}");
-        assert!(told.contains("fencepost new NAME"), "{told}");
+        let message = answer(text);
+        assert!(message.starts_with("error[empty-file]: the file is empty\n"), "{message}");
+        assert!(message.contains("fencepost new NAME"), "{message}");
     }
 }
 

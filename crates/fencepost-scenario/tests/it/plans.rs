@@ -177,13 +177,13 @@ fn laws_are_stored_as_they_ever_were_and_points_by_their_ranks() {
     let points =
         Distribution::from_quantiles(&[(0, Span(0)), (990_000, Span(210)), (1_000_000, Span(4_100))])
             .expect("a law");
-    for (law, stored) in [
+    for (distribution, stored) in [
         (Distribution::constant(Span(7)), "[7]"),
         (Distribution::uniform(Span(1), Span(9)), "[1,9]"),
         (points, "{\"points\":[[0,0],[990000,210],[1000000,4100]]}"),
     ] {
-        assert_eq!(serde_json::to_string(&law).expect("text"), stored);
-        assert_eq!(serde_json::from_str::<Distribution>(stored).expect("a law"), law);
+        assert_eq!(serde_json::to_string(&distribution).expect("text"), stored);
+        assert_eq!(serde_json::from_str::<Distribution>(stored).expect("a law"), distribution);
     }
     for (wrong, why) in [
         ("[3,2]", "may not fall"),
@@ -199,13 +199,13 @@ fn laws_are_stored_as_they_ever_were_and_points_by_their_ranks() {
 
 #[test]
 fn drawn_times_have_the_quantiles_of_the_file() {
-    let text = |law: &str| {
+    let text = |distribution: &str| {
         format!(
-            "title = \"t\"\nlocks = [\"redis\"]\n[[fault]]\nat = {law}\njump = {{ who = \"redis\", by = \"1s\" }}\n"
+            "title = \"t\"\nlocks = [\"redis\"]\n[[fault]]\nat = {distribution}\njump = {{ who = \"redis\", by = \"1s\" }}\n"
         )
     };
-    let drawn = |law: &str| {
-        let scenario = scenario(&text(law));
+    let drawn = |distribution: &str| {
+        let scenario = scenario(&text(distribution));
         let at = |seed| match &scenario.plan("redis", seed).faults[0].place {
             Placement::At(at) => *at,
             other => panic!("{other:?}"),

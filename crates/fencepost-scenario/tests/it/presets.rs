@@ -1,6 +1,6 @@
 //! Locks that are named by their library.
 
-use crate::{scenario, told};
+use crate::{error_text, scenario};
 use fencepost_model::Span;
 
 fn file(lock: &str, more: &str) -> String {
@@ -40,7 +40,7 @@ fn settings_beside_a_preset_override_it() {
 
 #[test]
 fn what_is_wrong_is_told_where_it_stands() {
-    let wrong = |lock: &str| told(&file(lock, ""));
+    let wrong = |lock: &str| error_text(&file(lock, ""));
     let text = wrong("{ preset = \"libary\" }");
     assert!(text.contains("unknown preset `libary`") && text.contains("did you mean `library`?"), "{text}");
     let text = wrong("{ preset = \"library\", expireAfer = \"5s\" }");
@@ -61,7 +61,7 @@ fn what_is_wrong_is_told_where_it_stands() {
 
 #[test]
 fn options_that_do_not_go_together_point_at_the_one_to_change() {
-    let text = told(&file("{ preset = \"library\", watched = true, expireAfter = \"2m\" }", ""));
+    let text = error_text(&file("{ preset = \"library\", watched = true, expireAfter = \"2m\" }", ""));
     assert!(text.contains("`expireAfter` does not fit: nobody watches for so long"), "{text}");
     assert!(text.contains("test.toml:3:46"), "{text}");
     assert!(text.contains("help: write at most \"1m\""), "{text}");

@@ -1,6 +1,6 @@
 //! Reading valid scenario files.
 
-use crate::{scenario, told};
+use crate::{error_text, scenario};
 use fencepost_model::{Gate, Span, property_name};
 use fencepost_scenario::keys;
 
@@ -69,26 +69,26 @@ fn expectations_are_found_by_variant_with_their_lines() {
 fn a_role_that_a_variant_lacks_is_no_mistake_but_an_unknown_word_is() {
     let fault = "[[fault]]\nat = \"5s\"\nkill = { who = \"store\" }\n";
     scenario(&format!("title = \"t\"\nlocks = [\"none\"]\n{fault}"));
-    let told = told(&format!("title = \"t\"\nlocks = [\"none\"]\n{}", fault.replace("store", "redis")));
-    assert!(told.contains("unknown target `redis`"), "no variant has this machine: {told}");
+    let text = error_text(&format!("title = \"t\"\nlocks = [\"none\"]\n{}", fault.replace("store", "redis")));
+    assert!(text.contains("unknown target `redis`"), "no variant has this machine: {text}");
 }
 
 #[test]
 fn a_machine_of_a_broken_variant_is_not_called_unknown() {
-    let told = told(
+    let text = error_text(
         "title = \"t\"\n[variant.v]\nlock = 1\n[[fault]]\nat = \"5s\"\nkill = { who = \"redis\" }\n\
          [expect.broken]\nv = [\"progress\"]\n",
     );
-    assert_eq!(told.matches("error[").count(), 1, "{told}");
+    assert_eq!(text.matches("error[").count(), 1, "{text}");
 }
 
 #[test]
 fn a_broken_setting_makes_no_second_mistake_of_the_gate() {
-    let told = told(
+    let text = error_text(
         "title = \"t\"\n[variant.v]\nlock = \"redis\"\nsettings = { fencing = \"yes\" }\ngate = \"token\"\n\
          [expect.may-break]\nv = [\"fencing\"]\n",
     );
-    assert_eq!(told.matches("error[").count(), 1, "{told}");
+    assert_eq!(text.matches("error[").count(), 1, "{text}");
 }
 
 /// The scenario documentation must list every key, with the same description as in the code.

@@ -24,7 +24,7 @@ fn of_vocabulary() -> Validator {
 }
 
 /// The errors that the schema finds in a scenario; empty if there are none.
-fn told(validator: &Validator, text: &str) -> String {
+fn error_text(validator: &Validator, text: &str) -> String {
     let value: Value = toml::from_str(text).expect("a TOML file");
     validator.iter_errors(&value).map(|error| format!("{}: {error}\n", error.instance_path())).collect()
 }
@@ -33,7 +33,7 @@ fn told(validator: &Validator, text: &str) -> String {
 fn every_shipped_scenario_fits() {
     let validator = shipped_validator();
     for File { path, text } in shipped() {
-        assert_eq!(told(&validator, &text), "", "{path}");
+        assert_eq!(error_text(&validator, &text), "", "{path}");
     }
 }
 
@@ -46,14 +46,14 @@ fn every_shipped_scenario_names_the_schema() {
 
 #[test]
 fn a_file_with_every_key_fits() {
-    assert_eq!(told(&of_vocabulary(), never_panics::WHOLE), "");
+    assert_eq!(error_text(&of_vocabulary(), never_panics::WHOLE), "");
 }
 
 #[test]
 fn what_is_wrong_does_not_fit() {
     let right = "title = \"t\"\nlocks = [\"redis\"]\n";
     let fault = |what: &str| format!("{right}[[fault]]\nat = \"5s\"\n{what}\n");
-    assert_eq!(told(&of_vocabulary(), &fault("kill = { who = \"c1\" }")), "");
+    assert_eq!(error_text(&of_vocabulary(), &fault("kill = { who = \"c1\" }")), "");
     for wrong in [
         "locks = [\"redis\"]\n".to_owned(),
         "title = \"t\"\nlocks = [\"redsi\"]\n".to_owned(),
@@ -82,7 +82,7 @@ fn what_is_wrong_does_not_fit() {
         fault("loss = { who = \"c1\", rate = \"5s\", hold = \"1s\" }"),
         fault("message = { kind = \"writ\", lose = true }"),
     ] {
-        assert_ne!(told(&of_vocabulary(), &wrong), "", "this fits:\n{wrong}");
+        assert_ne!(error_text(&of_vocabulary(), &wrong), "", "this fits:\n{wrong}");
         assert!(fencepost_scenario::parse("test", "test.toml", &wrong, &vocabulary()).is_err(), "{wrong}");
     }
 }
@@ -96,7 +96,7 @@ fn whatever_can_be_read_as_a_time_fits() {
     {
         let text = format!("title = \"t\"\nlocks = [\"redis\"]\n[network]\nlatency = \"{time}\"\n");
         let reads = fencepost_scenario::parse("test", "test.toml", &text, &vocabulary()).is_ok();
-        assert_eq!(told(&validator, &text).is_empty(), reads, "{time}");
+        assert_eq!(error_text(&validator, &text).is_empty(), reads, "{time}");
     }
 }
 
@@ -109,14 +109,14 @@ fn every_key_has_an_example_that_fits() {
         assert!(matches!(key.takes, KeyType::Table(_)));
         let example = key.example(&vocabulary());
         let text = format!("title = \"t\"\nlocks = [\"redis\"]\n[[fault]]\nat = \"5s\"\n{example}\n");
-        assert_eq!(told(&validator, &text), "", "{example}");
+        assert_eq!(error_text(&validator, &text), "", "{example}");
     }
 }
 
 #[test]
 fn advice_has_a_schema_of_its_own() {
     let validator = validator(&advice_schema(&vocabulary()));
-    assert_eq!(told(&validator, crate::advice::WHOLE), "");
+    assert_eq!(error_text(&validator, crate::advice::WHOLE), "");
     let file = |more: &str| format!("lock = \"redis\"\n{more}\n");
     let environment = |more: &str| file(&format!("[environment]\n{more}"));
     for right in [
@@ -125,7 +125,7 @@ fn advice_has_a_schema_of_its_own() {
         "lock = { preset = \"library\", expireAfter = \"5s\" }\n".to_owned(),
         file("[floor]\ndrift = 20\npause = \"hold\""),
     ] {
-        assert_eq!(told(&validator, &right), "", "{right}");
+        assert_eq!(error_text(&validator, &right), "", "{right}");
     }
     for wrong in [
         "title = \"t\"\n".to_owned(),
@@ -142,19 +142,21 @@ fn advice_has_a_schema_of_its_own() {
         file("[floor]\npause = \"helds\""),
         file("[floor]\nfailover = \"5s\""),
     ] {
-        assert_ne!(told(&validator, &wrong), "", "this fits:\n{wrong}");
+        assert_ne!(error_text(&validator, &wrong), "", "this fits:\n{wrong}");
         assert!(crate::advice::read(&wrong).is_err(), "{wrong}");
     }
 }
 
 #[test]
-fn a_law_by_quantiles_fits() {
-    let file = |law: &str| format!("title = \"t\"\nlocks = [\"redis\"]\n[workload]\nhold = {law}\n");
+fn a_distribution_by_quantiles_fits() {
+    let file = |distribution: &str| {
+        format!("title = \"t\"\nlocks = [\"redis\"]\n[workload]\nhold = {distribution}\n")
+    };
     for right in [
         "{ p50 = \"8ms\", p99 = \"210ms\", max = \"4.1s\" }",
         "{ min = \"1ms\", p9999 = \"2s\", max = \"3s\" }",
     ] {
-        assert_eq!(told(&of_vocabulary(), &file(right)), "", "{right}");
+        assert_eq!(error_text(&of_vocabulary(), &file(right)), "", "{right}");
     }
     for wrong in [
         "{ p50 = \"8ms\" }",
@@ -162,7 +164,7 @@ fn a_law_by_quantiles_fits() {
         "{ p50 = \"8ms\", mean = \"9ms\", max = \"4s\" }",
         "{ p98 = \"8ms\", max = \"4s\" }",
     ] {
-        assert_ne!(told(&of_vocabulary(), &file(wrong)), "", "{wrong}");
+        assert_ne!(error_text(&of_vocabulary(), &file(wrong)), "", "{wrong}");
         assert!(
             fencepost_scenario::parse("test", "test.toml", &file(wrong), &vocabulary()).is_err(),
             "{wrong}"

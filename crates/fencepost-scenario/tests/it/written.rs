@@ -1,7 +1,7 @@
 //! Tests writing a single run as its own scenario file, with fixed faults, another scenario's random values,
 //! and selected clients.
 
-use crate::{scenario, told};
+use crate::{error_text, scenario};
 use fencepost_scenario::write_fault;
 
 const HEAD: &str = "title = \"t\"\nlocks = [\"redis\", \"cluster\"]\nseeds = 3\n";
@@ -86,15 +86,15 @@ fn a_run_without_some_clients_keeps_the_names_and_clocks_of_the_others() {
 
 #[test]
 fn mistakes_in_them_are_told() {
-    let clients = |names: &str| told(&format!("{HEAD}[clients]\n{names}\n"));
+    let clients = |names: &str| error_text(&format!("{HEAD}[clients]\n{names}\n"));
     assert!(clients("names = []").contains("error[no-clients]"));
     assert!(clients("names = [\"c1.1\"]").contains("error[bad-client]"));
     assert!(clients("names = [\"c1\"]\ncount = 3").contains("error[two-counts]"));
-    let gone = told(&format!(
+    let gone = error_text(&format!(
         "{HEAD}[clients]\nnames = [\"c1\", \"c4\"]\n[[fault]]\nat = \"1s\"\nrestart = {{ who = \"c2\" }}"
     ));
     assert!(gone.contains("this scenario has clients `c1`, `c4`"), "{gone}");
     for run in ["test", "test@", "@5", "test@-1"] {
-        assert!(told(&format!("{HEAD}drawn-as = \"{run}\"")).contains("error[bad-drawn-as]"), "{run}");
+        assert!(error_text(&format!("{HEAD}drawn-as = \"{run}\"")).contains("error[bad-drawn-as]"), "{run}");
     }
 }

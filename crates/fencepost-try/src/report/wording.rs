@@ -91,7 +91,7 @@ pub(super) fn after(runs: &[Vec<PlacedFault>], store: ServerKind) -> Vec<String>
     for faults in runs {
         *kinds.entry(faults.iter().map(|planned| planned.fault).collect()).or_default() += 1;
     }
-    let told = kinds.into_iter().map(|(faults, places)| {
+    let text = kinds.into_iter().map(|(faults, places)| {
         let what = faults.iter().map(|fault| noun(*fault, store)).collect::<Vec<_>>().join(" and ");
         match places {
             _ if faults.is_empty() => "no fault at all".to_owned(),
@@ -99,7 +99,7 @@ pub(super) fn after(runs: &[Vec<PlacedFault>], store: ServerKind) -> Vec<String>
             _ => format!("{what}, at {places} places"),
         }
     });
-    told.collect()
+    text.collect()
 }
 
 fn noun(fault: InjectedFault, store: ServerKind) -> String {

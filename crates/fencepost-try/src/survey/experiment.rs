@@ -56,7 +56,7 @@ pub(super) struct Trial {
     pub run: FaultRun,
     pub consequence: Consequence,
     pub defects: Vec<LibraryDefect>,
-    pub told: SurveyRun,
+    pub reported: SurveyRun,
 }
 
 impl Experiment {
@@ -142,16 +142,16 @@ impl Experiment {
         self.prepared.search.attempt(&self.calm, faults, self.job)
     }
 
-    fn told(&self, run: &FaultRun) -> Found {
+    fn to_report(&self, run: &FaultRun) -> Found {
         let PreparedSearch { options, command, .. } = &self.prepared;
-        Results::new(command.clone(), options.clone(), String::new(), &self.calm).told(run)
+        Results::new(command.clone(), options.clone(), String::new(), &self.calm).to_report(run)
     }
 
     fn record(self: &Rc<Self>, run: FaultRun, what: &str) -> io::Result<Trial> {
         if let Some((copy, trouble)) = run.outcome.troubles.first() {
             return Err(io::Error::other(trouble_in_words(&name(*copy), trouble)));
         }
-        let (consequence, Found { repeat, story, .. }) = (Consequence::of(&run), self.told(&run));
+        let (consequence, Found { repeat, story, .. }) = (Consequence::of(&run), self.to_report(&run));
         // Blame the library for a hang only if it has a lease and nobody was killed. Without a lease, any
         // failed release blocks waiters; dead holders are surveyed separately.
         let may_go_on = self.calm.locks.longest_lease().is_some()
@@ -164,14 +164,14 @@ impl Experiment {
                 .then_some(LibraryDefect::ForeignRelease),
             has_crashed(&run).then_some(LibraryDefect::Crash),
         ];
-        let told =
+        let reported =
             SurveyRun { summary: format!("{what}. {}", consequence.words().1), command: repeat, story };
         Ok(Trial {
             experiment: self.clone(),
             run,
             consequence,
             defects: defects.into_iter().flatten().collect(),
-            told,
+            reported,
         })
     }
 }
@@ -193,6 +193,6 @@ impl Trial {
         };
         let step =
             |it: &Moment| (it.who.clone(), it.text.split(' ').take(2).collect::<String>(), it.wrong.clone());
-        Ok(self.experiment.told(&again).story.iter().map(step).eq(self.told.story.iter().map(step)))
+        Ok(self.experiment.to_report(&again).story.iter().map(step).eq(self.reported.story.iter().map(step)))
     }
 }

@@ -43,16 +43,16 @@ impl LibrarySurvey<'_> {
                     if findings
                         .defects
                         .get(defect)
-                        .is_none_or(|known| known.story.len() > trial.told.story.len())
+                        .is_none_or(|known| known.story.len() > trial.reported.story.len())
                     {
-                        findings.defects.insert(*defect, trial.told.clone());
+                        findings.defects.insert(*defect, trial.reported.clone());
                     }
                 }
             }
             let repeats =
                 cell.trials.first().filter(|_| self.repeats).map(experiment::Trial::repeats).transpose()?;
-            cell.trials.iter_mut().skip(1).for_each(|trial| trial.told.story.clear());
-            let runs = cell.trials.into_iter().map(|trial| trial.told).collect();
+            cell.trials.iter_mut().skip(1).for_each(|trial| trial.reported.story.clear());
+            let runs = cell.trials.into_iter().map(|trial| trial.reported).collect();
             findings
                 .answers
                 .insert(*question, SurveyAnswer { grade: cell.grade, text: cell.text, runs, repeats });

@@ -58,7 +58,10 @@ impl<'a> Subject<'a> {
         let short = with_work(SHORT_WORK)?;
         let calm = short.without_fault("The run without faults is not clean")?;
         if calm.consequence != Consequence::Recovers {
-            return Err(io::Error::other(format!("{} See `{}`", calm.told.summary, calm.told.command)));
+            return Err(io::Error::other(format!(
+                "{} See `{}`",
+                calm.reported.summary, calm.reported.command
+            )));
         }
         let beyond_lease = long_pause(&short.calm.locks);
         let long = with_work(Span(beyond_lease.0 / 2 * 3))?;
@@ -73,7 +76,7 @@ impl<'a> Subject<'a> {
         match question {
             SurveyQuestion::LongWork => self.long_work(),
             SurveyQuestion::Pause => self.pause(),
-            SurveyQuestion::Told => self.told(),
+            SurveyQuestion::Told => self.to_report(),
             SurveyQuestion::DeadHolder => self.dead_holder(),
             SurveyQuestion::Token => self.token(),
             SurveyQuestion::LateGrant => self.late_grant(),
@@ -121,7 +124,7 @@ impl<'a> Subject<'a> {
             self.long.without_fault(&format!("w1 works for {}, without any fault", time(self.long.work)))?;
         if printed(&trial.run.outcome, 1, LOST).is_some() {
             trial.defects.push(LibraryDefect::LateStart);
-            trial.told.summary += " But w2 was told that its lock was lost as soon as it had got it.";
+            trial.reported.summary += " But w2 was told that its lock was lost as soon as it had got it.";
             return Ok(Cell::of(Disrupted, "renewed, but the waiter is aborted", [trial]));
         }
         let text = match trial.consequence {
@@ -163,7 +166,7 @@ impl<'a> Subject<'a> {
             experiment.prepared.search.tolerance(&experiment.calm, &[harmful], self.survey.job, &|_| true)?;
         let found =
             found.ok_or_else(|| io::Error::other("the search for the longest pause was cut short"))?;
-        long.told.summary += &format!(
+        long.reported.summary += &format!(
             " A pause of {} did no damage, and one of {} did.",
             time(found.safe),
             time(found.harmful)
@@ -171,7 +174,7 @@ impl<'a> Subject<'a> {
         Ok(Cell::of(Fine, roughly(found.safe), [long]))
     }
 
-    fn told(&self) -> io::Result<Cell> {
+    fn to_report(&self) -> io::Result<Cell> {
         let length = Span(self.beyond_lease.0 / 10 * 13);
         let what = format!(
             "While w1 works, nothing gets through between it and the lock's server for {}",
@@ -251,7 +254,7 @@ impl<'a> Subject<'a> {
             return Ok(Cell::worst([trial]));
         }
         trial.defects.push(LibraryDefect::ExpiredGrant);
-        trial.told.summary = format!("{what}. It began to work although its lease had ended.");
+        trial.reported.summary = format!("{what}. It began to work although its lease had ended.");
         Ok(Cell::of(Broken, "accepted", [trial]))
     }
 
@@ -287,7 +290,7 @@ impl<'a> Subject<'a> {
         } else {
             return Ok(Cell::worst([trial]));
         };
-        trial.told.summary = format!("{what}. {result}");
+        trial.reported.summary = format!("{what}. {result}");
         Ok(Cell::of(grade, text, [trial]))
     }
 

@@ -64,7 +64,7 @@ ask() {
 /// Everything that the programs did and were told, in order. Long answers are omitted: they answer
 /// `INFO`, where a real server reports its memory and its process.
 fn course(log: &[LogEntry]) -> Vec<String> {
-    let told = log.iter().filter_map(|entry| match &entry.what {
+    let reported = log.iter().filter_map(|entry| match &entry.what {
         Observation::Sent { copy, words, .. } => {
             let words: Vec<_> = words.iter().map(|word| String::from_utf8_lossy(word)).collect();
             Some(format!("w{} sends {}", copy + 1, words.join(" ")))
@@ -76,5 +76,5 @@ fn course(log: &[LogEntry]) -> Vec<String> {
         Observation::Ended { copy, how } => Some(format!("w{} {how}", copy + 1)),
         _ => None,
     });
-    told.collect()
+    reported.collect()
 }

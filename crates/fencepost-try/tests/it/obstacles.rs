@@ -4,7 +4,7 @@ use crate::{command, pauses};
 use fencepost_try::obstacle::obstacle;
 
 /// The message and the advice for a program that is a shell script.
-fn told(script: &str) -> (String, String) {
+fn describe(script: &str) -> (String, String) {
     let search = pauses(command(&["bash", "-c", script], None));
     let calm = search.calm(0).expect("there is a bash");
     obstacle(&calm, "bash").expect("it takes no lock")
@@ -40,8 +40,8 @@ fn a_program_that_cannot_be_tested_gets_a_reason_and_advice() {
         ),
         ("while [ $EPOCHSECONDS -gt 0 ]; do :; done", "reads the clock in an endless loop", "sleep in it"),
     ] {
-        let (told, advice) = told(script);
-        assert!(told.contains(message), "{script}: {told}");
+        let (text, advice) = describe(script);
+        assert!(text.contains(message), "{script}: {text}");
         assert!(advice.contains(help), "{script}: {advice}");
     }
 }

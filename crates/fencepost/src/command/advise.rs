@@ -1,7 +1,7 @@
 //! `fencepost advise`: checks a lock's settings against the user's own pauses, outages and clocks.
 
 use super::new::schema_line;
-use super::{outcome, report_error, shelf};
+use super::{index, outcome, report_error};
 use crate::args::{RuntimeArg, runtime};
 use crate::output::{Output, print_stderr};
 use crate::output_file::OutputFile;
@@ -15,8 +15,7 @@ use fencepost_explore::advise::{
     advise_with_progress, headroom_losses, sweep,
 };
 use fencepost_explore::{
-    Catalogue, Exit, Refused, ReplayError, StopFlag, ViolationSignature as KeptViolation, replay,
-    shrink_found,
+    Catalogue, Exit, Refused, ReplayError, StopFlag, ViolationSignature, replay, shrink_found,
 };
 use fencepost_model::Hazard;
 use fencepost_report::advice::{self as report, PageExtras};
@@ -75,15 +74,15 @@ pub(crate) enum AdviseFormat {
     Markdown,
 }
 
-pub(crate) fn advise(catalogue: &Catalogue, args: &AdviseArgs, kept: &Supervision) -> Exit {
+pub(crate) fn advise(catalogue: &Catalogue, args: &AdviseArgs, supervision: &Supervision) -> Exit {
     let watch = Stopwatch::start();
-    let told = Asked::begin(catalogue, args, kept).and_then(|asked| asked.tell());
-    if told.is_ok() {
+    let result = Asked::begin(catalogue, args, supervision).and_then(|asked| asked.tell());
+    if result.is_ok() {
         let has_more = !args.verbose && args.format == AdviseFormat::Pretty;
         let more = if has_more { ". Add -v to see where the figures come from." } else { "" };
         print_stderr(&format!("{:.1} s{more}\n", watch.elapsed().as_secs_f64()));
     }
-    told.unwrap_or_else(|error| report_error(&error))
+    result.unwrap_or_else(|error| report_error(&error))
 }
 
 struct Asked<'a> {
@@ -100,7 +99,7 @@ impl<'a> Asked<'a> {
     fn begin(
         catalogue: &'a Catalogue,
         args: &'a AdviseArgs,
-        kept: &Supervision,
+        supervision: &Supervision,
     ) -> Result<Asked<'a>, ReplayError> {
         if let Some(path) = args.html.as_deref().filter(|path| *path != Path::new("-")) {
             drop(OutputFile::create(path)?);
@@ -109,7 +108,7 @@ impl<'a> Asked<'a> {
         let old = args.against.as_deref().map(|old| read(catalogue, old)).transpose()?;
         let how =
             AdviseOptions { runtime: runtime(args.runtime)?, jobs: args.jobs, places: PlaceSample::All };
-        Ok(Asked { catalogue, args, advice, old, how, stop: kept.stop_on_ctrl_c() })
+        Ok(Asked { catalogue, args, advice, old, how, stop: supervision.stop_on_ctrl_c() })
     }
 
     fn tell(&self) -> Result<Exit, ReplayError> {
@@ -146,7 +145,7 @@ impl<'a> Asked<'a> {
                 output.print_data(&report::markdown((advice, &advised), before, &found))
             }
             AdviseFormat::Pretty | AdviseFormat::Github => {
-                output.print(&report::told(advice, &advised));
+                output.print(&report::describe(advice, &advised));
                 if self.args.verbose {
                     output.print(&report::derivation(&advised));
                 }
@@ -204,9 +203,10 @@ impl<'a> Asked<'a> {
     fn story(&self, advised: &AdviceResult) -> Result<Option<PathBuf>, ReplayError> {
         let Some(row) = advised.worst() else { return Ok(None) };
         let Some((property, witness)) = &row.witness else { return Ok(None) };
-        let kept = KeptViolation::of(property, &witness.violation, &witness.cast);
+        let signature = ViolationSignature::of(property, &witness.violation, &witness.cast);
         let (catalogue, scenario) = (self.catalogue, &advised.scenario);
-        let smaller = shrink_found(catalogue, scenario, &witness.plan, &kept, self.how.runtime, &self.stop)?;
+        let smaller =
+            shrink_found(catalogue, scenario, &witness.plan, &signature, self.how.runtime, &self.stop)?;
         let folder = self.args.folder.join("advice");
         fs::create_dir_all(&folder).map_err(|error| Refused::Bad {
             message: format!("the folder `{}` cannot be made: {error}", folder.display()),
@@ -226,16 +226,16 @@ impl<'a> Asked<'a> {
         map: Option<&ToleranceMap>,
         undercuts: Option<&Vec<HeadroomLoss>>,
     ) -> Result<String, ReplayError> {
-        let told = match story {
+        let result = match story {
             Some(path) => {
                 let called = path.display().to_string();
-                let run = replay(self.catalogue, &shelf(self.catalogue)?, &called, self.how.runtime)?;
+                let run = replay(self.catalogue, &index(self.catalogue)?, &called, self.how.runtime)?;
                 Some((run, called))
             }
             None => None,
         };
         let beside = PageExtras {
-            story: told.as_ref().map(|(run, called)| (run, called.clone())),
+            story: result.as_ref().map(|(run, called)| (run, called.clone())),
             map,
             undercuts: undercuts.map(Vec::as_slice),
             command: format!("fencepost advise {}", self.args.file.display()),

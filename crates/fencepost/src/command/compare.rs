@@ -1,6 +1,6 @@
 //! `fencepost compare`: compares the user's lock with a built-in one, on the same plans.
 
-use super::{report_refusal, shelf};
+use super::{index, report_refusal};
 use crate::args::{RuntimeArg, runtime};
 use crate::output::Output;
 use crate::progress::Progress;
@@ -34,21 +34,21 @@ pub(crate) struct CompareArgs {
     pub verbose: bool,
 }
 
-pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, kept: &Supervision) -> Exit {
-    run(catalogue, args, kept).unwrap_or_else(|refused| report_refusal(&refused))
+pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &Supervision) -> Exit {
+    run(catalogue, args, supervision).unwrap_or_else(|refused| report_refusal(&refused))
 }
 
-fn run(catalogue: &Catalogue, args: &CompareArgs, kept: &Supervision) -> Result<Exit, Refused> {
-    let (runtime, shelf) = (runtime(args.runtime)?, shelf(catalogue)?);
+fn run(catalogue: &Catalogue, args: &CompareArgs, supervision: &Supervision) -> Result<Exit, Refused> {
+    let (runtime, index) = (runtime(args.runtime)?, index(catalogue)?);
     let mut locks =
-        ComparedLocks::resolve(catalogue, &shelf, args.lock.as_deref(), args.reference.as_deref())?;
-    locks.selection.fatal_runs = kept.lost();
+        ComparedLocks::resolve(catalogue, &index, args.lock.as_deref(), args.reference.as_deref())?;
+    locks.selection.fatal_runs = supervision.lost();
     let seeds = Some(args.seeds.unwrap_or(Seeds::first(RUNS)));
     let mut options = SweepOptions { seeds, jobs: args.jobs, runtime, ..SweepOptions::default() };
-    let watch = kept.watch(options.threads());
+    let watch = supervision.watch(options.threads());
     options.watch = Some(watch);
-    let stop = kept.stop_on_ctrl_c();
-    if let Some(suspects) = kept.suspects() {
+    let stop = supervision.stop_on_ctrl_c();
+    if let Some(suspects) = supervision.suspects() {
         find_fatal_run(catalogue, &locks.selection, suspects, runtime, watch);
         return Ok(Exit::AsExpected);
     }
@@ -56,7 +56,7 @@ fn run(catalogue: &Catalogue, args: &CompareArgs, kept: &Supervision) -> Result<
     let mut comparison = locks.run(catalogue, options, &stop, &mut |done, of| progress.at(done, of));
     progress.finish();
     if !stop.is_raised() {
-        comparison.find_needed_faults(catalogue, &shelf, runtime);
+        comparison.find_needed_faults(catalogue, &index, runtime);
     }
     Output::stdout().print(&lock_comparison::to_text(&locks, &comparison, args.verbose));
     Ok(comparison.exit())

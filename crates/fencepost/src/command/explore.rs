@@ -1,6 +1,6 @@
 //! `fencepost explore`: searches for violations until a limit is reached or every plan was tried.
 
-use super::{report_error, shelf, tell_what_is_hidden};
+use super::{index, report_error, tell_what_is_hidden};
 use crate::args::{Common, Format};
 use crate::output::{Output, print_stderr};
 use crate::progress_line::ProgressLine;
@@ -15,8 +15,7 @@ use fencepost_explore::search::{
 };
 use fencepost_explore::shrink_found;
 use fencepost_explore::{
-    Catalogue, Exit, Partition, Refused, ReplayError, RunRequest, Selection, StopFlag,
-    ViolationSignature as KeptViolation,
+    Catalogue, Exit, Partition, Refused, ReplayError, RunRequest, Selection, StopFlag, ViolationSignature,
 };
 use fencepost_model::Span;
 use fencepost_report::{search as report, shrunk};
@@ -109,14 +108,18 @@ pub(crate) enum Points {
     Clients,
 }
 
-pub(crate) fn explore(catalogue: &Catalogue, args: &ExploreArgs, kept: &Supervision) -> Exit {
-    explore_all(catalogue, args, kept).unwrap_or_else(|error| report_error(&error))
+pub(crate) fn explore(catalogue: &Catalogue, args: &ExploreArgs, supervision: &Supervision) -> Exit {
+    explore_all(catalogue, args, supervision).unwrap_or_else(|error| report_error(&error))
 }
 
-fn explore_all(catalogue: &Catalogue, args: &ExploreArgs, kept: &Supervision) -> Result<Exit, ReplayError> {
-    let (runtime, shelf) = (args.common.runtime()?, shelf(catalogue)?);
+fn explore_all(
+    catalogue: &Catalogue,
+    args: &ExploreArgs,
+    supervision: &Supervision,
+) -> Result<Exit, ReplayError> {
+    let (runtime, index) = (args.common.runtime()?, index(catalogue)?);
     let request = RunRequest { what: args.what.clone(), lock: args.lock.clone(), scenario: None };
-    let selection = Selection::resolve(catalogue, &shelf, &request)?;
+    let selection = Selection::resolve(catalogue, &index, &request)?;
     if args.strategy == How::Random && args.budget.is_none() && args.runs.is_none() && !args.first {
         let help = "add `--for 1m`, `--runs 100000`, `--first` or `--strategy systematic`";
         return Err(Refused::Bad {
@@ -126,16 +129,16 @@ fn explore_all(catalogue: &Catalogue, args: &ExploreArgs, kept: &Supervision) ->
         .into());
     }
     let partition = args.partition.map(PartitionArg::resolve).transpose()?;
-    let (stop, mut exit) = (kept.stop_on_ctrl_c(), Exit::AsExpected);
+    let (stop, mut exit) = (supervision.stop_on_ctrl_c(), Exit::AsExpected);
     let mut output = Output::stdout();
     for chosen in &selection.scenarios {
-        tell_what_is_hidden(&shelf, &chosen.scenario);
+        tell_what_is_hidden(&index, &chosen.scenario);
         for variant in chosen.variants() {
             if stop.is_raised() {
                 return Ok(exit.worst(Exit::Stopped));
             }
             let field = SearchTarget::new(catalogue, &chosen.scenario, &variant.name, runtime)?;
-            let goes_on = kept.is_again() || !args.anew;
+            let goes_on = supervision.is_again() || !args.anew;
             let hunt =
                 VariantSearch { catalogue, args, partition, goes_on, field: &field, runtime, stop: &stop };
             exit = exit.worst(hunt.explore(&mut output)?);
@@ -314,13 +317,13 @@ impl VariantSearch<'_> {
     /// Shrinks a violation and writes it to a file.
     fn shrink(&self, found: &FoundViolation, output: &mut Output, pretty: bool) {
         let watch = Stopwatch::start();
-        let kept = KeptViolation::of(found.property, &found.violation, &found.cast);
+        let signature = ViolationSignature::of(found.property, &found.violation, &found.cast);
         let scenario = self.field.scenario;
         let folder = self.args.folder.join("found");
         let (variant, part) = (&self.field.variant.name, self.part_name());
         let name = format!("{}-{variant}-{}-run-{}{part}", scenario.id, found.property, found.run);
         let (path, text) =
-            match shrink_found(self.catalogue, scenario, &found.plan, &kept, self.runtime, self.stop) {
+            match shrink_found(self.catalogue, scenario, &found.plan, &signature, self.runtime, self.stop) {
                 Ok(smaller) => {
                     let seconds = watch.elapsed().as_secs_f64();
                     print_stderr(&format!("shrunk {} in {seconds:.2} s\n", found.property));

@@ -1,6 +1,6 @@
 //! `fencepost list`: lists scenarios, locks, presets, properties, workloads or stored runs.
 
-use super::{report_refusal, shelf};
+use super::{index, report_refusal};
 use crate::args::{Kind, ListArgs};
 use crate::output::Output;
 use fencepost_explore::store::{REPORTS, list_stored_runs};
@@ -44,8 +44,8 @@ pub(crate) fn list(catalogue: &Catalogue, args: &ListArgs) -> Exit {
 
 /// Lists one suite, or the classics, the user's own scenarios and the names of all other suites.
 fn scenarios(catalogue: &Catalogue, suite: Option<&str>) -> Result<String, Refused> {
-    let shelf = shelf(catalogue)?;
-    let mut folders = shelf.folders();
+    let index = index(catalogue)?;
+    let mut folders = index.folders();
     if let Some(suite) = suite {
         if !folders.contains(&suite) {
             let help = match nearest(suite, folders.iter().copied()) {
@@ -57,14 +57,14 @@ fn scenarios(catalogue: &Catalogue, suite: Option<&str>) -> Result<String, Refus
         folders = vec![suite];
     }
     let is_other = |folder: &str| suite.is_none() && OTHERS.iter().any(|(name, _)| *name == folder);
-    let has_loose_files = suite.is_none() && shelf.sources().iter().any(|source| source.folder.is_empty());
+    let has_loose_files = suite.is_none() && index.sources().iter().any(|source| source.folder.is_empty());
     let loose = has_loose_files.then_some("");
     let mut shown: Vec<&str> = loose.into_iter().chain(folders).filter(|folder| !is_other(folder)).collect();
     shown.sort_by_key(|folder| *folder != CLASSICS);
     let (mut text, mut mistakes) = (String::new(), Vec::new());
     for folder in shown {
         let mut rows = Vec::new();
-        for source in shelf.sources().iter().filter(|source| source.folder == folder) {
+        for source in index.sources().iter().filter(|source| source.folder == folder) {
             match read(catalogue, source) {
                 Ok(scenario) => rows.push((scenario.id, scenario.title)),
                 Err(Refused::Mistakes(found)) => mistakes.extend(found),
@@ -96,11 +96,11 @@ fn read(catalogue: &Catalogue, source: &ScenarioSource) -> Result<Scenario, Refu
 fn runs() -> Result<String, Refused> {
     let mut rows = Vec::new();
     for run in list_stored_runs(Path::new(REPORTS))? {
-        let told = match run.stored.and_then(|stored| stored.count_runs().map(|whole| (stored, whole))) {
+        let text = match run.stored.and_then(|stored| stored.count_runs().map(|whole| (stored, whole))) {
             Ok((run, whole)) => stored::in_short(&run, &whole),
             Err(refused) => refused.to_string().lines().next().unwrap_or_default().to_owned(),
         };
-        rows.push((run.name, told));
+        rows.push((run.name, text));
     }
     if rows.is_empty() {
         return Ok(format!("No runs are stored in `{REPORTS}`. `fencepost run --store` stores one.\n"));

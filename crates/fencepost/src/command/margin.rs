@@ -1,6 +1,6 @@
 //! `fencepost margin`: finds how large a fault a lock tolerates.
 
-use super::{report_error, shelf, tell_what_is_hidden};
+use super::{index, report_error, tell_what_is_hidden};
 use crate::args::{Common, Format};
 use crate::output::{Output, print_stderr};
 use crate::progress_line::ProgressLine;
@@ -65,19 +65,23 @@ pub(crate) struct MarginArgs {
     pub common: Common,
 }
 
-pub(crate) fn margin(catalogue: &Catalogue, args: &MarginArgs, kept: &Supervision) -> Exit {
-    measure_all(catalogue, args, kept).unwrap_or_else(|error| report_error(&error))
+pub(crate) fn margin(catalogue: &Catalogue, args: &MarginArgs, supervision: &Supervision) -> Exit {
+    measure_all(catalogue, args, supervision).unwrap_or_else(|error| report_error(&error))
 }
 
-fn measure_all(catalogue: &Catalogue, args: &MarginArgs, kept: &Supervision) -> Result<Exit, ReplayError> {
-    let (runtime, shelf) = (args.common.runtime()?, shelf(catalogue)?);
+fn measure_all(
+    catalogue: &Catalogue,
+    args: &MarginArgs,
+    supervision: &Supervision,
+) -> Result<Exit, ReplayError> {
+    let (runtime, index) = (args.common.runtime()?, index(catalogue)?);
     let request = RunRequest { what: vec![args.scenario.clone()], lock: args.lock.clone(), scenario: None };
-    let selection = Selection::resolve(catalogue, &shelf, &request)?;
+    let selection = Selection::resolve(catalogue, &index, &request)?;
     let axis = axis(&args.axis)?;
     let properties = properties(catalogue, args)?;
-    let (stop, mut output) = (kept.stop_on_ctrl_c(), Output::stdout());
+    let (stop, mut output) = (supervision.stop_on_ctrl_c(), Output::stdout());
     for chosen in &selection.scenarios {
-        tell_what_is_hidden(&shelf, &chosen.scenario);
+        tell_what_is_hidden(&index, &chosen.scenario);
         for variant in chosen.variants().filter(|_| !stop.is_raised()) {
             let field = SearchTarget::new(catalogue, &chosen.scenario, &variant.name, runtime)?;
             let asked = Asked { catalogue, args, axis, properties: &properties, stop: &stop };

@@ -73,15 +73,15 @@ fn report_error(error: &ReplayError) -> Exit {
 }
 
 /// Prints a note if a scenario file replaces a different built-in scenario with the same id.
-fn tell_what_is_hidden(shelf: &ScenarioIndex, scenario: &Scenario) {
-    if shelf.hides_built_in(&scenario.path) {
+fn tell_what_is_hidden(index: &ScenarioIndex, scenario: &Scenario) {
+    if index.hides_built_in(&scenario.path) {
         let Scenario { id, path, .. } = scenario;
         print_stderr(&format!("note: `{path}` replaces the built-in scenario `{id}`\n"));
     }
 }
 
 /// Finds the scenarios in the current folder and the built-in ones.
-fn shelf(catalogue: &Catalogue) -> Result<ScenarioIndex, Refused> {
+fn index(catalogue: &Catalogue) -> Result<ScenarioIndex, Refused> {
     ScenarioIndex::open(catalogue, Path::new(SCENARIO_FOLDER)).map_err(|error| Refused::Bad {
         message: format!("the folder `{SCENARIO_FOLDER}` cannot be read: {error}"),
         help: "check its permissions".to_owned(),

@@ -1,7 +1,7 @@
 //! `fencepost necessary`: finds which faults a violation needs, or which assumptions a lock depends
 //! on.
 
-use super::{report_error, shelf};
+use super::{index, report_error};
 use crate::args::{Common, Format};
 use crate::output::{Output, print_stderr};
 use crate::progress_line::ProgressLine;
@@ -31,21 +31,25 @@ pub(crate) struct NecessaryArgs {
     pub common: Common,
 }
 
-pub(crate) fn necessary(catalogue: &Catalogue, args: &NecessaryArgs, kept: &Supervision) -> Exit {
-    find_out(catalogue, args, kept).unwrap_or_else(|error| report_error(&error))
+pub(crate) fn necessary(catalogue: &Catalogue, args: &NecessaryArgs, supervision: &Supervision) -> Exit {
+    find_out(catalogue, args, supervision).unwrap_or_else(|error| report_error(&error))
 }
 
-fn find_out(catalogue: &Catalogue, args: &NecessaryArgs, kept: &Supervision) -> Result<Exit, ReplayError> {
-    let (runtime, shelf) = (args.common.runtime()?, shelf(catalogue)?);
+fn find_out(
+    catalogue: &Catalogue,
+    args: &NecessaryArgs,
+    supervision: &Supervision,
+) -> Result<Exit, ReplayError> {
+    let (runtime, index) = (args.common.runtime()?, index(catalogue)?);
     let (mut output, watch) = (Output::stdout(), Stopwatch::start());
     if args.what.contains('@') {
-        let found = needed(catalogue, &shelf, &args.what, args.keep.as_deref(), runtime)?;
+        let found = needed(catalogue, &index, &args.what, args.keep.as_deref(), runtime)?;
         output.print(&report::to_text(&args.what, &found));
         return Ok(Exit::AsExpected);
     }
     let request = RunRequest { what: vec![args.what.clone()], lock: args.lock.clone(), scenario: None };
-    let selection = Selection::resolve(catalogue, &shelf, &request)?;
-    let (stop, mut exit) = (kept.stop_on_ctrl_c(), Exit::AsExpected);
+    let selection = Selection::resolve(catalogue, &index, &request)?;
+    let (stop, mut exit) = (supervision.stop_on_ctrl_c(), Exit::AsExpected);
     for chosen in &selection.scenarios {
         for variant in chosen.variants().filter(|_| !stop.is_raised()) {
             let field = SearchTarget::new(catalogue, &chosen.scenario, &variant.name, runtime)?;

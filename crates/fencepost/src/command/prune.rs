@@ -22,10 +22,10 @@ fn pruned(args: &PruneArgs) -> Result<String, Refused> {
     if !args.dry_run {
         pruning.apply()?;
     }
-    Ok(told(&pruning, args.dry_run))
+    Ok(describe(&pruning, args.dry_run))
 }
 
-fn told(pruning: &Pruning, dry_run: bool) -> String {
+fn describe(pruning: &Pruning, dry_run: bool) -> String {
     let deleted = if dry_run { "would delete" } else { "deleted" };
     let gone = pruning.goes.iter().map(|dir| format!("  {deleted:<12}  {}\n", dir.display()));
     let stays = pruning.stays.iter().filter(|(_, why)| *why != KeepReason::New);

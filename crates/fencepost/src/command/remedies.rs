@@ -39,20 +39,20 @@ pub(crate) enum RemediesFormat {
     Markdown,
 }
 
-pub(crate) fn remedies(catalogue: &Catalogue, args: &RemediesArgs, kept: &Supervision) -> Exit {
+pub(crate) fn remedies(catalogue: &Catalogue, args: &RemediesArgs, supervision: &Supervision) -> Exit {
     let watch = Stopwatch::start();
-    let told = tell(catalogue, args, kept);
-    if told.is_ok() {
+    let result = tell(catalogue, args, supervision);
+    if result.is_ok() {
         print_stderr(&format!("{:.1} s\n", watch.elapsed().as_secs_f64()));
     }
-    told.unwrap_or_else(|error| report_error(&error))
+    result.unwrap_or_else(|error| report_error(&error))
 }
 
-fn tell(catalogue: &Catalogue, args: &RemediesArgs, kept: &Supervision) -> Result<Exit, ReplayError> {
+fn tell(catalogue: &Catalogue, args: &RemediesArgs, supervision: &Supervision) -> Result<Exit, ReplayError> {
     let advice = read(catalogue, &args.file)?;
     let (how, stop) = (
         AdviseOptions { runtime: runtime(args.runtime)?, jobs: args.jobs, places: PlaceSample::All },
-        kept.stop_on_ctrl_c(),
+        supervision.stop_on_ctrl_c(),
     );
     let live = ProgressLine::new();
     let advised = advise_with_progress(catalogue, &advice, how, &stop, &mut |hazard| {
@@ -65,7 +65,7 @@ fn tell(catalogue: &Catalogue, args: &RemediesArgs, kept: &Supervision) -> Resul
     let found = found?;
     let mut output = Output::stdout();
     match args.format {
-        RemediesFormat::Pretty => output.print(&report::told(&advice, &advised, &found)),
+        RemediesFormat::Pretty => output.print(&report::describe(&advice, &advised, &found)),
         RemediesFormat::Json => output.print_data(&format!("{}\n", report::to_json(&advice, &found))),
         RemediesFormat::Markdown => output.print_data(&report::markdown(&found)),
     }

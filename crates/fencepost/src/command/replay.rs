@@ -1,6 +1,6 @@
 //! `fencepost replay`: runs one case again and shows what happened.
 
-use super::{report_error, shelf, tell_what_is_hidden};
+use super::{index, report_error, tell_what_is_hidden};
 use crate::args::{Export, Format, ReplayArgs};
 use crate::output::{Output, print_stderr};
 use crate::output_file::OutputFile;
@@ -18,8 +18,8 @@ use fencepost_sim::Runtime;
 use std::path::Path;
 use std::sync::Arc;
 
-pub(crate) fn replay(catalogue: &Catalogue, args: &ReplayArgs, kept: &Supervision) -> Exit {
-    kept.watch(1).follow_this_thread(0);
+pub(crate) fn replay(catalogue: &Catalogue, args: &ReplayArgs, supervision: &Supervision) -> Exit {
+    supervision.watch(1).follow_this_thread(0);
     let shown = if args.plan { show_plan(catalogue, args) } else { show_run(catalogue, args) };
     shown.unwrap_or_else(|error| report_error(&error))
 }
@@ -41,7 +41,7 @@ pub(crate) fn lost(args: &ReplayArgs, finding: &Finding) -> Exit {
 }
 
 fn show_plan(catalogue: &Catalogue, args: &ReplayArgs) -> Result<Exit, ReplayError> {
-    let (plan, _) = plan_of(catalogue, &shelf(catalogue)?, &args.case)?;
+    let (plan, _) = plan_of(catalogue, &index(catalogue)?, &args.case)?;
     let text =
         serde_json::to_string_pretty(&plan).map_err(|error| ReplayError::Internal(error.to_string()))?;
     Output::stdout().print_data(&format!("{text}\n"));
@@ -73,8 +73,8 @@ fn show_run(catalogue: &Catalogue, args: &ReplayArgs) -> Result<Exit, ReplayErro
 }
 
 fn replay_here(catalogue: &Catalogue, args: &ReplayArgs, runtime: Runtime) -> Result<Replayed, ReplayError> {
-    let shelf = shelf(catalogue)?;
-    let replayed = replay_case(catalogue, &shelf, &args.case, runtime)?;
+    let index = index(catalogue)?;
+    let replayed = replay_case(catalogue, &index, &args.case, runtime)?;
     match stored_digest(&args.case) {
         // A stored case is self-contained, so scenario files of the same name do not matter.
         Some(stored) if stored != replayed.result.digest => {
@@ -84,7 +84,7 @@ fn replay_here(catalogue: &Catalogue, args: &ReplayArgs, runtime: Runtime) -> Re
             ));
         }
         Some(_) => {}
-        None => replayed.scenario.iter().for_each(|scenario| tell_what_is_hidden(&shelf, scenario)),
+        None => replayed.scenario.iter().for_each(|scenario| tell_what_is_hidden(&index, scenario)),
     }
     Ok(replayed)
 }
@@ -170,12 +170,12 @@ mod tests {
     /// Returns the first replay with a violation among a few seeds.
     fn first_violation(
         catalogue: &Catalogue,
-        shelf: &fencepost_explore::ScenarioIndex,
+        index: &fencepost_explore::ScenarioIndex,
         variant: &str,
     ) -> Option<Replayed> {
         let replays = (0..6).map(|seed| {
             let case = format!("{variant}@{seed}");
-            replay_case(catalogue, shelf, &case, Runtime::best()).unwrap_or_else(|_| panic!("{case} runs"))
+            replay_case(catalogue, index, &case, Runtime::best()).unwrap_or_else(|_| panic!("{case} runs"))
         });
         replays.into_iter().find(|replayed| {
             replayed.result.judgement.properties.iter().any(|report| report.verdict.is_violated())
@@ -192,16 +192,16 @@ mod tests {
     #[test]
     fn no_two_texts_meet_in_the_pictures_of_the_classics() {
         let catalogue = fencepost_catalogue::catalogue();
-        let shelf = fencepost_explore::ScenarioIndex::open(&catalogue, Path::new("only what is built in"))
+        let index = fencepost_explore::ScenarioIndex::open(&catalogue, Path::new("only what is built in"))
             .expect("what is built in can be read");
         let request = RunRequest { what: vec!["classics".to_owned()], ..RunRequest::default() };
         let selection =
-            Selection::resolve(&catalogue, &shelf, &request).unwrap_or_else(|_| panic!("there are classics"));
+            Selection::resolve(&catalogue, &index, &request).unwrap_or_else(|_| panic!("there are classics"));
         let mut drawn = 0;
         for chosen in &selection.scenarios {
             for variant in chosen.variants() {
                 let variant = format!("{}/{}", chosen.scenario.id, variant.name);
-                let Some(replayed) = first_violation(&catalogue, &shelf, &variant) else { continue };
+                let Some(replayed) = first_violation(&catalogue, &index, &variant) else { continue };
                 let detail = PictureOptions::default();
                 for picture in [picture(&replayed, &detail), messages(&replayed, &detail)] {
                     assert_eq!(overlaps(&picture), [], "{}", replayed.plan.case);
@@ -222,11 +222,11 @@ mod tests {
     fn a_page_needs_nothing_else_and_takes_no_name_for_markup() {
         let text = "title = '<script>alert(1)</script>'\nlength = '5s'\nlocks = ['redis']";
         let catalogue = fencepost_catalogue::catalogue().with_scenario("mine/markup.toml", text);
-        let shelf = fencepost_explore::ScenarioIndex::open(&catalogue, Path::new("only what is built in"))
+        let index = fencepost_explore::ScenarioIndex::open(&catalogue, Path::new("only what is built in"))
             .expect("what is built in can be read");
         for case in ["markup/redis@0", "pause-past-lease/plain@0"] {
             let page = || {
-                let replayed = replay_case(&catalogue, &shelf, case, Runtime::best());
+                let replayed = replay_case(&catalogue, &index, case, Runtime::best());
                 replay_html(&replayed.unwrap_or_else(|_| panic!("{case} runs")), false)
             };
             let first = page();

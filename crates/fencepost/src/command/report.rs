@@ -1,6 +1,6 @@
 //! `fencepost report`: writes reports on stored runs.
 
-use super::{report_refusal, shelf};
+use super::{index, report_refusal};
 use crate::args::ReportArgs;
 use crate::output::{Output, print_stderr};
 use fencepost_explore::store::find;
@@ -11,18 +11,18 @@ use std::fs;
 use std::path::Path;
 
 pub(crate) fn report(catalogue: &Catalogue, args: &ReportArgs) -> Exit {
-    match told(catalogue, args) {
+    match describe(catalogue, args) {
         Ok(()) => Exit::AsExpected,
         Err(refused) => report_refusal(&refused),
     }
 }
 
-fn told(catalogue: &Catalogue, args: &ReportArgs) -> Result<(), Refused> {
+fn describe(catalogue: &Catalogue, args: &ReportArgs) -> Result<(), Refused> {
     let stored = find(args.run.as_deref())?;
     let reading = LoadedRun::of(&stored)?;
     let against = args.against.as_deref().map(|run| LoadedRun::of(&find(Some(run))?));
     let against = against.transpose()?;
-    let mut sheets = DataSheets::of(catalogue, &shelf(catalogue)?, &reading.head);
+    let mut sheets = DataSheets::of(catalogue, &index(catalogue)?, &reading.head);
     if let Some(path) = &args.teeth {
         sheets = sheets.with_teeth(teeth(path)?);
     }

@@ -37,9 +37,9 @@ mod tests {
     fn every_shipped_scenario_can_be_read_and_drawn() {
         let catalogue = crate::catalogue();
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scenarios");
-        let shelf = ScenarioIndex::open(&catalogue, &root).expect("the scenarios are there");
-        assert!(shelf.sources().len() >= 9, "{} scenarios", shelf.sources().len());
-        for source in shelf.sources() {
+        let index = ScenarioIndex::open(&catalogue, &root).expect("the scenarios are there");
+        assert!(index.sources().len() >= 9, "{} scenarios", index.sources().len());
+        for source in index.sources() {
             let text = source.read().expect("the file can be read");
             let scenario = parse(&source.id, &source.path, &text, &catalogue.vocabulary());
             let scenario = scenario.unwrap_or_else(|mistakes| panic!("{mistakes}"));

@@ -1,7 +1,7 @@
 //! `fencepost shrink`: writes the smallest scenario that still shows a violation.
 
 use super::new::schema_line;
-use super::{report_error, shelf};
+use super::{index, report_error};
 use crate::args::{ShrinkArgs, runtime};
 use crate::output::Output;
 use crate::output_file::OutputFile;
@@ -16,18 +16,18 @@ use std::path::{Path, PathBuf};
 /// The subfolder of the scenario folder for shrunk cases.
 const REGRESSIONS: &str = "regressions";
 
-pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, kept: &Supervision) -> Exit {
-    shrink_and_write(catalogue, args, kept).unwrap_or_else(|error| report_error(&error))
+pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, supervision: &Supervision) -> Exit {
+    shrink_and_write(catalogue, args, supervision).unwrap_or_else(|error| report_error(&error))
 }
 
 fn shrink_and_write(
     catalogue: &Catalogue,
     args: &ShrinkArgs,
-    kept: &Supervision,
+    supervision: &Supervision,
 ) -> Result<Exit, ReplayError> {
-    let (runtime, shelf) = (runtime(args.runtime)?, shelf(catalogue)?);
-    let stop = kept.stop_on_ctrl_c();
-    let smaller = shrink_case(catalogue, &shelf, &args.case, args.keep.as_deref(), runtime, &stop)?;
+    let (runtime, index) = (runtime(args.runtime)?, index(catalogue)?);
+    let stop = supervision.stop_on_ctrl_c();
+    let smaller = shrink_case(catalogue, &index, &args.case, args.keep.as_deref(), runtime, &stop)?;
     let mut output = Output::stdout();
     if args.out.as_deref().is_some_and(|path| path.as_os_str() == "-") {
         output.print_data(&shrunk::scenario_file(&smaller));

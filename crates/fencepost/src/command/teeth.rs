@@ -1,6 +1,6 @@
 //! `fencepost teeth`: checks that the searches find all known defects.
 
-use super::{report_error, shelf};
+use super::{index, report_error};
 use crate::args::{Common, Format};
 use crate::output::{Output, print_stderr};
 use crate::stopwatch::Stopwatch;
@@ -13,7 +13,7 @@ use fencepost_explore::search::SearchTarget;
 use fencepost_explore::threads;
 use fencepost_explore::{Catalogue, Exit, ReplayError, StopFlag};
 use fencepost_model::Span;
-use fencepost_report::detection::{DefectResult, StrategyResult, TeethHead, Tooth, summary};
+use fencepost_report::detection::{DefectResult, DetectionHead, StrategyResult, Tooth, summary};
 use fencepost_sim::Runtime;
 use std::num::NonZero;
 use std::time::Duration;
@@ -46,25 +46,25 @@ pub(crate) struct TeethArgs {
 }
 
 /// Returns [`Exit::Unexpected`] if a defect is not found, or if a variant without it fails.
-pub(crate) fn teeth(catalogue: &Catalogue, args: &TeethArgs, kept: &Supervision) -> Exit {
-    try_all(catalogue, args, kept).unwrap_or_else(|error| report_error(&error))
+pub(crate) fn teeth(catalogue: &Catalogue, args: &TeethArgs, supervision: &Supervision) -> Exit {
+    try_all(catalogue, args, supervision).unwrap_or_else(|error| report_error(&error))
 }
 
-fn try_all(catalogue: &Catalogue, args: &TeethArgs, kept: &Supervision) -> Result<Exit, ReplayError> {
-    let (runtime, shelf) = (args.common.runtime()?, shelf(catalogue)?);
-    let (stop, mut output, watch) = (kept.stop_on_ctrl_c(), Output::stdout(), Stopwatch::start());
+fn try_all(catalogue: &Catalogue, args: &TeethArgs, supervision: &Supervision) -> Result<Exit, ReplayError> {
+    let (runtime, index) = (args.common.runtime()?, index(catalogue)?);
+    let (stop, mut output, watch) = (supervision.stop_on_ctrl_c(), Output::stdout(), Stopwatch::start());
     let wanted = |name: &str, asked: &Option<String>| asked.as_deref().is_none_or(|asked| asked == name);
     let mut rows = Vec::new();
     if args.common.format == Format::Json {
         output.print_data(&head(args).line());
     }
-    for planted in planted(catalogue, &shelf)? {
+    for planted in planted(catalogue, &index)? {
         if stop.is_raised() || !wanted(planted.lock, &args.lock) || !wanted(planted.defect, &args.defect) {
             continue;
         }
         let row = DefectTest { catalogue, args, planted: &planted, runtime, stop: &stop }.bite()?;
         match args.common.format {
-            Format::Pretty => output.print(&row.told()),
+            Format::Pretty => output.print(&row.describe()),
             Format::Json => output.print_data(&Tooth::from(&row).line()),
         }
         rows.push(row);
@@ -82,8 +82,8 @@ fn try_all(catalogue: &Catalogue, args: &TeethArgs, kept: &Supervision) -> Resul
 }
 
 /// The limits of the test, printed before its results.
-fn head(args: &TeethArgs) -> TeethHead {
-    TeethHead {
+fn head(args: &TeethArgs) -> DetectionHead {
+    DetectionHead {
         version: env!("CARGO_PKG_VERSION").to_owned(),
         most_millis: args.budget.0 / 1_000_000,
         most_runs: args.runs,

@@ -81,13 +81,13 @@ impl ComparisonTrial {
         if self.seeds.count() == 0 {
             return Err(bad("no seed is compared", "say which: `.seeds(0..500)`"));
         }
-        let shelf = ScenarioIndex::open(&self.catalogue, Path::new(SCENARIO_FOLDER)).map_err(|error| {
+        let index = ScenarioIndex::open(&self.catalogue, Path::new(SCENARIO_FOLDER)).map_err(|error| {
             bad(format!("the folder `{SCENARIO_FOLDER}` cannot be read: {error}"), "look at its permissions")
         })?;
-        let locks = ComparedLocks::resolve(&self.catalogue, &shelf, None, self.reference.as_deref())?;
+        let locks = ComparedLocks::resolve(&self.catalogue, &index, None, self.reference.as_deref())?;
         let options = SweepOptions { seeds: Some(self.seeds), ..SweepOptions::default() };
         let mut comparison = locks.run(&self.catalogue, options, &StopFlag::new(), &mut |_, _| {});
-        comparison.find_needed_faults(&self.catalogue, &shelf, options.runtime);
+        comparison.find_needed_faults(&self.catalogue, &index, options.runtime);
         let text = lock_comparison::to_text(&locks, &comparison, false);
         // Suggest commands as `cargo run`, which is how the user's project starts its command line.
         let message =

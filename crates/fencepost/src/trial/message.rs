@@ -6,7 +6,7 @@ use fencepost_explore::{Opinion, Row};
 use fencepost_report::{ReplayOptions, replay_story};
 
 /// Returns the message without colours, because the output of tests often goes to files.
-pub(super) fn told(tried: &TrialResult) -> String {
+pub(super) fn describe(tried: &TrialResult) -> String {
     let mut text = format!("{}{}", tried.line, tried.table.not_as_expected());
     if let Some(example) = &tried.example {
         text += &format!("\n{}", replay_story(example, &ReplayOptions::default()));
@@ -58,7 +58,7 @@ mod tests {
         scenario("pause-past-lease").variant("mine", system).seeds(0..20)
     }
 
-    fn told(trial: crate::Trial) -> String {
+    fn describe(trial: crate::Trial) -> String {
         match trial.run() {
             Ok(tried) => {
                 assert!(!tried.is_as_expected(), "this was as expected");
@@ -70,7 +70,7 @@ mod tests {
 
     #[test]
     fn a_failure_is_the_story_of_one_run_and_the_next_step() {
-        let text = told(trial());
+        let text = describe(trial());
         for part in [
             "UNEXPECTED pause-past-lease/mine@",
             "both",
@@ -97,7 +97,7 @@ mod tests {
 
     #[test]
     fn a_fenced_lock_that_writes_past_the_gate_is_not_like_fenced() {
-        let text = told(trial().like("fenced").gate("none"));
+        let text = describe(trial().like("fenced").gate("none"));
         assert!(text.contains("exclusive-effect"), "{text}");
         assert!(text.contains(".like(\"plain\")"), "{text}");
     }
@@ -106,13 +106,13 @@ mod tests {
     fn a_break_that_is_known_has_to_come() {
         trial().like("plain").expect_broken("exclusive-belief").assert_expected();
         let text =
-            told(trial().like("plain").setting("reserve", "0s").expect_broken("ownership").seeds(0..200));
+            describe(trial().like("plain").setting("reserve", "0s").expect_broken("ownership").seeds(0..200));
         assert!(text.contains("NEVER BROKE pause-past-lease/mine: ownership"), "{text}");
     }
 
     #[test]
     fn what_cannot_be_tried_is_told_with_a_cure() {
-        let nothing = told(scenario("pause-past-lease"));
+        let nothing = describe(scenario("pause-past-lease"));
         assert!(nothing.contains("no lock is tried"), "{nothing}");
         for (trial, part) in [
             (
@@ -126,7 +126,7 @@ mod tests {
             (trial().gate("token"), "hands out none"),
             (trial().may_break("exclusive"), "unknown property"),
         ] {
-            let text = told(trial);
+            let text = describe(trial);
             assert!(text.contains(part), "no `{part}` in: {text}");
         }
     }

@@ -36,7 +36,7 @@ pub fn scenario(what: &str) -> Trial {
     Trial {
         what: what.to_owned(),
         catalogue: None,
-        guest: ExternalLock::default(),
+        external: ExternalLock::default(),
         clients: None,
         owners: None,
         seeds: None,
@@ -49,7 +49,7 @@ pub fn scenario(what: &str) -> Trial {
 pub struct Trial {
     what: String,
     catalogue: Option<Catalogue>,
-    guest: ExternalLock,
+    external: ExternalLock,
     clients: Option<u32>,
     owners: Option<u32>,
     seeds: Option<Seeds>,
@@ -84,8 +84,8 @@ impl Trial {
     /// Panics if a built-in lock has this name.
     pub fn variant(mut self, name: &str, system: impl SimSystem + 'static) -> Trial {
         self.catalogue = Some(fencepost_catalogue::catalogue().with(name, system));
-        name.clone_into(&mut self.guest.name);
-        name.clone_into(&mut self.guest.lock);
+        name.clone_into(&mut self.external.name);
+        name.clone_into(&mut self.external.lock);
         self
     }
 
@@ -93,33 +93,33 @@ impl Trial {
     /// allowed to break the same properties. So `like("fenced")` requires a lock as good as
     /// `fenced`.
     pub fn like(mut self, variant: &str) -> Trial {
-        self.guest.like = Some(variant.to_owned());
+        self.external.like = Some(variant.to_owned());
         self
     }
 
     /// Changes a setting of the lock. Values are written as in a scenario file: `"2s"`, `true`,
     /// `5`, `"200ppm"`.
     pub fn setting(mut self, name: &str, value: impl ToString) -> Trial {
-        self.guest.settings.push((name.to_owned(), value.to_string()));
+        self.external.settings.push((name.to_owned(), value.to_string()));
         self
     }
 
     /// Sets the check at the resource, such as `"token"`.
     pub fn gate(mut self, gate: &str) -> Trial {
-        self.guest.gate = Some(gate.to_owned());
+        self.external.gate = Some(gate.to_owned());
         self
     }
 
     /// Allows the lock to break a property.
     pub fn may_break(mut self, property: &str) -> Trial {
-        self.guest.may_break.push(property.to_owned());
+        self.external.may_break.push(property.to_owned());
         self
     }
 
     /// Requires the lock to break a property in at least one run. Use it for a known problem, to
     /// notice when it is gone. It is only judged if all seeds that the scenario declares are run.
     pub fn expect_broken(mut self, property: &str) -> Trial {
-        self.guest.broken.push(property.to_owned());
+        self.external.broken.push(property.to_owned());
         self
     }
 
@@ -176,7 +176,7 @@ impl Trial {
             return Err(bad("no lock is tried", "say which: `.variant(\"mine\", …)`"));
         };
         let scenario = self.scenario(catalogue)?;
-        let name = &self.guest.name;
+        let name = &self.external.name;
         let selection = Selection::of(scenario.clone(), name).expect("the guest was let in");
         let runtime = Runtime::best();
         let options = SweepOptions { seeds: self.seeds, jobs: self.jobs, runtime, ..SweepOptions::default() };
@@ -205,12 +205,12 @@ impl Trial {
 
     /// Returns the scenario with the lock added.
     fn scenario(&self, catalogue: &Catalogue) -> Result<Scenario, Refused> {
-        let shelf = ScenarioIndex::open(catalogue, Path::new(SCENARIO_FOLDER)).map_err(|error| {
+        let index = ScenarioIndex::open(catalogue, Path::new(SCENARIO_FOLDER)).map_err(|error| {
             bad(format!("the folder `{SCENARIO_FOLDER}` cannot be read: {error}"), "check its permissions")
         })?;
         let shipped = fencepost_catalogue::catalogue();
-        let scenario = shipped.scenario(&shelf, &self.what)?;
-        let scenario = scenario.with_external_lock(&self.guest, &catalogue.vocabulary());
+        let scenario = shipped.scenario(&index, &self.what)?;
+        let scenario = scenario.with_external_lock(&self.external, &catalogue.vocabulary());
         let scenario = scenario.map_err(|mistakes| Refused::Mistakes(vec![mistakes]))?;
         let (clients, owners) = scenario.clients_and_owners();
         let wanted = (self.clients.unwrap_or(clients), self.owners.unwrap_or(owners));
@@ -250,6 +250,6 @@ impl TrialResult {
 
     /// Describes everything unexpected, and replays the first run that shows it. Without colours.
     pub fn message(&self) -> String {
-        message::told(self)
+        message::describe(self)
     }
 }

@@ -65,7 +65,7 @@ mod tests {
         }
         assert_eq!(archives[0], archives[1]);
         let mut tar = tar::Archive::new(flate2::read::GzDecoder::new(archives[0].as_slice()));
-        let told: Vec<(String, u32, String)> = tar
+        let entries: Vec<(String, u32, String)> = tar
             .entries()
             .expect("an archive")
             .map(|entry| {
@@ -77,7 +77,7 @@ mod tests {
             })
             .collect();
         let entry = |path: &str, mode: u32| (format!("fencepost-1/{path}"), mode, path.to_owned());
-        assert_eq!(told, [entry("a/c.txt", 0o644), entry("b.txt", 0o644), entry("fencepost", 0o755)]);
+        assert_eq!(entries, [entry("a/c.txt", 0o644), entry("b.txt", 0o644), entry("fencepost", 0o755)]);
         fs::remove_dir_all(&place).expect("it was made here");
     }
 }

@@ -131,8 +131,8 @@ fn smoke_test(stage: &Path) -> Result<(), String> {
     usage.map_err(|error| format!("`{}` does not run: {error}", COPIER.name))?;
     let mut smoke = Command::new(stage.join("fencepost"));
     smoke.args(["run", "smoke", "--seeds", "2"]).current_dir(stage.join("completions"));
-    let told = output_of(&mut smoke).map_err(|error| format!("the release does not run: {error}"))?;
-    let told = String::from_utf8_lossy(&told).into_owned();
-    let is_whole = told.contains("as expected");
-    if is_whole { Ok(()) } else { Err(format!("the release does not do what it should:\n{told}")) }
+    let text = output_of(&mut smoke).map_err(|error| format!("the release does not run: {error}"))?;
+    let text = String::from_utf8_lossy(&text).into_owned();
+    let is_whole = text.contains("as expected");
+    if is_whole { Ok(()) } else { Err(format!("the release does not do what it should:\n{text}")) }
 }

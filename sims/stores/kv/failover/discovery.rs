@@ -52,8 +52,9 @@ impl SimFailoverKeyValue {
             }
             for guide in self.discovery_servers.iter() {
                 let until = deadline.min(self.env.mono() + PATIENCE);
-                let told: Reply<Option<ProcessId>> = self.env.request(*guide, WHO, WhoIsPrimary, until).await;
-                if let Reply::Done(Some(primary)) = told {
+                let reported: Reply<Option<ProcessId>> =
+                    self.env.request(*guide, WHO, WhoIsPrimary, until).await;
+                if let Reply::Done(Some(primary)) = reported {
                     self.primary.set(Some(primary));
                     return Some(primary);
                 }

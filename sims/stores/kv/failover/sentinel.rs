@@ -347,8 +347,10 @@ impl Server for Sentinel {
                 for other in self.others.iter_mut().filter(|other| other.id == from) {
                     (other.says_down, other.said) = (is_down, now);
                     other.vote = match (other.vote, vote) {
-                        (Some(known), Some(told)) if told.1.cmp(&known.1) == Ordering::Less => Some(known),
-                        (known, told) => told.or(known),
+                        (Some(known), Some(reported)) if reported.1.cmp(&known.1) == Ordering::Less => {
+                            Some(known)
+                        }
+                        (known, reported) => reported.or(known),
                     };
                 }
             }

@@ -16,16 +16,16 @@ impl Property for ElectionSafety {
         ELECTION_SAFETY
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        teller == EventSource::Store
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        source == EventSource::Store
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         let Some((node, LogChange::Elected { term })) = change_of(event) else { return };
         let first = *self.leaders.entry(term).or_insert(node);
         if first != node {
             let evidence = Evidence::Disagreement { first, second: node, how: "both lead in term", at: term };
-            findings.violated(scene, evidence, &[]);
+            findings.violated(state, evidence, &[]);
         }
     }
 }

@@ -33,11 +33,11 @@ impl Property for LeaderCompleteness {
         LEADER_COMPLETENESS
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        teller == EventSource::Store
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        source == EventSource::Store
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         let Some((node, change)) = change_of(event) else { return };
         self.logs.take(node, change);
         let lacking = match change {
@@ -47,7 +47,7 @@ impl Property for LeaderCompleteness {
         };
         if let Some((by, leader, at)) = lacking {
             let how = "disagree: the second leads without what the first had committed, at place";
-            findings.violated(scene, Evidence::Disagreement { first: by, second: leader, how, at }, &[]);
+            findings.violated(state, Evidence::Disagreement { first: by, second: leader, how, at }, &[]);
         }
     }
 }

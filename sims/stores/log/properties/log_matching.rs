@@ -18,18 +18,18 @@ impl Property for LogMatching {
         LOG_MATCHING
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        teller == EventSource::Store
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        source == EventSource::Store
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         let Some((node, change)) = change_of(event) else { return };
         let differs = self.logs.take(node, change).is_some();
         let LogChange::Appended { index, term, .. } = change else { return };
         let first = *self.first.entry((index, term)).or_insert(node);
         if differs {
             let how = "have different histories behind the same entry at place";
-            findings.violated(scene, Evidence::Disagreement { first, second: node, how, at: index }, &[]);
+            findings.violated(state, Evidence::Disagreement { first, second: node, how, at: index }, &[]);
         }
     }
 }

@@ -17,16 +17,16 @@ impl Property for StateMachineSafety {
         STATE_MACHINE_SAFETY
     }
 
-    fn subscribes_to(&self, teller: EventSource, _: &Cast) -> bool {
-        teller == EventSource::Store
+    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+        source == EventSource::Store
     }
 
-    fn observe(&mut self, event: &Event, scene: &LockState, findings: &mut Findings) {
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         let Some((node, LogChange::Applied { index, digest, .. })) = change_of(event) else { return };
         let (known, first) = *self.first.entry(index).or_insert((digest, node));
         if known != digest {
             let how = "carried out different entries at place";
-            findings.violated(scene, Evidence::Disagreement { first, second: node, how, at: index }, &[]);
+            findings.violated(state, Evidence::Disagreement { first, second: node, how, at: index }, &[]);
         }
     }
 }

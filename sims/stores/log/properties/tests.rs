@@ -7,18 +7,18 @@ use fencepost_model::{
 };
 
 /// Judges a run in which the members reported these changes of their logs, in order.
-fn judged(told: &[(u32, LogChange)]) -> Judgement {
+fn judged(reported: &[(u32, LogChange)]) -> Judgement {
     let mut judge = Judge::with(Cast::default().into(), Rules::default(), all());
-    for (n, (node, change)) in told.iter().enumerate() {
+    for (n, (node, change)) in reported.iter().enumerate() {
         let event = StoreEvent::Log { node: ProcessId(*node), change: *change };
         judge.observe(&Event { n: n as u64, at: Instant(n as u64), kind: EventKind::Store(event) });
     }
-    judge.finish(EndOfRun::Complete, Instant(told.len() as u64))
+    judge.finish(EndOfRun::Complete, Instant(reported.len() as u64))
 }
 
 /// Asserts that exactly this property is violated, or none if `property` is empty.
-fn breaks(told: &[(u32, LogChange)], property: &str) {
-    let judgement = judged(told);
+fn breaks(reported: &[(u32, LogChange)], property: &str) {
+    let judgement = judged(reported);
     for name in NAMES {
         let broken = matches!(judgement.of(name), Some(Verdict::Violated(_)));
         assert_eq!(broken, name == property, "{name}: {:?}", judgement.of(name));
@@ -69,7 +69,7 @@ fn two_histories_behind_one_entry() {
 /// Entries that were overwritten or lost no longer count as part of a member's log.
 #[test]
 fn what_was_written_over_or_lost_is_no_history() {
-    let told = [
+    let reported = [
         (1, appended(1, 1, 7)),
         (1, appended(2, 1, 8)),
         (1, appended(2, 2, 9)),
@@ -79,7 +79,7 @@ fn what_was_written_over_or_lost_is_no_history() {
         (2, appended(1, 1, 7)),
         (2, appended(2, 2, 9)),
     ];
-    breaks(&told, "");
+    breaks(&reported, "");
 }
 
 /// It is not a violation if a power cut restores an overwritten entry and the next leader builds on it.

@@ -147,7 +147,7 @@ impl<F: FlawChoice> Tenures<F> {
         self.new_token(event, &mut tenure);
         let owner = self.owners.of(event.who);
         owner.tenure = Some(Box::new(tenure));
-        owner.told = false;
+        owner.reported = false;
         self.live.push(event.who);
     }
 
@@ -227,7 +227,7 @@ impl<F: FlawChoice> Tenures<F> {
     fn released(&mut self, event: &HistoryEvent) {
         let owner = self.owners.of(event.who);
         let Some(mut tenure) = owner.tenure.take() else {
-            if event.phase == Phase::Ok && !owner.told && !F::has(Flaw::ForgivesReleases) {
+            if event.phase == Phase::Ok && !owner.reported && !F::has(Flaw::ForgivesReleases) {
                 let events = CitedEvent::invoked(event).into_iter().chain([CitedEvent::of(event)]).collect();
                 let example = CounterExample { key: event.key, story: ViolationKind::NotHeld, events };
                 let opinion = self.sure(&[event.who], example);
@@ -280,16 +280,16 @@ impl<F: FlawChoice> Tenures<F> {
         }
         let (charges, beside) =
             (std::mem::take(&mut tenure.possible_violations), std::mem::take(&mut tenure.overlaps_with));
-        let told = tenure.clone();
-        self.confirm(&told.acquired, charges, &beside);
-        if told.intruder.is_some_and(|intruder| intruder.acquired.stamp.n < asked.n) {
-            self.settle(event, &told, End::Released(asked));
+        let reported = tenure.clone();
+        self.confirm(&reported.acquired, charges, &beside);
+        if reported.intruder.is_some_and(|intruder| intruder.acquired.stamp.n < asked.n) {
+            self.settle(event, &reported, End::Released(asked));
         }
     }
 
     fn lost(&mut self, event: &HistoryEvent) {
         let owner = self.owners.of(event.who);
-        owner.told = true;
+        owner.reported = true;
         let Some(tenure) = owner.tenure.take() else { return };
         self.live.retain(|who| *who != event.who);
         self.settle(event, &tenure, End::Lost(event.stamp));

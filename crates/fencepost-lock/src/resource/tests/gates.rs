@@ -7,36 +7,36 @@ use fencepost_model::{Access, Gate};
 
 #[test]
 fn without_a_gate_an_old_token_writes() {
-    let told = answers(Gate::None, [read(2, 1), write(1, 1, 0)]);
-    assert_eq!(told, [Read { version: 0 }, Written { version: 1 }]);
+    let replies = answers(Gate::None, [read(2, 1), write(1, 1, 0)]);
+    assert_eq!(replies, [Read { version: 0 }, Written { version: 1 }]);
 }
 
 /// Once a newer owner has read, a token gate refuses the older owner's reads and writes.
 #[test]
 fn a_token_gate_refuses_an_old_token_after_a_newer_read() {
     let late = [read(1, 1), read(2, 1), write(1, 2, 0), read(1, 3), write(2, 2, 0)];
-    let told = [Read { version: 0 }, Read { version: 0 }, Refused, Refused, Written { version: 1 }];
+    let replies = [Read { version: 0 }, Read { version: 0 }, Refused, Refused, Written { version: 1 }];
     for gate in [Gate::Token, Gate::TokenSeq] {
-        assert_eq!(answers(gate, late), told);
+        assert_eq!(answers(gate, late), replies);
     }
     let mut resource = Resource::new(Gate::TokenTwoStep, 1);
-    let replies = [late[0], late[1], late[2], late[3]].map(|request| ruled(&mut resource, request).reply);
-    assert_eq!(replies, told[..4], "the check itself is not what is wrong with it");
+    let two_step = [late[0], late[1], late[2], late[3]].map(|request| ruled(&mut resource, request).reply);
+    assert_eq!(two_step, replies[..4], "the check itself is not what is wrong with it");
 }
 
 #[test]
 fn a_gate_of_writes_only_takes_an_old_write_after_a_newer_read() {
     let late = [read(1, 1), read(2, 1), write(1, 2, 0), write(2, 2, 0)];
-    let told = answers(Gate::TokenWritesOnly, late);
-    assert_eq!(told[2..], [Written { version: 1 }, Written { version: 2 }], "the first update is lost");
+    let replies = answers(Gate::TokenWritesOnly, late);
+    assert_eq!(replies[2..], [Written { version: 1 }, Written { version: 2 }], "the first update is lost");
     let after_a_write = [write(2, 1, 0), write(1, 1, 1), read(1, 2)];
     assert_eq!(answers(Gate::TokenWritesOnly, after_a_write), [Written { version: 1 }, Refused, Refused]);
 }
 
 #[test]
 fn a_token_gate_alone_applies_a_doubled_write_twice() {
-    let told = answers(Gate::Token, [write(1, 1, 0), write(1, 1, 0)]);
-    assert_eq!(told, [Written { version: 1 }, Written { version: 2 }]);
+    let replies = answers(Gate::Token, [write(1, 1, 0), write(1, 1, 0)]);
+    assert_eq!(replies, [Written { version: 1 }, Written { version: 2 }]);
 }
 
 #[test]
@@ -52,20 +52,20 @@ fn a_sequence_gate_applies_a_doubled_write_once_and_answers_it_twice() {
 /// A sequence gate refuses an operation that arrives after a later one of the same tenure.
 #[test]
 fn a_sequence_gate_refuses_what_was_overtaken() {
-    let told = answers(Gate::TokenSeq, [read(1, 2), write(1, 1, 0), write(1, 3, 0)]);
-    assert_eq!(told, [Read { version: 0 }, Refused, Written { version: 1 }]);
+    let replies = answers(Gate::TokenSeq, [read(1, 2), write(1, 1, 0), write(1, 3, 0)]);
+    assert_eq!(replies, [Read { version: 0 }, Refused, Written { version: 1 }]);
 }
 
 /// A strict gate accepts one write per token and ignores reads. So an older owner can still write after a
 /// newer one has read.
 #[test]
 fn a_strict_gate_takes_one_write_of_each_token_and_counts_no_reads() {
-    let told = answers(Gate::TokenStrict, [write(1, 1, 0), write(1, 2, 1), write(2, 1, 1)]);
-    assert_eq!(told, [Written { version: 1 }, Refused, Written { version: 2 }]);
-    let told = answers(Gate::TokenStrict, [read(2, 1), write(1, 1, 0), write(2, 2, 0), write(1, 2, 2)]);
-    assert_eq!(told, [Read { version: 0 }, Written { version: 1 }, Written { version: 2 }, Refused]);
-    let told = answers(Gate::TokenStrict, [write(2, 1, 0), read(1, 1)]);
-    assert_eq!(told[1], Read { version: 1 }, "an old token reads");
+    let replies = answers(Gate::TokenStrict, [write(1, 1, 0), write(1, 2, 1), write(2, 1, 1)]);
+    assert_eq!(replies, [Written { version: 1 }, Refused, Written { version: 2 }]);
+    let replies = answers(Gate::TokenStrict, [read(2, 1), write(1, 1, 0), write(2, 2, 0), write(1, 2, 2)]);
+    assert_eq!(replies, [Read { version: 0 }, Written { version: 1 }, Written { version: 2 }, Refused]);
+    let replies = answers(Gate::TokenStrict, [write(2, 1, 0), read(1, 1)]);
+    assert_eq!(replies[1], Read { version: 1 }, "an old token reads");
 }
 
 /// The second request for a job gets the answer of the first one, and nothing is done again.
@@ -101,8 +101,8 @@ fn a_provider_does_a_job_once_only_by_its_key() {
 
 #[test]
 fn a_version_gate_takes_only_what_was_made_from_the_current_one() {
-    let told = answers(Gate::IfVersion, [write(1, 1, 0), write(2, 1, 0), read(1, 2), write(1, 3, 1)]);
-    assert_eq!(told, [Written { version: 1 }, Refused, Read { version: 1 }, Written { version: 2 }]);
+    let replies = answers(Gate::IfVersion, [write(1, 1, 0), write(2, 1, 0), read(1, 2), write(1, 3, 1)]);
+    assert_eq!(replies, [Written { version: 1 }, Refused, Read { version: 1 }, Written { version: 2 }]);
 }
 
 /// A gate that checks and writes in separate steps lets a stale write overwrite a newer one.
@@ -114,8 +114,8 @@ fn a_gate_of_two_steps_takes_an_old_write_after_a_newer_one() {
     assert_eq!(flawed.check(write(2, 2, 0)), CheckResult::LetThrough);
     assert_eq!(flawed.write(write(2, 2, 0)).reply, Written { version: 1 });
     assert_eq!(flawed.write(write(1, 1, 0)).reply, Written { version: 2 });
-    let told = answers(Gate::Token, [write(1, 1, 0), read(2, 1), write(2, 2, 1), write(1, 1, 0)]);
-    assert_eq!(told[3], Refused, "in one step the late one is refused");
+    let replies = answers(Gate::Token, [write(1, 1, 0), read(2, 1), write(2, 2, 1), write(1, 1, 0)]);
+    assert_eq!(replies[3], Refused, "in one step the late one is refused");
 }
 
 #[test]

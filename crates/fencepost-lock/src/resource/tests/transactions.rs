@@ -20,16 +20,16 @@ impl Table {
         self.0.check(Table::request(of, sequence, act))
     }
 
-    fn told(&mut self, of: u64, sequence: u32, act: ResourceOperation) -> ResourceResult {
+    fn answer_to(&mut self, of: u64, sequence: u32, act: ResourceOperation) -> ResourceResult {
         ruled(&mut self.0, Table::request(of, sequence, act))
     }
 
     fn read(&mut self, of: u64) -> ResourceReply {
-        self.told(of, 1, ResourceOperation::Read).reply
+        self.answer_to(of, 1, ResourceOperation::Read).reply
     }
 
     fn write(&mut self, of: u64, parent: u64) -> ResourceReply {
-        self.told(of, 2, ResourceOperation::Write { parent }).reply
+        self.answer_to(of, 2, ResourceOperation::Write { parent }).reply
     }
 
     /// Sends a request that has to wait.
@@ -41,7 +41,7 @@ impl Table {
     }
 
     fn commit(&mut self, of: u64) -> ResourceResult {
-        self.told(of, 9, ResourceOperation::Commit)
+        self.answer_to(of, 9, ResourceOperation::Commit)
     }
 
     /// The requests whose wait is over, with their answers.
@@ -68,7 +68,7 @@ const WRITE: ResourceOperation = ResourceOperation::Write { parent: 0 };
 #[test]
 fn a_write_is_seen_by_its_own_transaction_and_by_others_when_it_is_committed() {
     let mut table = Table::new(Gate::None);
-    let staged = table.told(1, 1, WRITE);
+    let staged = table.answer_to(1, 1, WRITE);
     let access = Access::Stage { parent: 0, version: 1 };
     assert_eq!(staged.decided, Some(Decision { access, accepted: true }), "and no write that all see");
     assert_eq!((table.read(1), table.read(2)), (Read { version: 1 }, Read { version: 0 }));
@@ -97,7 +97,7 @@ fn a_gate_rules_on_a_waiter_by_committed_data() {
         let mut table = Table::new(gate);
         table.write(1, 0);
         let ticket = table.waits(2, WRITE);
-        table.told(1, 3, if commits { ResourceOperation::Commit } else { ResourceOperation::RollBack });
+        table.answer_to(1, 3, if commits { ResourceOperation::Commit } else { ResourceOperation::RollBack });
         let woken = table.woken();
         assert_eq!(woken[0].0, ticket);
         (woken[0].1, table.commit(2).decided)
@@ -115,7 +115,7 @@ fn a_roll_back_drops_what_was_written_and_the_mark() {
     assert_eq!(table.read(7), Read { version: 0 });
     table.write(7, 0);
     assert_eq!(
-        table.told(7, 3, ResourceOperation::RollBack),
+        table.answer_to(7, 3, ResourceOperation::RollBack),
         ResourceResult { decided: None, reply: RolledBack }
     );
     assert_eq!(table.read(3), Read { version: 0 }, "token 7 was never there");
@@ -182,7 +182,7 @@ fn waiters_are_woken_in_order_until_one_locks_the_row_again() {
     table.commit(1);
     // A refused write leaves no lock behind, so the next one has its turn at once.
     assert_eq!(table.woken(), [(outdated, Refused), (current, Written { version: 2 })]);
-    table.told(3, 3, ResourceOperation::RollBack);
+    table.answer_to(3, 3, ResourceOperation::RollBack);
     assert_eq!(table.woken(), [(last, Written { version: 2 })]);
 }
 
@@ -206,9 +206,9 @@ fn a_transaction_that_is_over_stays_over() {
     for end in [ResourceOperation::Commit, ResourceOperation::RollBack] {
         let mut table = Table::new(Gate::None);
         table.write(1, 0);
-        table.told(1, 3, end);
+        table.answer_to(1, 3, end);
         for act in [ResourceOperation::Read, WRITE, ResourceOperation::Commit, ResourceOperation::RollBack] {
-            assert_eq!(table.told(1, 4, act), ResourceResult { decided: None, reply: AlreadyEnded });
+            assert_eq!(table.answer_to(1, 4, act), ResourceResult { decided: None, reply: AlreadyEnded });
         }
         assert_eq!(table.read(2), Read { version: u64::from(end == ResourceOperation::Commit) });
     }

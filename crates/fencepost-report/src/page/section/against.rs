@@ -7,10 +7,10 @@ use crate::page::figure::rounded;
 use fencepost_explore::store::Comparison;
 use maud::{Markup, html};
 
-pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
-    let baseline = told.against?;
-    let changes = Comparison::of(&baseline.rows, &told.reading.rows).changes;
-    let moves = moves(told.reading, baseline);
+pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+    let baseline = report.against?;
+    let changes = Comparison::of(&baseline.rows, &report.reading.rows).changes;
+    let moves = moves(report.reading, baseline);
     Some(html! {
         p { "Compared with the run of " (baseline.head.started) ", version " (baseline.head.version) "." }
         @if changes.is_empty() { p { "No verdict changed." } }

@@ -25,8 +25,8 @@ struct Lesson<'a> {
 /// Keyed by the property's index and name, and by the assumptions that were exceeded.
 type Lessons<'a> = BTreeMap<(usize, &'a str, Vec<Assumption>), Lesson<'a>>;
 
-pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
-    let lessons = lessons(told);
+pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+    let lessons = lessons(report);
     let kinds =
         [property_name::EXCLUSIVE_GRANT, property_name::EXCLUSIVE_BELIEF, property_name::EXCLUSIVE_EFFECT];
     let drawn: Vec<&Lesson<'_>> = lessons
@@ -44,10 +44,10 @@ pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
         }
         @for ((_, property, assumptions), lesson) in &lessons {
             @let is_drawn = drawn.iter().any(|one| std::ptr::eq(*one, lesson));
-            @let picture = is_drawn.then(|| picture(told, lesson)).flatten();
+            @let picture = is_drawn.then(|| picture(report, lesson)).flatten();
             article.finding {
                 h3 { (property_name::plain_description(property)) ": " (by(assumptions)) }
-                p.told { (sentence(&lesson.example.violation.sentence)) ". " span.aside { (sentence(&lesson.example.violation.excuse)) "." } }
+                p.report { (sentence(&lesson.example.violation.sentence)) ". " span.aside { (sentence(&lesson.example.violation.excuse)) "." } }
                 @if let Some(picture) = picture {
                     details { summary { "The run" } figure.lanes { (PreEscaped(picture)) } }
                 }
@@ -58,16 +58,16 @@ pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
     })
 }
 
-fn picture(told: &ReportContext<'_>, lesson: &Lesson<'_>) -> Option<String> {
-    told.reading.lanes(&lesson.row.head.scenario, &lesson.row.head.variant, lesson.example.seed)
+fn picture(report: &ReportContext<'_>, lesson: &Lesson<'_>) -> Option<String> {
+    report.reading.lanes(&lesson.row.head.scenario, &lesson.row.head.variant, lesson.example.seed)
 }
 
 fn places(lesson: &Lesson<'_>) -> String {
-    let told = lesson
+    let text = lesson
         .places
         .iter()
         .map(|(scenario, locks)| format!("{scenario} ({})", counted(*locks as u64, "lock")));
-    list(&told.collect::<Vec<_>>())
+    list(&text.collect::<Vec<_>>())
 }
 
 fn by(assumptions: &[Assumption]) -> String {
@@ -85,9 +85,9 @@ fn by(assumptions: &[Assumption]) -> String {
     }
 }
 
-fn lessons<'a>(told: &ReportContext<'a>) -> Lessons<'a> {
+fn lessons<'a>(report: &ReportContext<'a>) -> Lessons<'a> {
     let mut lessons: Lessons<'a> = BTreeMap::new();
-    for row in &told.reading.rows {
+    for row in &report.reading.rows {
         for (place, property) in row.properties.iter().enumerate() {
             if !matches!(property.opinion, Opinion::Expected | Opinion::Planted) {
                 continue;

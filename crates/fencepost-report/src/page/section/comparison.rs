@@ -7,16 +7,16 @@ use crate::page::plot::bar;
 use crate::page::recommendation::LockResults;
 use maud::{Markup, PreEscaped, html};
 
-pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
-    if told.contest.is_empty() {
+pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+    if report.contest.is_empty() {
         return Some(html! {
             p { "Costs are measured only in a comparison of locks: " code { "fencepost run comparison --seeds 8 --store" } "." }
         });
     }
-    let calm = told.contest.calm?;
-    let names: Vec<&str> = told.contest.kinds().map(|one| one.name).collect();
+    let calm = report.contest.calm?;
+    let names: Vec<&str> = report.contest.kinds().map(|one| one.name).collect();
     let records: Vec<&LockResults<'_>> =
-        told.answers.records.iter().filter(|one| names.contains(&one.name) && one.cost.is_some()).collect();
+        report.answers.records.iter().filter(|one| names.contains(&one.name) && one.cost.is_some()).collect();
     let most = |of: fn(&LockResults<'_>) -> f64| records.iter().map(|one| of(one)).fold(0.0, f64::max);
     let messages = most(|one| one.cost.map_or(0.0, |cost| cost.messages));
     let syncs = most(|one| one.cost.map_or(0.0, |cost| cost.syncs));

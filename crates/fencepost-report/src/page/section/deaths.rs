@@ -23,8 +23,8 @@ const WHOM: [(Bereft, Death, &str, &str); 5] = [
     ),
 ];
 
-pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
-    let contest = &told.contest;
+pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+    let contest = &report.contest;
     if contest.is_empty() {
         return None;
     }

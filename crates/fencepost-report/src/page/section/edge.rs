@@ -14,9 +14,9 @@ const WIDTH: f64 = 0.375;
 /// End of the axis, in leases.
 const LONGEST: f64 = 3.0;
 
-pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
-    let contest = &told.contest;
-    let scenario = told.reading.compared().find(|id| has_edge(contest, id))?;
+pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+    let contest = &report.contest;
+    let scenario = report.reading.compared().find(|id| has_edge(contest, id))?;
     // Belief does not depend on the gate, so a lock with and without a gate is one curve.
     let rows = |properties: &'static [&'static str], with_gates: bool| -> Vec<Markup> {
         families(contest.contestants.iter().filter(|one| with_gates || one.is_first_of_its_kind))

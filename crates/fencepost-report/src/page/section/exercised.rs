@@ -9,35 +9,35 @@ use fencepost_model::Span;
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 
-pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
-    let time: u64 = told.reading.rows.iter().map(|row| row.virtual_time.as_nanos()).sum();
-    let messages: u64 = told.reading.rows.iter().map(|row| row.messages).sum();
+pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+    let time: u64 = report.reading.rows.iter().map(|row| row.virtual_time.as_nanos()).sum();
+    let messages: u64 = report.reading.rows.iter().map(|row| row.messages).sum();
     Some(html! {
         p {
-            (thousands(told.reading.runs())) " runs, " (roughly(Span(time))) " of simulated time, " (thousands(messages))
+            (thousands(report.reading.runs())) " runs, " (roughly(Span(time))) " of simulated time, " (thousands(messages))
             " messages. A run proves nothing about a fault that did not happen in it, so here is what did."
         }
         div.scroll { table.stack {
             thead { tr {
                 th scope="col" { "scenario" } th scope="col" { "runs" } th.words scope="col" { "faults" }
                 th.words scope="col" { "events, with the number of runs" }
-                @if !told.contest.is_empty() { th scope="col" { "runs compared" } }
+                @if !report.contest.is_empty() { th scope="col" { "runs compared" } }
             } }
-            tbody { @for scenario in &told.reading.head.scenarios {
-                @let rows = told.reading.rows.iter().filter(|row| row.head.scenario == scenario.id).collect::<Vec<_>>();
+            tbody { @for scenario in &report.reading.head.scenarios {
+                @let rows = report.reading.rows.iter().filter(|row| row.head.scenario == scenario.id).collect::<Vec<_>>();
                 tr {
                     th scope="row" { (scenario.id) }
                     td data-label="runs" { (thousands(rows.iter().map(|row| row.runs).sum())) }
                     td.words data-label="faults" { (fired(&rows)) }
                     td.words data-label="events" { (seen(&rows)) }
-                    @if !told.contest.is_empty() {
-                        @let (paired, all) = told.contest.pairs(&scenario.id);
+                    @if !report.contest.is_empty() {
+                        @let (paired, all) = report.contest.pairs(&scenario.id);
                         td data-label="runs compared" { (paired) " of " (all) }
                     }
                 }
             } }
         } }
-        @if !told.contest.is_empty() {
+        @if !report.contest.is_empty() {
             p.note {
                 "With the same seed, every lock meets the same clients and the same faults at the same times. Costs \
                  and waiting "

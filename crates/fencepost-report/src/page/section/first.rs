@@ -9,15 +9,15 @@ use crate::page::summary::OUTSIDE;
 use fencepost_explore::{Exit, RowStatus};
 use maud::{Markup, html};
 
-pub fn title(told: &ReportContext<'_>) -> String {
-    match told.contest.is_empty() {
-        true => format!("fencepost: {}", asked(told)),
+pub fn title(report: &ReportContext<'_>) -> String {
+    match report.contest.is_empty() {
+        true => format!("fencepost: {}", asked(report)),
         false => "fencepost: which lock, at what cost, under which assumptions".to_owned(),
     }
 }
 
-fn asked(told: &ReportContext<'_>) -> String {
-    let what = &told.reading.head.asked.what;
+fn asked(report: &ReportContext<'_>) -> String {
+    let what = &report.reading.head.asked.what;
     match what.len() {
         0 => "the shipped suites".to_owned(),
         1..=3 => list(what),
@@ -26,23 +26,23 @@ fn asked(told: &ReportContext<'_>) -> String {
 }
 
 /// Renders everything above the first section.
-pub fn first(told: &ReportContext<'_>) -> Markup {
-    let runs = thousands(told.reading.runs());
+pub fn first(report: &ReportContext<'_>) -> Markup {
+    let runs = thousands(report.reading.runs());
     html! {
         header {
-            p.eyebrow { "fencepost report · " (asked(told)) " · " (runs) " runs" }
-            @if told.contest.is_empty() {
-                (safety(told))
-                (trouble(told))
+            p.eyebrow { "fencepost report · " (asked(report)) " · " (runs) " runs" }
+            @if report.contest.is_empty() {
+                (safety(report))
+                (trouble(report))
             } @else {
                 h1 { "Which lock should you use?" }
-                (trouble(told))
+                (trouble(report))
                 p.verdict { "That depends on what the work under the lock changes:" }
                 div.answers {
                     (outside())
-                    @for (need, question) in Requirement::ALL { (card(told, need, question)) }
+                    @for (need, question) in Requirement::ALL { (card(report, need, question)) }
                 }
-                (all_locks(told))
+                (all_locks(report))
             }
             p.note {
                 "The shares are of stress runs, in which faults are placed to do harm. They are not probabilities in "
@@ -52,8 +52,8 @@ pub fn first(told: &ReportContext<'_>) -> Markup {
     }
 }
 
-fn safety(told: &ReportContext<'_>) -> Markup {
-    let safety = Safety::of(told.reading);
+fn safety(report: &ReportContext<'_>) -> Markup {
+    let safety = Safety::of(report.reading);
     let class = match safety {
         Safety::Yes(_) => "good",
         Safety::No(_) => "bad",
@@ -66,14 +66,14 @@ fn safety(told: &ReportContext<'_>) -> Markup {
 }
 
 /// Warns about unexpected results and missing runs. Empty if there are none.
-fn trouble(told: &ReportContext<'_>) -> Markup {
+fn trouble(report: &ReportContext<'_>) -> Markup {
     let is_bad = |status: RowStatus| matches!(status, RowStatus::Unexpected | RowStatus::Crashed);
-    let bad = told.reading.rows.iter().filter(|row| is_bad(row.status)).count() as u64;
-    let missing = &told.reading.missing;
+    let bad = report.reading.rows.iter().filter(|row| is_bad(row.status)).count() as u64;
+    let missing = &report.reading.missing;
     html! {
         @if bad > 0 {
             p.verdict {
-                strong.bad { (counted(bad, "result")) " of " (thousands(told.reading.rows.len() as u64)) " not as expected. " }
+                strong.bad { (counted(bad, "result")) " of " (thousands(report.reading.rows.len() as u64)) " not as expected. " }
                 a href="#unexpected" { "Which ones" }
             }
         }
@@ -83,10 +83,10 @@ fn trouble(told: &ReportContext<'_>) -> Markup {
                 ", the first of them " code { (one.scenario) "/" (one.variant) "@" (one.first) } "."
             }
         }
-        @if told.reading.torn {
+        @if report.reading.torn {
             p.verdict { strong.open { "The last result is incomplete: " } "its line was cut off while it was written." }
         }
-        @match told.reading.head.finished.as_ref() {
+        @match report.reading.head.finished.as_ref() {
             None => p.verdict { strong.open { "The run has not finished." } " It was killed, or is still going on." },
             Some(finished) if finished.exit == Exit::Stopped => p.verdict { strong.open { "The run was stopped early." } },
             Some(finished) if !finished.not_repeated.is_empty() => p.verdict {
@@ -116,8 +116,8 @@ fn outside() -> Markup {
     }
 }
 
-fn card(told: &ReportContext<'_>, need: Requirement, question: &str) -> Markup {
-    let picks = told.answers.picks(need);
+fn card(report: &ReportContext<'_>, need: Requirement, question: &str) -> Markup {
+    let picks = report.answers.picks(need);
     html! {
         article.card {
             h2 { (question) }
@@ -195,7 +195,7 @@ fn dies(record: &LockResults<'_>) -> Markup {
 }
 
 /// Compares all locks in one table.
-fn all_locks(told: &ReportContext<'_>) -> Markup {
+fn all_locks(report: &ReportContext<'_>) -> Markup {
     html! {
         h2 #all { "All locks" }
         div.scroll { table {
@@ -207,7 +207,7 @@ fn all_locks(told: &ReportContext<'_>) -> Markup {
                 th.more scope="col" { "messages" }
                 th scope="col" { "free again after its server dies" }
             } }
-            tbody { @for record in &told.answers.records { tr {
+            tbody { @for record in &report.answers.records { tr {
                 th scope="row" { (record.name) }
                 td { (harm(record.damaged, record.runs)) }
                 td { (harm(record.believed_twice, record.runs)) }

@@ -21,8 +21,8 @@ const WORDS: [(&str, &str); 12] = [
     ("seed", "the number that determines a run; a case is scenario/variant@seed"),
 ];
 
-pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
-    let rows = &told.reading.rows;
+pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+    let rows = &report.reading.rows;
     let locks: BTreeSet<&str> = rows.iter().map(|row| row.head.lock.as_str()).collect();
     let judged: BTreeSet<&str> =
         rows.iter().flat_map(|row| &row.properties).map(|property| property.property.as_str()).collect();
@@ -34,10 +34,10 @@ pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
         h3 { "Properties" }
         dl.words { @for (name, plain) in known { dt { code { (name) } } dd { (plain) } } }
         h3 { "Assumptions" }
-        dl.words { @for assumption in named(told) { @let (name, meaning) = assumption.name_and_meaning(); dt { (name) } dd { (meaning) } } }
+        dl.words { @for assumption in named(report) { @let (name, meaning) = assumption.name_and_meaning(); dt { (name) } dd { (meaning) } } }
         h3 #left-out { "What the models leave out" }
         p { "The servers are models of real ones. They leave out:" }
-        dl.words { @for lock in locks { @if let Some(sheet) = told.sheets.lock(lock) {
+        dl.words { @for lock in locks { @if let Some(sheet) = report.sheets.lock(lock) {
             dt { (lock) }
             dd { @if sheet.leaves_out.is_empty() { "nothing: it has no server" } @else { (sentence(&sheet.leaves_out)) } }
         } } }
@@ -46,15 +46,15 @@ pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
 }
 
 /// The assumptions that occur on this page.
-fn named(told: &ReportContext<'_>) -> BTreeSet<Assumption> {
+fn named(report: &ReportContext<'_>) -> BTreeSet<Assumption> {
     use fencepost_explore::StandingKind;
     let standings =
-        told.reading.rows.iter().flat_map(|row| &row.properties).flat_map(|property| &property.standings);
+        report.reading.rows.iter().flat_map(|row| &row.properties).flat_map(|property| &property.standings);
     let broken = standings.filter_map(|standing| match &standing.standing {
         StandingKind::Outside(assumptions) => Some(assumptions.iter().copied()),
         StandingKind::Inside | StandingKind::NotClaimed => None,
     });
     let rested =
-        told.answers.records.iter().flat_map(|record| record.rests_on.iter().flatten().flatten().copied());
+        report.answers.records.iter().flat_map(|record| record.rests_on.iter().flatten().flatten().copied());
     broken.flatten().chain(rested).collect()
 }

@@ -7,8 +7,8 @@ use crate::page::loaded_run::RunMeasurements;
 use crate::page::plot::{Curve, Panel, PlotAxis};
 use maud::{Markup, PreEscaped, html};
 
-pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
-    let contest = &told.contest;
+pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+    let contest = &report.contest;
     if contest.is_empty() {
         return None;
     }

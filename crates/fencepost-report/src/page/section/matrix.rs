@@ -10,7 +10,7 @@ use fencepost_explore::store::{ScenarioHead, StoredProperty, StoredRow};
 use fencepost_model::property_name;
 use maud::{Markup, html};
 
-pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
+pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
     Some(html! {
         p {
             "A lock can fail in three places. The service can give it to two clients at once (" code { "exclusive-grant" }
@@ -19,13 +19,13 @@ pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
             "is enough for that. And the store can accept a late write (" code { "exclusive-effect" } ", " code { "no-lost-update" }
             "). Only the last damages data."
         }
-        @if !told.contest.is_empty() { (causes(&told.answers.records)) }
+        @if !report.contest.is_empty() { (causes(&report.answers.records)) }
         p.note {
             "For each scenario, the number of runs in which a property was violated. A dot means never; a dash, \
              that the lock "
             "has no such feature. " strong.bad { "Unexpected violations have an exclamation mark." }
         }
-        @for scenario in &told.reading.head.scenarios { (of_scenario(told, scenario)) }
+        @for scenario in &report.reading.head.scenarios { (of_scenario(report, scenario)) }
     })
 }
 
@@ -49,9 +49,9 @@ fn damaged_by(record: &LockResults<'_>) -> String {
     list(&words)
 }
 
-fn of_scenario(told: &ReportContext<'_>, scenario: &ScenarioHead) -> Markup {
+fn of_scenario(report: &ReportContext<'_>, scenario: &ScenarioHead) -> Markup {
     let rows: Vec<&StoredRow> =
-        told.reading.rows.iter().filter(|row| row.head.scenario == scenario.id).collect();
+        report.reading.rows.iter().filter(|row| row.head.scenario == scenario.id).collect();
     let broke = |property: &str| {
         rows.iter()
             .any(|row| row.properties.iter().any(|one| one.property == property && is_worth_telling(one)))

@@ -15,8 +15,8 @@ type Lengths = fn(&RunMeasurements) -> &[u64];
 /// Length of the logarithmic axis in powers of ten, from 0.1 ms to 100 s.
 const DECADES: f64 = 6.0;
 
-pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
-    let contest = &told.contest;
+pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+    let contest = &report.contest;
     if contest.is_empty() {
         return None;
     }
@@ -37,7 +37,7 @@ pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
             "to the 90th percentile, on a logarithmic scale from 0.1 ms to 100 s."
         }
         @for (title, of) in kinds {
-            @let rows = contest.contestants.iter().filter_map(|one| lengths(told, one, of)).collect::<Vec<_>>();
+            @let rows = contest.contestants.iter().filter_map(|one| lengths(report, one, of)).collect::<Vec<_>>();
             h3 { (title) }
             @if rows.is_empty() { p { "Never." } }
             @else {
@@ -64,8 +64,8 @@ pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
     })
 }
 
-fn lengths(told: &ReportContext<'_>, one: &Contestant<'_>, of: Lengths) -> Option<Markup> {
-    let mut lengths: Vec<u64> = told.contest.stressed(one).flat_map(of).copied().collect();
+fn lengths(report: &ReportContext<'_>, one: &Contestant<'_>, of: Lengths) -> Option<Markup> {
+    let mut lengths: Vec<u64> = report.contest.stressed(one).flat_map(of).copied().collect();
     lengths.sort_unstable();
     let at = |percent: usize| quantile(&lengths, percent);
     let place = |us: u64| (us.max(100) as f64 / 100.0).log10() / DECADES;

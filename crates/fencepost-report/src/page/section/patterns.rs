@@ -8,8 +8,8 @@ use fencepost_model::Gate;
 use fencepost_model::property_name::EXCLUSIVE_EFFECT;
 use maud::{Markup, html};
 
-pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
-    let mut scenarios = told.reading.head.scenarios.iter().filter(|it| it.is_pattern()).peekable();
+pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+    let mut scenarios = report.reading.head.scenarios.iter().filter(|it| it.is_pattern()).peekable();
     scenarios.peek()?;
     Some(html! {
         div.scroll { table {
@@ -19,7 +19,7 @@ pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
             tbody { @for scenario in scenarios { tr {
                 th scope="row" { a href={ "#s-" (scenario.id) } { (scenario.title) } }
                 td style="text-align:left" {
-                    @for row in told.reading.rows.iter().filter(|row| row.head.scenario == scenario.id) {
+                    @for row in report.reading.rows.iter().filter(|row| row.head.scenario == scenario.id) {
                         div { code { (row.head.variant) } " " (worst(row)) }
                     }
                 }

@@ -4,8 +4,8 @@ use crate::page::ReportContext;
 use crate::page::figure::thousands;
 use maud::{Markup, html};
 
-pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
-    let head = &told.reading.head;
+pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+    let head = &report.reading.head;
     let repeated = head.finished.as_ref().map_or(0, |finished| finished.repeated);
     Some(html! {
         pre { (head.asked.command()) }
@@ -32,7 +32,7 @@ pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
             summary { "Settings of the locks" }
             div.scroll { table.stack {
                 thead { tr { th scope="col" { "variant" } th scope="col" { "lock" } th scope="col" { "gate" } th.words scope="col" { "settings" } } }
-                tbody { @for one in distinct(told) { tr {
+                tbody { @for one in distinct(report) { tr {
                     th scope="row" { (one.variant) } td data-label="lock" { (one.lock) } td data-label="gate" { (one.gate) @if !one.commit.is_at_once() { ", commit " (one.commit.word()) } @if let Some(gate) = one.provider { ", provider " (gate.word()) } }
                     td.words data-label="settings" { (settings(one)) }
                 } } }
@@ -42,9 +42,9 @@ pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
 }
 
 /// Returns each variant once, even if several scenarios use it.
-fn distinct<'a>(told: &ReportContext<'a>) -> Vec<&'a fencepost_explore::store::RowHead> {
+fn distinct<'a>(report: &ReportContext<'a>) -> Vec<&'a fencepost_explore::store::RowHead> {
     let mut distinct: Vec<&fencepost_explore::store::RowHead> = Vec::new();
-    for row in &told.reading.head.rows {
+    for row in &report.reading.head.rows {
         let is_known = distinct.iter().any(|known| {
             known.variant == row.variant
                 && known.lock == row.lock
@@ -62,11 +62,11 @@ fn distinct<'a>(told: &ReportContext<'a>) -> Vec<&'a fencepost_explore::store::R
 
 fn settings(row: &fencepost_explore::store::RowHead) -> String {
     use fencepost_model::SettingValue;
-    let told = row.settings.iter().map(|(name, value)| match value {
+    let text = row.settings.iter().map(|(name, value)| match value {
         SettingValue::Flag(flag) => format!("{name} = {flag}"),
         SettingValue::Number(number) => format!("{name} = {number}"),
         SettingValue::Span(span) => format!("{name} = {span}"),
         SettingValue::Word(word) => format!("{name} = {word}"),
     });
-    told.collect::<Vec<_>>().join(", ")
+    text.collect::<Vec<_>>().join(", ")
 }

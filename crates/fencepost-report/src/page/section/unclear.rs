@@ -7,8 +7,8 @@ use fencepost_explore::{Opinion, SightOpinion};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 
-pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
-    let rows = &told.reading.rows;
+pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+    let rows = &report.reading.rows;
     let unclear: Vec<Markup> = rows.iter().flat_map(unclear_of).collect();
     let lacking = lacking(rows);
     let faults = faults_not_offered(rows);

@@ -10,8 +10,8 @@ use maud::{Markup, PreEscaped, html};
 /// At most this many results are shown expanded and with diagrams, to keep the page small.
 const OPEN: usize = 12;
 
-pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
-    let rows = told.reading.rows.iter();
+pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+    let rows = report.reading.rows.iter();
     let rows: Vec<&StoredRow> =
         rows.filter(|row| matches!(row.status, RowStatus::Unexpected | RowStatus::Crashed)).collect();
     let (open, rest) = rows.split_at(rows.len().min(OPEN));
@@ -19,25 +19,26 @@ pub fn tell(told: &ReportContext<'_>) -> Option<Markup> {
         @if rows.is_empty() {
             p { "None. Each failure that was found is one that its scenario expects, and no lock broke a promise." }
         }
-        @for row in open { (finding(told, row, true)) }
+        @for row in open { (finding(report, row, true)) }
         @if !rest.is_empty() {
             details {
                 summary { (counted(rest.len() as u64, "more result")) }
-                @for row in rest { (finding(told, row, false)) }
+                @for row in rest { (finding(report, row, false)) }
             }
         }
     })
 }
 
 /// Shows everything unexpected in a row, and one run with the first unexpected property.
-fn finding(told: &ReportContext<'_>, row: &StoredRow, with_picture: bool) -> Markup {
+fn finding(report: &ReportContext<'_>, row: &StoredRow, with_picture: bool) -> Markup {
     let head = &row.head;
     let found = row.properties.iter().filter(|property| property.opinion.status() >= RowStatus::Unexpected);
     let found: Vec<&StoredProperty> = found.collect();
     let example =
         found.iter().find_map(|property| property.standings.first()).map(|standing| &standing.example);
     let picture = example.filter(|_| with_picture);
-    let picture = picture.and_then(|example| told.reading.lanes(&head.scenario, &head.variant, example.seed));
+    let picture =
+        picture.and_then(|example| report.reading.lanes(&head.scenario, &head.variant, example.seed));
     html! {
         article.finding {
             h3 { (head.scenario) " / " (head.variant) }
@@ -45,7 +46,7 @@ fn finding(told: &ReportContext<'_>, row: &StoredRow, with_picture: bool) -> Mar
                 li { strong.bad { (row.head.describe(&property.property)) } ": " (what(row, property)) }
             } }
             @if let Some(example) = example {
-                p.told { (sentence(&example.violation.sentence)) ". " span.aside { (sentence(&example.violation.excuse)) "." } }
+                p.report { (sentence(&example.violation.sentence)) ". " span.aside { (sentence(&example.violation.excuse)) "." } }
             }
             @if let Some(picture) = picture { figure.lanes { (PreEscaped(picture)) } }
             @if let Some(example) = example {

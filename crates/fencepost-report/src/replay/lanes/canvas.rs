@@ -80,10 +80,10 @@ impl Sheet {
     }
 
     /// The row of one event, with the states of the owners after it.
-    pub fn row(&self, at: &str, mark: &Mark, stands: &[LaneState]) -> String {
+    pub fn row(&self, at: &str, mark: &Mark, states: &[LaneState]) -> String {
         let mut line = Line::default();
         line.put(0, &format!("{at:>9}"));
-        for (index, stand) in stands.iter().enumerate() {
+        for (index, stand) in states.iter().enumerate() {
             line.put(self.column(index + 1), &stand.glyph().to_string());
         }
         match mark.lane {

@@ -26,16 +26,16 @@ use fencepost_model::{EventKind, OwnerId};
 /// At most this many rows are drawn, unless every event or messages are requested.
 const ROWS: usize = 80;
 
-pub(super) fn lanes(told: &RecordedRun<'_>, detail: &ReplayOptions) -> String {
-    let choice = Focus::of(told, Sheet::room(detail.width));
-    let (rows, more) = rows(told, &choice, detail);
-    let owners = choice.owners.iter().map(|owner| told.cast.owner(*owner).to_owned());
-    let names = [service_name(told.cast)].into_iter().chain(owners).chain([behind(told.cast).to_owned()]);
+pub(super) fn lanes(run: &RecordedRun<'_>, detail: &ReplayOptions) -> String {
+    let choice = Focus::of(run, Sheet::room(detail.width));
+    let (rows, more) = rows(run, &choice, detail);
+    let owners = choice.owners.iter().map(|owner| run.cast.owner(*owner).to_owned());
+    let names = [service_name(run.cast)].into_iter().chain(owners).chain([behind(run.cast).to_owned()]);
     let marks: Vec<Mark> = rows.iter().map(|row| row.mark.clone()).collect();
     let sheet = Sheet::new(detail.width, names.collect(), &marks);
     let mut text = format!("{}\n", paint(HEAD, sheet.head()));
     for row in &rows {
-        let line = sheet.row(&row.stamp, &row.mark, &row.stands);
+        let line = sheet.row(&row.stamp, &row.mark, &row.states);
         let fits = line.chars().count() + 3 + row.flag.chars().count() <= detail.width;
         let gap = if fits { "   ".to_owned() } else { format!("\n{:11}", "") };
         let flag = if row.flag.is_empty() { String::new() } else { gap + &paint(BAD, &row.flag) };
@@ -43,7 +43,7 @@ pub(super) fn lanes(told: &RecordedRun<'_>, detail: &ReplayOptions) -> String {
     }
     let clipped =
         sheet.is_clipped.then(|| "some texts are cut off: for more room, set `COLUMNS=120`".to_owned());
-    for note in notes(told, &choice, rows.len(), more).into_iter().chain(clipped) {
+    for note in notes(run, &choice, rows.len(), more).into_iter().chain(clipped) {
         text += &paint(MUTED, wrapped("", "  ", &note, detail.width).trim_end());
         text.push('\n');
     }
@@ -54,24 +54,24 @@ struct DiagramRow {
     stamp: String,
     mark: Mark,
     /// The states of the owners after the event.
-    stands: Vec<LaneState>,
+    states: Vec<LaneState>,
     /// The properties that the event violates. Empty if there are none.
     flag: String,
 }
 
 /// Returns the rows to draw, and the number of those that were left out.
-fn rows(told: &RecordedRun<'_>, choice: &Focus, detail: &ReplayOptions) -> (Vec<DiagramRow>, usize) {
-    let flags = flags(told);
-    let mut stands = LaneStates::new(*told, choice, detail.every_event);
-    let marker = Marker::new(*told, choice, detail);
+fn rows(run: &RecordedRun<'_>, choice: &Focus, detail: &ReplayOptions) -> (Vec<DiagramRow>, usize) {
+    let flags = flags(run);
+    let mut states = LaneStates::new(*run, choice, detail.every_event);
+    let marker = Marker::new(*run, choice, detail);
     let mut rows = Vec::new();
-    for (index, event) in told.history.iter().enumerate() {
-        let mark = marker.mark(index, event, stands.all());
-        stands.step(event);
+    for (index, event) in run.history.iter().enumerate() {
+        let mark = marker.mark(index, event, states.all());
+        states.step(event);
         let Some(mark) = mark else { continue };
         let flag = flags.get(&event.n).filter(|_| !matches!(event.kind, EventKind::Trace(_)));
         let flag = flag.map(|names| format!("✗ {}", names.join(", "))).unwrap_or_default();
-        rows.push(DiagramRow { stamp: told.stamp(index), mark, stands: stands.all().to_vec(), flag });
+        rows.push(DiagramRow { stamp: run.stamp(index), mark, states: states.all().to_vec(), flag });
     }
     let most = if detail.every_event || detail.messages { rows.len() } else { ROWS };
     let more = rows.len().saturating_sub(most);
@@ -80,7 +80,7 @@ fn rows(told: &RecordedRun<'_>, choice: &Focus, detail: &ReplayOptions) -> (Vec<
 }
 
 /// Lists everything that the diagram leaves out.
-fn notes(told: &RecordedRun<'_>, choice: &Focus, drawn: usize, more: usize) -> Vec<String> {
+fn notes(run: &RecordedRun<'_>, choice: &Focus, drawn: usize, more: usize) -> Vec<String> {
     let mut notes = Vec::new();
     if drawn == 0 {
         notes.push("nobody got the lock".to_owned());
@@ -89,14 +89,13 @@ fn notes(told: &RecordedRun<'_>, choice: &Focus, drawn: usize, more: usize) -> V
         notes.push(format!("{} more: --all shows them", counted(more as u64, "row")));
     }
     if !choice.left_out.is_empty() {
-        let names =
-            choice.left_out.iter().map(|owner| told.cast.owner(*owner)).collect::<Vec<_>>().join(", ");
+        let names = choice.left_out.iter().map(|owner| run.cast.owner(*owner)).collect::<Vec<_>>().join(", ");
         notes.push(format!("also involved: {names} (for more columns, set `COLUMNS=120`)"));
     }
     let is_shown = |owner: OwnerId| choice.owners.contains(&owner) || choice.left_out.contains(&owner);
     let others =
-        (0..told.cast.owners.len()).map(|index| OwnerId(index as u32)).filter(|owner| !is_shown(*owner));
-    let others: Vec<&str> = others.map(|owner| told.cast.owner(owner)).collect();
+        (0..run.cast.owners.len()).map(|index| OwnerId(index as u32)).filter(|owner| !is_shown(*owner));
+    let others: Vec<&str> = others.map(|owner| run.cast.owner(owner)).collect();
     if !others.is_empty() {
         notes.push(format!("not shown: {}", others.join(", ")));
     }
@@ -111,8 +110,8 @@ mod tests {
 
     fn drawn(width: usize) -> String {
         let run = testing::TestRun::default();
-        let told = run.recorded();
-        plain(&lanes(&told, &ReplayOptions { width, ..ReplayOptions::default() }))
+        let recorded = run.recorded();
+        plain(&lanes(&recorded, &ReplayOptions { width, ..ReplayOptions::default() }))
     }
 
     #[test]
@@ -150,14 +149,14 @@ not shown: c3.1
     fn without_a_violation_the_first_tenures_are_shown() {
         let (plan, cast, history) = (testing::plan(), testing::cast(), testing::history());
         let judgement = Judgement { properties: Vec::new(), seen: Vec::new() };
-        let told = RecordedRun {
+        let run = RecordedRun {
             faults: &plan.faults,
             cast: &cast,
             judgement: &judgement,
             history: &history,
             elsewhere: None,
         };
-        let drawn = plain(&lanes(&told, &ReplayOptions::default()));
+        let drawn = plain(&lanes(&run, &ReplayOptions::default()));
         assert!(drawn.contains("grants #1 to c1.1"), "{drawn}");
         assert!(!drawn.contains('✗'), "{drawn}");
     }

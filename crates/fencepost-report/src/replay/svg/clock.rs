@@ -43,7 +43,7 @@ impl LocalClock {
     }
 
     /// The reading at a row, in seconds since the start of the run.
-    pub fn told(&self, row: usize) -> String {
+    pub fn describe(&self, row: usize) -> String {
         let reading = self.readings[row];
         let sign = if reading < 0 { "-" } else { "" };
         format!("{sign}{}", Span(reading.unsigned_abs()).in_seconds())
@@ -54,16 +54,16 @@ impl LocalClock {
 /// `rows` is an index into the history, with the time of the row. Only events before that index
 /// have taken effect on the clocks.
 pub(super) fn clocks(
-    told: &RecordedRun<'_>,
+    run: &RecordedRun<'_>,
     choice: &Focus,
     rows: &[(usize, Instant)],
 ) -> (Vec<LocalClock>, Option<Span>) {
     let mut all: Vec<LocalClock> = Vec::new();
-    for (index, _) in told.cast.machines.iter().enumerate() {
+    for (index, _) in run.cast.machines.iter().enumerate() {
         let machine = MachineId(index as u32);
-        let lanes = lanes_of(machine, told, choice);
+        let lanes = lanes_of(machine, run, choice);
         if !lanes.is_empty() {
-            all.extend(read(told, machine, &lanes, rows));
+            all.extend(read(run, machine, &lanes, rows));
         }
     }
     all.sort_by_key(|clock| std::cmp::Reverse(clock.farthest()));
@@ -74,13 +74,13 @@ pub(super) fn clocks(
     (all, farthest)
 }
 
-fn lanes_of(machine: MachineId, told: &RecordedRun<'_>, choice: &Focus) -> Vec<Lane> {
-    let Some(process) = process_on(machine, told) else { return Vec::new() };
-    match told.cast.processes[process.index()].role {
+fn lanes_of(machine: MachineId, run: &RecordedRun<'_>, choice: &Focus) -> Vec<Lane> {
+    let Some(process) = process_on(machine, run) else { return Vec::new() };
+    match run.cast.processes[process.index()].role {
         ProcessRole::Server => vec![Lane::Service],
         ProcessRole::Resource => Vec::new(),
         ProcessRole::Client | ProcessRole::Probe => {
-            let on = |owner: &fencepost_model::OwnerId| told.cast.process_of(*owner) == process;
+            let on = |owner: &fencepost_model::OwnerId| run.cast.process_of(*owner) == process;
             let theirs = choice.owners.iter().enumerate().filter(|(_, owner)| on(owner));
             theirs.map(|(lane, _)| Lane::Owner(lane)).collect()
         }
@@ -89,12 +89,12 @@ fn lanes_of(machine: MachineId, told: &RecordedRun<'_>, choice: &Focus) -> Vec<L
 
 /// Returns the readings of the wall clock and the monotonic clock of a machine.
 fn read(
-    told: &RecordedRun<'_>,
+    run: &RecordedRun<'_>,
     machine: MachineId,
     lanes: &[Lane],
     rows: &[(usize, Instant)],
 ) -> [LocalClock; 2] {
-    let entry = &told.cast.machines[machine.index()];
+    let entry = &run.cast.machines[machine.index()];
     let mut clock = MachineClock::new(0, entry.wall_offset, entry.ppm);
     let new = |which| {
         let lanes = lanes.to_vec();
@@ -104,9 +104,9 @@ fn read(
     let (mut next, mut has_power) = (0, true);
     for (before, at) in rows {
         while next < *before {
-            let event = &told.history[next];
+            let event = &run.history[next];
             if let EventKind::World(world) = &event.kind {
-                turn(&mut clock, &mut has_power, machine, world, event.at, told);
+                turn(&mut clock, &mut has_power, machine, world, event.at, run);
             }
             next += 1;
         }
@@ -127,7 +127,7 @@ fn turn(
     machine: MachineId,
     event: &WorldEvent,
     at: Instant,
-    told: &RecordedRun<'_>,
+    run: &RecordedRun<'_>,
 ) {
     match event {
         WorldEvent::Stepped { machine: of, by } if *of == machine => clock.step(*by),
@@ -135,7 +135,7 @@ fn turn(
         WorldEvent::Suspended { machine: of } if *of == machine => clock.suspend(at),
         WorldEvent::Woken { machine: of } if *of == machine => clock.wake(at),
         WorldEvent::PowerLost { machine: of } if *of == machine => *has_power = false,
-        WorldEvent::Started { process, .. } if !*has_power && told.cast.machine_of(*process) == machine => {
+        WorldEvent::Started { process, .. } if !*has_power && run.cast.machine_of(*process) == machine => {
             *has_power = true;
             clock.reboot(at);
         }

@@ -16,7 +16,7 @@ use fencepost_model::{EventKind, Instant, OwnerId, ResourceEvent, Span};
 const OWNERS: (usize, usize) = (8, 3);
 
 pub(super) struct DiagramLayout<'a> {
-    pub told: RecordedRun<'a>,
+    pub run: RecordedRun<'a>,
     pub choice: Focus,
     pub rows: Vec<Row>,
     /// The number of rows that were left out at the end.
@@ -42,17 +42,17 @@ pub(super) struct SlowOperation {
 
 impl<'a> DiagramLayout<'a> {
     /// Computes the layout of a run.
-    pub fn new(told: RecordedRun<'a>, detail: &PictureOptions) -> DiagramLayout<'a> {
+    pub fn new(run: RecordedRun<'a>, detail: &PictureOptions) -> DiagramLayout<'a> {
         let is_narrow = detail.form == PictureForm::Phone;
-        let choice = Focus::of(&told, if is_narrow { OWNERS.1 } else { OWNERS.0 });
-        let (mut rows, more) = rows(&told, &choice, detail);
+        let choice = Focus::of(&run, if is_narrow { OWNERS.1 } else { OWNERS.0 });
+        let (mut rows, more) = rows(&run, &choice, detail);
         if is_narrow {
-            rows.iter_mut().for_each(|row| row.name_owner(told.cast, &choice.owners));
+            rows.iter_mut().for_each(|row| row.name_owner(run.cast, &choice.owners));
         }
-        let held = Intervals::of(&told, &choice, detail.every_event);
-        let before: Vec<(usize, Instant)> = rows.iter().map(|row| (before(&told, row), row.at)).collect();
-        let (clocks, other_clocks) = clocks(&told, &choice, &before);
-        let flights = flights(&told, &rows);
+        let held = Intervals::of(&run, &choice, detail.every_event);
+        let before: Vec<(usize, Instant)> = rows.iter().map(|row| (before(&run, row), row.at)).collect();
+        let (clocks, other_clocks) = clocks(&run, &choice, &before);
+        let flights = flights(&run, &rows);
         let of = |wanted: fn(Lane) -> bool| {
             widest(rows.iter().filter(|row| wanted(row.lane)).map(|row| row.text.as_str()))
         };
@@ -71,19 +71,19 @@ impl<'a> DiagramLayout<'a> {
             has_flags: rows.iter().any(|row| !row.flags.is_empty()),
         };
         let sheet = if is_narrow {
-            let owners = choice.owners.iter().map(|owner| HEAD.width(told.cast.owner(*owner)));
-            let heads = (HEAD.width(&service_name(told.cast)), owners.max().unwrap_or(0));
+            let owners = choice.owners.iter().map(|owner| HEAD.width(run.cast.owner(*owner)));
+            let heads = (HEAD.width(&service_name(run.cast)), owners.max().unwrap_or(0));
             ColumnLayout::narrow(needs.promises, needs.owners, heads)
         } else {
             ColumnLayout::new(needs)
         };
         let space = (detail.form.top(), detail.form.longest_gap());
-        let scale = Scale::new(&rows, &sheet, space, |row| violation_marks::lines(&told, row).len());
-        DiagramLayout { told, choice, rows, more, held, clocks, other_clocks, flights, sheet, scale }
+        let scale = Scale::new(&rows, &sheet, space, |row| violation_marks::lines(&run, row).len());
+        DiagramLayout { run, choice, rows, more, held, clocks, other_clocks, flights, sheet, scale }
     }
 
     pub fn event(&self, index: usize) -> i64 {
-        self.scale.event(index, self.told.history[index].at)
+        self.scale.event(index, self.run.history[index].at)
     }
 
     /// The top and bottom of an interval between two events. Without an end, it extends to the bottom of the
@@ -93,7 +93,7 @@ impl<'a> DiagramLayout<'a> {
     }
 
     pub fn time(&self, index: usize) -> String {
-        self.told.stamp(index)
+        self.run.stamp(index)
     }
 
     pub fn times(&self, from: usize, until: Option<usize>) -> String {
@@ -105,16 +105,16 @@ impl<'a> DiagramLayout<'a> {
 }
 
 /// The index after the last event that precedes the row or belongs to it.
-fn before(told: &RecordedRun<'_>, row: &Row) -> usize {
+fn before(run: &RecordedRun<'_>, row: &Row) -> usize {
     match row.event {
         Some(index) => index + 1,
-        None => told.history.partition_point(|event| event.at <= row.at),
+        None => run.history.partition_point(|event| event.at <= row.at),
     }
 }
 
-fn flights(told: &RecordedRun<'_>, rows: &[Row]) -> Vec<SlowOperation> {
+fn flights(run: &RecordedRun<'_>, rows: &[Row]) -> Vec<SlowOperation> {
     let flight = |(to, row): (usize, &Row)| {
-        let event = &told.history[row.event?];
+        let event = &run.history[row.event?];
         let EventKind::Resource(ResourceEvent::Decided { tag, tenure, sent, .. }) = &event.kind else {
             return None;
         };

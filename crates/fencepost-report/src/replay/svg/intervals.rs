@@ -107,13 +107,13 @@ pub(super) struct Intervals {
 }
 
 impl Intervals {
-    pub fn of(told: &RecordedRun<'_>, choice: &Focus, every_event: bool) -> Intervals {
+    pub fn of(run: &RecordedRun<'_>, choice: &Focus, every_event: bool) -> Intervals {
         let mut held = Intervals::default();
-        for (index, event) in told.history.iter().enumerate() {
+        for (index, event) in run.history.iter().enumerate() {
             match &event.kind {
                 EventKind::Tenure(tenure) => held.tenure(index, tenure),
                 EventKind::Client(client) => held.client(index, client, choice),
-                EventKind::World(world) => held.world(index, world, told, choice),
+                EventKind::World(world) => held.world(index, world, run, choice),
                 _ => {}
             }
         }
@@ -121,13 +121,13 @@ impl Intervals {
         held.promises.retain(|promise| is_drawn(&promise.tenure));
         held.beliefs.retain(|belief| is_drawn(&belief.tenure));
         held.columns = columns(&mut held.promises);
-        held.one_stop_each(told);
+        held.one_stop_each(run);
         held
     }
 
     /// Removes pauses of processes that are suspended together with their machine.
-    fn one_stop_each(&mut self, told: &RecordedRun<'_>) {
-        let at = |stop: &Disruption| told.history[stop.from].at;
+    fn one_stop_each(&mut self, run: &RecordedRun<'_>) {
+        let at = |stop: &Disruption| run.history[stop.from].at;
         let wider: Vec<(Lane, DisruptionKind, _)> =
             self.stops.iter().map(|s| (s.lane, s.kind, at(s))).collect();
         self.stops.retain(|stop| {
@@ -205,15 +205,15 @@ impl Intervals {
         }
     }
 
-    fn world(&mut self, index: usize, event: &WorldEvent, told: &RecordedRun<'_>, choice: &Focus) {
+    fn world(&mut self, index: usize, event: &WorldEvent, run: &RecordedRun<'_>, choice: &Focus) {
         let begin = |held: &mut Intervals, process: ProcessId, kind: DisruptionKind, what: String| {
-            for lane in lanes_of(process, told, choice) {
+            for lane in lanes_of(process, run, choice) {
                 let (cause, what) = (Cause::Process(process), what.clone());
                 held.stops.push(Disruption { lane, kind, cause, from: index, until: None, what });
             }
         };
-        let on = |machine: &MachineId| process_on(*machine, told);
-        let name = |process: ProcessId| told.cast.process(process);
+        let on = |machine: &MachineId| process_on(*machine, run);
+        let name = |process: ProcessId| run.cast.process(process);
         match event {
             WorldEvent::Paused { process } => {
                 begin(self, *process, DisruptionKind::Paused, format!("{} is paused", name(*process)));
@@ -237,7 +237,7 @@ impl Intervals {
                 let all = [DisruptionKind::Down, DisruptionKind::Paused, DisruptionKind::Suspended];
                 self.end(index, &all, Cause::Process(*process));
             }
-            WorldEvent::Fired { fault, target, .. } => self.cut(index, fault.index(), target, told, choice),
+            WorldEvent::Fired { fault, target, .. } => self.cut(index, fault.index(), target, run, choice),
             WorldEvent::Healed { fault } => {
                 self.end(index, &[DisruptionKind::Cut], Cause::Fault(fault.index()));
             }
@@ -256,10 +256,10 @@ impl Intervals {
     }
 
     /// Adds a fault on links or a disk to the lanes at both ends.
-    fn cut(&mut self, index: usize, fault: usize, target: &str, told: &RecordedRun<'_>, choice: &Focus) {
+    fn cut(&mut self, index: usize, fault: usize, target: &str, run: &RecordedRun<'_>, choice: &Focus) {
         use fencepost_model::Fault;
         let cause = Cause::Fault(fault);
-        let fault = &told.faults[fault].what;
+        let fault = &run.faults[fault].what;
         let other = match fault {
             Fault::Partition { split: Split::Between(Target::Named(other)), .. } => Some(other.as_str()),
             Fault::Partition { .. }
@@ -270,9 +270,9 @@ impl Intervals {
             | Fault::Stall { .. } => None,
             _ => return,
         };
-        let named = |name: &str| told.cast.processes.iter().position(|process| &*process.name == name);
+        let named = |name: &str| run.cast.processes.iter().position(|process| &*process.name == name);
         for end in [Some(target), other].into_iter().flatten().filter_map(named) {
-            for lane in lanes_of(ProcessId(end as u32), told, choice) {
+            for lane in lanes_of(ProcessId(end as u32), run, choice) {
                 let what = fault_text::what(fault);
                 self.stops.push(Disruption {
                     lane,
@@ -288,20 +288,20 @@ impl Intervals {
 }
 
 /// The lanes of a process. A client's process has one for each of its owners that are shown.
-fn lanes_of(process: ProcessId, told: &RecordedRun<'_>, choice: &Focus) -> Vec<Lane> {
-    match told.cast.processes[process.index()].role {
+fn lanes_of(process: ProcessId, run: &RecordedRun<'_>, choice: &Focus) -> Vec<Lane> {
+    match run.cast.processes[process.index()].role {
         ProcessRole::Server => vec![Lane::Service],
         ProcessRole::Resource => vec![Lane::Resource],
         ProcessRole::Client | ProcessRole::Probe => {
             let theirs =
-                (0..).zip(&choice.owners).filter(|(_, owner)| told.cast.process_of(**owner) == process);
+                (0..).zip(&choice.owners).filter(|(_, owner)| run.cast.process_of(**owner) == process);
             theirs.map(|(lane, _)| Lane::Owner(lane)).collect()
         }
     }
 }
 
-pub(super) fn process_on(machine: MachineId, told: &RecordedRun<'_>) -> Option<ProcessId> {
-    let on = told.cast.processes.iter().position(|process| process.machine == machine);
+pub(super) fn process_on(machine: MachineId, run: &RecordedRun<'_>) -> Option<ProcessId> {
+    let on = run.cast.processes.iter().position(|process| process.machine == machine);
     on.map(|index| ProcessId(index as u32))
 }
 

@@ -104,43 +104,43 @@ pub fn svg(replayed: &Replayed, detail: &PictureOptions) -> String {
 }
 
 pub fn picture(replayed: &Replayed, detail: &PictureOptions) -> Picture {
-    let told = RecordedRun::of(replayed);
+    let run = RecordedRun::of(replayed);
     let lock = &replayed.plan.variant.lock;
     let title = replayed.scenario.as_ref().map(|scenario| scenario.title.as_str());
     let under = title.map_or_else(|| format!("lock {lock}"), |title| format!("{title} · lock {lock}"));
-    drawn(told, (&replayed.plan.case.to_string(), &under), detail)
+    drawn(run, (&replayed.plan.case.to_string(), &under), detail)
 }
 
 /// Draws layer by layer, so that later ones cover earlier ones. `titles` are two lines.
-pub(super) fn drawn(told: RecordedRun<'_>, titles: (&str, &str), detail: &PictureOptions) -> Picture {
-    let scene = DiagramLayout::new(told, detail);
-    let mut pen = SvgWriter::default();
-    violation_marks::under(&mut pen, &scene);
-    bar::guides(&mut pen, &scene);
-    act::threads(&mut pen, &scene);
-    bar::bars(&mut pen, &scene);
-    act::tears(&mut pen, &scene);
-    operation::operations(&mut pen, &scene);
-    act::times(&mut pen, &scene);
-    act::words(&mut pen, &scene);
-    violation_marks::margin(&mut pen, &scene);
+pub(super) fn drawn(run: RecordedRun<'_>, titles: (&str, &str), detail: &PictureOptions) -> Picture {
+    let layout = DiagramLayout::new(run, detail);
+    let mut svg = SvgWriter::default();
+    violation_marks::under(&mut svg, &layout);
+    bar::guides(&mut svg, &layout);
+    act::threads(&mut svg, &layout);
+    bar::bars(&mut svg, &layout);
+    act::tears(&mut svg, &layout);
+    operation::operations(&mut svg, &layout);
+    act::times(&mut svg, &layout);
+    act::words(&mut svg, &layout);
+    violation_marks::margin(&mut svg, &layout);
     let spoken = format!("{}: {}", titles.0, titles.1);
     if detail.form == PictureForm::File {
-        title(&mut pen, &scene, titles);
+        title(&mut svg, &layout, titles);
     }
-    heads(&mut pen, &scene, detail.form);
+    heads(&mut svg, &layout, detail.form);
     let height = match detail.form {
-        PictureForm::File => foot::foot(&mut pen, &scene),
-        PictureForm::Page | PictureForm::Phone => foot::legend(&mut pen, &scene, scene.scale.bottom + 14),
+        PictureForm::File => foot::foot(&mut svg, &layout),
+        PictureForm::Page | PictureForm::Phone => foot::legend(&mut svg, &layout, layout.scale.bottom + 14),
     };
     let height = height + MARGIN;
-    let left_out = scene.rows.iter().map(|row| row.left_out).sum::<usize>() + scene.more;
-    Picture { left_out, ..framed(pen, (scene.sheet.width, height), &spoken, detail) }
+    let left_out = layout.rows.iter().map(|row| row.left_out).sum::<usize>() + layout.more;
+    Picture { left_out, ..framed(svg, (layout.sheet.width, height), &spoken, detail) }
 }
 
 /// Wraps the drawing in an SVG element, which becomes wider if a text needs it.
-fn framed(pen: SvgWriter, (width, height): (i64, i64), spoken: &str, detail: &PictureOptions) -> Picture {
-    let SvgWriter { body, labels } = pen;
+fn framed(writer: SvgWriter, (width, height): (i64, i64), spoken: &str, detail: &PictureOptions) -> Picture {
+    let SvgWriter { body, labels } = writer;
     let is_narrow = detail.form == PictureForm::Phone;
     let margin = if is_narrow { 0 } else { MARGIN };
     let width = labels.iter().map(|label| label.right + margin).max().unwrap_or(0).max(width);
@@ -157,49 +157,49 @@ fn framed(pen: SvgWriter, (width, height): (i64, i64), spoken: &str, detail: &Pi
     Picture { svg, width, height, left_out: 0, labels }
 }
 
-fn title(pen: &mut SvgWriter, scene: &DiagramLayout<'_>, (title, told): (&str, &str)) {
-    let room = scene.sheet.width - 2 * MARGIN;
+fn title(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, (title, run): (&str, &str)) {
+    let room = layout.sheet.width - 2 * MARGIN;
     let say = Letters::new("say", 12);
-    pen.text(MARGIN, 26, TITLE, Anchor::Start, &clipped(TITLE, title, room));
-    pen.text(MARGIN, 50, say, Anchor::Start, &clipped(say, told, room));
+    svg.text(MARGIN, 26, TITLE, Anchor::Start, &clipped(TITLE, title, room));
+    svg.text(MARGIN, 50, say, Anchor::Start, &clipped(say, run, room));
 }
 
 /// Writes the headings of the lanes.
-fn heads(pen: &mut SvgWriter, scene: &DiagramLayout<'_>, form: PictureForm) {
+fn heads(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, form: PictureForm) {
     let below = form.top() - 25;
     let is_narrow = form == PictureForm::Phone;
     let names = if is_narrow { form.top() - 17 } else { form.top() - 40 };
     let mut head = |x: i64, anchor: Anchor, room: i64, name: &str, word: &str| {
-        pen.text(x, names, HEAD, anchor, &clipped(HEAD, name, room));
+        svg.text(x, names, HEAD, anchor, &clipped(HEAD, name, room));
         if !is_narrow && !word.is_empty() {
-            pen.text(x, below, MUTED, anchor, &clipped(MUTED, word, room));
+            svg.text(x, below, MUTED, anchor, &clipped(MUTED, word, room));
         }
     };
-    let (time, whose) = if scene.told.elsewhere.is_some() { ("line", "in the file") } else { ("time", "") };
-    head(scene.sheet.times(), Anchor::End, 60, time, whose);
+    let (time, whose) = if layout.run.elsewhere.is_some() { ("line", "in the file") } else { ("time", "") };
+    head(layout.sheet.times(), Anchor::End, 60, time, whose);
     if !is_narrow {
-        for (column, clock) in (1..).zip(&scene.clocks) {
+        for (column, clock) in (1..).zip(&layout.clocks) {
             let word = match clock.which {
                 Which::Wall => "wall clock",
                 Which::Monotonic => "monotonic",
             };
-            let x = scene.sheet.clocks + column * columns::CLOCK - 10;
-            head(x, Anchor::End, columns::CLOCK - 8, scene.told.cast.machine(clock.machine), word);
+            let x = layout.sheet.clocks + column * columns::CLOCK - 10;
+            head(x, Anchor::End, columns::CLOCK - 8, layout.run.cast.machine(clock.machine), word);
         }
     }
-    let lanes = scene.sheet.lanes();
+    let lanes = layout.sheet.lanes();
     for lane in lanes {
         use super::mark::Lane;
-        let (left, right) = scene.sheet.lane(lane);
+        let (left, right) = layout.sheet.lane(lane);
         // On a phone, names need the space above the gaps between the bars as well.
         let place = |bar: i64| if is_narrow { left + 2 } else { bar };
         let (x, name, word) = match lane {
-            Lane::Service => (place(scene.sheet.promise(0)), service_name(scene.told.cast), "grants"),
+            Lane::Service => (place(layout.sheet.promise(0)), service_name(layout.run.cast), "grants"),
             Lane::Owner(index) => {
-                let name = scene.told.cast.owner(scene.choice.owners[index]).to_owned();
-                (place(scene.sheet.owner(index)), name, "holds")
+                let name = layout.run.cast.owner(layout.choice.owners[index]).to_owned();
+                (place(layout.sheet.owner(index)), name, "holds")
             }
-            Lane::Resource | Lane::Across => (left, behind(scene.told.cast).to_owned(), "accepts"),
+            Lane::Resource | Lane::Across => (left, behind(layout.run.cast).to_owned(), "accepts"),
         };
         head(x, Anchor::Start, right - x, &name, word);
     }

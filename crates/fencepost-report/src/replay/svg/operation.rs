@@ -9,29 +9,29 @@ use super::text::{SMALL, width};
 use crate::replay::mark::Lane;
 use fencepost_model::{Access, Event, EventKind, Evidence, Instant, OpTag, ResourceEvent, Site};
 
-pub(super) fn operations(pen: &mut SvgWriter, scene: &DiagramLayout<'_>) {
-    for (place, flight) in (0..).zip(&scene.flights) {
-        fly(pen, scene, place, flight);
+pub(super) fn operations(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
+    for (place, flight) in (0..).zip(&layout.flights) {
+        fly(svg, layout, place, flight);
     }
-    for (row, placed) in scene.rows.iter().zip(&scene.scale.placed) {
-        let Some(event) = row.event.map(|index| &scene.told.history[index]) else { continue };
+    for (row, placed) in layout.rows.iter().zip(&layout.scale.placed) {
+        let Some(event) = row.event.map(|index| &layout.run.history[index]) else { continue };
         if let EventKind::Resource(decided) = &event.kind {
-            decide(pen, scene, (row, placed), event.at, decided);
+            decide(svg, layout, (row, placed), event.at, decided);
         }
     }
-    links(pen, scene);
+    links(svg, layout);
 }
 
 fn decide(
-    pen: &mut SvgWriter,
-    scene: &DiagramLayout<'_>,
+    svg: &mut SvgWriter,
+    layout: &DiagramLayout<'_>,
     (row, placed): (&Row, &Placed),
     at: Instant,
     decided: &ResourceEvent,
 ) {
     let ResourceEvent::Decided { tag, tenure, access, token, accepted, sent, .. } = decided;
-    let (x, y, is_wrong) = (scene.sheet.resource, placed.y, !row.flags.is_empty());
-    let owner = scene.told.cast.owner(tag.owner);
+    let (x, y, is_wrong) = (layout.sheet.resource, placed.y, !row.flags.is_empty());
+    let owner = layout.run.cast.owner(tag.owner);
     let token = token.map(|token| format!(", token {token}")).unwrap_or_default();
     let what = match access {
         Access::Read { version } => format!("read of version {version}"),
@@ -56,40 +56,40 @@ fn decide(
     );
     if let Lane::Owner(_) = row.lane {
         let look = if is_wrong { "class=\"wrongflow\"" } else { "class=\"flow\"" };
-        let from = behind_text(scene, row, placed);
-        pen.path(&format!("M{from} {y}.5H{}", x - 7), look, &title);
-        head(pen, x - 6, y, look, is_wrong);
+        let from = behind_text(layout, row, placed);
+        svg.path(&format!("M{from} {y}.5H{}", x - 7), look, &title);
+        head(svg, x - 6, y, look, is_wrong);
     }
     match (access, accepted, is_wrong) {
-        (_, false, _) => pen.path(&refused(x, y), "class=\"refused\"", &title),
-        (_, _, true) => pen.path(&format!("M{x} {}l7 7 -7 7 -7 -7z", y - 7), "class=\"wrong\"", &title),
-        (Access::Read { .. }, ..) => pen.circle((x, y), 4, "class=\"read\"", &title),
+        (_, false, _) => svg.path(&refused(x, y), "class=\"refused\"", &title),
+        (_, _, true) => svg.path(&format!("M{x} {}l7 7 -7 7 -7 -7z", y - 7), "class=\"wrong\"", &title),
+        (Access::Read { .. }, ..) => svg.circle((x, y), 4, "class=\"read\"", &title),
         (Access::Write { .. } | Access::Commit { .. }, ..) => {
-            pen.circle((x, y), 5, "class=\"write\"", &title);
+            svg.circle((x, y), 5, "class=\"write\"", &title);
         }
-        (Access::Stage { .. }, ..) => staged(pen, (x, y), &title),
-        (Access::Charge { .. }, ..) => charge(pen, (x, y), &title),
+        (Access::Stage { .. }, ..) => staged(svg, (x, y), &title),
+        (Access::Charge { .. }, ..) => charge(svg, (x, y), &title),
     }
 }
 
 /// The x position at which an arrow from an owner starts: after the text in its lane, or after its bar if the
 /// text is elsewhere.
-fn behind_text(scene: &DiagramLayout<'_>, row: &Row, placed: &Placed) -> i64 {
+fn behind_text(layout: &DiagramLayout<'_>, row: &Row, placed: &Placed) -> i64 {
     match row.lane {
-        Lane::Owner(index) if scene.sheet.is_narrow => scene.sheet.owner(index) + BAR + 3,
-        lane => scene.sheet.text(lane).0 + placed.lines.first().map_or(0, |line| width(line, SMALL)) + 5,
+        Lane::Owner(index) if layout.sheet.is_narrow => layout.sheet.owner(index) + BAR + 3,
+        lane => layout.sheet.text(lane).0 + placed.lines.first().map_or(0, |line| width(line, SMALL)) + 5,
     }
 }
 
 /// Draws a ring with a dot: written, but not yet visible to others.
-pub(super) fn staged(pen: &mut SvgWriter, (x, y): (i64, i64), title: &str) {
-    pen.circle((x, y), 5, "class=\"read\"", title);
-    pen.circle((x, y), 2, "class=\"write\"", "");
+pub(super) fn staged(svg: &mut SvgWriter, (x, y): (i64, i64), title: &str) {
+    svg.circle((x, y), 5, "class=\"read\"", title);
+    svg.circle((x, y), 2, "class=\"write\"", "");
 }
 
 /// Draws a filled square: a job done by the provider.
-pub(super) fn charge(pen: &mut SvgWriter, (x, y): (i64, i64), title: &str) {
-    pen.path(&format!("M{} {}h10v10h-10z", x - 5, y - 5), "class=\"write\"", title);
+pub(super) fn charge(svg: &mut SvgWriter, (x, y): (i64, i64), title: &str) {
+    svg.path(&format!("M{} {}h10v10h-10z", x - 5, y - 5), "class=\"write\"", title);
 }
 
 /// The path of a refused operation: a square with a bar across.
@@ -98,43 +98,43 @@ fn refused(x: i64, y: i64) -> String {
 }
 
 /// Draws the head of an arrow that points to the right.
-fn head(pen: &mut SvgWriter, x: i64, y: i64, look: &str, is_wrong: bool) {
+fn head(svg: &mut SvgWriter, x: i64, y: i64, look: &str, is_wrong: bool) {
     let size = if is_wrong { 4 } else { 3 };
-    pen.path(&format!("M{} {}.5l{size} {size} -{size} {size}", x - size, y - size), look, "");
+    svg.path(&format!("M{} {}.5l{size} {size} -{size} {size}", x - size, y - size), look, "");
 }
 
 /// Draws the arrow of a delayed operation: to the right, then down to its arrival.
-fn fly(pen: &mut SvgWriter, scene: &DiagramLayout<'_>, place: i64, flight: &SlowOperation) {
-    let is_wrong = !scene.rows[flight.to].flags.is_empty();
+fn fly(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, place: i64, flight: &SlowOperation) {
+    let is_wrong = !layout.rows[flight.to].flags.is_empty();
     let look = if is_wrong { "class=\"wrongflight\"" } else { "class=\"flight\"" };
-    let x = scene.sheet.flights + 6 + place.min(2) * FLIGHT;
-    let to = scene.scale.placed[flight.to].y;
-    let lasted = scene.rows[flight.to].at.since(flight.sent).in_seconds();
-    let title = format!("from {}: {lasted} under way", scene.told.cast.owner(flight.owner));
+    let x = layout.sheet.flights + 6 + place.min(2) * FLIGHT;
+    let to = layout.scale.placed[flight.to].y;
+    let lasted = layout.rows[flight.to].at.since(flight.sent).in_seconds();
+    let title = format!("from {}: {lasted} under way", layout.run.cast.owner(flight.owner));
     let start = flight.from.map(|from| {
-        let placed = &scene.scale.placed[from];
-        (behind_text(scene, &scene.rows[from], placed), placed.y)
+        let placed = &layout.scale.placed[from];
+        (behind_text(layout, &layout.rows[from], placed), placed.y)
     });
     let start = match start {
         Some((left, y)) => format!("M{left} {y}.5H{x}"),
-        None => format!("M{x} {}", scene.scale.at(flight.sent)),
+        None => format!("M{x} {}", layout.scale.at(flight.sent)),
     };
-    let end = scene.sheet.resource - 7;
-    pen.path(&format!("{start}V{to}.5H{end}"), look, &title);
+    let end = layout.sheet.resource - 7;
+    svg.path(&format!("{start}V{to}.5H{end}"), look, &title);
     let solid = if is_wrong { "class=\"wrongflow\"" } else { "class=\"flow\"" };
-    head(pen, end + 1, to, solid, is_wrong);
+    head(svg, end + 1, to, solid, is_wrong);
 }
 
 /// Links each late write, and each write that overwrote another, to the earlier operation.
-fn links(pen: &mut SvgWriter, scene: &DiagramLayout<'_>) {
+fn links(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
     let mut drawn: Vec<(usize, usize)> = Vec::new();
-    for report in &scene.told.judgement.properties {
+    for report in &layout.run.judgement.properties {
         for violation in report.verdict.violations() {
             let (earlier, says) = match &violation.evidence {
                 Evidence::Inversion { early, early_at, newer, .. } => {
                     let at = Some(*early_at);
                     (
-                        of_tag(scene, early, at),
+                        of_tag(layout, early, at),
                         format!("an operation of the newer tenure #{} came before", newer.0),
                     )
                 }
@@ -146,30 +146,30 @@ fn links(pen: &mut SvgWriter, scene: &DiagramLayout<'_>) {
                         ),
                         Site::Provider => format!("done before, for tenure #{}", first_tenure.0),
                     };
-                    (of_tag(scene, first, None), says)
+                    (of_tag(layout, first, None), says)
                 }
                 _ => continue,
             };
-            let late = scene.rows.iter().position(|row| {
-                row.event.is_some_and(|index| scene.told.history[index].n == violation.event)
+            let late = layout.rows.iter().position(|row| {
+                row.event.is_some_and(|index| layout.run.history[index].n == violation.event)
             });
             let (Some(earlier), Some(late)) = (earlier, late) else { continue };
             if drawn.contains(&(earlier, late)) || drawn.len() == 3 {
                 continue;
             }
-            let x = scene.sheet.resource;
-            let step = if scene.sheet.is_narrow { 3 } else { 5 };
-            let (bow, from) = (10 + step * drawn.len() as i64, scene.scale.placed[earlier].y);
-            let to = scene.scale.placed[late].y;
+            let x = layout.sheet.resource;
+            let step = if layout.sheet.is_narrow { 3 } else { 5 };
+            let (bow, from) = (10 + step * drawn.len() as i64, layout.scale.placed[earlier].y);
+            let to = layout.scale.placed[late].y;
             let path = format!("M{} {from}.5H{}V{to}.5H{}", x + 6, x + bow, x + 8);
-            pen.path(&path, "class=\"bracket\"", &says);
+            svg.path(&path, "class=\"bracket\"", &says);
             drawn.push((earlier, late));
         }
     }
 }
 
 /// Finds the row of an operation at the resource.
-fn of_tag(scene: &DiagramLayout<'_>, of: &OpTag, at: Option<Instant>) -> Option<usize> {
+fn of_tag(layout: &DiagramLayout<'_>, of: &OpTag, at: Option<Instant>) -> Option<usize> {
     let is_it = |event: &Event| match &event.kind {
         EventKind::Resource(ResourceEvent::Decided { tag, access, accepted, .. }) => {
             let fits = match at {
@@ -186,5 +186,5 @@ fn of_tag(scene: &DiagramLayout<'_>, of: &OpTag, at: Option<Instant>) -> Option<
         }
         _ => false,
     };
-    scene.told.history.iter().position(is_it).and_then(|index| scene.scale.row_of(index))
+    layout.run.history.iter().position(is_it).and_then(|index| layout.scale.row_of(index))
 }

@@ -46,29 +46,29 @@ impl Row {
 }
 
 /// Returns the rows to draw, and the number of rows that were left out after the last one.
-pub(super) fn rows(told: &RecordedRun<'_>, choice: &Focus, detail: &PictureOptions) -> (Vec<Row>, usize) {
-    let mut rows = of_events(told, choice, detail.every_event);
-    rows.extend(departures(told, choice, &rows));
-    rows.extend(bounds(told, &rows));
+pub(super) fn rows(run: &RecordedRun<'_>, choice: &Focus, detail: &PictureOptions) -> (Vec<Row>, usize) {
+    let mut rows = of_events(run, choice, detail.every_event);
+    rows.extend(departures(run, choice, &rows));
+    rows.extend(bounds(run, &rows));
     rows.sort_by_key(|row| row.at);
     if detail.rows == usize::MAX {
         return (rows, 0);
     }
     let (rows, _) = kept(rows, |rows| {
-        let is_steady = |row: &Row| row.flags.is_empty() && extends(told, row);
+        let is_steady = |row: &Row| row.flags.is_empty() && extends(run, row);
         let steady: Vec<bool> = rows.iter().map(is_steady).collect();
         (0..rows.len()).map(|index| !is_amid(&steady, index)).collect()
     });
     kept(rows, |rows| {
-        let ranks: Vec<u8> = rows.iter().map(|row| rank(told, row)).collect();
+        let ranks: Vec<u8> = rows.iter().map(|row| rank(run, row)).collect();
         near(rows, &ranks, detail.rows)
     })
 }
 
 /// A row's priority if not all rows fit, 0 being highest: violations, then faults and starts of beliefs, then
 /// recoveries and ends of grants, then the rest.
-fn rank(told: &RecordedRun<'_>, row: &Row) -> u8 {
-    match row.event.map(|index| &told.history[index].kind) {
+fn rank(run: &RecordedRun<'_>, row: &Row) -> u8 {
+    match row.event.map(|index| &run.history[index].kind) {
         _ if !row.flags.is_empty() => 0,
         Some(EventKind::World(WorldEvent::CalmTail | WorldEvent::Healed { .. })) => 3,
         Some(
@@ -82,10 +82,10 @@ fn rank(told: &RecordedRun<'_>, row: &Row) -> u8 {
     }
 }
 
-fn extends(told: &RecordedRun<'_>, row: &Row) -> bool {
+fn extends(run: &RecordedRun<'_>, row: &Row) -> bool {
     row.event.is_some_and(|index| {
         matches!(
-            told.history[index].kind,
+            run.history[index].kind,
             EventKind::Tenure(TenureEvent::Extended { .. })
                 | EventKind::Client(ClientEvent::BeliefExtended { .. })
         )
@@ -99,32 +99,32 @@ fn is_amid(steady: &[bool], index: usize) -> bool {
     around.is_some_and(|around| around.iter().all(|steady| *steady))
 }
 
-fn of_events(told: &RecordedRun<'_>, choice: &Focus, every_event: bool) -> Vec<Row> {
+fn of_events(run: &RecordedRun<'_>, choice: &Focus, every_event: bool) -> Vec<Row> {
     let detail = ReplayOptions { width: 0, messages: false, every_event };
-    let marker = Marker::new(*told, choice, &detail);
-    let mut stands = LaneStates::new(*told, choice, every_event);
-    let flags = flags(told);
+    let marker = Marker::new(*run, choice, &detail);
+    let mut states = LaneStates::new(*run, choice, every_event);
+    let flags = flags(run);
     let mut rows = Vec::new();
-    for (index, event) in told.history.iter().enumerate() {
+    for (index, event) in run.history.iter().enumerate() {
         let mark =
-            marker.mark(index, event, stands.all()).or_else(|| deadline(told, choice, index, every_event));
-        stands.step(event);
+            marker.mark(index, event, states.all()).or_else(|| deadline(run, choice, index, every_event));
+        states.step(event);
         let Some(mark) = mark else { continue };
         let is_trace = matches!(event.kind, EventKind::Trace(TraceEvent::Sent { .. }));
         let flags = flags.get(&event.n).filter(|_| !is_trace).cloned().unwrap_or_default();
         let Mark { lane, text, answer, .. } = mark;
-        let text = worded(told, index, text);
+        let text = worded(run, index, text);
         let answer = answer.map(|answer| with_token(event, answer));
         let row =
             Row { at: event.at, event: Some(index), lane, text, answer, departs: false, flags, left_out: 0 };
-        rows.push(arrived(told, row));
+        rows.push(arrived(run, row));
     }
     rows
 }
 
 /// Moves a delayed operation to the resource's lane.
-fn arrived(told: &RecordedRun<'_>, row: Row) -> Row {
-    let event = row.event.map(|index| &told.history[index]);
+fn arrived(run: &RecordedRun<'_>, row: Row) -> Row {
+    let event = row.event.map(|index| &run.history[index]);
     let Some(Event { at, kind: EventKind::Resource(ResourceEvent::Decided { tag, sent, .. }), .. }) = event
     else {
         return row;
@@ -133,18 +133,18 @@ fn arrived(told: &RecordedRun<'_>, row: Row) -> Row {
     if at.since(*sent) <= LONG_FLIGHT {
         return row;
     }
-    let text = format!("{} of {}: {answer}", row.text, told.cast.owner(tag.owner));
+    let text = format!("{} of {}: {answer}", row.text, run.cast.owner(tag.owner));
     Row { lane: Lane::Resource, text, answer: None, ..row }
 }
 
 /// Adds a row for a deadline that passes unnoticed, because its owner is stopped or ignores it.
-fn deadline(told: &RecordedRun<'_>, choice: &Focus, index: usize, every_event: bool) -> Option<Mark> {
-    let EventKind::Client(ClientEvent::DeadlineReached { tenure }) = &told.history[index].kind else {
+fn deadline(run: &RecordedRun<'_>, choice: &Focus, index: usize, every_event: bool) -> Option<Mark> {
+    let EventKind::Client(ClientEvent::DeadlineReached { tenure }) = &run.history[index].kind else {
         return None;
     };
     (every_event || choice.tenures.contains(tenure)).then_some(())?;
-    let now = told.history[index].at;
-    let ends_now = told.history[index..].iter().take_while(|event| event.at == now).any(|event| {
+    let now = run.history[index].at;
+    let ends_now = run.history[index..].iter().take_while(|event| event.at == now).any(|event| {
         matches!(&event.kind, EventKind::Client(ClientEvent::BeliefEnded { tenure: of, .. }) if of == tenure)
     });
     let owner = choice.owner_of(*tenure)?;
@@ -154,10 +154,10 @@ fn deadline(told: &RecordedRun<'_>, choice: &Focus, index: usize, every_event: b
 }
 
 /// If a server lost a grant early, appends how early to the text.
-fn worded(told: &RecordedRun<'_>, index: usize, text: String) -> String {
-    let event = &told.history[index];
+fn worded(run: &RecordedRun<'_>, index: usize, text: String) -> String {
+    let event = &run.history[index];
     let EventKind::Tenure(TenureEvent::Gone { tenure, node, .. }) = &event.kind else { return text };
-    match promise_end(&told.history[index + 1..], *tenure, *node) {
+    match promise_end(&run.history[index + 1..], *tenure, *node) {
         Some(end) if end > event.at => format!("{text}, {} too early", end.since(event.at).in_seconds()),
         _ => text,
     }
@@ -185,9 +185,9 @@ fn with_token(event: &Event, answer: String) -> String {
 }
 
 /// Adds rows for the times at which slow operations were sent.
-fn departures(told: &RecordedRun<'_>, choice: &Focus, rows: &[Row]) -> Vec<Row> {
+fn departures(run: &RecordedRun<'_>, choice: &Focus, rows: &[Row]) -> Vec<Row> {
     let began = |row: &Row| {
-        let event = &told.history[row.event?];
+        let event = &run.history[row.event?];
         let EventKind::Resource(ResourceEvent::Decided { tag, tenure, access, sent, .. }) = &event.kind
         else {
             return None;
@@ -202,9 +202,9 @@ fn departures(told: &RecordedRun<'_>, choice: &Focus, rows: &[Row]) -> Vec<Row> 
 }
 
 /// Adds rows for violations at times without an event, such as an exceeded time limit.
-fn bounds(told: &RecordedRun<'_>, rows: &[Row]) -> Vec<Row> {
+fn bounds(run: &RecordedRun<'_>, rows: &[Row]) -> Vec<Row> {
     let mut missing: Vec<Row> = Vec::new();
-    for report in &told.judgement.properties {
+    for report in &run.judgement.properties {
         let Some(violation) = report.verdict.violations().first() else { continue };
         let name = short(report.property);
         if rows.iter().any(|row| row.flags.contains(&name)) {
@@ -318,14 +318,14 @@ mod tests {
             }],
             seen: Vec::new(),
         };
-        let told = RecordedRun {
+        let run = RecordedRun {
             faults: &plan.faults,
             cast: &cast,
             judgement: &silent,
             history: &history,
             elsewhere: None,
         };
-        let (rows, _) = rows(&told, &Focus::of(&told, 6), &PictureOptions::default());
+        let (rows, _) = rows(&run, &Focus::of(&run, 6), &PictureOptions::default());
         let last = rows.last().expect("there are rows");
         assert_eq!(
             (last.text.as_str(), &last.flags[..]),

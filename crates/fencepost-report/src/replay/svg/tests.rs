@@ -22,9 +22,9 @@ fn picture_for(
     title: &str,
 ) -> Picture {
     let plan = testing::plan();
-    let told = RecordedRun { faults: &plan.faults, cast, judgement, history, elsewhere: None };
+    let run = RecordedRun { faults: &plan.faults, cast, judgement, history, elsewhere: None };
     drawn(
-        told,
+        run,
         (&plan.case.to_string(), &format!("{title} · lock {}", plan.variant.lock)),
         &PictureOptions { form, ..PictureOptions::default() },
     )
@@ -123,9 +123,9 @@ fn names_are_never_markup() {
 #[test]
 fn pictures_in_one_page_have_hatchings_of_their_own() {
     let run = testing::TestRun::default();
-    let told = run.recorded();
+    let recorded = run.recorded();
     let detail = PictureOptions { name: "case-7\"><b>".to_owned(), ..PictureOptions::default() };
-    let picture = drawn(told, ("a case", "a lock"), &detail);
+    let picture = drawn(recorded, ("a case", "a lock"), &detail);
     assert!(picture.svg.contains("<pattern id=\"case-7b-pause\""), "{}", picture.svg);
     assert!(picture.svg.contains("url(#case-7b-pause)"));
     assert!(!picture.svg.contains("#@"));
@@ -142,9 +142,9 @@ fn a_clock_that_is_set_gets_a_column_and_a_true_one_does_not() {
     assert!(!texts(&history).contains(&"wall clock".to_owned()));
     let step = WorldEvent::Stepped { machine: MachineId(0), by: 30_000_000_000 };
     history[2] = Event { kind: EventKind::World(step), ..history[2].clone() };
-    let told = texts(&history);
-    assert!(told.contains(&"wall clock".to_owned()), "{told:?}");
-    assert!(told.contains(&"37.415s".to_owned()), "true time 7.415s: {told:?}");
+    let text = texts(&history);
+    assert!(text.contains(&"wall clock".to_owned()), "{text:?}");
+    assert!(text.contains(&"37.415s".to_owned()), "true time 7.415s: {text:?}");
 }
 
 #[test]

@@ -7,8 +7,8 @@ use proptest::prelude::*;
 fn answer(text: &str) {
     if let Err(mistakes) = read(text) {
         assert!(!mistakes.is_empty());
-        let told = mistakes.render(false);
-        assert!(told.len() < 40_000, "{} bytes of answer", told.len());
+        let message = mistakes.render(false);
+        assert!(message.len() < 40_000, "{} bytes of answer", message.len());
     }
 }
 

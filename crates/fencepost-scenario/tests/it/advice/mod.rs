@@ -55,7 +55,7 @@ fn advice(text: &str) -> Advice {
 }
 
 /// Returns the messages for a file that must be invalid.
-pub fn told(text: &str) -> String {
+pub fn error_text(text: &str) -> String {
     match read(text) {
         Ok(_) => panic!("this was accepted:\n{text}"),
         Err(mistakes) => mistakes.render(false),

@@ -24,12 +24,12 @@ fn a_file_that_says_everything() {
     assert_eq!((pause.max, pause.over), (millis(4_100), Some(Span::from_secs(30 * 86_400))));
     assert_eq!((pause.count, pause.from), (Some(12_000), None));
     assert_eq!(
-        (pause.law.min(), pause.law.quantile(1 << 63), pause.law.max()),
+        (pause.distribution.min(), pause.distribution.quantile(1 << 63), pause.distribution.max()),
         (Span::ZERO, millis(8), millis(4_100))
     );
     let round_trip = environment.round_trip.expect("round trips");
     assert_eq!(round_trip.points.len(), 9);
-    assert_eq!(round_trip.law.min(), Span::from_micros(200));
+    assert_eq!(round_trip.distribution.min(), Span::from_micros(200));
     assert_eq!(environment.unreachable.expect("cuts").max, Span::from_secs(12));
     let clock = environment.clock.expect("clocks");
     assert_eq!((clock.step, clock.drift_ppm), (Some(millis(200)), Some(200)));
@@ -81,7 +81,7 @@ fn only_the_largest_may_be_known() {
     let advice = advice("lock = \"redis\"\n[environment.pause]\nmax = \"4s\"\nover = \"2weeks\"\n");
     let pause = advice.environment.pause.expect("pauses");
     assert_eq!(pause.points, [("max", Span::from_secs(4))]);
-    assert_eq!((pause.law.min(), pause.law.max()), (Span::ZERO, Span::from_secs(4)));
+    assert_eq!((pause.distribution.min(), pause.distribution.max()), (Span::ZERO, Span::from_secs(4)));
 }
 
 #[test]
@@ -106,7 +106,7 @@ fn pauses_may_come_from_a_log() {
     let pause = advice.environment.pause.expect("pauses");
     assert_eq!(pause.points, [("p50", Span(5_123_000)), ("max", Span(7_500_000))]);
     assert_eq!(
-        (pause.law.min(), pause.law.max(), pause.max),
+        (pause.distribution.min(), pause.distribution.max(), pause.max),
         (Span(5_123_000), Span(7_500_000), Span(7_500_000))
     );
     assert_eq!((pause.over, pause.count), (Some(Span::from_secs(9)), Some(2)));

@@ -111,22 +111,23 @@ pub fn words() -> Vocabulary {
 /// A scenario with every kind of fault. `more` is added to `[workload]`.
 fn file(within: bool, rests_on: &str, more: &str) -> String {
     let within = if within { "within = \"claims\"\n" } else { "" };
-    let (law, every) = ("{ min = \"10ms\", max = \"3s\" }", "every = { min = \"200ms\", max = \"9s\" }");
+    let (distribution, every) =
+        ("{ min = \"10ms\", max = \"3s\" }", "every = { min = \"200ms\", max = \"9s\" }");
     let aimed = [
-        format!("pause = {{ who = \"holder\", hold = {law} }}"),
-        format!("pause = {{ who = \"client\", hold = {law} }}"),
-        format!("suspend = {{ who = \"holder\", hold = {law} }}"),
-        format!("suspend = {{ who = \"c1\", hold = {law} }}"),
-        format!("pause = {{ who = \"keeper\", hold = {law} }}"),
-        format!("pause = {{ who = \"resource\", hold = {law} }}"),
-        format!("partition = {{ who = \"client\", hold = {law} }}"),
-        format!("partition = {{ who = \"keeper\", from = \"keeper\", hold = {law} }}"),
-        format!("delay = {{ who = \"client\", by = {law}, hold = {law} }}"),
-        format!("reorder = {{ who = \"resource\", by = {law}, hold = {law} }}"),
+        format!("pause = {{ who = \"holder\", hold = {distribution} }}"),
+        format!("pause = {{ who = \"client\", hold = {distribution} }}"),
+        format!("suspend = {{ who = \"holder\", hold = {distribution} }}"),
+        format!("suspend = {{ who = \"c1\", hold = {distribution} }}"),
+        format!("pause = {{ who = \"keeper\", hold = {distribution} }}"),
+        format!("pause = {{ who = \"resource\", hold = {distribution} }}"),
+        format!("partition = {{ who = \"client\", hold = {distribution} }}"),
+        format!("partition = {{ who = \"keeper\", from = \"keeper\", hold = {distribution} }}"),
+        format!("delay = {{ who = \"client\", by = {distribution}, hold = {distribution} }}"),
+        format!("reorder = {{ who = \"resource\", by = {distribution}, hold = {distribution} }}"),
         "loss = { who = \"client\", rate = \"5%\", hold = \"2s\" }".to_owned(),
         "duplicate = { who = \"client\", rate = \"5%\", hold = \"2s\" }".to_owned(),
-        format!("stall = {{ who = \"keeper\", hold = {law} }}"),
-        format!("stall = {{ who = \"keeper\", slower = {law}, hold = {law} }}"),
+        format!("stall = {{ who = \"keeper\", hold = {distribution} }}"),
+        format!("stall = {{ who = \"keeper\", slower = {distribution}, hold = {distribution} }}"),
         "jump = { who = \"keeper\", by = { min = \"-9s\", max = \"9s\" } }".to_owned(),
         "drift = { who = \"keeper\", ppm = 400, hold = \"1s\" }".to_owned(),
         "drift = { who = \"client\", ppm = -400 }".to_owned(),
@@ -138,12 +139,12 @@ fn file(within: bool, rests_on: &str, more: &str) -> String {
     let aimed: String = aimed.iter().map(|what| format!("[[fault]]\n{every}\n{what}\n")).collect();
     format!(
         "title = \"t\"\nlength = \"30s\"\n{within}[clock]\ndrift = \"900ppm\"\nskew = \"4s\"\n\
-         [workload]\ntransport = \"datagram\"\nresource-timeout = \"100ms\"\nhold = {law}\n{more}\n\
+         [workload]\ntransport = \"datagram\"\nresource-timeout = \"100ms\"\nhold = {distribution}\n{more}\n\
          [variant.promise]\nsettings = {{ rests-on = \"{rests_on}\" }}\n{aimed}\
          [[fault]]\nskew = {{ who = \"keeper\", by = \"3s\" }}\n\
-         [[fault]]\non = {{ event = \"acquired\" }}\npause = {{ who = \"c1\", hold = {law} }}\n\
-         [[fault]]\nat-point = {{ kind = \"send\" }}\nsuspend = {{ who = \"c2\", hold = {law} }}\n\
-         [[fault]]\nmessage = {{ kind = \"write\", delay = {law} }}\n\
+         [[fault]]\non = {{ event = \"acquired\" }}\npause = {{ who = \"c1\", hold = {distribution} }}\n\
+         [[fault]]\nat-point = {{ kind = \"send\" }}\nsuspend = {{ who = \"c2\", hold = {distribution} }}\n\
+         [[fault]]\nmessage = {{ kind = \"write\", delay = {distribution} }}\n\
          [[fault]]\nmessage = {{ kind = \"write\", lose = true }}\n\
          [[fault]]\nmessage = {{ kind = \"write\", nth = 2, duplicate = true }}\n"
     )

@@ -25,8 +25,8 @@ struct ConvertedRun {
 
 /// Draws the diagram as text. `None` if the counter-example does not involve tenures.
 pub(super) fn lanes(checked: &Checked, row: &PropertyVerdict, width: usize) -> Option<String> {
-    let scene = scene(checked, row)?;
-    Some(strip(&scene, "", &[]).lanes(width))
+    let state = state(checked, row)?;
+    Some(strip(&state, "", &[]).lanes(width))
 }
 
 /// Draws the first counter-example that involves tenures as SVG. Violations come before unclear
@@ -35,20 +35,20 @@ pub(super) fn svg(checked: &Checked) -> Option<String> {
     let rows = &checked.report.rows;
     let broken = rows.iter().filter(|row| matches!(row.opinion, HistoryVerdict::Violated(_)));
     let unclear = rows.iter().filter(|row| matches!(row.opinion, HistoryVerdict::Unclear(_)));
-    let (row, scene) = broken.chain(unclear).find_map(|row| Some((row, scene(checked, row)?)))?;
+    let (row, state) = broken.chain(unclear).find_map(|row| Some((row, state(checked, row)?)))?;
     let said = [format!("{} {}: {}", row.property, story::word(&row.opinion), story::why(checked, row))];
     let title = if checked.file == "-" { "standard input" } else { &checked.file };
     let under = format!("model {}", checked.rules.model);
-    let strip = HistoryDiagram { title, under: &under, said: &said, ..strip(&scene, "", &[]) };
+    let strip = HistoryDiagram { title, under: &under, said: &said, ..strip(&state, "", &[]) };
     Some(strip.svg("lanes"))
 }
 
-fn strip<'a>(scene: &'a ConvertedRun, title: &'a str, said: &'a [String]) -> HistoryDiagram<'a> {
-    let ConvertedRun { cast, judgement, history, places } = scene;
+fn strip<'a>(state: &'a ConvertedRun, title: &'a str, said: &'a [String]) -> HistoryDiagram<'a> {
+    let ConvertedRun { cast, judgement, history, places } = state;
     HistoryDiagram { title, under: "", cast, judgement, history, places, said }
 }
 
-fn scene(checked: &Checked, row: &PropertyVerdict) -> Option<ConvertedRun> {
+fn state(checked: &Checked, row: &PropertyVerdict) -> Option<ConvertedRun> {
     let example = row.opinion.example()?;
     let tells = matches!(
         example.story,

@@ -65,7 +65,7 @@ fn values(vocabulary: &Vocabulary) -> Vec<Page> {
 }
 
 /// Returns pages for all valid scenarios. `fencepost run` reports the invalid ones.
-pub(super) fn scenarios(catalogue: &Catalogue, shelf: &ScenarioIndex) -> Vec<Page> {
+pub(super) fn scenarios(catalogue: &Catalogue, index: &ScenarioIndex) -> Vec<Page> {
     let vocabulary = catalogue.vocabulary();
     let page = |source: &fencepost_explore::ScenarioSource| {
         let scenario = parse(&source.id, &source.path, &source.read().ok()?, &vocabulary).ok()?;
@@ -74,5 +74,5 @@ pub(super) fn scenarios(catalogue: &Catalogue, shelf: &ScenarioIndex) -> Vec<Pag
         let page = page.row("where", &source.path).row("variants", names.join(", "));
         Some(page.row("example", format!("fencepost run {}", scenario.id)))
     };
-    shelf.sources().iter().filter_map(page).collect()
+    index.sources().iter().filter_map(page).collect()
 }

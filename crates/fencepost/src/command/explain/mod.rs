@@ -8,7 +8,7 @@ mod systems;
 mod terms;
 mod words;
 
-use super::{report_refusal, shelf};
+use super::{index, report_refusal};
 use crate::args::ExplainArgs;
 use crate::output::Output;
 use fencepost_explore::{Catalogue, Exit, Refused, nearest};
@@ -20,8 +20,8 @@ const SYNONYMS: [(&str, &str); 3] =
     [("quorum", "paxos"), ("fencing-token", "token"), ("idempotency-key", "once-per-key")];
 
 pub(crate) fn explain(catalogue: &Catalogue, args: &ExplainArgs) -> Exit {
-    let text = shelf(catalogue).and_then(|shelf| {
-        let pages = words::pages(catalogue, &shelf);
+    let text = index(catalogue).and_then(|index| {
+        let pages = words::pages(catalogue, &index);
         if args.word.is_empty() { Ok(all(&pages)) } else { several(&pages, &args.word) }
     });
     match text {
@@ -85,9 +85,9 @@ mod tests {
 
     pub(super) fn pages() -> Vec<Page> {
         let catalogue = crate::catalogue();
-        let shelf =
+        let index =
             ScenarioIndex::open(&catalogue, Path::new("only what is built in")).expect("nothing is read");
-        words::pages(&catalogue, &shelf)
+        words::pages(&catalogue, &index)
     }
 
     #[test]
@@ -158,10 +158,10 @@ mod tests {
 
     #[test]
     fn an_unknown_word_gets_the_nearest() {
-        let told = one(&pages(), "exclusive-believe").expect_err("no such word").render(false);
-        assert!(told.contains("did you mean `exclusive-belief`?"), "{told}");
-        let told = one(&pages(), "quasiperiodic").expect_err("no such word").render(false);
-        assert!(told.contains("`fencepost explain` lists all terms"), "{told}");
+        let text = one(&pages(), "exclusive-believe").expect_err("no such word").render(false);
+        assert!(text.contains("did you mean `exclusive-belief`?"), "{text}");
+        let text = one(&pages(), "quasiperiodic").expect_err("no such word").render(false);
+        assert!(text.contains("`fencepost explain` lists all terms"), "{text}");
     }
 
     #[test]

@@ -18,10 +18,10 @@ fn page(preset: &Preset) -> Page {
         .row("where", "`lock` of [variant.NAME]; `settings` of the variant override it")
         .row("example", format!("lock = {{ preset = \"{name}\"{first} }}"))
         .row("by default", by_default(preset));
-    let told =
+    let describe =
         |option: &PresetOption| format!("{}. In the model: {}", with_default(&option.spec), option.mapped_to);
     let differences = preset.not_modelled.iter().map(|what| ("-", (*what).to_owned()));
-    page.section("Options", preset.options.iter().map(|option| (option.spec.name, told(option))))
+    page.section("Options", preset.options.iter().map(|option| (option.spec.name, describe(option))))
         .section("Differences from the library", differences)
 }
 

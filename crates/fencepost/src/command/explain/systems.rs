@@ -67,7 +67,9 @@ fn promises(claims: &[Claim]) -> Vec<(&'static str, String)> {
     if !certain.is_empty() {
         rows.push(("always", certain.join(", ")));
     }
-    rows.extend(claims.iter().filter(|claim| !is_certain(claim)).map(|claim| (claim.property, told(claim))));
+    rows.extend(
+        claims.iter().filter(|claim| !is_certain(claim)).map(|claim| (claim.property, describe(claim))),
+    );
     rows
 }
 
@@ -127,7 +129,7 @@ fn claims(vocabulary: &Vocabulary, lock: &Descriptor) -> Vec<Claim> {
 }
 
 /// Lists the assumptions of a claim.
-fn told(claim: &Claim) -> String {
+fn describe(claim: &Claim) -> String {
     let alternative = |bounds: &Alternative| {
         let bounds: Vec<String> = bounds.iter().map(assumed).collect();
         bounds.join(", ")

@@ -8,7 +8,7 @@ use fencepost_scenario::keys::{ADVICE_TABLES, FAULT, KINDS, KeySpec, KeyType, TA
 use fencepost_scenario::{MESSAGE_KINDS, SOMETIMES_EVENTS, Vocabulary};
 
 /// Returns all pages, grouped by category.
-pub(super) fn pages(catalogue: &Catalogue, shelf: &ScenarioIndex) -> Vec<Page> {
+pub(super) fn pages(catalogue: &Catalogue, index: &ScenarioIndex) -> Vec<Page> {
     let vocabulary = catalogue.vocabulary();
     let mut pages = concepts::pages(&vocabulary);
     pages.extend(properties(&vocabulary));
@@ -22,7 +22,7 @@ pub(super) fn pages(catalogue: &Catalogue, shelf: &ScenarioIndex) -> Vec<Page> {
     pages.extend(presets::pages(&vocabulary));
     pages.extend(keys(&vocabulary));
     pages.extend(exits());
-    pages.extend(concepts::scenarios(catalogue, shelf));
+    pages.extend(concepts::scenarios(catalogue, index));
     pages.into_iter().map(terms::with_rows).collect()
 }
 
@@ -54,13 +54,13 @@ fn faults(vocabulary: &Vocabulary) -> Vec<Page> {
         let KeyType::Table(table) = key.takes else { unreachable!("`{kind}` takes no table") };
         let page = Page::new(*kind, Family::Fault, key.about).paragraph(table.about);
         let page = page.row("where", "[[fault]]").row("example", key.example(vocabulary));
-        table.keys.iter().fold(page, |page, key| page.row(key.name, told(key)))
+        table.keys.iter().fold(page, |page, key| page.row(key.name, describe(key)))
     };
     KINDS.iter().map(page).collect()
 }
 
 /// Describes a key and the values that it takes, in one line.
-fn told(key: &KeySpec) -> String {
+fn describe(key: &KeySpec) -> String {
     let default = match key.default {
         "required" => "required".to_owned(),
         "absent" | "defaults" => "optional".to_owned(),
@@ -165,7 +165,7 @@ fn keys(vocabulary: &Vocabulary) -> Vec<Page> {
         match key.takes {
             KeyType::Table(table) | KeyType::Tables(table) | KeyType::TableByName(table) => {
                 let page = page.paragraph(table.about);
-                table.keys.iter().fold(page, |page, key| page.row(key.name, told(key)))
+                table.keys.iter().fold(page, |page, key| page.row(key.name, describe(key)))
             }
             KeyType::Word(noun) | KeyType::Words(noun) => {
                 page.row("words", noun.words(vocabulary).unwrap_or_default().join(", "))

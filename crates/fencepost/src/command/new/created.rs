@@ -45,7 +45,7 @@ impl Created {
         self.notes += &wrapped("Note   ", "       ", &text, TEXT);
     }
 
-    pub fn told(self, next: &str) -> String {
+    pub fn describe(self, next: &str) -> String {
         format!("{}{}Next   {next}\n", self.files, self.notes)
     }
 }

@@ -51,10 +51,10 @@ pub(super) fn new(
     if let Some(lock) = checkout.and_then(|checkout| fs::read_to_string(checkout.join("Cargo.lock")).ok()) {
         write(&folder.join("Cargo.lock"), &lock)?;
     }
-    Ok(told(&folder))
+    Ok(describe(&folder))
 }
 
-fn told(folder: &Path) -> String {
+fn describe(folder: &Path) -> String {
     let folder = folder.display();
     format!(
         "Wrote  {folder}: a lock that works, in src/lib.rs, and its tests\n\
@@ -192,8 +192,8 @@ mod tests {
     fn a_project_is_written_once_and_never_over_something() {
         let place = std::env::temp_dir().join(format!("fencepost-project-{}", std::process::id()));
         let catalogue = crate::catalogue();
-        let told = new(&catalogue, "mine", Some(&place), None).expect("a new folder");
-        assert!(told.contains("-- compare"), "{told}");
+        let text = new(&catalogue, "mine", Some(&place), None).expect("a new folder");
+        assert!(text.contains("-- compare"), "{text}");
         for (path, _) in FILES {
             assert!(place.join(path).is_file(), "{path}");
         }

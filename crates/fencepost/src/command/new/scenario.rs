@@ -48,10 +48,10 @@ mod tests {
     #[test]
     fn a_new_scenario_runs_green() {
         let catalogue = crate::catalogue().with_scenario("mine/new.toml", TEMPLATE);
-        let shelf = ScenarioIndex::open(&catalogue, Path::new("no folder")).expect("built in");
+        let index = ScenarioIndex::open(&catalogue, Path::new("no folder")).expect("built in");
         let request = RunRequest { what: vec!["mine".to_owned()], ..RunRequest::default() };
         let selection =
-            Selection::resolve(&catalogue, &shelf, &request).expect("the template has no mistake");
+            Selection::resolve(&catalogue, &index, &request).expect("the template has no mistake");
         let options = SweepOptions { seeds: Some(Seeds::first(10)), ..SweepOptions::default() };
         let summary = sweep(&catalogue, &selection, options, &StopFlag::new(), &mut |_| {});
         assert_eq!(summary.exit, Exit::AsExpected);

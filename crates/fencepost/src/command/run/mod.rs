@@ -6,7 +6,7 @@ mod storage;
 mod time_taken;
 
 use super::outcome::{RequestedReports, ResultsToReport};
-use super::{report_refusal, shelf, tell_what_is_hidden};
+use super::{index, report_refusal, tell_what_is_hidden};
 use crate::args::{RunArgs, RunFormat, runtime};
 use crate::config::with_profile;
 use crate::output::{Output, print_stderr};
@@ -21,9 +21,9 @@ use fencepost_explore::{
 use fencepost_report::{StoredTextRenderer, SweepReport, Verbosity, json};
 use time_taken::TimeTaken;
 
-pub(crate) fn run(catalogue: &Catalogue, args: &RunArgs, kept: &Supervision) -> Exit {
-    match prepare(catalogue, args, kept) {
-        Ok(work) => work.go(catalogue, kept).unwrap_or_else(|refused| report_refusal(&refused)),
+pub(crate) fn run(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervision) -> Exit {
+    match prepare(catalogue, args, supervision) {
+        Ok(work) => work.go(catalogue, supervision).unwrap_or_else(|refused| report_refusal(&refused)),
         Err(refused) => report_refusal(&refused),
     }
 }
@@ -43,35 +43,35 @@ struct SweepResults {
     summary: Summary,
 }
 
-fn prepare(catalogue: &Catalogue, args: &RunArgs, kept: &Supervision) -> Result<Work, Refused> {
+fn prepare(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervision) -> Result<Work, Refused> {
     let args = with_profile(args)?;
     let runtime = runtime(args.runtime)?;
-    let shelf = shelf(catalogue)?;
-    let mut selection = Selection::resolve(catalogue, &shelf, &args.request())?;
-    selection.scenarios.iter().for_each(|chosen| tell_what_is_hidden(&shelf, &chosen.scenario));
-    selection.fatal_runs = kept.lost();
+    let index = index(catalogue)?;
+    let mut selection = Selection::resolve(catalogue, &index, &args.request())?;
+    selection.scenarios.iter().for_each(|chosen| tell_what_is_hidden(&index, &chosen.scenario));
+    selection.fatal_runs = supervision.lost();
     let RunArgs { seeds, jobs, .. } = args;
     let partition = args.partition.map(PartitionArg::resolve).transpose()?;
     let mut options =
         SweepOptions { seeds, partition, jobs, runtime, watch: None, measure: args.monitoring.is_wanted() };
-    options.watch = Some(kept.watch(options.threads()));
+    options.watch = Some(supervision.watch(options.threads()));
     let github = args.format == Some(RunFormat::Github);
     let wishes = RequestedReports::new(args.junit.as_deref(), github, args.against.as_deref())?;
     let asked = Asked::of(&args.request(), seeds);
-    let head = Head::of(catalogue, &selection, asked, partition, runtime, &kept.began().at());
+    let head = Head::of(catalogue, &selection, asked, partition, runtime, &supervision.began().at());
     args.monitoring.check()?;
     args.contention.iter().try_for_each(|path| contention::check(&selection, path))?;
     Ok(Work { args, selection, options, wishes, head })
 }
 
 impl Work {
-    fn go(self, catalogue: &Catalogue, kept: &Supervision) -> Result<Exit, Refused> {
-        let stop = kept.stop_on_ctrl_c();
-        if let (Some(suspects), Some(watch)) = (kept.suspects(), self.options.watch) {
+    fn go(self, catalogue: &Catalogue, supervision: &Supervision) -> Result<Exit, Refused> {
+        let stop = supervision.stop_on_ctrl_c();
+        if let (Some(suspects), Some(watch)) = (supervision.suspects(), self.options.watch) {
             find_fatal_run(catalogue, &self.selection, suspects, self.options.runtime, watch);
             return Ok(Exit::AsExpected);
         }
-        let store = storage::open(&self.args, &self.head, &kept.began())?;
+        let store = storage::open(&self.args, &self.head, &supervision.began())?;
         let mut output = Output::stdout();
         let swept = self.sweep(catalogue, &stop, store.as_ref(), &mut output);
         if let Some(store) = &store {
@@ -127,7 +127,7 @@ impl Work {
         });
         let took = progress.finish();
         if !self.args.quiet {
-            print_stderr(&taken.told(&self.args, self.options.threads(), &summary, took));
+            print_stderr(&taken.describe(&self.args, self.options.threads(), &summary, took));
         }
         SweepResults { rows, not_repeated, summary }
     }

@@ -24,7 +24,7 @@ impl TimeTaken {
     }
 
     /// Returns one line for standard error.
-    pub fn told(&self, args: &RunArgs, threads: usize, summary: &Summary, took: Duration) -> String {
+    pub fn describe(&self, args: &RunArgs, threads: usize, summary: &Summary, took: Duration) -> String {
         let seconds = took.as_secs_f64();
         if args.verbose {
             let rate = (summary.runs as f64 / seconds.max(1e-3)).round();
@@ -57,22 +57,22 @@ mod tests {
     use crate::args::{Cli, Command};
     use clap::Parser;
 
-    fn told(typed: &[&str], taken: &TimeTaken) -> String {
+    fn describe(typed: &[&str], taken: &TimeTaken) -> String {
         let words = ["fencepost", "run", "classics"].iter().chain(typed);
         let Command::Run(args) = Cli::try_parse_from(words).expect("it can be typed").command else {
             panic!("this is no run");
         };
-        taken.told(&args, 2, &Summary { runs: 500, ..Summary::default() }, Duration::from_secs(10))
+        taken.describe(&args, 2, &Summary { runs: 500, ..Summary::default() }, Duration::from_secs(10))
     }
 
     #[test]
     fn a_thorough_run_is_one_flag_away_and_its_time_is_known() {
         let taken = TimeTaken { done: 1e6, thorough: 24e6 };
-        let line = told(&[], &taken);
+        let line = describe(&[], &taken);
         assert_eq!(line, "10.0 s. Add -v for details, or --seeds 1000 for rarer failures (about 4 min).\n");
         assert!(line.chars().count() <= 80, "{line}");
-        assert_eq!(told(&["--seeds", "7"], &taken), line);
-        assert_eq!(told(&["--partition", "1/2"], &taken), "10.0 s. Add -v for details.\n");
-        assert_eq!(told(&["-v"], &taken), "10.0 s on 2 threads, 50 runs per second\n");
+        assert_eq!(describe(&["--seeds", "7"], &taken), line);
+        assert_eq!(describe(&["--partition", "1/2"], &taken), "10.0 s. Add -v for details.\n");
+        assert_eq!(describe(&["-v"], &taken), "10.0 s on 2 threads, 50 runs per second\n");
     }
 }

@@ -29,8 +29,8 @@ pub(super) use setting::{Setting, bad};
 use std::path::Path;
 use std::time::Duration;
 
-pub(crate) fn try_program(catalogue: &Catalogue, args: &TryArgs, kept: &Supervision) -> Exit {
-    let stop = kept.stop_on_ctrl_c();
+pub(crate) fn try_program(catalogue: &Catalogue, args: &TryArgs, supervision: &Supervision) -> Exit {
+    let stop = supervision.stop_on_ctrl_c();
     Setting::of(args, &stop)
         .and_then(|setting| Trying::begin(catalogue, &setting, &stop))
         .unwrap_or_else(|refused| super::report_refusal(&fitted(refused)))
@@ -144,10 +144,10 @@ impl<'a> Trying<'a> {
         }
         let mut results = self.results();
         self.measure(&attempt);
-        let story = results.told(&attempt);
+        let story = results.to_report(&attempt);
         results.add(attempt);
-        let told = results.program(None, true);
-        let shown = told.findings.first().unwrap_or(&story);
+        let result = results.program(None, true);
+        let shown = result.findings.first().unwrap_or(&story);
         if self.is_for_people() {
             self.output.print(&report::finding_text(shown));
         }

@@ -31,10 +31,10 @@ impl Flight {
 }
 
 /// Returns the messages to draw in the order of sending, and the number of requests without effect.
-pub(super) fn flights(told: &RecordedRun<'_>, choice: &Focus) -> (Vec<Flight>, usize) {
-    let clients: Vec<ProcessId> = choice.owners.iter().map(|owner| told.cast.process_of(*owner)).collect();
+pub(super) fn flights(run: &RecordedRun<'_>, choice: &Focus) -> (Vec<Flight>, usize) {
+    let clients: Vec<ProcessId> = choice.owners.iter().map(|owner| run.cast.process_of(*owner)).collect();
     let mut all: Vec<Flight> = Vec::new();
-    for event in told.history.iter().filter(|event| event.at <= choice.window.1) {
+    for event in run.history.iter().filter(|event| event.at <= choice.window.1) {
         if let EventKind::Trace(trace) = &event.kind {
             take(&mut all, trace, event.at);
         }
@@ -42,7 +42,7 @@ pub(super) fn flights(told: &RecordedRun<'_>, choice: &Focus) -> (Vec<Flight>, u
     all.retain(|flight| {
         let is_in = flight.sent >= choice.window.0 || flight.arrived.is_some_and(|at| at >= choice.window.0);
         let of_clients = clients.contains(&flight.source) || clients.contains(&flight.target);
-        let server = |process: ProcessId| told.cast.processes[process.index()].role == ProcessRole::Server;
+        let server = |process: ProcessId| run.cast.processes[process.index()].role == ProcessRole::Server;
         let among_servers = server(flight.source) && server(flight.target);
         let late = flight.arrived.is_some_and(|at| at.since(flight.sent) > LONG_FLIGHT);
         is_in && (of_clients || among_servers && (late || flight.held_up.is_some()))
@@ -54,7 +54,7 @@ pub(super) fn flights(told: &RecordedRun<'_>, choice: &Focus) -> (Vec<Flight>, u
         let of_clients = clients.contains(&flight.source) || clients.contains(&flight.target);
         of_clients || flight.arrived.is_some() || lost.insert((flight.source, flight.target, flight.label))
     });
-    let vain = in_vain(told, choice, &all);
+    let vain = in_vain(run, choice, &all);
     let mut index = 0;
     all.retain(|_| {
         index += 1;
@@ -94,7 +94,7 @@ fn take(all: &mut Vec<Flight>, trace: &TraceEvent, at: Instant) {
 }
 
 /// Marks requests without effect, and the replies to them.
-fn in_vain(told: &RecordedRun<'_>, choice: &Focus, flights: &[Flight]) -> Vec<bool> {
+fn in_vain(run: &RecordedRun<'_>, choice: &Focus, flights: &[Flight]) -> Vec<bool> {
     let mut vain = vec![false; flights.len()];
     for (ask, flight) in flights.iter().enumerate() {
         let Some((_, word)) = IN_VAIN.iter().find(|(word, _)| *word == flight.label) else { continue };
@@ -104,7 +104,7 @@ fn in_vain(told: &RecordedRun<'_>, choice: &Focus, flights: &[Flight]) -> Vec<bo
             is_answer && answer.sent >= arrived && !vain[*place]
         });
         let Some((answer, back)) = answer else { continue };
-        if back.held_up.is_none() && !does_something(told, choice, flight, (arrived, back.sent)) {
+        if back.held_up.is_none() && !does_something(run, choice, flight, (arrived, back.sent)) {
             (vain[ask], vain[answer]) = (true, true);
         }
     }
@@ -113,16 +113,16 @@ fn in_vain(told: &RecordedRun<'_>, choice: &Focus, flights: &[Flight]) -> Vec<bo
 
 /// Whether the server granted a shown tenure to this client, or ended one, between two times.
 fn does_something(
-    told: &RecordedRun<'_>,
+    run: &RecordedRun<'_>,
     choice: &Focus,
     ask: &Flight,
     (from, to): (Instant, Instant),
 ) -> bool {
-    let first = told.history.partition_point(|event| event.at < from);
-    let mut during = told.history[first..].iter().take_while(|event| event.at <= to);
+    let first = run.history.partition_point(|event| event.at < from);
+    let mut during = run.history[first..].iter().take_while(|event| event.at <= to);
     during.any(|event| match &event.kind {
         EventKind::Tenure(TenureEvent::Granted { tenure, node, tag, .. }) => {
-            let to_this = *node == ask.target && told.cast.process_of(tag.owner) == ask.source;
+            let to_this = *node == ask.target && run.cast.process_of(tag.owner) == ask.source;
             to_this && choice.tenures.contains(tenure)
         }
         EventKind::Tenure(TenureEvent::Gone { tenure, node, .. }) => {
@@ -168,14 +168,14 @@ mod tests {
         ]);
         history.sort_by_key(|event| event.at);
         let judgement = Judgement { properties: Vec::new(), seen: Vec::new() };
-        let told = RecordedRun {
+        let run = RecordedRun {
             faults: &plan.faults,
             cast: &cast,
             judgement: &judgement,
             history: &history,
             elsewhere: None,
         };
-        let (flights, in_vain) = flights(&told, &Focus::of(&told, 4));
+        let (flights, in_vain) = flights(&run, &Focus::of(&run, 4));
         let drawn: Vec<_> = flights.iter().map(|flight| (flight.label, flight.held_up)).collect();
         assert_eq!(drawn, [("acquire", None), ("acquire-reply", None), ("write-reply", Some("lost"))]);
         assert_eq!(in_vain, 1);

@@ -34,12 +34,12 @@ const TIME: Letters = Letters::new("time", SMALL);
 const WRONG: Letters = Letters::new("badmark mark", SMALL);
 
 pub fn messages(replayed: &Replayed, detail: &PictureOptions) -> Picture {
-    let told = RecordedRun::of(replayed);
-    drawn(&told, &replayed.plan.case.to_string(), detail)
+    let run = RecordedRun::of(replayed);
+    drawn(&run, &replayed.plan.case.to_string(), detail)
 }
 
 struct Diagram<'a> {
-    told: &'a RecordedRun<'a>,
+    run: &'a RecordedRun<'a>,
     flights: Vec<Flight>,
     notes: Vec<Note>,
     stretches: Vec<Stretch>,
@@ -48,31 +48,31 @@ struct Diagram<'a> {
     rows: Rows,
 }
 
-pub(super) fn drawn(told: &RecordedRun<'_>, title: &str, detail: &PictureOptions) -> Picture {
-    let choice = Focus::of(told, OWNERS);
-    let (flights, in_vain) = flights::flights(told, &choice);
-    let mut notes = notes::notes(told, &choice);
-    let columns = columns(told, &choice, &flights);
+pub(super) fn drawn(run: &RecordedRun<'_>, title: &str, detail: &PictureOptions) -> Picture {
+    let choice = Focus::of(run, OWNERS);
+    let (flights, in_vain) = flights::flights(run, &choice);
+    let mut notes = notes::notes(run, &choice);
+    let columns = columns(run, &choice, &flights);
     notes.retain(|note| columns.contains(&note.process));
-    let stretches = notes::stretches(told, &choice);
+    let stretches = notes::stretches(run, &choice);
     let apart = ((USUAL - 2 * MARGIN - TIMES) / columns.len().max(1) as i64).clamp(APART.0, APART.1);
     let rows = Rows::new(&flights, &notes, TOP);
-    let diagram = Diagram { told, flights, notes, stretches, columns, apart, rows };
-    let mut pen = SvgWriter::default();
-    diagram.lines(&mut pen);
-    diagram.arrows(&mut pen);
-    diagram.words(&mut pen);
-    diagram.heads(&mut pen, title);
-    let height = diagram.foot(&mut pen, in_vain);
+    let diagram = Diagram { run, flights, notes, stretches, columns, apart, rows };
+    let mut svg = SvgWriter::default();
+    diagram.lines(&mut svg);
+    diagram.arrows(&mut svg);
+    diagram.words(&mut svg);
+    diagram.heads(&mut svg, title);
+    let height = diagram.foot(&mut svg, in_vain);
     let width = MARGIN * 2 + TIMES + diagram.apart * diagram.columns.len() as i64;
-    framed(pen, (width, height), &format!("messages of {title}"), detail)
+    framed(svg, (width, height), &format!("messages of {title}"), detail)
 }
 
 /// Returns the processes that get a line: the shown clients, and everybody they talk to.
-fn columns(told: &RecordedRun<'_>, choice: &Focus, flights: &[Flight]) -> Vec<ProcessId> {
+fn columns(run: &RecordedRun<'_>, choice: &Focus, flights: &[Flight]) -> Vec<ProcessId> {
     let mut columns: Vec<ProcessId> = Vec::new();
     for owner in &choice.owners {
-        let client = told.cast.process_of(*owner);
+        let client = run.cast.process_of(*owner);
         if !columns.contains(&client) {
             columns.push(client);
         }
@@ -81,7 +81,7 @@ fn columns(told: &RecordedRun<'_>, choice: &Focus, flights: &[Flight]) -> Vec<Pr
         flights.iter().any(|flight| flight.source == process || flight.target == process)
     };
     for role in [ProcessRole::Server, ProcessRole::Resource] {
-        let of_role = (0..told.cast.processes.len()).filter(|index| told.cast.processes[*index].role == role);
+        let of_role = (0..run.cast.processes.len()).filter(|index| run.cast.processes[*index].role == role);
         columns.extend(of_role.map(|index| ProcessId(index as u32)).filter(|process| takes_part(*process)));
     }
     columns
@@ -93,11 +93,11 @@ impl Diagram<'_> {
         Some(MARGIN + TIMES + place as i64 * self.apart + 16)
     }
 
-    fn lines(&self, pen: &mut SvgWriter) {
+    fn lines(&self, svg: &mut SvgWriter) {
         let bottom = self.rows.bottom;
         for process in &self.columns {
             let x = self.x(*process).expect("it has a line");
-            pen.path(&format!("M{x}.5 {}V{bottom}", TOP - 8), "class=\"guide\"", "");
+            svg.path(&format!("M{x}.5 {}V{bottom}", TOP - 8), "class=\"guide\"", "");
         }
         for stretch in &self.stretches {
             let Some(x) = self.x(stretch.process) else { continue };
@@ -110,98 +110,98 @@ impl Diagram<'_> {
                 true => (BAR, "class=\"belief\""),
                 false => (BAR + 6, "fill=\"url(#@-pause)\" class=\"stop\""),
             };
-            pen.rect((x - wide / 2, from, wide, until - from), look, "");
+            svg.rect((x - wide / 2, from, wide, until - from), look, "");
         }
         for (y, lasted) in &self.rows.gaps {
             let times = MARGIN + TIMES - 14;
-            pen.text(times, *y, MUTED, Anchor::End, &format!("⋮ {}", lasted.in_seconds()));
+            svg.text(times, *y, MUTED, Anchor::End, &format!("⋮ {}", lasted.in_seconds()));
         }
     }
 
-    fn arrows(&self, pen: &mut SvgWriter) {
+    fn arrows(&self, svg: &mut SvgWriter) {
         for (index, flight) in self.flights.iter().enumerate() {
             let (Some(from), Some(to)) = (self.x(flight.source), self.x(flight.target)) else { continue };
             let Some(y) = self.rows.left(index) else { continue };
             let way = (to - from).signum();
-            let title = title(self.told, flight);
+            let title = title(self.run, flight);
             match flight.arrived {
                 Some(at) => {
                     let (look, end) =
                         (if flight.held_up.is_some() { "flight" } else { "flow" }, self.rows.at(at));
                     let (start, tip) = (from + 6 * way, to - 7 * way);
-                    pen.path(&format!("M{start} {y}L{tip} {end}"), &format!("class=\"{look}\""), &title);
+                    svg.path(&format!("M{start} {y}L{tip} {end}"), &format!("class=\"{look}\""), &title);
                     let head =
                         format!("M{} {}L{tip} {end}L{} {}", tip - 5 * way, end - 4, tip - 5 * way, end + 4);
-                    pen.path(&head, "class=\"flow\"", "");
+                    svg.path(&head, "class=\"flow\"", "");
                 }
                 None => {
                     let stop = from + (to - from) / 3;
-                    pen.path(
+                    svg.path(
                         &format!("M{} {y}L{stop} {}", from + 6 * way, y + 6),
                         "class=\"wrongflight\"",
                         &title,
                     );
                     let cross = format!("M{} {}l8 8m0 -8l-8 8", stop - 4, y + 2);
-                    pen.path(&cross, "class=\"wrongflow\"", &title);
+                    svg.path(&cross, "class=\"wrongflow\"", &title);
                 }
             }
         }
     }
 
-    fn words(&self, pen: &mut SvgWriter) {
+    fn words(&self, svg: &mut SvgWriter) {
         for row in &self.rows.all {
             if !matches!(row.what, What::Arrival) {
-                pen.text(MARGIN + TIMES - 14, row.y, TIME, Anchor::End, &row.at.in_seconds());
+                svg.text(MARGIN + TIMES - 14, row.y, TIME, Anchor::End, &row.at.in_seconds());
             }
             match &row.what {
-                What::Departure(indices) => self.departure(pen, row.y, indices),
-                What::Note(index) => self.note(pen, row.y, &self.notes[*index]),
+                What::Departure(indices) => self.departure(svg, row.y, indices),
+                What::Note(index) => self.note(svg, row.y, &self.notes[*index]),
                 What::Arrival => {}
             }
         }
     }
 
     /// Writes the name of a message once, even if it was sent to several processes.
-    fn departure(&self, pen: &mut SvgWriter, y: i64, indices: &[usize]) {
+    fn departure(&self, svg: &mut SvgWriter, y: i64, indices: &[usize]) {
         let flight = &self.flights[indices[0]];
         let (Some(from), Some(to)) = (self.x(flight.source), self.x(flight.target)) else { return };
         let lost = flight.held_up.map(|by| format!(" ({by})")).unwrap_or_default();
         let text = clipped(WORD, &format!("{}{lost}", flight.label), self.apart - 24);
         match to > from || from < MARGIN + TIMES + self.apart {
-            true => pen.text(from + 11, y - 6, WORD, Anchor::Start, &text),
-            false => pen.text(from - 11, y - 6, WORD, Anchor::End, &text),
+            true => svg.text(from + 11, y - 6, WORD, Anchor::Start, &text),
+            false => svg.text(from - 11, y - 6, WORD, Anchor::End, &text),
         }
     }
 
-    fn note(&self, pen: &mut SvgWriter, y: i64, note: &Note) {
+    fn note(&self, svg: &mut SvgWriter, y: i64, note: &Note) {
         let Some(x) = self.x(note.process) else { return };
         let bad =
             if note.flags.is_empty() { String::new() } else { format!(" ✗ {}", note.flags.join(", ")) };
         let letters = if bad.is_empty() { WORD } else { WRONG };
         let last = self.columns.last() == Some(&note.process);
         let room = if last { self.apart + 40 } else { self.apart - 14 };
-        pen.circle((x, y), 3, if bad.is_empty() { "class=\"write\"" } else { "class=\"wrong\"" }, "");
-        pen.text(x + 11, y, letters, Anchor::Start, &clipped(letters, &format!("{}{bad}", note.text), room));
+        svg.circle((x, y), 3, if bad.is_empty() { "class=\"write\"" } else { "class=\"wrong\"" }, "");
+        svg.text(x + 11, y, letters, Anchor::Start, &clipped(letters, &format!("{}{bad}", note.text), room));
     }
 
-    fn heads(&self, pen: &mut SvgWriter, title: &str) {
+    fn heads(&self, svg: &mut SvgWriter, title: &str) {
         let room = self.apart * self.columns.len() as i64;
-        pen.text(MARGIN, 26, TITLE, Anchor::Start, &clipped(TITLE, &format!("Messages of {title}"), room));
-        pen.text(MARGIN + TIMES - 14, TOP - 40, HEAD, Anchor::End, "time");
+        svg.text(MARGIN, 26, TITLE, Anchor::Start, &clipped(TITLE, &format!("Messages of {title}"), room));
+        svg.text(MARGIN + TIMES - 14, TOP - 40, HEAD, Anchor::End, "time");
         for process in &self.columns {
             let x = self.x(*process).expect("it has a line");
-            let name = clipped(HEAD, self.told.cast.process(*process), self.apart - 14);
-            pen.text(x - 6, TOP - 40, HEAD, Anchor::Start, &name);
-            let role = match self.told.cast.processes[process.index()].role {
+            let name = clipped(HEAD, self.run.cast.process(*process), self.apart - 14);
+            svg.text(x - 6, TOP - 40, HEAD, Anchor::Start, &name);
+            let role = match self.run.cast.processes[process.index()].role {
                 ProcessRole::Server => "server",
                 ProcessRole::Resource => "what is protected",
                 ProcessRole::Client | ProcessRole::Probe => "client",
             };
-            pen.text(x - 6, TOP - 25, MUTED, Anchor::Start, role);
+            svg.text(x - 6, TOP - 25, MUTED, Anchor::Start, role);
         }
     }
 
-    fn foot(&self, pen: &mut SvgWriter, in_vain: usize) -> i64 {
+    fn foot(&self, svg: &mut SvgWriter, in_vain: usize) -> i64 {
         let mut said = vec![
             "Time runs down, not to scale. Bars: the client thinks that it holds the lock. Hatched: paused or dead.".to_owned(),
         ];
@@ -213,15 +213,15 @@ impl Diagram<'_> {
         }
         let mut y = self.rows.bottom + 22;
         for line in &said {
-            pen.text(MARGIN, y, MUTED, Anchor::Start, line);
+            svg.text(MARGIN, y, MUTED, Anchor::Start, line);
             y += 16;
         }
         y + MARGIN
     }
 }
 
-fn title(told: &RecordedRun<'_>, flight: &Flight) -> String {
-    let (source, target) = (told.cast.process(flight.source), told.cast.process(flight.target));
+fn title(run: &RecordedRun<'_>, flight: &Flight) -> String {
+    let (source, target) = (run.cast.process(flight.source), run.cast.process(flight.target));
     let arrived = flight.arrived.map(|at| format!(", arrived {}", at.in_seconds()));
     let held_up = flight.held_up.map(|by| format!(", held up: {by}")).unwrap_or_default();
     let (label, sent) = (flight.label, flight.sent.in_seconds());

@@ -26,22 +26,22 @@ pub(super) struct Stretch {
     pub is_belief: bool,
 }
 
-pub(super) fn notes(told: &RecordedRun<'_>, choice: &Focus) -> Vec<Note> {
-    let flags = flags(told);
+pub(super) fn notes(run: &RecordedRun<'_>, choice: &Focus) -> Vec<Note> {
+    let flags = flags(run);
     let told_of = |index: usize| {
-        let event = &told.history[index];
+        let event = &run.history[index];
         if tenure_of(&event.kind).is_some_and(|tenure| !choice.tenures.contains(&tenure)) {
             return None;
         }
         let is_in = (choice.window.0..=choice.window.1).contains(&event.at);
-        let (process, text) = is_in.then(|| words(told, choice, &event.kind)).flatten()?;
+        let (process, text) = is_in.then(|| words(run, choice, &event.kind)).flatten()?;
         let flags = flags.get(&event.n).cloned().unwrap_or_default();
         Some(Note { at: event.at, process, text, flags })
     };
-    (0..told.history.len()).filter_map(told_of).collect()
+    (0..run.history.len()).filter_map(told_of).collect()
 }
 
-fn words(told: &RecordedRun<'_>, choice: &Focus, kind: &EventKind) -> Option<(ProcessId, String)> {
+fn words(run: &RecordedRun<'_>, choice: &Focus, kind: &EventKind) -> Option<(ProcessId, String)> {
     match kind {
         EventKind::Tenure(TenureEvent::Granted { tenure, node, .. }) => {
             Some((*node, format!("grants #{}", tenure.0)))
@@ -53,11 +53,11 @@ fn words(told: &RecordedRun<'_>, choice: &Focus, kind: &EventKind) -> Option<(Pr
             Some((*node, format!("#{} {}", tenure.0, end_word(*reason))))
         }
         EventKind::Client(ClientEvent::BeliefStarted { tenure, tag, .. }) => {
-            Some((told.cast.process_of(tag.owner), format!("holds #{}", tenure.0)))
+            Some((run.cast.process_of(tag.owner), format!("holds #{}", tenure.0)))
         }
         EventKind::Client(ClientEvent::BeliefEnded { tenure, why }) => {
             let owner = choice.owner_of(*tenure)?;
-            Some((told.cast.process_of(owner), belief_end(*why).to_owned()))
+            Some((run.cast.process_of(owner), belief_end(*why).to_owned()))
         }
         EventKind::Resource(ResourceEvent::Decided { tenure, access, accepted, .. }) => {
             let answer = match access {
@@ -66,7 +66,7 @@ fn words(told: &RecordedRun<'_>, choice: &Focus, kind: &EventKind) -> Option<(Pr
                 _ => "refused",
             };
             let verb = access.word();
-            let resource = told.cast.process_at(access.site())?;
+            let resource = run.cast.process_at(access.site())?;
             Some((resource, format!("{verb} #{} {answer}", tenure.0)))
         }
         EventKind::World(WorldEvent::Paused { process }) => Some((*process, "is paused".to_owned())),
@@ -76,30 +76,30 @@ fn words(told: &RecordedRun<'_>, choice: &Focus, kind: &EventKind) -> Option<(Pr
             Some((*process, "starts again".to_owned()))
         }
         EventKind::World(WorldEvent::Stepped { machine, by }) => {
-            Some((process_on(told, *machine)?, format!("clock {}", fault_text::signed(*by))))
+            Some((process_on(run, *machine)?, format!("clock {}", fault_text::signed(*by))))
         }
         _ => None,
     }
 }
 
-fn process_on(told: &RecordedRun<'_>, machine: MachineId) -> Option<ProcessId> {
-    let on = told.cast.processes.iter().position(|process| process.machine == machine);
+fn process_on(run: &RecordedRun<'_>, machine: MachineId) -> Option<ProcessId> {
+    let on = run.cast.processes.iter().position(|process| process.machine == machine);
     on.map(|index| ProcessId(index as u32))
 }
 
 /// Returns the bars for beliefs, pauses and dead processes.
-pub(super) fn stretches(told: &RecordedRun<'_>, choice: &Focus) -> Vec<Stretch> {
+pub(super) fn stretches(run: &RecordedRun<'_>, choice: &Focus) -> Vec<Stretch> {
     let mut all: Vec<(Stretch, Option<fencepost_model::TenureId>)> = Vec::new();
     let mut begin = |process, from, tenure: Option<_>| {
         all.push((Stretch { process, from, until: None, is_belief: tenure.is_some() }, tenure));
     };
     let mut ends: Vec<(Instant, Option<ProcessId>, Option<fencepost_model::TenureId>)> = Vec::new();
-    for event in told.history {
+    for event in run.history {
         match &event.kind {
             EventKind::Client(ClientEvent::BeliefStarted { tenure, tag, .. })
                 if choice.tenures.contains(tenure) =>
             {
-                begin(told.cast.process_of(tag.owner), event.at, Some(*tenure));
+                begin(run.cast.process_of(tag.owner), event.at, Some(*tenure));
             }
             EventKind::Client(ClientEvent::BeliefEnded { tenure, .. }) => {
                 ends.push((event.at, None, Some(*tenure)));

@@ -70,7 +70,7 @@ pub(super) fn new(
         .replace("{{parts}}", &parts.to_string())
         .replace("{{numbers}}", &numbers.join(", "));
     created.write(&path, &text)?;
-    Ok(created.told(&next.replace(file, &path.to_string_lossy())))
+    Ok(created.describe(&next.replace(file, &path.to_string_lossy())))
 }
 
 /// Checks the arguments of `fencepost run`, and quotes them for a shell.

@@ -57,5 +57,5 @@ pub(super) fn new(
             return Err(bad(format!("there is no workflow `{other}`"), help));
         }
     };
-    Ok(created.told(next))
+    Ok(created.describe(next))
 }

@@ -26,7 +26,7 @@ fenced = ["exclusive-belief"]
 planted = ["ownership"]
 "#;
 
-fn guest(like: Option<&str>) -> ExternalLock {
+fn external(like: Option<&str>) -> ExternalLock {
     ExternalLock {
         name: "mine".to_owned(),
         lock: "redis".to_owned(),
@@ -35,13 +35,13 @@ fn guest(like: Option<&str>) -> ExternalLock {
     }
 }
 
-fn with(guest: &ExternalLock) -> Scenario {
-    scenario(FILE).with_external_lock(guest, &vocabulary()).unwrap_or_else(|mistakes| panic!("{mistakes}"))
+fn with(external: &ExternalLock) -> Scenario {
+    scenario(FILE).with_external_lock(external, &vocabulary()).unwrap_or_else(|mistakes| panic!("{mistakes}"))
 }
 
-fn told(guest: &ExternalLock) -> String {
-    match scenario(FILE).with_external_lock(guest, &vocabulary()) {
-        Ok(_) => panic!("this guest was let in: {guest:?}"),
+fn error_text(external: &ExternalLock) -> String {
+    match scenario(FILE).with_external_lock(external, &vocabulary()) {
+        Ok(_) => panic!("this guest was let in: {external:?}"),
         Err(mistakes) => mistakes.render(false),
     }
 }
@@ -52,7 +52,7 @@ fn span(scenario: &Scenario, setting: &str) -> Span {
 
 #[test]
 fn a_guest_has_what_the_sound_variants_say_alike() {
-    let scenario = with(&guest(None));
+    let scenario = with(&external(None));
     assert_eq!(span(&scenario, "ttl"), Span::from_secs(2), "all but the planted one say so");
     assert_eq!(span(&scenario, "reserve"), Span::ZERO, "they differ, so it has its default");
     let mine = scenario.variant("mine").expect("it was let in");
@@ -62,7 +62,7 @@ fn a_guest_has_what_the_sound_variants_say_alike() {
 
 #[test]
 fn a_guest_that_is_like_a_variant_has_its_settings_its_gate_and_its_excuses() {
-    let scenario = with(&guest(Some("fenced")));
+    let scenario = with(&external(Some("fenced")));
     let mine = scenario.variant("mine").expect("it was let in");
     assert_eq!(mine.gate, Gate::Token);
     assert_eq!(mine.settings.get("fencing"), Some(&SettingValue::Flag(true)));
@@ -73,7 +73,7 @@ fn a_guest_that_is_like_a_variant_has_its_settings_its_gate_and_its_excuses() {
 
 #[test]
 fn a_lenient_guest_may_break_what_any_sound_variant_may() {
-    let scenario = with(&ExternalLock { lenient: true, ..guest(None) });
+    let scenario = with(&ExternalLock { lenient: true, ..external(None) });
     assert!(scenario.expect.may_violate("mine", "exclusive-effect"));
     assert!(!scenario.expect.may_violate("mine", "ownership"), "only the planted one breaks it");
 }
@@ -82,8 +82,12 @@ fn a_lenient_guest_may_break_what_any_sound_variant_may() {
 fn what_a_guest_says_itself_counts() {
     let settings = vec![("ttl".to_owned(), "3s".to_owned()), ("fencing".to_owned(), "true".to_owned())];
     let broken = vec!["exclusive-belief".to_owned()];
-    let scenario =
-        with(&ExternalLock { settings, gate: Some("token-seq".to_owned()), broken, ..guest(Some("plain")) });
+    let scenario = with(&ExternalLock {
+        settings,
+        gate: Some("token-seq".to_owned()),
+        broken,
+        ..external(Some("plain"))
+    });
     assert_eq!(span(&scenario, "ttl"), Span::from_secs(3));
     assert_eq!(scenario.variant("mine").expect("it was let in").gate, Gate::TokenSeq);
     assert!(scenario.expect.must_violate("mine", "exclusive-belief"));
@@ -92,7 +96,7 @@ fn what_a_guest_says_itself_counts() {
 /// Adding an external lock leaves the plans of the other variants unchanged, and it gets the same faults.
 #[test]
 fn the_others_stay_as_they_were() {
-    let (before, after) = (scenario(FILE), with(&guest(Some("fenced"))));
+    let (before, after) = (scenario(FILE), with(&external(Some("fenced"))));
     for variant in before.own_variants() {
         assert_eq!(before.plan(&variant.name, 7), after.plan(&variant.name, 7), "{}", variant.name);
     }
@@ -112,26 +116,30 @@ fn more_owners_may_come_and_nobody_may_be_missing() {
 
 #[test]
 fn what_cannot_be_is_told_in_the_words_of_files() {
-    let unknown_setting = ExternalLock { settings: vec![("tll".to_owned(), "2s".to_owned())], ..guest(None) };
-    assert!(told(&unknown_setting).contains("did you mean `ttl`?"), "{}", told(&unknown_setting));
-    for (guest, fragment) in [
+    let unknown_setting =
+        ExternalLock { settings: vec![("tll".to_owned(), "2s".to_owned())], ..external(None) };
+    assert!(error_text(&unknown_setting).contains("did you mean `ttl`?"), "{}", error_text(&unknown_setting));
+    for (external, fragment) in [
         (
-            ExternalLock { settings: vec![("ttl".to_owned(), "soon".to_owned())], ..guest(None) },
+            ExternalLock { settings: vec![("ttl".to_owned(), "soon".to_owned())], ..external(None) },
             "--> the guest `mine`",
         ),
-        (ExternalLock { like: Some("fencd".to_owned()), ..guest(None) }, "`plain`, `fenced` and `planted`"),
-        (ExternalLock { lock: "rdis".to_owned(), ..guest(None) }, "did you mean `redis`?"),
-        (ExternalLock { name: "plain".to_owned(), ..guest(None) }, "two variants are called `plain`"),
-        (ExternalLock { name: "a b".to_owned(), ..guest(None) }, "no name for a variant"),
-        (ExternalLock { lock: "none".to_owned(), ..guest(Some("fenced")) }, "hands out none"),
-        (ExternalLock { gate: Some("tokens".to_owned()), ..guest(None) }, "unknown gate `tokens`"),
         (
-            ExternalLock { may_break: vec!["exclusive".to_owned()], ..guest(None) },
+            ExternalLock { like: Some("fencd".to_owned()), ..external(None) },
+            "`plain`, `fenced` and `planted`",
+        ),
+        (ExternalLock { lock: "rdis".to_owned(), ..external(None) }, "did you mean `redis`?"),
+        (ExternalLock { name: "plain".to_owned(), ..external(None) }, "two variants are called `plain`"),
+        (ExternalLock { name: "a b".to_owned(), ..external(None) }, "no name for a variant"),
+        (ExternalLock { lock: "none".to_owned(), ..external(Some("fenced")) }, "hands out none"),
+        (ExternalLock { gate: Some("tokens".to_owned()), ..external(None) }, "unknown gate `tokens`"),
+        (
+            ExternalLock { may_break: vec!["exclusive".to_owned()], ..external(None) },
             "unknown property `exclusive`",
         ),
-        (ExternalLock { broken: vec!["fencing".to_owned()], ..guest(None) }, "does not offer `fencing`"),
-        (ExternalLock { broken: vec!["well-behaved".to_owned()], ..guest(None) }, "has no defect"),
+        (ExternalLock { broken: vec!["fencing".to_owned()], ..external(None) }, "does not offer `fencing`"),
+        (ExternalLock { broken: vec!["well-behaved".to_owned()], ..external(None) }, "has no defect"),
     ] {
-        assert!(told(&guest).contains(fragment), "{fragment}: {}", told(&guest));
+        assert!(error_text(&external).contains(fragment), "{fragment}: {}", error_text(&external));
     }
 }
