@@ -33,7 +33,9 @@ pub fn contention_page(scenario: &str, work: &WorkloadPlan, all: &[CrowdSeries<'
         @for group in all.chunks(COLOURS) { (panels(group)) }
         p { "Each point is one simulated run. Messages and disks take time, but servers have no limit of processor \
              time, so a real server may be overloaded earlier. Waits count only acquires that were granted, and \
-             renewals of a session only if a holder is told of them. The time before the first election is left out." }
+             renewals of a session only if a holder is told of them. The time before the first election is \
+             left out. A lock with a queue may grant nothing to a large crowd, because each turn comes just as \
+             its client gives up." }
         @for one in all { details.section open[all.len() == 1] { summary { h2 { (one.name) } } (table(one)) } }
     } };
     document(&title, &body)
