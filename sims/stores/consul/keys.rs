@@ -1,8 +1,8 @@
 //! The state machine: keys, sessions and lock-delays.
 
 use super::command::{
-    ConsulAnswer, ConsulCommand, ConsulDeadline, ConsulFolder, ConsulKey, ConsulQuery, ConsulView, KeyChange,
-    SessionId, SessionOptions,
+    ConsulAnswer, ConsulCommand, ConsulDeadline, ConsulFolder, ConsulKey, ConsulQuery, ConsulSessionId,
+    ConsulView, KeyChange, SessionOptions,
 };
 use crate::stores::log::{AppliedEntry, RowChanges, StateMachine};
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
@@ -14,16 +14,16 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ConsulState {
     keys: BTreeMap<Arc<str>, ConsulKey>,
-    sessions: BTreeMap<SessionId, SessionOptions>,
+    sessions: BTreeMap<ConsulSessionId, SessionOptions>,
     /// The active lock-delays, by the log index at which they began: the key and the duration.
     delays: BTreeMap<u64, (Arc<str>, Span)>,
     /// The values of those keys that have one.
-    lists: Vec<(Arc<str>, Vec<SessionId>)>,
+    lists: Vec<(Arc<str>, Vec<ConsulSessionId>)>,
 }
 
 /// The name under which a session's lock on a key is reported in store events. It differs from the key, which
 /// outlives the lock.
-fn row_of(key: &str, session: SessionId) -> Arc<str> {
+fn row_of(key: &str, session: ConsulSessionId) -> Arc<str> {
     Arc::from(format!("{key}/{session:x}"))
 }
 
@@ -32,8 +32,8 @@ impl ConsulState {
         &mut self,
         index: u64,
         key: Arc<str>,
-        session: SessionId,
-        told: &mut RowChanges,
+        session: ConsulSessionId,
+        changes: &mut RowChanges,
     ) -> ConsulAnswer {
         if !self.sessions.contains_key(&session) {
             return ConsulAnswer::NoSession;
@@ -49,17 +49,23 @@ impl ConsulState {
                 *entry =
                     ConsulKey { session: Some(session), lock_index: entry.lock_index + 1, modified: index };
                 let value = StoreValue::Integer(entry.lock_index as i64);
-                told.row(&row_of(&key, session), RowChange::Created { value, lives: None });
+                changes.row(&row_of(&key, session), RowChange::Created { value, lives: None });
                 ConsulAnswer::Acquired(*entry)
             }
         }
     }
 
-    fn release(&mut self, index: u64, key: &str, session: SessionId, told: &mut RowChanges) -> ConsulAnswer {
+    fn release(
+        &mut self,
+        index: u64,
+        key: &str,
+        session: ConsulSessionId,
+        changes: &mut RowChanges,
+    ) -> ConsulAnswer {
         match self.keys.get_mut(key).filter(|entry| entry.session == Some(session)) {
             Some(entry) => {
                 *entry = ConsulKey { session: None, modified: index, ..*entry };
-                told.row(&row_of(key, session), RowChange::Removed { reason: EndReason::Deleted });
+                changes.row(&row_of(key, session), RowChange::Removed { reason: EndReason::Deleted });
                 ConsulAnswer::Released
             }
             None => ConsulAnswer::NotHeld,
@@ -70,7 +76,7 @@ impl ConsulState {
     fn end(
         &mut self,
         index: u64,
-        session: SessionId,
+        session: ConsulSessionId,
         mut tell: impl FnMut(&Arc<str>, StoreValue),
     ) -> ConsulAnswer {
         let Some(options) = self.sessions.remove(&session) else { return ConsulAnswer::NoSession };
@@ -100,16 +106,16 @@ impl ConsulState {
         &mut self,
         index: u64,
         key: Arc<str>,
-        list: Vec<SessionId>,
-        told: &mut RowChanges,
+        list: Vec<ConsulSessionId>,
+        changes: &mut RowChanges,
     ) -> ConsulAnswer {
         let place = self.lists.iter().position(|(other, _)| *other == key);
         let old = place.map(|place| self.lists.remove(place).1).unwrap_or_default();
         for gone in old.iter().filter(|session| !list.contains(session)) {
-            told.row(&row_of(&key, *gone), RowChange::Removed { reason: EndReason::Deleted });
+            changes.row(&row_of(&key, *gone), RowChange::Removed { reason: EndReason::Deleted });
         }
         for new in list.iter().filter(|session| !old.contains(session)) {
-            told.row(
+            changes.row(
                 &row_of(&key, *new),
                 RowChange::Created { value: StoreValue::Opaque(*new), lives: None },
             );
@@ -144,7 +150,12 @@ impl StateMachine for ConsulState {
     type View = ConsulView;
     type Deadline = ConsulDeadline;
 
-    fn apply(&mut self, entry: AppliedEntry, command: ConsulCommand, told: &mut RowChanges) -> ConsulAnswer {
+    fn apply(
+        &mut self,
+        entry: AppliedEntry,
+        command: ConsulCommand,
+        changes: &mut RowChanges,
+    ) -> ConsulAnswer {
         let index = entry.index;
         match command {
             ConsulCommand::Open(options) => {
@@ -152,18 +163,18 @@ impl StateMachine for ConsulState {
                 ConsulAnswer::Opened { session: index }
             }
             ConsulCommand::Destroy { session } => self.end(index, session, |row, _| {
-                told.row(row, RowChange::Removed { reason: EndReason::Deleted });
+                changes.row(row, RowChange::Removed { reason: EndReason::Deleted });
             }),
             ConsulCommand::End(ConsulDeadline::Ttl(session) | ConsulDeadline::Check(session)) => {
-                self.end(index, session, |row, value| told.ended_with_session(row, value, entry.too_early))
+                self.end(index, session, |row, value| changes.ended_with_session(row, value, entry.too_early))
             }
             ConsulCommand::End(ConsulDeadline::Delay(began)) => self.end_delay(index, began),
             ConsulCommand::Swap { key, modified, .. } if self.key(&key).modified != modified => {
                 ConsulAnswer::Swapped(false)
             }
-            ConsulCommand::Swap { key, list, .. } => self.swap(index, key, list, told),
-            ConsulCommand::Acquire { key, session } => self.acquire(index, key, session, told),
-            ConsulCommand::Release { key, session } => self.release(index, &key, session, told),
+            ConsulCommand::Swap { key, list, .. } => self.swap(index, key, list, changes),
+            ConsulCommand::Acquire { key, session } => self.acquire(index, key, session, changes),
+            ConsulCommand::Release { key, session } => self.release(index, &key, session, changes),
         }
     }
 
@@ -194,7 +205,7 @@ impl StateMachine for ConsulState {
     }
 
     fn deadlines(&self) -> Vec<(ConsulDeadline, Span)> {
-        let of_session = |(id, options): (&SessionId, &SessionOptions)| {
+        let of_session = |(id, options): (&ConsulSessionId, &SessionOptions)| {
             // Consul guarantees only `ttl`, but expires the session after twice that.
             [
                 (ConsulDeadline::Ttl(*id), options.ttl.saturating_mul(2)),
@@ -250,7 +261,7 @@ mod tests {
         ConsulCommand::Open(SessionOptions { ttl: second, check: second, lock_delay: second, deletes })
     }
 
-    fn acquire(session: SessionId) -> ConsulCommand {
+    fn acquire(session: ConsulSessionId) -> ConsulCommand {
         ConsulCommand::Acquire { key: "x".into(), session }
     }
 

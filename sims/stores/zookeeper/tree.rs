@@ -1,8 +1,8 @@
 //! The state machine: sessions and their nodes.
 
 use super::command::{
-    NodePath, RequestId, SessionId, Znode, ZooKeeperAnswer, ZooKeeperCommand, ZooKeeperQuery, ZooKeeperView,
-    Zxid,
+    NodePath, RequestId, Znode, ZooKeeperAnswer, ZooKeeperCommand, ZooKeeperQuery, ZooKeeperSessionId,
+    ZooKeeperView, Zxid,
 };
 use crate::stores::log::{AppliedEntry, RowChanges, StateMachine};
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
@@ -14,7 +14,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tree {
     parents: BTreeMap<Arc<str>, Parent>,
-    sessions: BTreeMap<SessionId, OpenSession>,
+    sessions: BTreeMap<ZooKeeperSessionId, OpenSession>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,24 +55,24 @@ impl Tree {
 
     fn create(
         &mut self,
-        (owner, created): (SessionId, Zxid),
+        (owner, created): (ZooKeeperSessionId, Zxid),
         parent: Arc<str>,
         id: u64,
-        told: &mut RowChanges,
+        changes: &mut RowChanges,
     ) -> ZooKeeperAnswer {
         let siblings = self.parents.entry(parent.clone()).or_default();
         let path = NodePath { parent, sequence: siblings.next };
         let node = Znode { path, id, created, owner };
         siblings.next += 1;
         siblings.children.insert(node.path.sequence, node.clone());
-        told.row(&name_of(&node), RowChange::Created { value: value_of(&node), lives: None });
+        changes.row(&name_of(&node), RowChange::Created { value: value_of(&node), lives: None });
         ZooKeeperAnswer::Created(node)
     }
 
-    fn delete(&mut self, path: &NodePath, told: &mut RowChanges) -> ZooKeeperAnswer {
+    fn delete(&mut self, path: &NodePath, changes: &mut RowChanges) -> ZooKeeperAnswer {
         match self.parents.get_mut(&path.parent).and_then(|parent| parent.children.remove(&path.sequence)) {
             Some(node) => {
-                told.row(&name_of(&node), RowChange::Removed { reason: EndReason::Deleted });
+                changes.row(&name_of(&node), RowChange::Removed { reason: EndReason::Deleted });
                 ZooKeeperAnswer::Deleted
             }
             None => ZooKeeperAnswer::NoNode,
@@ -80,7 +80,12 @@ impl Tree {
     }
 
     /// Ends a session, and deletes its nodes. `too_early` is the time that the session still had.
-    fn end(&mut self, session: SessionId, too_early: Option<Span>, told: &mut RowChanges) -> ZooKeeperAnswer {
+    fn end(
+        &mut self,
+        session: ZooKeeperSessionId,
+        too_early: Option<Span>,
+        changes: &mut RowChanges,
+    ) -> ZooKeeperAnswer {
         if self.sessions.remove(&session).is_none() {
             return ZooKeeperAnswer::SessionExpired;
         }
@@ -88,7 +93,7 @@ impl Tree {
             parent.children.retain(|_, node| {
                 let is_kept = node.owner != session;
                 if !is_kept {
-                    told.ended_with_session(&name_of(node), value_of(node), too_early);
+                    changes.ended_with_session(&name_of(node), value_of(node), too_early);
                 }
                 is_kept
             });
@@ -119,13 +124,13 @@ impl StateMachine for Tree {
     /// A node whose deletion a client waits for.
     type Watch = NodePath;
     type View = ZooKeeperView;
-    type Deadline = SessionId;
+    type Deadline = ZooKeeperSessionId;
 
     fn apply(
         &mut self,
         entry: AppliedEntry,
         command: ZooKeeperCommand,
-        told: &mut RowChanges,
+        changes: &mut RowChanges,
     ) -> ZooKeeperAnswer {
         if let Some(request) = command.request()
             && let Err(refusal) = self.accept(request)
@@ -137,16 +142,16 @@ impl StateMachine for Tree {
                 self.sessions.insert(entry.index, OpenSession { timeout, last: 0 });
                 ZooKeeperAnswer::Opened { session: entry.index }
             }
-            ZooKeeperCommand::Close { session } => self.end(session, None, told),
-            ZooKeeperCommand::Expire { session } => self.end(session, entry.too_early, told),
+            ZooKeeperCommand::Close { session } => self.end(session, None, changes),
+            ZooKeeperCommand::Expire { session } => self.end(session, entry.too_early, changes),
             ZooKeeperCommand::Create { request, parent, id } => {
-                self.create((request.session, entry.index), parent, id, told)
+                self.create((request.session, entry.index), parent, id, changes)
             }
             ZooKeeperCommand::Find { parent, id, .. } => {
                 let mut children = self.children(&parent).into_iter().flat_map(BTreeMap::values);
                 ZooKeeperAnswer::Found(children.find(|node| node.id == id).cloned())
             }
-            ZooKeeperCommand::Delete { path, .. } => self.delete(&path, told),
+            ZooKeeperCommand::Delete { path, .. } => self.delete(&path, changes),
         }
     }
 
@@ -177,15 +182,15 @@ impl StateMachine for Tree {
         (!parent.children.contains_key(&path.sequence)).then_some(ZooKeeperView::Deleted)
     }
 
-    fn deadline_restarted_by(&self, _watch: &NodePath) -> Option<SessionId> {
+    fn deadline_restarted_by(&self, _watch: &NodePath) -> Option<ZooKeeperSessionId> {
         None
     }
 
-    fn deadlines(&self) -> Vec<(SessionId, Span)> {
+    fn deadlines(&self) -> Vec<(ZooKeeperSessionId, Span)> {
         self.sessions.iter().map(|(id, session)| (*id, session.timeout)).collect()
     }
 
-    fn renewed_by(&self, query: &ZooKeeperQuery) -> Option<SessionId> {
+    fn renewed_by(&self, query: &ZooKeeperQuery) -> Option<ZooKeeperSessionId> {
         let (ZooKeeperQuery::Ping { session }
         | ZooKeeperQuery::Place { session, .. }
         | ZooKeeperQuery::Children { session, .. }) = query
@@ -195,7 +200,7 @@ impl StateMachine for Tree {
         self.sessions.contains_key(session).then_some(*session)
     }
 
-    fn renewed_by_command(&self, command: &ZooKeeperCommand) -> Option<SessionId> {
+    fn renewed_by_command(&self, command: &ZooKeeperCommand) -> Option<ZooKeeperSessionId> {
         command.request().map(|request| request.session)
     }
 
@@ -204,14 +209,14 @@ impl StateMachine for Tree {
         matches!(query, ZooKeeperQuery::Ping { .. })
     }
 
-    fn ended_by(&self, command: &ZooKeeperCommand) -> Option<SessionId> {
+    fn ended_by(&self, command: &ZooKeeperCommand) -> Option<ZooKeeperSessionId> {
         match command {
             ZooKeeperCommand::Expire { session } => Some(*session),
             _ => None,
         }
     }
 
-    fn command_at_deadline(&self, session: SessionId) -> ZooKeeperCommand {
+    fn command_at_deadline(&self, session: ZooKeeperSessionId) -> ZooKeeperCommand {
         ZooKeeperCommand::Expire { session }
     }
 
@@ -235,7 +240,7 @@ mod tests {
         tree.apply(AppliedEntry { index, name: None, too_early: None }, command, &mut RowChanges::default())
     }
 
-    fn create(session: SessionId, xid: u64, id: u64) -> ZooKeeperCommand {
+    fn create(session: ZooKeeperSessionId, xid: u64, id: u64) -> ZooKeeperCommand {
         ZooKeeperCommand::Create { request: RequestId { session, xid }, parent: "x".into(), id }
     }
 

@@ -63,6 +63,10 @@ pub(super) fn changes(
     let mut all = vec![(RemedyChange::AsItIs, advice.clone())];
     all.extend(other_options(advice, advised));
     all.extend(settings(advice, advised));
+    // Neither a mutex nor a check by the resource replaces a semaphore.
+    if advice.variant.is_semaphore() {
+        return all;
+    }
     all.extend(gates(advice));
     all.extend(OTHERS.iter().filter_map(|name| {
         let like = &advice.variant;
@@ -119,8 +123,8 @@ fn settings(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advic
         let changed = set(&[("expiry", SettingValue::Flag(true)), ("ttl", SettingValue::Span(ttl))]);
         all.push((RemedyChange::Expiry(ttl), changed));
     } else if is_off("deadline") {
-        let told = set(&[("deadline", SettingValue::Flag(true))]);
-        all.push((RemedyChange::Deadline, Advice { obeys_deadline: true, ..told }));
+        let with_deadline = set(&[("deadline", SettingValue::Flag(true))]);
+        all.push((RemedyChange::Deadline, Advice { obeys_deadline: true, ..with_deadline }));
     } else if !advice.obeys_deadline && (variant.descriptor.features)(&variant.settings).deadline {
         all.push((RemedyChange::Deadline, Advice { obeys_deadline: true, ..advice.clone() }));
     }

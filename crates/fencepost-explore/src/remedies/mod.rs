@@ -21,9 +21,10 @@ use fencepost_model::{Gate, Hazard, Span, property_name};
 use fencepost_scenario::Advice;
 
 /// The properties whose violations are reported.
-pub const REPORTED_PROPERTIES: [&str; 5] = [
+pub const REPORTED_PROPERTIES: [&str; 6] = [
     property_name::EXCLUSIVE_GRANT,
     property_name::EXCLUSIVE_BELIEF,
+    property_name::CAPACITY,
     property_name::EXCLUSIVE_EFFECT,
     property_name::NO_LOST_UPDATE,
     property_name::PROGRESS,
@@ -64,7 +65,7 @@ impl RemedyResult {
         let anyway = self.long_work.iter().flat_map(|work| &work.harm).map(|(property, _)| property);
         let mut left: Vec<&str> =
             all.chain(bad_days).chain(anyway).copied().filter(|property| self.is_harm(property)).collect();
-        left.sort_by_key(|property| REPORTED_PROPERTIES.iter().position(|told| told == property));
+        left.sort_by_key(|property| REPORTED_PROPERTIES.iter().position(|text| text == property));
         left.dedup();
         left
     }

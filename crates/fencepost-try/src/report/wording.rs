@@ -34,6 +34,9 @@ pub fn describe(finding: &ProgramFinding) -> String {
             let length = Span::from_secs((length.as_millis() + 500) / 1000);
             format!("nobody could get the lock for {}, although nobody used it", time(length))
         }
+        ProgramFinding::OverCapacity { holders, permits } => {
+            format!("{holders} copies worked at once, but the semaphore allows {permits}")
+        }
         ProgramFinding::Stuck => "nobody could get the lock any more".to_owned(),
         ProgramFinding::NeverEnds => "a copy never finished its work after the fault".to_owned(),
         ProgramFinding::LateWrite(key) => {
@@ -60,6 +63,7 @@ pub(super) fn describe_for(use_case: Option<UseCase>, finding: &ProgramFinding) 
     let property = match finding {
         ProgramFinding::LostUpdate { .. } | ProgramFinding::DoneAgain { .. } => property_name::NO_LOST_UPDATE,
         ProgramFinding::NotDone(_) if use_case == Some(UseCase::Scheduler) => property_name::COMPLETE,
+        ProgramFinding::OverCapacity { .. } => property_name::CAPACITY,
         ProgramFinding::Overlap => property_name::EXCLUSIVE_BELIEF,
         ProgramFinding::Stuck | ProgramFinding::Blocked(_) => property_name::PROGRESS,
         _ => return text,
@@ -87,7 +91,7 @@ pub(super) fn after(runs: &[Vec<PlacedFault>], store: ServerKind) -> Vec<String>
     for faults in runs {
         *kinds.entry(faults.iter().map(|planned| planned.fault).collect()).or_default() += 1;
     }
-    let told = kinds.into_iter().map(|(faults, places)| {
+    let text = kinds.into_iter().map(|(faults, places)| {
         let what = faults.iter().map(|fault| noun(*fault, store)).collect::<Vec<_>>().join(" and ");
         match places {
             _ if faults.is_empty() => "no fault at all".to_owned(),
@@ -95,7 +99,7 @@ pub(super) fn after(runs: &[Vec<PlacedFault>], store: ServerKind) -> Vec<String>
             _ => format!("{what}, at {places} places"),
         }
     });
-    told.collect()
+    text.collect()
 }
 
 fn noun(fault: InjectedFault, store: ServerKind) -> String {
