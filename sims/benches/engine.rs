@@ -5,6 +5,8 @@
 mod cell;
 #[path = "support/heap_loop.rs"]
 mod heap_loop;
+#[path = "support/plans.rs"]
+mod plans;
 #[path = "support/tiny.rs"]
 mod tiny;
 
@@ -42,6 +44,9 @@ fn runs(criterion: &mut Criterion) {
     let mut tiny = tiny::Tiny::new();
     group.throughput(Throughput::Elements(1));
     group.bench_function("tiny, judged, with a fault", |bencher| bencher.iter(|| tiny.run_next()));
+    let plans = plans::Plans::new();
+    group.sampling_mode(SamplingMode::Flat).sample_size(10).throughput(Throughput::Elements(plans.run(4)));
+    group.bench_function("systematic plans", |bencher| bencher.iter(|| plans.run(4)));
     group.finish();
 }
 

@@ -40,6 +40,13 @@ const TINY: (&str, usize) = ("tiny/2", 2_000);
 /// The name of the systematic search's benchmark, and its sampling rate: one in 40 first faults.
 const PLANS: (&str, usize) = ("plans/2", 40);
 
+/// Callgrind counts only the instructions inside this function, which leaves out start-up and parsing.
+#[inline(never)]
+#[unsafe(no_mangle)]
+fn measured(work: &mut dyn FnMut() -> u64) -> u64 {
+    std::hint::black_box(work())
+}
+
 fn main() {
     let Some(name) = std::env::args().nth(1) else {
         for engine in ["heap", "bare", "judged"] {
@@ -49,12 +56,13 @@ fn main() {
         return;
     };
     if name == PLANS.0 {
-        println!("plans {}", Plans::new().run(PLANS.1));
+        let plans = Plans::new();
+        println!("plans {}", measured(&mut || plans.run(PLANS.1)));
         return;
     }
     if name == TINY.0 {
         let mut tiny = Tiny::new();
-        println!("messages {}", (0..TINY.1).map(|_| tiny.run_next()).sum::<u64>());
+        println!("messages {}", measured(&mut || (0..TINY.1).map(|_| tiny.run_next()).sum()));
         return;
     }
     let parts = name.split_once('/').and_then(|(engine, clients)| Some((engine, clients.parse().ok()?)));
@@ -66,8 +74,11 @@ fn main() {
         std::process::exit(254);
     };
     let messages = match engine {
-        "heap" => heap_loop::run(clients, seconds * 1_000_000_000, 7).messages,
-        engine => Cell::new(clients, seconds).run(engine == "judged"),
+        "heap" => measured(&mut || heap_loop::run(clients, seconds * 1_000_000_000, 7).messages),
+        engine => {
+            let cell = Cell::new(clients, seconds);
+            measured(&mut || cell.run(engine == "judged"))
+        }
     };
     println!("messages {messages}");
 }

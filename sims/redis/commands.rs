@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 impl Entry {
     /// Sets the key if it does not exist.
+    #[inline(always)]
     pub(super) fn acquire(&self, settings: &RedisSettings) -> Command {
         let (key, value, mut lives) = (self.key.clone(), self.value, settings.key_ttl());
         if settings.has(RedisDefect::SetnxThenExpire) || settings.has(RedisDefect::WallClockExpiry) {
@@ -33,6 +34,7 @@ impl Entry {
     }
 
     /// The key of the counter for fencing tokens; `None` if there are no tokens.
+    #[inline]
     pub(super) fn counter(&self, settings: &RedisSettings) -> Option<Arc<str>> {
         settings.fencing.then(|| Keys::SHIPPED.counter_of(&self.key))
     }

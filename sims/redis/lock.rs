@@ -109,6 +109,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
     }
 
     /// Sends a command once and waits for its answer for up to `command_timeout`.
+    #[inline(always)]
     pub(super) fn send(&self, purpose: Purpose, command: Command) -> impl Future<Output = Reply<Answer>> {
         let until = self.env.mono() + self.settings.command_timeout;
         let command = match &self.rewrite {

@@ -31,7 +31,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
     ) -> RetryOutcome {
         let mut stray = None;
         let mut sent_at = self.env.mono();
-        for copy in 0..=retries {
+        for copy in 0..retries.saturating_add(1) {
             if copy > 0 {
                 let pause = self.settings.pause_before(copy);
                 if pause > Span::ZERO {

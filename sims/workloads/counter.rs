@@ -20,6 +20,10 @@ impl<E: ObservedEnv> Workload<E> for CounterWorkload {
         WorkloadSpec { name: "counter", about: "three increments of a counter under the lock" }
     }
 
+    fn is_self_contained(&self) -> bool {
+        true
+    }
+
     fn owner(&self, owner: Owner<E>) -> LocalBoxFuture<()> {
         Box::pin(common::run_owner(owner, count_up))
     }

@@ -15,6 +15,10 @@ impl<E: ObservedEnv> Workload<E> for NestedWorkload {
         WorkloadSpec { name: "nested", about: "two updates under the lock, each of which takes it once more" }
     }
 
+    fn is_self_contained(&self) -> bool {
+        true
+    }
+
     fn owner(&self, owner: Owner<E>) -> LocalBoxFuture<()> {
         Box::pin(common::run_owner(owner, update_twice))
     }

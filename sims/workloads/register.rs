@@ -15,6 +15,10 @@ impl<E: ObservedEnv> Workload<E> for RegisterWorkload {
         WorkloadSpec { name: "register", about: "read-modify-write of a register under the lock" }
     }
 
+    fn is_self_contained(&self) -> bool {
+        true
+    }
+
     fn owner(&self, owner: Owner<E>) -> LocalBoxFuture<()> {
         Box::pin(common::run_owner(owner, update))
     }

@@ -19,6 +19,10 @@ impl Workload<SimEnv> for UseCaseWorkload {
         WorkloadSpec { name: self.0.word(), about: self.0.meaning() }
     }
 
+    fn is_self_contained(&self) -> bool {
+        true
+    }
+
     fn owner(&self, owner: Owner<SimEnv>) -> LocalBoxFuture<()> {
         Box::pin(run(self.0, owner))
     }

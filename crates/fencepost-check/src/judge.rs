@@ -4,7 +4,9 @@ use crate::measure::{Measures, Meter};
 use crate::property::{EventSource, Property, RunEnd, built_in_properties};
 use crate::sometimes::MetConditions;
 use crate::{Findings, LockState, Rules};
-use fencepost_model::{Cast, EndOfRun, Event, Instant, Judgement, PropertyReport, UnclearReason, Verdict};
+use fencepost_model::{
+    Cast, EndOfRun, Event, EventKind, Instant, Judgement, PropertyReport, StoreEvent, UnclearReason, Verdict,
+};
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
@@ -12,9 +14,9 @@ use std::sync::Arc;
 /// Judges one run, event by event.
 pub struct Judge {
     state: LockState,
-    seats: Vec<PropertyState>,
+    checkers: Vec<PropertyState>,
     /// For each event source, the properties that look at its events.
-    hearers: [PropertySet; EventSource::ALL.len()],
+    subscribers: [PropertySet; EventSource::ALL.len()],
     seen: MetConditions,
     meter: Option<Meter>,
 }
@@ -29,7 +31,7 @@ struct PropertyState {
 #[derive(Clone, Copy)]
 struct PropertySet(u64);
 
-const SEATS: usize = u64::BITS as usize;
+const MAX_PROPERTIES: usize = u64::BITS as usize;
 
 enum State {
     Judging,
@@ -45,17 +47,19 @@ impl Judge {
 
     /// Panics if there are more than 64 properties.
     pub fn with(cast: Arc<Cast>, rules: impl Into<Arc<Rules>>, properties: Vec<Box<dyn Property>>) -> Judge {
-        assert!(properties.len() <= SEATS, "a table seats {SEATS} properties");
+        assert!(properties.len() <= MAX_PROPERTIES, "at most {MAX_PROPERTIES} properties can be judged");
         let rules = rules.into();
-        let seats = properties.into_iter().map(|property| PropertyState::new(property, &rules, &cast));
-        let seats: Vec<PropertyState> = seats.collect();
-        let hearers = EventSource::ALL.map(|source| {
-            PropertySet::of(&seats, |seat| seat.judges() && seat.property.subscribes_to(source, &cast))
+        let checkers = properties.into_iter().map(|property| PropertyState::new(property, &rules, &cast));
+        let checkers: Vec<PropertyState> = checkers.collect();
+        let subscribers = EventSource::ALL.map(|source| {
+            PropertySet::of(&checkers, |checker| {
+                checker.judges() && checker.property.subscribes_to(source, &cast)
+            })
         });
         Judge {
             state: LockState::new(cast, rules),
-            seats,
-            hearers,
+            checkers,
+            subscribers,
             seen: MetConditions::default(),
             meter: None,
         }
@@ -69,6 +73,19 @@ impl Judge {
 
     /// Processes the next event. Events must be passed in order.
     pub fn observe(&mut self, event: &Event) {
+        match &event.kind {
+            // Every request causes these two events, and usually no property subscribes to them.
+            EventKind::Store(store @ (StoreEvent::Row { .. } | StoreEvent::Answered { .. }))
+                if self.meter.is_none() && self.subscribers[EventSource::Store as usize].is_empty() =>
+            {
+                self.state.take_unobserved(event, store)
+            }
+            _ => self.publish(event),
+        }
+    }
+
+    #[inline(never)]
+    fn publish(&mut self, event: &Event) {
         let Some(source) = EventSource::of(&event.kind) else { return };
         if let Some(meter) = &mut self.meter {
             meter.before(event, &self.state);
@@ -78,9 +95,9 @@ impl Judge {
             meter.observe(event, &self.state);
         }
         self.seen.note(event, &self.state);
-        let hearers = self.hearers[source as usize];
-        if !hearers.is_empty() {
-            self.ask(hearers, |property, state, findings| property.observe(event, state, findings));
+        let subscribers = self.subscribers[source as usize];
+        if !subscribers.is_empty() {
+            self.ask(subscribers, |property, state, findings| property.observe(event, state, findings));
         }
     }
 
@@ -93,12 +110,12 @@ impl Judge {
     pub fn finish_measured(mut self, how: EndOfRun, at: Instant) -> (Judgement, Option<Measures>) {
         self.state.close(at);
         let end = RunEnd { how, at, n: self.state.event() };
-        let judging = PropertySet::of(&self.seats, PropertyState::judges);
+        let judging = PropertySet::of(&self.checkers, PropertyState::judges);
         self.ask(judging, |property, state, findings| property.finish(&end, state, findings));
         let measures = self.meter.map(|meter| meter.finish(&self.state));
         let judgement = Judgement {
             seen: self.seen.words(self.state.rules()),
-            properties: self.seats.into_iter().map(PropertyState::into_report).collect(),
+            properties: self.checkers.into_iter().map(PropertyState::into_report).collect(),
         };
         (judgement, measures)
     }
@@ -110,42 +127,40 @@ impl Judge {
         mut places: PropertySet,
         mut question: impl FnMut(&mut dyn Property, &LockState, &mut Findings),
     ) {
-        let Judge { state, seats, .. } = self;
-        let mut running = 0;
+        let (state, checkers) = (&self.state, &mut self.checkers[..]);
         while !places.is_empty() {
             let round = catch_unwind(AssertUnwindSafe(|| {
-                while let Some(place) = places.take_first() {
-                    let seat = &mut seats[place];
-                    if seat.judges() {
-                        running = place;
-                        question(&mut *seat.property, state, &mut seat.findings);
-                    }
+                while let Some(place) = places.first() {
+                    let checker = &mut checkers[place];
+                    question(&mut *checker.property, state, &mut checker.findings);
+                    places.remove_first();
                 }
             }));
-            if let Err(panic) = round {
-                seats[running].state = State::Panicked(message_of(&*panic));
+            if let (Err(panic), Some(place)) = (round, places.first()) {
+                places.remove_first();
+                self.subscribers.iter_mut().for_each(|set| set.0 &= !(1 << place));
+                checkers[place].state = State::Panicked(message_of(&*panic));
             }
         }
     }
 }
 
 impl PropertySet {
-    fn of(seats: &[PropertyState], is_there: impl Fn(&PropertyState) -> bool) -> PropertySet {
-        let bit = |(place, seat)| u64::from(is_there(seat)) << place;
-        PropertySet(seats.iter().enumerate().map(bit).sum())
+    fn of(checkers: &[PropertyState], is_there: impl Fn(&PropertyState) -> bool) -> PropertySet {
+        let bit = |(place, checker)| u64::from(is_there(checker)) << place;
+        PropertySet(checkers.iter().enumerate().map(bit).sum())
     }
 
     const fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    fn take_first(&mut self) -> Option<usize> {
-        if self.is_empty() {
-            return None;
-        }
-        let place = self.0.trailing_zeros() as usize;
+    fn first(self) -> Option<usize> {
+        (!self.is_empty()).then(|| self.0.trailing_zeros() as usize)
+    }
+
+    fn remove_first(&mut self) {
         self.0 &= self.0 - 1;
-        Some(place)
     }
 }
 

@@ -21,6 +21,11 @@ pub trait Env: Clone + 'static {
 
     /// A random time from `least` to `most`, uniformly distributed; `least` if `most` is smaller.
     fn random_span(&self, least: Span, most: Span) -> Span {
+        if most <= least {
+            // Use up a number anyway, so that later draws do not depend on the range.
+            self.random();
+            return least;
+        }
         let width = u128::from(most.saturating_sub(least).0) + 1;
         least + Span(((u128::from(self.random()) * width) >> 64) as u64)
     }

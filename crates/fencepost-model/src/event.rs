@@ -1,4 +1,6 @@
 //! The events of a run. Checkers see these and nothing else.
+//!
+//! The frequent enums are `repr(u8)`, because a plain tag is cheaper to match than one hidden in a field.
 
 use crate::{
     Access, FaultId, Finding, Instant, LockId, LogChange, MachineId, Mode, Mono, NodeId, OpTag, OwnerId,
@@ -34,6 +36,7 @@ impl Event {
 /// An event, grouped by its source.
 #[derive(Clone, Debug, PartialEq, Hash, Serialize)]
 #[serde(tag = "from", rename_all = "kebab-case")]
+#[repr(u8)]
 pub enum EventKind {
     /// An owner's call to the lock, or a change in whether the owner thinks it holds the lock.
     Client(ClientEvent),
@@ -85,6 +88,7 @@ pub enum Refusal {
 /// The result of a call, as the owner's code was told.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case", tag = "outcome")]
+#[repr(u8)]
 pub enum Outcome {
     /// For acquire: the caller holds the lock.
     Granted {
@@ -142,6 +146,7 @@ pub enum BeliefEnd {
 /// owner has a belief as long as it has reason to think that it holds the lock.
 #[derive(Clone, Debug, PartialEq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case", tag = "event")]
+#[repr(u8)]
 pub enum ClientEvent {
     Invoked {
         tag: OpTag,
@@ -213,6 +218,7 @@ pub enum StoreValue {
 /// The effect of a command on a row: a key, a node or a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
+#[repr(u8)]
 pub enum RowChange {
     Created {
         value: StoreValue,
@@ -267,6 +273,7 @@ pub enum EndReason {
 /// Events that servers report about their data stores.
 #[derive(Clone, Debug, PartialEq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case", tag = "event")]
+#[repr(u8)]
 pub enum StoreEvent {
     /// A command changed a row, or could have changed it.
     Row {
@@ -313,6 +320,7 @@ pub enum StoreEvent {
 /// from store events.
 #[derive(Clone, Debug, PartialEq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case", tag = "event")]
+#[repr(u8)]
 pub enum TenureEvent {
     Granted {
         tenure: TenureId,

@@ -80,7 +80,8 @@ pub fn run_branches(
 ) -> Vec<BranchResult> {
     debug_assert!(branches.is_sorted_by_key(|branch| branch.step));
     let mut results = Vec::with_capacity(branches.len());
-    let Some(mut region) = system.is_self_contained().then(Region::new).flatten() else { return results };
+    let can_be_saved = system.is_self_contained() && workload.is_self_contained();
+    let Some(mut region) = can_be_saved.then(Region::new).flatten() else { return results };
     quiet_panics();
     let _active = region.enter();
     let run = || {

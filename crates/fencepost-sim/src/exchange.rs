@@ -3,7 +3,7 @@
 
 use crate::network::ConnectionId;
 use crate::waker;
-use fencepost_model::{Instant, Mono, OpTag, ProcessId, TenureId};
+use fencepost_model::{Instant, OpTag, ProcessId, TenureId};
 use std::any::Any;
 use std::cell::Cell;
 use std::fmt;
@@ -32,33 +32,14 @@ pub(crate) struct MessageCause {
 pub(crate) struct Exchange {
     pub client: ProcessId,
     pub server: ProcessId,
-    pub label: MessageLabel,
-    /// When the request times out, on the client's monotonic clock.
-    pub deadline: Mono,
-    pub cause: Cell<MessageCause>,
-    /// `None` before the request is sent, and if it is sent as a datagram.
-    pub connection: Cell<Option<ConnectionId>>,
-    /// When the request left the client's machine. Set when it reaches the server.
+    pub answer_label: &'static str,
+    pub cause: MessageCause,
+    /// `None` if the request is sent as a datagram.
+    pub connection: Option<ConnectionId>,
+    /// When the request left the client's machine. A handshake may delay that.
     pub sent: Cell<Instant>,
     pub answer: Cell<Option<Box<dyn Any>>>,
     pub wait: Wait,
-}
-
-impl Exchange {
-    #[inline]
-    pub fn new(client: ProcessId, server: ProcessId, label: MessageLabel, deadline: Mono) -> Rc<Exchange> {
-        Rc::new(Exchange {
-            client,
-            server,
-            label,
-            deadline,
-            cause: Cell::default(),
-            connection: Cell::new(None),
-            sent: Cell::default(),
-            answer: Cell::new(None),
-            wait: Wait::default(),
-        })
-    }
 }
 
 /// The destination of an answer. A server may keep it for as long as it likes.
@@ -68,12 +49,12 @@ pub struct ReplyTo(pub(crate) Rc<Exchange>);
 impl ReplyTo {
     /// The connection on which the request came; `None` if it came as a datagram.
     pub fn connection(&self) -> Option<ConnectionId> {
-        self.0.connection.get()
+        self.0.connection
     }
 
     /// The name of the answer, by which scenario files choose it.
     pub fn label(&self) -> &'static str {
-        self.0.label.answer
+        self.0.answer_label
     }
 }
 
@@ -87,10 +68,12 @@ impl fmt::Debug for ReplyTo {
 #[derive(Default)]
 pub(crate) struct Wait {
     pub status: Cell<WaitStatus>,
-    /// The slot of the task to wake, if the simulator's executor polled the future directly.
-    task: Cell<Option<u32>>,
+    /// The slot of the task to wake. Only valid if `is_direct` is set.
+    task: Cell<u32>,
+    /// Whether the simulator's executor polled the future with its own waker.
+    is_direct: Cell<bool>,
     /// The waker to call instead, if a combinator with its own waker polled the future.
-    waker: Cell<Option<Waker>>,
+    waker: Cell<Option<Box<Waker>>>,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -115,10 +98,17 @@ impl Wait {
     /// Registers the task to wake when the wait ends.
     #[inline]
     pub fn register(&self, context: &Context<'_>) {
-        self.task.set(waker::task_of(context.waker()));
-        if self.task.get().is_none() {
-            self.waker.set(Some(context.waker().clone()));
+        let task = waker::task_of(context.waker());
+        self.is_direct.set(task.is_some());
+        match task {
+            Some(task) => self.task.set(task),
+            None => self.register_waker(context.waker()),
         }
+    }
+
+    #[cold]
+    fn register_waker(&self, waker: &Waker) {
+        self.waker.set(Some(Box::new(waker.clone())));
     }
 
     /// Ends the wait, unless it has ended already. Returns the task to poll next; a combinator's waker is
@@ -129,9 +119,17 @@ impl Wait {
             return None;
         }
         self.status.set(status);
-        if self.task.get().is_none() {
-            self.waker.take()?.wake();
+        if self.is_direct.get() {
+            return Some(self.task.get());
         }
-        self.task.get()
+        self.call_waker();
+        None
+    }
+
+    #[cold]
+    fn call_waker(&self) {
+        if let Some(waker) = self.waker.take() {
+            waker.wake();
+        }
     }
 }

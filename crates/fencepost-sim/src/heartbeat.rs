@@ -28,18 +28,17 @@ impl Heartbeat {
         MINE.set(Some(self));
     }
 
-    fn beat(&self) {
+    /// Reports that code under test begins to run, or returns.
+    #[inline]
+    pub(crate) fn beat(&self) {
         // A separate load and store is safe, because no other thread writes the counter.
         self.0.store(self.0.load(Ordering::Relaxed) + 1, Ordering::Relaxed);
     }
 }
 
-/// Reports that code under test begins to run, or returns, on this thread.
 #[inline]
-pub(crate) fn beat() {
-    if let Some(heartbeat) = MINE.get() {
-        heartbeat.beat();
-    }
+pub(crate) fn of_this_thread() -> Option<&'static Heartbeat> {
+    MINE.get()
 }
 
 #[cfg(test)]

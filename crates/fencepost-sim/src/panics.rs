@@ -14,23 +14,23 @@ thread_local! {
 }
 
 /// Runs code under test. Returns a panic as a finding, and prints nothing.
+#[inline(always)]
 pub(crate) fn contain<T>(work: impl FnOnce() -> T) -> Result<T, Finding> {
-    let outer = CONTAINED.replace(true);
-    if outer {
-        return catch_unwind(AssertUnwindSafe(work)).map_err(|payload| finding_of(&*payload));
-    }
-    heartbeat::beat();
+    let is_nested = CONTAINED.replace(true);
+    let heartbeat = heartbeat::of_this_thread().filter(|_| !is_nested);
+    heartbeat.inspect(|it| it.beat());
     let result = catch_unwind(AssertUnwindSafe(work));
-    heartbeat::beat();
-    CONTAINED.set(false);
-    result.map_err(|payload| finding_of(&*payload))
+    heartbeat.inspect(|it| it.beat());
+    CONTAINED.set(is_nested);
+    result.map_err(finding_of)
 }
 
-fn finding_of(payload: &(dyn Any + Send)) -> Finding {
+#[cold]
+fn finding_of(payload: Box<dyn Any + Send>) -> Finding {
     if payload.is::<Spinning>() {
         return Finding::Spun;
     }
-    Finding::Panicked(message_of(payload))
+    Finding::Panicked(message_of(&*payload))
 }
 
 pub(crate) fn message_of(payload: &(dyn Any + Send)) -> String {

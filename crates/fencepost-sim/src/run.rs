@@ -177,6 +177,11 @@ fn schedule_beginning(state: &mut WorldState, topology: &Topology) {
 }
 
 impl Subject<'_> {
+    /// Whether both the lock and the workload use nothing but the simulated environment.
+    pub fn is_self_contained(&self) -> bool {
+        self.system.is_self_contained() && self.workload.is_self_contained()
+    }
+
     /// The system's servers.
     pub fn servers(&self) -> Rc<[ProcessId]> {
         ids_of(&self.topology.cast, ProcessRole::Server).collect()
@@ -197,6 +202,8 @@ impl Subject<'_> {
         schedule_beginning(&mut state, topology);
         let shared = Rc::new(Shared { state: RefCell::new(state), spawned: RefCell::default() });
         let servers = servers_of(plan, &topology.cast, system);
+        // Only code that may read the clocks of `std` needs them to follow simulated time, which is slow.
+        let clock = if self.is_self_contained() { RuntimeClock::bare() } else { clock };
         let mut world = World::new(shared, servers, tasks, start_client, clock);
         world.has_early_tail = options.early_tail;
         world

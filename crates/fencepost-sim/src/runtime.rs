@@ -70,7 +70,7 @@ pub(crate) struct RuntimeClock {
 }
 
 impl RuntimeClock {
-    fn bare() -> RuntimeClock {
+    pub fn bare() -> RuntimeClock {
         RuntimeClock {
             #[cfg(madsim)]
             clock: None,

@@ -66,7 +66,7 @@ pub(crate) fn has_woken() -> bool {
 }
 
 /// Moves the tasks that were woken through wakers to `ready`.
-#[inline(never)]
+#[cold]
 pub(crate) fn take_woken(ready: &mut std::collections::VecDeque<u32>) {
     ANY.set(false);
     WOKEN.with_borrow_mut(|woken| ready.extend(woken.tasks.drain(..)));

@@ -150,14 +150,14 @@ fn count(program: &PathBuf, profiles: &Path, name: &str) -> io::Result<Cell> {
     let profile = profiles.join(name.replace('/', "-")).with_extension("out");
     println!("callgrind {name}");
     let run = Command::new("valgrind")
-        .arg("--tool=callgrind")
+        .args(["--tool=callgrind", "--toggle-collect=measured"])
         .arg(format!("--callgrind-out-file={}", profile.display()))
         .arg(program)
         .arg(name)
         .output()?;
     let (said, counted) = (String::from_utf8_lossy(&run.stdout), String::from_utf8_lossy(&run.stderr));
     match (collected(&counted), messages(&said)) {
-        (Some(instructions), Some(messages)) if run.status.success() => {
+        (Some(instructions), Some(messages)) if run.status.success() && instructions > 0 => {
             Ok(Cell { name: name.to_owned(), instructions, messages })
         }
         _ => Err(io::Error::other(format!("cell {name} gave no count:\n{said}{counted}"))),

@@ -15,6 +15,10 @@ impl<E: ObservedEnv> Workload<E> for HoldOnly {
         WorkloadSpec { name: "hold-only", about: "take, hold, give back" }
     }
 
+    fn is_self_contained(&self) -> bool {
+        true
+    }
+
     fn owner(&self, owner: Owner<E>) -> LocalBoxFuture<()> {
         Box::pin(async move {
             while owner.may_begin() {

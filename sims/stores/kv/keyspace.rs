@@ -58,6 +58,7 @@ impl KeyState {
 
 impl Keyspace {
     /// Executes a command. `now` is the reading of the wall clock, in milliseconds since the epoch.
+    #[inline(always)]
     pub fn execute(&mut self, command: &Command, now: i64) -> Answer {
         match command {
             Command::SetIfAbsent { key, value, lives } => match self.get(key, now) {
@@ -82,6 +83,7 @@ impl Keyspace {
         }
     }
 
+    #[inline(never)]
     fn eval(&mut self, script: &Script, now: i64) -> Answer {
         match script {
             Script::SetIfAbsentAndCount { key, value, lives, counter } => match self.get(key, now) {
@@ -278,7 +280,7 @@ impl Keyspace {
     }
 
     /// Like [`Keyspace::take_changes`], but cheaper for a caller that does not keep the keys.
-    #[inline]
+    #[inline(always)]
     pub(super) fn for_each_change(&mut self, mut report: impl FnMut(&Arc<str>, RowChange)) {
         self.changes.iter().for_each(|(key, change)| report(key, *change));
         self.changes.clear();
@@ -374,6 +376,7 @@ impl Keyspace {
         }
     }
 
+    #[inline]
     pub(super) fn untouched(&mut self, key: &Arc<str>, answer: Answer) -> Answer {
         self.changes.push((key.clone(), RowChange::Attempted));
         answer

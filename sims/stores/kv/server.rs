@@ -305,6 +305,7 @@ impl KvServer {
     }
 
     /// Schedules the next run of the expiry cycle, if there is something to expire.
+    #[inline(always)]
     pub(super) fn arm_cycle(&mut self, world: &mut ServerContext<'_>) {
         if !self.cycle_armed && !self.is_replica() && self.keys.has_expiring_keys() {
             self.cycle_armed = true;

@@ -39,13 +39,13 @@ impl Property for Available {
     }
 
     fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
-        matches!(source, EventSource::Client | EventSource::Tenure | EventSource::World)
+        matches!(source, EventSource::Call | EventSource::Owner | EventSource::Tenure | EventSource::World)
     }
 
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         match (&event.kind, state.changes().touched) {
             (EventKind::World(_), _) | (_, ChangedLocks::All) => {
-                state.locks().for_each(|lock| self.look_at(lock, state, findings));
+                self.look_at_all(state, findings);
             }
             (_, ChangedLocks::One(lock)) => self.look_at(lock, state, findings),
             (_, ChangedLocks::Nothing) => {}
@@ -54,6 +54,11 @@ impl Property for Available {
 }
 
 impl Available {
+    #[inline(never)]
+    fn look_at_all(&mut self, state: &LockState, findings: &mut Findings) {
+        state.locks().for_each(|lock| self.look_at(lock, state, findings));
+    }
+
     fn look_at(&mut self, lock: LockId, state: &LockState, findings: &mut Findings) {
         if self.waits.len() <= lock.index() {
             self.waits.resize(lock.index() + 1, None);

@@ -40,7 +40,7 @@ impl Property for Complete {
     }
 
     fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
-        matches!(source, EventSource::Client | EventSource::Resource)
+        matches!(source, EventSource::Call | EventSource::Owner | EventSource::Resource)
     }
 
     fn observe(&mut self, event: &Event, state: &LockState, _: &mut Findings) {

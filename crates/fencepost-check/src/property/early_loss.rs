@@ -30,7 +30,7 @@ impl Property for UsableLease {
     }
 
     fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
-        matches!(source, EventSource::Client | EventSource::Tenure)
+        matches!(source, EventSource::Owner | EventSource::Tenure)
     }
 
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
@@ -63,7 +63,7 @@ impl Property for KeepsRenewing {
     }
 
     fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
-        matches!(source, EventSource::Client | EventSource::Tenure)
+        matches!(source, EventSource::Call | EventSource::Owner | EventSource::Tenure)
     }
 
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
@@ -141,6 +141,7 @@ impl<'a> Loss<'a> {
         Loss::of(id, cause, state)
     }
 
+    #[cold]
     fn of(id: TenureId, cause: LossCause, state: &'a LockState) -> Option<Loss<'a>> {
         let (tenure, level) = (state.tenure(id)?, state.rules().features.service_level?);
         let belief = &tenure.belief;

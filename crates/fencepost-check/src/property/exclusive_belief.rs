@@ -22,7 +22,7 @@ impl Property for ExclusiveBelief {
     }
 
     fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
-        source == EventSource::Client
+        source == EventSource::Owner
     }
 
     fn observe(&mut self, _: &Event, state: &LockState, findings: &mut Findings) {

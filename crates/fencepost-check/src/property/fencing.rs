@@ -44,7 +44,7 @@ impl Property for Fencing {
     }
 
     fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
-        matches!(source, EventSource::Client | EventSource::Tenure)
+        matches!(source, EventSource::Call | EventSource::Owner | EventSource::Tenure)
     }
 
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {

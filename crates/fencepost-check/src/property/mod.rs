@@ -68,7 +68,7 @@ pub use truthful::Truthful;
 pub use well_behaved::WellBehaved;
 
 use crate::{Findings, LockState, Rules};
-use fencepost_model::{Cast, EndOfRun, Event, EventKind, Instant};
+use fencepost_model::{Cast, ClientEvent, EndOfRun, Event, EventKind, Instant};
 
 /// A rule that no run may break.
 ///
@@ -124,8 +124,10 @@ pub trait Property {
 /// The source of an event; see [`EventKind`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EventSource {
-    /// An owner's calls, and changes in whether it thinks it holds the lock.
-    Client,
+    /// An owner's call of the lock begins or returns.
+    Call,
+    /// All other events of an owner, such as a change in whether it thinks it holds the lock.
+    Owner,
     /// A server. Its events do not change the state of tenures or locks; the tenure events that are
     /// derived from them do.
     Store,
@@ -137,8 +139,9 @@ pub enum EventSource {
 }
 
 impl EventSource {
-    pub const ALL: [EventSource; 5] = [
-        EventSource::Client,
+    pub const ALL: [EventSource; 6] = [
+        EventSource::Call,
+        EventSource::Owner,
         EventSource::Store,
         EventSource::Tenure,
         EventSource::Resource,
@@ -148,7 +151,10 @@ impl EventSource {
     /// The source of an event; `None` for trace events, which properties never see.
     pub const fn of(event: &EventKind) -> Option<EventSource> {
         match event {
-            EventKind::Client(_) => Some(EventSource::Client),
+            EventKind::Client(ClientEvent::Invoked { .. } | ClientEvent::Returned { .. }) => {
+                Some(EventSource::Call)
+            }
+            EventKind::Client(_) => Some(EventSource::Owner),
             EventKind::Store(_) => Some(EventSource::Store),
             EventKind::Tenure(_) => Some(EventSource::Tenure),
             EventKind::Resource(_) => Some(EventSource::Resource),

@@ -9,6 +9,7 @@ use fencepost_model::{Evidence, TenureId};
 ///
 /// Intervals do not include their end. If one ends and another starts at the same instant, the end
 /// has the smaller event number. So whatever is still open at a start overlaps.
+#[inline]
 pub(super) fn check_overlaps(
     change: Option<(TenureId, Boundary)>,
     open: fn(&LockState, TenureId) -> &[TenureId],

@@ -42,7 +42,7 @@ impl Property for Progress {
     }
 
     fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
-        matches!(source, EventSource::Client | EventSource::Tenure | EventSource::World)
+        matches!(source, EventSource::Call | EventSource::Owner | EventSource::Tenure | EventSource::World)
     }
 
     fn observe(&mut self, _: &Event, state: &LockState, findings: &mut Findings) {

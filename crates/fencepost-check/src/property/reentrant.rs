@@ -39,7 +39,7 @@ impl Property for Reentrant {
     }
 
     fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
-        matches!(source, EventSource::Client | EventSource::Tenure)
+        matches!(source, EventSource::Call | EventSource::Owner | EventSource::Tenure)
     }
 
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {

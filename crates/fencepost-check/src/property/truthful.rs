@@ -74,7 +74,7 @@ impl Property for Truthful {
     }
 
     fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
-        matches!(source, EventSource::Client | EventSource::Tenure)
+        matches!(source, EventSource::Call | EventSource::Tenure)
     }
 
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {

@@ -14,7 +14,7 @@ impl Property for WellBehaved {
     }
 
     fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
-        source == EventSource::Client
+        source == EventSource::Owner
     }
 
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {

@@ -71,6 +71,14 @@ impl LockState {
         }
     }
 
+    /// A cheaper `take` for a store event that no property sees, so that `changes` need not be reset.
+    #[inline]
+    pub(crate) fn take_unobserved(&mut self, event: &Event, store: &StoreEvent) {
+        (self.now, self.event) = (event.at, event.n);
+        self.take_store(store);
+    }
+
+    #[inline(always)]
     fn take_store(&mut self, event: &StoreEvent) {
         let at = self.now;
         match event {
@@ -163,6 +171,7 @@ impl LockState {
         }
     }
 
+    #[inline(never)]
     fn take_world(&mut self, event: &WorldEvent) {
         let at = self.now;
         self.health.take(event, at, &self.cast);
@@ -387,6 +396,7 @@ impl LockState {
     }
 
     /// Returns a lock, and marks it as touched by this event.
+    #[inline(always)]
     fn lock_mut(&mut self, lock: LockId) -> &mut super::LockTenures {
         self.changes.touched = match self.changes.touched {
             ChangedLocks::Nothing => ChangedLocks::One(lock),
@@ -394,9 +404,14 @@ impl LockState {
             _ => ChangedLocks::All,
         };
         if self.locks.len() <= lock.index() {
-            self.locks.resize_with(lock.index() + 1, Default::default);
+            self.add_locks_up_to(lock);
         }
         &mut self.locks[lock.index()]
+    }
+
+    #[cold]
+    fn add_locks_up_to(&mut self, lock: LockId) {
+        self.locks.resize_with(lock.index() + 1, Default::default);
     }
 
     fn with_process(&mut self, process: ProcessId, change: impl FnOnce(&mut super::ProcessState)) {

@@ -122,13 +122,15 @@ impl Distribution {
 /// Interpolates evenly spaced quantiles at cumulative probability `rank / 2^64`.
 #[inline]
 fn interpolated(quantiles: &[u64], rank: u64) -> u64 {
-    let pieces = (quantiles.len() - 1) as u128;
-    if pieces == 0 {
-        return quantiles[0];
-    }
-    let position = u128::from(rank) * pieces;
-    let (index, fraction) = ((position >> 64) as usize, position as u64);
-    let (low, high) = (quantiles[index], quantiles[index + 1]);
+    let (low, high, fraction) = match *quantiles {
+        [low, high] => (low, high, rank),
+        [only] => return only,
+        _ => {
+            let position = u128::from(rank) * (quantiles.len() - 1) as u128;
+            let index = (position >> 64) as usize;
+            (quantiles[index], quantiles[index + 1], position as u64)
+        }
+    };
     low + ((u128::from(high - low) * u128::from(fraction)) >> 64) as u64
 }
 

@@ -14,9 +14,6 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll};
 
-/// The number of calls that a task may make to its environment without yielding before it counts as spinning.
-const CALLS_WITHOUT_WAITING: u32 = 100_000;
-
 /// The panic payload that stops a spinning task.
 pub(crate) struct Spinning;
 
@@ -59,7 +56,8 @@ impl WorldState {
         if task.operation.is_some() {
             self.clients.operation.clone_from(&task.operation);
         }
-        (self.clients.task, self.clients.calls) = (slot, 0);
+        self.clients.task = slot;
+        self.clients.reset_calls();
         if !self.watches_points(PointKind::ClockRead) {
             self.clients.clock = Some(self.machines.clock_of(task.process).mono(self.now));
         }
@@ -68,10 +66,10 @@ impl WorldState {
     /// Counts a call from client code, and stops the code if it makes too many without yielding.
     #[inline(always)]
     fn count_call(&mut self) {
-        self.clients.calls += 1;
-        if self.clients.calls > CALLS_WITHOUT_WAITING {
-            // Count again from zero, because destructors also call the environment while the panic unwinds.
-            self.clients.calls = 0;
+        self.clients.calls_left -= 1;
+        if self.clients.calls_left == 0 {
+            // Destructors also call the environment while the panic unwinds.
+            self.clients.reset_calls();
             panic_any(Spinning);
         }
     }
@@ -165,13 +163,14 @@ impl Env for SimEnv {
         state.clients.clock.unwrap_or_else(|| self.read_clock(state, MachineClock::mono))
     }
 
+    #[inline(always)]
     fn random(&self) -> u64 {
-        self.with(|state| {
-            let Some(operation) = &state.clients.operation else { return state.random_of(self.process) };
-            operation.randoms.set(operation.randoms.get() + 1);
-            let origin = state.draws.origins.operation(operation.tag, 2);
-            state.draws.draw(DrawPurpose::Random, origin, operation.randoms.get())
-        })
+        let state = &mut *self.shared.state.borrow_mut();
+        state.count_call();
+        let Some(operation) = &state.clients.operation else { return state.random_of(self.process) };
+        operation.randoms.set(operation.randoms.get() + 1);
+        let origin = state.draws.origins.operation(operation.tag, 2);
+        state.draws.draw(DrawPurpose::Random, origin, operation.randoms.get())
     }
 
     fn sleep_until(&self, at: Mono) -> impl Future<Output = ()> + 'static {
@@ -196,14 +195,17 @@ impl Sleep {
         if wait.is_none() && env.mono() >= *at {
             return Poll::Ready(());
         }
-        env.with(|state| {
-            let wait = wait.get_or_insert_with(|| {
-                let wait = Rc::<Wait>::default();
-                state.set_timer(env.process, *at, Due::Sleep(wait.clone()));
-                wait
-            });
-            wait.register(context);
-        });
+        let state = &mut *env.shared.state.borrow_mut();
+        state.count_call();
+        match wait {
+            Some(wait) => wait.register(context),
+            None => {
+                let new = Rc::<Wait>::default();
+                new.register(context);
+                *wait = Some(new.clone());
+                state.set_timer(env.process, *at, Due::Sleep(new));
+            }
+        }
         Poll::Pending
     }
 }

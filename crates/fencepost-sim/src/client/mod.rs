@@ -16,6 +16,9 @@ use std::cell::Cell;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+/// The number of calls that a task may make to its environment without yielding before it counts as spinning.
+const CALLS_WITHOUT_WAITING: u32 = 100_000;
+
 /// An operation of an owner, whose messages and tasks may still be under way.
 pub(crate) struct Operation {
     pub tag: OpTag,
@@ -46,8 +49,8 @@ pub(crate) struct Clients {
     pub task: u32,
     /// The operation whose code is running.
     pub operation: Option<Rc<Operation>>,
-    /// The number of calls that the running code has made into the world.
-    pub calls: u32,
+    /// The number of calls that the running code may still make before it counts as spinning.
+    calls_left: u32,
     /// The cached monotonic time of the running task's machine. `None` between polls, and whenever a fault may
     /// affect the reading.
     pub clock: Option<Mono>,
@@ -55,6 +58,7 @@ pub(crate) struct Clients {
 
 impl Clients {
     pub fn begin(&mut self, cast: &Cast) {
+        self.reset_calls();
         self.owners.extend(cast.owners.iter().map(|entry| OwnerState {
             process: entry.process,
             incarnation: 0,
@@ -66,10 +70,15 @@ impl Clients {
     }
 
     pub fn clear(&mut self) {
-        let Clients { owners, clock, ready, task, operation, calls } = self;
+        let Clients { owners, clock, ready, task, operation, calls_left } = self;
         owners.clear();
         ready.clear();
-        (*task, *operation, *calls, *clock) = (0, None, 0, None);
+        (*task, *operation, *calls_left, *clock) = (0, None, 0, None);
+    }
+
+    #[inline]
+    pub fn reset_calls(&mut self) {
+        self.calls_left = CALLS_WITHOUT_WAITING + 1;
     }
 
     #[inline]
@@ -96,7 +105,7 @@ impl Clients {
     }
 
     /// Hands an answer to the task that waits for it. A late or repeated answer is dropped.
-    #[inline]
+    #[inline(always)]
     pub fn answer(&mut self, exchange: &Exchange, body: Box<dyn Any>) {
         if exchange.wait.is_open() {
             exchange.answer.set(Some(body));

@@ -1,7 +1,7 @@
 //! A client's request to a server, and the wait for its answer.
 
 use super::{DedicatedConnection, SimEnv};
-use crate::exchange::{Exchange, MessageCause, MessageLabel, WaitStatus};
+use crate::exchange::{Exchange, MessageCause, MessageLabel, Wait, WaitStatus};
 use crate::machine::Due;
 use crate::network::{Body, ConnectionId, Datagram};
 use crate::world::WorldState;
@@ -10,6 +10,7 @@ use fencepost_model::{Mono, PointKind, ProcessId};
 use std::cell::Cell;
 use std::future::Future;
 use std::marker::PhantomData;
+use std::mem::replace;
 use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll};
@@ -67,16 +68,24 @@ impl DedicatedConnection {
 /// A request that is sent on the first poll and cancelled on drop. This is a hand-written future for speed:
 /// it is polled for every message, and needs only one call into the simulated world.
 struct Request<A> {
-    pending: PendingRequest,
+    env: SimEnv,
+    progress: Progress,
     answer: PhantomData<fn() -> A>,
 }
 
-/// The part of a [`Request`] that does not depend on the type of the answer, and is compiled only once.
-struct PendingRequest {
-    env: SimEnv,
-    exchange: Rc<Exchange>,
-    /// `None` once the request has been sent.
-    unsent: Option<(Transport, Body)>,
+#[repr(u8)]
+enum Progress {
+    Unsent(Unsent),
+    Sending,
+    Sent(Rc<Exchange>),
+}
+
+struct Unsent {
+    transport: Transport,
+    server: ProcessId,
+    label: MessageLabel,
+    body: Body,
+    deadline: Mono,
     /// Whether the fault injection point just before sending has been reached.
     is_at_point: bool,
 }
@@ -98,97 +107,118 @@ impl<A> Request<A> {
         body: Body,
         deadline: Mono,
     ) -> Request<A> {
-        let exchange = Exchange::new(env.process, server, label, deadline);
-        let (env, unsent) = (env.clone(), Some((transport, body)));
-        Request { pending: PendingRequest { env, exchange, unsent, is_at_point: false }, answer: PhantomData }
+        let unsent = Unsent { transport, server, label, body, deadline, is_at_point: false };
+        Request { env: env.clone(), progress: Progress::Unsent(unsent), answer: PhantomData }
     }
 }
 
 impl<A: 'static> Future for Request<A> {
     type Output = Reply<A>;
 
-    #[inline]
-    fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Reply<A>> {
-        let Exchange { wait, answer, .. } = &*self.pending.exchange;
-        Poll::Ready(match wait.status.get() {
-            WaitStatus::Open => {
-                self.pending.send_and_wait(context);
+    #[inline(always)]
+    fn poll(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Reply<A>> {
+        let Request { env, progress, .. } = self.get_mut();
+        let exchange = match progress {
+            Progress::Sent(exchange) if !exchange.wait.is_open() => exchange,
+            _ => {
+                env.send_and_wait(progress, context);
                 return Poll::Pending;
             }
-            WaitStatus::Answered => {
-                let answer = answer.take().expect("a finished future is not polled again");
-                Reply::Done(*answer.downcast().expect("servers answer in their port's type"))
-            }
-            WaitStatus::NeverSent => Reply::Refused,
-            WaitStatus::Unanswered | WaitStatus::Cancelled => Reply::Unknown,
+        };
+        Poll::Ready(match exchange.answer.take() {
+            Some(answer) => Reply::Done(*answer.downcast().expect("servers answer in their port's type")),
+            None if exchange.wait.status.get() == WaitStatus::NeverSent => Reply::Refused,
+            None => Reply::Unknown,
         })
     }
 }
 
-impl PendingRequest {
-    fn send_and_wait(&mut self, context: &Context<'_>) {
-        let PendingRequest { env, exchange, unsent, is_at_point } = self;
-        exchange.wait.register(context);
-        env.with(|state| {
-            if !std::mem::replace(is_at_point, true) && state.watches_points(PointKind::Send) {
-                state.point(
-                    PointKind::Send,
-                    env.process,
-                    state.clients.running_owner(),
-                    Some(exchange.label.ask),
-                );
-            }
-            if let Some((transport, body)) = unsent.take_if(|_| !state.waits_to_resume(env)) {
-                state.send_request(exchange, transport, body);
-            }
-        });
-    }
-
-    #[cold]
-    fn cancel(&self) {
-        self.exchange.wait.status.set(WaitStatus::Cancelled);
-        let mut state = self.env.shared.state.borrow_mut();
-        if self.env.is_alive(&state) {
-            state.abandon_request(&self.exchange);
+impl<A> Drop for Request<A> {
+    #[inline]
+    fn drop(&mut self) {
+        if let Progress::Sent(exchange) = &self.progress
+            && exchange.wait.is_open()
+        {
+            self.env.cancel(exchange);
         }
     }
 }
 
-impl Drop for PendingRequest {
-    #[inline]
-    fn drop(&mut self) {
-        if self.exchange.wait.is_open() && self.unsent.is_none() {
-            self.cancel();
+impl SimEnv {
+    fn send_and_wait(&self, progress: &mut Progress, context: &Context<'_>) {
+        self.with(|state| {
+            if let Progress::Unsent(unsent) = progress {
+                if !replace(&mut unsent.is_at_point, true) && state.watches_points(PointKind::Send) {
+                    state.point(
+                        PointKind::Send,
+                        self.process,
+                        state.clients.running_owner(),
+                        Some(unsent.label.ask),
+                    );
+                }
+                if state.waits_to_resume(self) {
+                    return;
+                }
+            }
+            let exchange = match replace(progress, Progress::Sending) {
+                Progress::Unsent(unsent) => state.send_request(self.process, unsent),
+                Progress::Sent(exchange) => exchange,
+                Progress::Sending => unreachable!("a request is not polled while it is being sent"),
+            };
+            exchange.wait.register(context);
+            *progress = Progress::Sent(exchange);
+        });
+    }
+
+    #[cold]
+    fn cancel(&self, exchange: &Rc<Exchange>) {
+        exchange.wait.status.set(WaitStatus::Cancelled);
+        let mut state = self.shared.state.borrow_mut();
+        if self.is_alive(&state) {
+            state.abandon_request(exchange);
         }
     }
 }
 
 impl WorldState {
     #[inline(always)]
-    fn send_request(&mut self, exchange: &Rc<Exchange>, transport: Transport, body: Body) {
-        if let Some(operation) = &self.clients.operation {
-            let n = operation.sends.get() + 1;
-            operation.sends.set(n);
-            exchange.cause.set(MessageCause { tag: Some(operation.tag), tenure: operation.tenure, n });
-        }
-        let Exchange { client, server, deadline, .. } = **exchange;
+    fn send_request(&mut self, client: ProcessId, request: Unsent) -> Rc<Exchange> {
+        let Unsent { transport, server, label, body, deadline, .. } = request;
         let connection = match transport {
             Transport::Pool => {
-                self.network.take_idle(client, server).unwrap_or_else(|| self.connect(client, server, false))
+                self.network.take_idle(client, server).or_else(|| Some(self.connect(client, server, false)))
             }
             Transport::Dedicated(current) => {
-                let usable = current.get().filter(|id| self.network.is_usable(*id));
-                let id = usable.unwrap_or_else(|| self.connect(client, server, true));
-                current.set(Some(id));
-                id
+                if !current.get().is_some_and(|id| self.network.is_usable(id)) {
+                    current.set(Some(self.connect(client, server, true)));
+                }
+                current.get()
             }
-            Transport::Datagram => {
-                self.set_timer(client, deadline, Due::TimeOut(exchange.clone()));
-                return self.send_datagram(Datagram::request(exchange, body));
-            }
+            Transport::Datagram => None,
         };
-        self.request(connection, exchange, body);
-        self.set_timer(client, deadline, Due::TimeOut(exchange.clone()));
+        let cause = self.clients.operation.as_ref().map_or_else(MessageCause::default, |operation| {
+            operation.sends.set(operation.sends.get() + 1);
+            MessageCause { tag: Some(operation.tag), tenure: operation.tenure, n: operation.sends.get() }
+        });
+        let (sent, answer, wait) = (Cell::new(self.now), Cell::new(None), Wait::default());
+        let exchange = Rc::new(Exchange {
+            client,
+            server,
+            answer_label: label.answer,
+            cause,
+            connection,
+            sent,
+            answer,
+            wait,
+        });
+        if let Some(connection) = connection {
+            self.request(connection, &exchange, label.ask, body);
+            self.set_timer(client, deadline, Due::TimeOut(exchange.clone()));
+        } else {
+            self.set_timer(client, deadline, Due::TimeOut(exchange.clone()));
+            self.send_datagram(Datagram::request(&exchange, label.ask, body));
+        }
+        exchange
     }
 
     /// Whether the running task has to wait because its process was stopped. It goes on when the

@@ -56,6 +56,11 @@ impl WorldState {
     /// first.
     #[inline]
     pub fn holds_back(&mut self, task: u32, owner: Option<OwnerId>) -> bool {
+        !self.faults.hangs.is_empty() && self.hold_if_hung(task, owner)
+    }
+
+    #[cold]
+    fn hold_if_hung(&mut self, task: u32, owner: Option<OwnerId>) -> bool {
         for hang in self.faults.hangs.iter_mut().filter(|hang| Some(hang.owner) == owner) {
             let worker = &self.clients.owners[hang.owner.index()];
             let hangs = match hang.background {

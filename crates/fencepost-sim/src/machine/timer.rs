@@ -28,8 +28,10 @@ impl Due {
 /// The timers of a process. Cancelled ones are only removed when they are first or last.
 #[derive(Default)]
 pub(crate) struct TimerQueue {
-    /// Sorted by deadline. Timers with equal deadlines keep the order in which they were set.
-    timers: VecDeque<(Mono, Due)>,
+    /// The earliest timer. Most processes have no other, so it is kept outside the list.
+    first: Option<(Mono, Due)>,
+    /// The later timers, sorted by deadline. Equal deadlines keep the order in which they were set.
+    rest: VecDeque<(Mono, Due)>,
     /// The clock readings for which the world's queue has an entry, latest first.
     entries: Vec<Mono>,
     /// Incremented to make all existing entries in the world's queue invalid.
@@ -39,34 +41,46 @@ pub(crate) struct TimerQueue {
 impl TimerQueue {
     #[inline(always)]
     pub fn push(&mut self, at: Mono, due: Due) {
-        while let Some((last, last_due)) = self.timers.back() {
-            if !last_due.is_needed() {
-                self.timers.pop_back();
-            } else if *last > at {
-                return self.timers.insert(self.timers.partition_point(|(other, _)| *other <= at), (at, due));
-            } else {
-                break;
-            }
+        if self.next().is_none() {
+            self.first = Some((at, due));
+        } else {
+            self.insert(at, due);
         }
-        self.timers.push_back((at, due));
+    }
+
+    #[inline(never)]
+    fn insert(&mut self, at: Mono, due: Due) {
+        if let Some(later) = self.first.take_if(|(first, _)| *first > at) {
+            self.first = Some((at, due));
+            return self.rest.push_front(later);
+        }
+        while self.rest.back().is_some_and(|(_, last)| !last.is_needed()) {
+            self.rest.pop_back();
+        }
+        self.rest.insert(self.rest.partition_point(|(other, _)| *other <= at), (at, due));
+    }
+
+    #[inline(always)]
+    fn pop(&mut self) -> Option<Due> {
+        std::mem::replace(&mut self.first, self.rest.pop_front()).map(|(_, due)| due)
     }
 
     /// The clock reading at which the earliest timer that is still needed is due.
     #[inline(always)]
     pub fn next(&mut self) -> Option<Mono> {
         loop {
-            let (at, due) = self.timers.front()?;
+            let (at, due) = self.first.as_ref()?;
             if due.is_needed() {
                 return Some(*at);
             }
-            self.timers.pop_front();
+            self.pop();
         }
     }
 
     /// Removes the earliest timer if it is due at this reading.
     #[inline(always)]
     pub fn pop_due(&mut self, reading: Mono) -> Option<Due> {
-        if self.next()? > reading { None } else { self.timers.pop_front().map(|(_, due)| due) }
+        if self.next()? > reading { None } else { self.pop() }
     }
 
     /// Whether the world's queue needs an entry for this reading, because it has no earlier one.
@@ -93,7 +107,8 @@ impl TimerQueue {
 
     /// Removes all timers, and makes the entries in the world's queue invalid.
     pub fn clear(&mut self) {
-        self.timers.clear();
+        self.first = None;
+        self.rest.clear();
         self.disarm();
     }
 

@@ -46,16 +46,16 @@ fn copy_of<T: Clone + 'static>(body: &dyn Any) -> Box<dyn Any> {
 }
 
 impl Datagram {
-    pub fn request(exchange: &Rc<Exchange>, body: Body) -> Datagram {
-        let Exchange { client: source, server: target, label, .. } = **exchange;
-        let (role, cause) = (DatagramRole::Request(exchange.clone()), exchange.cause.get());
-        Datagram { source, target, role, label: label.ask, body, cause, sent: Instant::START }
+    pub fn request(exchange: &Rc<Exchange>, label: &'static str, body: Body) -> Datagram {
+        let Exchange { client: source, server: target, .. } = **exchange;
+        let (role, cause) = (DatagramRole::Request(exchange.clone()), exchange.cause);
+        Datagram { source, target, role, label, body, cause, sent: Instant::START }
     }
 
     pub fn answer(source: ProcessId, exchange: &Rc<Exchange>, body: Body) -> Datagram {
-        let Exchange { client: target, label, .. } = **exchange;
-        let (role, cause) = (DatagramRole::Answer(exchange.clone()), exchange.cause.get());
-        Datagram { source, target, role, label: label.answer, body, cause, sent: Instant::START }
+        let Exchange { client: target, answer_label: label, .. } = **exchange;
+        let (role, cause) = (DatagramRole::Answer(exchange.clone()), exchange.cause);
+        Datagram { source, target, role, label, body, cause, sent: Instant::START }
     }
 
     pub fn between_servers<T: Clone + 'static>(

@@ -87,6 +87,7 @@ impl Disturbances {
         !self.partitions.is_empty() && self.is_partitioned(source, target)
     }
 
+    #[cold]
     fn is_partitioned(&self, source: ProcessId, target: ProcessId) -> bool {
         let (from, to) = (machine_of(source), machine_of(target));
         self.partitions.iter().any(|partition| {

@@ -1,7 +1,7 @@
 //! The messages of streams, and how a machine's kernel handles one before any process sees it.
 
 use super::{Connection, Network, State};
-use crate::exchange::{Exchange, MessageCause, ReplyTo};
+use crate::exchange::{Exchange, MessageCause};
 use crate::machine::Process;
 use crate::server::ServerInput;
 use fencepost_model::{Instant, ProcessId};
@@ -45,7 +45,7 @@ pub(crate) struct Packet {
 impl Packet {
     #[inline]
     pub fn cause(&self) -> MessageCause {
-        self.exchange.as_ref().map(|exchange| exchange.cause.get()).unwrap_or_default()
+        self.exchange.as_ref().map(|exchange| exchange.cause).unwrap_or_default()
     }
 }
 
@@ -64,7 +64,7 @@ pub(crate) struct Content {
     pub exchange: Option<Rc<Exchange>>,
 }
 
-/// The next step after a machine has received a message.
+/// The next step after a machine has received a control message or a message between servers.
 pub(crate) enum Received {
     Nothing,
     /// The machine replies with a control message of this kind.
@@ -75,7 +75,7 @@ pub(crate) enum Received {
     Send(Message),
     /// The client's connection is gone.
     Reset,
-    Answer(Rc<Exchange>, Box<dyn Any>),
+
     /// A server has to handle it.
     ForServer(ServerInput),
 }
@@ -131,39 +131,41 @@ impl Network {
         connection
     }
 
-    /// Handles a message as the kernel of the receiving machine does. `target` is the receiving process.
-    #[inline(always)]
-    pub fn receive(&mut self, message: Message, target: &Process) -> Received {
+    /// Handles a control message or a message between servers. `target` is the receiving process.
+    pub fn receive(&mut self, message: Packet, target: &Process) -> Received {
         let connection = self.retire(&message);
         if connection.link.is_some() {
-            return self.receive_on_link(*message, target);
+            return self.receive_on_link(message, target);
         }
-        let Packet { to_server, kind, body, exchange, sent, .. } = *message;
-        // A restarted process knows nothing of its earlier connections.
-        let is_known = || target.alive && connection.server_life == target.incarnation;
-        let (Some(exchange), Some(body)) = (exchange, body) else {
-            return connection.receive_control(kind, to_server, is_known(), target);
-        };
-        if to_server && is_known() {
-            exchange.sent.set(sent);
-            Received::ForServer(ServerInput::Request(ReplyTo(exchange), body))
-        } else if to_server {
-            Received::Reply(Kind::Close)
-        } else if connection.carries(&exchange) {
-            connection.current = None;
-            if !connection.is_dedicated {
-                let idle = (connection.server, connection.id);
-                self.pools[exchange.client.index()].idle.push(idle);
-            }
-            Received::Answer(exchange, body)
-        } else {
-            Received::Nothing
+        connection.receive_control(message.kind, message.to_server, target)
+    }
+
+    /// Handles an answer at the client's machine, and returns its connection to the pool. Returns `false` if the client no
+    /// longer waits for this answer.
+    #[inline(always)]
+    pub fn receive_answer(&mut self, message: &Packet, exchange: &Rc<Exchange>) -> bool {
+        let connection = self.retire(message);
+        if !connection.carries(exchange) {
+            self.forget_if_over(message.connection);
+            return false;
         }
+        connection.current = None;
+        if !connection.is_dedicated {
+            let idle = (connection.server, connection.id);
+            self.pools[exchange.client.index()].idle.push(idle);
+        }
+        true
     }
 }
 
 impl Connection {
-    fn receive_control(&mut self, kind: Kind, to_server: bool, is_known: bool, target: &Process) -> Received {
+    /// Whether this incarnation of the server accepted the connection. A restart forgets all connections.
+    #[inline]
+    pub fn is_known_to(&self, server: &Process) -> bool {
+        server.alive && self.server_life == server.incarnation
+    }
+
+    fn receive_control(&mut self, kind: Kind, to_server: bool, target: &Process) -> Received {
         match kind {
             Kind::Open if target.alive => {
                 self.server_life = target.incarnation;
@@ -175,7 +177,9 @@ impl Connection {
                 self.waiting.take().map_or(Received::Nothing, Received::Send)
             }
             Kind::Close if !to_server => Received::Reset,
-            Kind::Close if is_known => Received::ForServer(ServerInput::Disconnected(self.client, self.id)),
+            Kind::Close if self.is_known_to(target) => {
+                Received::ForServer(ServerInput::Disconnected(self.client, self.id))
+            }
             _ => Received::Nothing,
         }
     }

@@ -47,6 +47,7 @@ impl Network {
     }
 
     /// Stores a message that arrived out of order, until the earlier ones have arrived.
+    #[cold]
     pub fn keep_until_its_turn(&mut self, message: Message) {
         self.early.push(message);
     }
@@ -70,6 +71,7 @@ impl Network {
     }
 
     /// Removes and returns the next message of a stream, if it arrived early.
+    #[cold]
     fn take_next(&mut self, id: usize, direction: usize) -> Option<Message> {
         let next = self.connections[id].arrived[direction];
         let is_next = |message: &Message| {

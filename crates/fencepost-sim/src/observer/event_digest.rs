@@ -1,7 +1,8 @@
 //! The digest of the events of a run. Unlike [`Digest`](fencepost_model::Digest), on which random
 //! values depend, it may change from one version to the next. So it can be cheap.
 
-use std::hash::Hasher;
+use fencepost_model::Event;
+use std::hash::{Hash, Hasher};
 
 /// A 64-bit digest of a sequence of words; their order matters. A word costs one multiplication,
 /// whose upper and lower halves are combined.
@@ -15,6 +16,14 @@ impl Default for EventDigest {
 }
 
 impl EventDigest {
+    /// Returns the digest with this event added. Taking `self` by value keeps it in a register.
+    #[inline(never)]
+    pub fn with(mut self, event: &Event) -> EventDigest {
+        self.fold(event.at.0);
+        event.kind.hash(&mut self);
+        self
+    }
+
     #[inline]
     pub fn fold(&mut self, word: u64) {
         let product = u128::from(self.0 ^ word) * 0x9e37_79b9_7f4a_7c15;
@@ -27,6 +36,7 @@ impl Hasher for EventDigest {
         self.0
     }
 
+    #[inline]
     fn write(&mut self, bytes: &[u8]) {
         let (words, rest) = bytes.as_chunks::<8>();
         words.iter().for_each(|word| self.fold(u64::from_le_bytes(*word)));
@@ -66,7 +76,6 @@ impl Hasher for EventDigest {
 mod tests {
     use super::*;
     use std::collections::BTreeSet;
-    use std::hash::Hash;
 
     fn of(value: impl Hash) -> u64 {
         let mut digest = EventDigest::default();

@@ -57,19 +57,14 @@ impl EventLog {
     }
 
     /// Adds an event to the digest, and passes it to the judge.
+    #[inline(always)]
     pub fn tell(&mut self, event: &Event) {
-        // A local copy stays in a register while the fields are added one by one.
-        let mut digest = self.digest;
-        digest.fold(event.at.0);
-        event.kind.hash(&mut digest);
-        self.digest = digest;
-        if let Some(behaviour) = &mut self.behaviour {
-            behaviour.observe(event.at, &event.kind);
-        }
+        self.digest = self.digest.with(event);
+
         if let Some(judge) = &mut self.judge {
             judge.observe(event);
         }
-        if self.is_detailed {
+        if self.is_detailed || self.behaviour.is_some() {
             self.keep_details(event);
         }
     }
@@ -81,6 +76,9 @@ impl EventLog {
 
     #[cold]
     fn keep_details(&mut self, event: &Event) {
+        if let Some(behaviour) = &mut self.behaviour {
+            behaviour.observe(event.at, &event.kind);
+        }
         if self.digests_states() {
             let names_fault =
                 matches!(event.kind, EventKind::World(WorldEvent::Fired { .. } | WorldEvent::Healed { .. }));
@@ -107,10 +105,15 @@ impl EventLog {
     /// events, so recording does not change the run.
     #[inline]
     pub fn trace(&mut self, at: Instant, event: impl FnOnce() -> TraceEvent) {
-        if self.is_detailed
-            && let Some(history) = &mut self.history
-        {
-            history.push(Event { n: self.count, at, kind: EventKind::Trace(event()) });
+        if self.is_detailed {
+            self.record_trace(at, event());
+        }
+    }
+
+    #[cold]
+    fn record_trace(&mut self, at: Instant, event: TraceEvent) {
+        if let Some(history) = &mut self.history {
+            history.push(Event { n: self.count, at, kind: EventKind::Trace(event) });
         }
     }
 

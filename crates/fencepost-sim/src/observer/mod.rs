@@ -53,6 +53,18 @@ pub(crate) struct Observer {
     named_requests: BTreeMap<(u64, u64), Requester>,
 }
 
+/// Whether this is a frequent event that owns no memory, so that calling its destructor can be skipped.
+#[inline(always)]
+fn is_plain_data(event: &EventKind) -> bool {
+    use ClientEvent::{BeliefEnded, Invoked, Returned};
+    matches!(
+        event,
+        EventKind::Tenure(_)
+            | EventKind::Store(StoreEvent::Answered { .. })
+            | EventKind::Client(Invoked { .. } | Returned { .. } | BeliefEnded { .. })
+    )
+}
+
 impl Observer {
     /// Creates the observer of a run, using the tables of an earlier one.
     pub fn new(
@@ -104,9 +116,13 @@ impl Observer {
     #[inline(always)]
     pub fn emit(&mut self, moment: Moment<'_>, kind: EventKind) {
         let event = Event { n: self.log.next_number(), at: moment.now, kind };
+        let is_plain = is_plain_data(&event.kind);
         self.log.tell(&event);
         if self.collects_triggers {
             self.note_trigger(&event.kind);
+        }
+        if is_plain {
+            std::mem::forget(event);
         }
     }
 
@@ -122,6 +138,7 @@ impl Observer {
             _ => {}
         }
         let event = Event { n: self.log.next_number(), at: moment.now, kind: EventKind::Store(event) };
+        let is_plain = is_plain_data(&event.kind);
         if let EventKind::Store(event) = &event.kind {
             let wall = move |node| moment.machines.clock_of(node).wall(moment.now);
             self.projection.project(event, &wall, &mut self.changes);
@@ -133,9 +150,12 @@ impl Observer {
         if self.collects_triggers {
             self.note_trigger(&event.kind);
         }
+        if is_plain {
+            std::mem::forget(event);
+        }
     }
 
-    #[inline(never)]
+    #[cold]
     fn note_trigger(&mut self, kind: &EventKind) {
         if let Some(trigger) = trigger_of(kind, &self.tenures) {
             self.triggers.push(trigger);

@@ -106,7 +106,7 @@ pub(crate) struct Requester {
 
 impl Requester {
     pub fn of(from: &ReplyTo) -> Requester {
-        let MessageCause { tag, tenure, .. } = from.0.cause.get();
+        let MessageCause { tag, tenure, .. } = from.0.cause;
         Requester { tag, tenure, sent: Some(from.0.sent.get()) }
     }
 }
@@ -207,7 +207,7 @@ impl<'a> ServerContext<'a> {
     }
 
     fn report_answer(&mut self, to: &ReplyTo, sent: Instant) {
-        if let Some(tag) = to.0.cause.get().tag {
+        if let Some(tag) = to.0.cause.tag {
             self.state.emit_store(StoreEvent::Answered { node: self.process, tag, sent });
         }
     }
@@ -222,6 +222,7 @@ impl<'a> ServerContext<'a> {
     }
 
     /// Reports a change of a row in the store.
+    #[inline]
     pub fn report_row(&mut self, key: &Arc<str>, change: RowChange) {
         let (tag, sent) = self.cause.map_or((None, None), |cause| (cause.tag, cause.sent));
         let event =

@@ -80,7 +80,6 @@ impl WorldState {
         self.trace(|| TraceEvent::Delivered { source, target, label, sent });
         match role {
             DatagramRole::Request(exchange) => {
-                exchange.sent.set(sent);
                 Some((target, ServerInput::Request(ReplyTo(exchange), body.content)))
             }
             DatagramRole::Answer(exchange) => {

@@ -99,9 +99,9 @@ impl<'a> World<'a> {
             if state.faults.are_due() {
                 state.fire_due();
             }
-            if let Some(notification) = state.notifications.pop_front() {
+            if !state.notifications.is_empty() {
                 drop(state);
-                self.notify(notification);
+                self.notify();
             } else if let Some(task) = state.clients.ready.pop_front() {
                 self.poll(state, task);
             } else if waker::has_woken() {
@@ -116,8 +116,10 @@ impl<'a> World<'a> {
         }
     }
 
-    #[inline(never)]
-    fn notify(&mut self, notification: Notification) {
+    /// Delivers the oldest pending notification.
+    #[cold]
+    fn notify(&mut self) {
+        let Some(notification) = self.shared.state.borrow_mut().notifications.pop_front() else { return };
         match notification {
             Notification::Died(process, death) => {
                 let died = |server: &mut dyn Server, world: &mut ServerContext<'_>| server.died(world, death);
@@ -133,7 +135,7 @@ impl<'a> World<'a> {
     fn start_process(&mut self, process: ProcessId) {
         let (role, incarnation) = {
             let state = &mut *self.shared.state.borrow_mut();
-            state.clients.calls = 0;
+            state.clients.reset_calls();
             (state.machines[process].role, state.machines[process].incarnation)
         };
         match role {

@@ -2,9 +2,9 @@
 //! step.
 
 use super::{Notification, ScheduledStep, WorldState};
-use crate::exchange::WaitStatus;
+use crate::exchange::{ReplyTo, WaitStatus};
 use crate::machine::Due;
-use crate::network::Message;
+use crate::network::{Message, Packet};
 use crate::panics::contain;
 use crate::server::{Server, ServerContext, ServerInput};
 use fencepost_model::{DrawPurpose, Finding, MachineId, ProcessId, ProcessRole};
@@ -50,12 +50,28 @@ impl Servers {
 
     #[inline(always)]
     fn deliver(&mut self, state: &mut WorldState, message: Message) {
+        let (Some(exchange), Some(_)) = (&message.exchange, &message.body) else {
+            return self.deliver_other(state, *message);
+        };
+        if state.hand_over_exchange(&message, exchange)
+            && let Packet { exchange: Some(exchange), body: Some(body), to_server, target, .. } = *message
+        {
+            match to_server {
+                true => self.input(state, target, ServerInput::Request(ReplyTo(exchange), body)),
+                false => state.clients.answer(&exchange, body),
+            }
+        }
+    }
+
+    #[inline(never)]
+    fn deliver_other(&mut self, state: &mut WorldState, message: Packet) {
         let target = message.target;
         if let Some(input) = state.hand_over(message) {
             self.input(state, target, input);
         }
     }
 
+    #[inline(never)]
     fn deliver_datagram(&mut self, state: &mut WorldState, slot: u32) {
         if let Some((target, input)) = state.hand_over_datagram(slot) {
             self.input(state, target, input);
@@ -114,6 +130,7 @@ impl Servers {
         state.kill(process);
     }
 
+    #[inline(always)]
     fn fire_timers(&mut self, state: &mut WorldState, process: ProcessId) {
         let reading = state.machines.clock_of(process).mono(state.now);
         while let Some(due) = state.machines[process].timers.pop_due(reading) {

@@ -98,6 +98,7 @@ impl WorldState {
     }
 
     /// Draws a random number for a process, outside any operation of an owner.
+    #[inline(never)]
     pub fn random_of(&mut self, process: ProcessId) -> u64 {
         let (incarnation, n) = self.machines[process].next_draw();
         self.draws.draw(DrawPurpose::Random, self.draws.origins.process(process, incarnation, 1), n)
@@ -146,6 +147,7 @@ impl WorldState {
 
     /// Reports the expiries that are due up to `until`. Each is reported at its own instant, before
     /// anything else that happens there.
+    #[cold]
     pub fn expire_until(&mut self, until: Instant) {
         while self.observer.next_at() <= until && self.observer.next_at() < Instant::NEVER {
             // The last report may have scheduled a step before the next expiry.
@@ -230,7 +232,7 @@ impl WorldState {
     }
 
     /// Makes sure that the queue has an entry for the earliest timer of the process.
-    #[inline]
+    #[inline(always)]
     pub fn schedule_wake_up(&mut self, process: ProcessId) {
         let wake_up = self.machines.next_wake_up(process);
         self.schedule(wake_up);

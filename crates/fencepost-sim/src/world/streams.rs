@@ -22,9 +22,8 @@ impl WorldState {
 
     /// Sends a request on this connection, as soon as the connection is open.
     #[inline(always)]
-    pub fn request(&mut self, id: ConnectionId, exchange: &Rc<Exchange>, body: Body) {
-        exchange.connection.set(Some(id));
-        let (label, bytes) = (exchange.label.ask, body.bytes);
+    pub fn request(&mut self, id: ConnectionId, exchange: &Rc<Exchange>, label: &'static str, body: Body) {
+        let bytes = body.bytes;
         let content = Content { label, body: Some(body.content), bytes, exchange: Some(exchange.clone()) };
         let message = self.network.message(id.slot(), true, content);
         let connection = &mut self.network.connections[id.slot()];
@@ -41,7 +40,7 @@ impl WorldState {
     pub fn reply(&mut self, id: ConnectionId, exchange: &Rc<Exchange>, body: Box<dyn Any>, bytes: u32) {
         let life = self.machines[exchange.server].incarnation;
         if self.network.connection(id).is_some_and(|it| it.state == State::Open && it.server_life == life) {
-            let (label, exchange) = (exchange.label.answer, Some(exchange.clone()));
+            let (label, exchange) = (exchange.answer_label, Some(exchange.clone()));
             let message =
                 self.network.message(id.slot(), false, Content { label, body: Some(body), bytes, exchange });
             self.send(message);
@@ -49,6 +48,7 @@ impl WorldState {
     }
 
     /// Sends a kernel-level control message, such as the one that closes a connection.
+    #[inline(never)]
     pub fn control(&mut self, connection: usize, to_server: bool, kind: Kind) {
         let message = self.network.control(connection, to_server, kind);
         self.send(message);
@@ -70,6 +70,7 @@ impl WorldState {
     }
 
     /// The slow path of `send`, for a message that is recorded, or that may trigger or suffer a fault.
+    #[cold]
     fn send_watched(&mut self, message: Message, mut arrival: Instant) {
         let Packet { connection, source, target, to_server, kind, label, .. } = *message;
         self.trace(|| TraceEvent::Sent { source, target, label });
@@ -121,6 +122,7 @@ impl WorldState {
         self.plan.network.latency.quantile(rank)
     }
 
+    #[inline(never)]
     fn draw_outside_operation(&mut self, message: &Packet) -> u64 {
         let (n, kind) = self.network.next_draw(message);
         let incarnation = self.machines[message.source].incarnation;
@@ -196,22 +198,46 @@ impl WorldState {
         None
     }
 
-    /// Handles a message at the kernel level. Returns the input for a server to handle, if any.
     #[inline(always)]
-    pub fn hand_over(&mut self, message: Message) -> Option<ServerInput> {
-        let Packet { connection: slot, source, target, to_server, kind, .. } = *message;
-        let number = self.network.connections[slot].id.number;
-        self.observer.log.fold(self.now.0 ^ u64::from(number) << 32 ^ u64::from(to_server));
-        if !matches!(kind, Kind::GaveUp | Kind::Lost) {
+    fn log_delivery(&mut self, message: &Packet, connection: ConnectionId) {
+        self.observer
+            .log
+            .fold(self.now.0 ^ u64::from(connection.number) << 32 ^ u64::from(message.to_server));
+        if !matches!(message.kind, Kind::GaveUp | Kind::Lost) {
             self.network.delivered += 1;
-            self.trace(|| TraceEvent::Delivered { source, target, label: message.label, sent: message.sent });
+            self.trace(|| {
+                let Packet { source, target, label, sent, .. } = *message;
+                TraceEvent::Delivered { source, target, label, sent }
+            });
         }
+    }
+
+    /// Handles a request or an answer at the kernel level. Returns whether its process gets to see it.
+    #[inline(always)]
+    pub fn hand_over_exchange(&mut self, message: &Packet, exchange: &Rc<Exchange>) -> bool {
+        self.log_delivery(message, exchange.connection.expect("a stream has a connection"));
+        if !message.to_server {
+            return self.network.receive_answer(message, exchange);
+        }
+        let connection = self.network.retire(message);
+        if !connection.is_known_to(&self.machines[message.target]) {
+            self.control(message.connection, false, Kind::Close);
+            return false;
+        }
+        if connection.is_over() {
+            self.network.forget_if_over(message.connection);
+        }
+        exchange.sent.set(message.sent);
+        true
+    }
+
+    /// Handles a control message or a message between servers at the kernel level. Returns the input for a server to
+    /// handle, if any.
+    pub fn hand_over(&mut self, message: Packet) -> Option<ServerInput> {
+        let Packet { connection: slot, source, target, to_server, kind, .. } = message;
+        self.log_delivery(&message, self.network.connections[slot].id);
         let mut input = None;
         match self.network.receive(message, &self.machines[target]) {
-            Received::Answer(exchange, body) => {
-                self.clients.answer(&exchange, body);
-                return None;
-            }
             Received::Nothing => {}
             Received::Reply(kind) => self.control(slot, !to_server, kind),
             Received::Accept(accepted) => {
@@ -233,6 +259,7 @@ impl WorldState {
     }
 
     /// Tells a client that its connection is broken.
+    #[cold]
     fn connection_broke(&mut self, slot: usize, how: &'static str) {
         let Some(broken) = self.network.close_broken(slot) else { return };
         self.trace(|| TraceEvent::Broken { at: broken.client, peer: broken.server, how });
@@ -256,7 +283,7 @@ impl WorldState {
     /// Closes the connection of a request that has timed out or was cancelled. Returns `false` if the request
     /// is known not to have been sent.
     pub fn abandon_request(&mut self, exchange: &Rc<Exchange>) -> bool {
-        match exchange.connection.get().and_then(|id| self.network.connection(id)) {
+        match exchange.connection.and_then(|id| self.network.connection(id)) {
             Some(connection) if connection.carries(exchange) => self.abandon(connection.id.slot()),
             _ => true,
         }

@@ -23,7 +23,7 @@ pub(crate) type Tasks = slab::Slab<Task>;
 
 impl World<'_> {
     /// Gives slots to newly spawned tasks, and schedules their first poll.
-    #[inline(never)]
+    #[cold]
     pub(super) fn adopt_spawned(&mut self) {
         for task in self.shared.spawned.borrow_mut().drain(..) {
             let slot = self.tasks.vacant_key() as u32;
@@ -88,7 +88,7 @@ impl World<'_> {
     fn remove(&mut self, slot: u32) {
         let task = self.tasks.remove(slot as usize);
         task.handle.slot.set(None);
-        self.shared.state.borrow_mut().clients.calls = 0;
+        self.shared.state.borrow_mut().clients.reset_calls();
         if let Err(finding) = contain(|| drop(task.future)) {
             self.shared.state.borrow_mut().misbehaved(task.owner, finding);
         }
