@@ -77,6 +77,11 @@ impl SqlEngine {
         }
     }
 
+    /// Whether a write of this session would have to wait for several readers of the row.
+    pub fn has_several_readers(&self, id: SqlSessionId, key: &Arc<str>) -> bool {
+        self.locks.blockers(&Lockable::Row(key.clone()), id).windows(2).any(|pair| pair[0] != pair[1])
+    }
+
     /// The version that a plain `SELECT` of this session returns.
     pub(super) fn visible(&self, id: SqlSessionId, key: &str) -> Option<RowVersion> {
         let transaction = &self.sessions[id].transaction;

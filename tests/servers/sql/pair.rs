@@ -8,7 +8,6 @@ use fencepost_catalogue::stores::sql::{
 };
 use fencepost_model::{Mono, Span, Wall};
 use fencepost_try::store::StoreLink;
-use std::sync::Arc;
 
 /// The time between two steps. All other times are whole seconds, so no two deadlines are close together.
 const STEP: Span = Span::from_millis(11);
@@ -31,8 +30,6 @@ pub struct Twin {
     answer: Option<SqlAnswer>,
     pub last: Option<(Statement, SqlAnswer)>,
     has_ended: bool,
-    /// The names of its locks in the model.
-    pub locks: Vec<Arc<str>>,
 }
 
 pub struct Pair<'a> {
@@ -154,8 +151,7 @@ impl Pair<'_> {
                 SessionEffect::Ended => {
                     (self.twins[session].has_ended, self.twins[session].running) = (true, None)
                 }
-                SessionEffect::Locked(name) => self.twins[session].locks.push(name),
-                SessionEffect::Unlocked(name, _) => self.twins[session].locks.retain(|held| *held != name),
+                SessionEffect::Locked(_) | SessionEffect::Unlocked(..) => {}
             }
         }
     }

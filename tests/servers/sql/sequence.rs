@@ -156,15 +156,12 @@ impl SqlSequence<'_> {
                 RowStatement::SelectForShare
             });
         }
-        let holds = |other: &usize| {
-            *other != session && twins[*other].locks.iter().any(|name| name.starts_with(&**key))
-        };
-        let has_two_readers = is_postgres && (0..twins.len()).filter(holds).count() > 1;
+
         let may_see_two_rows = in_postgres_transaction
             && rules.isolation != Isolation::ReadCommitted
             && matches!(statement, RowStatement::Insert(_))
             && transcript.iter().any(|line| line.contains("DELETE"));
-        (has_two_readers || may_see_two_rows).then_some(RowStatement::SelectForUpdate)
+        (model.has_several_readers(session, key) || may_see_two_rows).then_some(RowStatement::SelectForUpdate)
     }
 
     /// InnoDB locks the gap of a missing row. The model does not, so such a transaction ends at once.
