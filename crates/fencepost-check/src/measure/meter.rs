@@ -10,6 +10,7 @@ use crate::LockState;
 use crate::property::ExclusiveEffect;
 use fencepost_model::{
     Call, Cast, ClientEvent, Event, EventKind, Instant, LockId, OpTag, Outcome, ProcessRole, Refusal,
+    ResourceEvent,
 };
 
 #[derive(Debug)]
@@ -17,6 +18,8 @@ pub struct Meter {
     measures: Measures,
     /// For each lock, when release was called while somebody was waiting.
     released: Vec<Option<Instant>>,
+    /// For each owner, when it began the work that optimistic concurrency makes it repeat.
+    repeating_since: Vec<Option<Instant>>,
     clerk: StateDurations,
     grants: Overlaps,
     beliefs: Overlaps,
@@ -34,6 +37,7 @@ impl Meter {
         Meter {
             measures: Measures { owners: owners as u32, ..Measures::default() },
             released: vec![None; locks],
+            repeating_since: vec![None; cast.owners.len()],
             clerk: StateDurations::new(locks),
             grants: Overlaps::new(locks),
             beliefs: Overlaps::new(locks),
@@ -59,6 +63,11 @@ impl Meter {
         }
         if let EventKind::Client(client) = &event.kind {
             self.client(client, state);
+        }
+        if let EventKind::Resource(ResourceEvent::Decided { tag, accepted: false, .. }) = event.kind
+            && state.rules().features.optimistic
+        {
+            self.lost_conflict(tag, state);
         }
         if let Some((tenure, _)) = state.changes().ranked {
             self.recoveries.began(tenure, state);
@@ -94,6 +103,7 @@ impl Meter {
         match outcome {
             Outcome::Granted { .. } => {
                 let Some(invoked) = state.attempt(tag).map(|attempt| attempt.invoked) else { return };
+                let invoked = self.repeating_since[tag.owner.index()].take().unwrap_or(invoked);
                 measures.grants.push(GrantTaken {
                     at_us: state.now().0 / 1_000,
                     took_us: state.now().since(invoked).0 / 1_000,
@@ -104,6 +114,20 @@ impl Meter {
             Outcome::Refused { reason: Refusal::TimedOut | Refusal::Cancelled } => measures.gave_up += 1,
             Outcome::Refused { .. } => measures.refused += 1,
             _ => measures.unknown += 1,
+        }
+    }
+
+    /// Takes back the grant of an attempt whose write was refused. Its time counts as waiting for the next one.
+    fn lost_conflict(&mut self, tag: OpTag, state: &LockState) {
+        let is_current = state.attempt(tag).is_some_and(|attempt| attempt.release_called.is_none());
+        let (grants, since) = (&mut self.measures.grants, &mut self.repeating_since[tag.owner.index()]);
+        if is_current
+            && since.is_none()
+            && let Some(place) = grants.iter().rposition(|grant| grant.owner == tag.owner.0)
+        {
+            let grant = grants.remove(place);
+            *since = Some(Instant((grant.at_us - grant.took_us) * 1_000));
+            self.measures.refused += 1;
         }
     }
 

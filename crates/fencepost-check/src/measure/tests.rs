@@ -41,6 +41,20 @@ fn a_calm_hand_over_is_measured() {
 }
 
 #[test]
+fn an_optimistic_attempt_whose_write_is_refused_counts_as_waiting() {
+    let waits = |optimistic| {
+        let enters = |story: HistoryBuilder, name| {
+            story.asks(name).believes(name).returns(name, Call::Acquire, GRANTED)
+        };
+        let story = HistoryBuilder::new().rules(|rules| rules.features.optimistic = optimistic);
+        let story = enters(story.at("1s"), "a1").at("2s").write_is_refused("a1", 0);
+        let story = enters(story.stops_believing("a1", BeliefEnd::Released).at("3s"), "a2");
+        Vec::from_iter(story.calm_tail().measured().grants.iter().map(|grant| grant.took_us))
+    };
+    assert_eq!((waits(true), waits(false)), (vec![2_000_000], vec![0, 0]));
+}
+
+#[test]
 fn without_anybody_waiting_there_is_no_hand_over() {
     let story = HistoryBuilder::new().at("1s").asks("a1").granted("a1").believes("a1");
     let story = story.returns("a1", Call::Acquire, GRANTED).at("2s").invokes("a1", Call::Release);
