@@ -13,5 +13,7 @@ defects! {
         DeposedLeaderRevokes = "deposed-leader-revokes",
         /// a leader whose disk is stuck still renews leases, although it may have been replaced
         StuckLeaderRenews = "stuck-leader-renews",
+        /// the servers give a new session the id of one that has ended, so its old client acts for the new one
+        SessionIdReuse = "session-id-reuse",
     }
 }

@@ -109,6 +109,7 @@ impl EtcdSettings {
             defects: LogDefects {
                 deposed_goes_on: self.has(EtcdDefect::DeposedLeaderRevokes),
                 renews_while_stuck: self.has(EtcdDefect::StuckLeaderRenews),
+                reuses_numbers: self.has(EtcdDefect::SessionIdReuse),
                 ..LogDefects::default()
             },
         }

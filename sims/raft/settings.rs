@@ -117,7 +117,7 @@ impl RaftSettings {
                 reads_from_memory: self.has(RaftDefect::LeaderLeaseStaleRead),
                 forgets_sessions: self.has(RaftDefect::ReentryDoubleCount),
                 deposed_goes_on: self.has(RaftDefect::DeposedLeaderRevokes),
-                renews_while_stuck: false,
+                ..LogDefects::default()
             },
         }
     }

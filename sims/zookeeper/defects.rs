@@ -11,5 +11,9 @@ defects! {
         AdoptsDyingNode = "adopts-dying-node",
         /// a client sorts nodes by numbers that have wrapped around, so a newcomer seems to be the first
         SequenceOverflow = "sequence-overflow",
+        /// all waiters watch the holder's node: each release wakes them all, and one of them can miss its turn
+        Herd = "herd",
+        /// an empty parent is removed, so numbers start again; a repeated release deletes a node by its number
+        DeleteAfterParentReset = "delete-after-parent-reset",
     }
 }

@@ -84,12 +84,20 @@ impl<E: Env, P: Members<Tree>> ZooKeeperLock<E, P> {
             let found = log.query(Purpose::Acquire, place, ask.wait_until).await;
             let Reply::Done(ZooKeeperView::After(before)) = found else { return Err(Refusal::TimedOut) };
             session.heard(sent_at);
-            let Some(before) = before else { return Ok(()) };
+            let Some(mut before) = before else { return Ok(()) };
             // Eight bits stand for the 32 of a real server, so that a short run gets there.
             if self.client.settings.has(ZooKeeperDefect::SequenceOverflow)
                 && (node.path.sequence as i8) < (before.sequence as i8)
             {
                 return Ok(());
+            }
+            if self.client.settings.has(ZooKeeperDefect::Herd) {
+                let holder = ZooKeeperQuery::First { parent: before.parent.clone() };
+                if let Reply::Done(ZooKeeperView::First(Some(holder))) =
+                    log.query(Purpose::Acquire, holder, ask.wait_until).await
+                {
+                    before = holder.path;
+                }
             }
             if !matches!(log.watch(Purpose::Acquire, before, ask.wait_until).await, Reply::Done(_)) {
                 return Err(Refusal::TimedOut);
@@ -132,7 +140,12 @@ impl<E: Env, P: Members<Tree>> Lock for ZooKeeperLock<E, P> {
         });
         let until = self.client.env.mono() + self.client.settings.call_timeout;
         let delete = |request| ZooKeeperCommand::Delete { request, path: node.path.clone() };
-        let released = match self.client.send(Purpose::Release, session, until, delete).await {
+        let mut reply = self.client.send(Purpose::Release, session, until, delete).await;
+        if reply == Reply::Unknown && self.client.settings.has(ZooKeeperDefect::DeleteAfterParentReset) {
+            self.client.env.sleep(self.client.settings.command_timeout).await;
+            reply = self.client.send(Purpose::Release, session, until, delete).await;
+        }
+        let released = match reply {
             Reply::Done(ZooKeeperAnswer::Deleted) => Released::Released,
             Reply::Done(ZooKeeperAnswer::NoNode | ZooKeeperAnswer::SessionExpired) => Released::NotHeld,
             Reply::Refused => return Released::Unreachable,

@@ -17,6 +17,9 @@ pub struct EtcdKeyspace {
     keys: BTreeMap<Arc<str>, EtcdKey>,
     /// The `ttl` of each lease.
     leases: BTreeMap<LeaseId, Span>,
+    /// Whether the defect `session-id-reuse` is planted.
+    #[serde(skip)]
+    reuses_numbers: bool,
 }
 
 impl EtcdKeyspace {
@@ -110,8 +113,12 @@ impl StateMachine for EtcdKeyspace {
     fn apply(&mut self, entry: AppliedEntry, command: EtcdCommand, changes: &mut RowChanges) -> EtcdAnswer {
         match command {
             EtcdCommand::Grant { ttl } => {
-                self.leases.insert(entry.index, ttl);
-                EtcdAnswer::Granted { lease: entry.index }
+                let mut lease = if self.reuses_numbers { 1 } else { entry.index };
+                while self.leases.contains_key(&lease) {
+                    lease += 1;
+                }
+                self.leases.insert(lease, ttl);
+                EtcdAnswer::Granted { lease }
             }
             EtcdCommand::Revoke { lease } => {
                 self.end(lease, |key, _| changes.row(key, RowChange::Removed { reason: EndReason::Deleted }))
@@ -162,6 +169,10 @@ impl StateMachine for EtcdKeyspace {
 
     fn command_at_deadline(&self, lease: LeaseId) -> EtcdCommand {
         EtcdCommand::Expire { lease }
+    }
+
+    fn reuse_numbers(&mut self) {
+        self.reuses_numbers = true;
     }
 
     fn snapshot(&self) -> Vec<u8> {

@@ -91,6 +91,9 @@ pub trait StateMachine: 'static {
 
     /// Restores the state from a snapshot. An empty snapshot gives the initial state.
     fn restore(&mut self, snapshot: &[u8]);
+
+    /// Plants [`reuses_numbers`](super::LogDefects::reuses_numbers), until the next restore.
+    fn reuse_numbers(&mut self) {}
 }
 
 /// The changes that a command made to keys, to be reported as store events.

@@ -13,7 +13,7 @@ words! {
     }
 }
 
-/// Settings of a log, the same forevery member.
+/// Settings of a log, the same for every member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogSettings {
     /// Time between two heartbeats of a leader.
@@ -48,6 +48,8 @@ pub struct LogDefects {
     /// A leader renews deadlines while it waits for its disk, although another leader may have been
     /// elected.
     pub renews_while_stuck: bool,
+    /// The state machine hands out a number again once it is free: the id of a session, or the number of a node.
+    pub reuses_numbers: bool,
 }
 
 impl LogSettings {

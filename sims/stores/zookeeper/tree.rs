@@ -15,6 +15,9 @@ use std::sync::Arc;
 pub struct Tree {
     parents: BTreeMap<Arc<str>, Parent>,
     sessions: BTreeMap<ZooKeeperSessionId, OpenSession>,
+    /// Whether the defect `delete-after-parent-reset` is planted.
+    #[serde(skip)]
+    reuses_numbers: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -61,6 +64,9 @@ impl Tree {
         changes: &mut RowChanges,
     ) -> ZooKeeperAnswer {
         let siblings = self.parents.entry(parent.clone()).or_default();
+        if self.reuses_numbers && siblings.children.is_empty() {
+            siblings.next = 0;
+        }
         let path = NodePath { parent, sequence: siblings.next };
         let node = Znode { path, id, created, owner };
         siblings.next += 1;
@@ -218,6 +224,10 @@ impl StateMachine for Tree {
 
     fn command_at_deadline(&self, session: ZooKeeperSessionId) -> ZooKeeperCommand {
         ZooKeeperCommand::Expire { session }
+    }
+
+    fn reuse_numbers(&mut self) {
+        self.reuses_numbers = true;
     }
 
     fn snapshot(&self) -> Vec<u8> {
