@@ -4,7 +4,7 @@ use fencepost_lock::{
     AcquireRequest, Acquired, AnyLock, AnyProof, Env, ErasedLock, Extended, Grant, Lease, Lock,
     ReentryResult, Released, Status, TaskHandle, race,
 };
-use fencepost_model::Span;
+use fencepost_model::{Mono, Span};
 use fencepost_sim::{SimEnv, SimTask};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -17,8 +17,28 @@ pub(crate) fn renewed(
     every: Option<Span>,
     loss_notice: bool,
 ) -> Rc<dyn AnyLock> {
+    renewed_with_retries(lock, env, every, loss_notice, None)
+}
+
+/// Renewal as in node-redlock: the owner gets no deadline, and only a failed renewal tells it of a loss.
+#[derive(Clone)]
+pub(crate) struct RenewalRetries {
+    /// The time before the end of the lease at which a renewal begins.
+    pub lead: Span,
+    /// The pause before each retry.
+    pub pauses: Vec<Span>,
+}
+
+/// Like [`renewed`], but `retries` take the place of the deadline and its timer, if there are any.
+pub(crate) fn renewed_with_retries(
+    lock: Rc<dyn AnyLock>,
+    env: SimEnv,
+    every: Option<Span>,
+    loss_notice: bool,
+    retries: Option<RenewalRetries>,
+) -> Rc<dyn AnyLock> {
     match every {
-        Some(every) => ErasedLock::boxed(RenewedLock { lock, env, every, loss_notice }),
+        Some(every) => ErasedLock::boxed(RenewedLock { lock, env, every, loss_notice, retries }),
         None => lock,
     }
 }
@@ -29,6 +49,7 @@ struct RenewedLock {
     env: SimEnv,
     every: Span,
     loss_notice: bool,
+    retries: Option<RenewalRetries>,
 }
 
 /// A task that ends when this is dropped.
@@ -52,6 +73,34 @@ pub(crate) async fn until_expired(env: &SimEnv, lease: &Lease) {
 }
 
 impl RenewedLock {
+    /// Looks at the clock only between two renewals, so the owner works on while one waits for its answer.
+    async fn renew_without_timer(
+        self,
+        proof: AnyProof,
+        lease: Lease,
+        mut end: Mono,
+        retries: RenewalRetries,
+    ) {
+        loop {
+            self.env.sleep(end.since(self.env.mono() + retries.lead)).await;
+            if self.env.mono() >= end {
+                break;
+            }
+            // The last pause lets time pass even if every attempt fails at once.
+            for pause in retries.pauses.iter().chain(&[Span::from_millis(1)]) {
+                if let Extended::Until(Some(deadline)) = self.lock.extend(proof.clone()).await {
+                    end = deadline;
+                    lease.renew(None);
+                    break;
+                }
+                self.env.sleep(*pause).await;
+            }
+        }
+        if self.loss_notice {
+            lease.lose();
+        }
+    }
+
     async fn renew(self, proof: AnyProof, lease: Lease) {
         let until_gone = async {
             loop {
@@ -77,8 +126,19 @@ impl Lock for RenewedLock {
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<Self::Proof> {
         match self.lock.acquire(ask).await {
-            Acquired::Granted(Grant { proof, lease, token, slot }) => {
-                let renewal = OwnedTask(self.env.spawn(self.clone().renew(proof.clone(), lease.clone())));
+            Acquired::Granted(Grant { proof, mut lease, token, slot }) => {
+                let renewal =
+                    OwnedTask(if let Some((end, retries)) = lease.deadline().zip(self.retries.clone()) {
+                        lease = Lease::until(None);
+                        self.env.spawn(self.clone().renew_without_timer(
+                            proof.clone(),
+                            lease.clone(),
+                            end,
+                            retries,
+                        ))
+                    } else {
+                        self.env.spawn(self.clone().renew(proof.clone(), lease.clone()))
+                    });
                 Acquired::Granted(Grant { proof: (proof, renewal), lease, token, slot })
             }
             Acquired::Refused(refusal) => Acquired::Refused(refusal),
@@ -86,8 +146,11 @@ impl Lock for RenewedLock {
         }
     }
 
-    fn extend(&self, (proof, _): &Self::Proof) -> impl Future<Output = Extended> {
-        self.lock.extend(proof.clone())
+    async fn extend(&self, (proof, _): &Self::Proof) -> Extended {
+        match self.lock.extend(proof.clone()).await {
+            Extended::Until(_) if self.retries.is_some() => Extended::Until(None),
+            other => other,
+        }
     }
 
     fn enter(&self, (proof, _): &Self::Proof) -> impl Future<Output = ReentryResult> {

@@ -175,6 +175,7 @@ fn renewal_fails_as_it_does_in_each_library() {
         ("preset = 'redisson-rlock', version = '3.17.7'".to_owned(), 4_500..=4_500),
         // `using` has no timer and waits forever for the reply to its extension.
         ("preset = 'node-redlock', duration = '8s', using = true".to_owned(), 100..=650),
+        ("preset = 'node-redlock', duration = '8s', using = true, servers = 3".to_owned(), 100..=650),
     ] {
         let found = tolerated_outage(&catalogue, &lock);
         assert!(millis.contains(&found), "{lock}: {found} ms");
@@ -282,7 +283,7 @@ fn a_lease_may_last_a_year() {
 fn formula_and_search_agree_for_every_preset() {
     let catalogue = fencepost::catalogue();
     let presets = catalogue.vocabulary().presets;
-    assert_eq!(presets.len(), 19);
+    assert_eq!(presets.len(), 20);
     for preset in presets {
         for more in ["", ", replicas = 1"] {
             let is_there = preset.options.iter().any(|option| more.contains(option.spec.name));

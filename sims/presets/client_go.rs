@@ -9,7 +9,7 @@ pub(super) const PRESET: Preset = Preset {
             10 s without a renewal",
     follows: "client-go 0.20 to 0.34: tools/leaderelection/leaderelection.go and resourcelock/interface.go \
               (github.com/kubernetes/client-go). Its maintainers say in the package comment that it does not \
-              guarantee a single leader, and in kubernetes/kubernetes#71490 and #139504 that `ReleaseOnCancel` \
+              guarantee a single leader, and in kubernetes/kubernetes#71490 that `ReleaseOnCancel` \
               can give the lease up while work goes on. Two leaders were reported in #67651",
     options: &[
         time(

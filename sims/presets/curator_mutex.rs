@@ -13,8 +13,8 @@ pub(super) const PRESET: Preset = Preset {
             the servers shorten to 40 s",
     follows: "Curator 5.7 (CuratorFrameworkFactory, ConnectionStateManager, LockInternals; github.com/apache/curator), \
               ZooKeeper 3.8 and 3.9 (ClientCnxn, ZooKeeperServer; conf/zoo_sample.cfg; github.com/apache/zookeeper). \
-              Its author confirms in apache/curator#985 that a program has to stop by itself at SUSPENDED or \
-              LOST. Two holders after an outage were reported in #727",
+              Its author confirms in apache/curator#243 that a program has to stop by itself at SUSPENDED, and that a \
+              long pause can give two holders even then. Two holders after an outage were reported in #727",
     options: &[
         time(
             "sessionTimeoutMs",

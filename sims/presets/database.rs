@@ -33,7 +33,9 @@ pub(super) fn on_database(
     mut settings: Vec<(&'static str, SettingValue)>,
 ) -> MappedSettings {
     settings.push(("command-timeout", span_value(NO_TIMEOUT)));
-    settings.push(("loss-notice", SettingValue::Flag(false)));
+    if lock != "sql-row" {
+        settings.push(("loss-notice", SettingValue::Flag(false)));
+    }
     if !matches!(lock, "sql-lease" | "sql-row") {
         settings.push(("lock-timeout", span_value(NO_TIMEOUT)));
     }

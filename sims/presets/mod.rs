@@ -20,6 +20,7 @@ mod python_redis_lock;
 mod redis_py;
 mod redisson_rlock;
 mod redsync;
+mod yoyo;
 
 use fencepost_model::Preset;
 
@@ -40,6 +41,7 @@ pub const ALL: &[Preset] = &[
     client_go::PRESET,
     jdbc_tables::SHEDLOCK,
     jdbc_tables::SPRING,
+    yoyo::PRESET,
     database_sessions::QUARTZ,
     database_sessions::ADVISORY,
     database_sessions::PYMYSQLLOCK,

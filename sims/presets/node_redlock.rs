@@ -27,7 +27,7 @@ pub(super) const PRESET: Preset = Preset {
             "whether the work runs in `using`, which keeps extending the lock, and aborts a signal if that fails",
             "renew = duration − drift − 2ms − automaticExtensionThreshold, failed-renewal = \"repeat\": no timer \
              aborts \
-             the signal, only an extension that fails; on one server only",
+             the signal, only an extension that fails; on several servers timer = false",
         ),
         time(
             "automaticExtensionThreshold",
@@ -81,14 +81,14 @@ pub(super) const PRESET: Preset = Preset {
     warnings,
     not_modelled: &[
         AFTER_UNKNOWN,
-        "the library goes on as soon as a majority has answered; the model waits for every server, up to its time-out",
+        "the library goes on as soon as a majority has answered; the model waits for every server, up to its time-out, \
+         except in the renewals of `using`",
         "if connections are refused, ioredis reconnects after 50 ms, 100 ms, 150 ms and so on; the model retries \
          after `retryDelay`. With `using` and a duration of 8 s, the real library survived an outage of 500 ms, but \
          not one of 560 ms",
         "an extension writes the key again (`SET`); the model only changes its expiry",
-        "on several servers, the library retries a release or an extension that failed on a majority",
+        "on several servers, the library retries a release or a call of `extend` that failed on a majority",
         "locking several resources at once",
-        "`using` on several servers",
     ],
 };
 
@@ -148,30 +148,34 @@ fn maps(options: &Settings) -> Result<MappedSettings, OptionConflict> {
             "leave it out, or write `version = \"5\"`",
         ));
     }
-    if options.number("servers") > 1 {
-        if using {
-            let instead = "write `servers = 1`, or leave out `using`";
-            return Err(misfit("using", "renewal in the background is modelled on one server", instead));
-        }
-        settings.push(("node-timeout", timeout));
-        return on_independent_servers(options, settings);
-    }
-    settings.extend([
-        ("command-timeout", timeout),
-        ("command-retries", SettingValue::Number(options.number("retryCount"))),
-        ("command-retry-interval", span_value(delay.min(NO_TIMEOUT))),
-        ("acquire-again", no()),
-        ("deadline", SettingValue::Flag(!using)),
-    ]);
     if using {
         let threshold = options.span("automaticExtensionThreshold");
         if threshold + MARGIN > duration {
             let why = "it has to be 100 ms shorter than `duration`".to_owned();
             return Err(misfit("automaticExtensionThreshold", why, "write a shorter time"));
         }
-        let renew = valid(options).saturating_sub(threshold).max(least);
-        settings.extend([("renew", span_value(renew)), ("failed-renewal", word("repeat"))]);
+        settings.push(("renew", span_value(valid(options).saturating_sub(threshold).max(least))));
     }
+    let retries = SettingValue::Number(options.number("retryCount"));
+    if options.number("servers") > 1 {
+        if using {
+            settings.extend([
+                ("timer", no()),
+                ("renewal-retries", retries),
+                ("extensions", SettingValue::Number(1_000_000)),
+            ]);
+        }
+        settings.push(("node-timeout", timeout));
+        return on_independent_servers(options, settings);
+    }
+    settings.extend([
+        ("command-timeout", timeout),
+        ("command-retries", retries),
+        ("command-retry-interval", span_value(delay.min(NO_TIMEOUT))),
+        ("acquire-again", no()),
+        ("deadline", SettingValue::Flag(!using)),
+    ]);
+    settings.extend(using.then(|| ("failed-renewal", word("repeat"))));
     Ok(deployed(options, settings))
 }
 

@@ -10,7 +10,7 @@ use fencepost_model::{
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = RedlockSettings::of(context.settings);
     let claim = |property, alternative| Claim { property, alternatives: vec![alternative] };
-    let claims = vec![
+    let mut claims = vec![
         claim(property_name::EXCLUSIVE_GRANT, promise_kept(&settings)),
         claim(property_name::EXCLUSIVE_BELIEF, belief_kept(&settings)),
         claim(property_name::EXCLUSIVE_EFFECT, effect_kept(&settings)),
@@ -20,6 +20,10 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         claim(property_name::WELL_BEHAVED, vec![]),
         claim(property_name::PROGRESS, comes_free(&settings)),
     ];
+    if !settings.has_deadline() {
+        // The owner may learn of a loss at any time after it, so nothing is claimed that needs it to stop.
+        claims.retain(|claim| !claim.alternatives[0].contains(&never(Assumption::OwnerObeysDeadline)));
+    }
     cap_write_delay(claims, context.workload)
 }
 

@@ -28,7 +28,13 @@ fn features(settings: &Settings) -> Features {
     let service_level = service_level(settings);
     let settings = RedlockSettings::of(settings);
     let loss_notice = settings.renew.is_some() && settings.loss_notice;
-    Features { deadline: true, extend: true, service_level, loss_notice, ..Features::default() }
+    Features {
+        deadline: settings.has_deadline(),
+        extend: true,
+        service_level,
+        loss_notice,
+        ..Features::default()
+    }
 }
 
 fn machines(settings: &Settings) -> Vec<MachineSpec> {
@@ -59,5 +65,6 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
 fn service_level(settings: &Settings) -> Option<ServiceLevel> {
     let settings = RedlockSettings::of(settings);
     let recovery = settings.longest_acquire() + settings.silence().unwrap_or_default();
+    let recovery = recovery + if settings.has_deadline() { Span::ZERO } else { settings.retry_max };
     Some(ServiceLevel { renewal: settings.renew, ..ServiceLevel::of_lease(settings.validity(), recovery) })
 }

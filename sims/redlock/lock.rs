@@ -5,9 +5,9 @@ use super::votes::{Count, Vote};
 use super::{RedlockDefect, RedlockSettings};
 use crate::stores::Purpose;
 use crate::stores::kv::{CleanUp, Command, Entry, KeyValue};
-use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Status};
+use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Notify, Released, Status};
 use fencepost_model::{Mono, Refusal, Slot, Span, StoreValue};
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -145,6 +145,25 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
         }
     }
 
+    /// Asks all nodes for an extension, and returns as soon as a majority agrees or too many have failed.
+    async fn extend_on_majority(&self, entry: &Entry) -> Vec<Vote> {
+        let tally = Rc::new((RefCell::new(vec![None; self.nodes.len()]), Notify::default()));
+        for place in 0..self.nodes.len() {
+            let (lock, tally, keep) = (self.clone(), tally.clone(), entry.keep(self.settings.ttl));
+            self.env.spawn(async move {
+                let vote = lock.vote(&lock.nodes[place], Purpose::Extend, keep).await;
+                tally.0.borrow_mut()[place] = Some(vote);
+                tally.1.notify_all();
+            });
+        }
+        let assuming = |open| Vec::from_iter(tally.0.borrow().iter().map(|vote| vote.unwrap_or(open)));
+        let wins_if = |open| Count::of(assuming(open)).is_majority(&self.settings);
+        while wins_if(Vote::Yes) && !wins_if(Vote::No) {
+            tally.1.notified().await;
+        }
+        assuming(Vote::Silent)
+    }
+
     /// The defect `extend-failure-releases`: treats a failed extension like a failed acquire, and
     /// deletes the keys.
     fn undo(&self, proof: &RedlockProof) {
@@ -201,7 +220,10 @@ impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
         let began = self.env.mono();
         let keep = || proof.entry.keep(self.settings.ttl);
         let questions = self.nodes.iter().map(|node| self.vote(node, Purpose::Extend, keep()));
-        let votes = ask_all(self.settings.asks, questions).await;
+        let votes = match self.settings.has_deadline() {
+            true => ask_all(self.settings.asks, questions).await,
+            false => self.extend_on_majority(&proof.entry).await,
+        };
         let count = Count::of(votes.iter().copied());
         if self.settings.has(RedlockDefect::ExtendFailureReleases)
             && count.yes + count.no < self.settings.nodes

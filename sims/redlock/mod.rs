@@ -16,7 +16,7 @@ pub use descriptor::DESCRIPTOR;
 pub use lock::{RedlockLock, RedlockProof};
 pub use settings::{NodePersistence, RedlockSettings, RequestOrder};
 
-use crate::background_renewal::renewed;
+use crate::background_renewal::renewed_with_retries;
 use crate::external;
 use crate::redis::Keys;
 use crate::stores::kv::{Eviction, KvServer, SimKeyValue};
@@ -85,9 +85,9 @@ where
     fn lock(&self, client: ClientContext) -> Rc<dyn AnyLock> {
         let settings = RedlockSettings::of_plan(&client.plan);
         let ports = client.servers.iter().map(|node| SimKeyValue::new(client.env.clone(), *node)).collect();
-        let (every, loss_notice) = (settings.renew, settings.loss_notice);
+        let (every, loss_notice, retries) = (settings.renew, settings.loss_notice, settings.retries());
         let lock = ErasedLock::boxed((self.make)(client.env.clone(), ports, settings));
-        renewed(lock, client.env, every, loss_notice)
+        renewed_with_retries(lock, client.env, every, loss_notice, retries)
     }
 
     fn projection(&self, _plan: &Plan, cast: &Cast) -> Box<dyn Projection> {

@@ -1,6 +1,7 @@
 //! The settings of Redlock.
 
 use super::RedlockDefect;
+use crate::background_renewal::RenewalRetries;
 use crate::declare::{DRIFT, LEASE, PART_OF_LEASE, SERVERS, TIMEOUT, number};
 use crate::stores::kv::{Pace, Persistence};
 use fencepost_model::Span;
@@ -44,6 +45,10 @@ settings! {
         renew: Option<Span> = None, PART_OF_LEASE;
         /// with `renew`: whether the owner stops its work when the lease is lost; otherwise it ignores that
         loss_notice: bool = true;
+        /// with `renew`: whether a deadline and a timer end the lease; otherwise only a failed renewal does
+        timer: bool = true;
+        /// without `timer`: number of retries before a renewal has failed
+        renewal_retries: u64 = 0, number(0, 100);
         /// safety margin: how long before the end of the lease the owner has to stop
         reserve: Span = Span::ZERO, PART_OF_LEASE;
         /// clock drift between owner and servers that the deadline allows for, in parts per million
@@ -74,6 +79,18 @@ impl NodePersistence {
 impl RedlockSettings {
     fn with_ordered_pauses(self) -> RedlockSettings {
         RedlockSettings { retry_max: self.retry_max.max(self.retry_min), ..self }
+    }
+
+    /// `None` if the owner has a deadline instead.
+    pub(super) fn retries(&self) -> Option<RenewalRetries> {
+        let lead = self.validity().saturating_sub(self.renew?);
+        let pause = Span((self.retry_min + self.retry_max).0 / 2);
+        (!self.has_deadline())
+            .then(|| RenewalRetries { lead, pauses: vec![pause; self.renewal_retries as usize] })
+    }
+
+    pub(super) const fn has_deadline(&self) -> bool {
+        self.timer || self.renew.is_none()
     }
 
     /// The quorum size: a majority of all configured nodes, reachable or not.

@@ -1,20 +1,34 @@
 //! Formulas for how much of each hazard the lock tolerates when nothing else goes wrong.
 
 use super::{NodePersistence, RedlockSettings};
+use crate::background_renewal::RenewalRetries;
 use crate::lease::{LeaseTiming, Renewals};
+use crate::redis::FailedRenewal;
 use fencepost_model::{Hazard, Span, Tolerance, ToleranceContext, ToleratedAmount};
 
 pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let settings = RedlockSettings::of(around.context.settings);
+    let renewals = settings.renew.map(|every| {
+        let plain = Renewals::plain(every, settings.node_timeout, around.retransmit);
+        match settings.retries() {
+            Some(RenewalRetries { pauses, .. }) => {
+                Renewals { failed: FailedRenewal::Repeat, pauses, retries_refused: true, ..plain }
+            }
+            None => plain,
+        }
+    });
+    let is_told = renewals.is_some() && settings.loss_notice;
     let lease = LeaseTiming {
         ttl: Some(settings.ttl),
-        validity: LeaseTiming::validity(around, Some(settings.validity())),
-        renewals: settings
-            .renew
-            .map(|every| Renewals::plain(every, settings.node_timeout, around.retransmit)),
-        has_expiry_timer: settings.renew.is_some() && settings.loss_notice,
-        is_told_late: false,
-        acquire_timeout: settings.longest_acquire().min(settings.validity()),
+        validity: LeaseTiming::validity(around, settings.has_deadline().then(|| settings.validity())),
+        renewals,
+        has_expiry_timer: is_told && settings.timer,
+        is_told_late: is_told && !settings.timer && settings.node_timeout < settings.ttl,
+        // Without a timer, the first renewal counts from the request, so a late answer does no harm.
+        acquire_timeout: match settings.has_deadline() {
+            true => settings.longest_acquire().min(settings.validity()),
+            false => Span::ZERO,
+        },
         copy_timeout: settings.node_timeout,
         // Model sequential requests to the nodes as retries without pauses.
         copy_pauses: (1..settings.sequential_requests()).map(|_| Span::ZERO).collect(),
@@ -28,7 +42,18 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
         retry: settings.retry_max,
     };
     let mut stands = lease.tolerances();
-    stands.push(restart(settings.persistence));
+    // A holder with a bare majority needs each of its nodes for a renewal.
+    let downtime = Tolerance { uncounted: Span::LONGEST, ..lease.downtime() };
+    let needs_nodes = !settings.has_deadline() && downtime.limit != ToleratedAmount::Everything;
+    stands.push(match settings.persistence {
+        NodePersistence::Always if needs_nodes => downtime,
+        NodePersistence::Silent if needs_nodes => Tolerance {
+            limit: ToleratedAmount::Nothing,
+            arithmetic: "a node that starts again has lost the key, and cannot renew it".to_owned(),
+            ..downtime
+        },
+        other => restart(other),
+    });
     stands
 }
 

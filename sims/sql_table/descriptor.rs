@@ -33,7 +33,7 @@ pub(super) const ROW: Descriptor = Descriptor {
     name: "sql-row",
     about: "a row whose primary key is the lock: `INSERT` takes it, `DELETE` releases it, and it never expires",
     not_modelled: "commits that are not synced, gap locks, a second failover",
-    libraries: |_| &[],
+    libraries: |_| &["yoyo-migrations for Python"],
     settings: specs_without!(
         SqlTableSettings, SqlSettings;
         "ttl", "clock", "skew-allowance", "deadline", "reserve", "drift-allowance", "fencing", "delete-row",

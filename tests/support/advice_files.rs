@@ -181,6 +181,7 @@ const OWN: &[&str] = &[
     "lock = { preset = 'etcd-election' }",
     "lock = { preset = 'curator-leader-latch' }",
     "lock = { preset = 'go-lockfile', mount = 'local' }",
+    "lock = { preset = 'yoyo-migrations', replication = 'none' }",
     "lock = { preset = 'quartz', replication = 'none' }",
     "lock = { preset = 'pymysqllock', replication = 'none' }",
 ];

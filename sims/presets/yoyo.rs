@@ -1,0 +1,28 @@
+//! The lock row of yoyo-migrations.
+
+use super::database::{REPLICATION, on_database};
+use super::option::{no, span_value};
+use fencepost_model::{Preset, Span};
+
+pub(super) const PRESET: Preset = Preset {
+    name: "yoyo-migrations",
+    about: "the lock of yoyo-migrations for Python: a row in the table `yoyo_lock`, which never expires",
+    follows: "yoyo-migrations 9.0.0: `DatabaseBackend.lock` in yoyo/backends/base.py",
+    options: &[REPLICATION],
+    older_defaults: &[],
+    convert: |options| {
+        let poll = || span_value(Span::from_millis(500));
+        Ok(on_database(
+            "sql-row",
+            options,
+            vec![("retry-min", poll()), ("retry-max", poll()), ("clean-up", no())],
+        ))
+    },
+    code: |_, _| None,
+    for_long_work: "the row stays until it is deleted",
+    warnings: |_| vec!["the row of a killed process stays until somebody runs `yoyo break-lock`".to_owned()],
+    not_modelled: &[
+        "the library sends its `INSERT` and the commit separately, so a pause between them keeps others waiting",
+        "the owner in the row is a process number, which may be the same on two machines",
+    ],
+};
