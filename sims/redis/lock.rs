@@ -222,17 +222,6 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
             Reply::Unknown => Extended::Unknown,
         }
     }
-
-    /// Decreases the key's hold count by `holds`. Also returns when the last unanswered request was sent.
-    async fn remove(&self, entry: &Entry, holds: u32) -> (Reply<Answer>, Option<Mono>) {
-        if self.settings.has(RedisDefect::GetThenDelRelease) {
-            return (self.get_then_delete(entry).await, None);
-        }
-        let command = |_| entry.give_back(holds, &self.settings);
-        let retries = self.settings.command_retries;
-        let insisted = self.send_with_retry(Purpose::Release, retries, command, || ()).await;
-        (insisted.reply, insisted.last_unanswered)
-    }
 }
 
 impl<E: Env, P: PubSub> Lock for RedisLock<E, P> {
@@ -265,7 +254,14 @@ impl<E: Env, P: PubSub> Lock for RedisLock<E, P> {
         let entry = &proof.held.entry;
         let sent_at = proof.last_unanswered.unwrap_or(self.env.mono());
         let clean_up = Unsettled { lock: self, entry, sent_at };
-        let (reply, stray) = self.remove(entry, proof.held.holds.get()).await;
+        let (reply, stray) = if self.settings.has(RedisDefect::GetThenDelRelease) {
+            (Box::pin(self.get_then_delete(entry)).await, None)
+        } else {
+            let (holds, retries) = (proof.held.holds.get(), self.settings.command_retries);
+            let command = |_| entry.give_back(holds, &self.settings);
+            let outcome = self.send_with_retry(Purpose::Release, retries, command, || ()).await;
+            (outcome.reply, outcome.last_unanswered)
+        };
         match reply {
             Reply::Done(answer) => {
                 if proof.last_unanswered.is_none() {

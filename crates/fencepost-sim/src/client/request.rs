@@ -166,7 +166,8 @@ impl SimEnv {
                 Progress::Sending => unreachable!("a request is not polled while it is being sent"),
             };
             exchange.wait.register(context);
-            *progress = Progress::Sent(exchange);
+            // The placeholder owns nothing, so skip its destructor.
+            std::mem::forget(replace(progress, Progress::Sent(exchange)));
         });
     }
 

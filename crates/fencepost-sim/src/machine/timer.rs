@@ -62,7 +62,21 @@ impl TimerQueue {
 
     #[inline(always)]
     fn pop(&mut self) -> Option<Due> {
-        std::mem::replace(&mut self.first, self.rest.pop_front()).map(|(_, due)| due)
+        let (_, due) = self.first.take()?;
+        if !self.rest.is_empty() {
+            self.advance();
+        }
+        Some(due)
+    }
+
+    #[inline(never)]
+    fn advance(&mut self) {
+        self.first = self.rest.pop_front();
+    }
+
+    #[inline]
+    pub fn is_empty(&self) -> bool {
+        self.first.is_none()
     }
 
     /// The clock reading at which the earliest timer that is still needed is due.

@@ -90,6 +90,7 @@ impl Network {
         *under_way += 1;
         self.bytes += u64::from(bytes);
         let (connection, kind, sent, position) = (slot, Kind::Data, Instant::START, 0);
+        // Allocating first lets the compiler write the fields straight into the box.
         let packet = Box::new_uninit();
         Box::write(
             packet,

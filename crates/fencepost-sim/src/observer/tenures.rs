@@ -282,6 +282,10 @@ impl Tenures {
 
     pub fn arm(&mut self, due: Instant, timer: ObserverTimer) {
         // Most locks are released long before they expire. Dropping their timers early keeps the heap small.
+        if self.timers.len() < 4 && self.timers.iter().all(|Reverse((.., old))| self.reading(*old).is_none())
+        {
+            self.timers.clear();
+        }
         while self.timers.peek().is_some_and(|Reverse((.., first))| self.reading(*first).is_none()) {
             self.timers.pop();
         }

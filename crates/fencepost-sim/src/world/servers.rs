@@ -143,7 +143,9 @@ impl Servers {
                 }
             }
         }
-        state.schedule_wake_up(process);
+        if !state.machines[process].timers.is_empty() {
+            state.schedule_wake_up(process);
+        }
     }
 
     /// Delivers a notification about a process that is alive.

@@ -232,7 +232,6 @@ impl WorldState {
     }
 
     /// Makes sure that the queue has an entry for the earliest timer of the process.
-    #[inline(always)]
     pub fn schedule_wake_up(&mut self, process: ProcessId) {
         let wake_up = self.machines.next_wake_up(process);
         self.schedule(wake_up);
