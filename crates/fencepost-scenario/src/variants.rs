@@ -18,6 +18,14 @@ pub(crate) struct Variants {
     pub(crate) broken: Vec<String>,
 }
 
+/// The `lock` and `settings` at the top of the file, for variants that name no lock.
+enum Inherited {
+    Absent,
+    /// The error has been reported.
+    Invalid,
+    Lock(Box<Variant>),
+}
+
 pub(crate) fn variants(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> Variants {
     let before = errors.len();
     let shared = top.word("lock-list", errors).and_then(|word| lock_list(&word, vocabulary, errors));
@@ -40,10 +48,11 @@ pub(crate) fn variants(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut 
         let system = lock(&word, vocabulary, errors);
         add(system.map(|system| with_defaults(word.text, system)), word, errors);
     }
+    let inherited = inherited(top, vocabulary, errors);
     if let Some(table) = top.get("variant").and_then(|value| table_of("variant", value, errors)) {
         for (key, value) in in_file_order(table) {
             let name = Word { text: key.get_ref(), span: key.span() };
-            add(variant(key, value, vocabulary, errors), name, errors);
+            add(variant(key, value, &inherited, vocabulary, errors), name, errors);
         }
     }
     if found.is_empty() && errors.len() == before {
@@ -52,6 +61,22 @@ pub(crate) fn variants(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut 
     }
     found.sort_by_key(|(place, _)| *place);
     Variants { whole: found.into_iter().map(|(_, variant)| variant).collect(), broken }
+}
+
+fn inherited(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> Inherited {
+    if top.get("lock").is_none() && top.get("settings").is_none() {
+        return Inherited::Absent;
+    }
+    let before = errors.len();
+    let lock = top.require("lock", errors).and_then(|value| chosen(None, value, vocabulary, errors));
+    let Some(mut variant) = lock else { return Inherited::Invalid };
+    settings(&mut variant, top, errors);
+    let tables = top.get("variant").and_then(|value| value.get_ref().as_table());
+    if tables.is_none_or(|tables| tables.values().all(|table| table.get_ref().get("lock").is_some())) {
+        let help = "add a table such as `[variant.plain]` that has no `lock` of its own";
+        errors.add("no-variant", top.key_span("lock"), "no variant uses this lock", "never run", help);
+    }
+    if errors.len() == before { Inherited::Lock(Box::new(variant)) } else { Inherited::Invalid }
 }
 
 /// Reads a shared list of variants. Reports an unknown list; panics if a list that ships is invalid.
@@ -116,6 +141,7 @@ fn lock<'v>(word: &Word<'_>, vocabulary: &'v Vocabulary, errors: &mut Diagnostic
 fn variant<'a>(
     name: &'a Spanned<DeString<'a>>,
     value: &'a Value<'a>,
+    inherited: &Inherited,
     vocabulary: &Vocabulary,
     errors: &mut Diagnostics,
 ) -> Option<Variant> {
@@ -125,16 +151,18 @@ fn variant<'a>(
     }
     let before = errors.len();
     let section = Section::of(&keys::VARIANT, value, errors)?;
-    let mut variant = match section.get("lock") {
-        Some(value) => chosen(Some(name.get_ref()), value, vocabulary, errors)?,
-        None if vocabulary.system(name.get_ref()).is_none() => {
-            section.require("lock", errors)?;
+    let mut variant = match (section.get("lock"), inherited, vocabulary.system(name.get_ref())) {
+        (Some(value), ..) => chosen(Some(name.get_ref()), value, vocabulary, errors)?,
+        (None, Inherited::Invalid, _) => return None,
+        (None, Inherited::Absent, Some(system)) => with_defaults(name.get_ref(), system),
+        (None, Inherited::Absent, None) => return section.require("lock", errors).and(None),
+        (None, Inherited::Lock(top), Some(named)) if named.name != top.descriptor.name => {
+            let message = format!("this variant could mean `{}` or `{}`", named.name, top.descriptor.name);
+            let help = "give it a `lock` of its own, or another name";
+            errors.add("missing-key", name.span(), message, "the name of another lock", help);
             return None;
         }
-        None => {
-            let word = Word { text: name.get_ref(), span: name.span() };
-            with_defaults(name.get_ref(), lock(&word, vocabulary, errors)?)
-        }
+        (None, Inherited::Lock(top), _) => Variant { name: name.get_ref().to_string(), ..(**top).clone() },
     };
     settings(&mut variant, &section, errors);
     for word in section.words("defects", errors).unwrap_or_default() {

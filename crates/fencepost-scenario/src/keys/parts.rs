@@ -26,6 +26,8 @@ pub const TOP: TableSpec = TableSpec {
         ),
         key("length", SOME_TIME, "60s", "how long owners start work and faults happen"),
         key("progress-bound", SOME_TIME, "60s", "the time limit for progress, if the lock gives none"),
+        key("lock", KeyType::Lock, ABSENT, "the lock of every variant that names none"),
+        key("settings", KeyType::Settings, ABSENT, "the settings of these variants, which may override them"),
         key(
             "locks",
             KeyType::Words(WordKind::Lock),
@@ -185,7 +187,7 @@ pub const VARIANT: TableSpec = TableSpec {
         key(
             "lock",
             KeyType::Lock,
-            "the lock called NAME",
+            "the file's, or the lock called NAME",
             "the lock, or the preset of a library with its options",
         ),
         key("settings", KeyType::Settings, "the lock's defaults", "its settings"),

@@ -122,3 +122,19 @@ fn the_page_about_advice_names_every_key() {
         assert!(page.contains(&whole), "scenarios/advice.md lacks this of {}:\n{whole}", table.name);
     }
 }
+
+#[test]
+fn variants_without_a_lock_inherit_the_lock_and_settings_of_the_file() {
+    let top = "title = 't'\nlock = 'redis'\nsettings = { ttl = '7s', fencing = true }\n";
+    let short = "[variant.a]\n[variant.b]\nsettings = { ttl = '3s' }\n[variant.c]\nlock = 'redis'";
+    let long = "title = 't'
+        variant.a = { lock = 'redis', settings = { ttl = '7s', fencing = true } }
+        variant.b = { lock = 'redis', settings = { ttl = '3s', fencing = true } }
+        variant.c = { lock = 'redis' }";
+    for name in ["a", "b", "c"] {
+        assert_eq!(scenario(&format!("{top}{short}")).plan(name, 1), scenario(long).plan(name, 1));
+    }
+    assert!(error_text(&format!("{top}[variant.none]")).contains("could mean `none` or `redis`"));
+    assert!(error_text(&format!("{top}locks = ['none']")).contains("no variant uses this lock"));
+    assert!(error_text("title = 't'\nlocks = ['redis']\nsettings = {}").contains("needs `lock`"));
+}
