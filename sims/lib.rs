@@ -48,6 +48,7 @@ mod session;
 pub mod sql_session;
 pub mod sql_table;
 pub mod stores;
+mod system_parts;
 pub mod trivial;
 pub mod workloads;
 pub mod zookeeper;
@@ -68,16 +69,16 @@ pub fn catalogue() -> Catalogue {
         .with("never", trivial::FixedAnswer::NEVER)
         .with("redis", redis::shipped())
         .with("redlock", redlock::shipped())
-        .with("naive-quorum", naive::Naive)
+        .with("naive-quorum", naive::shipped())
         .with("paxos", paxos::shipped())
         .with("raft", raft::shipped())
         .with("etcd", etcd::shipped())
         .with("zookeeper", zookeeper::shipped())
         .with("consul", consul::shipped())
-        .with("kubernetes", kubernetes::Kubernetes)
-        .with("dynamodb", dynamodb::DynamoDbSystem)
-        .with("coordinator", coordinator::CoordinatorSystem)
-        .with("file", file::LockFile)
+        .with("kubernetes", kubernetes::shipped())
+        .with("dynamodb", dynamodb::shipped())
+        .with("coordinator", coordinator::shipped())
+        .with("file", file::shipped())
         .with("optimistic", optimistic::shipped())
         .with("redis-failover", redis_failover::shipped())
         .with("redis-semaphore", redis::recipes::semaphore())

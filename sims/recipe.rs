@@ -1,43 +1,8 @@
 //! The common parts of semaphores and read-write locks, which run on the servers of a store's mutex.
 
 use crate::declare::number;
-use fencepost_check::Property;
-use fencepost_lock::AnyLock;
 use fencepost_model::property_name::{CAPACITY, EXCLUSIVE_BELIEF, FAIR, FENCING, is_operation_property};
-use fencepost_model::{Cast, Claim, Descriptor, Features, Plan, SettingSpec, Settings};
-use fencepost_sim::{ClientContext, Projection, Server, SimSystem};
-use std::rc::Rc;
-
-/// A system that is put together from plain functions.
-pub(crate) struct Recipe {
-    pub sheet: Descriptor,
-    pub server: fn(&Plan, usize) -> Box<dyn Server>,
-    pub lock: fn(ClientContext) -> Rc<dyn AnyLock>,
-    pub projection: fn(&Plan, &Cast) -> Box<dyn Projection>,
-    pub properties: fn() -> Vec<Box<dyn Property>>,
-}
-
-impl SimSystem for Recipe {
-    fn descriptor(&self) -> Descriptor {
-        self.sheet
-    }
-
-    fn server(&self, plan: &Plan, index: usize) -> Box<dyn Server> {
-        (self.server)(plan, index)
-    }
-
-    fn lock(&self, client: ClientContext) -> Rc<dyn AnyLock> {
-        (self.lock)(client)
-    }
-
-    fn properties(&self) -> Vec<Box<dyn Property>> {
-        (self.properties)()
-    }
-
-    fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection> {
-        (self.projection)(plan, cast)
-    }
-}
+use fencepost_model::{Claim, Descriptor, Features, SettingSpec, Settings};
 
 settings! {
     /// The setting that every semaphore has.

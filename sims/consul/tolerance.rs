@@ -2,7 +2,6 @@
 
 use super::ConsulSettings;
 use crate::lease::{LeaseTiming, Renewals};
-use crate::redis::FailedRenewal;
 use crate::session::{delay_takeover, session_tolerances};
 use fencepost_model::{Hazard, Quantity, Tolerance, ToleranceContext, ToleratedAmount};
 
@@ -55,29 +54,11 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
 }
 
 fn timing(settings: &ConsulSettings, around: &ToleranceContext<'_>) -> LeaseTiming {
+    let (interval, timeout) = (settings.decisive_interval(), settings.command_timeout);
     LeaseTiming {
-        ttl: None,
-        validity: None,
         has_expiry_timer: settings.loss_notice && settings.longest_silence() < settings.lock_delay,
-        renewals: Some(Renewals {
-            interval: settings.decisive_interval(),
-            failed: FailedRenewal::Repeat,
-            copy_timeout: settings.command_timeout,
-            pauses: vec![settings.retry],
-            retries_refused: true,
-            retransmit: around.retransmit,
-        }),
-        is_told_late: false,
-        acquire_timeout: settings.command_timeout,
-        copy_timeout: settings.command_timeout,
-        copy_pauses: Vec::new(),
-        cleans_up: true,
-        hold: around.context.workload.hold.max(),
-        round_trip: around.round_trip,
-        retransmit: around.retransmit,
-        has_single_clock: true,
+        renewals: Some(Renewals::repeated(interval, timeout, settings.retry, around.retransmit)),
         acquire_round_trips: 3,
-        renewal_round_trips: 1,
-        retry: settings.retry,
+        ..LeaseTiming::plain(around, timeout, settings.retry)
     }
 }

@@ -44,17 +44,8 @@ fn timing(settings: &DynamoDbSettings, around: &ToleranceContext<'_>) -> LeaseTi
             .renew
             .map(|every| Renewals::plain(every, settings.command_timeout, around.retransmit)),
         has_expiry_timer: settings.loss_notice,
-        is_told_late: false,
-        acquire_timeout: settings.command_timeout,
-        copy_timeout: settings.command_timeout,
-        copy_pauses: Vec::new(),
         cleans_up: false,
-        hold: around.context.workload.hold.max(),
-        round_trip: around.round_trip,
-        retransmit: around.retransmit,
-        has_single_clock: true,
         acquire_round_trips: 2,
-        renewal_round_trips: 1,
-        retry: settings.poll().1,
+        ..LeaseTiming::plain(around, settings.command_timeout, settings.poll().1)
     }
 }

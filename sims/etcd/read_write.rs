@@ -3,14 +3,15 @@
 
 use super::{DESCRIPTOR, EtcdLock, EtcdSettings};
 use crate::contender_queue::{Admission, ContenderQueue};
-use crate::recipe::{Recipe, read_write_features, settings_with, without_fencing};
+use crate::recipe::{read_write_features, settings_with, without_fencing};
 use crate::stores::etcd::EtcdKeyspace;
 use crate::stores::log::{LogServer, SimMembers, members_of, properties};
+use crate::system_parts::SystemParts;
 use fencepost_lock::ErasedLock;
 use fencepost_model::{ClaimContext, Descriptor, Mode, SettingValue};
 use std::sync::Arc;
 
-pub(crate) fn system() -> Recipe {
+pub(crate) fn system() -> SystemParts {
     let sheet = Descriptor {
         name: "etcd-rwlock",
         about: "`RWMutex` of etcd's recipes: one queue, in which a reader waits only for the writers before it",
@@ -25,7 +26,7 @@ pub(crate) fn system() -> Recipe {
         },
         ..DESCRIPTOR
     };
-    Recipe {
+    SystemParts {
         sheet,
         server: |plan, index| {
             let log = EtcdSettings::of_plan(plan).log();
@@ -44,6 +45,7 @@ pub(crate) fn system() -> Recipe {
             Box::new(ContenderQueue::admitting(cast, Admission::ReadWrite(mode)))
         },
         properties: properties::all,
+        is_self_contained: false,
     }
 }
 

@@ -2,7 +2,6 @@
 
 use super::KubernetesSettings;
 use crate::lease::{LeaseTiming, Renewals};
-use crate::redis::FailedRenewal;
 use fencepost_model::{Hazard, Quantity, Span, Tolerance, ToleranceContext, ToleratedAmount};
 
 pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
@@ -65,31 +64,15 @@ fn before_giving_up(settings: &KubernetesSettings, hazard: Hazard) -> ToleratedA
 }
 
 fn timing(settings: &KubernetesSettings, around: &ToleranceContext<'_>) -> LeaseTiming {
+    let (interval, timeout) = (settings.renew, settings.command_timeout);
     LeaseTiming {
         ttl: Some(settings.ttl),
-        validity: None,
         // The holder stops before the lease is over, if it cannot renew it.
         has_expiry_timer: settings.stops_at_once()
             && settings.renew + settings.renew_deadline + around.round_trip < settings.ttl,
-        renewals: Some(Renewals {
-            interval: settings.renew,
-            failed: FailedRenewal::Repeat,
-            copy_timeout: settings.command_timeout,
-            pauses: vec![settings.renew],
-            retries_refused: true,
-            retransmit: around.retransmit,
-        }),
+        renewals: Some(Renewals::repeated(interval, timeout, settings.renew, around.retransmit)),
         is_told_late: true,
-        acquire_timeout: settings.command_timeout,
-        copy_timeout: settings.command_timeout,
-        copy_pauses: Vec::new(),
-        cleans_up: true,
-        hold: around.context.workload.hold.max(),
-        round_trip: around.round_trip,
-        retransmit: around.retransmit,
-        has_single_clock: true,
         acquire_round_trips: 2,
-        renewal_round_trips: 1,
-        retry: settings.poll().1,
+        ..LeaseTiming::plain(around, timeout, settings.poll().1)
     }
 }

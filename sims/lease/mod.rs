@@ -51,6 +51,29 @@ pub(crate) struct LeaseTiming {
 }
 
 impl LeaseTiming {
+    /// The simplest lock, from which others state their differences: one server, one request for each
+    /// acquire, and neither expiry nor renewal.
+    pub fn plain(around: &ToleranceContext<'_>, command_timeout: Span, retry: Span) -> LeaseTiming {
+        LeaseTiming {
+            ttl: None,
+            validity: None,
+            renewals: None,
+            has_expiry_timer: false,
+            is_told_late: false,
+            acquire_timeout: command_timeout,
+            copy_timeout: command_timeout,
+            copy_pauses: Vec::new(),
+            cleans_up: true,
+            hold: around.context.workload.hold.max(),
+            round_trip: around.round_trip,
+            retransmit: around.retransmit,
+            has_single_clock: true,
+            acquire_round_trips: 1,
+            renewal_round_trips: 1,
+            retry,
+        }
+    }
+
     /// Returns `validity` if the workload's owners obey their deadline, and `None` otherwise.
     pub fn validity(around: &ToleranceContext<'_>, validity: Option<Span>) -> Option<Span> {
         validity.filter(|_| around.context.workload.obeys_deadline)

@@ -46,6 +46,12 @@ impl Renewals {
         Renewals { interval, failed, copy_timeout, pauses, retries_refused: false, retransmit }
     }
 
+    /// Renewals that are repeated after `pause` until one succeeds.
+    pub fn repeated(interval: Span, copy_timeout: Span, pause: Span, retransmit: Span) -> Renewals {
+        let (failed, pauses) = (FailedRenewal::Repeat, vec![pause]);
+        Renewals { interval, failed, copy_timeout, pauses, retries_refused: true, retransmit }
+    }
+
     /// Returns the attempts within `window` after the first attempt of a failed renewal.
     pub fn tries(&self, window: Span, outage: Outage) -> Attempts {
         if outage == Outage::Refused && !self.retries_refused && !self.pauses.is_empty() {

@@ -2,9 +2,8 @@
 
 use super::settings::{Durability, PaxosSettings};
 use crate::late_writes::cap_write_delay;
-use fencepost_model::{
-    Alternative, Assumption, Bound, Claim, ClaimContext, Gate, Quantity, Span, property_name,
-};
+use crate::redis::claims::{at_most, never};
+use fencepost_model::{Alternative, Assumption, Bound, Claim, ClaimContext, Gate, Quantity, property_name};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = PaxosSettings::of(context.settings);
@@ -21,14 +20,6 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         claim(property_name::WELL_BEHAVED, vec![vec![]]),
     ];
     cap_write_delay(claims, context.workload)
-}
-
-const fn never(assumption: Assumption) -> Bound {
-    Bound { assumption, limit: Quantity::Times(0) }
-}
-
-const fn at_most(assumption: Assumption, span: Span) -> Bound {
-    Bound { assumption, limit: Quantity::Span(span) }
 }
 
 /// Assumptions under which nodes remember what they promised and accepted. A node that forgets it

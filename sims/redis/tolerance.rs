@@ -37,16 +37,9 @@ pub(crate) fn lease(settings: &RedisSettings, around: &ToleranceContext<'_>) -> 
             && settings.command_timeout < settings.ttl,
         renewals,
         acquire_timeout: settings.longest_acquire().min(settings.validity()),
-        copy_timeout: settings.command_timeout,
         copy_pauses: (1..=settings.acquire_retries()).map(|copy| settings.pause_before(copy)).collect(),
         cleans_up: settings.clean_up,
-        hold: around.context.workload.hold.max(),
-        round_trip: around.round_trip,
-        retransmit: around.retransmit,
-        has_single_clock: true,
-        acquire_round_trips: 1,
-        renewal_round_trips: 1,
-        retry: settings.retry_max,
+        ..LeaseTiming::plain(around, settings.command_timeout, settings.retry_max)
     }
 }
 

@@ -27,6 +27,7 @@ pub(crate) struct FailoverProjection {
     primary: NodeId,
 }
 
+#[derive(Default)]
 struct Watched {
     lock: LockId,
     mode: Mode,
@@ -96,20 +97,7 @@ impl FailoverProjection {
 
     /// Treats a key as a grant of `lock` in this mode. `counter` is the key that counts its tokens.
     pub fn watch(&mut self, lock: LockId, mode: Mode, key: Arc<str>, counter: Arc<str>) {
-        self.locks.push(Watched {
-            lock,
-            mode,
-            key,
-            resends: self.resends,
-            counter,
-            has: BTreeMap::new(),
-            counted: BTreeMap::new(),
-            counters: BTreeMap::new(),
-            makers: VecDeque::new(),
-            awaited: None,
-            comes_back: false,
-            shortened: None,
-        });
+        self.locks.push(Watched { lock, mode, key, resends: self.resends, counter, ..Watched::default() });
     }
 }
 

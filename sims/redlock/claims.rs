@@ -2,9 +2,8 @@
 
 use super::{NodePersistence, RedlockSettings};
 use crate::late_writes::cap_write_delay;
-use fencepost_model::{
-    Alternative, Assumption, Bound, Claim, ClaimContext, Gate, Quantity, Span, property_name,
-};
+use crate::redis::claims::{at_most, never};
+use fencepost_model::{Alternative, Assumption, Bound, Claim, ClaimContext, Gate, Quantity, property_name};
 
 /// Returns Redlock's claims. It issues no fencing tokens, so a gate that checks them does not help.
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
@@ -25,14 +24,6 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         claims.retain(|claim| !claim.alternatives[0].contains(&never(Assumption::OwnerObeysDeadline)));
     }
     cap_write_delay(claims, context.workload)
-}
-
-const fn never(assumption: Assumption) -> Bound {
-    Bound { assumption, limit: Quantity::Times(0) }
-}
-
-const fn at_most(assumption: Assumption, span: Span) -> Bound {
-    Bound { assumption, limit: Quantity::Span(span) }
 }
 
 /// Assumptions under which no lock is granted twice. Two majorities have a node in common. That

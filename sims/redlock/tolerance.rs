@@ -29,23 +29,18 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
             true => settings.longest_acquire().min(settings.validity()),
             false => Span::ZERO,
         },
-        copy_timeout: settings.node_timeout,
         // Model sequential requests to the nodes as retries without pauses.
         copy_pauses: (1..settings.sequential_requests()).map(|_| Span::ZERO).collect(),
-        cleans_up: true,
-        hold: around.context.workload.hold.max(),
-        round_trip: around.round_trip,
-        retransmit: around.retransmit,
         has_single_clock: settings.nodes < 3,
         acquire_round_trips: settings.sequential_requests(),
         renewal_round_trips: settings.sequential_requests(),
-        retry: settings.retry_max,
+        ..LeaseTiming::plain(around, settings.node_timeout, settings.retry_max)
     };
-    let mut stands = lease.tolerances();
+    let mut tolerances = lease.tolerances();
     // A holder with a bare majority needs each of its nodes for a renewal.
     let downtime = Tolerance { uncounted: Span::LONGEST, ..lease.downtime() };
     let needs_nodes = !settings.has_deadline() && downtime.limit != ToleratedAmount::Everything;
-    stands.push(match settings.persistence {
+    tolerances.push(match settings.persistence {
         NodePersistence::Always if needs_nodes => downtime,
         NodePersistence::Silent if needs_nodes => Tolerance {
             limit: ToleratedAmount::Nothing,
@@ -54,7 +49,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
         },
         other => restart(other),
     });
-    stands
+    tolerances
 }
 
 /// Whether a node still knows its vote after a restart.

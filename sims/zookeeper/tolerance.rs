@@ -3,7 +3,6 @@
 use super::ZooKeeperSettings;
 use super::settings::{StopAt, ping_interval};
 use crate::lease::{LeaseTiming, Renewals};
-use crate::redis::FailedRenewal;
 use crate::session::{delay_takeover, session_tolerances};
 use fencepost_model::{Span, Tolerance, ToleranceContext};
 
@@ -17,29 +16,13 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
 }
 
 fn timing(settings: &ZooKeeperSettings, around: &ToleranceContext<'_>) -> LeaseTiming {
+    let (interval, timeout) = (ping_interval(settings.ttl), settings.command_timeout);
     LeaseTiming {
         ttl: Some(settings.ttl),
-        validity: None,
         has_expiry_timer: settings.stop_at == StopAt::Suspended && settings.longest_silence() < settings.ttl,
-        renewals: Some(Renewals {
-            interval: ping_interval(settings.ttl),
-            failed: FailedRenewal::Repeat,
-            copy_timeout: settings.command_timeout,
-            pauses: vec![settings.retry],
-            retries_refused: true,
-            retransmit: around.retransmit,
-        }),
+        renewals: Some(Renewals::repeated(interval, timeout, settings.retry, around.retransmit)),
         is_told_late: settings.stop_at == StopAt::Suspended,
-        acquire_timeout: settings.command_timeout,
-        copy_timeout: settings.command_timeout,
-        copy_pauses: Vec::new(),
-        cleans_up: true,
-        hold: around.context.workload.hold.max(),
-        round_trip: around.round_trip,
-        retransmit: around.retransmit,
-        has_single_clock: true,
         acquire_round_trips: 2,
-        renewal_round_trips: 1,
-        retry: settings.retry,
+        ..LeaseTiming::plain(around, timeout, settings.retry)
     }
 }

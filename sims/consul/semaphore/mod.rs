@@ -5,15 +5,16 @@ mod projection;
 
 use super::{ConsulSettings, DESCRIPTOR};
 use crate::owner_claims::of_service;
-use crate::recipe::{Recipe, SemaphoreSettings, semaphore_claims, semaphore_features, settings_with};
+use crate::recipe::{SemaphoreSettings, semaphore_claims, semaphore_features, settings_with};
 use crate::stores::consul::ConsulState;
 use crate::stores::log::{LogServer, members_of, properties};
+use crate::system_parts::SystemParts;
 use fencepost_model::{ClaimContext, Descriptor, SettingValue, Span, ToleranceContext};
 
 /// The name of the key that lists the holders, in the folder of the semaphore.
 const HOLDERS: &str = ".lock";
 
-pub(crate) fn system() -> Recipe {
+pub(crate) fn system() -> SystemParts {
     let sheet = Descriptor {
         name: "consul-semaphore",
         about: "the semaphore of Consul's Go client: a list of sessions in one key, changed by compare-and-swap",
@@ -31,7 +32,7 @@ pub(crate) fn system() -> Recipe {
         },
         ..DESCRIPTOR
     };
-    Recipe {
+    SystemParts {
         sheet,
         server: |plan, index| {
             Box::new(LogServer::new(
@@ -44,5 +45,6 @@ pub(crate) fn system() -> Recipe {
         lock: lock::Semaphore::boxed,
         projection: |_, cast| Box::new(projection::ListedSessions::new(cast)),
         properties: properties::all,
+        is_self_contained: false,
     }
 }

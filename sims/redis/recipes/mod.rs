@@ -8,11 +8,11 @@ use super::{DESCRIPTOR, RedisSettings};
 use crate::declare::{PART_OF_LEASE, number};
 use crate::owner_claims::always;
 use crate::recipe::{
-    Recipe, SemaphoreSettings, permits, read_write_features, semaphore_claims, semaphore_features,
-    settings_with,
+    SemaphoreSettings, permits, read_write_features, semaphore_claims, semaphore_features, settings_with,
 };
 use crate::redis_failover::{self, FailoverProjection};
 use crate::stores::kv::KvServer;
+use crate::system_parts::SystemParts;
 use defects::RecipeDefect;
 use fencepost_lock::AnyLock;
 use fencepost_model::{
@@ -43,7 +43,7 @@ settings! {
     }
 }
 
-pub(crate) fn semaphore() -> Recipe {
+pub(crate) fn semaphore() -> SystemParts {
     let sheet = Descriptor {
         name: "redis-semaphore",
         about: "a semaphore on Redis, in the style of Redisson: each permit has a name and a lease",
@@ -58,7 +58,7 @@ pub(crate) fn semaphore() -> Recipe {
     recipe(sheet, |client| lock::boxed(Some(permits(&client.plan.variant.settings)), client))
 }
 
-pub(crate) fn read_write() -> Recipe {
+pub(crate) fn read_write() -> SystemParts {
     let sheet = Descriptor {
         name: "redis-rwlock",
         about: "a read-write lock on Redis, in the style of Redisson: each reader has a lease of its own",
@@ -101,9 +101,9 @@ fn mutex(settings: &Settings) -> Descriptor {
 }
 
 /// Adds the servers, settings and limits of the mutex to a recipe's own data sheet.
-fn recipe(sheet: Descriptor, lock: fn(ClientContext) -> Rc<dyn AnyLock>) -> Recipe {
+fn recipe(sheet: Descriptor, lock: fn(ClientContext) -> Rc<dyn AnyLock>) -> SystemParts {
     let own = [sheet.settings, ReplicaCount::SPECS].concat();
-    Recipe {
+    SystemParts {
         sheet: Descriptor {
             libraries: |_| &[],
             settings: settings_with(&own, &redis_failover::DESCRIPTOR, LEFT_OUT),
@@ -126,5 +126,6 @@ fn recipe(sheet: Descriptor, lock: fn(ClientContext) -> Rc<dyn AnyLock>) -> Reci
             Box::new(projection::HolderKeys::new(cast, replicated))
         },
         properties: Vec::new,
+        is_self_contained: false,
     }
 }

@@ -6,11 +6,12 @@ mod node_name;
 use super::{DESCRIPTOR, ZooKeeperSettings};
 use crate::contender_queue::{Admission, ContenderQueue};
 use crate::recipe::{
-    Recipe, SemaphoreSettings, permits, read_write_features, semaphore_claims, semaphore_features,
-    settings_with, without_fencing,
+    SemaphoreSettings, permits, read_write_features, semaphore_claims, semaphore_features, settings_with,
+    without_fencing,
 };
 use crate::stores::log::{LogServer, members_of, properties};
 use crate::stores::zookeeper::Tree;
+use crate::system_parts::SystemParts;
 use fencepost_model::{Bounds, Descriptor, Plan};
 use fencepost_sim::Server;
 use lock::SharedLock;
@@ -23,7 +24,7 @@ defects! {
     }
 }
 
-pub(crate) fn semaphore() -> Recipe {
+pub(crate) fn semaphore() -> SystemParts {
     let sheet = Descriptor {
         name: "zookeeper-semaphore",
         about: "Curator's semaphore on ZooKeeper: an ephemeral node for each permit, created under a mutex",
@@ -39,7 +40,7 @@ pub(crate) fn semaphore() -> Recipe {
         },
         ..DESCRIPTOR
     };
-    Recipe {
+    SystemParts {
         sheet,
         server,
         lock: |client| SharedLock::boxed(Some(permits(&client.plan.variant.settings)), client),
@@ -47,10 +48,11 @@ pub(crate) fn semaphore() -> Recipe {
             Box::new(ContenderQueue::admitting(cast, Admission::Permits(permits(&plan.variant.settings))))
         },
         properties: properties::all,
+        is_self_contained: false,
     }
 }
 
-pub(crate) fn read_write() -> Recipe {
+pub(crate) fn read_write() -> SystemParts {
     let sheet = Descriptor {
         name: "zookeeper-rwlock",
         about: "Curator's read-write lock on ZooKeeper: one queue, in which a reader waits only for the writers before it",
@@ -62,7 +64,7 @@ pub(crate) fn read_write() -> Recipe {
         claims: |context| without_fencing((DESCRIPTOR.claims)(context)),
         ..DESCRIPTOR
     };
-    Recipe {
+    SystemParts {
         sheet,
         server,
         lock: |client| SharedLock::boxed(None, client),
@@ -70,6 +72,7 @@ pub(crate) fn read_write() -> Recipe {
             Box::new(ContenderQueue::admitting(cast, Admission::ReadWrite(node_name::of_row)))
         },
         properties: properties::all,
+        is_self_contained: false,
     }
 }
 
