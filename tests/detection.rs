@@ -1,8 +1,6 @@
 //! Tests that the checkers detect what they should, and nothing else.
 
-use crate::support::{
-    Misbehaviour, Run, ScriptedClient, ScriptedRun, quick_scenarios, run_plan, shipped_scenarios,
-};
+use crate::support::{Misbehaviour, Run, ScriptedRun, quick_scenarios, run_plan, shipped_scenarios};
 use fencepost_model::Assumption::{
     self, BoundedDelay, BoundedDrift, BoundedPause, ClientClocksAgree, DurableNodes,
     MonotonicCountsSuspension, NoWallStep, OwnerCommitsBeforeRelease, OwnerObeysDeadline, OwnerRecords,
@@ -237,15 +235,13 @@ fn every_property_has_been_seen_broken() {
 
 /// Two clients: the lock of the first misbehaves, and the second takes the lock until the end.
 fn run_beside_sound_client(how: Misbehaviour) -> Run {
-    let play = ScriptedRun::with_misbehaving_lock(how).clients(2).length("2s").client(
-        "c1",
-        |me: ScriptedClient| async move {
+    let play =
+        ScriptedRun::with_misbehaving_lock(how).clients(2).length("2s").client("c1", |me| async move {
             me.sleep("10ms").await;
             me.acquire().await;
             me.say("goes on");
-        },
-    );
-    let play = play.client("c2", |me: ScriptedClient| async move {
+        });
+    let play = play.client("c2", |me| async move {
         while me.owner.may_begin() {
             let guard = me.acquire().await.expect("its own code is good");
             me.sleep("90ms").await;
@@ -330,16 +326,13 @@ fn the_twin_of_the_misbehaving_locks_is_silent() {
     let run = ScriptedRun::with_redis("ttl = '2s'")
         .clients(2)
         .length("2s")
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             me.sleep("10ms").await;
             me.acquire().await;
         })
-        .client("c2", |me: ScriptedClient| async move {
+        .client("c2", |me| async move {
             while me.owner.may_begin() {
-                if let Some(guard) = me.acquire().await {
-                    me.sleep("100ms").await;
-                    me.release(guard).await;
-                }
+                me.try_to_hold("100ms").await;
             }
         })
         .run();

@@ -4,7 +4,7 @@
 //! them with those of a release build without madsim.
 
 use crate::heap_loop;
-use crate::support::{ScriptedClient, ScriptedRun, plan_of_case, quick_scenarios, run_plan, run_plan_in};
+use crate::support::{ScriptedRun, plan_of_case, quick_scenarios, run_plan, run_plan_in};
 use fencepost_model::{Cause, Digest, DrawKey, DrawPurpose, Origin, Plan};
 use fencepost_sim::{FaultPlaceListing, RunBuffers, RunOptions, RunResult, Runtime};
 use std::collections::BTreeSet;
@@ -155,11 +155,11 @@ fn earlier_runs_leave_nothing_behind() {
 fn run_messy_plan() {
     let run = ScriptedRun::with_echo()
         .clients(2)
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             let _guard = me.acquire().await;
             me.ask_and_say("quiet", "1h").await;
         })
-        .client("c2", |me: ScriptedClient| async move {
+        .client("c2", |me| async move {
             me.sleep("1s").await;
             panic!("a mess");
         })

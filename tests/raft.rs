@@ -7,12 +7,9 @@ use fencepost_model::{EventKind, Instant, LogChange, Span, StoreEvent, TenureEve
 
 /// One client that takes the lock once, after a leader has been elected.
 fn one_tenure(settings: &str) -> ScriptedRun {
-    ScriptedRun::with_raft(settings).client("c1", |me: ScriptedClient| async move {
+    ScriptedRun::with_raft(settings).client("c1", |me| async move {
         me.sleep("2s").await;
-        if let Some(guard) = me.acquire().await {
-            me.sleep("300ms").await;
-            me.release(guard).await;
-        }
+        me.try_to_hold("300ms").await;
     })
 }
 
@@ -46,12 +43,12 @@ fn a_power_cut_of_everybody_forgets_nothing() {
             .clients(2)
             .length("20s")
             .workload("patience = '15s'")
-            .client("c1", |me: ScriptedClient| async move {
+            .client("c1", |me| async move {
                 me.sleep("2s").await;
                 let _guard = me.acquire().await.expect("nobody else asks");
                 me.sleep("1h").await;
             })
-            .client("c2", |me: ScriptedClient| async move {
+            .client("c2", |me| async move {
                 me.sleep("4s 500ms").await;
                 me.acquire_with_retry().await.release().await;
             }),
@@ -95,17 +92,17 @@ fn a_dead_waiter_loses_its_place() {
         .clients(3)
         .length("20s")
         .workload("patience = '9s'")
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             me.sleep("2s").await;
             let guard = me.acquire().await.expect("it is the first");
             me.sleep("3s").await;
             me.release(guard).await;
         })
-        .client("c2", |me: ScriptedClient| async move {
+        .client("c2", |me| async move {
             me.sleep("2s 500ms").await;
             me.acquire().await;
         })
-        .client("c3", |me: ScriptedClient| async move {
+        .client("c3", |me| async move {
             me.sleep("3s").await;
             me.acquire_with_retry().await.release().await;
         })
@@ -123,12 +120,12 @@ fn a_leader_without_a_majority_grants_nothing() {
         .clients(2)
         .length("12s")
         .workload("patience = '8s'")
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             me.sleep("2s").await;
             let _guard = me.acquire().await.expect("nobody else asks");
             me.sleep("1h").await;
         })
-        .client("c2", |me: ScriptedClient| async move {
+        .client("c2", |me| async move {
             me.sleep("3s").await;
             me.acquire().await;
         })
@@ -146,13 +143,10 @@ fn a_member_that_was_away_catches_up_by_a_snapshot() {
     let run = ScriptedRun::with_raft("ttl = '2s', snapshot-every = 8")
         .clients(2)
         .length("15s")
-        .each_client(|me: ScriptedClient| async move {
+        .each_client(|me| async move {
             me.sleep("2s").await;
             while me.owner.may_begin() {
-                if let Some(guard) = me.acquire().await {
-                    me.sleep("20ms").await;
-                    me.release(guard).await;
-                }
+                me.try_to_hold("20ms").await;
             }
         })
         .fault("at = '3s'\nkill = { who = 'raft-2', restart-after = '4s' }")
@@ -173,13 +167,10 @@ fn a_member_restarts_right_after_it_was_sent_a_snapshot() {
     let play = || {
         let play = ScriptedRun::with_raft("ttl = '2s', snapshot-every = 8").clients(2).length("15s");
         play.fault("at = '3s'\nkill = { who = 'raft-2', restart-after = '4s' }").each_client(
-            |me: ScriptedClient| async move {
+            |me| async move {
                 me.sleep("2s").await;
                 while me.owner.may_begin() {
-                    if let Some(guard) = me.acquire().await {
-                        me.sleep("20ms").await;
-                        me.release(guard).await;
-                    }
+                    me.try_to_hold("20ms").await;
                 }
             },
         )
@@ -216,12 +207,12 @@ fn a_cancelled_acquire_is_undone() {
             .clients(2)
             .length("20s")
             .workload("patience = '15s'")
-            .client("c1", |me: ScriptedClient| async move {
+            .client("c1", |me| async move {
                 me.sleep("2s").await;
                 me.acquire().await;
                 me.sleep("1h").await;
             })
-            .client("c2", |me: ScriptedClient| async move {
+            .client("c2", |me| async move {
                 me.sleep("3s").await;
                 me.acquire_with_retry().await.release().await;
             })

@@ -1,17 +1,12 @@
 //! Tests the Redis lock under faults. Messages take 1 ms, so an acquire without an open connection
 //! is applied after 3 ms and answered after 4 ms.
 
-use crate::support::{ScriptedClient, ScriptedRun};
+use crate::support::ScriptedRun;
 use fencepost_model::{Gate, Instant, LockId, Span, property_name};
 
 /// One client that tries to take the lock once, and holds it for 100 ms if it succeeds.
 fn one_acquire(settings: &str) -> ScriptedRun {
-    ScriptedRun::with_redis(settings).client("c1", |me: ScriptedClient| async move {
-        if let Some(guard) = me.acquire().await {
-            me.sleep("100ms").await;
-            me.release(guard).await;
-        }
-    })
+    ScriptedRun::with_redis(settings).client("c1", |me| async move { me.try_to_hold("100ms").await })
 }
 
 /// The reply is lost after the key was set. The owner does not know the result, so it cleans up,
@@ -90,7 +85,7 @@ fn a_release_without_a_store_is_made_up_for() {
 fn an_extension_keeps_the_key() {
     let run = ScriptedRun::with_redis("ttl = '1s'")
         .clients(2)
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             let mut guard = me.acquire().await.expect("it is the first");
             for _ in 0..3 {
                 me.sleep("700ms").await;
@@ -98,7 +93,7 @@ fn an_extension_keeps_the_key() {
             }
             me.sleep("1h").await;
         })
-        .client("c2", |me: ScriptedClient| async move {
+        .client("c2", |me| async move {
             me.sleep("100ms").await;
             me.acquire_with_retry().await.release().await;
         })
@@ -113,7 +108,7 @@ fn an_extension_keeps_the_key() {
 #[test]
 fn a_late_extension_creates_nothing() {
     let run = ScriptedRun::with_redis("ttl = '1s'")
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             let mut guard = me.acquire().await.expect("nobody else wants it");
             me.sleep("1s 500ms").await;
             me.say(format!("{:?}", guard.extend().await));
@@ -133,7 +128,7 @@ fn a_late_extension_creates_nothing() {
 #[test]
 fn without_an_expiry_nothing_is_extended() {
     let run = ScriptedRun::with_redis("expiry = false")
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             let mut guard = me.acquire().await.expect("nobody else wants it");
             me.say(format!("{:?} {:?}", guard.deadline(), guard.extend().await));
             me.sleep("9s").await;
@@ -150,12 +145,12 @@ fn a_restart_loses_what_was_in_memory_only() {
         ScriptedRun::with_redis(&format!("ttl = '5s', persistence = '{persistence}'"))
             .clients(2)
             .fault("at = '1s'\nrestart = { who = 'store' }")
-            .client("c1", |me: ScriptedClient| async move {
+            .client("c1", |me| async move {
                 let guard = me.acquire().await.expect("it is the first");
                 me.sleep("3s").await;
                 me.release(guard).await;
             })
-            .client("c2", |me: ScriptedClient| async move {
+            .client("c2", |me| async move {
                 me.sleep("1s 500ms").await;
                 me.say(format!("{:?}", me.owner.status(LockId(0)).await));
                 me.acquire_with_retry().await.release().await;
@@ -196,7 +191,7 @@ fn a_torn_log_has_all_of_a_script_or_nothing() {
 fn status_tells_who_has_it() {
     let run = ScriptedRun::with_redis("ttl = '5s'")
         .fault("at = '2s'\nkill = { who = 'store' }")
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             me.say(format!("{:?}", me.owner.status(LockId(0)).await));
             let guard = me.acquire().await.expect("nobody else wants it");
             me.say(format!("{:?}", me.owner.status(LockId(0)).await));
@@ -218,12 +213,12 @@ fn an_acquire_waits_as_long_as_its_owner() {
     let run = ScriptedRun::with_redis("ttl = '9s'")
         .clients(2)
         .workload("patience = '2s'")
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             let guard = me.acquire().await.expect("it is the first");
             me.sleep("5s").await;
             me.release(guard).await;
         })
-        .client("c2", |me: ScriptedClient| async move {
+        .client("c2", |me| async move {
             me.sleep("100ms").await;
             me.acquire().await;
         })
@@ -273,14 +268,14 @@ fn retry_after_a_pause(seed: u64) -> ScriptedRun {
         .seed(seed)
         .fault("at = '2ms 500us'\npause = { who = 'c1', hold = '1s 100ms' }")
         .fault("message = { kind = 'release', client = 'c1', delay = '300ms' }")
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             let guard = me.acquire().await;
             me.sleep("800ms").await;
             if let Some(guard) = guard {
                 me.release(guard).await;
             }
         })
-        .client("c2", |me: ScriptedClient| async move {
+        .client("c2", |me| async move {
             me.sleep("1s 250ms").await;
             me.acquire_with_retry().await.release().await;
         })
@@ -292,14 +287,14 @@ fn a_released_key_that_comes_back_is_a_grant_to_its_maker() {
     let run = ScriptedRun::with_redis("ttl = '5s', persistence = 'aof-everysec'")
         .clients(2)
         .fault("at = '1500ms'\npower-cut = { who = 'store', restart-after = '100ms' }")
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             let guard = me.acquire().await.expect("nobody else wants it");
             // The log is synced every full second. The first sync includes the key, and the release
             // comes before the second.
             me.sleep("1200ms").await;
             me.release(guard).await;
         })
-        .client("c2", |me: ScriptedClient| async move {
+        .client("c2", |me| async move {
             me.sleep("2s").await;
             let guard = me.acquire_with_retry().await;
             me.release(guard).await;

@@ -15,9 +15,7 @@ fn two_clients(settings: &str, at: [u64; 2], hold: &'static str) -> ScriptedRun 
     let want = move |at: u64| {
         move |me: ScriptedClient| async move {
             me.sleep(&format!("{at}ms")).await;
-            let guard = me.acquire_with_retry().await;
-            me.sleep(hold).await;
-            me.release(guard).await;
+            me.hold(hold).await;
         }
     };
     ScriptedRun::with_failover(settings).clients(2).client("c1", want(at[0])).client("c2", want(at[1]))
@@ -165,7 +163,7 @@ fn a_wait_that_times_out_is_no_grant() {
     let run = ScriptedRun::with_failover(&format!("{MANAGED}, wait = 1"))
         .workload("patience = '50ms'")
         .fault("at = '50ms'\npartition = { who = 'store', from = 'replica', hold = '5s' }")
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             me.sleep("100ms").await;
             me.acquire().await;
         })

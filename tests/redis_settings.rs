@@ -12,12 +12,12 @@ fn one_after_the_other(settings: &str, hold: &'static str) -> ScriptedRun {
     ScriptedRun::with_redis(settings)
         .clients(2)
         .workload("patience = '9s'")
-        .client("c1", move |me: ScriptedClient| async move {
+        .client("c1", move |me| async move {
             let guard = me.acquire().await.expect("nobody else has asked yet");
             me.sleep(hold).await;
             me.release(guard).await;
         })
-        .client("c2", |me: ScriptedClient| async move {
+        .client("c2", |me| async move {
             me.sleep("20ms").await;
             let guard = me.acquire_with_retry().await;
             me.release(guard).await;
@@ -74,7 +74,7 @@ fn a_subscription_ends_with_the_server() {
 #[test]
 fn a_release_without_an_answer_is_sent_again() {
     let run = ScriptedRun::with_redis("ttl = '8s', command-retries = 2, command-retry-interval = '50ms'")
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             let guard = me.acquire().await.expect("it is free");
             me.release(guard).await;
         })

@@ -1,19 +1,14 @@
 //! Tests Redlock under faults. Messages take 1 ms, so an acquire without open connections is
 //! applied after 3 ms and answered after 4 ms, on all nodes at once.
 
-use crate::support::{Run, ScriptedClient, ScriptedRun};
+use crate::support::{Run, ScriptedRun};
 use fencepost_lock::Env;
 use fencepost_model::{EventKind, Instant, TenureEvent, property_name};
 use std::collections::BTreeMap;
 
 /// One client that tries to take the lock once, and holds it for 100 ms if it succeeds.
 fn one_acquire(settings: &str) -> ScriptedRun {
-    ScriptedRun::with_redlock(settings).client("c1", |me: ScriptedClient| async move {
-        if let Some(guard) = me.acquire().await {
-            me.sleep("100ms").await;
-            me.release(guard).await;
-        }
-    })
+    ScriptedRun::with_redlock(settings).client("c1", |me| async move { me.try_to_hold("100ms").await })
 }
 
 /// The number of nodes that granted each tenure.
@@ -86,7 +81,7 @@ fn the_rests_of_two_tries_are_two_tenures() {
 fn answers_that_are_read_too_late_win_nothing() {
     let run = ScriptedRun::with_redlock("ttl = '1s'")
         .workload("patience = '500ms'")
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             me.acquire().await;
         })
         .fault("at = '3ms 500us'\npause = { who = 'c1', hold = '2s' }")
@@ -99,7 +94,7 @@ fn answers_that_are_read_too_late_win_nothing() {
 #[test]
 fn slow_answers_shorten_the_validity() {
     let deadline = |settings: &str| {
-        let play = ScriptedRun::with_redlock(settings).client("c1", |me: ScriptedClient| async move {
+        let play = ScriptedRun::with_redlock(settings).client("c1", |me| async move {
             let began = me.env().mono();
             let guard = me.acquire().await.expect("nobody else wants it");
             me.say(format!("valid for {}", guard.deadline().expect("it has one").since(began)));
@@ -115,7 +110,7 @@ fn slow_answers_shorten_the_validity() {
 fn a_majority_extends() {
     let run = ScriptedRun::with_redlock("ttl = '1s'")
         .clients(2)
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             let mut guard = me.acquire().await.expect("it is the first");
             for _ in 0..3 {
                 me.sleep("600ms").await;
@@ -123,7 +118,7 @@ fn a_majority_extends() {
             }
             me.sleep("1h").await;
         })
-        .client("c2", |me: ScriptedClient| async move {
+        .client("c2", |me| async move {
             me.sleep("100ms").await;
             me.acquire_with_retry().await.release().await;
         })
@@ -139,7 +134,7 @@ fn a_majority_extends() {
 #[test]
 fn an_extension_without_a_majority_changes_nothing() {
     let run = ScriptedRun::with_redlock("ttl = '1s'")
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             let mut guard = me.acquire().await.expect("nobody else wants it");
             me.sleep("500ms").await;
             me.say(format!("{:?}", guard.extend().await));
@@ -158,7 +153,7 @@ fn an_extension_without_a_majority_changes_nothing() {
 #[test]
 fn extensions_are_limited() {
     let run = ScriptedRun::with_redlock("ttl = '1s', extensions = 1")
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             let mut guard = me.acquire().await.expect("nobody else wants it");
             me.say(format!("{:?} {:?}", guard.extend().await, guard.extend().await));
         })
@@ -174,11 +169,11 @@ fn a_silent_node_is_away_for_a_lease() {
     let restarted = |persistence: &str| {
         ScriptedRun::with_redlock(&format!("ttl = '2s', persistence = '{persistence}'"))
             .clients(2)
-            .client("c1", |me: ScriptedClient| async move {
+            .client("c1", |me| async move {
                 me.acquire().await.expect("it is the first");
                 me.sleep("1h").await;
             })
-            .client("c2", |me: ScriptedClient| async move {
+            .client("c2", |me| async move {
                 me.sleep("100ms").await;
                 me.acquire_with_retry().await;
                 me.sleep("1h").await;

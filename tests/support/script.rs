@@ -106,6 +106,21 @@ impl ScriptedClient {
         }
     }
 
+    /// Asks for the lock once. If it is granted, holds it for this time and releases it.
+    pub async fn try_to_hold(&self, span: &str) {
+        if let Some(guard) = self.acquire().await {
+            self.sleep(span).await;
+            self.release(guard).await;
+        }
+    }
+
+    /// Waits for the lock, holds it for this time and releases it.
+    pub async fn hold(&self, span: &str) {
+        let guard = self.acquire_with_retry().await;
+        self.sleep(span).await;
+        self.release(guard).await;
+    }
+
     /// Releases the lock and reports the result.
     pub async fn release(&self, guard: Guard<'_, SimEnv>) -> Released {
         let released = guard.release().await;

@@ -48,24 +48,20 @@ impl ScriptedRun {
     }
 
     pub fn with_redis(settings: &str) -> ScriptedRun {
-        let play = ScriptedRun::with(redis::shipped());
-        ScriptedRun { variant: format!("settings = {{ {settings} }}\n"), ..play }
+        ScriptedRun::with(redis::shipped()).with_settings(settings)
     }
 
     pub fn with_redlock(settings: &str) -> ScriptedRun {
-        let play = ScriptedRun::with(redlock::shipped());
-        ScriptedRun { variant: format!("settings = {{ {settings} }}\n"), ..play }
+        ScriptedRun::with(redlock::shipped()).with_settings(settings)
     }
 
     pub fn with_raft(settings: &str) -> ScriptedRun {
-        let play = ScriptedRun::with(raft::shipped());
-        ScriptedRun { variant: format!("settings = {{ {settings} }}\n"), ..play }
+        ScriptedRun::with(raft::shipped()).with_settings(settings)
     }
 
     /// Uses the Redis lock on a primary with replicas and failover.
     pub fn with_failover(settings: &str) -> ScriptedRun {
-        let play = ScriptedRun::with(redis_failover::shipped());
-        ScriptedRun { variant: format!("settings = {{ {settings} }}\n"), ..play }
+        ScriptedRun::with(redis_failover::shipped()).with_settings(settings)
     }
 
     pub fn with_misbehaving_lock(how: Misbehaviour) -> ScriptedRun {

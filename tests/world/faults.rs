@@ -11,20 +11,17 @@ fn harmless_fault(place: &str) -> String {
 
 /// One client that holds the lock twice for a second, and writes in the middle.
 fn one_holder(ttl: &str) -> ScriptedRun {
-    ScriptedRun::with_redis(&format!("ttl = '{ttl}'")).clients(2).client(
-        "c1",
-        |me: ScriptedClient| async move {
-            for _ in 0..2 {
-                let guard = me.acquire().await.expect("nobody else wants it");
-                let version = guard.read().await.expect("it is in time");
-                me.sleep("500ms").await;
-                me.say("writes");
-                let _ = guard.write(version).await;
-                me.sleep("500ms").await;
-                me.release(guard).await;
-            }
-        },
-    )
+    ScriptedRun::with_redis(&format!("ttl = '{ttl}'")).clients(2).client("c1", |me| async move {
+        for _ in 0..2 {
+            let guard = me.acquire().await.expect("nobody else wants it");
+            let version = guard.read().await.expect("it is in time");
+            me.sleep("500ms").await;
+            me.say("writes");
+            let _ = guard.write(version).await;
+            me.sleep("500ms").await;
+            me.release(guard).await;
+        }
+    })
 }
 
 /// The `expired` trigger fires once per lease, and not again when the store removes the key.
@@ -33,7 +30,7 @@ fn a_lease_expires_once() {
     let expires = |nth: u32| {
         let run = ScriptedRun::with_redis("ttl = '500ms'")
             .fault(&harmless_fault(&format!("on = {{ event = 'expired', nth = {nth} }}")))
-            .client("c1", |me: ScriptedClient| async move {
+            .client("c1", |me| async move {
                 let _guard = me.acquire().await.expect("nobody else wants it");
                 me.sleep("5s").await;
             })
@@ -122,10 +119,7 @@ fn two_holders() -> ScriptedRun {
     let holder = |wait: &'static str| {
         move |me: ScriptedClient| async move {
             me.sleep(wait).await;
-            if let Some(guard) = me.acquire().await {
-                me.sleep("1500ms").await;
-                me.release(guard).await;
-            }
+            me.try_to_hold("1500ms").await;
         }
     };
     ScriptedRun::with_redis("ttl = '1s'").clients(2).client("c1", holder("0ms")).client("c2", holder("2s"))

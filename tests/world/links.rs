@@ -1,7 +1,7 @@
 //! Tests the streams between two servers. Every message takes 1 ms, so a link is open after 1 ms at
 //! the server that accepts it, and after 2 ms at the one that opened it.
 
-use crate::support::{Run, ScriptedClient, ScriptedRun, ServerPair};
+use crate::support::{Run, ScriptedRun, ServerPair};
 use fencepost_lock::Env;
 use fencepost_model::Span;
 
@@ -9,7 +9,7 @@ const SERVERS: &[&str] = &["a: linked", "a: hears", "a: unlinked", "b:"];
 
 /// One client that sends each word so that it reaches `a` at this time, in milliseconds.
 fn send_words(words: &'static [(u64, &'static str)]) -> ScriptedRun {
-    ScriptedRun::with(ServerPair).client("c1", move |me: ScriptedClient| async move {
+    ScriptedRun::with(ServerPair).client("c1", move |me| async move {
         let begin = me.env().mono();
         for (at, word) in words {
             // Each word uses a new connection, which takes 2 ms to open.
@@ -55,7 +55,7 @@ fn messages_arrive_in_order_and_once() {
         &[(50, "open"), (200, "1"), (201, "2"), (202, "3"), (203, "4"), (204, "5"), (205, "6"), (206, "7")];
     for seed in 0..20 {
         let play = ScriptedRun::with(ServerPair).seed(seed).latency("{ min = '1ms', max = '30ms' }");
-        let play = play.client("c1", |me: ScriptedClient| async move {
+        let play = play.client("c1", |me| async move {
             let begin = me.env().mono();
             let say = |at: u64, word: &'static str| {
                 let (env, asked) = (me.env().clone(), me.ask(word, "1s"));
@@ -227,7 +227,7 @@ fn one_direction_moves_no_flight_of_the_other() {
     let patient = |echo: &'static str| {
         ScriptedRun::with(ServerPair).seed(3).latency("{ min = '1ms', max = '30ms' }").client(
             "c1",
-            move |me: ScriptedClient| {
+            move |me| {
                 let words = ["open", echo, "last"];
                 async move {
                     for word in words {

@@ -1,22 +1,19 @@
 //! Tests the outside provider, which takes no part in transactions. The lock grants every acquire
 //! immediately.
 
-use crate::support::{Run, ScriptedClient, ScriptedRun};
+use crate::support::{Run, ScriptedRun};
 use fencepost_catalogue::trivial;
 use fencepost_model::{Access, Commit, EventKind, Gate, ResourceEvent, Site, property_name};
 
 /// One client that reads, charges, writes and commits, and reports each result.
 fn one_client(provider: Gate) -> ScriptedRun {
-    ScriptedRun::with(trivial::NoLock).provider(provider).clients(1).client(
-        "c1",
-        |me: ScriptedClient| async move {
-            let guard = me.acquire().await.expect("everybody is granted");
-            me.say(format!("read {:?}", guard.read().await));
-            me.say(format!("charged {:?}", guard.charge(0).await));
-            me.say(format!("wrote {:?}", guard.write(0).await));
-            me.say(format!("committed {:?}", guard.commit().await));
-        },
-    )
+    ScriptedRun::with(trivial::NoLock).provider(provider).clients(1).client("c1", |me| async move {
+        let guard = me.acquire().await.expect("everybody is granted");
+        me.say(format!("read {:?}", guard.read().await));
+        me.say(format!("charged {:?}", guard.charge(0).await));
+        me.say(format!("wrote {:?}", guard.write(0).await));
+        me.say(format!("committed {:?}", guard.commit().await));
+    })
 }
 
 /// Every accepted operation, with its sequence number within the tenure.
@@ -79,11 +76,11 @@ fn a_charge_that_comes_late_is_one_at_the_provider() {
             .clients(2)
             .workload("resource-timeout = '9s'");
         play.fault(late)
-            .client("c1", |me: ScriptedClient| async move {
+            .client("c1", |me| async move {
                 let guard = me.acquire().await.expect("everybody is granted");
                 me.say(format!("charged {:?}", guard.charge(0).await));
             })
-            .client("c2", |me: ScriptedClient| async move {
+            .client("c2", |me| async move {
                 me.sleep("1s").await;
                 let guard = me.acquire().await.expect("everybody is granted");
                 me.say(format!("charged {:?}", guard.charge(0).await));

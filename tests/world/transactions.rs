@@ -1,7 +1,7 @@
 //! Tests transactions at the resource. The lock grants every acquire immediately, so owners wait only for
 //! each other's rows.
 
-use crate::support::{ScriptedClient, ScriptedRun, plan_of_case, run_plan};
+use crate::support::{ScriptedRun, plan_of_case, run_plan};
 use fencepost_catalogue::trivial;
 use fencepost_model::{Access, ClientEvent, Commit, Event, EventKind, Gate, OpTag, ResourceEvent, Span};
 use fencepost_sim::RunOptions;
@@ -11,7 +11,7 @@ use fencepost_sim::RunOptions;
 fn two_writers() -> ScriptedRun {
     let play = ScriptedRun::with(trivial::NoLock).commit(Commit::BeforeRelease).clients(2);
     play.workload("resource-timeout = '4s'")
-        .client("c1", |me: ScriptedClient| async move {
+        .client("c1", |me| async move {
             if me.life > 0 {
                 return;
             }
@@ -21,7 +21,7 @@ fn two_writers() -> ScriptedRun {
             me.say(format!("committed {:?}", guard.commit().await));
             me.say(format!("then wrote {:?}", guard.write(0).await));
         })
-        .client("c2", |me: ScriptedClient| async move {
+        .client("c2", |me| async move {
             me.sleep("500ms").await;
             let guard = me.acquire().await.expect("everybody is granted");
             me.say(format!("read {:?}", guard.read().await));
