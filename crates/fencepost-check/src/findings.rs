@@ -39,7 +39,7 @@ impl Findings {
             return;
         }
         let violation =
-            Violation { at: state.now(), event: state.event(), evidence, standing: verdict.to_report(state) };
+            Violation { at: state.now(), event: state.event(), evidence, standing: verdict.resolve(state) };
         self.violations.push((broken, violation));
     }
 

@@ -74,11 +74,11 @@ impl Catalogue {
         self
     }
 
-    /// Marks the locks added so far as shipped. Locks that are added later are guests.
+    /// Marks the locks added so far as shipped. Locks that are added later are external.
     ///
-    /// In the folder [`COMPARISON`], every scenario runs each guest as an additional variant. The
-    /// guest must keep its claims. Outside them, it may break whatever the file allows any variant
-    /// without a defect to break. Other scenarios run a guest only if it is named: `SCENARIO/LOCK`
+    /// In the folder [`COMPARISON`], every scenario runs each external lock as an additional variant. The
+    /// external lock must keep its claims. Outside them, it may break whatever the file allows any variant
+    /// without a defect to break. Other scenarios run an external lock only if it is named: `SCENARIO/LOCK`
     /// expects what the file's `always` says. `SCENARIO/LOCK-as-VARIANT` uses the settings and the
     /// gate of a variant of the file, and may break what that variant may break.
     #[must_use]

@@ -68,8 +68,8 @@ impl Selection {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::plan_of;
     use crate::testing::{self, Stub};
-    use crate::{RunRequest, plan_of};
 
     const COMPARED: &str = "title = 'Compared'\nlocks = ['stub']\n[expect.may-break]\nstub = ['fair']\n";
 
@@ -81,18 +81,7 @@ mod tests {
     }
 
     fn rows(what: &str, lock: Option<&str>) -> Result<Vec<String>, Refused> {
-        let catalogue = catalogue();
-        let index = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
-        let request = RunRequest {
-            what: vec![what.to_owned()],
-            lock: lock.map(str::to_owned),
-            ..RunRequest::default()
-        };
-        let selection = Selection::resolve(&catalogue, &index, &request)?;
-        let rows = selection.scenarios.iter().flat_map(|chosen| {
-            chosen.variants().map(|variant| format!("{}/{}", chosen.scenario.id, variant.name))
-        });
-        Ok(rows.collect())
+        testing::selected(&catalogue(), &[what], lock, None)
     }
 
     #[test]

@@ -41,7 +41,8 @@ impl Refused {
         Refused::NoSuch { noun, word: word.to_owned(), help }
     }
 
-    pub(crate) fn bad(message: impl Into<String>, help: impl Into<String>) -> Refused {
+    /// An error with a hint on how to fix it.
+    pub fn bad(message: impl Into<String>, help: impl Into<String>) -> Refused {
         Refused::Bad { message: message.into(), help: help.into() }
     }
 

@@ -81,11 +81,6 @@ impl Selection {
         selection.scenarios.retain(|chosen| !chosen.variants.is_empty());
         if selection.scenarios.is_empty() { Err(nothing(request)) } else { Ok(selection) }
     }
-
-    /// The number of rows in the result table: one for each variant.
-    pub fn rows(&self) -> usize {
-        self.scenarios.iter().map(|chosen| chosen.variants.len()).sum()
-    }
 }
 
 /// Whether a word contains a wildcard: `*` for any number of characters, `?` for one.
@@ -323,18 +318,7 @@ mod tests {
     use crate::{Exit, testing};
 
     fn select(what: &[&str], lock: Option<&str>, scenario: Option<&str>) -> Result<Vec<String>, Refused> {
-        let catalogue = testing::catalogue();
-        let index = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
-        let request = RunRequest {
-            what: what.iter().map(|word| (*word).to_owned()).collect(),
-            lock: lock.map(str::to_owned),
-            scenario: scenario.map(str::to_owned),
-        };
-        let selection = Selection::resolve(&catalogue, &index, &request)?;
-        let rows = selection.scenarios.iter().flat_map(|chosen| {
-            chosen.variants().map(|variant| format!("{}/{}", chosen.scenario.id, variant.name))
-        });
-        Ok(rows.collect())
+        testing::selected(&testing::catalogue(), what, lock, scenario)
     }
 
     #[test]

@@ -1,10 +1,11 @@
 //! A catalogue for unit tests. Its locks have descriptors but cannot be run.
 
-use crate::Catalogue;
 use crate::advise::{Agreement, HazardResult, Headroom, MeasuredTolerance};
+use crate::{Catalogue, Refused, RunRequest, ScenarioIndex, Selection};
 use fencepost_lock::{AnyLock, LocalBoxFuture, Owner, Workload};
 use fencepost_model::{Cast, Descriptor, Hazard, Plan, WorkloadSpec};
 use fencepost_sim::{ClientContext, Projection, Server, SimEnv, SimSystem};
+use std::path::Path;
 use std::rc::Rc;
 
 /// A lock that panics when it is run, as if fencepost had a bug.
@@ -103,4 +104,24 @@ fn planned(text: &str, seed: u64) -> Plan {
     let scenario = fencepost_scenario::parse("test", "test.toml", text, &catalogue().vocabulary());
     let scenario = scenario.unwrap_or_else(|mistakes| panic!("{mistakes:?}"));
     scenario.plan("stub", seed)
+}
+
+/// The selected variants, each as `scenario/variant`.
+pub(crate) fn selected(
+    catalogue: &Catalogue,
+    what: &[&str],
+    lock: Option<&str>,
+    scenario: Option<&str>,
+) -> Result<Vec<String>, Refused> {
+    let index = ScenarioIndex::open(catalogue, Path::new("/no such folder")).expect("nothing is read");
+    let request = RunRequest {
+        what: what.iter().map(|word| (*word).to_owned()).collect(),
+        lock: lock.map(str::to_owned),
+        scenario: scenario.map(str::to_owned),
+    };
+    let selection = Selection::resolve(catalogue, &index, &request)?;
+    let rows = selection.scenarios.iter().flat_map(|chosen| {
+        chosen.variants().map(|variant| format!("{}/{}", chosen.scenario.id, variant.name))
+    });
+    Ok(rows.collect())
 }

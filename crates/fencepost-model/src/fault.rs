@@ -295,27 +295,30 @@ impl<Who, Time, Offset> Fault<Who, Time, Offset> {
         }
     }
 
-    /// Mutable access to the fault's target; `None` if the fault affects a single message.
-    pub fn target_mut(&mut self) -> Option<&mut Who> {
-        match self {
-            Fault::Kill { who, .. }
-            | Fault::Restart { who }
-            | Fault::Pause { who, .. }
-            | Fault::Suspend { who, .. }
-            | Fault::Partition { who, .. }
-            | Fault::Delay { who, .. }
+    /// Mutable access to the target and to all times and durations.
+    pub fn parts_mut(&mut self) -> (Option<&mut Who>, Vec<&mut Time>) {
+        let (who, times) = match self {
+            Fault::Kill { who, restart_after: time }
+            | Fault::PowerCut { who, restart_after: time }
+            | Fault::Drift { who, hold: time, .. } => (who, time.iter_mut().collect()),
+            Fault::Pause { who, hold }
+            | Fault::Suspend { who, hold }
+            | Fault::Hang { who, hold, .. }
+            | Fault::Partition { who, hold, .. }
+            | Fault::Loss { who, hold, .. }
+            | Fault::Duplicate { who, hold, .. } => (who, vec![hold]),
+            Fault::Delay { who, by, hold, .. } | Fault::Reorder { who, by, hold, .. } => {
+                (who, vec![by, hold])
+            }
+            Fault::Stall { who, slower, hold } => (who, slower.iter_mut().chain([hold]).collect()),
+            Fault::Restart { who }
             | Fault::Skew { who, .. }
             | Fault::Jump { who, .. }
-            | Fault::Drift { who, .. }
-            | Fault::PowerCut { who, .. }
-            | Fault::Stall { who, .. }
             | Fault::Evict { who }
-            | Fault::Cancel { who }
-            | Fault::Hang { who, .. }
-            | Fault::Loss { who, .. }
-            | Fault::Duplicate { who, .. }
-            | Fault::Reorder { who, .. } => Some(who),
-            Fault::Message { .. } => None,
-        }
+            | Fault::Cancel { who } => (who, Vec::new()),
+            Fault::Message { upset: PacketFault::Delay(by), .. } => return (None, vec![by]),
+            Fault::Message { .. } => return (None, Vec::new()),
+        };
+        (Some(who), times)
     }
 }

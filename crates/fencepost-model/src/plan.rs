@@ -146,6 +146,31 @@ pub struct WorkloadPlan {
     pub extend_every: Option<Span>,
 }
 
+/// The defaults of `[workload]` in scenario files. The name is left to the catalogue.
+impl Default for WorkloadPlan {
+    fn default() -> WorkloadPlan {
+        let millis = Span::from_millis;
+        WorkloadPlan {
+            name: String::new(),
+            locks: vec!["orders".to_owned()],
+            hold: Distribution::uniform(millis(10), millis(100)),
+            think: Distribution::uniform(millis(0), millis(200)),
+            per_owner: None,
+            patience: Span::from_secs(5),
+            resource_timeout: Span::from_secs(1),
+            obeys_deadline: true,
+            commit: Commit::AtOnce,
+            provider: None,
+            takes: 1,
+            ordered: false,
+            readers: 0,
+            ask_status: 0,
+            datagrams: false,
+            extend_every: None,
+        }
+    }
+}
+
 impl WorkloadPlan {
     /// `None` for a general workload.
     pub fn use_case(&self) -> Option<UseCase> {

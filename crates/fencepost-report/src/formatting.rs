@@ -27,6 +27,15 @@ pub(crate) fn counted(number: u64, noun: &str) -> String {
     format!("{} {noun}{plural}", thousands(number))
 }
 
+/// Joins words as in a sentence: `a, b and c` if `conjunction` is `and`.
+pub(crate) fn listed(words: &[impl AsRef<str>], conjunction: &str) -> String {
+    let words: Vec<&str> = words.iter().map(AsRef::as_ref).collect();
+    match words.split_last() {
+        Some((last, rest)) if !rest.is_empty() => format!("{} {conjunction} {last}", rest.join(", ")),
+        _ => words.concat(),
+    }
+}
+
 /// A long duration, rounded down to one unit: `42s`, `12min`, `30h`, `12d`.
 pub(crate) fn roughly(span: Span) -> String {
     let seconds = span.as_nanos() / 1_000_000_000;

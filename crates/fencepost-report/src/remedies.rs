@@ -1,7 +1,8 @@
 //! Formats the table of remedies: for each change to a lock, the harm that remains and the costs.
 
-use crate::advice::{assigned, headline, listed, noun, of_hazard, which_lock};
+use crate::advice::{assigned, headline, noun, of_hazard, which_lock};
 use crate::formatting::counted;
+use crate::formatting::listed;
 use crate::width::{TEXT, wrapped};
 use fencepost_explore::advise::{AdviceResult, HazardOutcome, ToleranceDoubt};
 use fencepost_explore::remedies::{CROWD, Remedies, RemedyChange, RemedyResult, WorkCost};

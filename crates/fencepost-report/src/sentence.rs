@@ -213,10 +213,7 @@ fn call_name(call: Call) -> &'static str {
 /// Joins the names of owners: `c1.1, c2.1 and c3.1`.
 fn names(owners: &[OwnerId], cast: &Cast) -> String {
     let names: Vec<&str> = owners.iter().map(|owner| cast.owner(*owner)).collect();
-    match names.split_last() {
-        Some((last, rest)) if !rest.is_empty() => format!("{} and {last}", rest.join(", ")),
-        _ => names.join(", "),
-    }
+    crate::formatting::listed(&names, "and")
 }
 
 fn who<'a>(tag: &OpTag, cast: &'a Cast) -> &'a str {

@@ -2,11 +2,11 @@
 
 use crate::replay::recorded_run::RecordedRun;
 use fencepost_model::{
-    Access, BeliefEnd, Budget, CaseId, Cast, ClientEvent, Commit, DiskPlan, Distribution, DrawKey, EndReason,
-    Event, EventKind, Evidence, GENERATOR, Gate, Instant, Judgement, LockEntry, LockId, MachineEntry,
-    MachineId, Mode, NetworkPlan, OpTag, OwnerEntry, OwnerId, PLAN_FORMAT, Plan, ProcessEntry, ProcessId,
-    ProcessRole, PropertyReport, ResourceEvent, Settings, Site, Slot, Span, Standing, TenureEvent, TenureId,
-    Token, VariantPlan, Verdict, Violation, WorkloadPlan, WorldEvent, property_name,
+    Access, BeliefEnd, Budget, CaseId, Cast, ClientEvent, DiskPlan, Distribution, DrawKey, EndReason, Event,
+    EventKind, Evidence, GENERATOR, Gate, Instant, Judgement, LockEntry, LockId, MachineEntry, MachineId,
+    Mode, NetworkPlan, OpTag, OwnerEntry, OwnerId, PLAN_FORMAT, Plan, ProcessEntry, ProcessId, ProcessRole,
+    PropertyReport, ResourceEvent, Settings, Site, Slot, Span, Standing, TenureEvent, TenureId, Token,
+    VariantPlan, Verdict, Violation, WorkloadPlan, WorldEvent, property_name,
 };
 use std::sync::Arc;
 
@@ -82,24 +82,7 @@ pub(crate) fn plan() -> Plan {
             give_up: Span::from_secs(10),
         },
         disk: DiskPlan { sync: Distribution::constant(Span::ZERO) },
-        workload: WorkloadPlan {
-            name: "register".to_owned(),
-            locks: vec!["orders".to_owned()],
-            hold: Distribution::constant(Span::ZERO),
-            think: Distribution::constant(Span::ZERO),
-            per_owner: None,
-            patience: Span::from_secs(1),
-            resource_timeout: Span::from_secs(1),
-            commit: Commit::AtOnce,
-            provider: None,
-            obeys_deadline: false,
-            extend_every: None,
-            takes: 1,
-            ordered: false,
-            readers: 0,
-            ask_status: 0,
-            datagrams: false,
-        },
+        workload: WorkloadPlan { obeys_deadline: false, ..WorkloadPlan::default() },
         faults: Vec::new(),
         length: Span::from_secs(10),
         progress_bound: Span::from_secs(10),

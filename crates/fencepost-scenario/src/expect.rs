@@ -1,6 +1,6 @@
 //! Reads `[expect]`: the verdicts that are expected over all runs of a scenario.
 
-use crate::keys::KINDS;
+use crate::keys::fault_kinds;
 use crate::read::{self, Word};
 use crate::section::{Section, in_file_order, table_of};
 use crate::variants::Variants;
@@ -39,11 +39,6 @@ impl Expectations {
     /// Whether the variant must violate the property in at least one run.
     pub fn must_violate(&self, variant: &str, property: &str) -> bool {
         self.broken.get(variant).is_some_and(|properties| properties.contains(&property))
-    }
-
-    /// Whether the property must hold in every run of the variant, if the variant offers it.
-    pub fn must_hold(&self, variant: &str, property: &str) -> bool {
-        self.always.contains(&property) && !self.may_violate(variant, property)
     }
 
     /// The 1-based line that states the expectation: the variant's own entry, else the entry of
@@ -135,8 +130,14 @@ impl Reader<'_> {
 
     /// Reports `fired:<fault>` if the file has no such fault, because it can never fire.
     fn fired(&mut self, kind: &str, word: &Word<'_>) {
-        if !KINDS.contains(&kind) {
-            self.errors.add_unknown("unknown-fault", word.span.clone(), kind, KINDS, "the faults are");
+        if !fault_kinds().contains(&kind) {
+            self.errors.add_unknown(
+                "unknown-fault",
+                word.span.clone(),
+                kind,
+                &fault_kinds(),
+                "the faults are",
+            );
             return;
         }
         if !self.kinds.contains(&kind) {

@@ -2,7 +2,7 @@
 
 use crate::draft::{FaultDraft, identity};
 use crate::fault_kind;
-use crate::keys::{self, KINDS};
+use crate::keys::{self, fault_kinds};
 use crate::placing::{MOST_FAULTS, placing};
 use crate::section::{Section, Value, wrong_type};
 use crate::target::Targets;
@@ -46,7 +46,7 @@ pub(crate) fn kinds(top: &Section<'_>) -> Vec<&'static str> {
     let has = |kind: &str| {
         items.iter().any(|item| matches!(item.get_ref(), DeValue::Table(table) if table.contains_key(kind)))
     };
-    KINDS.iter().copied().filter(|kind| has(kind)).collect()
+    fault_kinds().into_iter().filter(|kind| has(kind)).collect()
 }
 
 /// Adds the maximum number of times that a fault can fire to `planned`. Reports the fault that takes the
@@ -79,13 +79,13 @@ fn fault(
 ) -> Option<FaultDraft> {
     let before = errors.len();
     let section = Section::of(&keys::FAULT, item, errors)?;
-    let given: Vec<&str> = KINDS.iter().copied().filter(|kind| section.get(kind).is_some()).collect();
+    let given: Vec<&str> = fault_kinds().into_iter().filter(|kind| section.get(kind).is_some()).collect();
     let kind = match given[..] {
         [kind] => kind,
         // A misspelt kind has been reported already.
         [] if errors.len() > before => return None,
         [] => {
-            let help = format!("add one of {}", words::list(KINDS));
+            let help = format!("add one of {}", words::list(&fault_kinds()));
             errors.add("empty-fault", item.span(), "the fault does not say what goes wrong", "what?", help);
             return None;
         }

@@ -6,8 +6,8 @@
 
 use crate::Vocabulary;
 use crate::keys::{
-    ADVICE, ADVICE_TABLES, DISTRIBUTION, HazardUnit, KINDS, KeySpec, KeyType, MOST_PPM, QUANTILES, TABLES,
-    TOP, TableSpec, WordKind,
+    ADVICE, ADVICE_TABLES, DISTRIBUTION, HazardUnit, KeySpec, KeyType, MOST_PPM, QUANTILES, TABLES, TOP,
+    TableSpec, WordKind, fault_kinds,
 };
 use crate::preset::PRESET;
 use fencepost_model::{PresetOption, SettingKind, SettingSpec, VERSION};
@@ -35,6 +35,7 @@ fn document(title: &str, tables: &[TableSpec], top: &TableSpec, vocabulary: &Voc
         unreachable!("the top of the file is a table");
     };
     definitions.extend(values());
+    definitions.insert("lock".to_owned(), lock(vocabulary));
     definitions.insert("settings".to_owned(), settings(vocabulary));
     whole.insert("$schema".to_owned(), json!("http://json-schema.org/draft-07/schema#"));
     whole.insert("title".to_owned(), json!(title));
@@ -96,7 +97,7 @@ fn takes(takes: &KeyType, vocabulary: &Vocabulary) -> Value {
         KeyType::WordsByVariant => {
             json!({ "type": "object", "additionalProperties": words(WordKind::Property, vocabulary) })
         }
-        KeyType::Lock => lock(vocabulary),
+        KeyType::Lock => reference("lock"),
         KeyType::Settings => reference("settings"),
         KeyType::Least(measure) => least(*measure),
         KeyType::Files => json!({ "anyOf": [
@@ -115,7 +116,7 @@ fn word(noun: WordKind, vocabulary: &Vocabulary) -> Value {
     let mut known: Vec<String> =
         noun.words(vocabulary).unwrap_or_default().into_iter().map(str::to_owned).collect();
     if noun == WordKind::SometimesEvent {
-        known.extend(KINDS.iter().map(|kind| format!("fired:{kind}")));
+        known.extend(fault_kinds().iter().map(|kind| format!("fired:{kind}")));
     }
     known.dedup();
     let pattern = match noun {

@@ -1,6 +1,6 @@
 //! Lists the kinds of faults in a scenario, and keeps edited plans inside the claims.
 
-use crate::keys::KINDS;
+use crate::keys::fault_kinds;
 use crate::limits::Limits;
 use crate::{Scenario, Variant, reduce};
 use fencepost_model::{Descriptor, Plan, WorkloadPlan};
@@ -27,9 +27,9 @@ impl ClaimLimits {
 }
 
 impl Scenario {
-    /// The kinds of faults that the file contains, each once, in the order of [`KINDS`].
+    /// The kinds of faults that the file contains, each once, in the order of [`fault_kinds`].
     pub fn fault_kinds(&self) -> Vec<&'static str> {
         let named = |kind: &str| self.draft.faults.iter().any(|fault| fault.what.word() == kind);
-        KINDS.iter().copied().filter(|kind| named(kind)).collect()
+        fault_kinds().into_iter().filter(|kind| named(kind)).collect()
     }
 }

@@ -5,7 +5,7 @@ use crate::section::Section;
 use crate::words::TRANSPORTS;
 use crate::world::set;
 use crate::{Diagnostics, Variant, Vocabulary, keys, words};
-use fencepost_model::{Commit, Distribution, Span, WorkloadPlan};
+use fencepost_model::WorkloadPlan;
 
 const MOST_LOCKS: usize = 1_000;
 
@@ -14,25 +14,8 @@ pub(crate) fn workload(
     vocabulary: &Vocabulary,
     errors: &mut Diagnostics,
 ) -> WorkloadPlan {
-    let millis = Span::from_millis;
-    let workload = WorkloadPlan {
-        name: vocabulary.workloads.first().map_or(String::new(), |first| first.name.to_owned()),
-        locks: vec!["orders".to_owned()],
-        hold: Distribution::uniform(millis(10), millis(100)),
-        think: Distribution::uniform(millis(0), millis(200)),
-        per_owner: None,
-        patience: Span::from_secs(5),
-        resource_timeout: Span::from_secs(1),
-        obeys_deadline: true,
-        commit: Commit::AtOnce,
-        provider: None,
-        takes: 1,
-        ordered: false,
-        readers: 0,
-        ask_status: 0,
-        datagrams: false,
-        extend_every: None,
-    };
+    let name = vocabulary.workloads.first().map_or(String::new(), |first| first.name.to_owned());
+    let workload = WorkloadPlan { name, ..WorkloadPlan::default() };
     let Some(section) = section else { return workload };
     let datagrams = datagrams(&section, errors);
     changed(WorkloadPlan { datagrams, ..workload }, &section, vocabulary, errors)

@@ -163,29 +163,37 @@ fn dispatch(catalogue: Catalogue, command: &Command, supervision: &Supervision) 
     } else {
         catalogue
     };
-    match command {
-        Command::Try(args) => command::try_program(catalogue, args, supervision),
-        Command::Run(args) => command::run(catalogue, args, supervision),
-        Command::Compare(args) => command::compare(catalogue, args, supervision),
-        Command::Explore(args) => command::explore(catalogue, args, supervision),
-        Command::Margin(args) => command::margin(catalogue, args, supervision),
-        Command::Advise(args) => command::advise(catalogue, args, supervision),
-        Command::Remedies(args) => command::remedies(catalogue, args, supervision),
-        Command::Necessary(args) => command::necessary(catalogue, args, supervision),
-        Command::Teeth(args) => command::teeth(catalogue, args, supervision),
-        Command::Replay(args) => command::replay(catalogue, args, supervision),
-        Command::Shrink(args) => command::shrink(catalogue, args, supervision),
-        Command::Check(args) => command::check(args),
-        Command::List(args) => command::list(catalogue, args),
-        Command::Explain(args) => command::explain(catalogue, args),
-        Command::New(args) => command::new(catalogue, args),
-        Command::Merge(args) => command::merge(args),
-        Command::Report(args) => command::report(catalogue, args),
-        Command::Prune(args) => command::prune(args),
+    execute(catalogue, command, supervision).unwrap_or_else(|error| command::report_error(&error))
+}
+
+fn execute(catalogue: &Catalogue, command: &Command, supervision: &Supervision) -> command::Outcome {
+    let print = |text: String| {
+        output::Output::stdout().print(&text);
+        Exit::AsExpected
+    };
+    Ok(match command {
+        Command::Try(args) => command::try_program(catalogue, args, supervision)?,
+        Command::Run(args) => command::run(catalogue, args, supervision)?,
+        Command::Compare(args) => command::compare(catalogue, args, supervision)?,
+        Command::Explore(args) => command::explore(catalogue, args, supervision)?,
+        Command::Margin(args) => command::margin(catalogue, args, supervision)?,
+        Command::Advise(args) => command::advise(catalogue, args, supervision)?,
+        Command::Remedies(args) => command::remedies(catalogue, args, supervision)?,
+        Command::Necessary(args) => command::necessary(catalogue, args, supervision)?,
+        Command::Teeth(args) => command::teeth(catalogue, args, supervision)?,
+        Command::Replay(args) => command::replay(catalogue, args, supervision)?,
+        Command::Shrink(args) => command::shrink(catalogue, args, supervision)?,
+        Command::Check(args) => command::check(args)?,
+        Command::List(args) => print(command::list(catalogue, args)?),
+        Command::Explain(args) => print(command::explain(catalogue, args)?),
+        Command::New(args) => print(command::new(catalogue, args)?),
+        Command::Merge(args) => command::merge(args)?,
+        Command::Report(args) => command::report(catalogue, args).map(|()| Exit::AsExpected)?,
+        Command::Prune(args) => print(command::prune(args)?),
         Command::Schema(args) => command::schema(catalogue, args),
         Command::Completions(args) => command::completions(args),
-        Command::Man(args) => command::man(args),
-        Command::Survey(args) => command::survey(args, supervision),
+        Command::Man(args) => print(command::man(args)?),
+        Command::Survey(args) => command::survey(args, supervision)?,
         Command::Worker(args) => command::worker(args),
-    }
+    })
 }

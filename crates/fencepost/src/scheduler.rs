@@ -92,12 +92,15 @@ fn assigned(
         [] => {
             let names: Vec<&str> = SCHEDULERS.iter().map(|scheduler| scheduler.index).collect();
             let message = "`--partition auto` finds no scheduler that has assigned a part to this process";
-            return Err(bad(message, format!("type `--partition K/N`, or set one of {}", names.join(", "))));
+            return Err(Refused::bad(
+                message,
+                format!("type `--partition K/N`, or set one of {}", names.join(", ")),
+            ));
         }
         many => {
             let names: Vec<&str> = many.iter().map(|scheduler| scheduler.name).collect();
             let message = format!("`--partition auto` finds several schedulers: {}", names.join(", "));
-            return Err(bad(message, "type `--partition K/N`"));
+            return Err(Refused::bad(message, "type `--partition K/N`"));
         }
     };
     scheduler.assigned(of, variable)
@@ -113,10 +116,14 @@ impl Scheduler {
         let number = |name: &str| {
             let text = variable(name).ok_or_else(|| {
                 let other = if name == *index { total.unwrap_or_default() } else { *index };
-                bad(format!("`{other}` is set, but `{name}` is not"), "set both, or type `--partition K/N`")
+                Refused::bad(
+                    format!("`{other}` is set, but `{name}` is not"),
+                    "set both, or type `--partition K/N`",
+                )
             })?;
-            let wrong =
-                |_| bad(format!("`{name}` is `{text}`, which is no number"), "type `--partition K/N`");
+            let wrong = |_| {
+                Refused::bad(format!("`{name}` is `{text}`, which is no number"), "type `--partition K/N`")
+            };
             text.parse::<u64>().map_err(wrong)
         };
         let counted = total.map(number).transpose()?;
@@ -129,11 +136,14 @@ impl Scheduler {
             (Some(of), Some(counted)) if of != counted => {
                 let message =
                     format!("`--partition auto/{of}` contradicts {}={counted}", total.unwrap_or_default());
-                return Err(bad(message, "type `--partition auto`"));
+                return Err(Refused::bad(message, "type `--partition auto`"));
             }
             (None, None) => {
                 let message = format!("{name} says that this is job {at}, but not of how many");
-                return Err(bad(message, "type `--partition auto/N`, where N is the number of all parts"));
+                return Err(Refused::bad(
+                    message,
+                    "type `--partition auto/N`, where N is the number of all parts",
+                ));
             }
             (of, counted) => of.or(counted).expect("one of them is there"),
         };
@@ -141,14 +151,10 @@ impl Scheduler {
         let part = (*first..=last).contains(&at).then(|| format!("{}/{of}", at - first + 1));
         let part = part.and_then(|part| part.parse().ok()).ok_or_else(|| {
             let message = format!("{index}={at} is none of the {of} parts");
-            bad(message, format!("number the jobs from {first} to {last}"))
+            Refused::bad(message, format!("number the jobs from {first} to {last}"))
         })?;
         Ok((part, format!("{name} started this process as job {at}, counting from {first}")))
     }
-}
-
-fn bad(message: impl Into<String>, help: impl Into<String>) -> Refused {
-    Refused::Bad { message: message.into(), help: help.into() }
 }
 
 #[cfg(test)]

@@ -127,19 +127,19 @@ impl AssumptionCheck {
     }
 
     /// Replaces ids by names, for the report.
-    pub(crate) fn to_report(self, state: &LockState) -> Standing {
+    pub(crate) fn resolve(self, state: &LockState) -> Standing {
         match self {
             AssumptionCheck::Inside => Standing::Inside,
             AssumptionCheck::NotClaimed => Standing::NotClaimed,
             AssumptionCheck::Outside(excesses) => {
-                Standing::Outside(excesses.iter().map(|excess| excess.to_report(state)).collect())
+                Standing::Outside(excesses.iter().map(|excess| excess.resolve(state)).collect())
             }
         }
     }
 }
 
 impl ExceededAssumption {
-    fn to_report(&self, state: &LockState) -> Exceeded {
+    fn resolve(&self, state: &LockState) -> Exceeded {
         let ExceededAssumption { assumption, measured, limit, by } = *self;
         Exceeded { assumption, measured, limit, by: by.name(state) }
     }

@@ -12,7 +12,7 @@ pub struct OwnerAttempts {
     pub background_hangs: Periods,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct AcquireAttempt {
     pub tag: OpTag,
     pub lock: LockId,
@@ -53,16 +53,9 @@ impl OwnerAttempts {
             lock,
             invoked: at,
             open: true,
-            releasing: false,
-            release_called: None,
             returned: at,
-            guards: None,
-            refused: false,
-            longest_delay: Span::ZERO,
-            flight_to: None,
-            asked: None,
             heard: at,
-            longest_silence: Span::ZERO,
+            ..AcquireAttempt::default()
         });
     }
 

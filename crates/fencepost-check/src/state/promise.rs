@@ -10,7 +10,7 @@
 
 use fencepost_model::{EndReason, NodeId};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct NodePromise {
     pub node: NodeId,
     /// Whether the promise still stands.
@@ -117,15 +117,7 @@ impl Promises {
 
 impl NodePromise {
     fn new(node: NodeId) -> NodePromise {
-        NodePromise {
-            node,
-            stands: false,
-            kept: false,
-            session_ended: false,
-            evicted: 0,
-            forced: 0,
-            unreplicated: 0,
-        }
+        NodePromise { node, ..NodePromise::default() }
     }
 }
 

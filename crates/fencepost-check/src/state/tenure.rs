@@ -6,7 +6,7 @@ use super::promise::Promises;
 use fencepost_model::{BeliefEnd, Instant, LockId, Mode, OpTag, OwnerId, Slot, Span, Token};
 
 /// One holding of one lock by one owner.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Tenure {
     /// The acquire attempt that created it.
     pub attempt: OpTag,
@@ -67,27 +67,7 @@ impl Belief {
 
 impl Tenure {
     pub(crate) fn new(tag: OpTag, lock: LockId, slot: Slot, mode: Mode) -> Tenure {
-        Tenure {
-            attempt: tag.of_attempt(),
-            lock,
-            slot,
-            mode,
-            rank: None,
-            token: None,
-            promises: Promises::default(),
-            promised: None,
-            granted: false,
-            was_removed: false,
-            kept_since: None,
-            presence: Presence::default(),
-            belief: Belief::default(),
-            sent_late: 0,
-            committed_late: 0,
-            unrecorded_job: None,
-            duplicates: 0,
-            decided: 0,
-            last_decided: None,
-        }
+        Tenure { attempt: tag.of_attempt(), lock, slot, mode, ..Tenure::default() }
     }
 
     pub const fn owner(&self) -> OwnerId {

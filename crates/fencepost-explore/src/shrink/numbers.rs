@@ -1,6 +1,6 @@
 //! Finds shorter and rounder values for the times of a fault.
 
-use fencepost_model::{Fault, PacketFault, Placement, PlannedFault, Span};
+use fencepost_model::{Fault, Placement, PlannedFault, Span};
 
 const MILLISECOND: u64 = 1_000_000;
 const SECOND: u64 = 1_000 * MILLISECOND;
@@ -13,30 +13,7 @@ pub(super) fn times_of(fault: &mut PlannedFault) -> Vec<&mut Span> {
         Placement::On(trigger) => times.push(&mut trigger.after),
         Placement::AtPoint(_) | Placement::WithMessage => {}
     }
-    match &mut fault.what {
-        Fault::Kill { restart_after, .. } | Fault::PowerCut { restart_after, .. } => {
-            times.extend(restart_after.as_mut());
-        }
-        Fault::Pause { hold, .. }
-        | Fault::Suspend { hold, .. }
-        | Fault::Hang { hold, .. }
-        | Fault::Partition { hold, .. }
-        | Fault::Loss { hold, .. }
-        | Fault::Duplicate { hold, .. } => times.push(hold),
-        Fault::Delay { by, hold, .. } | Fault::Reorder { by, hold, .. } => times.extend([by, hold]),
-        Fault::Drift { hold, .. } => times.extend(hold.as_mut()),
-        Fault::Stall { slower, hold, .. } => {
-            times.extend(slower.as_mut());
-            times.push(hold);
-        }
-        Fault::Message { upset: PacketFault::Delay(by), .. } => times.push(by),
-        Fault::Restart { .. }
-        | Fault::Skew { .. }
-        | Fault::Jump { .. }
-        | Fault::Evict { .. }
-        | Fault::Cancel { .. }
-        | Fault::Message { .. } => {}
-    }
+    times.extend(fault.what.parts_mut().1);
     times
 }
 

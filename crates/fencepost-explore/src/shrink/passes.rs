@@ -140,7 +140,7 @@ fn by_name(story: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     for (place, fate) in seen.fates.iter().enumerate() {
         let FaultOutcome::Fired { target, .. } = fate else { continue };
         let mut faults = story.faults.clone();
-        if let Some(who) = faults.get_mut(place).and_then(|fault| fault.what.target_mut())
+        if let Some(who) = faults.get_mut(place).and_then(|fault| fault.what.parts_mut().0)
             && matches!(who, Target::Holder | Target::Leader)
         {
             *who = Target::Named(target.to_string());
@@ -321,7 +321,7 @@ fn names_in(fault: &mut PlannedFault) -> Vec<&mut String> {
                 names.extend(named(other));
             }
         }
-        what => names.extend(what.target_mut().and_then(named)),
+        what => names.extend(what.parts_mut().0.and_then(named)),
     }
     names
 }

@@ -118,15 +118,10 @@ fn empty(row: &RowHead, head: &Head) -> StoredRow {
         properties: row.properties.iter().map(|property| StoredProperty::empty(property)).collect(),
         head: row.clone(),
         of: of.unwrap_or_else(|| ScenarioHead {
-            cure: String::new(),
             id: row.scenario.clone(),
-            title: String::new(),
-            about: String::new(),
-            path: String::new(),
             called: row.scenario.clone(),
-            digest: 0,
             seeds: row.seeds.count(),
-            within_claims: false,
+            ..ScenarioHead::default()
         }),
         status: RowStatus::Ok,
         sights: Vec::new(),
@@ -233,10 +228,6 @@ impl StoredRow {
 
     pub fn property(&self, name: &str) -> Option<&StoredProperty> {
         self.properties.iter().find(|property| property.property == name)
-    }
-
-    pub fn is_planted(&self) -> bool {
-        !self.head.defects.is_empty()
     }
 
     /// The line of the scenario file that names a property or a `sometimes` condition; 1 if unknown.

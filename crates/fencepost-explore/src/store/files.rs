@@ -55,7 +55,7 @@ pub struct Asked {
     pub seeds: Option<Seeds>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct ScenarioHead {
     pub id: String,

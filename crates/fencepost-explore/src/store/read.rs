@@ -197,11 +197,6 @@ pub struct StoredRuns {
 }
 
 impl StoredRuns {
-    /// Whether the last line was cut off. This is known only after all runs were read.
-    pub fn is_torn(&self) -> bool {
-        self.torn
-    }
-
     /// Reads the first line, which has the format number.
     fn head(&mut self) -> Result<(), Refused> {
         match self.line()? {

@@ -1,7 +1,8 @@
 //! Proposed changes: options of the user's library as code, and other measures.
 
-use super::headline::{listed, noun};
+use super::headline::noun;
 use super::{AdviceResult, HazardResult, Headroom, words};
+use crate::formatting::listed;
 use crate::program::wrapped;
 use fencepost_explore::advise::SuggestedChange;
 use fencepost_model::{Commit, Gate, SettingValue, Span};

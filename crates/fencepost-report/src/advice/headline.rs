@@ -2,6 +2,7 @@
 
 use super::words::{exact, of_hazard, stands, value};
 use super::{AdviceResult, Axis, Hazard, HazardResult, Headroom, MeasuredTolerance};
+use crate::formatting::listed;
 use fencepost_explore::advise::{LongWork, MissingFigure, deployment, environment_key};
 use fencepost_model::{Commit, Quantity, Span, ToleratedAmount, UseCase, property_name};
 use fencepost_scenario::Advice;
@@ -210,15 +211,6 @@ pub(crate) fn noun(hazard: Hazard) -> &'static str {
         Hazard::Drift => "clock drift",
         Hazard::LostReply => "lost reply",
         Hazard::Death => "death of a holder",
-    }
-}
-
-/// Joins words: `a, b and c`.
-pub(crate) fn listed(words: &[String], last: &str) -> String {
-    match words {
-        [] => String::new(),
-        [one] => one.clone(),
-        [all @ .., end] => format!("{} {last} {end}", all.join(", ")),
     }
 }
 

@@ -20,7 +20,7 @@ use std::fmt::Write;
 pub(crate) use changes::assigned;
 pub use gate::{annotations, markdown, verdict};
 pub use headline::headline;
-pub(crate) use headline::{listed, noun};
+pub(crate) use headline::noun;
 pub use map::map;
 pub use page::{PageExtras, page};
 pub(crate) use words::of_hazard;

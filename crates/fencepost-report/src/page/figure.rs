@@ -87,25 +87,12 @@ pub fn of(part: u64, all: u64) -> String {
 
 /// Joins words: `a`, `a and b`, `a, b and c`.
 pub fn list<T: AsRef<str>>(words: &[T]) -> String {
-    match words {
-        [] => String::new(),
-        [one] => one.as_ref().to_owned(),
-        [rest @ .., last] => {
-            let rest: Vec<&str> = rest.iter().map(AsRef::as_ref).collect();
-            format!("{} and {}", rest.join(", "), last.as_ref())
-        }
-    }
+    formatting::listed(words, "and")
 }
 
 /// Joins alternatives: `a`, `a or b`, `a, b or c`.
 pub fn either<T: AsRef<str>>(names: &[T]) -> String {
-    match names {
-        [rest @ .., last] if !rest.is_empty() => {
-            let rest: Vec<&str> = rest.iter().map(AsRef::as_ref).collect();
-            format!("{} or {}", rest.join(", "), last.as_ref())
-        }
-        _ => list(names),
-    }
+    formatting::listed(names, "or")
 }
 
 #[cfg(test)]

@@ -1,5 +1,8 @@
 //! Defines the tables of advice files.
 
+use super::KeyType::{
+    Count, DistributionPoint, Files, Flag, Least, Lock, Ppm, Settings, Table, Text, Time, Word,
+};
 use super::quantile::{P50, P75, P90, P95, P99, P999, P9999};
 use super::{
     ABSENT, ANY_TIME, HazardUnit, KeySpec, KeyType, LONGEST, MOST_PPM, REQUIRED, TableSpec, WordKind, key,
@@ -10,37 +13,37 @@ pub const ADVICE: TableSpec = TableSpec {
     name: "the top of the advice file",
     about: "Your lock, and the headroom that it should have.",
     keys: &[
-        key("title", KeyType::Text, ABSENT, "the purpose of the lock, in a few words"),
-        key("lock", KeyType::Lock, REQUIRED, "the lock, or the preset of a library with its options"),
-        key("settings", KeyType::Settings, "the lock's defaults", "settings of the lock"),
+        key("title", Text, ABSENT, "the purpose of the lock, in a few words"),
+        key("lock", Lock, REQUIRED, "the lock, or the preset of a library with its options"),
+        key("settings", Settings, "the lock's defaults", "settings of the lock"),
         key(
             "gate",
-            KeyType::Word(WordKind::Gate),
+            Word(WordKind::Gate),
             "none",
             "the check that the protected resource makes before it accepts a write",
         ),
         key(
             "provider",
-            KeyType::Word(WordKind::ProviderGate),
+            Word(WordKind::ProviderGate),
             ABSENT,
             "the check of an outside provider, such as a payment service, that owners call before they write",
         ),
-        key("commit", KeyType::Word(WordKind::Commit), "at-once", "when an owner commits its writes"),
+        key("commit", Word(WordKind::Commit), "at-once", "when an owner commits its writes"),
         key(
             "workload",
-            KeyType::Word(WordKind::Workload),
+            Word(WordKind::Workload),
             ABSENT,
             "what the lock is for, such as `flash-sale`: the answer uses its words",
         ),
         key(
             "obeys-deadline",
-            KeyType::Flag,
+            Flag,
             "false",
             "whether your code checks before each write that its lock has not expired, and stops if it has",
         ),
         key("room", ANY_TIME, ABSENT, "headroom that you want beyond the largest value that you have seen"),
-        key("environment", KeyType::Table(&ENVIRONMENT), ABSENT, "figures from your production environment"),
-        key("floor", KeyType::Table(&FLOOR), ABSENT, "tolerances that a change of settings must not reduce"),
+        key("environment", Table(&ENVIRONMENT), ABSENT, "figures from your production environment"),
+        key("floor", Table(&FLOOR), ABSENT, "tolerances that a change of settings must not reduce"),
     ],
 };
 
@@ -50,29 +53,23 @@ pub const ENVIRONMENT: TableSpec = TableSpec {
     keys: &[
         key(
             "pause",
-            KeyType::Table(&PAUSES),
+            Table(&PAUSES),
             ABSENT,
             "how long a client is paused at a time, for example by garbage collection",
         ),
-        key("unreachable", KeyType::Table(&SAMPLE), ABSENT, "how long a client cannot reach the store"),
-        key("round-trip", KeyType::Table(&SAMPLE), ABSENT, "time for a request to the store and its answer"),
-        key("clock", KeyType::Table(&CLOCK_FIGURES), ABSENT, "errors of the clocks"),
-        key("failover", KeyType::Table(&FAILOVER), ABSENT, "how the store fails over to a replica"),
-        key(
-            "holds",
-            KeyType::Table(&HOLDS),
-            ABSENT,
-            "how often the lock is taken, and for how long it is held",
-        ),
+        key("unreachable", Table(&SAMPLE), ABSENT, "how long a client cannot reach the store"),
+        key("round-trip", Table(&SAMPLE), ABSENT, "time for a request to the store and its answer"),
+        key("clock", Table(&CLOCK_FIGURES), ABSENT, "errors of the clocks"),
+        key("failover", Table(&FAILOVER), ABSENT, "how the store fails over to a replica"),
+        key("holds", Table(&HOLDS), ABSENT, "how often the lock is taken, and for how long it is held"),
     ],
 };
 
-const MIN: KeySpec = key("min", KeyType::DistributionPoint, "0s", "the smallest value seen");
-const MAX: KeySpec = key("max", KeyType::DistributionPoint, REQUIRED, "the largest value seen");
-const EVER: KeyType = KeyType::Time { min: Span::from_secs(1), max: LONGEST };
+const MIN: KeySpec = key("min", DistributionPoint, "0s", "the smallest value seen");
+const MAX: KeySpec = key("max", DistributionPoint, REQUIRED, "the largest value seen");
+const EVER: KeyType = Time { min: Span::from_secs(1), max: LONGEST };
 const OVER: KeySpec = key("over", EVER, ABSENT, "the period in which they were measured");
-const COUNT: KeySpec =
-    key("count", KeyType::Count { min: 1, max: 1_000_000_000_000 }, ABSENT, "number of values");
+const COUNT: KeySpec = key("count", Count { min: 1, max: 1_000_000_000_000 }, ABSENT, "number of values");
 
 pub const SAMPLE: TableSpec = TableSpec {
     name: "a sample",
@@ -86,7 +83,7 @@ pub const PAUSES: TableSpec = TableSpec {
     keys: &[
         key(
             "from",
-            KeyType::Files,
+            Files,
             ABSENT,
             "a log file, or a list of its parts, relative to the advice file; replaces all other keys except `over`",
         ),
@@ -98,7 +95,7 @@ pub const PAUSES: TableSpec = TableSpec {
         P99,
         P999,
         P9999,
-        key("max", KeyType::DistributionPoint, "required without `from`", "the largest value seen"),
+        key("max", DistributionPoint, "required without `from`", "the largest value seen"),
         OVER,
         COUNT,
     ],
@@ -108,12 +105,7 @@ pub const HOLDS: TableSpec = TableSpec {
     name: "holds = { … }",
     about: "How often the lock is taken in a day, and how long it is held.",
     keys: &[
-        key(
-            "per-day",
-            KeyType::Count { min: 1, max: 1_000_000_000 },
-            ABSENT,
-            "how often the lock is taken in a day",
-        ),
+        key("per-day", Count { min: 1, max: 1_000_000_000 }, ABSENT, "how often the lock is taken in a day"),
         MIN,
         P50,
         P75,
@@ -133,7 +125,7 @@ pub const CLOCK_FIGURES: TableSpec = TableSpec {
     about: "The largest errors of the clocks, in either direction.",
     keys: &[
         key("step", ANY_TIME, ABSENT, "largest correction of a wall clock"),
-        key("drift", KeyType::Ppm { min: 0, max: MOST_PPM }, ABSENT, "largest deviation of a clock's speed"),
+        key("drift", Ppm { min: 0, max: MOST_PPM }, ABSENT, "largest deviation of a clock's speed"),
     ],
 };
 
@@ -144,12 +136,12 @@ pub const FAILOVER: TableSpec = TableSpec {
         key("detect", ANY_TIME, ABSENT, "time until a dead primary is noticed"),
         key("promote", ANY_TIME, ABSENT, "time from then until a replica has taken over"),
         key("lag", ANY_TIME, ABSENT, "how far replicas lag behind the primary"),
-        key("per-year", KeyType::Count { min: 0, max: 1_000_000 }, ABSENT, "number of failovers in a year"),
+        key("per-year", Count { min: 0, max: 1_000_000 }, ABSENT, "number of failovers in a year"),
     ],
 };
 
-const TIME: KeyType = KeyType::Least(HazardUnit::Time);
-const WHOLE: KeyType = KeyType::Least(HazardUnit::Whole);
+const TIME: KeyType = Least(HazardUnit::Time);
+const WHOLE: KeyType = Least(HazardUnit::Whole);
 
 pub const FLOOR: TableSpec = TableSpec {
     name: "[floor]",
@@ -166,7 +158,7 @@ pub const FLOOR: TableSpec = TableSpec {
         key("clock-step", TIME, ABSENT, "the largest correction of a wall clock that must do no harm"),
         key(
             "drift",
-            KeyType::Least(HazardUnit::Ppm),
+            Least(HazardUnit::Ppm),
             ABSENT,
             "the largest difference in clock speed that must do no harm",
         ),

@@ -1,19 +1,16 @@
 //! Defines the tables of faults: when they fire, what happens, and which target they hit.
 
-use super::{ABSENT, KeySpec, KeyType, MOST_PPM, NTH, RANDOM_TIME, REQUIRED, TableSpec, WordKind, key};
+use super::KeyType::{Distribution, Flag, OnlyTrue, Ppm, Rate, SignedDistribution, Table, Word};
+use super::{ABSENT, KeySpec, MOST_PPM, NTH, RANDOM_TIME, REQUIRED, TableSpec, WordKind, key};
 use fencepost_model::Span;
 
-const WHO: KeySpec = key("who", KeyType::Word(WordKind::Target), REQUIRED, "the target");
+const WHO: KeySpec = key("who", Word(WordKind::Target), REQUIRED, "the target");
 const HOLD: KeySpec = key("hold", RANDOM_TIME, REQUIRED, "the duration");
-const RATE: KeySpec = key("rate", KeyType::Rate, REQUIRED, "the share of messages");
+const RATE: KeySpec = key("rate", Rate, REQUIRED, "the share of messages");
 const RESTART_AFTER: KeySpec =
     key("restart-after", RANDOM_TIME, "never; servers: after the last fault", "when it starts again");
-const DIRECTION: KeySpec = key(
-    "direction",
-    KeyType::Word(WordKind::Direction),
-    "both",
-    "messages to the target, from the target, or both",
-);
+const DIRECTION: KeySpec =
+    key("direction", Word(WordKind::Direction), "both", "messages to the target, from the target, or both");
 
 pub const FAULT: TableSpec = TableSpec {
     name: "[[fault]]",
@@ -21,65 +18,43 @@ pub const FAULT: TableSpec = TableSpec {
             and one kind of fault.",
     keys: &[
         key("at", RANDOM_TIME, ABSENT, "once, at this time"),
-        key("every", KeyType::Distribution { min: Span(1) }, ABSENT, "again and again, after this interval"),
-        key("on", KeyType::Table(&ON), ABSENT, "once, when something happens"),
-        key("at-point", KeyType::Table(&AT_POINT), ABSENT, "once, at a moment between two steps"),
-        key("kill", KeyType::Table(&KILL), ABSENT, "a process dies"),
-        key("restart", KeyType::Table(&RESTART), ABSENT, "a process dies and starts again at once"),
-        key("power-cut", KeyType::Table(&POWER_CUT), ABSENT, "a machine loses power"),
-        key("pause", KeyType::Table(&PAUSE), ABSENT, "a process is paused; clocks go on"),
-        key(
-            "suspend",
-            KeyType::Table(&SUSPEND),
-            ABSENT,
-            "a machine sleeps; its monotonic clock stands still",
-        ),
-        key("hang", KeyType::Table(&HANG), ABSENT, "one task of a holder stops; its process goes on"),
-        key("partition", KeyType::Table(&PARTITION), ABSENT, "machines cannot reach each other"),
-        key("delay", KeyType::Table(&DELAY), ABSENT, "messages take longer"),
-        key("loss", KeyType::Table(&LOSS), ABSENT, "datagrams get lost"),
-        key("duplicate", KeyType::Table(&DUPLICATE), ABSENT, "datagrams arrive twice"),
-        key("reorder", KeyType::Table(&REORDER), ABSENT, "datagrams overtake each other"),
-        key("skew", KeyType::Table(&SKEW), ABSENT, "a wall clock is wrong from the beginning"),
-        key("jump", KeyType::Table(&JUMP), ABSENT, "a wall clock is changed"),
-        key("drift", KeyType::Table(&DRIFT), ABSENT, "a clock runs faster or slower"),
-        key("stall", KeyType::Table(&STALL), ABSENT, "a disk is slow or stuck"),
-        key("evict", KeyType::Table(&EVICT), ABSENT, "a store is short of memory"),
-        key("cancel", KeyType::Table(&CANCEL), ABSENT, "a caller gives up its acquire"),
-        key("message", KeyType::Table(&MESSAGE), ABSENT, "one chosen message is late, lost or duplicated"),
+        key("every", Distribution { min: Span(1) }, ABSENT, "again and again, after this interval"),
+        key("on", Table(&ON), ABSENT, "once, when something happens"),
+        key("at-point", Table(&AT_POINT), ABSENT, "once, at a moment between two steps"),
+        key("kill", Table(&KILL), ABSENT, "a process dies"),
+        key("restart", Table(&RESTART), ABSENT, "a process dies and starts again at once"),
+        key("power-cut", Table(&POWER_CUT), ABSENT, "a machine loses power"),
+        key("pause", Table(&PAUSE), ABSENT, "a process is paused; clocks go on"),
+        key("suspend", Table(&SUSPEND), ABSENT, "a machine sleeps; its monotonic clock stands still"),
+        key("hang", Table(&HANG), ABSENT, "one task of a holder stops; its process goes on"),
+        key("partition", Table(&PARTITION), ABSENT, "machines cannot reach each other"),
+        key("delay", Table(&DELAY), ABSENT, "messages take longer"),
+        key("loss", Table(&LOSS), ABSENT, "datagrams get lost"),
+        key("duplicate", Table(&DUPLICATE), ABSENT, "datagrams arrive twice"),
+        key("reorder", Table(&REORDER), ABSENT, "datagrams overtake each other"),
+        key("skew", Table(&SKEW), ABSENT, "a wall clock is wrong from the beginning"),
+        key("jump", Table(&JUMP), ABSENT, "a wall clock is changed"),
+        key("drift", Table(&DRIFT), ABSENT, "a clock runs faster or slower"),
+        key("stall", Table(&STALL), ABSENT, "a disk is slow or stuck"),
+        key("evict", Table(&EVICT), ABSENT, "a store is short of memory"),
+        key("cancel", Table(&CANCEL), ABSENT, "a caller gives up its acquire"),
+        key("message", Table(&MESSAGE), ABSENT, "one chosen message is late, lost or duplicated"),
     ],
 };
 
 /// The keys of `[[fault]]` that determine when it fires.
 pub const PLACINGS: &[&str] = &["at", "every", "on", "at-point"];
 /// The keys of `[[fault]]` that determine what happens. They are also the words in `fired:<fault>`.
-pub const KINDS: &[&str] = &[
-    "kill",
-    "restart",
-    "power-cut",
-    "pause",
-    "suspend",
-    "hang",
-    "partition",
-    "delay",
-    "loss",
-    "duplicate",
-    "reorder",
-    "skew",
-    "jump",
-    "drift",
-    "stall",
-    "evict",
-    "cancel",
-    "message",
-];
+pub fn fault_kinds() -> Vec<&'static str> {
+    FAULT.keys.iter().map(|key| key.name).filter(|name| !PLACINGS.contains(name)).collect()
+}
 
 pub const ON: TableSpec = TableSpec {
     name: "on = { … }",
     about: "The event that triggers a fault.",
     keys: &[
-        key("event", KeyType::Word(WordKind::Event), REQUIRED, "the event"),
-        key("owner", KeyType::Word(WordKind::Owner), "any", "the owner that it concerns"),
+        key("event", Word(WordKind::Event), REQUIRED, "the event"),
+        key("owner", Word(WordKind::Owner), "any", "the owner that it concerns"),
         key("nth", NTH, "1", "which occurrence of it"),
         key("after", RANDOM_TIME, "0s", "the time after the event"),
     ],
@@ -89,9 +64,9 @@ pub const AT_POINT: TableSpec = TableSpec {
     name: "at-point = { … }",
     about: "A moment between two steps of a program.",
     keys: &[
-        key("kind", KeyType::Word(WordKind::Point), REQUIRED, "the kind of moment"),
-        key("message", KeyType::Word(WordKind::MessageKind), "any", "the message, for `send` and `deliver`"),
-        key("who", KeyType::Word(WordKind::Process), "any", "the process or owner"),
+        key("kind", Word(WordKind::Point), REQUIRED, "the kind of moment"),
+        key("message", Word(WordKind::MessageKind), "any", "the message, for `send` and `deliver`"),
+        key("who", Word(WordKind::Process), "any", "the process or owner"),
         key("nth", NTH, "1", "which of them"),
     ],
 };
@@ -133,7 +108,7 @@ pub const HANG: TableSpec = TableSpec {
     keys: &[
         WHO,
         HOLD,
-        key("background", KeyType::Flag, "false", "the lock's own tasks hang instead, and the work goes on"),
+        key("background", Flag, "false", "the lock's own tasks hang instead, and the work goes on"),
     ],
 };
 
@@ -142,7 +117,7 @@ pub const PARTITION: TableSpec = TableSpec {
     about: "The target cannot be reached. Messages are retransmitted afterwards.",
     keys: &[
         WHO,
-        key("from", KeyType::Word(WordKind::Target), "everybody", "the machines that it cannot reach"),
+        key("from", Word(WordKind::Target), "everybody", "the machines that it cannot reach"),
         DIRECTION,
         HOLD,
     ],
@@ -178,13 +153,13 @@ pub const REORDER: TableSpec = TableSpec {
 pub const SKEW: TableSpec = TableSpec {
     name: "skew = { … }",
     about: "The wall clock is wrong from the beginning. This fault has no time.",
-    keys: &[WHO, key("by", KeyType::SignedDistribution, REQUIRED, "how far ahead; negative: behind")],
+    keys: &[WHO, key("by", SignedDistribution, REQUIRED, "how far ahead; negative: behind")],
 };
 
 pub const JUMP: TableSpec = TableSpec {
     name: "jump = { … }",
     about: "The wall clock is changed once.",
-    keys: &[WHO, key("by", KeyType::SignedDistribution, REQUIRED, "how far ahead; negative: back")],
+    keys: &[WHO, key("by", SignedDistribution, REQUIRED, "how far ahead; negative: back")],
 };
 
 pub const DRIFT: TableSpec = TableSpec {
@@ -192,12 +167,7 @@ pub const DRIFT: TableSpec = TableSpec {
     about: "The clocks of the machine run faster or slower.",
     keys: &[
         WHO,
-        key(
-            "ppm",
-            KeyType::Ppm { min: -MOST_PPM, max: MOST_PPM },
-            REQUIRED,
-            "how much faster, in parts per million",
-        ),
+        key("ppm", Ppm { min: -MOST_PPM, max: MOST_PPM }, REQUIRED, "how much faster, in parts per million"),
         key("hold", RANDOM_TIME, "until all faults end", "the duration"),
     ],
 };
@@ -226,23 +196,18 @@ pub const EVICT: TableSpec = TableSpec {
 pub const CANCEL: TableSpec = TableSpec {
     name: "cancel = { … }",
     about: "The caller gives up its acquire. If there is none, the fault waits for the next one.",
-    keys: &[key(
-        "who",
-        KeyType::Word(WordKind::CancelTarget),
-        REQUIRED,
-        "the caller; `client` chooses a random one",
-    )],
+    keys: &[key("who", Word(WordKind::CancelTarget), REQUIRED, "the caller; `client` chooses a random one")],
 };
 
 pub const MESSAGE: TableSpec = TableSpec {
     name: "message = { … }",
     about: "One chosen message, with exactly one of `delay`, `lose` and `duplicate`. This fault has no time.",
     keys: &[
-        key("kind", KeyType::Word(WordKind::MessageKind), REQUIRED, "which kind"),
+        key("kind", Word(WordKind::MessageKind), REQUIRED, "which kind"),
         key("nth", NTH, "1", "which message of that kind"),
-        key("client", KeyType::Word(WordKind::Client), "any", "the client that sends or receives it"),
+        key("client", Word(WordKind::Client), "any", "the client that sends or receives it"),
         key("delay", RANDOM_TIME, ABSENT, "the additional delay"),
-        key("lose", KeyType::OnlyTrue, ABSENT, "a datagram is lost; a stream breaks at this message"),
-        key("duplicate", KeyType::OnlyTrue, ABSENT, "it arrives twice; only for datagrams"),
+        key("lose", OnlyTrue, ABSENT, "a datagram is lost; a stream breaks at this message"),
+        key("duplicate", OnlyTrue, ABSENT, "it arrives twice; only for datagrams"),
     ],
 };

@@ -110,12 +110,6 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_fault_has_placings_and_kinds_and_nothing_else() {
-        let both: Vec<&str> = PLACINGS.iter().chain(KINDS).copied().collect();
-        assert_eq!(FAULT.names(), both);
-    }
-
-    #[test]
     fn a_floor_has_every_hazard() {
         let words: Vec<&str> = fencepost_model::Hazard::ALL.iter().map(|(_, word, _)| *word).collect();
         assert_eq!(FLOOR.names(), words);

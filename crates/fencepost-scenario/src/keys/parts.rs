@@ -1,66 +1,58 @@
 //! Defines the tables of scenario files, except for those of faults.
 
-use super::quantile::{P50, P75, P90, P95, P99, P999, P9999};
-use super::{
-    ABSENT, ANY_TIME, FAULT, KeyType, MOST_PPM, RANDOM_TIME, REQUIRED, SOME_TIME, TableSpec, WordKind, key,
+use super::KeyType::{
+    Count, DistributionPoint, Flag, Lock, Ppm, Rate, Settings, Table, TableByName, Tables, Text, Word, Words,
+    WordsByVariant,
 };
+use super::quantile::{P50, P75, P90, P95, P99, P999, P9999};
+use super::{ABSENT, ANY_TIME, FAULT, MOST_PPM, RANDOM_TIME, REQUIRED, SOME_TIME, TableSpec, WordKind, key};
 
 pub const TOP: TableSpec = TableSpec {
     name: "the top of the file",
     about: "What the scenario is, and how long it lasts.",
     keys: &[
-        key("title", KeyType::Text, REQUIRED, "what happens, in a few words"),
-        key("about", KeyType::Text, "empty", "what happens and why it matters, in a few sentences"),
-        key("cure", KeyType::Text, "empty", "what prevents the failure, in a few words"),
-        key(
-            "seeds",
-            KeyType::Count { min: 1, max: 1_000_000_000 },
-            "100",
-            "the number of runs of each variant",
-        ),
+        key("title", Text, REQUIRED, "what happens, in a few words"),
+        key("about", Text, "empty", "what happens and why it matters, in a few sentences"),
+        key("cure", Text, "empty", "what prevents the failure, in a few words"),
+        key("seeds", Count { min: 1, max: 1_000_000_000 }, "100", "the number of runs of each variant"),
         key(
             "seeds-max",
-            KeyType::Count { min: 1, max: 1_000_000_000 },
+            Count { min: 1, max: 1_000_000_000 },
             ABSENT,
             "the most runs of each variant, even if more are requested: for slow scenarios",
         ),
         key("length", SOME_TIME, "60s", "how long owners start work and faults happen"),
         key("progress-bound", SOME_TIME, "60s", "the time limit for progress, if the lock gives none"),
-        key("lock", KeyType::Lock, ABSENT, "the lock of every variant that names none"),
-        key("settings", KeyType::Settings, ABSENT, "the settings of these variants, which may override them"),
+        key("lock", Lock, ABSENT, "the lock of every variant that names none"),
+        key("settings", Settings, ABSENT, "settings for the file's `lock`; variants may override them"),
         key(
             "locks",
-            KeyType::Words(WordKind::Lock),
+            Words(WordKind::Lock),
             ABSENT,
             "one variant with defaults for each, named after the lock",
         ),
-        key(
-            "lock-list",
-            KeyType::Word(WordKind::LockList),
-            ABSENT,
-            "a list of locks that several scenarios share",
-        ),
-        key("variant", KeyType::TableByName(&VARIANT), ABSENT, "locks with their settings, defects and gate"),
+        key("lock-list", Word(WordKind::LockList), ABSENT, "a list of locks that several scenarios share"),
+        key("variant", TableByName(&VARIANT), ABSENT, "locks with their settings, defects and gate"),
         key(
             "within",
-            KeyType::Word(WordKind::DrawLimit),
+            Word(WordKind::DrawLimit),
             ABSENT,
             "keep random faults as small as every variant claims to tolerate, so that nothing may break",
         ),
         key(
             "drawn-as",
-            KeyType::Word(WordKind::Run),
+            Word(WordKind::Run),
             ABSENT,
             "use the random values of that run: for a file with a single run of a scenario",
         ),
-        key("clients", KeyType::Table(&CLIENTS), "defaults", "who contends"),
-        key("network", KeyType::Table(&NETWORK), "defaults", "the links"),
-        key("disk", KeyType::Table(&DISK), "defaults", "the disks of servers"),
-        key("clock", KeyType::Table(&CLOCK), "defaults", "how wrong the clocks are"),
-        key("workload", KeyType::Table(&WORKLOAD), "defaults", "what owners do"),
-        key("budget", KeyType::Table(&BUDGET), "defaults", "the limits of a run"),
-        key("fault", KeyType::Tables(&FAULT), ABSENT, "what goes wrong"),
-        key("expect", KeyType::Table(&EXPECT), "every property holds", "the expected results"),
+        key("clients", Table(&CLIENTS), "defaults", "who contends"),
+        key("network", Table(&NETWORK), "defaults", "the links"),
+        key("disk", Table(&DISK), "defaults", "the disks of servers"),
+        key("clock", Table(&CLOCK), "defaults", "how wrong the clocks are"),
+        key("workload", Table(&WORKLOAD), "defaults", "what owners do"),
+        key("budget", Table(&BUDGET), "defaults", "the limits of a run"),
+        key("fault", Tables(&FAULT), ABSENT, "what goes wrong"),
+        key("expect", Table(&EXPECT), "every property holds", "the expected results"),
     ],
 };
 
@@ -68,16 +60,16 @@ pub const CLIENTS: TableSpec = TableSpec {
     name: "[clients]",
     about: "Client processes `c1`, `c2`, … , each on its own machine, with owners `c1.1`, `c1.2`, …",
     keys: &[
-        key("count", KeyType::Count { min: 1, max: 100_000 }, "5", "the number of client processes"),
+        key("count", Count { min: 1, max: 100_000 }, "5", "the number of client processes"),
         key(
             "names",
-            KeyType::Words(WordKind::Client),
+            Words(WordKind::Client),
             ABSENT,
             "instead of `count`: only these, such as `c1` and `c5`",
         ),
         key(
             "owners-per-client",
-            KeyType::Count { min: 1, max: 1_000 },
+            Count { min: 1, max: 1_000 },
             "1",
             "the number of owners in each; at most 1000000 in total",
         ),
@@ -119,12 +111,7 @@ pub const CLOCK: TableSpec = TableSpec {
     name: "[clock]",
     about: "How wrong the clocks are. Every machine gets random values of its own.",
     keys: &[
-        key(
-            "drift",
-            KeyType::Ppm { min: 0, max: MOST_PPM },
-            "0ppm",
-            "how much faster or slower a clock may run",
-        ),
+        key("drift", Ppm { min: 0, max: MOST_PPM }, "0ppm", "how much faster or slower a clock may run"),
         key("skew", ANY_TIME, "0s", "how far a wall clock may be ahead or behind"),
     ],
 };
@@ -135,15 +122,15 @@ pub const WORKLOAD: TableSpec = TableSpec {
     keys: &[
         key(
             "use",
-            KeyType::Word(WordKind::Workload),
+            Word(WordKind::Workload),
             "the first of the catalogue",
             "what owners do while they hold the lock",
         ),
-        key("lock", KeyType::Word(WordKind::Name), "orders", "the name of the lock"),
-        key("locks", KeyType::Words(WordKind::Name), ABSENT, "several locks instead of one"),
-        key("takes", KeyType::Words(WordKind::Name), ABSENT, "several locks that an owner takes together"),
-        key("ordered", KeyType::Flag, "false", "whether owners take them in the order of the list"),
-        key("readers", KeyType::Rate, "0%", "how often an owner only reads, under the shared mode"),
+        key("lock", Word(WordKind::Name), "orders", "the name of the lock"),
+        key("locks", Words(WordKind::Name), ABSENT, "several locks instead of one"),
+        key("takes", Words(WordKind::Name), ABSENT, "several locks that an owner takes together"),
+        key("ordered", Flag, "false", "whether owners take them in the order of the list"),
+        key("readers", Rate, "0%", "how often an owner only reads, under the shared mode"),
         key("hold", RANDOM_TIME, "{ min = \"10ms\", max = \"100ms\" }", "how long a holder works"),
         key(
             "think",
@@ -153,16 +140,16 @@ pub const WORKLOAD: TableSpec = TableSpec {
         ),
         key(
             "per-owner",
-            KeyType::Count { min: 1, max: 1_000_000 },
+            Count { min: 1, max: 1_000_000 },
             "as many as fit",
             "how often an owner tries to get the lock",
         ),
         key("patience", SOME_TIME, "5s", "how long an acquire may wait"),
         key("resource-timeout", SOME_TIME, "1s", "how long an owner waits for the resource"),
-        key("obeys-deadline", KeyType::Flag, "true", "whether an owner checks its deadline before it writes"),
+        key("obeys-deadline", Flag, "true", "whether an owner checks its deadline before it writes"),
         key("extend-every", SOME_TIME, "never", "how often to extend the lease, if the lock can"),
-        key("ask-status", KeyType::Rate, "0%", "how often an owner asks for the status of the lock"),
-        key("transport", KeyType::Word(WordKind::Transport), "stream", "how messages reach the resource"),
+        key("ask-status", Rate, "0%", "how often an owner asks for the status of the lock"),
+        key("transport", Word(WordKind::Transport), "stream", "how messages reach the resource"),
     ],
 };
 
@@ -170,10 +157,10 @@ pub const BUDGET: TableSpec = TableSpec {
     name: "[budget]",
     about: "The limits of a run. They are counted and not timed, so they are the same on every machine.",
     keys: &[
-        key("steps", KeyType::Count { min: 1, max: 1_000_000_000_000 }, "20000000", "steps of the simulator"),
+        key("steps", Count { min: 1, max: 1_000_000_000_000 }, "20000000", "steps of the simulator"),
         key(
             "bytes",
-            KeyType::Count { min: 1, max: 1_000_000_000_000 },
+            Count { min: 1, max: 1_000_000_000_000 },
             "268435456",
             "bytes of messages that are on their way",
         ),
@@ -186,21 +173,21 @@ pub const VARIANT: TableSpec = TableSpec {
     keys: &[
         key(
             "lock",
-            KeyType::Lock,
+            Lock,
             "the file's, or the lock called NAME",
             "the lock, or the preset of a library with its options",
         ),
-        key("settings", KeyType::Settings, "the lock's defaults", "its settings"),
-        key("defects", KeyType::Words(WordKind::Defect), "none", "bugs to switch on"),
-        key("gate", KeyType::Word(WordKind::Gate), "none", "what the resource checks"),
+        key("settings", Settings, "the lock's defaults", "its settings"),
+        key("defects", Words(WordKind::Defect), "none", "bugs to switch on"),
+        key("gate", Word(WordKind::Gate), "none", "what the resource checks"),
         key(
             "provider",
-            KeyType::Word(WordKind::ProviderGate),
+            Word(WordKind::ProviderGate),
             ABSENT,
             "what an outside provider checks; owners call it before they write",
         ),
-        key("commit", KeyType::Word(WordKind::Commit), "at-once", "when an owner commits its writes"),
-        key("workload", KeyType::Table(&WORKLOAD), ABSENT, "keys of `[workload]` that differ here"),
+        key("commit", Word(WordKind::Commit), "at-once", "when an owner commits its writes"),
+        key("workload", Table(&WORKLOAD), ABSENT, "keys of `[workload]` that differ here"),
     ],
 };
 
@@ -210,18 +197,18 @@ pub const EXPECT: TableSpec = TableSpec {
     keys: &[
         key(
             "always",
-            KeyType::Words(WordKind::Property),
+            Words(WordKind::Property),
             "all of them",
             "must hold in every run, except for variants that do not offer it",
         ),
         key(
             "sometimes",
-            KeyType::Words(WordKind::SometimesEvent),
+            Words(WordKind::SometimesEvent),
             "none",
             "must happen at least once for each variant",
         ),
-        key("broken", KeyType::WordsByVariant, "none", "must break in at least one run"),
-        key("may-break", KeyType::WordsByVariant, "none", "may break"),
+        key("broken", WordsByVariant, "none", "must break in at least one run"),
+        key("may-break", WordsByVariant, "none", "may break"),
     ],
 };
 
@@ -232,9 +219,9 @@ pub const DISTRIBUTION: TableSpec = TableSpec {
             equally likely. With `mean`, most values are near it. Quantiles, as in `{ p50, p99, max }`, \
             are met exactly, and between two of them all values are equally likely.",
     keys: &[
-        key("min", KeyType::DistributionPoint, "0s with quantiles, otherwise required", "the smallest value"),
-        key("max", KeyType::DistributionPoint, REQUIRED, "the largest value"),
-        key("mean", KeyType::DistributionPoint, ABSENT, "the mean; not with quantiles"),
+        key("min", DistributionPoint, "0s with quantiles, otherwise required", "the smallest value"),
+        key("max", DistributionPoint, REQUIRED, "the largest value"),
+        key("mean", DistributionPoint, ABSENT, "the mean; not with quantiles"),
         P50,
         P75,
         P90,

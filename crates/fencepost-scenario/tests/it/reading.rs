@@ -58,7 +58,7 @@ fn expectations_are_found_by_variant_with_their_lines() {
     assert!(expect.may_violate("none", "exclusive-belief"));
     assert!(!expect.may_violate("redis", "exclusive-belief"));
     assert!(expect.may_violate("redis", "progress") && !expect.must_violate("redis", "progress"));
-    assert!(expect.must_hold("none", "progress") && !expect.must_hold("redis", "progress"));
+    assert!(!expect.may_violate("none", "progress") && expect.may_violate("redis", "progress"));
     assert_eq!(expect.line_of("none", "exclusive-belief"), 10);
     assert_eq!(expect.line_of("redis", "progress"), 12, "its own entry");
     assert_eq!(expect.line_of("none", "progress"), 7, "that of always");

@@ -1,7 +1,7 @@
 //! `fencepost advise`: checks a lock's settings against the user's own pauses, outages and clocks.
 
 use super::new::schema_line;
-use super::{index, outcome, report_error};
+use super::{Outcome, index, outcome};
 use crate::args::{RuntimeArg, runtime};
 use crate::output::{Output, print_stderr};
 use crate::output_file::OutputFile;
@@ -74,15 +74,13 @@ pub(crate) enum AdviseFormat {
     Markdown,
 }
 
-pub(crate) fn advise(catalogue: &Catalogue, args: &AdviseArgs, supervision: &Supervision) -> Exit {
+pub(crate) fn advise(catalogue: &Catalogue, args: &AdviseArgs, supervision: &Supervision) -> Outcome {
     let watch = Stopwatch::start();
-    let result = Asked::begin(catalogue, args, supervision).and_then(|asked| asked.tell());
-    if result.is_ok() {
-        let has_more = !args.verbose && args.format == AdviseFormat::Pretty;
-        let more = if has_more { ". Add -v to see where the figures come from." } else { "" };
-        print_stderr(&format!("{:.1} s{more}\n", watch.elapsed().as_secs_f64()));
-    }
-    result.unwrap_or_else(|error| report_error(&error))
+    let exit = Asked::begin(catalogue, args, supervision)?.tell()?;
+    let has_more = !args.verbose && args.format == AdviseFormat::Pretty;
+    let more = if has_more { ". Add -v to see where the figures come from." } else { "" };
+    print_stderr(&format!("{:.1} s{more}\n", watch.elapsed().as_secs_f64()));
+    Ok(exit)
 }
 
 struct Asked<'a> {

@@ -1,6 +1,6 @@
 //! `fencepost compare`: compares the user's lock with a built-in one, on the same plans.
 
-use super::{index, report_refusal};
+use super::index;
 use crate::args::{RuntimeArg, runtime};
 use crate::output::Output;
 use crate::progress::Progress;
@@ -34,11 +34,11 @@ pub(crate) struct CompareArgs {
     pub verbose: bool,
 }
 
-pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &Supervision) -> Exit {
-    run(catalogue, args, supervision).unwrap_or_else(|refused| report_refusal(&refused))
-}
-
-fn run(catalogue: &Catalogue, args: &CompareArgs, supervision: &Supervision) -> Result<Exit, Refused> {
+pub(crate) fn compare(
+    catalogue: &Catalogue,
+    args: &CompareArgs,
+    supervision: &Supervision,
+) -> Result<Exit, Refused> {
     let (runtime, index) = (runtime(args.runtime)?, index(catalogue)?);
     let mut locks =
         ComparedLocks::resolve(catalogue, &index, args.lock.as_deref(), args.reference.as_deref())?;

@@ -1,6 +1,6 @@
 //! `fencepost explore`: searches for violations until a limit is reached or every plan was tried.
 
-use super::{index, report_error, tell_what_is_hidden};
+use super::{Outcome, index, tell_what_is_hidden};
 use crate::args::{Common, Format};
 use crate::output::{Output, print_stderr};
 use crate::progress_line::ProgressLine;
@@ -108,15 +108,7 @@ pub(crate) enum Points {
     Clients,
 }
 
-pub(crate) fn explore(catalogue: &Catalogue, args: &ExploreArgs, supervision: &Supervision) -> Exit {
-    explore_all(catalogue, args, supervision).unwrap_or_else(|error| report_error(&error))
-}
-
-fn explore_all(
-    catalogue: &Catalogue,
-    args: &ExploreArgs,
-    supervision: &Supervision,
-) -> Result<Exit, ReplayError> {
+pub(crate) fn explore(catalogue: &Catalogue, args: &ExploreArgs, supervision: &Supervision) -> Outcome {
     let (runtime, index) = (args.common.runtime()?, index(catalogue)?);
     let request = RunRequest { what: args.what.clone(), lock: args.lock.clone(), scenario: None };
     let selection = Selection::resolve(catalogue, &index, &request)?;

@@ -1,10 +1,9 @@
 //! `fencepost list`: lists scenarios, locks, presets, properties, workloads or stored runs.
 
-use super::{index, report_refusal};
+use super::index;
 use crate::args::{Kind, ListArgs};
-use crate::output::Output;
 use fencepost_explore::store::{REPORTS, list_stored_runs};
-use fencepost_explore::{Catalogue, Exit, Refused, ScenarioSource, nearest};
+use fencepost_explore::{Catalogue, Refused, ScenarioSource, nearest};
 use fencepost_model::property_name;
 use fencepost_report::stored;
 use fencepost_report::width::{TEXT, wrapped};
@@ -23,22 +22,15 @@ const OTHERS: &[(&str, &str)] = &[
     ("smoke", "short scenarios, to see that everything works"),
 ];
 
-pub(crate) fn list(catalogue: &Catalogue, args: &ListArgs) -> Exit {
+pub(crate) fn list(catalogue: &Catalogue, args: &ListArgs) -> Result<String, Refused> {
     let about = |name: &str, about: &str| (name.to_owned(), about.to_owned());
-    let text = match args.kind {
+    match args.kind {
         Kind::Scenarios => scenarios(catalogue, args.suite.as_deref()),
         Kind::Locks => Ok(table(catalogue.descriptors().map(|lock| about(lock.name, lock.about)))),
         Kind::Presets => Ok(table(catalogue.presets().iter().map(|preset| about(preset.name, preset.about)))),
         Kind::Properties => Ok(table(property_name::PROPERTIES.iter().map(|(name, it)| about(name, it)))),
         Kind::Workloads => Ok(table(catalogue.workloads().map(|work| about(work.name, work.about)))),
         Kind::Runs => runs(),
-    };
-    match text {
-        Ok(text) => {
-            Output::stdout().print(&text);
-            Exit::AsExpected
-        }
-        Err(refused) => report_refusal(&refused),
     }
 }
 

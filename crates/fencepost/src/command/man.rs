@@ -1,26 +1,19 @@
 //! `fencepost man`: writes one man page for the program and one for each command.
 
-use super::report_refusal;
 use crate::args::{Cli, ManArgs};
-use crate::output::Output;
 use clap::{Command, CommandFactory};
 use clap_mangen::Man;
-use fencepost_explore::{Exit, Refused};
+use fencepost_explore::Refused;
 use std::fs;
 use std::io;
 use std::path::Path;
 
-pub(crate) fn man(args: &ManArgs) -> Exit {
-    match write(&args.out) {
-        Ok(count) => {
-            Output::stdout().print(&format!("Wrote  {count} pages to {}\n", args.out.display()));
-            Exit::AsExpected
-        }
-        Err(error) => report_refusal(&Refused::Bad {
-            message: format!("`{}` cannot be written: {error}", args.out.display()),
-            help: "name another folder".to_owned(),
-        }),
-    }
+pub(crate) fn man(args: &ManArgs) -> Result<String, Refused> {
+    let out = args.out.display();
+    let count = write(&args.out).map_err(|error| {
+        Refused::bad(format!("`{out}` cannot be written: {error}"), "name another folder")
+    })?;
+    Ok(format!("Wrote  {count} pages to {out}\n"))
 }
 
 fn write(folder: &Path) -> io::Result<usize> {

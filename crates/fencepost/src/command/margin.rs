@@ -1,6 +1,6 @@
 //! `fencepost margin`: finds how large a fault a lock tolerates.
 
-use super::{index, report_error, tell_what_is_hidden};
+use super::{Outcome, index, tell_what_is_hidden};
 use crate::args::{Common, Format};
 use crate::output::{Output, print_stderr};
 use crate::progress_line::ProgressLine;
@@ -65,15 +65,7 @@ pub(crate) struct MarginArgs {
     pub common: Common,
 }
 
-pub(crate) fn margin(catalogue: &Catalogue, args: &MarginArgs, supervision: &Supervision) -> Exit {
-    measure_all(catalogue, args, supervision).unwrap_or_else(|error| report_error(&error))
-}
-
-fn measure_all(
-    catalogue: &Catalogue,
-    args: &MarginArgs,
-    supervision: &Supervision,
-) -> Result<Exit, ReplayError> {
+pub(crate) fn margin(catalogue: &Catalogue, args: &MarginArgs, supervision: &Supervision) -> Outcome {
     let (runtime, index) = (args.common.runtime()?, index(catalogue)?);
     let request = RunRequest { what: vec![args.scenario.clone()], lock: args.lock.clone(), scenario: None };
     let selection = Selection::resolve(catalogue, &index, &request)?;

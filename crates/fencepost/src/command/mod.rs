@@ -55,6 +55,9 @@ use fencepost_explore::{Catalogue, Exit, Refused, ReplayError, SCENARIO_FOLDER, 
 use fencepost_scenario::Scenario;
 use std::path::Path;
 
+/// The exit code of a command, or the error that stopped it.
+pub(crate) type Outcome = Result<Exit, ReplayError>;
+
 /// Explains why a command was refused, and returns the exit code.
 fn report_refusal(refused: &Refused) -> Exit {
     print_stderr(&refused.render(colours_on_stderr()));
@@ -62,7 +65,7 @@ fn report_refusal(refused: &Refused) -> Exit {
 }
 
 /// Explains why a case could not be run, and returns the exit code.
-fn report_error(error: &ReplayError) -> Exit {
+pub(crate) fn report_error(error: &ReplayError) -> Exit {
     match error {
         ReplayError::Refused(refused) => report_refusal(refused),
         ReplayError::Internal(message) => {

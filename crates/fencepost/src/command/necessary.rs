@@ -1,7 +1,7 @@
 //! `fencepost necessary`: finds which faults a violation needs, or which assumptions a lock depends
 //! on.
 
-use super::{index, report_error};
+use super::{Outcome, index};
 use crate::args::{Common, Format};
 use crate::output::{Output, print_stderr};
 use crate::progress_line::ProgressLine;
@@ -31,15 +31,7 @@ pub(crate) struct NecessaryArgs {
     pub common: Common,
 }
 
-pub(crate) fn necessary(catalogue: &Catalogue, args: &NecessaryArgs, supervision: &Supervision) -> Exit {
-    find_out(catalogue, args, supervision).unwrap_or_else(|error| report_error(&error))
-}
-
-fn find_out(
-    catalogue: &Catalogue,
-    args: &NecessaryArgs,
-    supervision: &Supervision,
-) -> Result<Exit, ReplayError> {
+pub(crate) fn necessary(catalogue: &Catalogue, args: &NecessaryArgs, supervision: &Supervision) -> Outcome {
     let (runtime, index) = (args.common.runtime()?, index(catalogue)?);
     let (mut output, watch) = (Output::stdout(), Stopwatch::start());
     if args.what.contains('@') {

@@ -1,23 +1,11 @@
 //! `fencepost prune`: deletes old stored runs.
 
-use super::report_refusal;
 use crate::args::PruneArgs;
-use crate::output::Output;
+use fencepost_explore::Refused;
 use fencepost_explore::store::{KEEP, KeepReason, Pruning, REPORTS, pruning};
-use fencepost_explore::{Exit, Refused};
 use std::path::Path;
 
-pub(crate) fn prune(args: &PruneArgs) -> Exit {
-    match pruned(args) {
-        Ok(text) => {
-            Output::stdout().print(&text);
-            Exit::AsExpected
-        }
-        Err(refused) => report_refusal(&refused),
-    }
-}
-
-fn pruned(args: &PruneArgs) -> Result<String, Refused> {
+pub(crate) fn prune(args: &PruneArgs) -> Result<String, Refused> {
     let pruning = pruning(Path::new(REPORTS), args.keep)?;
     if !args.dry_run {
         pruning.apply()?;

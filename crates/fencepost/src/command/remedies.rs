@@ -1,7 +1,7 @@
 //! `fencepost remedies`: compares changes that could make a lock safe.
 
+use super::Outcome;
 use super::advise::read;
-use super::report_error;
 use crate::args::{RuntimeArg, runtime};
 use crate::output::{Output, print_stderr};
 use crate::progress_line::ProgressLine;
@@ -39,13 +39,11 @@ pub(crate) enum RemediesFormat {
     Markdown,
 }
 
-pub(crate) fn remedies(catalogue: &Catalogue, args: &RemediesArgs, supervision: &Supervision) -> Exit {
+pub(crate) fn remedies(catalogue: &Catalogue, args: &RemediesArgs, supervision: &Supervision) -> Outcome {
     let watch = Stopwatch::start();
-    let result = tell(catalogue, args, supervision);
-    if result.is_ok() {
-        print_stderr(&format!("{:.1} s\n", watch.elapsed().as_secs_f64()));
-    }
-    result.unwrap_or_else(|error| report_error(&error))
+    let exit = tell(catalogue, args, supervision)?;
+    print_stderr(&format!("{:.1} s\n", watch.elapsed().as_secs_f64()));
+    Ok(exit)
 }
 
 fn tell(catalogue: &Catalogue, args: &RemediesArgs, supervision: &Supervision) -> Result<Exit, ReplayError> {

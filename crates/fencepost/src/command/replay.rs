@@ -1,6 +1,6 @@
 //! `fencepost replay`: runs one case again and shows what happened.
 
-use super::{index, report_error, tell_what_is_hidden};
+use super::{Outcome, index, tell_what_is_hidden};
 use crate::args::{Export, Format, ReplayArgs};
 use crate::output::{Output, print_stderr};
 use crate::output_file::OutputFile;
@@ -18,10 +18,9 @@ use fencepost_sim::Runtime;
 use std::path::Path;
 use std::sync::Arc;
 
-pub(crate) fn replay(catalogue: &Catalogue, args: &ReplayArgs, supervision: &Supervision) -> Exit {
+pub(crate) fn replay(catalogue: &Catalogue, args: &ReplayArgs, supervision: &Supervision) -> Outcome {
     supervision.watch(1).follow_this_thread(0);
-    let shown = if args.plan { show_plan(catalogue, args) } else { show_run(catalogue, args) };
-    shown.unwrap_or_else(|error| report_error(&error))
+    if args.plan { show_plan(catalogue, args) } else { show_run(catalogue, args) }
 }
 
 /// Reports a case whose run never returned. Nothing else is known about it.

@@ -1,23 +1,16 @@
 //! `fencepost report`: writes reports on stored runs.
 
-use super::{index, report_refusal};
+use super::index;
 use crate::args::ReportArgs;
 use crate::output::{Output, print_stderr};
 use fencepost_explore::store::find;
-use fencepost_explore::{Catalogue, Exit, Refused};
+use fencepost_explore::{Catalogue, Refused};
 use fencepost_report::detection::DetectionResults;
 use fencepost_report::page::{DataSheets, LoadedRun, decision, page, summary};
 use std::fs;
 use std::path::Path;
 
-pub(crate) fn report(catalogue: &Catalogue, args: &ReportArgs) -> Exit {
-    match describe(catalogue, args) {
-        Ok(()) => Exit::AsExpected,
-        Err(refused) => report_refusal(&refused),
-    }
-}
-
-fn describe(catalogue: &Catalogue, args: &ReportArgs) -> Result<(), Refused> {
+pub(crate) fn report(catalogue: &Catalogue, args: &ReportArgs) -> Result<(), Refused> {
     let stored = find(args.run.as_deref())?;
     let reading = LoadedRun::of(&stored)?;
     let against = args.against.as_deref().map(|run| LoadedRun::of(&find(Some(run))?));

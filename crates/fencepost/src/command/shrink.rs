@@ -1,14 +1,12 @@
 //! `fencepost shrink`: writes the smallest scenario that still shows a violation.
 
 use super::new::schema_line;
-use super::{index, report_error};
+use super::{Outcome, index};
 use crate::args::{ShrinkArgs, runtime};
 use crate::output::Output;
 use crate::output_file::OutputFile;
 use crate::supervisor::Supervision;
-use fencepost_explore::{
-    Catalogue, Exit, Refused, ReplayError, SCENARIO_FOLDER, Shrunk, shrink as shrink_case,
-};
+use fencepost_explore::{Catalogue, Exit, Refused, SCENARIO_FOLDER, Shrunk, shrink as shrink_case};
 use fencepost_report::shrunk;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -16,15 +14,7 @@ use std::path::{Path, PathBuf};
 /// The subfolder of the scenario folder for shrunk cases.
 const REGRESSIONS: &str = "regressions";
 
-pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, supervision: &Supervision) -> Exit {
-    shrink_and_write(catalogue, args, supervision).unwrap_or_else(|error| report_error(&error))
-}
-
-fn shrink_and_write(
-    catalogue: &Catalogue,
-    args: &ShrinkArgs,
-    supervision: &Supervision,
-) -> Result<Exit, ReplayError> {
+pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, supervision: &Supervision) -> Outcome {
     let (runtime, index) = (runtime(args.runtime)?, index(catalogue)?);
     let stop = supervision.stop_on_ctrl_c();
     let smaller = shrink_case(catalogue, &index, &args.case, args.keep.as_deref(), runtime, &stop)?;

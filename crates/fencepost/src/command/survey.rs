@@ -53,9 +53,9 @@ struct Project {
     worker: LibraryWorker,
 }
 
-pub(crate) fn survey(args: &SurveyArgs, kept: &Supervision) -> Exit {
-    let date = kept.began().at().chars().take_while(|c| *c != 'T').collect::<String>();
-    args.run(&date, &kept.stop_on_ctrl_c()).unwrap_or_else(|refused| super::report_refusal(&refused))
+pub(crate) fn survey(args: &SurveyArgs, supervision: &Supervision) -> Result<Exit, Refused> {
+    let date = supervision.began().at().chars().take_while(|c| *c != 'T').collect::<String>();
+    args.run(&date, &supervision.stop_on_ctrl_c())
 }
 
 fn unusable(path: &Path, error: impl Display) -> Refused {

@@ -1,6 +1,6 @@
 //! `fencepost teeth`: checks that the searches find all known defects.
 
-use super::{index, report_error};
+use super::{Outcome, index};
 use crate::args::{Common, Format};
 use crate::output::{Output, print_stderr};
 use crate::stopwatch::Stopwatch;
@@ -46,11 +46,7 @@ pub(crate) struct TeethArgs {
 }
 
 /// Returns [`Exit::Unexpected`] if a defect is not found, or if a variant without it fails.
-pub(crate) fn teeth(catalogue: &Catalogue, args: &TeethArgs, supervision: &Supervision) -> Exit {
-    try_all(catalogue, args, supervision).unwrap_or_else(|error| report_error(&error))
-}
-
-fn try_all(catalogue: &Catalogue, args: &TeethArgs, supervision: &Supervision) -> Result<Exit, ReplayError> {
+pub(crate) fn teeth(catalogue: &Catalogue, args: &TeethArgs, supervision: &Supervision) -> Outcome {
     let (runtime, index) = (args.common.runtime()?, index(catalogue)?);
     let (stop, mut output, watch) = (supervision.stop_on_ctrl_c(), Output::stdout(), Stopwatch::start());
     let wanted = |name: &str, asked: &Option<String>| asked.as_deref().is_none_or(|asked| asked == name);

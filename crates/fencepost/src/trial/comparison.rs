@@ -1,6 +1,5 @@
 //! Compares a user's lock with a built-in one, in an ordinary Rust test.
 
-use super::bad;
 use anstream::adapter::strip_str;
 use fencepost_explore::{
     Catalogue, ComparedLocks, LockComparison, Refused, SCENARIO_FOLDER, ScenarioIndex, Seeds, StopFlag,
@@ -79,10 +78,13 @@ impl ComparisonTrial {
     /// Fails if the locks cannot be compared.
     pub fn run(self) -> Result<ComparisonResult, Refused> {
         if self.seeds.count() == 0 {
-            return Err(bad("no seed is compared", "say which: `.seeds(0..500)`"));
+            return Err(Refused::bad("no seed is compared", "say which: `.seeds(0..500)`"));
         }
         let index = ScenarioIndex::open(&self.catalogue, Path::new(SCENARIO_FOLDER)).map_err(|error| {
-            bad(format!("the folder `{SCENARIO_FOLDER}` cannot be read: {error}"), "look at its permissions")
+            Refused::bad(
+                format!("the folder `{SCENARIO_FOLDER}` cannot be read: {error}"),
+                "look at its permissions",
+            )
         })?;
         let locks = ComparedLocks::resolve(&self.catalogue, &index, None, self.reference.as_deref())?;
         let options = SweepOptions { seeds: Some(self.seeds), ..SweepOptions::default() };

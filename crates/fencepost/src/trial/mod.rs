@@ -173,7 +173,7 @@ impl Trial {
     /// Fails if there is no such scenario, variant, setting or property.
     pub fn run(self) -> Result<TrialResult, Refused> {
         let Some(catalogue) = &self.catalogue else {
-            return Err(bad("no lock is tried", "say which: `.variant(\"mine\", …)`"));
+            return Err(Refused::bad("no lock is tried", "say which: `.variant(\"mine\", …)`"));
         };
         let scenario = self.scenario(catalogue)?;
         let name = &self.external.name;
@@ -181,7 +181,7 @@ impl Trial {
         let runtime = Runtime::best();
         let options = SweepOptions { seeds: self.seeds, jobs: self.jobs, runtime, ..SweepOptions::default() };
         if self.seeds.is_some_and(|seeds| seeds.count() == 0) {
-            return Err(bad("no seed is tried", "say which: `.seeds(0..500)`"));
+            return Err(Refused::bad("no seed is tried", "say which: `.seeds(0..500)`"));
         }
         let (mut rows, mut table, mut line) = (Vec::new(), SweepReport::new(Verbosity::Quiet), String::new());
         let summary = sweep(catalogue, &selection, options, &StopFlag::new(), &mut |event| match event {
@@ -206,7 +206,10 @@ impl Trial {
     /// Returns the scenario with the lock added.
     fn scenario(&self, catalogue: &Catalogue) -> Result<Scenario, Refused> {
         let index = ScenarioIndex::open(catalogue, Path::new(SCENARIO_FOLDER)).map_err(|error| {
-            bad(format!("the folder `{SCENARIO_FOLDER}` cannot be read: {error}"), "check its permissions")
+            Refused::bad(
+                format!("the folder `{SCENARIO_FOLDER}` cannot be read: {error}"),
+                "check its permissions",
+            )
         })?;
         let shipped = fencepost_catalogue::catalogue();
         let scenario = shipped.scenario(&index, &self.what)?;
@@ -215,7 +218,7 @@ impl Trial {
         let (clients, owners) = scenario.clients_and_owners();
         let wanted = (self.clients.unwrap_or(clients), self.owners.unwrap_or(owners));
         scenario.with_clients(wanted.0, wanted.1).ok_or_else(|| {
-            bad(
+            Refused::bad(
                 format!(
                     "`{}` has {clients} clients of {owners} owners, and faults may name any of them",
                     self.what
@@ -224,10 +227,6 @@ impl Trial {
             )
         })
     }
-}
-
-fn bad(message: impl Into<String>, help: impl Into<String>) -> Refused {
-    Refused::Bad { message: message.into(), help: help.into() }
 }
 
 /// The first seed that shows something unexpected, or else something unclear.

@@ -7,7 +7,7 @@ use crate::page::figure::rounded;
 use fencepost_explore::store::Comparison;
 use maud::{Markup, html};
 
-pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let baseline = report.against?;
     let changes = Comparison::of(&baseline.rows, &report.reading.rows).changes;
     let moves = moves(report.reading, baseline);

@@ -25,7 +25,7 @@ struct Lesson<'a> {
 /// Keyed by the property's index and name, and by the assumptions that were exceeded.
 type Lessons<'a> = BTreeMap<(usize, &'a str, Vec<Assumption>), Lesson<'a>>;
 
-pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let lessons = lessons(report);
     let kinds =
         [property_name::EXCLUSIVE_GRANT, property_name::EXCLUSIVE_BELIEF, property_name::EXCLUSIVE_EFFECT];

@@ -7,7 +7,7 @@ use crate::page::plot::bar;
 use crate::page::recommendation::LockResults;
 use maud::{Markup, PreEscaped, html};
 
-pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     if report.contest.is_empty() {
         return Some(html! {
             p { "Costs are measured only in a comparison of locks: " code { "fencepost run comparison --seeds 8 --store" } "." }

@@ -23,7 +23,7 @@ const WHOM: [(Bereft, Death, &str, &str); 5] = [
     ),
 ];
 
-pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let contest = &report.contest;
     if contest.is_empty() {
         return None;

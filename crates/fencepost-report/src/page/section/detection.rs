@@ -5,7 +5,7 @@ use crate::page::ReportContext;
 use crate::page::figure::{counted, list, thousands, time};
 use maud::{Markup, html};
 
-pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let teeth = report.sheets.teeth()?;
     let (all, caught) = (teeth.defects.len(), teeth.defects.iter().filter(|tooth| tooth.caught).count());
     let strategies: Vec<&str> = teeth

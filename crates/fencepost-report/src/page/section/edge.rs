@@ -14,7 +14,7 @@ const WIDTH: f64 = 0.375;
 /// End of the axis, in leases.
 const LONGEST: f64 = 3.0;
 
-pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let contest = &report.contest;
     let scenario = report.reading.compared().find(|id| has_edge(contest, id))?;
     // Belief does not depend on the gate, so a lock with and without a gate is one curve.

@@ -9,7 +9,7 @@ use fencepost_model::Span;
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 
-pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let time: u64 = report.reading.rows.iter().map(|row| row.virtual_time.as_nanos()).sum();
     let messages: u64 = report.reading.rows.iter().map(|row| row.messages).sum();
     Some(html! {

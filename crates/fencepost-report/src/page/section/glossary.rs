@@ -21,7 +21,7 @@ const WORDS: [(&str, &str); 12] = [
     ("seed", "the number that determines a run; a case is scenario/variant@seed"),
 ];
 
-pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let rows = &report.reading.rows;
     let locks: BTreeSet<&str> = rows.iter().map(|row| row.head.lock.as_str()).collect();
     let judged: BTreeSet<&str> =

@@ -7,7 +7,7 @@ use crate::page::loaded_run::RunMeasurements;
 use crate::page::plot::{Curve, Panel, PlotAxis};
 use maud::{Markup, PreEscaped, html};
 
-pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let contest = &report.contest;
     if contest.is_empty() {
         return None;

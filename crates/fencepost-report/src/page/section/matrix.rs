@@ -10,7 +10,7 @@ use fencepost_explore::store::{ScenarioHead, StoredProperty, StoredRow};
 use fencepost_model::property_name;
 use maud::{Markup, html};
 
-pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     Some(html! {
         p {
             "A lock can fail in three places. The service can give it to two clients at once (" code { "exclusive-grant" }

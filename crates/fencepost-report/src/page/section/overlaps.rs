@@ -15,7 +15,7 @@ type Lengths = fn(&RunMeasurements) -> &[u64];
 /// Length of the logarithmic axis in powers of ten, from 0.1 ms to 100 s.
 const DECADES: f64 = 6.0;
 
-pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let contest = &report.contest;
     if contest.is_empty() {
         return None;

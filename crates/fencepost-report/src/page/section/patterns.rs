@@ -8,7 +8,7 @@ use fencepost_model::Gate;
 use fencepost_model::property_name::EXCLUSIVE_EFFECT;
 use maud::{Markup, html};
 
-pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let mut scenarios = report.reading.head.scenarios.iter().filter(|it| it.is_pattern()).peekable();
     scenarios.peek()?;
     Some(html! {

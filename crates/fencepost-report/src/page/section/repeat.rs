@@ -4,7 +4,7 @@ use crate::page::ReportContext;
 use crate::page::figure::thousands;
 use maud::{Markup, html};
 
-pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let head = &report.reading.head;
     let repeated = head.finished.as_ref().map_or(0, |finished| finished.repeated);
     Some(html! {

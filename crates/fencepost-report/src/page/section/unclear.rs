@@ -7,7 +7,7 @@ use fencepost_explore::{Opinion, SightOpinion};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 
-pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let rows = &report.reading.rows;
     let unclear: Vec<Markup> = rows.iter().flat_map(unclear_of).collect();
     let lacking = lacking(rows);

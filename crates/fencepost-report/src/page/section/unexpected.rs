@@ -10,7 +10,7 @@ use maud::{Markup, PreEscaped, html};
 /// At most this many results are shown expanded and with diagrams, to keep the page small.
 const OPEN: usize = 12;
 
-pub fn tell(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let rows = report.reading.rows.iter();
     let rows: Vec<&StoredRow> =
         rows.filter(|row| matches!(row.status, RowStatus::Unexpected | RowStatus::Crashed)).collect();

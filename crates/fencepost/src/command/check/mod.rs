@@ -7,7 +7,6 @@ mod junit;
 mod story;
 mod text;
 
-use super::report_refusal;
 use crate::output::{Output, print_stderr};
 use crate::output_file::OutputFile;
 use crate::text_source::text_source;
@@ -72,14 +71,7 @@ struct Checked {
     searched: bool,
 }
 
-pub(crate) fn check(args: &CheckArgs) -> Exit {
-    match tell(args) {
-        Ok(exit) => exit,
-        Err(refused) => report_refusal(&refused),
-    }
-}
-
-fn tell(args: &CheckArgs) -> Result<Exit, Refused> {
+pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Refused> {
     let is_stdout = args.svg.as_deref().is_some_and(|path| path.as_os_str() == "-");
     if let Some(path) = args.svg.as_deref().filter(|_| !is_stdout) {
         // An unwritable file is reported before anything is read.

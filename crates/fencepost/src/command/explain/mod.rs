@@ -8,10 +8,9 @@ mod systems;
 mod terms;
 mod words;
 
-use super::{index, report_refusal};
+use super::index;
 use crate::args::ExplainArgs;
-use crate::output::Output;
-use fencepost_explore::{Catalogue, Exit, Refused, nearest};
+use fencepost_explore::{Catalogue, Refused, nearest};
 use fencepost_report::width::{TEXT, wrapped};
 use page::{Family, Page};
 
@@ -19,18 +18,9 @@ use page::{Family, Page};
 const SYNONYMS: [(&str, &str); 3] =
     [("quorum", "paxos"), ("fencing-token", "token"), ("idempotency-key", "once-per-key")];
 
-pub(crate) fn explain(catalogue: &Catalogue, args: &ExplainArgs) -> Exit {
-    let text = index(catalogue).and_then(|index| {
-        let pages = words::pages(catalogue, &index);
-        if args.word.is_empty() { Ok(all(&pages)) } else { several(&pages, &args.word) }
-    });
-    match text {
-        Ok(text) => {
-            Output::stdout().print(&text);
-            Exit::AsExpected
-        }
-        Err(refused) => report_refusal(&refused),
-    }
+pub(crate) fn explain(catalogue: &Catalogue, args: &ExplainArgs) -> Result<String, Refused> {
+    let pages = words::pages(catalogue, &index(catalogue)?);
+    if args.word.is_empty() { Ok(all(&pages)) } else { several(&pages, &args.word) }
 }
 
 /// Returns the pages of all terms. A term may consist of several words: `bounded pause`.

@@ -4,7 +4,7 @@ use super::page::{Family, Page};
 use super::{concepts, presets, sql, systems, terms};
 use fencepost_explore::{Catalogue, Exit, ScenarioIndex};
 use fencepost_model::{Assumption, Commit, Gate, PointKind, TriggerEvent, property_name};
-use fencepost_scenario::keys::{ADVICE_TABLES, FAULT, KINDS, KeySpec, KeyType, TABLES, TableSpec};
+use fencepost_scenario::keys::{ADVICE_TABLES, FAULT, KeySpec, KeyType, TABLES, TableSpec, fault_kinds};
 use fencepost_scenario::{MESSAGE_KINDS, SOMETIMES_EVENTS, Vocabulary};
 
 /// Returns all pages, grouped by category.
@@ -56,7 +56,7 @@ fn faults(vocabulary: &Vocabulary) -> Vec<Page> {
         let page = page.row("where", "[[fault]]").row("example", key.example(vocabulary));
         table.keys.iter().fold(page, |page, key| page.row(key.name, describe(key)))
     };
-    KINDS.iter().map(page).collect()
+    fault_kinds().iter().map(page).collect()
 }
 
 /// Describes a key and the values that it takes, in one line.
@@ -107,8 +107,9 @@ fn sights() -> Vec<Page> {
             .row("where", "`sometimes` of [expect]: has to happen at least once for each variant")
             .row("example", example)
     };
-    let fired =
-        KINDS.iter().map(|kind| page(format!("fired:{kind}"), &format!("a fault `{kind}` took effect")));
+    let fired = fault_kinds()
+        .into_iter()
+        .map(|kind| page(format!("fired:{kind}"), &format!("a fault `{kind}` took effect")));
     SOMETIMES_EVENTS.iter().map(|(name, about)| page((*name).to_owned(), about)).chain(fired).collect()
 }
 
@@ -144,7 +145,7 @@ fn places() -> Vec<Page> {
 fn keys(vocabulary: &Vocabulary) -> Vec<Page> {
     let mut seen: Vec<(&KeySpec, Vec<&TableSpec>)> = Vec::new();
     for table in TABLES.iter().chain(ADVICE_TABLES) {
-        let is_fault = |key: &KeySpec| table.name == FAULT.name && KINDS.contains(&key.name);
+        let is_fault = |key: &KeySpec| table.name == FAULT.name && fault_kinds().contains(&key.name);
         for key in table.keys.iter().filter(|key| !is_fault(key)) {
             let same = |other: &KeySpec| {
                 (other.name, other.about, other.default) == (key.name, key.about, key.default)

@@ -3,7 +3,6 @@
 mod object_store;
 
 use super::outcome::{RequestedReports, ResultsToReport};
-use super::report_refusal;
 use crate::args::{MergeArgs, MergeFormat};
 use crate::output::{Output, print_stderr};
 use crate::supervisor::WorkStart;
@@ -11,11 +10,7 @@ use fencepost_explore::store::{merge as merge_parts, open_parts};
 use fencepost_explore::{Exit, Refused, Summary};
 use fencepost_report::stored;
 
-pub(crate) fn merge(args: &MergeArgs) -> Exit {
-    merged(args).unwrap_or_else(|refused| report_refusal(&refused))
-}
-
-fn merged(args: &MergeArgs) -> Result<Exit, Refused> {
+pub(crate) fn merge(args: &MergeArgs) -> Result<Exit, Refused> {
     let github = args.format == MergeFormat::Github;
     let wishes = RequestedReports::new(args.junit.as_deref(), github, args.against.as_deref())?;
     let (mut folders, mut copied) = (Vec::new(), Vec::new());

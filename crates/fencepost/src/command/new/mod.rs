@@ -11,26 +11,14 @@ mod workflow;
 
 pub(super) use scenario::schema_line;
 
-use super::report_refusal;
 use crate::args::NewArgs;
-use crate::output::Output;
 use created::Created;
-use fencepost_explore::{Catalogue, Exit, Refused};
+use fencepost_explore::{Catalogue, Refused};
 use std::fs::{self, OpenOptions};
 use std::io::{ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
-pub(crate) fn new(catalogue: &Catalogue, args: &NewArgs) -> Exit {
-    match written(catalogue, args) {
-        Ok(text) => {
-            Output::stdout().print(&text);
-            Exit::AsExpected
-        }
-        Err(refused) => report_refusal(&refused),
-    }
-}
-
-fn written(catalogue: &Catalogue, args: &NewArgs) -> Result<String, Refused> {
+pub(crate) fn new(catalogue: &Catalogue, args: &NewArgs) -> Result<String, Refused> {
     check_options(args)?;
     let words: Vec<&str> = args.what.iter().map(String::as_str).collect();
     let (out, binary) = (args.out.as_deref(), args.binary.as_deref());

@@ -6,7 +6,7 @@ mod storage;
 mod time_taken;
 
 use super::outcome::{RequestedReports, ResultsToReport};
-use super::{index, report_refusal, tell_what_is_hidden};
+use super::{index, tell_what_is_hidden};
 use crate::args::{RunArgs, RunFormat, runtime};
 use crate::config::with_profile;
 use crate::output::{Output, print_stderr};
@@ -21,11 +21,8 @@ use fencepost_explore::{
 use fencepost_report::{StoredTextRenderer, SweepReport, Verbosity, json};
 use time_taken::TimeTaken;
 
-pub(crate) fn run(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervision) -> Exit {
-    match prepare(catalogue, args, supervision) {
-        Ok(work) => work.go(catalogue, supervision).unwrap_or_else(|refused| report_refusal(&refused)),
-        Err(refused) => report_refusal(&refused),
-    }
+pub(crate) fn run(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervision) -> Result<Exit, Refused> {
+    prepare(catalogue, args, supervision)?.go(catalogue, supervision)
 }
 
 /// Everything that is prepared before the first run.

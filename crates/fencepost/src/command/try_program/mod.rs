@@ -29,11 +29,13 @@ pub(super) use setting::{Setting, bad};
 use std::path::Path;
 use std::time::Duration;
 
-pub(crate) fn try_program(catalogue: &Catalogue, args: &TryArgs, supervision: &Supervision) -> Exit {
+pub(crate) fn try_program(
+    catalogue: &Catalogue,
+    args: &TryArgs,
+    supervision: &Supervision,
+) -> Result<Exit, Refused> {
     let stop = supervision.stop_on_ctrl_c();
-    Setting::of(args, &stop)
-        .and_then(|setting| Trying::begin(catalogue, &setting, &stop))
-        .unwrap_or_else(|refused| super::report_refusal(&fitted(refused)))
+    Setting::of(args, &stop).and_then(|setting| Trying::begin(catalogue, &setting, &stop)).map_err(fitted)
 }
 
 /// Wraps an error message, which may contain long paths and program output.
