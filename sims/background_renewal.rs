@@ -9,8 +9,8 @@ use fencepost_sim::{SimEnv, SimTask};
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// Extends each tenure of `lock` at the interval `every`, until it is released or lost. With `loss_notice`,
-/// the owner is then told. Returns `lock` itself if there is no interval.
+/// Wraps `lock` so that each lease is extended at the interval `every`, until it is released or lost. With
+/// `loss_notice`, the owner is notified of a loss. Returns `lock` unchanged if `every` is `None`.
 pub(crate) fn renewed(
     lock: Rc<dyn AnyLock>,
     env: SimEnv,
@@ -52,7 +52,7 @@ struct RenewedLock {
     retries: Option<RenewalRetries>,
 }
 
-/// A task that ends when this is dropped.
+/// A background task that is cancelled on drop.
 pub(crate) struct OwnedTask(pub SimTask);
 
 impl Drop for OwnedTask {
@@ -61,7 +61,7 @@ impl Drop for OwnedTask {
     }
 }
 
-/// Waits until the deadline of a lease passes without a renewal; for ever if it has none.
+/// Waits until the lease's deadline passes without a renewal. Never returns if there is no deadline.
 pub(crate) async fn until_expired(env: &SimEnv, lease: &Lease) {
     loop {
         match lease.deadline() {
@@ -106,7 +106,7 @@ impl RenewedLock {
             loop {
                 self.env.sleep(self.every).await;
                 match self.lock.extend(proof.clone()).await {
-                    // A belief that ended at its deadline never starts again.
+                    // Stop renewing once the deadline has passed: the owner already considers the lock lost.
                     _ if lease.deadline().is_some_and(|deadline| self.env.mono() >= deadline) => return,
                     Extended::Until(deadline) => lease.renew(deadline.max(lease.deadline())),
                     Extended::NotHeld => return,

@@ -33,8 +33,8 @@ struct Watched {
 pub(crate) enum Admission {
     First,
     Permits(usize),
-    /// The first key, and readers with no writer before them. The function reads from a key its mode, and
-    /// whether it shares the place of the holder, which downgrades.
+    /// The oldest key holds the lock, as do readers with no writer ahead of them. The function parses a key
+    /// name into its mode, and whether a downgrading writer created it.
     ReadWrite(fn(&str) -> (Mode, bool)),
 }
 
@@ -118,7 +118,7 @@ impl Watched {
         }
     }
 
-    /// Grants the lock to the waiters at the front of the queue, as long as there is room.
+    /// Grants the lock to as many waiters at the front of the queue as may hold it together.
     fn admit(&mut self, node: NodeId, changes: &mut Vec<TenureChange>) {
         while let Some(next) = self.keys.get(self.holders) {
             let has_room = match self.admission {

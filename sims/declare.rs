@@ -45,7 +45,7 @@ pub(crate) trait SettingType {
     /// The accepted values.
     const KIND: SettingKind;
 
-    /// Reads a value that has been checked. Panics if it is of another type.
+    /// Reads a validated setting. Panics if it has another type.
     fn read(settings: &Settings, name: &str) -> Self;
 
     fn value(self) -> SettingValue;
@@ -182,8 +182,8 @@ macro_rules! settings {
     };
 }
 
-/// The settings of a data sheet that consists of two declarations, less the named ones. Read them
-/// through [`completed`].
+/// Joins the settings of two `settings!` structs, omitting the named ones. Use [`completed`] to fill in the
+/// omitted values before reading them.
 macro_rules! specs_without {
     ($First:ty, $Second:ty; $($name:literal),+) => {
         &const {
@@ -219,7 +219,7 @@ pub(crate) const fn joined_without<const N: usize>(
     kept
 }
 
-/// Adds the defaults of those of `specs` that a data sheet leaves out.
+/// Returns `settings`, plus the default of each setting in `specs` that it lacks.
 pub(crate) fn completed(settings: &Settings, specs: &[SettingSpec]) -> Settings {
     let mut all = Settings::defaults(specs);
     settings.iter().for_each(|(name, value)| all.set(name, value.clone()));

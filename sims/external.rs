@@ -48,7 +48,7 @@ pub(crate) fn add_settings(own: Descriptor, shipped: &Descriptor, names: &[&str]
     Descriptor { settings: leaked(shipped.settings.iter().filter(is_kept).copied().collect()), ..own }
 }
 
-/// Leaking is harmless: a process makes one catalogue with few locks.
+/// Leaks the list to make it `'static`. This is harmless, because a process builds only one small catalogue.
 pub(crate) fn leaked(specs: Vec<SettingSpec>) -> &'static [SettingSpec] {
     Box::leak(specs.into_boxed_slice())
 }

@@ -1,4 +1,4 @@
-//! Derives tenures from rows that each name one holder.
+//! Derives tenures (who held which lock, and when) for stores that keep one row per lock holder.
 
 use crate::stores::classify_end;
 use crate::stores::log::{FirstReports, ReportedRow};
@@ -8,10 +8,10 @@ use fencepost_model::{
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
 
-/// A part of the key of a reader's row.
+/// Separates the lock's name from the holder's id in the key of a shared lock.
 const SHARED: &str = "#shared:";
 
-/// The key of the row that shows a lock of this holder. Each reader has a row of its own.
+/// The key under which a holder's lock is reported in store events. Each shared holder gets a separate key.
 pub(crate) fn holder_row(key: &Arc<str>, mode: Mode, holder: u64) -> Arc<str> {
     if mode == Mode::Shared { format!("{key}{SHARED}{holder}").into() } else { key.clone() }
 }
@@ -20,14 +20,14 @@ pub(crate) fn mode_of_row(key: &str) -> Mode {
     if key.contains(SHARED) { Mode::Shared } else { Mode::Exclusive }
 }
 
-/// Reads a row as a tenure of the acquire that wrote it. The key is the name of the lock, up to a `#`.
-/// A value that is a number is the fencing token; an opaque 0 names nobody.
+/// Treats each row in the store as a lock held by the acquire that wrote it. The key, up to any `#`, is the
+/// lock's name. An integer value is the fencing token, and `Opaque(0)` means that the lock is free.
 pub(crate) struct HolderRows {
     locks: Vec<Arc<str>>,
     holders: Vec<(String, OpTag)>,
-    /// `None` if there is only one server.
+    /// Deduplicates the events of replicated servers; `None` if there is only one server.
     reports: Option<FirstReports>,
-    /// The time that each write promises, if contenders decide when a lease is over. `None` if the store does.
+    /// The lease duration if contenders time it themselves; `None` if the store expires leases.
     observed_lease: Option<Span>,
 }
 
@@ -58,7 +58,8 @@ impl HolderRows {
         if self.holders.iter().any(|(key, holder)| *holder == created_by && key == row.key) {
             return changes.push(TenureChange::Extended { node, created_by, promised });
         }
-        // If a contender takes an observed lease over too soon, its promise still stands.
+        // End the previous tenure. If contenders time the lease, report `Expired`, so that an early takeover
+        // counts as a double grant.
         self.end(row, self.observed_lease.map_or(EndReason::Overwritten, |_| EndReason::Expired), changes);
         self.holders.push((row.key.to_owned(), created_by));
         let (slot, mode) = (Slot(0), mode_of_row(row.key));

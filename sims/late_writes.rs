@@ -2,11 +2,12 @@
 
 use fencepost_model::{Assumption, Claim, Quantity, WorkloadPlan, property_name};
 
-/// Caps the delay that claims about writes allow at the owner's time-out for the resource.
+/// Caps the message delay that write-safety claims tolerate at the owner's time-out for the protected
+/// resource.
 ///
-/// An owner that gives up an operation at the resource releases the lock, but the message may
-/// still arrive. So it has to arrive within that time-out, even if the reserve of the lease
-/// is longer. Pauses and suspensions use the same reserve, so their limits are capped too.
+/// An owner whose write times out releases the lock, although the write may still arrive. So writes must
+/// arrive within that time-out, even if the lease's safety margin is longer. Pauses and suspensions use up
+/// the same margin, so their limits are capped too.
 pub(crate) fn cap_write_delay(claims: Vec<Claim>, workload: &WorkloadPlan) -> Vec<Claim> {
     let patience = Quantity::Span(workload.resource_timeout);
     let of_writes = |claim: &Claim| {

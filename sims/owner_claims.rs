@@ -1,10 +1,10 @@
-//! Claims about what owners think and write, for locks whose store forgets nothing.
+//! Claims that owners never overlap or write late, for locks whose store never loses data.
 
 use crate::redis::claims::{at_most, never};
 use crate::stores::log::properties;
 use fencepost_model::{Alternative, Assumption, Bound, Claim, Gate, Quantity, Span, property_name};
 
-/// A way in which an owner stops before somebody else gets the lock.
+/// A set of assumptions under which an owner stops working before somebody else gets the lock.
 pub(crate) struct StopsInTime {
     pub assumptions: Alternative,
     /// Longest delay of a message that the owner sent before it stopped.

@@ -1,10 +1,11 @@
-//! Parts of locks that ask one server again and again.
+//! Helpers for locks that poll a single server.
 
 use fencepost_lock::{Env, LocalBoxFuture};
 use fencepost_model::{Mono, Span};
 use fencepost_sim::SimEnv;
 
-/// Sleeps for a random time before the next attempt. Returns `false` at once if that would begin too late.
+/// Sleeps for a random time before a retry. Returns `false` immediately if the retry would miss the deadline
+/// `until`.
 pub(crate) async fn pause_before_retry(env: &SimEnv, (least, most): (Span, Span), until: Mono) -> bool {
     let next = env.mono() + env.random_span(least, most);
     if next < until {
@@ -13,8 +14,8 @@ pub(crate) async fn pause_before_retry(env: &SimEnv, (least, most): (Span, Span)
     next < until
 }
 
-/// Starts a task when it is dropped, unless it is [settled](UndoOnDrop::settled). That covers unknown
-/// outcomes, and callers that drop a call at any await.
+/// Spawns a clean-up task when dropped, unless [settled](UndoOnDrop::settled) was called. This covers unknown
+/// outcomes and cancelled calls.
 pub(crate) struct UndoOnDrop<'a>(&'a SimEnv, Option<LocalBoxFuture<()>>);
 
 impl<'a> UndoOnDrop<'a> {

@@ -1,4 +1,5 @@
-//! The common parts of semaphores and read-write locks, which run on the servers of a store's mutex.
+//! Shared code for semaphores and read-write locks, which reuse the simulated servers of the corresponding
+//! mutex.
 
 use crate::declare::number;
 use fencepost_model::property_name::{CAPACITY, EXCLUSIVE_BELIEF, FAIR, FENCING, is_operation_property};
@@ -16,7 +17,8 @@ pub(crate) fn permits(settings: &Settings) -> usize {
     SemaphoreSettings::of(settings).permits
 }
 
-/// The settings of a recipe: its own, and those of the mutex that are not `left_out`.
+/// The settings of a semaphore or read-write lock: `own`, plus those of the underlying mutex except
+/// `left_out`.
 pub(crate) fn settings_with(
     own: &[SettingSpec],
     mutex: &Descriptor,
@@ -36,7 +38,8 @@ pub(crate) fn semaphore_features(mutex: &Descriptor, settings: &Settings) -> Fea
     }
 }
 
-/// A semaphore limits its holders under the assumptions under which the mutex has only one. It protects no data.
+/// Derives a semaphore's claims from those of the underlying mutex. `exclusive-belief` becomes `capacity`;
+/// claims about data, fairness and fencing are dropped.
 pub(crate) fn semaphore_claims(mut of_mutex: Vec<Claim>) -> Vec<Claim> {
     of_mutex
         .retain(|claim| !is_operation_property(claim.property) && ![FAIR, FENCING].contains(&claim.property));

@@ -78,7 +78,8 @@ fn a_restart_must_not_outlast_the_lease() {
     assert!(matches!(headroom("40s"), Headroom::Short(_)));
 }
 
-/// Work that outlives its lease does harm without any fault, so the report says that first.
+/// If the work takes longer than the lease, the report begins with that, because it does harm even without a
+/// fault.
 #[test]
 fn work_that_outlives_its_lease_comes_first() {
     let catalogue = fencepost::catalogue();
@@ -102,7 +103,8 @@ fn work_that_outlives_its_lease_comes_first() {
     }
 }
 
-/// An owner that stops at its deadline does no harm, but long work is never finished.
+/// If the work outlasts the lease but the owner stops at its deadline, `advise` reports unfinished work
+/// rather than damage.
 #[test]
 fn work_that_stops_at_its_deadline_is_never_finished() {
     let catalogue = fencepost::catalogue();
@@ -161,19 +163,19 @@ fn renewal_fails_as_it_does_in_each_library() {
     let catalogue = fencepost::catalogue();
     let python = "preset = 'python-redis-lock', expire = '12s', auto_renewal = true";
     for (lock, millis) in [
-        // No retries, and the thread ends.
+        // python-redis-lock without retries: the first failed renewal ends the renewal thread.
         (format!("{python}, version = '5.0.8'"), 0..=0),
         (format!("{python}, retries = 0"), 0..=0),
-        // Retries, but not after a refused connection.
+        // redis-py 6.4 retries commands, but not after a refused connection.
         (format!("{python}, version = '6.4.0'"), 0..=0),
-        // Version 7.4: three retries with pauses of seconds, two of them in time. Version 8: ten
-        // retries with pauses that start at milliseconds.
+        // redis-py 7.4 retries three times, seconds apart, and two retries come before the lease expires.
+        // Version 8 retries ten times, with a back-off that starts at milliseconds.
         (format!("{python}, version = '7.4.0'"), 1_500..=2_000),
         (format!("{python}, version = '8.0.0'"), 1_000..=1_500),
         ("preset = 'redisson-rlock'".to_owned(), 17_000..=17_500),
-        // The watchdog ends once all retries of one renewal have failed.
+        // Redisson 3.17's watchdog stops once all retries of one renewal have failed.
         ("preset = 'redisson-rlock', version = '3.17.7'".to_owned(), 4_500..=4_500),
-        // `using` has no timer and waits forever for the reply to its extension.
+        // node-redlock's `using` has no time-out, and waits forever for the reply to an extension.
         ("preset = 'node-redlock', duration = '8s', using = true".to_owned(), 100..=650),
         ("preset = 'node-redlock', duration = '8s', using = true, servers = 3".to_owned(), 100..=650),
     ] {
@@ -197,8 +199,8 @@ fn a_lost_reply_locks_everybody_out_without_an_expiry() {
     assert_ne!(row(&advised, Hazard::LostReply).headroom, Headroom::None);
 }
 
-/// The effect of a failover depends on the deployment. The report asks for it instead of assuming
-/// the best.
+/// If the advice file omits replicas and persistence, the report asks for them instead of assuming that a
+/// failover is safe.
 #[test]
 fn the_deployment_is_asked_for() {
     let catalogue = fencepost::catalogue();
@@ -306,8 +308,8 @@ fn formula_and_search_agree_for_every_preset() {
     }
 }
 
-/// Formulas and searches agree for every gate, including when an outage delays the reply to an owner that
-/// ignores its deadline.
+/// For every kind of check at the resource, the tolerance that `advise` computes matches the one that it
+/// finds by simulation. This includes outages that delay a reply to an owner that ignores its deadline.
 #[test]
 fn formula_and_search_agree_behind_every_gate() {
     let catalogue = fencepost::catalogue();
@@ -330,8 +332,8 @@ fn formula_and_search_agree_behind_every_gate() {
     }
 }
 
-/// `advise` gives no formula for a deliberately flawed gate. With `token-strict`, no pause is tolerated if
-/// the owner commits after its release.
+/// `advise` computes no tolerance for a deliberately flawed check at the resource. With the check
+/// `token-strict`, no pause is tolerated if the owner commits after its release.
 #[test]
 fn no_formula_rests_on_a_gate_that_does_not_hold() {
     let catalogue = fencepost::catalogue();
@@ -446,8 +448,8 @@ fn a_lock_without_an_expiry_never_recovers_from_a_dead_holder() {
     assert!((10_000..10_400).contains(&(longest / 1_000_000)), "{longest}");
 }
 
-/// A holder may die after its call to a provider and before it records the result. The job is then
-/// done twice, under any lock, unless the provider takes a key for each job.
+/// `advise` reports that a job runs twice if the holder dies between calling an external provider and
+/// recording the result. An idempotency key prevents this.
 #[test]
 fn a_death_does_harm_at_a_provider_without_keys() {
     let catalogue = fencepost::catalogue();
@@ -492,7 +494,8 @@ fn the_worst_hazard_has_a_story() {
     assert_eq!(*property, property_name::EXCLUSIVE_BELIEF);
 }
 
-/// The report names the option that restores the headroom, and a search confirms it.
+/// If the lock tolerates too little, the report suggests a new value for an option, and simulation confirms
+/// that it is enough.
 #[test]
 fn what_would_help_is_confirmed() {
     let catalogue = fencepost::catalogue();
@@ -511,7 +514,8 @@ fn what_would_help_is_confirmed() {
     );
 }
 
-/// The lock is held half of the time, so every other restart of the only server loses it.
+/// With one non-persistent server, four restarts a year and a lock that is held half of the time, `advise`
+/// predicts two lost locks a year.
 #[test]
 fn without_replicas_a_failover_loses_what_is_held() {
     let catalogue = fencepost::catalogue();

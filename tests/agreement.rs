@@ -1,5 +1,5 @@
-//! Tests that `advise` and `remedies` agree with each other, and formulas with searches. The advice
-//! files are generated from all presets and locks, deployments, gates, providers and figures.
+//! Tests that `advise` and `remedies` agree with each other, and that computed tolerances match simulated
+//! ones. The inputs are generated advice files that cover all presets, locks and deployments.
 //!
 //! By default, a few files are checked, with each fault injected at every possible point.
 //! `ADVICE_FILES=10000` checks more files, and `ADVICE_FROM=500` sets the first one. `ADVICE_PLACES=8` tries
@@ -34,12 +34,12 @@ fn is_fine(row: &HazardResult) -> bool {
     )
 }
 
-/// The contradictions between `advise` and `remedies`, and between formula and search.
+/// Lists where `advise` contradicts `remedies`, and where a computed tolerance contradicts the simulated one.
 fn contradictions(advised: &AdviceResult, remedies: &Remedies, is_sample: bool) -> Vec<String> {
     let mut wrong: Vec<String> = advised
         .disagreements()
-        // A sample may miss the harmful injection points, so it cannot show that a formula is too
-        // pessimistic.
+        // If only some injection points were tried, ignore formulas that look too pessimistic: the harmful
+        // points may have been skipped.
         .filter(|row| !is_sample || row.agreement != Agreement::TooWeak)
         .map(|row| format!("{}: formula and search: {:?}, {:?}", row.hazard, row.formula, row.measured))
         .collect();

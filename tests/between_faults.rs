@@ -1,5 +1,5 @@
-//! Tests that `compare` finds locks that are safe but useless. The bugs are written as a user would
-//! write them, in a lock whose data sheet says nothing about its renewal.
+//! Tests that `compare` detects bugs that leave a lock safe but unusable. The bugs are planted in a
+//! user-written lock that declares nothing about its renewal.
 
 use fencepost::compare;
 use fencepost::lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Status};
@@ -102,7 +102,8 @@ fn compare_finds_each_bug_and_nothing_else() {
             bug,
         });
         let result = compare("mine", system).seeds(0..4).run().unwrap_or_else(|refused| panic!("{refused}"));
-        // Any lock that renews makes a deadlock last longer than a lease.
+        // Ignore `deadlock-free`: with any lock that renews, even a correct one, a deadlock outlasts the
+        // lease.
         let mut found = result.comparison.differences.iter().map(|difference| difference.property);
         let found = found.find(|property| *property != "deadlock-free");
         assert_eq!(found, expected, "{}", result.message);

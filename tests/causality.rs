@@ -118,7 +118,8 @@ fn a_shorter_fault_changes_nothing_before_its_end() {
         *hold = Span(hold.0 / 2);
         let hold = *hold;
         let (before, after) = (recorded(&plan), recorded(&shorter));
-        // The event that starts the fault states its length.
+        // The two histories first differ at the event that starts the fault, because it records the fault's
+        // duration.
         let start = common_events(&before, &after);
         let first = &before.history[start];
         assert!(fired(first), "{name}: {first:?}");

@@ -8,8 +8,8 @@ use tempfile::TempDir;
 
 const BINARY: &str = env!("CARGO_BIN_EXE_fencepost-planted");
 
-/// `mine` is a lock on Redis. Its worse version deletes the key of any owner on release, and its
-/// data sheet does not say so.
+/// A scenario for the Redis lock `mine`. With `MINE=worse`, that lock's release deletes any owner's key,
+/// while its claims stay the same.
 const SCENARIO: &str = r#"title = "A holder sleeps past its lease"
 seeds = 30
 length = "6s"
@@ -86,7 +86,8 @@ fn made_worse_it_is_red_at_the_right_line_and_made_right_again_green() {
     assert!(!text.contains("::error") && text.contains("nothing got better or worse"), "{text}");
 }
 
-/// The comparison with an older run fails even if the scenario now allows more.
+/// A new violation fails the comparison with an earlier stored run, even if the scenario file was edited to
+/// allow it.
 #[test]
 fn what_the_file_allows_the_baseline_does_not() {
     let folder = folder(SCENARIO);
@@ -123,7 +124,8 @@ fn a_break_is_accepted_where_that_is_allowed_and_comments_stay() {
     let (exit, message) = run(dir, true, &["sleep", "--accept-weaker"]);
     assert_eq!(exit, 1, "{message}");
     assert!(message.contains("this is never accepted"), "{message}");
-    // Removing an expected break that no longer happens makes the expectations stronger.
+    // `--accept` removes an expected violation that no longer occurs, because that only tightens the
+    // expectations.
     let calm = text().replace("hold = { min = \"1200ms\", max = \"2500ms\" }", "hold = \"1ms\"");
     fs::write(&file, &calm).expect("written");
     assert_eq!(run(dir, false, &["sleep"]).0, 1, "a break is expected and does not come");
@@ -160,7 +162,8 @@ fn regressions_run_first() {
     assert!(place("\nzzz:") < place("\ntrivial:") && place("\ntrivial:") < place("\nsleep:"), "{text}");
 }
 
-/// Build servers read the schema `junit-10.xsd` of the xUnit plugin for Jenkins.
+/// The JUnit output has the structure that CI servers expect: that of `junit-10.xsd` from Jenkins' xUnit
+/// plugin.
 #[test]
 fn junit_has_the_shape_that_build_servers_read() {
     let folder = folder(SCENARIO);

@@ -97,8 +97,8 @@ fn assert_all_hold(scenario: &Scenario, variant: &Variant, seed: u64) {
     }
 }
 
-/// Messages to the resource that are duplicated, late, reordered or lost do harm, but each time an
-/// assumption of the claims has been exceeded.
+/// Duplicated, late, reordered or lost messages to the resource cause violations, but never while the lock's
+/// stated assumptions hold.
 #[test]
 fn no_message_to_the_resource_does_harm_inside_a_claim() {
     let scenarios = shipped_scenarios();

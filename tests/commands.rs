@@ -171,9 +171,11 @@ fn cargo_target_exists(command: &str) -> bool {
         ["cargo", "bench", "-p", package, "--bench", name] => {
             file(format!("crates/{package}/benches/{name}.rs"))
         }
-        // Runs in the project that `fencepost new lock` writes; see tests/own_locks.rs.
+        // `cargo test` is meant for the project that `fencepost new lock` creates, which tests/own_locks.rs
+        // covers.
         ["cargo", "test"] => true,
-        // Runs in the projects of scenarios/programs, which `cargo xtask programs` builds.
+        // `cargo build` and `cargo run` are meant for the projects in scenarios/programs, which
+        // `cargo xtask programs` builds.
         ["cargo", "build" | "run"] => true,
         ["cargo", "install", "--path", package, ..] => file(format!("{package}/Cargo.toml")),
         _ => false,
@@ -195,8 +197,8 @@ fn every_command_of_a_page_does_what_it_should() {
                 Err(format!("`{command}` is of no kind that is tested: say in tests/commands.rs how it is"))
             }
             Some(words) if !done.insert(words.clone()) => Ok(()),
-            // After ` -- ` come the reader's own program or another command's arguments. Other tests run
-            // programs.
+            // Do not execute commands that contain ` -- `: what follows is the reader's own program or
+            // another command's arguments.
             Some(words) if words.contains(" -- ") => {
                 place.check(&format!("{} --help", words.split(" -- ").next().unwrap_or_default()))
             }

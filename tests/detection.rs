@@ -1,4 +1,4 @@
-//! Tests that the checkers detect what they should, and nothing else.
+//! Tests that the property checkers find every expected violation and raise no false alarms.
 
 use crate::support::{Misbehaviour, Run, ScriptedRun, quick_scenarios, run_plan, shipped_scenarios};
 use fencepost_model::Assumption::{
@@ -233,7 +233,7 @@ fn every_property_has_been_seen_broken() {
     }
 }
 
-/// Two clients: the lock of the first misbehaves, and the second takes the lock until the end.
+/// Runs two clients: the first one's lock code misbehaves, and the second keeps acquiring the lock normally.
 fn run_beside_sound_client(how: Misbehaviour) -> Run {
     let play =
         ScriptedRun::with_misbehaving_lock(how).clients(2).length("2s").client("c1", |me| async move {

@@ -8,15 +8,16 @@ use fencepost_sim::Runtime;
 use std::fmt::Write;
 use std::path::Path;
 
-/// Lock, defect, strategy and number of runs on each line.
+/// The recorded number of runs needed to find each defect. Each line has a lock, a defect, a strategy and
+/// that number.
 const KNOWN: &str = include_str!("detection_cost.txt");
-/// The strategies to check. The systematic one would take too long forevery commit.
+/// The search strategies to check. The systematic one is too slow to run on every commit.
 const GUARDED: [DetectionMethod; 2] = [DetectionMethod::AsWritten, DetectionMethod::Random];
 /// The run limit for a defect that is not yet listed in `detection_cost.txt`.
 const MOST: u64 = 2_000;
 
-/// A defect may take twice as many runs as in the table, plus sixteen. Otherwise the test fails and
-/// prints a new table: put it into `tests/detection_cost.txt`, and say in the commit message why it changed.
+/// Finding a defect takes at most twice the runs recorded in `tests/detection_cost.txt`, plus sixteen. On
+/// failure, the test prints new contents for that file; if you adopt them, say why in the commit message.
 #[test]
 fn every_defect_is_found_as_soon_as_before() {
     let catalogue = fencepost::catalogue();

@@ -30,9 +30,9 @@ fn the_yardstick() {
     assert_eq!(tally.digest, 0xb26e_d416_d645_3ff9, "{tally:#x?}");
 }
 
-/// A case and its digest on each line.
+/// The expected digests of runs. Each line has a case (scenario, variant and seed) and its digest.
 pub const DIGESTS: &str = include_str!("digests.txt");
-/// Number of seeds of each variant that are checked in.
+/// The number of seeds per variant whose digests are in `digests.txt`.
 const CHECKED_IN: u64 = 3;
 
 /// The built-in scenarios produce the digests in `tests/digests.txt`. After an intended change, replace that
@@ -55,7 +55,8 @@ fn digests_differ_between_cases() {
     let cases = digests.len();
     digests.sort_by_key(|(_, digest)| *digest);
     digests.dedup_by_key(|(_, digest)| *digest);
-    // Two variants may have the same run, for example if no gate refuses anything.
+    // Allow some duplicate digests: two variants can have identical runs, for example if the resource never
+    // rejects a write.
     assert!(digests.len() * 2 > cases, "{} digests for {cases} cases", digests.len());
 }
 

@@ -21,7 +21,7 @@ const SHOWN: [&str; 4] = [
 /// Parses and checks a history, with the lock model that the parser infers.
 fn judge_history(text: &str) -> Report {
     let mut reader = Reader::open(text.as_bytes(), None).expect("a history of ours can be opened");
-    // A history without any grant does not show its model.
+    // The kind of lock cannot be inferred from a history without grants, so default to a fenced lock.
     let model = reader.guess_model().expect("it can be read").unwrap_or(Model::Fenced);
     let order_is_trusted = reader.is_one_clock().expect("it can be read");
     judge_all(&mut reader, HistoryRules { order_shows_beliefs: order_is_trusted, ..HistoryRules::of(model) })
@@ -54,7 +54,7 @@ fn a_run_is_judged_the_same_when_it_is_read_from_a_file() {
                     continue;
                 }
                 let rules = Arc::new(RunRules::of(&variant.descriptor, &plan));
-                // Histories can express neither permits nor downgrades, and `replay --export` says so.
+                // Skip semaphores and lock downgrades, which exported histories cannot express.
                 if rules.features.permits.is_some() || plan.workload.use_case() == Some(UseCase::Downgrade) {
                     continue;
                 }

@@ -39,7 +39,8 @@ impl Folder {
         line.rsplit(' ').next().and_then(|value| value.parse().ok()).expect("a number")
     }
 
-    /// Has Prometheus parse the metrics, and evaluate the rules while all values rise from zero.
+    /// Checks with `promtool` that the metrics parse, and that the `expected` alerts fire as all values rise
+    /// from zero.
     fn assert_alerts(&self, expected: &[&str]) {
         let text = self.read("metrics");
         let dated =
@@ -90,7 +91,8 @@ fn the_wait_for_the_first_election_is_not_measured() {
     assert!((29.0..29.8).contains(&folder.value("lock_observed_seconds_total")));
 }
 
-/// Both copies of the example work for half a second, and the second one polls every 0.2 s.
+/// `fencepost try` exports the right wait and hold times for its example, in which two workers each hold the
+/// lock for 0.5 s and the waiter polls every 0.2 s.
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 #[test]
 fn a_real_program_is_measured() {

@@ -1,4 +1,5 @@
-//! Tests that a unique key for each job protects an outside provider, unlike locks and tokens.
+//! Tests that idempotency keys protect an external provider, such as a payment service, where locks and
+//! fencing tokens do not.
 
 use crate::support::{quick_scenarios, run_plan, shipped_scenarios};
 use fencepost_model::{Gate, MachinePlan, Plan, Site, Violation, property_name};

@@ -1,4 +1,5 @@
-//! Tests that holders really share semaphores and read locks, and that workloads keep their words.
+//! Tests that semaphores and read locks admit several holders, and that reports describe damage in the
+//! workload's own terms.
 
 use crate::support::advice::{ORDINARY, advised, parse_file};
 use crate::support::{run_plan, shipped_scenarios};
@@ -10,7 +11,8 @@ use fencepost_sim::{RunOptions, Runtime};
 use std::path::Path;
 use std::process::Command;
 
-/// A mutex would keep every claim of a semaphore or a read-write lock, so the properties cannot show this.
+/// Each lock reaches exactly the number of simultaneous holders that it allows. The property checkers would
+/// not notice a semaphore or read-write lock that acts as a mutex.
 #[test]
 fn as_many_owners_hold_a_lock_as_it_allows() {
     let vocabulary = catalogue().vocabulary();

@@ -13,11 +13,11 @@ fn one_tenure(settings: &str) -> ScriptedRun {
     })
 }
 
-/// The leader applies the acquire, but its reply is lost. The client sends the command again and
-/// gets the result of the first time, with a deadline that counts from the first attempt.
+/// If the reply to an acquire is lost, the client's retry returns the original result, with a deadline that
+/// counts from the first attempt.
 #[test]
 fn a_command_that_was_sent_again_is_carried_out_once() {
-    // The first `acquire-reply` belongs to the opening of the session.
+    // Drop the second `acquire-reply`, because the first one answers the request that opens the session.
     let lost = "message = { kind = 'acquire-reply', nth = 2, lose = true }";
     let run = one_tenure("ttl = '8s'").fault(lost).run();
     assert!(run.fired_at(0).is_some(), "{}", run.all());

@@ -9,14 +9,14 @@ fn one_acquire(settings: &str) -> ScriptedRun {
     ScriptedRun::with_redis(settings).client("c1", |me| async move { me.try_to_hold("100ms").await })
 }
 
-/// The reply is lost after the key was set. The owner does not know the result, so it cleans up,
-/// and others need not wait for the end of the lease.
+/// If the reply to a successful acquire is lost, the client deletes the key, so that others need not wait for
+/// the lease to expire.
 #[test]
 fn an_unknown_acquire_is_cleaned_up() {
     let run = one_acquire("ttl = '8s'").fault("message = { kind = 'acquire-reply', lose = true }").run();
     assert_eq!(run.lines(&["c1:"]), ["4ms c1: Unknown"]);
     assert_eq!(run.first_time_of("orders created"), Instant(3_000_000));
-    // The clean-up needs a new connection, so it arrives three messages later.
+    // Deleting the key needs a new connection, so the command arrives after three network delays.
     assert_eq!(run.first_time_of("orders removed: Deleted"), Instant(7_000_000));
     assert_eq!(run.lines(&["grant 0 gone"]), ["7ms grant 0 gone: Released"], "by the attempt that made it");
     run.assert_all_hold();
@@ -80,7 +80,7 @@ fn a_release_without_a_store_is_made_up_for() {
     assert!(gone < Instant(1_600_000_000), "{}", run.all());
 }
 
-/// The key lives for another whole lease from the moment the extension arrives.
+/// An extension resets the key's TTL to a full lease, counted from its arrival at the server.
 #[test]
 fn an_extension_keeps_the_key() {
     let run = ScriptedRun::with_redis("ttl = '1s'")
@@ -99,7 +99,7 @@ fn an_extension_keeps_the_key() {
         })
         .run();
     assert_eq!(run.lines(&["c1:"])[1..], ["706ms c1: Ok(())", "1s 408ms c1: Ok(())", "2s 110ms c1: Ok(())"]);
-    // The last extension arrived at 2.109 s.
+    // The last extension arrived at 2.109 s, so `c2` cannot get the lock until one lease (1 s) later.
     assert!(run.time_of("c2: has it") > Instant(3_109_000_000), "{}", run.all());
     run.assert_all_hold();
 }
@@ -120,7 +120,7 @@ fn a_late_extension_creates_nothing() {
         run.lines(&["c1:"])[1..],
         ["1s 506ms c1: Err(Told)", "1s 508ms c1: Free", "1s 510ms c1: NotHeld"]
     );
-    // The second key comes from the simulator's final check that the lock can be acquired.
+    // The key is created a second time only by the simulator's final check that the lock can be acquired.
     assert_eq!(run.times_of("orders created").len(), 2);
     run.assert_all_hold();
 }
@@ -207,7 +207,8 @@ fn status_tells_who_has_it() {
     );
 }
 
-/// The owner gives up while somebody else holds the lock, so it gets a definite refusal.
+/// An acquire that times out while another client holds the lock returns a definite refusal, not an unknown
+/// outcome.
 #[test]
 fn an_acquire_waits_as_long_as_its_owner() {
     let run = ScriptedRun::with_redis("ttl = '9s'")
@@ -260,8 +261,8 @@ fn a_second_try_is_a_tenure_of_its_own() {
     assert!(retried > 0, "in no seed did the answer come too late to be used");
 }
 
-/// The client sends its command at 2 ms and is paused from 2.5 ms until the lease has ended. In
-/// about half of the seeds it then handles the reply before the time-out.
+/// Builds a run in which a client sends its acquire at 2 ms and is paused from 2.5 ms until the lease has
+/// expired. For about half of the seeds, it then handles the reply before the time-out.
 fn retry_after_a_pause(seed: u64) -> ScriptedRun {
     ScriptedRun::with_redis("ttl = '1s', command-timeout = '500ms'")
         .clients(2)
@@ -289,8 +290,8 @@ fn a_released_key_that_comes_back_is_a_grant_to_its_maker() {
         .fault("at = '1500ms'\npower-cut = { who = 'store', restart-after = '100ms' }")
         .client("c1", |me| async move {
             let guard = me.acquire().await.expect("nobody else wants it");
-            // The log is synced every full second. The first sync includes the key, and the release
-            // comes before the second.
+            // Redis syncs its log every second. Release between the first and second sync, so that the key is
+            // on disk but its deletion is not.
             me.sleep("1200ms").await;
             me.release(guard).await;
         })

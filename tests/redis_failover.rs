@@ -84,7 +84,7 @@ fn a_replica_that_lost_its_memory_copies_everything_again() {
         [
             "108ms redis-2 copies orders created",
             "200ms redis-2 copies orders removed: LostInRestart",
-            // One round trip to connect, and one for the data.
+            // The restarted replica needs one round trip to connect to the primary, and one to copy the data.
             "304ms redis-2 copies orders created",
         ]
     );
@@ -115,7 +115,8 @@ fn what_was_not_copied_is_lost_and_the_old_primary_forgets_it() {
             .run();
         assert!(run.first_time_of("c2: has it") < run.first_time_of("c1.1 calls release"), "{}", run.all());
         assert!(run.has_line("redis-1 is demoted"), "{}", run.all());
-        // Sentinels take longer, and by then the key has expired.
+        // The old primary's key is overwritten when it resynchronises, except with sentinels, which take so
+        // long that the key expires first.
         assert!(settings == SENTINEL || run.has_line("redis-1 copies orders changed"), "{}", run.all());
         assert_eq!(
             broken_assumptions(&run, property_name::EXCLUSIVE_GRANT),
@@ -128,7 +129,7 @@ fn what_was_not_copied_is_lost_and_the_old_primary_forgets_it() {
     }
 }
 
-/// The key expires too early, because the promoted replica does not know of the extension.
+/// If extensions were not replicated before a failover, the promoted replica expires the key too early.
 #[test]
 fn an_extension_that_was_not_copied_is_lost() {
     let run =
@@ -146,7 +147,8 @@ fn an_extension_that_was_not_copied_is_lost() {
     );
 }
 
-/// If the replica's clock is ahead, the lease ends too early.
+/// If the promoted replica's clock is ahead, the lease expires early, and the violation is blamed on clock
+/// skew.
 #[test]
 fn the_promoted_replicas_clock_decides() {
     let run = two_clients(MANAGED, [100, 300], "4s")
@@ -157,7 +159,7 @@ fn the_promoted_replicas_clock_decides() {
     assert_eq!(broken_assumptions(&run, property_name::EXCLUSIVE_GRANT), [Assumption::BoundedSkew]);
 }
 
-/// No replica confirms the grant in time, so the acquire is refused and its key removed.
+/// If no replica confirms the grant in time, the acquire is refused and its key is removed.
 #[test]
 fn a_wait_that_times_out_is_no_grant() {
     let run = ScriptedRun::with_failover(&format!("{MANAGED}, wait = 1"))

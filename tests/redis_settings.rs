@@ -6,8 +6,8 @@ use fencepost_model::{Instant, Span, property_name};
 
 const MILLISECOND: Span = Span::from_millis(1);
 
-/// The first client gets the lock after 4 ms and releases it after `hold`. The second asks for it
-/// after 20 ms.
+/// Builds a run in which one client gets the lock at 4 ms and keeps it for `hold`, and a second client asks
+/// for it at 20 ms.
 fn one_after_the_other(settings: &str, hold: &'static str) -> ScriptedRun {
     ScriptedRun::with_redis(settings)
         .clients(2)

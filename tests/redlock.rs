@@ -125,7 +125,7 @@ fn a_majority_extends() {
         .fault("at = '500ms'\npartition = { who = 'node-3', hold = '4s' }")
         .run();
     assert_eq!(run.lines(&["c1: Ok"]).len(), 3, "{}", run.all());
-    // The last extension arrived after 1.9 s.
+    // The last extension arrived after 1.9 s, so `c2` cannot get the lock until one lease later.
     assert!(run.time_of("c2: has it") > Instant(2_900_000_000), "{}", run.all());
     run.assert_all_hold();
 }

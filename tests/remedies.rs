@@ -53,8 +53,8 @@ fn is_lock(wanted: &str) -> impl Fn(&RemedyChange) -> bool + '_ {
     move |change| matches!(change, RemedyChange::Lock { name, .. } if *name == wanted)
 }
 
-/// The pauses are longer than the lease. A check at the resource prevents the damage, although two
-/// owners still think that they hold the lock.
+/// If pauses outlast the lease, `remedies` reports that a check at the resource prevents the damage, although
+/// two owners still think that they hold the lock.
 #[test]
 fn a_check_at_the_resource_cures_the_effect_and_not_the_belief() {
     let catalogue = fencepost::catalogue();

@@ -97,13 +97,14 @@ fn two_owners_inside_the_claims_are_exhausted() {
     }
 }
 
-/// Skipping plans that lead to a known state must not hide a behaviour.
+/// A search that skips plans leading to an already visited state finds the same behaviours as one that runs
+/// them all.
 #[test]
 fn merging_loses_no_behaviour() {
     let (catalogue, two_owners) = (fencepost::catalogue(), scenario("two-owners"));
     let field = field(&catalogue, &two_owners, "redis");
     let behaviours = |merge| {
-        // An eviction that evicts nothing changes no state, so some plans can be skipped.
+        // Include evictions: one that finds no key changes no state, which gives the search plans to skip.
         let kinds = vec![Deviation::Kill, Deviation::Eviction];
         let options =
             SystematicOptions { kinds, reach: PlaceScope::All, merge, ..SystematicOptions::default() };

@@ -1,5 +1,5 @@
-//! Tests a lock that stores the end of its lease as the value of its key, by the server's clock. Its
-//! scripts ask for the time, and its projection has to know the time, too.
+//! Tests a lock that stores its expiry time, by the server's clock, as the value of its key. Both its Lua
+//! scripts and the code that derives grants from store events need the server's time.
 
 use fencepost::lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lock, Released, Reply, Status};
 use fencepost::model::{

@@ -118,7 +118,7 @@ fn what_does_not_break_cannot_be_shrunk() {
     assert_eq!(misspelt.exit(), Exit::Usage);
 }
 
-/// The twin is made from the text of the file, as a user would do it.
+/// A shrunk scenario no longer violates its property once the planted defect is commented out of the file.
 #[test]
 fn the_fixed_twin_survives_the_smallest_story() {
     let catalogue = fencepost::catalogue();

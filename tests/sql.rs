@@ -1,11 +1,12 @@
-//! Tests that `advise` says about SQL locks what their maintainers say, and what the real libraries did.
+//! Tests that the results of `advise` for SQL locks match the libraries' documented and measured behaviour.
 
 use crate::support::advice::{advised, parse_file};
 use fencepost::advise::{AdviceResult, Headroom, MeasuredTolerance};
 use fencepost::report;
 use fencepost_model::{Hazard, Span};
 
-/// The advice and its first sentence, for work of half a second.
+/// Runs `advise` for a preset whose lock is held for up to 500 ms. Returns the result and the report's
+/// headline.
 fn advice(lock: &str) -> (AdviceResult, String) {
     let catalogue = fencepost::catalogue();
     let environment = "holds = { max = '500ms' }\npause = { max = '2s' }\nunreachable = { max = '2s' }\n\
@@ -21,7 +22,8 @@ fn row(result: &AdviceResult, hazard: Hazard) -> &fencepost::advise::HazardResul
     result.rows.iter().find(|row| row.hazard == hazard).expect("every hazard has a row")
 }
 
-/// The pauses are those that the real libraries survived: see `reports/libraries/results`.
+/// For table-based locks, `advise` finds a tolerance at most 250 ms below the pause that the real library
+/// survived in `reports/libraries/results`.
 #[test]
 fn a_lock_table_tolerates_a_little_less_than_the_real_library() {
     for (preset, survived) in [("'shedlock', lockAtMostFor = '30s'", 29_530), ("'spring-jdbc'", 9_635)] {
@@ -64,7 +66,8 @@ fn an_advisory_lock_behind_a_pooler_breaks_without_a_fault() {
     assert!(row(&result, Hazard::Pause).witness.as_ref().is_some_and(|(_, run)| run.plan.faults.is_empty()));
 }
 
-/// PALs and PyMySQLLock survived a pause of 31 s, and lost an update when the server restarted.
+/// `advise` finds that locks tied to a database session survive a pause but not a server restart, as measured
+/// with the libraries PALs and PyMySQLLock.
 #[test]
 fn the_lock_of_a_session_survives_a_pause_but_no_restart() {
     for preset in [

@@ -12,7 +12,7 @@ use std::process::{Command, Output, Stdio};
 use std::time::Duration;
 
 const BINARY: &str = env!("CARGO_BIN_EXE_fencepost-under-test");
-/// A run whose variants break in different ways.
+/// The arguments of a small sweep that produces several kinds of violations.
 const SUITE: &[&str] = &["run", "pause-past-lease", "trivial", "setnx-no-ttl", "--seeds", "24", "-q"];
 
 fn command(dir: &Path, args: &[&str]) -> Command {

@@ -126,7 +126,8 @@ fn a_fast_candidate_must_wait_for_the_renew_deadline() {
     assert_eq!(limit(&advised, Hazard::Drift), ToleratedAmount::UpTo(Quantity::Ppm(90_909)));
 }
 
-/// `fencepost explain PRESET` cites what the maintainers say.
+/// With their default settings, client-go, etcd's mutex and Curator fail after a long pause or outage unless
+/// the resource checks writes. Their maintainers say the same; see `fencepost explain PRESET`.
 #[test]
 fn the_defaults_of_libraries_fail_as_their_maintainers_say() {
     for (preset, hazard, gate) in [

@@ -15,8 +15,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     cap_write_delay(claims, context.workload)
 }
 
-/// How an owner can stop before the next one gets the lock: by noticing within the lock-delay that its
-/// session has ended.
+/// The assumptions under which an owner stops before the next one gets the lock. It must notice within the
+/// lock-delay that its session has ended.
 fn ways_to_stop_in_time(settings: &ConsulSettings) -> Vec<StopsInTime> {
     let silence = settings.longest_silence();
     let way = StopsInTime::by_silence(settings.lock_delay, silence, settings.drift_allowance);

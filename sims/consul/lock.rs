@@ -27,7 +27,7 @@ pub struct ConsulLock<E: Env, P> {
     pub(super) log: LogClient<E, P, ConsulState>,
     pub(super) settings: Rc<ConsulSettings>,
     rules: Rc<SessionRules>,
-    /// The session of all owners, with the defect `identity-per-session`.
+    /// The session that all owners in the process share if the defect `identity-per-session` is on.
     shared: RefCell<Option<Rc<ConsulSession<E, P>>>>,
 }
 
@@ -76,7 +76,7 @@ impl<E: Env, P: Members<ConsulState>> ConsulLock<E, P> {
         opened
     }
 
-    /// Makes one attempt. Returns an error if the caller should pause and try again.
+    /// Tries once to acquire the lock. Returns an error if the caller should pause and retry.
     async fn try_acquire(&self, ask: &AcquireRequest) -> Result<Acquired<ConsulProof<E, P>>, Refusal> {
         let session = match self.session(ask).await {
             Reply::Done(session) => session,
@@ -148,7 +148,7 @@ impl<E: Env, P: Members<ConsulState>> Lock for ConsulLock<E, P> {
 
     async fn release(&self, proof: &ConsulProof<E, P>) -> Released {
         proof.monitor.cancel();
-        // The session is closed in any case, after the key was released.
+        // Close the session afterwards, whether or not the release succeeds.
         let _clean_up = (!self.shares_session()).then(|| CleanUp::of(&self.env, &proof.session));
         let until = self.env.mono() + self.settings.call_timeout;
         let release = ConsulCommand::Release { key: proof.name.clone(), session: proof.session.id };

@@ -35,7 +35,7 @@ pub(super) struct Monitor<E, P> {
     pub log: LogClient<E, P, ConsulState>,
     pub settings: Rc<ConsulSettings>,
     pub name: Arc<str>,
-    /// The key as the owner got it.
+    /// The state of the lock's key when the owner acquired it.
     pub key: ConsulKey,
 }
 

@@ -7,7 +7,7 @@ use fencepost_model::{Hazard, Quantity, Tolerance, ToleranceContext, ToleratedAm
 
 pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let settings = ConsulSettings::of(around.context.settings);
-    // Nobody else gets the lock before the lock-delay is over.
+    // Add the lock-delay to the session's lifetime, because nobody else can get the lock during it.
     let lasts = settings.session_lasts() + settings.lock_delay;
     let of = |ttl, timing: LeaseTiming| {
         let timing = LeaseTiming { ttl: Some(ttl), ..timing };
@@ -44,7 +44,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
             }
         }
     }
-    // A contender that was refused during the lock-delay retries only after this pause.
+    // A contender that was refused during the lock-delay waits `delayed-retry` before it tries again.
     let retry = settings.delayed_retry;
     for tolerance in tolerances.iter_mut().filter(|tolerance| tolerance.hazard != Hazard::Death) {
         tolerance.uncounted += retry;

@@ -39,7 +39,7 @@ fn features(settings: &Settings) -> Features {
 fn bounds(settings: &Settings) -> Option<Bounds> {
     let settings = CoordinatorSettings::of(settings);
     let hand_over = (settings.poll().1 + settings.command_timeout).saturating_mul(2) + Span::from_secs(1);
-    // A delayed extension may start the lease again.
+    // Allow for two leases, because a delayed extension may restart the lease.
     let run_out = (settings.ttl + settings.ttl.millionths(10_000)).saturating_mul(2) + hand_over;
     Some(Bounds { hand_over, dead_holder: run_out, orphan: run_out })
 }

@@ -9,7 +9,8 @@ use fencepost_model::{Refusal, Token};
 use fencepost_sim::{ClientContext, SimEnv};
 use std::sync::Arc;
 
-/// Each call is one compare-and-swap on an item that holds the random value of its owner.
+/// A lock stored as one item on the coordinator, with a random value that identifies the owner. Every change
+/// is a compare-and-swap.
 pub(super) struct CoordinatorLock {
     env: SimEnv,
     items: Items,
@@ -46,7 +47,8 @@ impl CoordinatorLock {
         self.items.swap(Purpose::Acquire, key, self.lease(expected, value)).await
     }
 
-    /// Makes one attempt to delete the item. If that fails, the lease ends by itself.
+    /// Returns a guard that, when dropped, tries once to delete the lock's item. If that fails, the item is
+    /// left to expire.
     fn undo(&self, key: &Arc<str>, value: u64) -> UndoOnDrop<'_> {
         let (items, key) = (self.items.clone(), key.clone());
         let delete = async move {
@@ -57,7 +59,7 @@ impl CoordinatorLock {
 }
 
 impl Lock for CoordinatorLock {
-    /// The key and the value of the item.
+    /// The lock's key, and the random value that identifies the owner.
     type Proof = (Arc<str>, u64);
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<Self::Proof> {

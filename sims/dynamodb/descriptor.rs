@@ -27,7 +27,8 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
 fn features(settings: &Settings) -> Features {
     let settings = DynamoDbSettings::of(settings);
     let lease = ServiceLevel::of_lease(settings.validity(), settings.command_timeout);
-    // After a lost reply, the client does not know its own version, and every heartbeat fails.
+    // An outage may cost the lease: after a lost reply, the client does not know the item's version, so every
+    // heartbeat fails.
     let service_level =
         Some(ServiceLevel { renewal: settings.renew, after_outage: AfterOutage::MayExpire, ..lease });
     let loss_notice = settings.loss_notice;
@@ -37,7 +38,7 @@ fn features(settings: &Settings) -> Features {
 fn bounds(settings: &Settings) -> Option<Bounds> {
     let settings = DynamoDbSettings::of(settings);
     let hand_over = (settings.poll().1 + settings.command_timeout).saturating_mul(2) + Span::from_secs(1);
-    // A delayed heartbeat may change the version once more.
+    // Allow for two takeover waits, because a delayed heartbeat may change the version and restart the wait.
     let run_out = (settings.takeover_wait() + settings.ttl.millionths(10_000) + hand_over).saturating_mul(2);
     Some(Bounds { hand_over, dead_holder: run_out, orphan: run_out })
 }

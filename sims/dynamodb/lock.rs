@@ -16,7 +16,8 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// `AmazonDynamoDBLockClient`. The table knows no time: each client counts leases on its own clock.
+/// A model of `AmazonDynamoDBLockClient`. DynamoDB expires nothing: each client times leases on its own
+/// clock.
 pub(super) struct DynamoDbLock {
     env: SimEnv,
     items: Items,
@@ -40,7 +41,8 @@ impl DynamoDbLock {
         DynamoDbLock { env, items, settings, checks_expiry, observed: RefCell::default() }
     }
 
-    /// Reads the item. Returns the condition under which it may be written; `None` if it may not.
+    /// Reads the lock's item, and returns the write condition for acquiring it. `None` if it cannot be
+    /// acquired now.
     async fn look(&self, key: &Arc<str>) -> Option<Expected> {
         let asked = self.env.mono();
         let Reply::Done(found) = self.items.read(Purpose::Acquire, key).await else { return None };
@@ -98,7 +100,8 @@ impl Lock for DynamoDbLock {
                     Reply::Done(Some(_)) if !self.checks_expiry || self.env.mono() < deadline => {
                         return Acquired::Granted(self.grant(ask.name, version, deadline));
                     }
-                    // Nothing is undone. Everybody has to wait for the lease, this client included.
+                    // There is no clean-up. If the write succeeded, all clients, including this one, must
+                    // wait out its lease.
                     Reply::Done(Some(_)) | Reply::Unknown => return Acquired::Unknown,
                     Reply::Done(None) | Reply::Refused => {}
                 }
@@ -133,7 +136,8 @@ impl Lock for DynamoDbLock {
         match found {
             None => Status::Free,
             _ if found == before || found == own() => Status::Held { by_me: true },
-            // It may be the version of one of our own heartbeats.
+            // The holder is unknown, because one of our own heartbeats may have written the version that we
+            // read.
             _ if before != own() || proof.is_some_and(|proof| proof.item.is_in_doubt.get()) => {
                 Status::Unknown
             }

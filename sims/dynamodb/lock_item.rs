@@ -1,4 +1,4 @@
-//! The holder's copy of its item, and the heartbeats that change it.
+//! The holder's local view of the lock's DynamoDB item, and the heartbeats that update it.
 
 use crate::stores::Purpose;
 use crate::stores::items::{Expected, Items, Swap};
@@ -8,7 +8,7 @@ use fencepost_sim::SimEnv;
 use std::cell::Cell;
 use std::sync::Arc;
 
-/// Every write of the holder is conditional on the last version that it knows of.
+/// The holder's handle to the lock's DynamoDB item. Every write is conditional on the last known version.
 pub(super) struct LockItem {
     pub env: SimEnv,
     pub items: Items,
@@ -21,7 +21,7 @@ pub(super) struct LockItem {
     pub idle: Notify,
 }
 
-/// The right to send a request about the item. A second one at the same time would name an old version.
+/// A guard that serialises requests for the lock's item. A concurrent request would carry a stale version.
 pub(super) struct Turn<'a>(&'a LockItem);
 
 impl Drop for Turn<'_> {
@@ -83,7 +83,8 @@ impl LockItem {
                 return;
             }
             match self.heartbeat().await {
-                // A belief that ended at its deadline never starts again.
+                // Accept a renewal only before the deadline. After that, the owner already considers the lock
+                // lost.
                 Extended::Until(deadline) if Some(self.env.mono()) < lease.deadline() => {
                     lease.renew(deadline)
                 }

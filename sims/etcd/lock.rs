@@ -46,7 +46,7 @@ impl<E: Env, P: Clone> Clone for EtcdLock<E, P> {
     }
 }
 
-/// The key of a tenure, and the session that keeps it.
+/// The holder's etcd key, and the session that keeps it alive.
 pub struct EtcdProof<E: Env, P: Members<EtcdKeyspace>> {
     pub(super) session: Rc<EtcdSession<E, P>>,
     pub(super) key: Arc<str>,
@@ -100,7 +100,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         }
     }
 
-    /// Makes one attempt. Returns an error if the caller should pause and try again.
+    /// Tries once to acquire the lock. Returns an error if the caller should pause and retry.
     async fn try_acquire(&self, ask: &AcquireRequest) -> Result<Acquired<EtcdProof<E, P>>, Refusal> {
         let session = match self.session(ask).await {
             Reply::Done(session) => session,
@@ -165,9 +165,9 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         matches!(found, Reply::Done(EtcdView::Found(Some(mine))) if mine.created == created)
     }
 
-    /// If the owner is told a deadline, renews the session, so that the deadline counts from after the
-    /// grant. Before that the machine may have slept, which its monotonic clock does not show. A session that
-    /// the client has stopped keeping alive is useless, even if the servers still have it.
+    /// Renews the session after a grant, and returns whether it is still usable. The old deadline may be
+    /// wrong, because the monotonic clock stops while the machine sleeps. Just returns `true` if owners get
+    /// no deadline.
     async fn is_renewed(&self, ask: &AcquireRequest, session: &EtcdSession<E, P>) -> bool {
         !self.settings.deadline
             || (matches!(session.renew(ask.wait_until).await, Extended::Until(_)) && !session.has_ended())

@@ -12,7 +12,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     session_tolerances(&timing(&settings, around), settings.ttl, early, settings.heartbeat)
 }
 
-/// The timing of a session.
+/// Describes the session's lease and renewals for the tolerance formulas.
 fn timing(settings: &EtcdSettings, around: &ToleranceContext<'_>) -> LeaseTiming {
     let (interval, timeout) = (settings.longest_renewal(), settings.command_timeout);
     LeaseTiming {

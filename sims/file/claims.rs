@@ -12,7 +12,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = FileSettings::of(context.settings);
     let mut claims = vec![always(WELL_BEHAVED)];
     claims.extend((settings.method != FileMethod::Exclusive).then(|| always(PROGRESS)));
-    // Two processes may both find a file stale, and the slower one then deletes the file of the faster one.
+    // PID files are not exclusive: two processes may both find one stale, and the slower then deletes the
+    // faster one's new file.
     let excludes = settings.method != FileMethod::Pid && !settings.ignores_other_machines();
     if excludes {
         claims.extend([EXCLUSIVE_GRANT, OWNERSHIP, TRUTHFUL].map(always));
@@ -21,8 +22,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     cap_write_delay(claims, context.workload)
 }
 
-/// Nobody is ever told of a loss, so the holder must not lose the lock while it lives. The last writes of a
-/// dead holder have to arrive before its lock ends.
+/// The assumptions under which a lock file is safe. A live holder must never lose the lock, because it would
+/// not be told. A dead holder's last writes must arrive before its lock is freed.
 fn keeps_lock(settings: &FileSettings) -> StopsInTime {
     if settings.has_lease() {
         let tenth = Span(settings.ttl.0 / 10);

@@ -32,7 +32,8 @@ fn features(settings: &Settings) -> Features {
     }
 }
 
-/// A local kernel has a role of its own, so that faults of servers do not hit it.
+/// The machine that hosts the file. For a local file its role is `kernel`, so faults aimed at the store do
+/// not hit it.
 fn machines(settings: &Settings) -> Vec<MachineSpec> {
     let is_local = FileSettings::of(settings).mount == Mount::Local;
     let (name, role) = if is_local { ("kernel", "kernel") } else { ("nfs", "store") };

@@ -11,7 +11,7 @@ use fencepost_sim::SimEnv;
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// A lock that is made of system calls. A process can be paused or killed between any two of them.
+/// A lock implemented with file system calls. A process can be paused or killed between any two calls.
 pub(super) struct FileLock {
     pub env: SimEnv,
     pub server: ProcessId,
@@ -33,13 +33,14 @@ async fn try_lock(file: &FileHandle, method: FileMethod, mode: Mode) -> bool {
             && file.succeeds(Acquire, FileCall::CreateExclusive).await
 }
 
-/// `unlink` has no condition, so it may hit a newer file than the one that was read.
+/// Deletes the PID file if its process is dead, and returns whether it did. This is racy: `unlink` may delete
+/// a newer file than the one that was read.
 async fn delete_if_stale(file: &FileHandle) -> bool {
     let CallResult::Creator { pid, .. } = file.call(Acquire, FileCall::Read).await else { return false };
     !file.succeeds(Acquire, FileCall::Signal(pid)).await && file.succeeds(Acquire, FileCall::Unlink).await
 }
 
-/// Gives the lock up if a call that was dropped has left it taken.
+/// Releases the lock if a cancelled call left it held.
 async fn clean_up(file: Rc<FileHandle>, method: FileMethod) {
     if method == FileMethod::Flock {
         file.call(Release, FileCall::Close).await;

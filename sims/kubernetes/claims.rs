@@ -26,7 +26,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     cap_write_delay(claims, context.workload)
 }
 
-/// The holder gives up before others may take the lease, if the lease is long enough.
+/// The assumptions under which the leader stops working before another candidate can take over. Empty if the
+/// settings do not ensure this.
 fn ways_to_stop_in_time(settings: &KubernetesSettings) -> Vec<StopsInTime> {
     let silence = settings.longest_without_update();
     StopsInTime::by_silence(settings.ttl, silence, settings.drift_allowance)

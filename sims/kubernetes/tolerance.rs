@@ -54,7 +54,8 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     tolerances
 }
 
-/// The outage or the lost replies after which one more attempt fits into the renew deadline.
+/// The longest outage, or the most lost replies, that still leaves time for one more renewal before the renew
+/// deadline.
 fn before_giving_up(settings: &KubernetesSettings, hazard: Hazard) -> ToleratedAmount {
     let left = settings.renew_deadline.saturating_sub(settings.renew);
     ToleratedAmount::UpTo(match hazard {

@@ -1,5 +1,5 @@
-//! Formulas for how much of each hazard a lease tolerates when nothing else goes wrong. They are the same
-//! forevery lock whose store ends the lease by its own clock.
+//! Formulas for how much of each hazard a lease tolerates when nothing else goes wrong. They apply to every
+//! lock whose store expires the lease by its own clock.
 
 mod renewals;
 
@@ -103,25 +103,26 @@ impl LeaseTiming {
         ]
     }
 
-    /// Calculates every tolerance of a lease that monotonic clocks count, on a server that forgets nothing.
+    /// Calculates all tolerances for a lease that is timed by monotonic clocks and stored durably.
     pub fn tolerances_without_wall_clocks(&self) -> Vec<Tolerance> {
         let mut all = self.tolerances();
         for step in all.iter_mut().filter(|tolerance| tolerance.hazard == Hazard::ClockStep) {
             (step.limit, step.arithmetic) =
                 (ToleratedAmount::Everything, "only monotonic clocks are used".to_owned());
         }
-        // The lease counts anew after the restart, so the work may be done before anybody takes over.
+        // Longer downtime may be harmless too: the lease starts over after a restart, so the holder may
+        // finish before a takeover.
         all.push(Tolerance { uncounted: Span::LONGEST, ..self.downtime() });
         all
     }
 
-    /// How much more of a hazard than its worst-case formula allows may still turn out harmless in a
-    /// simulation.
+    /// The margin by which a simulation may find the lock more tolerant of this hazard than the worst-case
+    /// formula predicts.
     fn uncounted(&self, hazard: Hazard) -> Span {
         match hazard {
             // The owner may happen to learn of the loss in time, and then any outage is harmless.
             Hazard::Unreachable if self.is_told_late => Span::LONGEST,
-            // Random pauses may be shorter than the longest ones.
+            // The formula assumes the longest pauses between retries, but the random ones may be shorter.
             Hazard::Unreachable => self.renewals.as_ref().map_or(Span::ZERO, |renewals| {
                 renewals.pauses.iter().fold(renewals.interval, |sum, pause| sum + *pause)
             }),
@@ -136,7 +137,7 @@ impl LeaseTiming {
     /// stops at its deadline. Also returns the calculation as text for the report.
     fn longest_unrenewed(&self) -> (Span, String) {
         let round_trip = self.round_trip;
-        // Before the work is done there are the answer to the acquire, a read and a write.
+        // Count the acquire's round trips, plus one for the owner's read and one for its write.
         let trips = self.acquire_round_trips + 2;
         let work = self.longest_work();
         let hold = if self.hold < Span::LONGEST { self.hold.to_string() } else { "(not given)".to_owned() };

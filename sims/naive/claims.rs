@@ -23,7 +23,7 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         // next one's keys.
         return claims;
     }
-    // An owner that gives up a write releases the lock, so the write has to arrive before that.
+    // Assume that writes arrive within the owner's time-out, because it releases the lock after that.
     let wrote = [kept(&settings), vec![at_most(context.workload.resource_timeout)]].concat();
     let once = Bound { assumption: Assumption::NoLossOrDuplicate, limit: Quantity::Times(0) };
     let updated = match context.gate {

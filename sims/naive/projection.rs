@@ -22,7 +22,8 @@ struct Watched {
     key: Arc<str>,
     present: Vec<Present>,
     makers: VecDeque<(StoreValue, OpTag)>,
-    /// The counter for `Present::state`. It grows whenever a value is written that no other node stores.
+    /// The last id used to group nodes that store the same value. It is incremented when a node stores a
+    /// value that no other node has.
     states: u64,
 }
 

@@ -1,4 +1,4 @@
-//! Sends a command to every node, and takes votes back.
+//! Sends commands to all nodes, and deletes the keys that failed attempts leave behind.
 
 use super::NaiveLock;
 use crate::stores::Purpose;
@@ -113,7 +113,7 @@ impl<E: Env, P: KeyValue> Votes<E, P> {
         Votes { lock: lock.clone(), name: name.clone(), settled: !lock.settings.undo }
     }
 
-    /// Drops this without taking the votes back.
+    /// Disarms this guard, leaving the attempt's keys on the nodes.
     pub fn settled(mut self) {
         self.settled = true;
     }

@@ -6,7 +6,7 @@ use fencepost_model::property_name::{PROGRESS, WELL_BEHAVED};
 use fencepost_model::{Bounds, Claim, ClaimContext, Descriptor, Features, Span};
 use fencepost_sim::SimSystem;
 
-/// Nobody waits for anybody, so any limit will do.
+/// The time limit for progress. Its value is arbitrary, because without a lock nobody waits.
 const AT_ONCE: Span = Span::from_secs(1);
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
@@ -19,7 +19,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     ..Descriptor::EMPTY
 };
 
-/// The code of the lock `none`, with the data sheet of optimistic concurrency.
+/// The built-in optimistic concurrency system. It reuses the no-op lock `none`, with different claims.
 pub fn shipped() -> impl SimSystem {
     NoLock.with_descriptor(|_| DESCRIPTOR)
 }

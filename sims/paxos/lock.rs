@@ -48,7 +48,7 @@ pub struct PaxosProof {
 /// The result of one attempt.
 pub(super) enum AttemptResult<P> {
     Granted(Grant<P>),
-    /// Somebody else has the lock. `certain` means that a majority of nodes shows it.
+    /// Somebody else holds the lock. `certain` means that a majority of nodes confirmed this.
     Held {
         certain: bool,
     },
@@ -62,7 +62,7 @@ pub(super) enum AttemptResult<P> {
 pub(super) enum ReadResult {
     /// The lock may be free, so an attempt is worthwhile.
     Try,
-    /// Somebody else has the lock. `certain` means that a majority of nodes shows it.
+    /// Somebody else holds the lock. `certain` means that a majority of nodes confirmed this.
     Held {
         certain: bool,
     },
@@ -93,8 +93,8 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         }
     }
 
-    /// Makes one attempt: asks for promises, and proposes if the version that a majority reports
-    /// allows it.
+    /// Tries once to acquire the lock: runs the prepare phase, and proposes a new version if the lock is free
+    /// or expired.
     async fn try_acquire(
         &self,
         claim: &Rc<ProposalHistory>,
@@ -118,7 +118,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         self.take(claim, clean_up, &promised, newest).await
     }
 
-    /// Proposes a version of our own on top of the newest one.
+    /// Tries to take the lock by proposing the register's next version with our value.
     pub(super) async fn take(
         &self,
         claim: &Rc<ProposalHistory>,

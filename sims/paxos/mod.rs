@@ -1,5 +1,5 @@
-//! The lock as a register that a majority of independent nodes keeps, with ballots and versions.
-//! Every later client must see, and respect, what an earlier majority has accepted.
+//! A lock stored in a register that is replicated with Paxos. Every later client must see, and respect, what
+//! an earlier majority has accepted.
 
 mod claims;
 mod clean_up;

@@ -1,10 +1,9 @@
 //! Decides whether somebody else's lease is over, without the clocks of the holder or the nodes.
 //!
-//! A version is *in sight* once every node that may count for it has certainly accepted it: a
-//! majority has shown it, or has promised not to accept it any more. A holder that renews writes
-//! another version. So if a contender still sees the same version a whole lease later, on its own
-//! monotonic clock, that lease is over. Source: the DynamoDB lock client waits for an unchanged
-//! record version in the same way,
+//! A contender starts timing a version once a majority has reported it, or has promised not to accept it any
+//! more. Each renewal writes a new version. So if the contender still sees the same version a whole lease
+//! later, on its own monotonic clock, that lease has expired. Source: the DynamoDB lock client waits for an
+//! unchanged record version in the same way,
 //! <https://aws.amazon.com/blogs/database/building-distributed-locks-with-the-dynamodb-lock-client/>.
 
 use super::{PaxosDefect, PaxosSettings};

@@ -231,8 +231,8 @@ impl Watched {
             _ if by == Some(held.maker) => EndReason::Released,
             Some(made) if made.chosen.is_none() => EndReason::NeverPromised,
             Some(made) if made.released_by.is_some_and(|by| by <= number) => EndReason::ReleasedElsewhere,
-            // The new version is newer than this node's or the majority's, so its proposer considered the
-            // lease expired. If it missed a renewal, it will not win a majority.
+            // Report an expiry: the proposer replaced the holder's version, so it considered the lease over.
+            // If it missed a renewal, it will not win a majority.
             Some(made) if made.chosen < Some(number) || held.number < number => EndReason::Expired,
             Some(_) => EndReason::Overwritten,
             None => EndReason::NeverPromised,
@@ -246,8 +246,7 @@ mod tests {
     use super::*;
     use fencepost_model::{LockEntry, OwnerId, ProcessId, Settings, Wall};
 
-    /// Sends the events of nodes to a projection. The content of a version is the number of its
-    /// owner.
+    /// A test helper that feeds node events to the projection. Each register value is its owner's id.
     struct Nodes(PaxosProjection);
 
     impl Nodes {
@@ -334,12 +333,11 @@ mod tests {
         };
         assert_eq!(chosen().accepts(1, 8, 6, 8), ["1-7 Expired", "1+8"]);
         assert_eq!(chosen().accepts(1, 8, 5, 8), ["1-7 Overwritten", "1+8"]);
-        // An extension that only one node accepted does not count as newer than the majority's
-        // version.
+        // A takeover ends the old grant as `Expired`, even if a single node had accepted an extension.
         let mut extended = chosen();
         extended.accepts(1, 7, 6, 7);
         assert_eq!(extended.accepts(1, 8, 6, 8), ["1-7 Expired", "1+8"]);
-        // An extension that others accepted makes no difference to a node that has not heard of it.
+        // A node that missed the holder's extension also reports a takeover as `Expired`.
         let mut renewed = chosen();
         renewed.accepts(3, 7, 6, 7);
         renewed.accepts(2, 7, 6, 7);

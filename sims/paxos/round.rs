@@ -36,7 +36,7 @@ impl Seen {
         self.answers.iter().flatten().max_by_key(|accepted| accepted.ballot).copied()
     }
 
-    /// The newest version, which the next one has to follow.
+    /// The newest version that the nodes reported, on which the next proposal must build.
     pub fn version(&self) -> Version {
         self.highest().map_or(NOTHING, |accepted| accepted.version)
     }

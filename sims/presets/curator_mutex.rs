@@ -61,7 +61,7 @@ pub(super) const PRESET: Preset = Preset {
     ],
 };
 
-/// A latch queues up like the mutex. It listens to the connection by itself.
+/// Curator's `LeaderLatch`. It queues like `InterProcessMutex`, but monitors the connection state itself.
 pub(super) const LEADER_LATCH: Preset = Preset {
     name: "curator-leader-latch",
     about: "`LeaderLatch` of Apache Curator. Give `stops-at = \"SUSPENDED\"` if your work stops at `notLeader` or when \

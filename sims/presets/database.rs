@@ -25,8 +25,8 @@ pub(super) const POOLER: PresetOption = PresetOption {
     mapped_to: "the setting of the same name",
 };
 
-/// Adds what all these libraries have in common: statements have no time-out, and nobody tells the
-/// owner of a loss.
+/// Adds the settings that all SQL lock libraries share: no statement time-out, and no notice when the lock is
+/// lost.
 pub(super) fn on_database(
     lock: &'static str,
     options: &Settings,

@@ -64,7 +64,8 @@ fn code(options: &Settings, option: &str) -> Option<String> {
     }
     let of = |option| millis(options.span(option));
     let call = match option {
-        // One unit applies to both.
+        // Set the lease duration and the heartbeat period together, because the builder has one time unit for
+        // both.
         "leaseDuration" | "heartbeatPeriod" => {
             format!(
                 ".withLeaseDuration({}L).withHeartbeatPeriod({}L)",

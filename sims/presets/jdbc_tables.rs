@@ -133,7 +133,8 @@ fn shedlock(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     lease(options, "lockAtMostFor", Span(ttl.0 / 100), settings)
 }
 
-/// Neither library gives the owner a deadline, or frees a row after an error.
+/// Builds the lease settings for ShedLock and Spring Integration. Neither gives the owner a deadline, or
+/// frees the lock's row after an error.
 fn lease(
     options: &Settings,
     ttl: &'static str,

@@ -47,11 +47,11 @@ pub const ALL: &[Preset] = &[
     database_sessions::PYMYSQLLOCK,
 ];
 
-/// A `not_modelled` note for libraries that retry an acquire.
+/// A caveat shown to users, about libraries whose retried acquire waits for its own key.
 const OWN_KEY: &str = "if the client retries an acquire whose first attempt succeeded, the library waits for its \
                        own key as if it were somebody else's; the model gives up and deletes the key";
 
-/// A `not_modelled` note for all libraries: unlike them, the model cleans up after an unanswered acquire.
+/// A caveat shown to users: unlike the libraries, the model cleans up after an unanswered acquire.
 const AFTER_UNKNOWN: &str = "after an acquire without an answer, the library raises an error and the key stays \
                              until it expires; the model deletes it in the background";
 

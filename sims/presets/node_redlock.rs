@@ -185,7 +185,8 @@ fn valid(options: &Settings) -> Span {
     duration.saturating_sub(duration.millionths(options.number("driftFactor"))).saturating_sub(PRECISION)
 }
 
-/// Warns about `using`, which has no timer and counts the lease from the first attempt.
+/// Warns about node-redlock's `using()`, which has no expiry timer and times the lease from the first
+/// attempt.
 fn warnings(options: &Settings) -> Vec<String> {
     if !options.flag("using") {
         return Vec::new();

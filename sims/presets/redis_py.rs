@@ -157,13 +157,13 @@ pub(super) const CAP: PresetOption = time(
     "command-retry-interval = cap / 4",
 );
 
-/// A `not_modelled` note for every lock that uses the redis-py client.
+/// A caveat shown to users, about how the model approximates redis-py's retry back-off.
 pub(super) const PAUSES_GROW: &str = "the client's pauses between retries are random, up to a limit that doubles; \
                                       the model takes a quarter of each limit, to be on the safe side. With \
                                       redis-py 8.0.0 and a lease of 12 s, the real client survived an outage of 2.5 \
                                       s but not of 4 s; the model promises 1.3 s";
 
-/// Maps the client's options to settings, forevery lock on this client.
+/// Maps the redis-py client's options to lock settings. Shared by all presets that use this client.
 pub(super) fn client(options: &Settings) -> Vec<(&'static str, SettingValue)> {
     let quarter = |span: Span| Span(span.0 / 4);
     // The library doubles `base` even for the first pause.

@@ -8,7 +8,7 @@ use fencepost_model::{Assumption, Bound, Claim, ClaimContext, Quantity, property
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = RaftSettings::of(context.settings);
-    // Leases are measured on several clocks, whose rates have to be close.
+    // Assume bounded clock drift, because owners and leaders time the same lease on different clocks.
     let rates =
         Bound { assumption: Assumption::BoundedDrift, limit: Quantity::Ppm(settings.drift_allowance) };
     let claim = |property, bounds| Claim { property, alternatives: vec![bounds] };

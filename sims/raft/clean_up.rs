@@ -22,7 +22,7 @@ impl<E: Env, P: Members<LockTable>> CleanUp<E, P> {
         CleanUp { lock: lock.clone(), name: name.clone(), tenure: Some(tenure.clone()) }
     }
 
-    /// Drops this without a release, because the outcome is known.
+    /// Cancels the background release, because the call's outcome is known.
     pub fn settled(mut self) {
         self.tenure = None;
     }

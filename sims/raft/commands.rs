@@ -15,7 +15,7 @@ pub enum RaftCommand {
     },
     /// Renew the lease.
     Extend { lock: Arc<str>, tenure: Name },
-    /// Take the lock once more, under the same tenure.
+    /// Re-enter a lock that is already held, incrementing its hold count.
     Enter { lock: Arc<str>, tenure: Name },
     /// Undo one `Enter`.
     Leave { lock: Arc<str>, tenure: Name },

@@ -38,7 +38,7 @@ const IN_DOUBT: u32 = u32::MAX / 2;
 /// The data that a client needs to extend and release a tenure.
 pub struct RaftProof {
     lock: Arc<str>,
-    /// The acquire, whose name is also the name of the tenure.
+    /// The acquire command, whose id also identifies the tenure.
     tenure: Rc<PendingCommand>,
     /// The re-entrant hold count; close to `IN_DOUBT` if the real count is unknown.
     holds: Cell<u32>,
@@ -59,8 +59,7 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
     ) -> Reply<CommandOutcome<RaftOutcome>> {
         match self.log.begin_command(purpose, until).await {
             Reply::Done(calls) => self.log.call(purpose, &calls, None, command, until).await,
-            // The command was not sent. A session that may have been opened has no effect on a
-            // lock.
+            // Opening the session failed, so the command was never sent and cannot have affected the lock.
             Reply::Refused | Reply::Unknown => Reply::Refused,
         }
     }
@@ -74,7 +73,7 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
         deadline.is_some_and(|deadline| self.env.mono() >= deadline)
     }
 
-    /// Makes one attempt. Returns an error if the caller should pause and try again.
+    /// Tries once to acquire the lock. Returns an error if the caller should pause and retry.
     async fn try_acquire(&self, ask: &AcquireRequest) -> Result<Acquired<RaftProof>, Refusal> {
         let tenure = match self.log.begin_command(Purpose::Acquire, ask.wait_until).await {
             Reply::Done(calls) => Rc::new(calls),

@@ -67,7 +67,7 @@ impl LockTable {
         let Some(tenure) = entry.name else { return RaftOutcome::NotHeld };
         let state = self.locks.entry(lock.clone()).or_default();
         match &mut state.holder {
-            // This happens only if a retried command is applied twice.
+            // The acquire already holds the lock, which happens only if a retried command is applied twice.
             Some(holder) if holder.tenure == tenure => {
                 holder.holds += u32::from(self.settings.reentrant);
                 RaftOutcome::Granted { token: holder.token }
@@ -111,8 +111,8 @@ impl LockTable {
     fn extend(&mut self, index: u64, lock: &Arc<str>, tenure: Name, changes: &mut RowChanges) -> RaftOutcome {
         let state = self.locks.entry(lock.clone()).or_default();
         if state.holder.is_none() && state.queue.front() == Some(&tenure) {
-            // This happens only with the defect `newcomer-barges`, where a waiter is woken up and
-            // has to ask.
+            // The first waiter takes the lock itself. This happens only with the defect `newcomer-barges`,
+            // where a release merely wakes it.
             state.queue.pop_front();
             self.grant(index, lock, tenure, changes);
             return RaftOutcome::Granted { token: index };

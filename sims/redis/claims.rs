@@ -43,7 +43,7 @@ impl StoreAssumptions {
             claim(property_name::WELL_BEHAVED, vec![vec![]]),
         ];
         if self.settings.reentrant {
-            // A server that forgets how often the lock was taken frees it too early.
+            // Re-entrancy assumes no data loss: a server that loses the hold count frees the lock too early.
             claims.push(claim(property_name::REENTRANT, vec![self.forgets_nothing.clone()]));
         }
         if self.settings.fencing {
@@ -164,7 +164,8 @@ fn ways_to_stop_in_time(settings: &RedisSettings) -> Vec<(Alternative, Span)> {
             let rest = every + settings.command_timeout;
             let limit = settings.validity().saturating_sub(every + settings.longest_acquire());
             let mut way = stops(limit).to_vec();
-            // If one failure ends the renewal, the store has to answer before the time-out.
+            // If renewal stops at the first failure, only outages shorter than the command time-out are
+            // tolerated.
             let failing = if is_timed { limit } else { limit.min(settings.command_timeout) };
             way.insert(0, at_most(Assumption::RenewalsGetThrough, failing));
             ways.push((way, rest));

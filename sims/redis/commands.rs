@@ -13,8 +13,8 @@ impl Entry {
         if settings.has(RedisDefect::SetnxThenExpire) || settings.has(RedisDefect::WallClockExpiry) {
             lives = None;
         } else if settings.wait_by == WaitBy::Notice {
-            // This script also reports how long somebody else's key lives. With a fresh value it
-            // sets the key only if there is none.
+            // Use the retry script even for the first try, because it also returns the holder's remaining
+            // TTL. With a fresh value it acts like `SET NX`.
             return self.acquire_retry(settings);
         }
         match self.counter(settings) {

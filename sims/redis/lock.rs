@@ -119,7 +119,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
         self.store.run(purpose, command, until)
     }
 
-    /// Returns a value that no other client has, unless a defect says otherwise.
+    /// Returns a unique value for the lock's key, unless an enabled defect overrides it.
     fn fresh_value(&self) -> StoreValue {
         if self.settings.has(RedisDefect::ConstantOwnerToken) {
             return StoreValue::Opaque(1);

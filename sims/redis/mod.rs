@@ -75,9 +75,9 @@ impl<F> Redis<F> {
         Redis { keys, ..self }
     }
 
-    /// Adds settings of the lock that ships which your lock obeys, too. Without this, it has only
-    /// the lease, its reserve and drift allowance, the time-out of commands, the pauses between
-    /// attempts, and `max-hold`, which limits any renewal.
+    /// Declares which further settings of the built-in lock your lock supports. Without this, it has only the
+    /// lease, its reserve and drift allowance, the time-out of commands, the pauses between attempts, and
+    /// `max-hold`, which limits any renewal.
     ///
     /// A lock with the setting `fencing` issues tokens if that is on, one with `renew` renews in the
     /// background, and so on: `fencepost explain redis` lists them.

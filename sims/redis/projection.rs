@@ -1,4 +1,4 @@
-//! Derives tenures from what happened to the keys.
+//! Derives tenures (who held which lock, and when) from changes to Redis keys.
 
 use super::Keys;
 use crate::stores::classify_end;
@@ -44,8 +44,8 @@ impl RedisProjection {
         RedisProjection::with_agreed_lease(cast, keys, None)
     }
 
-    /// Creates the projection of locks whose clients agree on the lease among themselves. `agreed`
-    /// counts for keys that have no expiry in the store.
+    /// Creates the projection for locks whose clients enforce the expiry themselves. `agreed` is the lease
+    /// duration for keys without a TTL.
     pub fn with_agreed_lease(cast: &Cast, keys: Keys, agreed: Option<Span>) -> RedisProjection {
         let watched = cast.locks.iter().enumerate().map(|(index, lock)| Watched {
             lock: LockId(index as u16),

@@ -15,7 +15,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
 
 /// The timing of the lease on one server, or on the current primary.
 pub(crate) fn lease(settings: &RedisSettings, around: &ToleranceContext<'_>) -> LeaseTiming {
-    // Work that outlasts `max-hold` cannot count on renewals.
+    // Ignore renewals if the work may outlast `max-hold`, after which they stop.
     let lasts = settings.max_hold.is_none_or(|limit| around.context.workload.hold.max() < limit);
     let renewals = settings.renew.filter(|_| lasts).map(|every| Renewals {
         interval: every,

@@ -40,7 +40,7 @@ struct Renewal<E, P> {
     lock: RedisLock<E, P>,
     held: Rc<TenureState>,
     lease: Lease,
-    /// When `max-hold` is over; `None` if there is no limit.
+    /// When renewal stops because of the `max-hold` setting; `None` if there is no limit.
     ends: Option<Mono>,
 }
 

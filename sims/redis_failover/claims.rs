@@ -9,7 +9,8 @@ use fencepost_model::{Assumption, Bound, Claim, ClaimContext, Quantity, Span, pr
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = FailoverSettings::of(context.settings).redis;
     let remembers = [vec![never(Assumption::SynchronousReplication)], durable(&settings)].concat();
-    // After a promotion, another machine's clock decides when the same key expires.
+    // Assume that the servers' clocks agree, because after a failover the promoted replica's clock expires
+    // the key.
     let one_clock = vec![
         Bound { assumption: Assumption::BoundedSkew, limit: Quantity::Span(Span::ZERO) },
         Bound { assumption: Assumption::BoundedDrift, limit: Quantity::Ppm(0) },
@@ -17,7 +18,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let store = StoreAssumptions { settings, forgets_nothing: remembers, expires_on_time: one_clock };
     let mut claims = store.claims(context.gate);
     for claim in claims.iter_mut().filter(|claim| claim.property == property_name::TRUTHFUL) {
-        // A primary that was replaced but does not know it yet answers from its own keys.
+        // Replies are truthful only if a failover loses nothing, because a deposed primary may still answer
+        // from stale data.
         claim.alternatives = vec![store.forgets_nothing.clone()];
     }
     cap_write_delay(claims, context.workload)

@@ -35,15 +35,15 @@ struct Watched {
     /// Whether clients retry an unanswered acquire. A retry may find the key that the first request set.
     resends: bool,
     counter: Arc<str>,
-    /// The key as each server has it.
+    /// The state of the lock's key on each server.
     has: BTreeMap<NodeId, Held>,
     /// For each server, the last acquire that incremented the counter, and its token.
     counted: BTreeMap<NodeId, (OpTag, Token)>,
     makers: VecDeque<Maker>,
     /// The current value of each server's counter.
     counters: BTreeMap<NodeId, Token>,
-    /// A grant that only counts once it is answered: the server, the message that it has to answer,
-    /// and the grant.
+    /// A grant that takes effect only when the server replies: the server, the pending request, and the
+    /// grant.
     awaited: Option<(NodeId, Message, TenureChange)>,
     /// Whether the promoted server has a key that the old primary did not. The next event for that key is
     /// reported as a new grant.
@@ -61,7 +61,7 @@ struct Held {
     value: StoreValue,
     /// Number of times that the key's expiry was set.
     lives: u32,
-    /// The extension that is not answered yet.
+    /// The extension request that the server has applied but not yet answered, if any.
     unanswered: Option<Message>,
     /// Set when the server's process died with the key in its memory.
     lost: Option<EndReason>,
@@ -170,7 +170,8 @@ impl Watched {
         self.has.insert(node, Held { value, lives, unanswered: by, lost: None });
     }
 
-    /// Handles a change by a server that considers itself the primary. `counts` says whether it is.
+    /// Handles a key change on a server that acts as the primary. `counts` is `false` if that server has been
+    /// replaced.
     fn applied(
         &mut self,
         node: NodeId,
@@ -274,7 +275,8 @@ impl Watched {
             !counts && *server == node && operation.of_attempt() == created_by
         });
         if let Some(before) = self.shortened.take() {
-            // The lease was already over at the time of the promotion.
+            // End the old primary's grant now: without its unreplicated, unacknowledged extension, the lease
+            // had expired by the failover.
             let promised = Some(Span::ZERO);
             changes.push(TenureChange::Extended { node: before, created_by, promised });
         }

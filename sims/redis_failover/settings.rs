@@ -80,7 +80,8 @@ const ALL: [SettingSpec; RedisSettings::SPECS.len() + OWN.len()] = {
 };
 
 impl FailoverSettings {
-    /// The settings as scenario files name them: those of the lock on one Redis, then its own.
+    /// The settings for scenario files: those of the single-Redis lock, followed by those for replication and
+    /// failover.
     pub const SPECS: &'static [SettingSpec] = &ALL;
 
     pub fn of(settings: &Settings) -> FailoverSettings {

@@ -5,7 +5,7 @@ use crate::lease::LeaseTiming;
 use crate::redis::tolerance::lease;
 use fencepost_model::{Hazard, Span, Tolerance, ToleranceContext, ToleratedAmount};
 
-/// The tolerances are those of the lease on one Redis, but no failover is harmless.
+/// Returns the same tolerances as for a single Redis, except that any failover can break the lock.
 pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let settings = FailoverSettings::of(around.context.settings);
     let why = match settings.replicas.required_copies() {

@@ -260,8 +260,8 @@ impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
         }
     }
 
-    /// Always unknown: the Redis page has no such call, and answers of several nodes at different
-    /// times do not show who holds the lock.
+    /// Always returns `Unknown`. Redlock defines no status query, and replies from different nodes at
+    /// different times do not show who holds the lock.
     async fn status(&self, _name: Arc<str>, _proof: Option<&RedlockProof>) -> Status {
         Status::Unknown
     }

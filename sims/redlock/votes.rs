@@ -71,7 +71,7 @@ impl Count {
         self.yes + self.silent >= settings.quorum()
     }
 
-    /// Whether so many said no that no majority can have the key.
+    /// Whether so many nodes said no that a majority cannot have our key.
     pub const fn is_denied(&self, settings: &RedlockSettings) -> bool {
         self.no > settings.nodes - settings.quorum()
     }

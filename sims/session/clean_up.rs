@@ -17,7 +17,7 @@ impl<E: Env, P: Members<M>, M: SessionStore> CleanUp<E, P, M> {
         CleanUp { env: env.clone(), session: Some(session.clone()) }
     }
 
-    /// Drops this without closing the session, because the outcome is known.
+    /// Cancels the clean-up and leaves the session open, because the call's outcome is known.
     pub fn settled(mut self) {
         self.session = None;
     }

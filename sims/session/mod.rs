@@ -96,8 +96,8 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
         self.env.mono() >= self.until()
     }
 
-    /// Whether the client considers the session lost. Always `false` if it has a `silence` limit but ignores
-    /// loss notices.
+    /// Whether the client has given up on the session. Always `false` for a client that times out on missing
+    /// replies but does not notify its owners.
     pub fn is_given_up(&self) -> bool {
         let heeds = self.rules.silence.is_none() || self.rules.tells_loss;
         heeds && self.env.mono() >= self.gives_up_at()
@@ -115,7 +115,7 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
         self.rest();
     }
 
-    /// Keeps the session alive in the background, as a part of the caller's operation.
+    /// Starts sending keep-alives in the background. They are attributed to the caller's current operation.
     pub fn keep_alive(self: &Rc<Self>) {
         let session = self.clone();
         let task = self.env.spawn(async move { session.renew_until_over().await });

@@ -13,7 +13,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         claims.extend(of_owners(&[], context.gate));
         return claims;
     }
-    // These locks live in memory. No standby has them, not even a synchronous one.
+    // With a standby, assume that no failover loses a lock. Session locks live in memory, so even a
+    // synchronous standby lacks them.
     let one_primary =
         Vec::from_iter(setup.server.has_standby().then_some(never(Assumption::SynchronousReplication)));
     let mut way = setup.stops_in_time().unwrap_or_else(|| StopsInTime {

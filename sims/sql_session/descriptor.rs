@@ -1,4 +1,4 @@
-//! The data sheets of the three locks.
+//! The features, settings and claims of advisory locks, `GET_LOCK` and `SELECT … FOR UPDATE`.
 
 use super::claims::claims;
 use super::defects::SqlSessionDefect;
@@ -56,7 +56,7 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
     let Setup { client, server } = &setup;
     let retries = (client.command_timeout + client.reconnect_pause).saturating_mul(4);
     let hand_over = retries + client.lock_delay + server.longest_failover() + Span::from_secs(1);
-    // The server may never hear that a connection was closed.
+    // Worst case: the server misses the disconnect, and keeps the lock until the session times out.
     let silence = server.longest_silence();
     let closed = silence + silence.millionths(10_000) + hand_over;
     // A waiter notices a dead connection only when its statement times out.

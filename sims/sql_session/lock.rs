@@ -19,7 +19,7 @@ use std::sync::Arc;
 
 const DONE: Reply<SqlAnswer> = Reply::Done(SqlAnswer::Done);
 
-/// Each tenure has a connection of its own. After any failure the connection is dropped, which undoes
+/// A lock that is held by a database connection. After any failure the connection is closed, which releases
 /// whatever the server may have granted.
 #[derive(Clone)]
 pub(super) struct SessionLock {
@@ -31,11 +31,13 @@ pub(super) struct SessionLock {
 pub(super) struct SessionProof {
     lock: NamedLock,
     connection: Rc<SqlConnection>,
-    /// Counts the tenures on the connection. The last one returns it to the pool.
+    /// A reference count of the locks held on this connection. The last release returns the connection to the
+    /// pool.
     users: Rc<()>,
     holds: Cell<u32>,
     monitor: Option<OwnedTask>,
-    /// Stops the monitor between two statements. Cancelling it during one would close the connection.
+    /// Tells the task that pings the connection to stop. Cancelling it in mid-statement would close the
+    /// connection.
     is_released: Rc<Cell<bool>>,
 }
 
@@ -95,7 +97,7 @@ impl SessionLock {
         };
         let found = self.run(on, Purpose::Acquire, on_row(select), wait).await;
         if found == Reply::Done(SqlAnswer::Nothing) {
-            // Without a row, nothing is locked. The next attempt finds one.
+            // The row to lock does not exist yet. Insert it for the next attempt.
             for statement in [Statement::Rollback, on_row(RowStatement::Insert(RowValues::EMPTY))] {
                 self.run(on, Purpose::Acquire, statement, Span::ZERO).await;
             }
@@ -103,7 +105,8 @@ impl SessionLock {
         matches!(found, Reply::Done(SqlAnswer::Row(_)))
     }
 
-    /// A session gets a lock that it has at once. A lost reply ends the session, so the client can do the counting.
+    /// Changes the re-entrant hold count by `by`. Counting in the client is enough: re-entry never blocks,
+    /// and a lost reply ends the session.
     async fn count(&self, proof: &SessionProof, by: i32) -> ReentryResult {
         if !self.settings.uses_one_connection() {
             return ReentryResult::Unreachable;
@@ -115,7 +118,8 @@ impl SessionLock {
         ReentryResult::Holds(proof.holds.get())
     }
 
-    /// Waits for `lock-delay`. Returns a time at which the session existed; `None` if it has ended.
+    /// Waits for `lock-delay`, so that the previous holder can notice its loss. Returns when our session was
+    /// last known to be alive; `None` if it has ended.
     async fn wait_for_last_holder(&self, on: &SqlConnection) -> Option<Mono> {
         let mut now = self.driver.env.mono();
         let end = now + self.settings.lock_delay;
@@ -130,7 +134,7 @@ impl SessionLock {
         Some(now)
     }
 
-    /// Starts the task that keeps the session busy, and notices its end.
+    /// Starts a task that pings the session to prevent an idle time-out and to detect its loss.
     fn monitor(&self, proof: &SessionProof, lease: Lease, mut confirmed: Mono) -> Option<OwnedTask> {
         let every = self.settings.renew?;
         let SessionLock { driver, settings, .. } = self.clone();
@@ -140,7 +144,8 @@ impl SessionLock {
                 let due = confirmed + every;
                 driver.env.sleep_until(due).await;
                 confirmed = driver.env.mono();
-                // A pause must not put off the notice. Without a notice, giving up would only lose the lock.
+                // Measure the time-out from when the ping was due, so that a process pause cannot delay the
+                // loss notice. Without loss notices, never time out: that would only drop the lock.
                 let until = due + if settings.loss_notice { settings.command_timeout } else { Span::LONGEST };
                 if is_released.get()
                     || driver.run(&on, Purpose::Extend, Statement::Ping, Span::ZERO, until).await != DONE
@@ -183,7 +188,8 @@ impl Lock for SessionLock {
                 return Acquired::Granted(Grant { proof, lease, token: None, slot: Slot(0) });
             }
             drop(connection);
-            // After a deadlock, the owner has to give its other locks back.
+            // Give up if time has run out, or if the connection holds other locks: after a deadlock, the
+            // owner must release those.
             if held.is_some() || env.mono() + self.settings.reconnect_pause >= ask.wait_until {
                 return Acquired::Refused(Refusal::TimedOut);
             }
@@ -210,7 +216,7 @@ impl Lock for SessionLock {
         proof.is_released.set(true);
         let statement = match self.settings.scope {
             LockScope::Transaction => Statement::Commit,
-            // One piece of work in four fails.
+            // With this defect, simulate failed work one time in four: roll back without unlocking.
             _ if self.settings.has(SqlSessionDefect::LockOutlivesRollback)
                 && self.driver.env.random().is_multiple_of(4) =>
             {

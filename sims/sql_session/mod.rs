@@ -16,7 +16,8 @@ use fencepost_sim::{ClientContext, Projection, Server, SimSystem};
 use settings::Setup;
 use std::rc::Rc;
 
-/// One of these locks on a simulated server. They differ in the statement that takes the lock.
+/// A kind of session-bound SQL lock on a simulated database. The kinds differ in the statement that takes the
+/// lock.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum SqlSessionLock {
     Advisory,

@@ -1,4 +1,4 @@
-//! Derives tenures from the locks that sessions take and give back.
+//! Derives tenures (who held which lock, and when) from the locks that database sessions acquire and release.
 
 use crate::holder_rows::mode_of_row;
 use crate::stores::classify_end;
@@ -6,8 +6,8 @@ use fencepost_model::{Cast, LockEntry, LockId, NodeId, OpTag, RowChange, Slot, S
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
 
-/// Reads each time that a session takes a lock as a tenure. A session may take a lock that it has, so
-/// two owners that share a session get two tenures.
+/// Treats every lock acquisition by a database session as a separate tenure. Sessions are re-entrant, so two
+/// owners that share one can both hold the lock.
 pub(super) struct SessionProjection {
     locks: Vec<LockEntry>,
     holds: Vec<(NodeId, Arc<str>, OpTag)>,
@@ -22,7 +22,8 @@ impl SessionProjection {
 impl Projection for SessionProjection {
     fn project(&mut self, event: &StoreEvent, _: &WallClocks<'_>, changes: &mut Vec<TenureChange>) {
         if matches!(event, StoreEvent::Promoted { .. }) {
-            // The old primary goes on promising its locks, which its successor does not have.
+            // Keep the old primary's grants in force after a failover, although the new primary does not know
+            // them.
             for &(node, _, created_by) in &self.holds {
                 changes.push(TenureChange::Extended { node, created_by, promised: None });
             }

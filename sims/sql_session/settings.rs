@@ -48,7 +48,8 @@ impl Setup {
         settings.parse_cached(|settings| {
             let mut client = SqlSessionSettings::of(&completed(settings, SqlSessionSettings::SPECS));
             let mut server = SqlSettings::of(&completed(settings, SqlSettings::SPECS));
-            // Only `GET_LOCK` has the first of these settings, and only `FOR UPDATE` has the second.
+            // Infer the kind of lock: only `GET_LOCK` has `one-lock-per-session`, and only `FOR UPDATE` has
+            // `dialect`.
             if settings.get("one-lock-per-session").is_some() {
                 server.dialect = Dialect::Mysql;
             } else if settings.get("dialect").is_some() {
@@ -68,7 +69,8 @@ impl Setup {
         Some(self.client.renew.filter(|_| self.client.loss_notice)? + self.client.command_timeout)
     }
 
-    /// `None` if the next holder may begin before the last one has noticed the end of its session.
+    /// The assumptions under which a holder notices its lost session before the next holder starts work.
+    /// `None` if the settings cannot ensure this.
     pub fn stops_in_time(&self) -> Option<StopsInTime> {
         StopsInTime::by_silence(
             self.client.lock_delay,

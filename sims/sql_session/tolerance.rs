@@ -17,7 +17,8 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let stated = hazards.filter(|hazard| *hazard != Hazard::Death || !setup.shares_sessions());
     let tolerance = |hazard| {
         let (limit, arithmetic) = limit(&setup, around, hazard);
-        // A search may find more: short work is over before the next client has connected again.
+        // Simulations may tolerate more than the formula, because short work can finish before the next
+        // client reconnects.
         let uncounted = if hazard == Hazard::Pause { setup.client.lock_delay } else { Span::LONGEST };
         Tolerance { hazard, limit, arithmetic, uncounted }
     };
@@ -49,8 +50,8 @@ fn limit(setup: &Setup, around: &ToleranceContext<'_>, hazard: Hazard) -> (Toler
     (limit, why.to_owned())
 }
 
-/// The part of the server's idle time-out that a calm run does not need. PostgreSQL compares its
-/// time-outs with the wall clock.
+/// The tolerated pause or clock step: the server's idle time-out minus the session's normal idle time. Clock
+/// steps matter because PostgreSQL's time-outs use the wall clock.
 fn idleness(
     setup: &Setup,
     around: &ToleranceContext<'_>,

@@ -1,4 +1,5 @@
-//! The claims of the locks: those of a key on a Redis that syncs every write, with other clocks.
+//! The properties that SQL table locks claim. They match those of a lock on a fully durable Redis, except for
+//! the assumptions about clocks.
 
 use super::settings::{ExpiryClock, Setup};
 use crate::late_writes::cap_write_delay;
@@ -9,7 +10,8 @@ use fencepost_model::{Assumption, Bound, Claim, ClaimContext, Quantity, Span, pr
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let Setup { client, server, mut lease } = Setup::of(context.settings);
     if !lease.expiry {
-        // A write may take as long as its owner waits for it.
+        // The lock never expires, so a write is safe if it arrives before its owner times out and releases
+        // the lock.
         lease.reserve = context.workload.resource_timeout;
     }
     let may_lag = server.replication == StandbyMode::Async;
@@ -18,7 +20,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         ExpiryClock::Client => {
             vec![at_most(Assumption::ClientClocksAgree, client.skew_allowance), rates(client.drift_allowance)]
         }
-        // After a failover, another machine's clock decides about the same row.
+        // Assume that the servers' clocks agree, because after a failover the standby's clock decides when
+        // the row expires.
         ExpiryClock::Server if server.has_standby() => {
             vec![at_most(Assumption::BoundedSkew, Span::ZERO), rates(0)]
         }
@@ -28,13 +31,14 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let store = StoreAssumptions { settings: lease, forgets_nothing, expires_on_time };
     let mut claims = store.claims(context.gate);
     if store.settings.expiry && !may_lag {
-        // An acquire that is later than this outlasts its clean-up.
+        // Progress assumes delays of at most `ttl`. A later acquire could take the row after its clean-up has
+        // ended.
         let mut bounds = vec![never(Assumption::NoWallStep), at_most(Assumption::BoundedDelay, client.ttl)];
         bounds.extend(&store.expires_on_time);
         claims.push(Claim { property: property_name::PROGRESS, alternatives: vec![bounds] });
     }
     if server.has_standby() {
-        // A primary that was replaced, and does not know it, answers from its own rows.
+        // Do not claim truthful replies, because a deposed primary may still answer from stale data.
         claims.retain(|claim| claim.property != property_name::TRUTHFUL);
     }
     if client.clock == ExpiryClock::Client {

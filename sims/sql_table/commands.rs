@@ -1,4 +1,4 @@
-//! The statements that take, extend and free a row.
+//! The SQL statements that acquire, extend and release a lock stored as a table row.
 
 use super::defects::SqlTableDefect;
 use super::settings::{ExpiryClock, Setup};
@@ -30,7 +30,7 @@ impl LockRows {
         self.driver.run_pooled(purpose, Statement::Row(name.clone(), statement), timeout, until).await
     }
 
-    /// The present time, and the values of a lease that begins at it.
+    /// Returns the current time, and the column values for a lease that starts now.
     fn lease(&self, owner: u64, increment: u64) -> (SqlTime, RowValues) {
         let ttl = self.setup.client.ttl;
         let (now, until) = match self.setup.client.clock {

@@ -1,4 +1,4 @@
-//! The data sheets of the two locks.
+//! The features, settings and claims of the SQL table locks, with and without an expiry.
 
 use super::claims::claims;
 use super::defects::SqlTableDefect;
@@ -21,7 +21,8 @@ pub(super) const LEASE: Descriptor = Descriptor {
         "idle-timeout", "keepalive-idle", "keepalive-interval", "keepalive-count", "one-lock-per-session"
     ),
     defects: SqlTableDefect::SPECS,
-    // `Expired` is missing on purpose: by a wall clock, a row may expire before the promised time is over.
+    // `Expired` is omitted on purpose: a grant lasts for its promised time, even if a wrong wall clock
+    // expires the row earlier.
     rightful_ends: &[EndReason::Released],
     claims,
     bounds,
@@ -70,10 +71,10 @@ fn service_level(settings: &Settings) -> ServiceLevel {
 fn bounds(settings: &Settings) -> Option<Bounds> {
     let Setup { client, server, lease } = Setup::of(settings);
     let poll = (lease.retry_max + client.command_timeout).saturating_mul(4) + server.longest_failover();
-    // An expired row stays until somebody takes it.
+    // Add the polling time, because an expired row remains until a contender takes it over.
     let expired =
         client.ttl + client.ttl.millionths(10_000) + client.skew_allowance + poll + Span::from_secs(1);
-    // A standby that lags brings back a row that was released.
+    // A failover to a lagging standby may restore a released lock, which then has to expire.
     let may_come_back = server.replication == StandbyMode::Async;
     Some(Bounds {
         hand_over: if may_come_back { expired } else { poll },

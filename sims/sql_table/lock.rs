@@ -20,7 +20,7 @@ struct OwnRow {
     rows: Rc<LockRows>,
     name: Arc<str>,
     owner: u64,
-    /// The owner's deadline, whether or not it is told.
+    /// The lease's deadline. It is tracked even if the lock does not expose it to the owner.
     until: Cell<Mono>,
 }
 
@@ -29,7 +29,7 @@ pub(super) struct TableProof {
     renewal: Option<OwnedTask>,
 }
 
-/// Frees the row in the background if an acquire ends while its outcome is open.
+/// A guard that frees the lock's row in the background if an acquire ends with an unknown outcome.
 struct Undecided(Option<Rc<OwnRow>>);
 
 impl Drop for Undecided {
@@ -47,7 +47,8 @@ impl OwnRow {
         self.rows.setup.lease.deadline.then(|| self.until.get())
     }
 
-    /// Tries to free the row until that succeeds. If there is none, it may still appear for `patience`.
+    /// Frees the lock's row in the background, retrying on failure. If the row is not found, keeps trying for
+    /// `patience`, because a delayed acquire may still write it.
     fn clean_up(self: &Rc<Self>, patience: Span) {
         if !self.rows.setup.client.clean_up {
             return;
@@ -88,7 +89,8 @@ impl OwnRow {
                 env.sleep(every).await;
                 let before = self.until.get();
                 match self.extend().await {
-                    // A belief that ended at its deadline never begins again.
+                    // Ignore a renewal that succeeds after the deadline: the owner already considers the lock
+                    // lost.
                     Extended::Until(Some(_)) if env.mono() >= before => return,
                     Extended::Until(deadline) => lease.renew(deadline),
                     Extended::Unknown if setup.client.renew_after_error => {}
@@ -122,7 +124,7 @@ impl Lock for TableLock {
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<TableProof> {
         let (env, lease) = (&self.0.driver.env, &self.0.setup.lease);
-        // Zero means that the row has no owner.
+        // The owner id must not be zero, which means "no owner".
         let owner = env.random() | 1;
         let row = Rc::new(OwnRow { rows: self.0.clone(), name: ask.name, owner, until: Cell::new(Mono(0)) });
         loop {

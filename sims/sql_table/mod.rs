@@ -1,4 +1,4 @@
-//! Locks that are committed rows of a table: one whose primary key is the lock, and one with an expiry,
+//! Locks stored as committed table rows. One kind relies on the primary key alone; the other adds an expiry,
 //! as in ShedLock and Spring's `JdbcLockRegistry`.
 
 mod claims;
@@ -17,12 +17,12 @@ use fencepost_sim::{ClientContext, Projection, Server, SimSystem};
 use settings::Setup;
 use std::rc::Rc;
 
-/// One of these locks on a simulated server.
+/// A kind of table-based lock on a simulated SQL server.
 #[derive(Clone, Copy)]
 pub enum SqlTableLock {
     /// The row stays until its owner deletes it.
     Row,
-    /// Others may take the row over when its time has passed.
+    /// Others may take over the row once its lease has expired.
     Lease,
 }
 

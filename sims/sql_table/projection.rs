@@ -1,4 +1,4 @@
-//! Derives tenures from the committed rows.
+//! Derives tenures (who held which lock, and when) from the committed rows of the lock table.
 
 use super::settings::{ExpiryClock, Setup};
 use crate::stores::classify_end;
@@ -10,14 +10,14 @@ use fencepost_model::{
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
 
-/// Reads a row with an owner as a tenure of the acquire that wrote it.
+/// Treats each row that has an owner as a lock held by the acquire that wrote it.
 pub(super) struct TableProjection {
     setup: Setup,
-    /// By owner.
+    /// The process of each owner, indexed by owner id.
     processes: Vec<ProcessId>,
     standby: Option<NodeId>,
     is_promoted: bool,
-    /// The version of the row that is reported next.
+    /// The fencing token for the next row event. The server reports a row's version just before the row.
     token: Option<Token>,
     locks: Vec<Watched>,
 }
@@ -35,7 +35,7 @@ struct Write {
 struct Watched {
     lock: LockId,
     name: Arc<str>,
-    /// The last write of the present owner, at the first primary and at the standby.
+    /// The current holder's last write on the original primary (index 0) and on the standby (index 1).
     held: [Option<Write>; 2],
     /// The acquires that were granted the lock, if there is a standby.
     granted: Vec<OpTag>,
@@ -43,7 +43,7 @@ struct Watched {
     inherited: Option<Write>,
 }
 
-/// Returns the time for which a write promises the lock from now on.
+/// A function that returns the remaining lease time of a write to the lock's row.
 type Promised<'a> = dyn Fn(Write) -> Option<Span> + 'a;
 
 impl TableProjection {
@@ -101,7 +101,8 @@ impl Projection for TableProjection {
         } else if !at_standby
             && watched.inherited.is_some_and(|known| (known.by, known.until) == (write.by, value))
         {
-            // The old primary ends a commit that the standby has already reported.
+            // The promoted standby has already reported this commit, so do not count it again for the old
+            // primary.
             watched.held[0] = value.and(Some(write));
         } else {
             if self.standby.is_some() && value.is_some() && watched.granted.last() != Some(&write.by) {
@@ -127,7 +128,7 @@ impl Watched {
             return changes.push(TenureChange::Extended { node, created_by: by, promised });
         }
         if let Some(created_by) = before {
-            // If the row is taken over too soon, its promise still stands.
+            // Report a takeover as `Expired`, so that a premature one counts as a double grant.
             let reason = if until.is_some() { EndReason::Expired } else { EndReason::Deleted };
             changes.push(TenureChange::Gone {
                 node,
@@ -141,7 +142,8 @@ impl Watched {
         }
     }
 
-    /// The standby may lack writes. It may also be ahead by a write whose commit still waits for its answer.
+    /// Reconciles the lock's grants with the promoted standby's data. The standby may lack writes, or have
+    /// one that the primary has not finished committing.
     fn fail_over(&mut self, node: NodeId, promised: &Promised<'_>, changes: &mut Vec<TenureChange>) {
         let known = self.inherited.map_or(0, |write| {
             self.granted.iter().rposition(|tag| *tag == write.by).map_or(usize::MAX, |place| place + 1)
@@ -152,14 +154,15 @@ impl Watched {
         let Some(write) = self.inherited else { return };
         let own = self.held[0].filter(|held| held.by == write.by);
         if let Some(held) = own.filter(|held| write.until.is_some() && write.until < held.until) {
-            // The old primary goes on promising an extension that its successor lacks.
+            // The failover lost a lease extension, but the holder is still owed that time.
             changes.push(TenureChange::Extended {
                 node: held.node,
                 created_by: held.by,
                 promised: promised(held),
             });
         }
-        // A row that comes back after its tenure has ended is promised to nobody.
+        // Report the standby's row as a grant only if its tenure is current or new, not if it has already
+        // ended.
         if own.is_some() || known == usize::MAX {
             self.held[1] = self.held[0];
             self.written(1, write, promised(write), changes);

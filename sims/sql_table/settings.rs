@@ -57,7 +57,7 @@ settings! {
 pub(super) struct Setup {
     pub client: SqlTableSettings,
     pub server: SqlSettings,
-    /// A Redis key with the same timing. It gives the deadline, the claims and the formulas.
+    /// Equivalent settings for the Redis lock, whose code for deadlines, claims and tolerances is reused.
     pub lease: RedisSettings,
 }
 

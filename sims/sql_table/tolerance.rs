@@ -10,19 +10,19 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let commits = if server.replication == StandbyMode::Sync { 2 } else { 1 };
     let timing = LeaseTiming {
         ttl: lease.expiry.then_some(client.ttl),
-        // Without a deadline, a late answer is accepted.
+        // Only a client that tracks a deadline rejects a grant that arrives after its lease has ended.
         acquire_timeout: if lease.deadline {
             lease.validity().min(client.command_timeout)
         } else {
             client.command_timeout
         },
-        // One more round trip opens the connection.
+        // Add one round trip for opening the connection.
         acquire_round_trips: commits + 1,
         renewal_round_trips: commits + 1,
         ..crate::redis::tolerance::lease(&lease, around)
     };
     let mut tolerances = timing.tolerances();
-    // The commit that begins the lease, and the one that renews or ends it.
+    // Allow for the disk syncs of two commits: one starts the lease, and one renews or releases it.
     let syncs = LONGEST_COMMIT.saturating_mul(2 * commits);
     for tolerance in &mut tolerances {
         allow_for_commits(tolerance, syncs, client.ttl);
@@ -31,7 +31,8 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
             && client.clock == ExpiryClock::Client
             && timing.hold < Span(client.ttl.0 / 50)
         {
-            // The work may be over before the client with the wrong clock asks again.
+            // A larger clock step may be harmless too: short work can finish before the client with the wrong
+            // clock retries.
             tolerance.uncounted = Span::LONGEST;
         }
     }
@@ -53,7 +54,8 @@ fn allow_for_commits(tolerance: &mut Tolerance, syncs: Span, ttl: Span) {
     tolerance.uncounted += syncs.saturating_mul(2);
 }
 
-/// With a standby, the amount is its lag. Otherwise it is the time for which the server is down.
+/// The tolerance of a server failure: the harmless replication lag if there is a standby, and otherwise the
+/// harmless downtime.
 fn failover(mode: StandbyMode, downtime: Tolerance, pause: &Tolerance) -> Tolerance {
     let needs_renewals = downtime.limit != ToleratedAmount::Everything;
     let (limit, arithmetic) = match mode {
@@ -72,7 +74,8 @@ fn failover(mode: StandbyMode, downtime: Tolerance, pause: &Tolerance) -> Tolera
             format!("the standby has the row, but its lag delays the grant: {}", pause.arithmetic),
         ),
     };
-    // Whether a lag does harm depends on how soon the standby takes over.
+    // More replication lag than the formula allows may be harmless, depending on how soon the standby takes
+    // over.
     let uncounted = if mode == StandbyMode::None { Span::ZERO } else { Span::LONGEST };
     Tolerance { hazard: Hazard::Failover, limit, arithmetic, uncounted }
 }

@@ -30,7 +30,8 @@ where
     }
 }
 
-/// Does a piece of work as a reader, as often as the plan says. Returns whether it did.
+/// With the plan's `readers` probability, runs one read-only iteration under shared locks. Returns whether it
+/// did.
 pub(super) async fn read_by_chance<E: ObservedEnv>(owner: &Owner<E>) -> bool {
     if !happens(owner, owner.plan().readers) {
         return false;
@@ -97,8 +98,8 @@ fn draw_order<E: ObservedEnv>(owner: &Owner<E>) -> Vec<LockId> {
     locks
 }
 
-/// Takes the locks of a piece of work, up to the first one that is not granted. Returns their guards,
-/// and whether all were granted.
+/// Acquires the locks for one iteration, stopping at the first failure. Returns their guards, and whether all
+/// were granted.
 pub(super) async fn acquire_all<E: ObservedEnv>(owner: &Owner<E>, mode: Mode) -> (Vec<Guard<'_, E>>, bool) {
     let order = draw_order(owner);
     let mut held: Vec<Guard<'_, E>> = Vec::with_capacity(order.len());
@@ -117,8 +118,8 @@ pub(super) async fn acquire_all<E: ObservedEnv>(owner: &Owner<E>, mode: Mode) ->
     (held, has_all)
 }
 
-/// Works under a lock for `span`. As often as the plan says, the owner asks for the lock's status
-/// first. It ignores the answer, which is only there for the checks.
+/// Works under a lock for `span`. With the probability set in the plan, first queries the lock's status, only
+/// so that the checkers can verify the reply.
 pub(super) async fn work<E: ObservedEnv>(
     owner: &Owner<E>,
     guard: &mut Guard<'_, E>,
@@ -130,15 +131,15 @@ pub(super) async fn work<E: ObservedEnv>(
     guard.work(span).await
 }
 
-/// Writes the version that follows `parent`. If there is an external provider, calls it first, so that the
-/// write records a completed job.
+/// Writes the resource's next version after `parent`. If there is an external provider, such as a payment
+/// service, calls it first.
 pub(super) async fn update<E: ObservedEnv>(guard: &Guard<'_, E>, parent: u64) -> Result<(), LockLost> {
     guard.charge(parent).await?;
     guard.write(parent).await?;
     Ok(())
 }
 
-/// Draws whether something happens that has this chance in a million. Draws nothing if it has none.
+/// Returns `true` with a probability of `rate` per million. Consumes no random number if `rate` is zero.
 fn happens<E: ObservedEnv>(owner: &Owner<E>, rate: u32) -> bool {
     rate > 0 && random_below(owner, MILLION) < u64::from(rate)
 }

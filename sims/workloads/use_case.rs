@@ -1,5 +1,5 @@
-//! The workloads that people recognise. The version of a register stands for their data: the offset in a
-//! queue, the number of items sold, a balance, the revision of a document.
+//! Workloads modelled on real applications. A register's version represents the application's data: a queue
+//! offset, the number of items sold, a balance, or a document's revision.
 
 use super::common::{acquire_all, give_all_back, give_back, read_by_chance, read_twice, update, work};
 use fencepost_lock::{Env, Guard, LocalBoxFuture, LockLost, Owner, Workload};
@@ -10,7 +10,7 @@ use fencepost_sim::{EPOCH, SimEnv};
 const CACHE_LIFE: Span = Span::from_secs(1);
 const DECISIONS: u64 = 10;
 
-/// Owners do what the [`UseCase`] describes.
+/// A workload that simulates one [`UseCase`].
 #[derive(Clone, Copy, Debug)]
 pub struct UseCaseWorkload(pub UseCase);
 
@@ -52,7 +52,8 @@ async fn run(use_case: UseCase, owner: Owner<SimEnv>) {
     }
 }
 
-/// Does one piece of work. Only a transfer has data under a second lock.
+/// Runs one iteration of the use case under the locks in `held`. Only a money transfer accesses data under a
+/// second lock.
 async fn do_work(
     use_case: UseCase,
     owner: &Owner<SimEnv>,
@@ -105,7 +106,7 @@ async fn do_work(
     }
 }
 
-/// Reads once, and then writes after each step of the work, based on the owner's own copy.
+/// Reads the data once, and then writes after each step of the work without reading it again.
 async fn edit(
     owner: &Owner<SimEnv>,
     guard: &mut Guard<'_, SimEnv>,
@@ -114,7 +115,8 @@ async fn edit(
 ) -> Result<(), LockLost> {
     let mut version = guard.read().await?;
     for step in 0..steps {
-        // Each step may be shorter than the interval of extensions, so none would be due in it.
+        // Extend the lease between steps, because a single step may be too short to trigger a periodic
+        // extension.
         if step > 0 && owner.plan().extend_every.is_some() {
             guard.extend().await?;
         }
@@ -125,7 +127,7 @@ async fn edit(
     Ok(())
 }
 
-/// Takes the lock in this mode, and only then gives the old tenure back.
+/// Upgrades or downgrades a lock: acquires it in the new mode before releasing the old one.
 async fn change_mode(
     owner: &Owner<SimEnv>,
     guard: &mut Guard<'_, SimEnv>,

@@ -11,7 +11,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let mut claims = of_service();
     claims.push(always(property_name::FAIR));
     if settings.reentrant {
-        // A re-entry asks no server, so it succeeds even if the lock is lost.
+        // Do not claim truthful replies: re-entry contacts no server, so it succeeds even if the lock is
+        // lost.
         claims.retain(|claim| claim.property != property_name::TRUTHFUL);
         claims.push(always(property_name::REENTRANT));
     }
@@ -19,8 +20,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     cap_write_delay(claims, context.workload)
 }
 
-/// How an owner can stop before its session expires: only by stopping at Curator's `SUSPENDED`. `LOST` comes
-/// too late, after another session time-out or a server's report of the expiry.
+/// The assumptions under which an owner stops before its session expires. It must stop at Curator's
+/// `SUSPENDED` state, because `LOST` comes too late.
 fn ways_to_stop_in_time(settings: &ZooKeeperSettings) -> Vec<StopsInTime> {
     let way = StopsInTime::by_silence(settings.ttl, settings.longest_silence(), settings.drift_allowance);
     way.filter(|_| settings.stop_at == StopAt::Suspended).into_iter().collect()

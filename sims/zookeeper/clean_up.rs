@@ -31,7 +31,7 @@ impl<E: Env, P: Members<Tree>> CleanUp<E, P> {
         self.0.as_ref().is_some_and(|node| node.session.id == session.id)
     }
 
-    /// Drops this without deleting the node.
+    /// Cancels the clean-up, leaving the znode in place.
     pub fn settled(mut self) {
         self.0 = None;
     }
@@ -55,7 +55,8 @@ impl<E: Env, P: Members<Tree>> UnusedNode<E, P> {
             let (parent, id) = (&self.parent, self.id);
             let find = |request| ZooKeeperCommand::Find { request, parent: parent.clone(), id };
             match client.send(Purpose::Release, &self.session, until, find).await {
-                // The caller may have created the node again in another session.
+                // Delete only this session's znode, because the caller may have recreated it in a new
+                // session.
                 Reply::Done(ZooKeeperAnswer::Found(Some(node))) if node.owner == self.session.id => {
                     let delete = |request| ZooKeeperCommand::Delete { request, path: node.path.clone() };
                     if let Reply::Done(_) = client.send(Purpose::Release, &self.session, until, delete).await

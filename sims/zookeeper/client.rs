@@ -17,7 +17,7 @@ pub(super) type ZooKeeperSession<E, P> = Session<E, P, Tree>;
 pub(super) struct Client<E: Env, P> {
     pub env: E,
     pub log: LogClient<E, P, Tree>,
-    /// Sends the pings: to any server, whether it leads or not.
+    /// The client for session pings, which may go to a follower as well as to the leader.
     pings: LogClient<E, P, Tree>,
     pub settings: ZooKeeperSettings,
     rules: Rc<SessionRules>,

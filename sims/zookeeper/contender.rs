@@ -42,7 +42,7 @@ impl<E: Env, P: Members<Tree>> Contender<E, P> {
         }
     }
 
-    /// Leaves the node in the queue.
+    /// Cancels the clean-up, so that the contender's znode stays in the lock's queue.
     pub fn settled(mut self) {
         self.clean_up.take().into_iter().for_each(CleanUp::settled);
     }
@@ -54,7 +54,8 @@ impl<E: Env, P: Members<Tree>> Contender<E, P> {
             if self.only_in.is_some_and(|id| id != session.id) {
                 break;
             }
-            // A request fails when its connection is lost. The session may be over by then.
+            // Wait no longer than the read time-out. The connection then counts as lost, and the session may
+            // have expired.
             let until = until.min(self.client.env.mono() + self.client.settings.read_timeout());
             let existing = match self.may_exist && !self.has(ZooKeeperDefect::DuplicateCreate) {
                 true => self.find(&session, until).await,

@@ -26,11 +26,11 @@ pub struct ZooKeeperLock<E: Env, P> {
     pub(super) client: Rc<Client<E, P>>,
 }
 
-/// The node of a tenure, and the session that keeps it.
+/// The holder's znode, and the session that keeps it alive.
 pub struct ZooKeeperProof<E: Env, P> {
     pub(super) session: Rc<ZooKeeperSession<E, P>>,
     pub(super) node: Znode,
-    /// The number of times the owner has taken the lock. Curator counts that in the process.
+    /// The re-entrant hold count, which Curator keeps in the client.
     holds: Cell<u32>,
 }
 
@@ -39,7 +39,7 @@ impl<E: Env, P: Members<Tree>> ZooKeeperLock<E, P> {
         ZooKeeperLock { client: Rc::new(Client::new(env, members, settings)) }
     }
 
-    /// Makes one attempt. Returns an error if the caller should pause and try again.
+    /// Tries once to acquire the lock. Returns an error if the caller should pause and retry.
     async fn try_acquire(&self, ask: &AcquireRequest) -> Result<Acquired<ZooKeeperProof<E, P>>, Refusal> {
         let mut contender = Contender::new(&self.client, ask.name.clone());
         let Queued { session, node } = match contender.queue_up(ask.wait_until).await {
@@ -70,7 +70,7 @@ impl<E: Env, P: Members<Tree>> ZooKeeperLock<E, P> {
         ReentryResult::Holds(proof.holds.get())
     }
 
-    /// Waits until the node is the first one.
+    /// Waits until the contender's znode is first in the lock's queue.
     pub(super) async fn wait_for_turn(
         &self,
         ask: &AcquireRequest,
@@ -85,7 +85,8 @@ impl<E: Env, P: Members<Tree>> ZooKeeperLock<E, P> {
             let Reply::Done(ZooKeeperView::After(before)) = found else { return Err(Refusal::TimedOut) };
             session.heard(sent_at);
             let Some(mut before) = before else { return Ok(()) };
-            // Eight bits stand for the 32 of a real server, so that a short run gets there.
+            // Overflow sequence numbers at 8 bits instead of ZooKeeper's 32, so that a short run triggers the
+            // defect.
             if self.client.settings.has(ZooKeeperDefect::SequenceOverflow)
                 && (node.path.sequence as i8) < (before.sequence as i8)
             {

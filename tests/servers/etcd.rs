@@ -1,7 +1,7 @@
-//! Leases, transactions and watches of etcd, through its JSON gateway.
+//! Compares the etcd model's leases, transactions and watches with a real etcd, through its JSON gateway.
 //!
-//! The gateway wants keys in base64. Ours are groups of four letters and digits, which are valid base64 as
-//! they are. An empty etcd has the revision 1, and an empty model 0.
+//! The gateway expects keys in base64. The test's keys consist of groups of four letters and digits, so they
+//! need no encoding. Revisions start at 1 in etcd and at 0 in the model.
 
 use crate::lockstep::{Agreed, Both, Sequence, compare};
 use crate::sequences::{Choices, sequence_count};
@@ -17,9 +17,9 @@ use std::sync::Arc;
 struct EtcdSequence {
     prefix: Arc<str>,
     keys: [Arc<str>; 3],
-    /// The two newest leases, which may have ended.
+    /// The two leases that this command sequence created last. They may have expired or been revoked.
     leases: Vec<LeaseId>,
-    /// Revisions at which its keys may have been created.
+    /// Revisions at which this command sequence may have created its keys.
     revisions: Vec<Revision>,
     watch: Option<(KeyDeletion, StoreLink)>,
 }
@@ -32,7 +32,8 @@ fn request(path: &str, body: &Value) -> Vec<u8> {
         .into_bytes()
 }
 
-/// Takes the first JSON object. Headers and the marks between chunks contain no brace.
+/// Parses the first JSON object in an HTTP response, and clears the buffer. It starts at the first brace,
+/// because headers and chunk sizes contain none.
 fn take_json(bytes: &mut Vec<u8>) -> Option<Value> {
     let start = bytes.iter().position(|byte| *byte == b'{')?;
     let value = serde_json::Deserializer::from_slice(&bytes[start..]).into_iter().next()?.ok()?;
@@ -40,7 +41,7 @@ fn take_json(bytes: &mut Vec<u8>) -> Option<Value> {
     Some(value)
 }
 
-/// `None` if the lease does not exist.
+/// Sends a request to the real etcd and returns its reply; `None` if the reply is "lease not found".
 fn post(both: &mut Etcd, path: &str, body: &Value) -> Option<Value> {
     let link = *both.shared.get_or_insert_with(|| both.real.connect());
     both.real.send(link, &request(path, body));
@@ -50,7 +51,7 @@ fn post(both: &mut Etcd, path: &str, body: &Value) -> Option<Value> {
     (!lacks_lease).then_some(answer)
 }
 
-/// The gateway writes numbers as text, and leaves out zeros.
+/// Parses a number from etcd's JSON gateway, which encodes numbers as strings and omits fields that are zero.
 fn number(value: &Value) -> u64 {
     value.as_str().map_or(0, |text| text.parse().expect("a number"))
 }
@@ -144,7 +145,8 @@ impl EtcdSequence {
         }
     }
 
-    /// At most one key is created: etcd promises no order among keys of the same revision.
+    /// Generates random operations for a transaction. They create at most one key, because etcd does not
+    /// order keys of the same revision.
     fn operations(&self, choices: &mut Choices) -> Vec<KeyOperation> {
         let first = choices.below(3) as usize;
         let mut all = vec![
@@ -185,7 +187,8 @@ impl Sequence for EtcdSequence {
     type Machine = EtcdKeyspace;
     const SERVER: ServerKind = ServerKind::Etcd;
     const LOCK: &str = "etcd";
-    /// Leases last whole seconds, and etcd ends them up to half a second late.
+    /// The time between rounds of commands. It avoids the half second after each whole second, in which etcd
+    /// may not yet have expired a lease.
     const ROUND: Span = Span::from_millis(1_900);
 
     fn new(number: u64) -> EtcdSequence {

@@ -1,8 +1,9 @@
-//! Runs sequences against a real server and against a simulated member of the replicated log.
+//! Sends the same random command sequences to a real etcd or ZooKeeper and to its simulated model, and
+//! compares the answers.
 //!
-//! The sequences run as a client inside the simulator, so the model is the whole server that scenarios
-//! use, with its deadlines and its disk. They take their steps in rounds. Between two rounds the same time
-//! passes for both servers, and once both are killed and started again.
+//! The sequences run as a client inside the simulator, so they test the complete simulated server, including
+//! its timers and disk. Commands are sent in rounds, and both servers' clocks advance equally between rounds.
+//! Both servers are restarted once along the way.
 
 use crate::real_server::RealServer;
 use crate::sequences::{Choices, batches};
@@ -19,31 +20,32 @@ use std::ops::Range;
 use std::sync::mpsc::{Sender, channel};
 
 const ROUNDS: u64 = 8;
-/// The model has elected its leader by then.
+/// The delay before the first command, which lets the simulated server elect itself leader.
 const START: Span = Span::from_secs(5);
 const PATIENCE: Span = Span::from_secs(10);
 
-/// The error describes a difference between the two servers.
+/// `Ok` if the real server and the model agree; otherwise a description of the difference.
 pub type Agreed = Result<(), String>;
 
-/// One sequence of commands, on keys and sessions of its own.
+/// A random command sequence to send to a real server and its model. Each sequence uses its own keys and
+/// sessions.
 pub trait Sequence: 'static {
     type Machine: StateMachine;
     const SERVER: ServerKind;
-    /// The lock whose servers are the model.
+    /// The name of the built-in lock whose simulated server is compared with the real one.
     const LOCK: &str;
-    /// The time between two rounds. No lease may end so shortly before a round that it depends on the
-    /// real server's tick.
+    /// The time between rounds of commands. No lease may expire just before a round, because the real server
+    /// notices expiry only at its next tick.
     const ROUND: Span;
 
     fn new(number: u64) -> Self;
-    /// A query that changes nothing.
+    /// A read-only query, used to wait until the simulated server is back after a restart.
     fn probe() -> <Self::Machine as StateMachine>::Query;
     async fn step(&mut self, both: &mut Both<Self::Machine>, choices: &mut Choices) -> Agreed;
     async fn compare_state(&mut self, both: &mut Both<Self::Machine>) -> Agreed;
 }
 
-/// The two servers.
+/// A real server, and a client of the simulated server that it is compared with.
 pub struct Both<M> {
     pub real: RealServer,
     /// A connection to the real server that all sequences may use.
@@ -67,7 +69,7 @@ impl<M: StateMachine> Both<M> {
         answered(self.model.query(Purpose::Status, query, self.env.mono() + PATIENCE).await)
     }
 
-    /// Compares whether a watch has fired.
+    /// Checks that the model's watch has fired if and only if the real server's has (`has_fired`).
     pub async fn same_watch(&mut self, watch: M::Watch, has_fired: bool) -> Agreed
     where
         M::Watch: Debug,
@@ -88,8 +90,9 @@ impl<M: StateMachine> Both<M> {
     }
 }
 
-/// Runs `count` sequences, and checks that each of `kinds` of answers came up. The model's clock is fast by
-/// `ppm`, to plant a difference.
+/// Runs `count` command sequences on the real server and the model. Fails if their answers differ, or if one
+/// of the answer `kinds` never occurs. A non-zero `ppm` speeds up the model's clock, to test that differences
+/// are detected.
 pub fn compare<S: Sequence>(count: u64, ppm: u64, kinds: &[&str]) -> Agreed {
     let (catalogue, mut seen) = (fencepost::catalogue(), BTreeMap::<String, u64>::new());
     for (index, numbers) in batches(count).enumerate() {
@@ -169,7 +172,8 @@ async fn rounds<S: Sequence>(both: &mut Both<S::Machine>, numbers: Range<u64>, r
             both.shared = None;
             both.env.sleep(Span::from_millis(60)).await;
             both.model_query(S::probe()).await?;
-            // Both count their leases anew from when they serve again.
+            // After a restart, the real server and the model both restart their lease timers, so measure time
+            // from here.
             (model_time, real_time) = (both.env.mono(), both.real.now());
         }
         (model_time, real_time) = (model_time + S::ROUND, real_time + S::ROUND);

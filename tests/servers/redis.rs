@@ -1,5 +1,5 @@
-//! The commands that locks send to Redis, with time passing and a restart. Both servers have to send the
-//! same bytes. The tests in `conformance` try far more commands, but only in real time.
+//! Tests that the Redis model and a real Redis send identical replies to lock commands, across expiries and a
+//! restart. The tests in `conformance` cover far more commands, but only in real time.
 
 use crate::real_server::RealServer;
 use crate::sequences::{Choices, batches, sequence_count};
@@ -12,10 +12,12 @@ use std::ops::Range;
 
 const ROUNDS: u64 = 8;
 const ROUND: Span = Span::from_millis(500);
-/// Times to live that end just before a round, with it, or just after it.
+/// TTLs in milliseconds. Commands are sent every 500 ms, so keys expire just before, at or just after a later
+/// command.
 const MILLIS: [&str; 7] = ["1", "499", "500", "501", "999", "1000", "2200"];
 
-/// `#` is the number of the sequence, `$t` a time to live, `$v` a value, and `~` a space in a word.
+/// Templates for random commands. `#` stands for the number of the command sequence, `$t` for a TTL, `$v` for
+/// a value, and `~` for a space within an argument.
 const COMMANDS: &[&str] = &[
     "SET #key $v NX PX $t",
     "SET #key $v NX PX $t; PTTL #key",
@@ -46,7 +48,7 @@ const STATE: &str = "MGET #key #count; HGETALL #holds; LRANGE #signal 0 -1; PEXP
 struct Pair {
     real: RealServer,
     model: RespServer,
-    /// By how many nanoseconds the model's clock has been put ahead.
+    /// The offset added to the model's wall clock, in nanoseconds.
     ahead: i64,
     clients: BTreeMap<(u64, u64), Client>,
     expected: BTreeMap<ClientId, Vec<u8>>,
@@ -55,7 +57,8 @@ struct Pair {
 struct Client {
     real: StoreLink,
     model: ClientId,
-    /// It may be blocked until this round. Commands that wait behind it would run at the server's next tick.
+    /// The first round of commands in which this client may send again after a `BLPOP`. Real Redis would
+    /// delay commands queued behind it until its next tick.
     busy_until: u64,
 }
 
@@ -68,7 +71,8 @@ impl Pair {
         output.into_iter().for_each(|(client, bytes)| self.expected.entry(client).or_default().extend(bytes));
     }
 
-    /// Sends commands by one client of a sequence, and compares what all of its clients receive.
+    /// Sends one client's commands to the real Redis and to the model, and compares what each client of that
+    /// command sequence receives.
     fn send(&mut self, (number, client): (u64, u64), round: u64, commands: &str) -> Result<(), String> {
         let connect = || Client { real: self.real.connect(), model: self.model.connect(), busy_until: 0 };
         let client = self.clients.entry((number, client)).or_insert_with(connect);
@@ -86,7 +90,8 @@ impl Pair {
             for (_, client) in self.clients.range((number, 0)..(number + 1, 0)) {
                 let real = std::mem::take(self.real.unread(client.real));
                 let model = self.expected.remove(&client.model).unwrap_or_default();
-                // The answer to `HELLO` names the version and the connection.
+                // Do not compare replies to `HELLO`, which contain the server's version and the connection
+                // id.
                 if real != model && !command.starts_with("HELLO") {
                     let (real, model) = (real.escape_ascii(), model.escape_ascii());
                     return Err(format!("round {round}: {command}\n  real:  {real}\n  model: {model}"));
@@ -96,13 +101,15 @@ impl Pair {
         Ok(())
     }
 
-    /// The real server starts from the snapshot that it has written.
+    /// Restarts the real Redis and the model. With `keeps_data`, the real one reloads a snapshot taken just
+    /// before.
     fn restart(&mut self, keeps_data: bool) {
         let link = self.real.connect();
         self.real.send(link, b"SAVE\r\n");
         assert_eq!(self.real.unread(link), b"+OK\r\n");
         self.real.restart(keeps_data);
-        // The tracer gives each program a slightly different wall clock.
+        // Align the model's wall clock with the restarted server's, because each traced process gets a
+        // slightly different clock.
         let link = self.real.connect();
         self.real.send(link, b"TIME\r\n");
         let time = String::from_utf8_lossy(self.real.unread(link)).into_owned();
@@ -114,7 +121,8 @@ impl Pair {
     }
 }
 
-/// The model's clock gains `gain` in each round, to plant a difference.
+/// Runs these command sequences on a real Redis and on the model, and fails if a reply differs. A non-zero
+/// `gain` makes the model's clock run fast, to test that differences are detected.
 fn compare(batch: u64, numbers: Range<u64>, gain: Span) -> Result<(), String> {
     let real = RealServer::start(ServerKind::Redis);
     let model = RespServer::new(real.wall());

@@ -30,7 +30,7 @@ impl Choices {
     }
 }
 
-/// Splits the numbers of `count` sequences into the groups that share one server.
+/// Splits `0..count` into batches of command sequences. Each batch runs on one server.
 pub fn batches(count: u64) -> impl Iterator<Item = std::ops::Range<u64>> {
     const SIDE_BY_SIDE: u64 = 250;
     (0..count).step_by(SIDE_BY_SIDE as usize).map(move |first| first..count.min(first + SIDE_BY_SIDE))

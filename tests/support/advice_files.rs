@@ -1,10 +1,12 @@
-//! Generates advice files from all presets and locks, deployments, gates, providers and figures.
+//! Generates input files for `fencepost advise` that combine all presets, locks, deployments and
+//! environments.
 
 use std::fmt::Write;
 
 /// Deterministic choices for one generated advice file.
 struct Draw {
-    /// The index of the file's combination of options. Each call of `in_turn` consumes one digit of it.
+    /// The index of the file's combination of options, as a mixed-radix number. Each call of `in_turn`
+    /// consumes one digit.
     combination: usize,
     state: u64,
 }
@@ -18,12 +20,13 @@ const COMBINATIONS: usize = KINDS * REPLICAS.len() * PERSISTENCE.len() * GATES.l
 
 impl Draw {
     fn of(file: u64) -> Draw {
-        // A prime number as stride mixes the combinations, so that the first few files differ in
-        // everything.
+        // Step through the option combinations with a prime stride, so that even the first few files differ
+        // widely.
         Draw { combination: (file as usize * 1_039) % COMBINATIONS, state: file }
     }
 
-    /// Takes one of several values, so that every combination of them comes up equally often.
+    /// Picks an index below `count`. Across all generated files, every combination of these picks occurs
+    /// equally often.
     fn in_turn(&mut self, count: usize) -> usize {
         let choice = self.combination % count;
         self.combination /= count;

@@ -1,4 +1,4 @@
-//! Client code that is part of a test.
+//! Lets a test write the behaviour of a simulated client as an async closure, called its script.
 
 use fencepost_lock::{Env, Guard, LocalBoxFuture, ObservedEnv, Owner, Released, Reply, Workload};
 use fencepost_model::{Call, LockId, Mode, OpTag, Plan, ProcessId, Span, WorkloadSpec};
@@ -22,7 +22,7 @@ const LINE: u32 = u32::MAX;
 /// One hour in nanoseconds. The uptimes of consecutive simulated machines differ by this much.
 const HOUR: u64 = 3_600_000_000_000;
 
-/// A client as its script sees it.
+/// The handle through which a test script acts as a simulated client.
 pub struct ScriptedClient {
     /// The only owner in this client.
     pub owner: Owner<SimEnv>,

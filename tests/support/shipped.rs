@@ -30,8 +30,8 @@ pub fn shipped_scenarios() -> Vec<Scenario> {
     scenarios
 }
 
-/// The scenarios that run quickly, for tests that run all of them. Two files of the comparison are
-/// enough, because all of them have the same locks.
+/// The scenarios that are fast enough for tests to loop over. Includes only two from the `comparison` suite,
+/// whose scenarios all use the same locks.
 pub fn quick_scenarios() -> Vec<Scenario> {
     let speaks = |scenario: &Scenario| {
         let compares = scenario.path.contains("/comparison/");

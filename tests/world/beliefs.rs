@@ -126,7 +126,7 @@ fn a_suspended_owner_believes_on() {
 fn a_fast_clock_reaches_its_deadline_early() {
     let run =
         single_holder("ttl = '2s'", "9s").fault("at = '1s'\ndrift = { who = 'c1', ppm = '500000ppm' }").run();
-    // The remaining 998 ms pass at one and a half times the speed.
+    // The client's clock runs through the remaining 998 ms of the lease at 1.5 times the normal speed.
     assert_eq!(run.time_of("belief 0 ended: DeadlinePassed"), Instant(1_665_333_334));
 }
 
@@ -136,9 +136,10 @@ fn a_promise_runs_out_by_the_stores_oscillator() {
     let ran_out =
         |fault: &str| single_holder("ttl = '2s'", "9s").fault(fault).run().time_of("grant 0 ran out");
     assert_eq!(ran_out("at = '0s'\ndrift = { who = 'c1', ppm = '500000ppm' }"), Instant(2_003_000_000));
-    // (3 ms × 1.001 + 2 s) / 1.001, rounded up to the next nanosecond.
+    // On the store's fast clock, the grant expires at (3 ms × 1.001 + 2 s) / 1.001, rounded up to a
+    // nanosecond.
     assert_eq!(ran_out("at = '0s'\ndrift = { who = 'store', ppm = '1000ppm' }"), Instant(2_001_001_999));
-    // The remaining 1.003 s take twice as long.
+    // With the store's clock at half speed, the remaining 1.003 s of the lease take twice as long.
     assert_eq!(ran_out("at = '1s'\ndrift = { who = 'store', ppm = '-500000ppm' }"), Instant(3_006_000_000));
     assert_eq!(ran_out("at = '1s'\njump = { who = 'store', by = '+1h' }"), Instant(2_003_000_000));
     // A grant keeps running out while the store's machine is suspended.
@@ -160,7 +161,7 @@ fn a_promise_ends_once() {
         .run();
     assert_eq!(run.time_of("grant 0 extended"), Instant(1_005_000_000));
     assert_eq!(run.times_of("grant 0 ran out"), [Instant(3_005_000_000)]);
-    // The extension was sent at 1.004 s.
+    // The new deadline counts from 1.004 s, when the extension was sent.
     assert_eq!(run.time_of("belief 0 ended: DeadlinePassed"), Instant(1_004_000_000 + DEADLINE_OF_2S.0));
 }
 

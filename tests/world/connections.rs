@@ -63,8 +63,8 @@ fn a_server_that_is_dead_refuses() {
     assert_eq!(run.lines(&["c1:", "store: heard"]), ["102ms c1: hello refused"]);
 }
 
-/// The machine has accepted the connection although its process is paused. If the process then
-/// dies, the client must not wait for its whole time-out.
+/// If a paused server is killed after its kernel has accepted a connection, the client notices without
+/// waiting for its time-out.
 #[test]
 fn a_server_that_is_killed_while_it_stands_still_refuses_whoever_waits_for_it() {
     let run = ScriptedRun::with_echo()
@@ -94,7 +94,7 @@ fn a_cut_holds_back_what_is_under_way_and_the_server_gets_it_after_the_heal() {
     let run = asks_at_99_5_ms("500ms").fault("at = '100ms'\npartition = { who = 'c1', hold = '1s' }").run();
     assert_eq!(
         run.lines(CLIENT_AND_STORE)[2..],
-        // Sent at 99.5 ms and retransmitted 200, 600 and 1400 ms later.
+        // The request is sent at 99.5 ms, and retransmitted 200, 600 and 1400 ms later.
         ["599ms 500us c1: two unknown", "1s 500ms 500us store: heard two", "1s 500ms 500us store: lost c1",]
     );
 }
@@ -139,7 +139,7 @@ fn a_one_way_cut_holds_back_one_way_only() {
     for (who, direction) in [("store", "from"), ("c1", "to")] {
         let run = cut(who, direction);
         assert_eq!(run.lines(&["store: heard two"]), ["100ms 500us store: heard two"], "{direction} {who}");
-        // The reply was sent at 100.5 ms.
+        // Retransmissions of the blocked reply count from 100.5 ms, when it was first sent.
         assert_eq!(
             run.lines(&["c1: answered two"]),
             ["1s 501ms 500us c1: answered two"],
@@ -355,8 +355,8 @@ fn a_connection_keeps_its_order() {
     assert!(caught_up > 0, "in no seed was the second message drawn to be faster than the first");
 }
 
-/// Messages that a partition has held back also arrive in order, and once. A long partition often
-/// holds back both messages, a short one only the first.
+/// Messages delayed by a partition arrive in order and exactly once, whether it delays all of them or only
+/// the first.
 #[test]
 fn a_connection_keeps_its_order_after_a_cut() {
     for (after, hold) in [("3ms", "300ms"), ("7ms", "8ms")] {

@@ -7,12 +7,13 @@ use fencepost_model::Span;
 
 const SERVERS: &[&str] = &["a: linked", "a: hears", "a: unlinked", "b:"];
 
-/// One client that sends each word so that it reaches `a` at this time, in milliseconds.
+/// Builds a run with one client, which sends each command so that it reaches server `a` at the given time in
+/// milliseconds.
 fn send_words(words: &'static [(u64, &'static str)]) -> ScriptedRun {
     ScriptedRun::with(ServerPair).client("c1", move |me| async move {
         let begin = me.env().mono();
         for (at, word) in words {
-            // Each word uses a new connection, which takes 2 ms to open.
+            // Send 3 ms early: opening a connection takes 2 ms, and delivery 1 ms.
             me.env().sleep_until(begin + Span::from_millis(at - 3)).await;
             let _ = me.ask(word, "4ms").await;
         }
@@ -67,7 +68,8 @@ fn messages_arrive_in_order_and_once() {
             fencepost_lock::join_all(MANY.iter().map(|(at, word)| say(*at, word))).await;
         });
         let run = play.run();
-        // The client's connections may overtake each other, but messages on the link may not.
+        // Compare with the order in which `a` forwarded the messages, because the client's requests may
+        // overtake each other.
         let (written, heard) = (words(&run, "a: writes"), words(&run, "b: hears"));
         assert_eq!(written.len(), 7, "seed {seed}");
         assert_eq!(written, heard, "seed {seed}");
@@ -88,7 +90,7 @@ fn a_cut_holds_messages_back_and_they_arrive_after_it_in_order() {
     let run = send_words(&[(10, "open"), (150, "one"), (160, "two"), (1_200, "three")]).fault(CUT).run();
     assert_eq!(
         run.lines(SERVERS)[2..],
-        // Sent at 150 ms and retransmitted 200, 600 and 1400 ms later.
+        // The first message is sent at 150 ms, and retransmitted 200, 600 and 1400 ms later.
         ["1s 551ms b: hears one", "1s 561ms b: hears two", "1s 561ms b: hears three"]
     );
 }
@@ -104,15 +106,16 @@ fn a_cut_that_lasts_longer_than_streams_try_breaks_the_link() {
     assert_eq!(run.lines(SERVERS)[2..], ["2s 150ms a: unlinked"]);
 }
 
-/// The next message on a link that the other server has given up is answered with a reset.
+/// If one server has timed out a link, its peer finds out through a reset when it next sends.
 #[test]
 fn an_end_that_was_not_told_learns_of_it_when_it_writes() {
     let run = send_words(&[(10, "open"), (50, "echo back"), (1_000, "lost")])
         .network("give-up = '2s'")
-        // The echo is in flight when the partition begins, and is given up before it ends.
+        // The partition blocks `b`'s reply for so long that `b` gives up on the link.
         .fault("at = '51ms 500us'\npartition = { who = 'a', from = 'b', hold = '2500ms' }")
         .run();
-    // `lost` was written at 1 s. The retransmission at 4 s is the first one after the partition.
+    // Server `a` sends at 1 s. Its first retransmission after the partition, at 4 s, is answered with a
+    // reset.
     assert_eq!(
         run.lines(SERVERS)[2..],
         ["51ms b: hears echo back", "2s 51ms b: unlinked", "4s 2ms a: unlinked"],
@@ -155,7 +158,7 @@ fn a_power_cut_is_silence() {
     let silent = send_words(&[(10, "open"), (150, "close")]).fault(cut).run();
     assert_eq!(silent.lines(SERVERS)[2..], Vec::<String>::new());
     let writes = send_words(&[(10, "open"), (150, "lost")]).fault(cut).run();
-    // Retransmitted 1400 ms later, and reset by the restarted server.
+    // The message is retransmitted after 1400 ms, and the restarted server answers with a reset.
     assert_eq!(writes.lines(SERVERS)[2..], ["1s 552ms a: unlinked"]);
     let gives_up = send_words(&[(10, "open"), (150, "lost")]).network("give-up = '500ms'").fault(cut).run();
     assert_eq!(gives_up.lines(SERVERS)[2..], ["650ms a: unlinked"]);

@@ -46,7 +46,7 @@ fn a_killed_client_starts_a_new_life() {
     assert_eq!(run.times_of("c1: works")[1], Instant(3_500_000_000));
 }
 
-/// The restart is due while the machine is suspended, so it comes when the machine wakes up.
+/// A process restart that falls due while the machine is suspended happens when the machine wakes up.
 #[test]
 fn nothing_starts_on_a_machine_that_sleeps() {
     let run = ScriptedRun::with_echo()
@@ -78,7 +78,7 @@ fn a_new_life_waits_for_the_lease_of_the_old_one() {
         .client("c1", |me| async move { me.hold("500ms").await })
         .run();
     assert_eq!(run.lines(&["belief 0"]), ["4ms belief 0 of c1.1", "104ms belief 0 ended: Died"]);
-    // Granted at 3 ms for 3 s. The key lives through the last whole millisecond.
+    // The lock was granted at 3 ms for 3 s, so the restarted client cannot get it until after 3.003 s.
     assert!(run.time_of("belief 1 of c1.1") > Instant(3_003_000_000), "{}", run.all());
     assert!(run.time_of("belief 1 of c1.1") < Instant(3_200_000_000), "{}", run.all());
     let lives: Vec<u16> = run.result.history.iter().filter_map(started_in).collect();
@@ -197,7 +197,8 @@ fn a_paused_process_that_is_killed_and_restarted_runs() {
     assert_eq!(run.lines(&["c1:"])[..3], ["0s c1: life 0", "2s 500ms c1: life 1", "3s 500ms c1: works"]);
 }
 
-/// The scheduled end of a pause from before a restart does not resume the new process from a later pause.
+/// If a paused process is restarted and paused again, the scheduled end of the first pause does not end the
+/// second.
 #[test]
 fn a_pause_of_the_dead_wakes_nobody() {
     let run = ScriptedRun::with_echo()
@@ -353,7 +354,8 @@ fn a_server_that_panics_is_dead() {
     assert!(run.verdict(property_name::WELL_BEHAVED).is_violated());
 }
 
-/// Many clients may be busy at the same instant. That must not look like one client that spins.
+/// Ten thousand clients that read the clock at the same instant are not mistaken for one client in a busy
+/// loop.
 #[test]
 fn a_crowd_does_not_spin() {
     let run = ScriptedRun::with_echo()

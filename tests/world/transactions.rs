@@ -6,8 +6,8 @@ use fencepost_catalogue::trivial;
 use fencepost_model::{Access, ClientEvent, Commit, Event, EventKind, Gate, OpTag, ResourceEvent, Span};
 use fencepost_sim::RunOptions;
 
-/// Two clients. The first writes at once and commits after two seconds. The second starts after
-/// half a second, and reads, writes and commits.
+/// Builds a run with two clients. The first writes at once and commits after two seconds. The second starts
+/// after half a second, and reads, writes and commits.
 fn two_writers() -> ScriptedRun {
     let play = ScriptedRun::with(trivial::NoLock).commit(Commit::BeforeRelease).clients(2);
     play.workload("resource-timeout = '4s'")
@@ -53,7 +53,7 @@ fn a_write_waits_for_the_commit_and_a_read_does_not() {
     assert!(run.has_line("c1: then wrote Err(Unknown)"), "the transaction is over\n{}", run.all());
 }
 
-/// The second owner waits for the first commit. Then its write is refused, because the version has
+/// A second writer blocks until the first one commits, and is then rejected because the row's version has
 /// changed.
 #[test]
 fn a_waiter_is_ruled_on_by_committed_data() {

@@ -3,12 +3,12 @@
 use crate::{LockState, assumptions};
 use fencepost_model::{Evidence, Instant, Standing, TenureId, UnclearReason, Verdict, Violation};
 
-/// The maximum number of violations to keep. Violations that no exceeded assumption excuses are exempt from
-/// this limit.
+/// The maximum number of violations kept per property. Only violations that a broken assumption excuses are
+/// dropped beyond this limit.
 const KEPT: usize = 8;
 
-/// The violations that one property has found. Only the first one is kept for each site and set of
-/// exceeded assumptions, so that one inside the claims is not lost behind a hundred excused ones.
+/// The violations that one property has found. Only the first is kept for each location and set of broken
+/// assumptions, so that excused violations cannot crowd out one that is the lock's fault.
 #[derive(Debug)]
 pub struct Findings {
     property: &'static str,
@@ -48,7 +48,8 @@ impl Findings {
         self.unclear.get_or_insert(why);
     }
 
-    /// Ends the open overlaps that this tenure takes part in.
+    /// Sets the end time of each reported mutual-exclusion violation that involves this tenure and is still
+    /// ongoing.
     pub fn overlap_ended(&mut self, tenure: TenureId, at: Instant) {
         for (_, violation) in &mut self.violations {
             if let Evidence::Overlap { first, second, until: until @ None, .. } = &mut violation.evidence

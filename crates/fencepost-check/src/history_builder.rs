@@ -37,7 +37,8 @@ pub struct HistoryBuilder {
 }
 
 impl HistoryBuilder {
-    /// A single store, whose promises end with a release. The lock claims nothing.
+    /// An empty history for a single-server lock that claims no properties. A release legitimately ends a
+    /// grant.
     pub fn new() -> HistoryBuilder {
         let role = |name: &str| match name {
             "resource" => ProcessRole::Resource,
@@ -228,7 +229,7 @@ impl HistoryBuilder {
         self.decided(tenure, Access::Read { version }, sent, true)
     }
 
-    /// The resource accepts a write that starts from a version.
+    /// Adds an accepted write that is based on version `parent`.
     pub fn writes(self, tenure: &str, parent: u64) -> HistoryBuilder {
         let sent = self.now;
         self.decided(tenure, Access::Write { parent, version: parent + 1 }, sent, true)
@@ -244,7 +245,7 @@ impl HistoryBuilder {
         self.decided(tenure, Access::Stage { parent, version: parent + 1 }, sent, true)
     }
 
-    /// The resource commits a transaction whose first write started from a version.
+    /// Adds the commit of a transaction whose first write was based on version `parent`.
     pub fn commits(self, tenure: &str, parent: u64) -> HistoryBuilder {
         let sent = self.now;
         self.decided(tenure, Access::Commit { parent, version: parent + 1 }, sent, true)
@@ -270,14 +271,14 @@ impl HistoryBuilder {
         self.decided(tenure, Access::Write { parent, version: parent + 1 }, sent, false)
     }
 
-    /// The last operation at the resource reaches it again.
+    /// Adds a duplicate delivery of the last operation at the resource.
     pub fn and_again(self) -> HistoryBuilder {
         let last = self.events.iter().rev().find(|event| matches!(event.kind, EventKind::Resource(_)));
         let kind = last.expect("something was decided").kind.clone();
         self.tell(kind)
     }
 
-    /// A node processes a message of the tenure's attempt, without changing the tenure.
+    /// Adds an event in which `node` processes a request from this tenure's owner without changing the lock.
     pub fn processed(self, tenure: &str, node: &str, sent: &str) -> HistoryBuilder {
         let tag = self.tag(tenure);
         self.row(node, Some((tag, instant(sent))))

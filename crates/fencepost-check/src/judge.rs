@@ -238,7 +238,7 @@ mod tests {
         assert_eq!(reported, table);
     }
 
-    /// An excused violation must not hide a later one inside the claims.
+    /// A violation that a broken assumption excuses must not hide a later one that is the lock's fault.
     #[test]
     fn the_first_violation_of_each_standing_is_kept_and_inside_comes_first() {
         let no_eviction = (Assumption::NoEviction, Quantity::Times(0));

@@ -39,7 +39,8 @@ pub struct Rules {
 /// Extra time in the final fault-free period, so that a missed time limit is detected before the run ends.
 const SLACK: Span = Span::from_secs(1);
 
-/// The messages of one call that follow each other, each with a sync: three round trips.
+/// The number of sequential messages allowed for in one lock call: three round trips. Each may need a disk
+/// sync.
 const HOPS: u64 = 6;
 
 impl Rules {
@@ -64,7 +65,8 @@ impl Rules {
                 claims.push(Claim { property, alternatives: vec![vec![]] });
             }
         }
-        // A claim without alternatives withdraws one that the service level implies.
+        // Drop claims with an empty `alternatives` list. A lock uses these to opt out of a property that its
+        // service level would imply.
         claims.retain(|claim| !claim.alternatives.is_empty());
         let sites = [Site::Resource, Site::Provider].into_iter().filter(|_| plan.workload.provider.is_some());
         let of_site = |site| {
@@ -130,7 +132,7 @@ impl Rules {
 }
 
 impl Default for Rules {
-    /// A single store that keeps each promise until the lock is released, and claims nothing.
+    /// The rules for a single-server lock that claims no properties. A release legitimately ends a grant.
     fn default() -> Rules {
         Rules {
             rightful_ends: &[EndReason::Released],
@@ -289,8 +291,8 @@ mod tests {
         assert_eq!(words(false), [""; 0]);
     }
 
-    /// The claim assumes an early commit only if owners work in transactions that the gate does not
-    /// order.
+    /// `no-lost-update` assumes commit before release only if owners use transactions and the resource does
+    /// not serialise them.
     #[test]
     fn no_lock_orders_updates_that_are_committed_late() {
         let claims = |_: &fencepost_model::ClaimContext<'_>| {

@@ -1,5 +1,5 @@
-//! `fencepost-copy FROM TO` copies a folder from or to an object store. `fencepost merge` starts it
-//! if the parts of a sweep are in one.
+//! `fencepost-copy FROM TO` copies a folder to or from an object store. `fencepost merge` uses it to download
+//! the results of a sweep that was split between machines.
 
 use futures_util::{StreamExt, TryStreamExt};
 use object_store::path::Path as Key;
@@ -23,7 +23,8 @@ come from the usual variables, such as AWS_ACCESS_KEY_ID, AWS_REGION and AWS_END
 const WRONG: u8 = 254;
 /// The maximum number of files, or of pieces of one file, that are copied at the same time.
 const AT_ONCE: usize = 16;
-/// The file that makes a folder a stored run. It is uploaded last, so that nobody reads half a run.
+/// The file that marks a folder as a stored run. It is uploaded last, so that readers never see a partial
+/// upload.
 const HEAD: &str = "run.json";
 
 fn main() -> ExitCode {

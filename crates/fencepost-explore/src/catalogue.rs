@@ -46,7 +46,8 @@ struct NamedSystem {
 
 /// The folder of scenarios that compare all locks.
 pub const COMPARISON: &str = "comparison";
-/// The folder with a scenario for each pattern and workload. They run as a part of the comparison.
+/// The folder of scenarios that show locking patterns and application workloads. They run along with the lock
+/// comparison.
 pub(crate) const PATTERNS: &str = "patterns";
 
 /// A scenario that is compiled into the binary, so that it runs without a checkout.
@@ -68,7 +69,8 @@ impl Catalogue {
     pub fn with(mut self, name: &str, system: impl SimSystem + 'static) -> Catalogue {
         assert!(self.system(name).is_none(), "two locks are called `{name}`");
         let own = system.descriptor().name;
-        // Leaking is harmless: a process makes one catalogue with few names.
+        // Leak the name to make it `'static`. This is harmless: a process builds one catalogue with few
+        // names.
         let name = if own == name { own } else { Box::leak(name.to_owned().into_boxed_str()) };
         self.systems.push(NamedSystem { name, system: Box::new(system) });
         self
@@ -87,7 +89,7 @@ impl Catalogue {
         self
     }
 
-    /// Whether a lock ships with fencepost, or counts as if it did.
+    /// Whether the lock is built in, that is, was added before `mark_as_shipped`.
     pub(crate) fn is_shipped(&self, name: &str) -> bool {
         self.systems.iter().take(self.shipped).any(|entry| entry.name == name)
     }
@@ -135,7 +137,8 @@ impl Catalogue {
         self
     }
 
-    /// Watches the runs of searches, margins and shrinking from outside, to detect code that hangs.
+    /// Sets the monitor through which another thread detects lock code that hangs during a search or
+    /// shrinking.
     #[must_use]
     pub fn with_plan_monitor(mut self, watch: Arc<PlanMonitor>) -> Catalogue {
         self.plan_watch = Some(watch);

@@ -12,7 +12,8 @@ use toml::Table;
 /// The numbers of contenders.
 pub const CROWDS: [u64; 9] = [1, 3, 10, 30, 100, 300, 1_000, 3_000, 10_000];
 
-/// The simulated time of all clients of a run together, so that small crowds run for longer.
+/// Divided by the number of clients to give a run's simulated length, so that runs with few clients last
+/// longer.
 const CLIENT_TIME: Span = Span::from_secs(300);
 
 /// Measures one run of a variant with `count` clients and without faults.

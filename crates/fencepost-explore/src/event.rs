@@ -40,9 +40,9 @@ pub struct Started {
     /// The number of variants in all scenarios together.
     pub rows: u64,
     pub runs: u64,
-    /// The requested seeds; `None` uses those that each scenario declares.
+    /// The requested seeds; `None` to use each scenario's own number of seeds.
     pub seeds: Option<Seeds>,
-    /// The part of the sweep that is run here; `None` for all.
+    /// The part of a split sweep that this machine runs; `None` if the sweep is not split.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub partition: Option<Partition>,
     /// Length of the longest scenario id and variant name, to align tables printed row by row.
@@ -58,7 +58,7 @@ pub struct Row {
     /// The planted defects. A gate that is flawed on purpose counts as one.
     pub defects: Vec<String>,
     pub path: String,
-    /// How users name the scenario: by its id, or by its path if the id is not in the index.
+    /// The scenario's name on the command line: its id, or its path if it cannot be found by id.
     pub called: String,
     #[serde(serialize_with = "hex")]
     pub scenario_digest: u64,
@@ -68,7 +68,7 @@ pub struct Row {
     /// The number of requested seeds that belong to this part of the sweep.
     #[serde(skip)]
     pub here: u64,
-    /// The part of the seeds that was run here; `None` for all.
+    /// The part of a split sweep that this machine ran; `None` if the sweep was not split.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub partition: Option<Partition>,
     /// The worst status among the properties and `sometimes` conditions of this variant.
@@ -191,7 +191,8 @@ impl Summary {
         self.exit = self.exit.worst(status.exit());
     }
 
-    /// Adds what is known only at the end: the repeated runs, and whether the sweep was stopped.
+    /// Completes the summary with the results of the determinism checks, and whether the sweep was stopped
+    /// early.
     pub(crate) fn close(&mut self, repeated: u64, not_repeated: u64, stopped: bool) {
         (self.repeated, self.not_repeated, self.stopped) = (repeated, not_repeated, stopped);
         if not_repeated > 0 {
@@ -237,7 +238,8 @@ mod tests {
     use fencepost_model::Gate;
     use std::path::Path;
 
-    /// A flawed gate appears in the list of defects, because stored results are judged from that list alone.
+    /// A deliberately flawed check at the resource is listed as a planted defect, because stored results are
+    /// judged from that list alone.
     #[test]
     fn a_variant_with_a_flaw_has_something_in_its_list_of_defects() {
         let catalogue = testing::catalogue();

@@ -25,16 +25,16 @@ pub enum Opinion {
     Expected,
     /// The property broke as expected, in a variant with a planted defect.
     Planted,
-    /// It should have broken but did not, and not all declared seeds were run.
+    /// The property was expected to break and has not, but some of the scenario's seeds were not run.
     Deferred,
     /// Some run gave no clear verdict.
     Unclear,
     CheckerPanicked,
     /// The property broke, although the scenario does not expect that.
     Broke,
-    /// It broke inside the claims of the lock.
+    /// The property broke although all of the lock's assumptions held.
     BrokeInsideClaims,
-    /// It should have broken in some run, but never did.
+    /// The property was expected to break in some run, but never did.
     NeverBroke,
 }
 
@@ -57,7 +57,7 @@ pub enum SightOpinion {
     Seen,
     /// The condition names a fault that does not apply to this lock.
     NotOffered,
-    /// It never occurred, but not all declared seeds were run.
+    /// The condition has not occurred, but some of the scenario's seeds were not run.
     Deferred,
     NeverSeen,
 }
@@ -114,7 +114,7 @@ pub(crate) struct Counts {
     pub broken: u64,
     pub unclear: u64,
     pub not_offered: u64,
-    /// Whether some violation is inside the claims.
+    /// Whether some violation occurred although all of the lock's assumptions held.
     pub inside: bool,
     pub panicked: bool,
 }
@@ -224,7 +224,8 @@ mod tests {
         broken(&[StandingKind::Inside, StandingKind::Outside(vec![Assumption::BoundedPause])])
     }
 
-    /// The expectations of a file that lists the property under `said` for the variant `v`.
+    /// Builds expectations that list the test property for variant `v` under the `[expect]` key given by
+    /// `said`.
     fn saying(said: &str) -> Expectations {
         let mut expect = Expectations::default();
         expect.always.push(PROPERTY);

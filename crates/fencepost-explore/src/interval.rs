@@ -97,7 +97,8 @@ mod tests {
         close(10, 10, 0.7411, 1.0);
         close(0, 1000, 0.0, 0.002_991);
         for runs in [1, 10, 100, 3_000] {
-            // With any larger rate, n runs would show at least one hit with a probability of 95 %.
+            // The expected upper limit: the rate at which this many runs would show at least one hit with a
+            // probability of 95 %.
             let limit = 1.0 - 0.05_f64.powf(1.0 / runs as f64);
             assert!((exact_interval(0, runs).high - limit).abs() < 1e-4, "{runs}");
         }

@@ -67,12 +67,12 @@ pub struct LockDifference {
     pub property: &'static str,
     /// The scenario variants that show the difference, simplest first.
     pub rows: Vec<DifferentRow>,
-    /// The faults that the first example's violation needs; `None` if unknown.
+    /// The faults needed to reproduce the first example of this difference; `None` if unknown.
     pub needed: Option<Vec<FaultNeed>>,
 }
 
 pub struct DifferentRow {
-    /// The first run that shows the difference, as users type it.
+    /// The case id (`scenario/variant@seed`) of the first run that shows the difference.
     pub case: String,
     pub example: Example,
     /// The number of runs that violated the property: with the user's lock, and with the reference.
@@ -171,7 +171,7 @@ impl LockComparison {
     /// Finds out which faults each difference needs, with a few more runs.
     pub fn find_needed_faults(&mut self, catalogue: &Catalogue, index: &ScenarioIndex, runtime: Runtime) {
         for difference in &mut self.differences {
-            // A lock that hangs or ends the process must not be run outside a sweep.
+            // Do not rerun a case that may hang or crash the process: only a sweep can recover from that.
             if difference.property != name::WELL_BEHAVED {
                 let case = &difference.rows[0].case;
                 let found = necessary(catalogue, index, case, Some(difference.property), runtime);
@@ -223,7 +223,8 @@ fn reference_of<'a>(catalogue: &'a Catalogue, lock: &str, asked: Option<&str>) -
     }
 }
 
-/// Without a service level, four properties would not be judged, and their bugs would be no difference.
+/// Fails if the user's lock dropped the `service_level` of the lock that it derives from. Four properties
+/// would then go unchecked, and the comparison would miss their violations.
 fn check_service_level(catalogue: &Catalogue, lock: &str, reference: &str) -> Result<(), Refused> {
     let sheet = |name| catalogue.system(name).map(|system| system.descriptor());
     let has_level =
@@ -259,7 +260,8 @@ fn pairs(
         let name = external_locks::stand_in(own, &variant.name);
         match scenario.variants.iter().position(|other| other.name == name) {
             Some(other) => pairs.extend([place, other]),
-            // There is no counterpart if the resource checks tokens and the user's lock has none.
+            // Count the variant as skipped: its resource checks fencing tokens, which the user's lock does
+            // not issue.
             None => *left_out.entry("gate".to_owned()).or_default() += 1,
         }
     }
@@ -314,7 +316,8 @@ fn difference(reference: &Row, own: &Row) -> Option<(&'static str, DifferentRow)
     Some((tally.property, row))
 }
 
-/// Whether a property is violated at least twice as often, and not by chance.
+/// Whether the user's lock violates a property at least twice as often as the reference, by a statistically
+/// significant margin.
 fn is_more_often(own: u64, reference: u64, runs: u64) -> bool {
     own >= 2 * reference && exact_interval(own, runs).low > exact_interval(reference, runs).high
 }

@@ -22,8 +22,8 @@ impl Partition {
     pub(crate) fn takes(self, mut lane: Digest, seed: u64) -> bool {
         lane.write(b"partition");
         lane.fold(seed);
-        // Mix once more. Otherwise the low bits would correlate with the hash that selects runs to repeat,
-        // and one part in 8 would get all repeats.
+        // Hash once more. Otherwise the assignment to parts would correlate with the choice of runs for the
+        // determinism check, and one part in 8 would get all of those.
         lane.fold(0);
         lane.value() % self.of == self.part - 1
     }

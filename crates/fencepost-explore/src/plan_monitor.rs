@@ -41,7 +41,8 @@ pub struct ActivePlanCall {
 }
 
 impl PlanMonitor {
-    /// `lost`: plans that hang or end the process. They are reported instead of run.
+    /// Creates a monitor. The plans in `lost` are known to hang or crash the process, and are reported
+    /// instead of run.
     pub fn new(lost: Vec<(Plan, Finding)>) -> PlanMonitor {
         PlanMonitor { lost, ..PlanMonitor::default() }
     }
@@ -99,8 +100,8 @@ impl PlanMonitor {
         places.idle.push(place);
     }
 
-    /// Watches plans that are run as branches of one run. `run` calls its argument with each plan
-    /// before it is run.
+    /// Monitors plans that share a simulated prefix with `trunk`. `run` must pass each plan to its callback
+    /// before running it.
     pub(crate) fn over_branches<T>(
         &self,
         trunk: &Arc<Plan>,
@@ -147,7 +148,7 @@ impl fmt::Debug for PlanMonitor {
     }
 }
 
-/// The result for a plan that was not run. It says only that the code misbehaves.
+/// The result for a plan that was skipped because it hangs or crashes: only a violation of `well-behaved`.
 fn not_run(plan: &Plan, finding: &Finding) -> RunResult {
     let verdict = Verdict::Violated(vec![violation_by(finding)]);
     let report = PropertyReport { property: property_name::WELL_BEHAVED, verdict };

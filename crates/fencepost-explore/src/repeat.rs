@@ -29,7 +29,7 @@ struct Task {
 }
 
 impl Repeats {
-    /// Selects the runs to repeat from the rows of a sweep with these options.
+    /// Selects the runs of a finished sweep to repeat as a determinism check.
     pub fn of(work: &SweepWork<'_>, rows: &[Row], options: SweepOptions) -> Repeats {
         assert_eq!(work.lanes.len(), rows.len(), "every lane has its row");
         let tasks = rows.iter().enumerate().flat_map(|(index, row)| tasks_of(index, row)).collect();
@@ -56,7 +56,8 @@ impl Repeats {
                     if let Some(watch) = self.options.watch {
                         watch.follow_this_thread(thread);
                     }
-                    // Repeat each run on the thread after the one that first ran it.
+                    // Repeat each run on the next-numbered thread, to expose results that depend on the
+                    // thread.
                     let mine = |task: &&Task| (task.sample.worker + 1) % threads == thread;
                     for task in self.tasks.iter().filter(mine) {
                         let seed = task.sample.seed;
@@ -76,7 +77,7 @@ impl Repeats {
     }
 }
 
-/// One task for each seed, even if there are several reasons to repeat it.
+/// Lists the runs of one scenario variant to repeat, with each seed at most once.
 fn tasks_of(index: usize, row: &Row) -> impl Iterator<Item = Task> + use<> {
     let standings = row.tally.properties.iter().flat_map(|property| &property.standings);
     let mut tasks: BTreeMap<u64, Task> = BTreeMap::new();

@@ -22,7 +22,8 @@ pub struct Replayed {
     pub result: RunResult,
     /// Digest of the second run, on another thread; `None` if fencepost itself panicked in it.
     pub second: Option<u64>,
-    /// Judged by the scenario's expectations. Without a scenario, every violation is unexpected.
+    /// How the run compares with the scenario's expectations. Without a scenario, every violation is
+    /// unexpected.
     pub status: RowStatus,
 }
 
@@ -120,7 +121,7 @@ pub fn plan_of(
     Ok((scenario.plan(&variant, seed), Some(scenario)))
 }
 
-/// The scenario, and the name of the variant if there is one.
+/// Resolves `scenario` or `scenario/variant` to the scenario's source and the variant's name.
 fn locate(index: &ScenarioIndex, place: &str) -> Result<(ScenarioSource, Option<String>), Refused> {
     if let Some(source) = source_of(index, place) {
         return Ok((source, None));

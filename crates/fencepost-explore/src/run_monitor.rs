@@ -15,7 +15,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 /// A run that hangs or ends the process, as an earlier sweep of the same selection has shown.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FatalRun {
-    /// The index of its scenario and variant among the rows of the selection.
+    /// The index of the run's scenario variant among all selected ones.
     pub row: usize,
     pub seed: u64,
     /// The misbehaviour of the code under test.
@@ -48,14 +48,15 @@ struct Slot {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ActiveCall {
     pub thread: usize,
-    /// The index of the scenario and variant among the rows.
+    /// The index of the run's scenario variant among all selected ones.
     pub row: usize,
     pub seed: u64,
     number: u64,
 }
 
 impl RunMonitor {
-    /// `announce` is called with thread, row and seeds before the seeds are run.
+    /// Creates a monitor. Before each batch of runs, `announce` gets the thread number, the index of the
+    /// scenario variant, and the seeds.
     pub fn new(threads: usize, announce: impl Fn(usize, usize, Seeds) + Send + Sync + 'static) -> RunMonitor {
         RunMonitor { slots: (0..threads).map(|_| Slot::default()).collect(), announce: Box::new(announce) }
     }

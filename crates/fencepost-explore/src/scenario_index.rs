@@ -52,7 +52,8 @@ impl ScenarioIndex {
             let source = built_in(embedded.path, embedded.text);
             match on_disk.get(&source.id).map(|index| &sources[*index]) {
                 None => sources.push(source),
-                // An unreadable file also hides the built-in one; the error is reported on use.
+                // A scenario file on disk overrides the built-in one even if it is unreadable; the error is
+                // reported on use.
                 Some(other) if other.read().is_ok_and(|text| text == embedded.text) => {}
                 Some(other) => hiding.push(other.path.clone()),
             }

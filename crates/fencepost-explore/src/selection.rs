@@ -38,7 +38,7 @@ pub struct SelectedScenario {
     pub scenario: Scenario,
     /// Indices into [`Scenario::variants`].
     pub variants: Vec<usize>,
-    /// How users name the scenario: by its id, or by its path if the id is not in the index.
+    /// The scenario's name on the command line: its id, or its path if it cannot be found by id.
     pub called: String,
 }
 
@@ -198,7 +198,7 @@ fn is_called(source: &ScenarioSource, word: &str) -> bool {
     source.id == word || (word.contains('/') && format!("{}/{}", source.folder, source.id) == word)
 }
 
-/// Finds the scenario that the first part of a case names, by id or by path.
+/// Finds a scenario by its id or path, as given at the start of a case id.
 pub(crate) fn source_of(index: &ScenarioIndex, word: &str) -> Option<ScenarioSource> {
     let path = Path::new(word);
     if word.ends_with(".toml") && path.is_file() {

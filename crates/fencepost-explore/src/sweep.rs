@@ -1,7 +1,7 @@
 //! Runs every selected scenario and variant over its seeds, on several threads.
 //!
-//! Threads take chunks of seeds in order and add the counts of each chunk to the tally of its row.
-//! A row is reported once it and all rows before it are complete, so the output does not depend on
+//! Each scenario variant has one row of results. Threads take chunks of seeds in order and add their counts
+//! to that row. A row is reported once it and all earlier rows are complete, so the output does not depend on
 //! the threads.
 
 use crate::guarded_run::{Runner, catch_panic, run_guarded};
@@ -25,9 +25,9 @@ const TICK: Duration = Duration::from_millis(100);
 
 #[derive(Clone, Copy, Debug)]
 pub struct SweepOptions {
-    /// The seeds to run; `None` uses those that each scenario declares.
+    /// The seeds to run; `None` to use each scenario's own number of seeds.
     pub seeds: Option<Seeds>,
-    /// The part of the runs to do here; `None` for all.
+    /// The part of a split sweep to run on this machine; `None` to run everything.
     pub partition: Option<Partition>,
     /// The number of threads; `None` for one per CPU.
     pub jobs: Option<NonZero<usize>>,
@@ -57,8 +57,8 @@ impl Default for SweepOptions {
     }
 }
 
-/// Runs the selection and reports progress and results to `hear`. If fencepost itself panics in a
-/// run, the row reports it and the other runs continue. No run starts after `stop` is raised.
+/// Runs the selection and reports progress and results to `hear`. If fencepost itself panics in a run, the
+/// panic is reported and the other runs continue. No run starts after `stop` is raised.
 pub fn sweep(
     catalogue: &Catalogue,
     selection: &Selection,
@@ -99,8 +99,8 @@ pub fn sweep_and_store(
     summary
 }
 
-/// Runs the given seeds of the given rows one by one, without judging them, to find the run that
-/// hangs or ends the process. Each run is announced to `watch` by itself, as thread 0.
+/// Runs the suspect seeds one by one, without judging them, to find the run that hangs or crashes the
+/// process. Each run is announced to `watch` separately, as thread 0.
 pub fn find_fatal_run(
     catalogue: &Catalogue,
     selection: &Selection,
@@ -115,7 +115,7 @@ pub fn find_fatal_run(
         for seed in seeds.from..seeds.to {
             watch.announce(0, *row, Seeds { from: seed, to: seed + 1 });
             watch.begins(0, seed);
-            // The result is ignored: the sweep that these runs belong to reports it.
+            // Ignore the result: all that matters here is whether the run hangs or crashes the process.
             let _ = catch_panic(|| lane.scenario.plan(&lane.variant.name, seed))
                 .and_then(|plan| run_guarded(catalogue, &plan, runtime, false));
         }
@@ -260,7 +260,7 @@ impl Counter<'_> {
     }
 }
 
-/// Reports rows and progress to the caller.
+/// Reports progress and each scenario variant's results to the caller.
 struct SweepReporter<'a, 'b> {
     work: &'a SweepWork<'b>,
     hear: &'a mut dyn FnMut(&RunEvent),
@@ -269,9 +269,9 @@ struct SweepReporter<'a, 'b> {
 }
 
 impl SweepReporter<'_, '_> {
-    /// Reports progress, and rows as they are completed, until every thread has ended.
+    /// Reports progress, and each scenario variant's results once complete, until every thread has ended.
     fn listen(&mut self, finished: &Receiver<usize>, counts: &[Mutex<Counted>], done: &AtomicU64) {
-        // Mark rows without runs as done, because no thread will report them.
+        // Mark scenario variants without runs as done, because no thread will report them.
         let mut is_done: Vec<bool> = self.work.lanes.iter().map(|lane| lane.runs() == 0).collect();
         let of = self.work.runs();
         loop {

@@ -5,8 +5,8 @@ use crate::{FatalRun, Partition, Seeds, SelectedScenario, Selection};
 use fencepost_model::{CaseId, Digest};
 use fencepost_scenario::{Scenario, Variant};
 
-/// The number of runs in a chunk: small enough that threads share a row of a few hundred runs,
-/// large enough that merging the counts is rare.
+/// The number of runs in a chunk: small enough to spread a few hundred seeds over the threads, large enough
+/// that counts are rarely merged.
 const CHUNK: u64 = 16;
 /// One run out of this many is repeated, to check that it gives the same digest.
 const REPEAT_ONE_OF: u64 = 100;
@@ -18,11 +18,11 @@ pub(crate) struct RowWork<'a> {
     /// The id or path by which users name the scenario.
     pub called: &'a str,
     pub asked: Seeds,
-    /// The seeds to run: those in `asked`, up to `lost`.
+    /// The seeds to run: the requested ones, up to the first that is known to hang or crash the process.
     pub seeds: Seeds,
     /// The first run that is known to hang or to end the process.
     pub lost: Option<&'a FatalRun>,
-    /// The part of the seeds to run here; `None` for all.
+    /// The part of a split sweep to run on this machine; `None` to run everything.
     pub partition: Option<Partition>,
     /// Digest of scenario and variant. Together with the seed, it decides which runs are repeated.
     name: Digest,
@@ -98,12 +98,12 @@ fn lanes_of<'a>(
 }
 
 impl RowWork<'_> {
-    /// Whether the run with this seed belongs to the part that is run here.
+    /// Whether this seed belongs to this machine's part of the sweep.
     pub fn is_here(&self, seed: u64) -> bool {
         self.partition.is_none_or(|partition| partition.takes(self.name, seed))
     }
 
-    /// The number of these seeds that are run here.
+    /// How many of these seeds belong to this machine's part of the sweep.
     pub fn count(&self, seeds: Seeds) -> u64 {
         match self.partition {
             None => seeds.count(),
@@ -124,7 +124,7 @@ impl RowWork<'_> {
     }
 }
 
-/// Whether the run with this seed is repeated. `lane` is the digest of scenario and variant.
+/// Whether this seed is run twice, to check determinism. `lane` is the digest of scenario and variant.
 pub(crate) fn is_sample(mut lane: Digest, seed: u64) -> bool {
     lane.fold(seed);
     lane.value().is_multiple_of(REPEAT_ONE_OF)

@@ -20,14 +20,14 @@ pub struct RunCounts {
     pub properties: Vec<PropertyTally>,
     /// The number of runs in which each `sometimes` condition occurred.
     pub seen: Vec<(String, u64)>,
-    /// One entry for each kind of fault. Sorted only once the row is complete.
+    /// Counts for each kind of fault. Sorted only after all runs have been counted.
     pub faults: Vec<FaultTally>,
     pub virtual_time: Span,
     pub messages: u64,
     pub events: u64,
     #[serde(skip)]
     pub syncs: u64,
-    /// Empty unless the runs were measured.
+    /// Contention metrics, such as waiting times. Empty unless measurements were requested.
     #[serde(skip)]
     pub contention: ContentionMetrics,
     /// The sum of the digests of all runs, which does not depend on their order.
@@ -51,7 +51,7 @@ pub struct PropertyTally {
     pub property: &'static str,
     /// Runs that violated the property.
     pub broken: u64,
-    /// The smallest seed that violated it.
+    /// The smallest seed that violated the property.
     pub first: Option<u64>,
     /// The violations, grouped by whether they are inside the claims.
     pub standings: Vec<StandingTally>,
@@ -66,7 +66,7 @@ pub struct PropertyTally {
     pub not_offered: u64,
 }
 
-/// Violations of one property that have the same relation to the claims.
+/// Violations of one property in which the same assumptions of the lock were exceeded, if any.
 #[derive(Clone, Debug, Serialize)]
 pub struct StandingTally {
     pub standing: StandingKind,
@@ -75,7 +75,7 @@ pub struct StandingTally {
     pub example: Example,
 }
 
-/// Whether violations are inside the claims. It leaves out the measured values of [`Standing`].
+/// Whether the lock's claims cover a violation. Like [`Standing`], but without the measured values.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum StandingKind {
@@ -101,7 +101,7 @@ pub struct Example {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct FaultTally {
-    /// The name of the kind in scenario files.
+    /// The kind of fault, by its name in scenario files.
     pub word: &'static str,
     pub fired: u64,
     /// Faults whose trigger never occurred.
@@ -282,7 +282,8 @@ impl PropertyTally {
             Verdict::Violated(violations) => {
                 self.broken += 1;
                 keep_first(&mut self.first, Some(sample.seed), |seed| *seed);
-                // Count violations only once if they differ only in measured values.
+                // Count a run's violations once if they exceed the same assumptions, even by different
+                // amounts.
                 let kinds: Vec<_> = violations.iter().map(|one| StandingKind::of(&one.standing)).collect();
                 for (place, (violation, kind)) in violations.iter().zip(&kinds).enumerate() {
                     if !kinds[..place].contains(kind) {

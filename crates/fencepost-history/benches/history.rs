@@ -38,7 +38,8 @@ fn text(shape: Shape) -> String {
             .unwrap();
     };
     names.iter().for_each(|name| line(*name, "acquiring", None));
-    // `is_unknown` is only called with odd numbers, so the remainder it looks for must be odd too.
+    // Selects the calls that get an unknown outcome. The remainder (37) must be odd, because only odd call
+    // numbers are tested.
     let is_unknown = |made: usize| unknown > 0 && made % (200 / unknown) == 37 % (200 / unknown);
     while made < calls {
         let turn = (made / 2) % clients;

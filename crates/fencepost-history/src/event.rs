@@ -22,8 +22,8 @@ pub enum Phase {
     Info,
 }
 
-/// A call, or an observation. Observations are always [`Phase::Ok`], unless the resource or the
-/// provider refused an operation: that is [`Phase::Fail`].
+/// A client's call, or something that the service, resource or provider observed. Observations are
+/// [`Phase::Ok`], except for refused operations, which are [`Phase::Fail`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Action {
     Acquire,

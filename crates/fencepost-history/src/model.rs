@@ -63,7 +63,7 @@ impl Model {
         matches!(self, Model::Mutex) || self.has_tenures()
     }
 
-    /// Whether it has owners with tenures, which can be extended and lost.
+    /// Whether the model is a lock with an owner, who can extend or lose it.
     pub const fn has_tenures(self) -> bool {
         matches!(
             self,

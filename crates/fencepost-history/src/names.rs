@@ -24,7 +24,7 @@ impl NameTable {
 
     /// Returns the number of a name, and adds the name if it is new. `None` if the table is full.
     pub fn number(&mut self, name: &str) -> Option<u32> {
-        // Successive lines mostly name the same lock.
+        // Try the previous name first, because consecutive lines usually refer to the same lock.
         if self.names.get(self.last as usize).is_some_and(|last| **last == *name) {
             return Some(self.last);
         }

@@ -20,8 +20,8 @@ pub struct HistoryRules {
     pub lease: LeaseTerm,
     /// Largest difference between two clocks. `None` if events happened in the order of the lines.
     pub clock_error: Option<Span>,
-    /// Whether the order of the events shows what owners believed: one observer logged them all, or
-    /// the clock error is known.
+    /// Whether the event order is reliable enough to tell if two owners thought they held the lock at once.
+    /// This needs a single recorder or a known clock error.
     pub order_shows_beliefs: bool,
     /// Number of steps that a search may take before the verdict is *unclear*.
     pub max_search_steps: u64,

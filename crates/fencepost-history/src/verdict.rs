@@ -52,7 +52,7 @@ pub enum ViolationKind {
     TwoTokens,
     /// The resource accepted a write of an older tenure after an operation of a newer one.
     StaleWrite,
-    /// No order of the calls is legal once the last of these events has happened.
+    /// The history stops being linearizable at the last event of the counterexample.
     NoOrder,
     /// The latest read missed an element that was known to be in the set.
     Lost,

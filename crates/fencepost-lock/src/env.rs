@@ -49,14 +49,14 @@ pub trait TaskHandle {
     fn cancel(&self);
 }
 
-/// The hook through which [`Owner`](crate::Owner) and [`Guard`](crate::Guard) report to the
-/// observer. Workloads and locks do not need it: they use [`Env`] and the handles.
+/// The hook through which [`Owner`](crate::Owner) and [`Guard`](crate::Guard) report their calls to the
+/// simulator for checking. Workloads and locks only need [`Env`].
 pub trait ObservedEnv: Env {
     /// A connection opened with [`ObservedEnv::session`]. It closes when it is dropped.
     type Session: 'static;
 
-    /// Reports that a call begins, and returns its tag for [`ObservedEnv::run_tagged`]. `attempt` is the
-    /// operation number of the acquire to which the guard belongs; `None` without a guard.
+    /// Reports the start of a call, and returns its id for [`ObservedEnv::run_tagged`]. `attempt` is the
+    /// operation number of the acquire that got the lock; `None` if the call is not made under a lock.
     fn begin(&self, owner: OwnerId, call: Call, lock: LockId, attempt: Option<u32>) -> OpTag;
 
     /// Returns the tag that identifies a new operation at the resource. `attempt` is the operation number of
@@ -71,8 +71,7 @@ pub trait ObservedEnv: Env {
     /// so calls await this wherever a pause may have begun.
     fn while_stopped(&self) -> impl Future<Output = ()>;
 
-    /// Runs `work` as part of an operation: its messages and the tasks that it spawns carry the
-    /// tag.
+    /// Runs `work`, and attributes its messages and spawned tasks to the operation `tag`.
     fn run_tagged<F: Future>(
         &self,
         tag: OpTag,

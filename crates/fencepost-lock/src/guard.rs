@@ -158,9 +158,8 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
         transaction.commit().await
     }
 
-    /// The transaction of everything that is done under the guard; `None` if there is no such
-    /// transaction. It outlives the guard, so that an owner can commit it after the release. That
-    /// may be too late, because no deadline is checked any more.
+    /// The transaction for the operations under this lock; `None` if the workload uses no transactions. It
+    /// outlives the guard, so an owner can commit after the release, without any deadline check.
     pub fn transaction(&self) -> Option<Rc<Transaction<E>>> {
         self.transaction.clone()
     }
@@ -202,7 +201,7 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
     pub async fn enter(&mut self) -> Result<(), LockLost> {
         let entered = self.owner.lock.enter(self.proof.clone());
         if let Some(token) = self.count(Call::Enter, entered).await? {
-            // An owner uses the token that it was given last, even if the lock made a mistake.
+            // Adopt the fencing token returned on re-entry, even if a buggy lock has changed it.
             self.token = Some(token);
             self.transaction.iter().for_each(|transaction| transaction.set_token(token));
         }
@@ -244,7 +243,7 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
         result
     }
 
-    /// Asks who holds the lock, and whether it is this tenure. Also works after the deadline,
+    /// Asks whether the lock is held, and whether this guard holds it. Also allowed after the deadline,
     /// because it changes nothing.
     pub async fn status(&self) -> Status {
         let guard = (self.tag.attempt, self.tenure, self.proof.clone());

@@ -5,8 +5,8 @@ use fencepost_model::Mono;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-/// The owner's view of its tenure. The guard shares it with the lock's background work that keeps
-/// the tenure alive. Clones refer to the same lease.
+/// A held lock's deadline, and whether the lock was lost. The owner's guard shares this with the background
+/// renewal task. Clones refer to the same lease.
 #[derive(Clone, Default)]
 pub struct Lease {
     shared: Rc<Shared>,

@@ -1,9 +1,9 @@
 //! The interfaces for writing a lock, and for using one in a workload.
 //!
-//! A lock is written once, as ordinary async Rust that implements [`Lock`]. It uses two small
-//! interfaces: its environment ([`Env`]: clocks, sleep, randomness, tasks) and the port of a store.
-//! The catalogue has a port for each kind of store. The same code then runs in the simulated world
-//! and, later, against real servers.
+//! A lock is ordinary async Rust that implements [`Lock`]. It uses two small interfaces: its environment
+//! ([`Env`]: clocks, sleep, randomness, tasks) and a store's client interface, called a port.
+//! `fencepost-catalogue` has a port for each kind of store. The same code runs in the simulator and, later,
+//! against real servers.
 //!
 //! The smallest possible lock grants every request, so it protects nothing:
 //!
@@ -43,8 +43,8 @@
 //! A workload implements [`Workload`]. It uses locks only through the instrumented handles
 //! [`Owner`] and [`Guard`], which report every call and its result to the observer.
 //!
-//! The [`Resource`] is what the lock protects: a pure state machine behind a gate. All operations
-//! under one guard can form a [`Transaction`].
+//! The [`Resource`] is the data that the lock protects. It can check each operation, for example by its
+//! fencing token. All operations under one guard can form a [`Transaction`].
 //!
 //! This crate names no async runtime, reads no real clock and draws no random numbers by itself.
 

@@ -14,7 +14,8 @@ pub struct AcquireRequest {
     pub mode: Mode,
     /// When the owner stops waiting for the lock, on its own monotonic clock.
     pub wait_until: Mono,
-    /// The proof of the owner's last tenure, of this lock or another one; `None` if it holds nothing.
+    /// The `Lock::Proof` of a lock that the owner already holds, as in an upgrade or a nested acquire; `None`
+    /// if it holds none.
     pub held: Option<AnyProof>,
 }
 
@@ -101,7 +102,7 @@ pub enum ReentryResult {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Released {
-    /// The tenure existed and has ended.
+    /// The caller held the lock and has released it.
     Released,
     NotHeld,
     /// No request was sent to the store.
@@ -113,7 +114,7 @@ pub enum Released {
 pub enum Status {
     Free,
     Held {
-        /// Whether the proof passed to `status` belongs to the holder.
+        /// Whether the caller of `status` is the holder.
         by_me: bool,
     },
     Unknown,

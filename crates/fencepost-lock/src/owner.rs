@@ -52,7 +52,7 @@ impl<E: ObservedEnv> Owner<E> {
         self.env.may_begin()
     }
 
-    /// Pauses between two tenures, as long as the plan says.
+    /// Sleeps for the workload's think time before the next acquire.
     pub async fn think(&self) {
         let span = self.env.draw(self.id, DrawnTime::Think);
         if span > Span::ZERO {
@@ -74,7 +74,7 @@ impl<E: ObservedEnv> Owner<E> {
         self.acquire_beside(lock, mode, None)
     }
 
-    /// Like [`Owner::acquire`]. `held` is the proof of a tenure that the owner has.
+    /// Like [`Owner::acquire`], for an owner that may already hold a lock, which `held` identifies.
     pub(crate) async fn acquire_beside(
         &self,
         lock: LockId,

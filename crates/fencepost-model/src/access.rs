@@ -26,7 +26,7 @@ pub enum Access {
         version: u64,
     },
     /// Commits a transaction's writes, which counts as one update. A commit never counts as a stale write,
-    /// because the gate has already checked the writes.
+    /// because the resource checked each write when it arrived.
     Commit {
         /// The version on which the transaction's first write was based.
         parent: u64,
@@ -53,7 +53,7 @@ impl Access {
         }
     }
 
-    /// Whether it changes something, at once or when its transaction is committed.
+    /// Whether the operation changes data, either immediately or when its transaction commits.
     pub const fn is_write(&self) -> bool {
         matches!(self, Access::Write { .. } | Access::Stage { .. } | Access::Charge { .. })
     }

@@ -15,7 +15,7 @@ pub struct Cast {
     pub owners: Vec<OwnerEntry>,
     /// Indexed by [`LockId`].
     pub locks: Vec<LockEntry>,
-    /// The purpose of the locks; `None` for a general workload.
+    /// The application that the workload models, such as a flash sale; `None` for a generic workload.
     #[serde(skip)]
     pub use_case: Option<UseCase>,
 }

@@ -98,11 +98,11 @@ pub struct Exceeded {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Standing {
-    /// All assumptions of some alternative were kept, so the claim is wrong. Always unexpected,
-    /// unless a planted defect is switched on.
+    /// The violation happened although the run satisfied the claim's assumptions, so the claim is wrong.
+    /// Always unexpected, unless a deliberate bug is switched on.
     Inside,
-    /// The run exceeded an assumption in each of the claim's alternatives. Lists the first such assumption of
-    /// each, without duplicates.
+    /// The lock is not to blame: in each of the claim's alternative sets of assumptions, the run broke at
+    /// least one. Lists the first broken one of each set, without duplicates.
     Outside(Vec<Exceeded>),
     /// The lock does not claim this property under these settings.
     NotClaimed,

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 named! {
-    /// When an owner's writes become visible to others. The scenario chooses this, like the gate.
+    /// When an owner's writes become visible to others. Configured by the scenario.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
     #[serde(rename_all = "kebab-case")]
     pub enum Commit, default AtOnce {
@@ -17,13 +17,13 @@ named! {
 }
 
 impl Commit {
-    /// Whether each operation is a transaction of its own. Stored plans omit this default, so they
-    /// look as they did before the other choices existed.
+    /// Whether each operation commits immediately. Serialised plans omit this default, for backward
+    /// compatibility.
     pub const fn is_at_once(&self) -> bool {
         matches!(self, Commit::AtOnce)
     }
 
-    /// Whether each tenure is one transaction.
+    /// Whether all operations between an acquire and its release form one transaction.
     pub const fn is_transaction(self) -> bool {
         !self.is_at_once()
     }

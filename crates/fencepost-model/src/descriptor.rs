@@ -29,7 +29,8 @@ pub struct Descriptor {
     pub rightful_ends: &'static [EndReason],
     /// The properties that it claims, with the assumptions behind each.
     pub claims: fn(&ClaimContext<'_>) -> Vec<Claim>,
-    /// The time limits of `progress`; `None` if it states none.
+    /// The time limits for granting and freeing the lock once all faults are over; `None` if it promises
+    /// none.
     pub bounds: fn(&Settings) -> Option<Bounds>,
     /// How much of each hazard it tolerates when nothing else goes wrong. Hazards without a formula
     /// are left out.
@@ -81,11 +82,12 @@ pub struct Features {
     pub tokens: bool,
     /// It tells the owner how long the lock is held.
     pub deadline: bool,
-    /// Its promises while no fault is in force; `None` if it does not say.
+    /// The lease, renewal and recovery times that the lock promises while no fault is active; `None` if
+    /// unspecified.
     pub service_level: Option<ServiceLevel>,
     /// A held lock can be extended.
     pub extend: bool,
-    /// It belongs to a session that the client always keeps alive in the background.
+    /// The lock is tied to a session that the client keeps alive in the background.
     pub keep_alive: bool,
     /// It can tell who holds the lock.
     pub status: bool,
@@ -93,7 +95,7 @@ pub struct Features {
     pub loss_notice: bool,
     /// It has a shared mode besides the exclusive one.
     pub shared: bool,
-    /// Its store knows of waiting writers, so it can be seen whether readers starve them.
+    /// The store tracks waiting writers, so writer starvation can be checked.
     pub waiting_writers: bool,
     /// The number of permits if it is a semaphore; `None` for all other locks.
     pub permits: Option<usize>,
@@ -101,7 +103,7 @@ pub struct Features {
     pub fair: bool,
     /// An owner can acquire it again while it holds it.
     pub reentrant: bool,
-    /// It keeps nobody out, and leaves it to the resource to refuse conflicting updates.
+    /// The lock excludes nobody, and relies on the protected resource to reject conflicting updates.
     pub optimistic: bool,
     /// Its servers exchange datagrams, which may be lost, duplicated or reordered.
     pub datagrams: bool,
@@ -127,11 +129,11 @@ pub struct MachineSpec {
 /// The time limits within which a lock promises to make progress once all faults are over.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bounds {
-    /// The longest time that a free lock may be requested before somebody is granted it.
+    /// The longest that clients may have to wait before one of them is granted a free lock.
     pub hand_over: Span,
-    /// The longest time that the service may keep a tenure whose owner is dead.
+    /// The longest that a lock may stay taken after its holder has died.
     pub dead_holder: Span,
-    /// The longest time that the service may keep a tenure that its living owner has given up.
+    /// The longest that a lock may stay taken after a live owner has given it up.
     pub orphan: Span,
 }
 

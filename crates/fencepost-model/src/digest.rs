@@ -76,7 +76,7 @@ mod tests {
         digest.value()
     }
 
-    /// Stored digests of whole runs depend on these values.
+    /// Pins the output for known inputs, because the checked-in digests of runs depend on it.
     #[test]
     fn vectors() {
         assert_eq!(of(&[]), 0x243f_6a88_85a3_08d3);

@@ -13,7 +13,8 @@ pub const GENERATOR: u32 = 1;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct DrawKey(pub u64, pub u64);
 
-/// The purpose of a random value. Draws for different purposes are independent, even with the same origin.
+/// The purpose of a random value. Values drawn for different purposes are independent, even within one
+/// operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[repr(u8)]
@@ -23,7 +24,7 @@ pub enum DrawPurpose {
     /// A random number requested by simulated code, such as a lock's unguessable value.
     Random = 2,
     Hold = 3,
-    /// The pause of an owner between two tenures.
+    /// An owner's idle time between a release and its next acquire.
     Think = 4,
     /// Whether a process that resumes handles its messages or its due timers first.
     WakeOrder = 5,
@@ -141,7 +142,7 @@ mod tests {
         }
     }
 
-    /// Stored plans depend on these values. If they change, `GENERATOR` must change too.
+    /// Pins the generator's output, because stored plans depend on it. If it changes, increment `GENERATOR`.
     #[test]
     fn vectors_of_generator_1() {
         let key = DrawKey::new(7, 42);
@@ -153,8 +154,7 @@ mod tests {
 
     #[test]
     fn neighbouring_causes_are_independent() {
-        // Every output bit should flip about half of the time when one part of the cause changes by
-        // one.
+        // Avalanche test: changing one input field by one should flip each output bit about half of the time.
         let key = DrawKey::new(1, 1);
         let mut flips = [0u32; 64];
         let rounds = 4096;

@@ -102,16 +102,16 @@ pub enum Outcome {
     Extended {
         deadline: Option<Mono>,
     },
-    /// For release: the tenure existed and has ended.
+    /// For release: the caller held the lock and has released it.
     Released,
-    /// For extend or release: the tenure no longer existed.
+    /// For extend or release: the caller no longer held the lock.
     NotHeld,
     Free,
     Held {
-        /// Whether it is the caller's own tenure.
+        /// Whether the caller is the holder.
         by_me: bool,
     },
-    /// A definite no.
+    /// The call was definitely refused.
     Refused {
         reason: Refusal,
     },
@@ -142,8 +142,8 @@ pub enum BeliefEnd {
     TaskEnded,
 }
 
-/// Events about owners. The instrumented handles report calls; the observer reports beliefs. An
-/// owner has a belief as long as it has reason to think that it holds the lock.
+/// Client-side events: an owner's calls to the lock, and changes in its belief. A belief lasts as long as the
+/// owner has reason to think that it holds the lock.
 #[derive(Clone, Debug, PartialEq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case", tag = "event")]
 #[repr(u8)]
@@ -162,7 +162,7 @@ pub enum ClientEvent {
     },
     /// An acquire succeeded. From now on, the owner thinks that it holds the lock.
     BeliefStarted {
-        /// A new tenure if the service never granted the lock.
+        /// The tenure that the owner thinks it holds. A fresh id if the service never granted the lock.
         tenure: TenureId,
         tag: OpTag,
         lock: LockId,
@@ -190,7 +190,7 @@ pub enum ClientEvent {
     /// The owner did not send an operation, because its deadline had passed or it knew that the
     /// lock was lost.
     HeldBack {
-        /// The acquire that opened the guard.
+        /// The acquire that had obtained the lock.
         tag: OpTag,
     },
     Finished {
@@ -233,12 +233,12 @@ pub enum RowChange {
     Removed {
         reason: EndReason,
     },
-    /// The command could have changed the row, but did not.
+    /// A command targeted the row but left it unchanged.
     Attempted,
 }
 
-/// Why state in a store ended. [`Descriptor::rightful_ends`](crate::Descriptor::rightful_ends)
-/// lists the reasons that do not break a promise.
+/// Why a store dropped a lock or another row. [`Descriptor::rightful_ends`](crate::Descriptor::rightful_ends)
+/// lists the reasons that legitimately end a grant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum EndReason {
@@ -260,13 +260,14 @@ pub enum EndReason {
     Evicted,
     /// The store restarted without it.
     LostInRestart,
-    /// A replica that did not have it was promoted.
+    /// The data was lost because a replica that lacked it was promoted.
     LostInFailover,
     /// Rolled back by a resync.
     RolledBack,
     /// Lost before the node had sent the reply granting the lock, so nobody was promised anything.
     NeverPromised,
-    /// Released at another node. The state that replaced it here was created after that release.
+    /// The lock was released at another node. This node missed the release, but received a value written
+    /// after it.
     ReleasedElsewhere,
 }
 
@@ -275,7 +276,7 @@ pub enum EndReason {
 #[serde(rename_all = "kebab-case", tag = "event")]
 #[repr(u8)]
 pub enum StoreEvent {
-    /// A command changed a row, or could have changed it.
+    /// A command changed a row, or tried to.
     Row {
         node: NodeId,
         key: Arc<str>,
@@ -285,7 +286,8 @@ pub enum StoreEvent {
         tag: Option<OpTag>,
         /// When the message that caused it was sent; `None` if no single message did.
         sent: Option<Instant>,
-        /// `true` if the server applied it as primary. A replica's copy is not a grant.
+        /// Whether the server applied the change as primary. A change on a replica never counts as granting a
+        /// lock.
         primary: bool,
     },
     Answered {
@@ -316,8 +318,7 @@ pub enum StoreEvent {
     },
 }
 
-/// Promises of the service: grants of a lock by single nodes. The system's projection derives them
-/// from store events.
+/// Changes in the locks that individual nodes have granted. Derived from the low-level store events.
 #[derive(Clone, Debug, PartialEq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case", tag = "event")]
 #[repr(u8)]
@@ -325,7 +326,7 @@ pub enum TenureEvent {
     Granted {
         tenure: TenureId,
         node: NodeId,
-        /// The operation that created the state behind the grant.
+        /// The operation that wrote the lock to the store.
         tag: OpTag,
         lock: LockId,
         slot: Slot,
@@ -337,12 +338,13 @@ pub enum TenureEvent {
     Extended {
         tenure: TenureId,
         node: NodeId,
-        /// Counted from now; `None` if the grant lasts until the lock is released.
+        /// The new lease duration, counted from now; `None` if the grant lasts until the lock is released.
         promised: Option<Span>,
     },
     /// A node no longer stores the lock that it granted, whether it was released, expired or lost.
     Gone { tenure: TenureId, node: NodeId, reason: EndReason },
-    /// The promised duration ran out on the node's oscillator, whatever its wall clock says.
+    /// The granted lease ran out, as measured by the node's hardware clock. Wall-clock jumps do not affect
+    /// this.
     PromiseEnded { tenure: TenureId, node: NodeId },
     /// The service put an acquire into its queue of waiters.
     Waits { tag: OpTag, lock: LockId, node: NodeId },
@@ -350,14 +352,13 @@ pub enum TenureEvent {
     WaitsNoMore { tag: OpTag, lock: LockId, node: NodeId },
 }
 
-/// Decisions of the resource and of the provider. Each reports them in the order in which it
-/// decides.
+/// Operations accepted or refused by the protected resource or the external provider, in processing order.
 #[derive(Clone, Debug, PartialEq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case", tag = "event")]
 pub enum ResourceEvent {
     /// The gate accepted or refused an operation, or a transaction was committed.
     Decided {
-        /// The operation, with the acquire under whose guard it was sent.
+        /// Identifies the operation, and the acquire that obtained the lock for it.
         tag: OpTag,
         tenure: TenureId,
         lock: LockId,
@@ -371,13 +372,13 @@ pub enum ResourceEvent {
     },
 }
 
-/// The time for which a fault may slow down or block the lock; zero if it is over at once. A server that is
-/// down is not included, because its start is an event.
+/// How long a fault may slow down or block the lock; zero for an instantaneous fault. Excludes server
+/// downtime, which is tracked through restart events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Disturbance(pub Span);
 
 impl std::hash::Hash for Disturbance {
-    /// The time follows from the plan, so the digest of a run does not need it.
+    /// Hashes nothing: the duration follows from the plan, so it adds no information to a run's digest.
     fn hash<H: std::hash::Hasher>(&self, _: &mut H) {}
 }
 
@@ -430,7 +431,7 @@ pub enum WorldEvent {
         /// The rate error in parts per million; positive if it runs fast.
         ppm: i32,
     },
-    /// The calm tail began: all faults are over, and servers that were down start again.
+    /// The run's final fault-free period began: all faults end, and crashed servers restart.
     CalmTail,
     /// A probe requests the lock after all faults have ended, to check that it can still be acquired.
     Probing {
@@ -443,7 +444,7 @@ pub enum WorldEvent {
         /// `true` for the lock's work in the background, `false` for the owner's own work.
         background: bool,
     },
-    /// The task that hung goes on.
+    /// A hung task has resumed.
     Continued {
         owner: OwnerId,
         background: bool,
@@ -475,7 +476,7 @@ pub enum TraceEvent {
         by: &'static str,
     },
     Broken {
-        /// The end that notices it.
+        /// The process that notices the broken connection.
         at: ProcessId,
         peer: ProcessId,
         /// The reason: `reset` or `timed out`.

@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct PlannedFault {
-    /// Its number in the scenario: `1`, or `2.3` for the third repetition of an `every`.
+    /// The fault's number in the scenario, such as `1`, or `2.3` for the third occurrence of recurring fault
+    /// 2.
     pub name: String,
     pub place: Placement,
     pub what: Fault,
@@ -139,8 +140,8 @@ pub enum PacketFault<Time = Span> {
 
 /// A kind of fault, with its parameters.
 ///
-/// In a plan, its target, times and clock offsets have been drawn. Scenario files contain the same
-/// faults with other types for them, such as distributions of times.
+/// The type parameters let plans and scenario files share this enum. A plan has concrete targets, times and
+/// clock offsets; a scenario has descriptions, such as distributions, from which they are drawn.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Fault<Who = Target, Time = Span, Offset = i64> {
@@ -199,7 +200,7 @@ pub enum Fault<Who = Target, Time = Span, Offset = i64> {
     /// Puts the store under memory pressure, so that it evicts something if its settings allow
     /// that.
     Evict { who: Who },
-    /// Makes the owner drop its open acquire. The fault waits until there is one.
+    /// Cancels the owner's pending acquire. If there is none, the fault waits for one.
     Cancel {
         /// An owner or a client, by name.
         who: Who,

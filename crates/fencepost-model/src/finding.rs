@@ -11,7 +11,7 @@ pub enum Finding {
     /// The code called its environment more than 10^5 times at one instant, without letting time
     /// pass.
     Spun,
-    /// The run's budget of steps or bytes was used up; says by how much.
+    /// The run exceeded its limit on simulation steps or bytes in flight. The text gives the amount.
     Flooded(String),
     /// This call had still not returned at the end of the run, after all faults were over.
     NeverReturned(String),

@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 
 named! {
-    /// Something that goes wrong in practice, and whose size an engineer knows from logs and contracts.
+    /// A kind of real-world failure, such as a pause or an outage, whose size users know from their logs and
+    /// SLAs.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
     #[serde(rename_all = "kebab-case")]
     pub enum Hazard {
@@ -41,9 +42,8 @@ impl fmt::Display for Hazard {
 
 /// The amount of a hazard that does no harm if nothing else goes wrong at the same time.
 ///
-/// This is more than the claims allow, because their limits must hold while everything else goes
-/// wrong within its own limit. It is a formula of the settings, and a search should find the same
-/// number.
+/// A tolerance is larger than the limit in the lock's claims, which must allow for several kinds of fault at
+/// once. It is computed from the settings, and a search by simulation should find the same number.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Tolerance {
     pub hazard: Hazard,

@@ -12,7 +12,7 @@ use serde::Serialize;
 pub enum LogChange {
     /// The member became leader.
     Elected { term: u64 },
-    /// The member stored this entry as the last one of its log. Anything after `index` is gone.
+    /// The member appended an entry at `index`, discarding any later entries.
     Appended {
         index: u64,
         /// The term of the leader that created the entry.

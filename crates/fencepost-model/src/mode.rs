@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// How an owner holds a lock. Checkers only compare tenures whose modes conflict.
+/// How an owner holds a lock. Mutual exclusion is only checked between conflicting modes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Mode {
@@ -15,7 +15,7 @@ pub enum Mode {
 }
 
 impl Mode {
-    /// Whether two tenures of the same lock and slot exclude each other in these modes.
+    /// Whether holders in these two modes must not hold the same lock, or the same permit, at once.
     pub const fn conflicts(self, other: Mode) -> bool {
         !matches!((self, other), (Mode::Shared, Mode::Shared))
     }
@@ -68,7 +68,7 @@ impl Gate {
         !matches!(self, Gate::IfVersion)
     }
 
-    /// Whether the gate is flawed on purpose. It then counts as a defect of the variant.
+    /// Whether the resource's check is deliberately buggy. Using such a check counts as a planted defect.
     pub const fn is_flawed(self) -> bool {
         matches!(self, Gate::TokenWritesOnly | Gate::TokenTwoStep)
     }

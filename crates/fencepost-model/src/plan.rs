@@ -49,7 +49,7 @@ pub struct Plan {
     /// The time limit of `progress` for a lock that states none of its own.
     pub progress_bound: Span,
     pub budget: Budget,
-    /// Draws that are replaced with fixed values.
+    /// Random values that are pinned instead of drawn, each with the draw that it replaces.
     pub overrides: Vec<(Cause, u64)>,
 }
 
@@ -114,9 +114,9 @@ pub struct WorkloadPlan {
     pub locks: Vec<String>,
     /// The time that an owner works under a lock.
     pub hold: Distribution,
-    /// The pause of an owner between two tenures.
+    /// An owner's idle time between a release and its next acquire.
     pub think: Distribution,
-    /// The number of tenures that each owner tries for; `None` for as many as fit into the run.
+    /// How many times each owner tries to take the lock; `None` for as often as the run allows.
     pub per_owner: Option<u32>,
     /// The longest time that an acquire may wait.
     pub patience: Span,
@@ -132,7 +132,8 @@ pub struct WorkloadPlan {
     pub provider: Option<Gate>,
     /// The number of locks that an owner holds together for each piece of work.
     pub takes: usize,
-    /// Whether owners take them in the order of `locks`, and not in a random order.
+    /// Whether an owner that needs several locks takes them in the order of `locks` instead of a random
+    /// order.
     #[serde(default)]
     pub ordered: bool,
     /// The share of work that only reads, under the shared mode of the lock, in millionths.
@@ -172,7 +173,7 @@ impl Default for WorkloadPlan {
 }
 
 impl WorkloadPlan {
-    /// `None` for a general workload.
+    /// The application that the workload models; `None` for a generic workload.
     pub fn use_case(&self) -> Option<UseCase> {
         UseCase::of(&self.name)
     }

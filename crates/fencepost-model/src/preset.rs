@@ -31,8 +31,8 @@ pub struct Preset {
     pub not_modelled: &'static [&'static str],
 }
 
-/// The option that names the library's version. It accepts any version and selects the newest
-/// listed one that is not newer.
+/// The name of the option for the library's version. Any version is accepted, and is rounded down to the
+/// nearest one that the preset lists.
 pub const VERSION: &str = "version";
 
 /// Makes a default value. It is a function because a constant cannot hold every kind of value.

@@ -9,7 +9,7 @@ pub const EXCLUSIVE_BELIEF: &str = "exclusive-belief";
 pub const EXCLUSIVE_EFFECT: &str = "exclusive-effect";
 /// Violated if more owners think that they hold a permit than the semaphore has.
 pub const CAPACITY: &str = "capacity";
-/// Violated if the data changes between two reads of a tenure that wrote nothing.
+/// Violated if the data changes between two reads by a lock holder that wrote nothing in between.
 pub const STABLE_READ: &str = "stable-read";
 /// Violated if a transfer is left half done, or if a scheduled job never runs.
 pub const COMPLETE: &str = "complete";
@@ -33,9 +33,9 @@ pub const KEEPS_RENEWING: &str = "keeps-renewing";
 /// Violated if a lock stays taken long after its holder's work has stopped.
 pub const BOUNDED_HOLD: &str = "bounded-hold";
 
-/// Violated if an operation of another tenure ends or extends a tenure.
+/// Violated if a lock is released or extended by someone other than its holder.
 pub const OWNERSHIP: &str = "ownership";
-/// Violated if a definite reply was false throughout its call.
+/// Violated if a reply, such as "held by somebody else", was not true at any moment during the call.
 pub const TRUTHFUL: &str = "truthful";
 /// Violated if owners wait for each other in a cycle.
 pub const DEADLOCK_FREE: &str = "deadlock-free";

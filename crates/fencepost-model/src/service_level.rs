@@ -2,8 +2,8 @@
 
 use crate::{Bounds, Span};
 
-/// The figures by which `available`, `usable-lease`, `keeps-renewing` and `bounded-hold` are judged.
-/// A lock that states them claims these properties, as far as the fields say.
+/// The timing that a lock promises while no fault is active. The properties `available`, `usable-lease`,
+/// `keeps-renewing` and `bounded-hold` are checked against it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ServiceLevel {
     /// The time for which an owner can rely on the lock, from sending an acquire or a renewal.
@@ -15,25 +15,26 @@ pub struct ServiceLevel {
     /// The time after which renewal stops; `None` if it goes on until the release.
     pub max_hold: Option<Span>,
     pub after_outage: AfterOutage,
-    /// Whether the lock removes what an unanswered acquire has left in the store.
+    /// Whether the client removes a lock entry left in the store by an acquire that got no reply.
     pub cleans_up: bool,
-    /// Time limits that apply until a replica is promoted, for a lock that has no others.
+    /// Time limits for granting and freeing the lock that apply only until a failover. Used if the lock has
+    /// no general limits.
     pub bounds_before_failover: Option<Bounds>,
 }
 
-/// The outcome for a holder whose store was out of reach for a small part of the lease.
+/// What happens to a holder after a store outage that is much shorter than its lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AfterOutage {
-    /// It keeps the lock.
+    /// Renewal resumes, and the holder keeps the lock.
     Renews,
-    /// It may be told of a loss, as a precaution. Otherwise it keeps the lock.
+    /// The holder may be told, as a precaution, that it lost the lock. Otherwise it keeps the lock.
     MayGiveUp,
     /// Renewal may have ended, so the lock does not claim `keeps-renewing`.
     MayExpire,
 }
 
 impl ServiceLevel {
-    /// A lease that only its owner extends.
+    /// The service level of a lease without background renewal.
     pub const fn of_lease(lease: Span, recovery: Span) -> ServiceLevel {
         ServiceLevel {
             lease,
@@ -54,13 +55,13 @@ impl ServiceLevel {
         self.lease < Span::LONGEST
     }
 
-    /// The same lease, renewed in the background.
+    /// Adds background renewal at this interval.
     #[must_use]
     pub const fn renewed_every(self, interval: Span) -> ServiceLevel {
         ServiceLevel { renewal: Some(interval), ..self }
     }
 
-    /// The properties that the lock claims with these figures.
+    /// The names of the properties that a lock with this service level claims.
     pub fn claimed(&self) -> impl Iterator<Item = &'static str> + use<> {
         use crate::property_name::{AVAILABLE, BOUNDED_HOLD, KEEPS_RENEWING, USABLE_LEASE};
         let claims = [

@@ -163,7 +163,7 @@ impl Sheet {
     }
 }
 
-/// Does not copy the cached result, because values are only cloned in order to change them.
+/// Omits the cached parse result, which would go stale: settings are only cloned in order to be changed.
 impl Clone for Sheet {
     fn clone(&self) -> Sheet {
         Sheet::of(self.values.clone())

@@ -23,8 +23,7 @@ impl Site {
         }
     }
 
-    /// Used to omit the default from stored data, which then looks as it did before providers
-    /// existed.
+    /// Lets serialisation omit the default site, for backward compatibility.
     pub const fn is_resource(&self) -> bool {
         matches!(self, Site::Resource)
     }

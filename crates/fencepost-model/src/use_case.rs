@@ -1,4 +1,4 @@
-//! The workloads that people recognise, and their own words for what goes wrong.
+//! Realistic workloads, such as a flash sale, and what each violation means in their domain.
 
 use crate::property_name::{
     CAPACITY, COMPLETE, EXCLUSIVE_BELIEF, EXCLUSIVE_GRANT, NO_LOST_UPDATE, PROGRESS, plain_description,
@@ -35,7 +35,7 @@ named! {
     }
 }
 
-/// A violation in the words of a use case.
+/// A domain-specific description of a violation, such as "the same item was sold twice".
 #[derive(Clone, Copy, Debug)]
 pub struct LossWords {
     /// At most 14 characters, for a column of a table.
@@ -45,7 +45,7 @@ pub struct LossWords {
 }
 
 impl UseCase {
-    /// The words for a violation of this property; `None` if the general ones fit.
+    /// The domain-specific description of a violation of `property`; `None` if the generic one fits.
     pub fn loss(self, property: &str) -> Option<LossWords> {
         let (short, sentence) = match (self, property) {
             (UseCase::Queue, NO_LOST_UPDATE) => ("duplicates", "a message was processed twice"),

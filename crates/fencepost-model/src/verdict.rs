@@ -10,9 +10,10 @@ use serde::Serialize;
 #[serde(rename_all = "kebab-case")]
 pub enum Verdict {
     Holds,
-    /// Holds the first violation for each kind of [`Standing`], the worst first.
+    /// The property was violated. Contains the first violation for each kind of [`Standing`] (whether the
+    /// lock is to blame), worst first.
     Violated(Vec<Violation>),
-    /// The run does not decide the question.
+    /// The run shows neither that the property holds nor that it is violated.
     Unclear(UnclearReason),
     /// The lock does not offer the feature that the property is about.
     NotOffered,
@@ -22,7 +23,7 @@ pub enum Verdict {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum UnclearReason {
-    /// The run used up its budget before its final fault-free period was over.
+    /// The run hit its step or byte limit before the end of its final fault-free period.
     TailCutShort,
     NobodyAsked,
     /// The checker panicked, with this message.
@@ -35,7 +36,7 @@ pub struct Violation {
     /// The number of the event that showed the violation.
     pub event: u64,
     pub evidence: Evidence,
-    /// Whether the lock's claims exclude this violation, or which assumptions were exceeded.
+    /// Whether the violation contradicts the lock's claims, or is excused by broken assumptions.
     pub standing: Standing,
 }
 
@@ -50,7 +51,7 @@ impl Violation {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case", tag = "kind")]
 pub enum Evidence {
-    /// Two conflicting grants or beliefs existed at the same time.
+    /// Two owners were granted the lock, or thought they held it, at the same time.
     Overlap {
         lock: LockId,
         /// The tenure that began earlier.
@@ -70,11 +71,11 @@ pub enum Evidence {
         lock: LockId,
         /// The write that came too late.
         late: OpTag,
-        /// The tenure of `late`.
+        /// The tenure that sent the stale write.
         older: TenureId,
-        /// The operation that had been accepted before it.
+        /// The newer holder's operation, which was accepted before the stale write.
         early: OpTag,
-        /// The tenure of `early`.
+        /// The newer tenure, whose operation was accepted before the stale write.
         newer: TenureId,
         early_at: Instant,
     },
@@ -84,7 +85,8 @@ pub enum Evidence {
         tenure: TenureId,
         owner: OwnerId,
         token: Token,
-        /// The tenure that had the largest token so far; the same tenure if it has two.
+        /// The tenure with the largest earlier token. Equal to `tenure` if one tenure was given two different
+        /// tokens.
         before: TenureId,
         before_token: Token,
     },
@@ -101,7 +103,7 @@ pub enum Evidence {
         second: OpTag,
         second_tenure: TenureId,
     },
-    /// A semaphore had more grants or beliefs at the same time than it has permits.
+    /// More owners were granted a permit, or thought they held one, than the semaphore has permits.
     OverCapacity { lock: LockId, permits: usize, tenures: Vec<TenureId>, owners: Vec<OwnerId> },
     /// Another owner changed the data between two reads of a tenure.
     ChangedRead {
@@ -111,7 +113,7 @@ pub enum Evidence {
         reader: OwnerId,
         writer: OwnerId,
     },
-    /// Only one of the two updates of a transfer took effect, under this tenure and at this time.
+    /// Only one of a transfer's two updates took effect. The fields describe that update.
     HalfDone { tenure: TenureId, owner: OwnerId, at: Instant },
     /// Nobody ran a scheduled job.
     MissedJob { job: u64, due: Instant },
@@ -120,18 +122,18 @@ pub enum Evidence {
         owner: Option<OwnerId>,
         finding: Finding,
     },
-    /// An operation of another tenure ended or extended this one.
+    /// A lock was released or extended by someone other than its holder.
     Foreign {
         lock: LockId,
         /// The tenure that was ended or extended.
         tenure: TenureId,
         owner: OwnerId,
-        /// The operation that did it.
+        /// The operation that ended or extended somebody else's lock.
         by: OpTag,
         /// `true` if the tenure was ended, `false` if it was extended.
         ended: bool,
     },
-    /// A definite reply was false throughout its call.
+    /// A reply, such as "held by somebody else", was not true at any moment during the call.
     FalseReply {
         lock: LockId,
         tag: OpTag,
@@ -142,21 +144,21 @@ pub enum Evidence {
     },
     /// Owners waited for each other in a cycle.
     Circle {
-        /// Each waits for the next one, and the last one for the first.
+        /// The deadlocked owners. Each waits for the next, and the last for the first.
         owners: Vec<OwnerId>,
         /// When the cycle was closed.
         since: Instant,
         /// The longest time that the cycle may last.
         bound: Span,
     },
-    /// The service kept a tenure although its owner, which is alive, had given it up.
+    /// The lock stayed taken for too long after a live owner had given it up.
     Orphan {
         lock: LockId,
         tenure: TenureId,
         owner: OwnerId,
-        /// The start of the period that is compared with `bound`.
+        /// When the time limit for freeing the abandoned lock started.
         since: Instant,
-        /// The longest time that the service may keep it.
+        /// The time limit for freeing the abandoned lock.
         bound: Span,
     },
     /// An owner was granted the lock although another one had waited longer.
@@ -198,7 +200,7 @@ pub enum Evidence {
         /// The owner for which the service kept the lock; `None` if it was free.
         kept_for: Option<OwnerId>,
         since: Instant,
-        /// The longest time that this may last.
+        /// The longest that an unused lock may be unavailable.
         bound: Span,
     },
     /// A lease ended too early or too late.
@@ -210,29 +212,29 @@ pub enum Evidence {
         /// When the owner got the lease, or when it hung.
         since: Instant,
     },
-    /// The service kept a tenure whose owner is dead.
+    /// The lock stayed taken for too long after its holder had died.
     DeadHolder {
         lock: LockId,
         tenure: TenureId,
         owner: OwnerId,
-        /// The start of the period that is compared with `bound`.
+        /// When the time limit for freeing the dead holder's lock started.
         since: Instant,
-        /// The longest time that the service may keep it.
+        /// The time limit for freeing the dead holder's lock.
         bound: Span,
     },
 }
 
-/// The way in which a lease failed its purpose.
+/// The way in which a lease ended too early or too late.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum LeaseFlaw {
-    /// It was over when the owner got it.
+    /// The lease had already expired when the owner got it.
     Expired,
-    /// It ended soon after the owner got it.
+    /// The lease expired too soon after the owner got it.
     Short,
-    /// It ended although there was time to renew it.
+    /// The lease expired although there was time to renew it.
     NotRenewed,
-    /// It lasted although the owner hung.
+    /// The lease stayed alive for too long after the owner's work had hung.
     OutlivedWork,
 }
 
@@ -266,7 +268,8 @@ pub struct Judgement {
     /// Built-in properties come first, in the order of
     /// [`property_name::PROPERTIES`](crate::property_name::PROPERTIES).
     pub properties: Vec<PropertyReport>,
-    /// Events that the scenario can expect with `sometimes`, such as `contention` or `fired:pause`.
+    /// The notable conditions that occurred, such as `contention` or `fired:pause`. Scenarios can require
+    /// them with `sometimes`.
     pub seen: Vec<String>,
 }
 

@@ -8,9 +8,8 @@ use crate::{
 };
 
 impl Descriptor {
-    /// The lock's claims for the resource and the provider together. A claim about operations has
-    /// to hold at both, so each of its alternatives combines one for the resource with one for the
-    /// provider.
+    /// The lock's claims for the protected resource and the external provider together. A claim about
+    /// operations must hold at both, so it needs the assumptions of both.
     pub fn claims_for(&self, context: &ClaimContext<'_>) -> Vec<Claim> {
         let mut claims = self.claims_at(Site::Resource, context);
         if context.workload.provider.is_some() {
@@ -44,12 +43,13 @@ impl Descriptor {
         }
     }
 
-    /// The descriptor's claims for this gate. If duplicated writes can get through, claims that rely on
-    /// bounded delay also assume that there are no duplicates: a duplicate may arrive long after its owner
-    /// released the lock.
+    /// The lock's claims, adjusted for the gate (the resource's check on each operation). If the gate accepts
+    /// duplicated writes, claims that assume bounded delay must also assume no duplicates, because one may
+    /// arrive long after the release.
     fn claims_behind_gate(&self, context: &ClaimContext<'_>) -> Vec<Claim> {
         let mut claims = (self.claims)(context);
-        // Only a check of the job's name keeps two owners from running it one after the other.
+        // A lock cannot stop two owners from running the same scheduled job in turn. So `no-lost-update` is
+        // only claimed if the resource rejects repeated jobs.
         let knows_jobs = matches!(context.gate, Gate::OncePerKey | Gate::IfVersion);
         if context.workload.use_case() == Some(UseCase::Scheduler) && !knows_jobs {
             claims.retain(|claim| claim.property != property_name::NO_LOST_UPDATE);
@@ -73,7 +73,8 @@ impl Descriptor {
             alternatives_of(property_name::NO_LOST_UPDATE, &mut claims)
                 .for_each(|bounds| bounds.insert(0, commits));
         }
-        // Whatever keeps late writes away from the next holder keeps them away from a reader.
+        // Claim `stable-read` under the same assumptions as `exclusive-effect`: without stale writes, data
+        // cannot change under a reader.
         let effect = claims.iter().find(|claim| claim.property == property_name::EXCLUSIVE_EFFECT);
         if let Some(effect) = effect
             && context.workload.has_readers()
@@ -88,7 +89,8 @@ impl Descriptor {
         let mut claims = self.claims_behind_gate(&ClaimContext { gate, ..*context });
         claims.retain(|claim| property_name::is_operation_property(claim.property));
         if gate != Gate::OncePerKey {
-            // Add this assumption last, because any other exceeded assumption explains a violation better.
+            // Also assume that owners record the provider's jobs. List this last, because any other broken
+            // assumption explains a violation better.
             let records = never(Assumption::OwnerRecords);
             alternatives_of(property_name::NO_LOST_UPDATE, &mut claims)
                 .for_each(|bounds| bounds.push(records));
@@ -119,10 +121,11 @@ impl Descriptor {
     pub fn tolerances_for(&self, around: &ToleranceContext<'_>) -> Vec<Tolerance> {
         let mut stands = (self.tolerances)(around);
         let ClaimContext { gate, workload, .. } = around.context;
-        // A gate does not help if nobody can get the lock any more, so `Nothing` stays.
+        // A tolerance of zero stays zero: rejecting stale writes does not help if nobody can get the lock any
+        // more.
         let is_gated = |stand: &Tolerance| match (stand.hazard, stand.limit) {
             (_, ToleratedAmount::Nothing) => false,
-            // A failover that loses no data is just a delay.
+            // Treat a failover that loses no data like any other delay.
             (Hazard::Failover, ToleratedAmount::UpTo(_)) => true,
             (hazard, _) => hazard.is_about_timing(),
         };
@@ -147,8 +150,8 @@ impl Descriptor {
         stands
     }
 
-    /// Whether operations do no harm according to the claims, whatever their timing. Gates that
-    /// identify writes by job or by version do not depend on the order in which writes arrive.
+    /// Whether the lock claims to keep the data safe without any timing assumptions. A resource that checks
+    /// idempotency keys or versions does not depend on the order in which writes arrive.
     fn is_safe_at_any_timing(&self, context: &ClaimContext<'_>) -> bool {
         let claims = self.claims_for(context);
         let minds =
@@ -181,7 +184,8 @@ const fn never(assumption: Assumption) -> Bound {
     Bound { assumption, limit: Quantity::Times(0) }
 }
 
-/// Combines each alternative of `one` with each of `other`, for two claims that both have to hold.
+/// Merges two claims that must both hold, by pairing each set of assumptions in `one` with each set in
+/// `other`.
 fn combine_alternatives(one: &[Alternative], other: &[Alternative]) -> Vec<Alternative> {
     let mut all: Vec<Alternative> = Vec::new();
     for first in one {
@@ -196,7 +200,7 @@ fn combine_alternatives(one: &[Alternative], other: &[Alternative]) -> Vec<Alter
     all
 }
 
-/// Whether the gate lets at most one of two transactions commit that have read the same version.
+/// Whether the resource's check stops two transactions that read the same version from both committing.
 const fn orders_updates(gate: Gate) -> bool {
     matches!(gate, Gate::OncePerKey | Gate::IfVersion) || gate.counts_reads()
 }

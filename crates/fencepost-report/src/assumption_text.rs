@@ -3,7 +3,7 @@
 use crate::formatting::in_words;
 use fencepost_model::{Assumption, Exceeded, Quantity, Span};
 
-/// Says what went beyond the assumptions, without a full stop. Each fact is mentioned once.
+/// Describes how the lock's assumptions were exceeded, without a full stop. Each fact is mentioned once.
 pub(crate) fn exceeded(all: &[Exceeded]) -> String {
     let mut facts: Vec<String> = Vec::new();
     for one in all {

@@ -26,9 +26,10 @@ pub struct LibraryWorker {
     /// The path of the source file, relative to its project folder.
     pub source: String,
     pub store: SurveyedStore,
-    /// The lease or session time-out; `None` if there is none, or if it can be seen in Redis.
+    /// The lease or session time-out; `None` if there is none, or if it can be observed from the key in
+    /// Redis.
     pub lease: Option<Span>,
-    /// The same program with the library's fencing token; `None` if the library gives none.
+    /// The command that runs the program with fencing tokens; `None` if the library has no tokens.
     pub fenced: Option<Vec<String>>,
     /// The library's value that serves as the fencing token.
     pub token: Option<String>,
@@ -68,7 +69,7 @@ pub struct OmittedLibrary {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LibraryResult {
     pub worker: LibraryWorker,
-    /// The folder in which its commands run.
+    /// The working directory for the test program's commands.
     pub folder: String,
     /// The source code of the program.
     pub program: String,
@@ -104,7 +105,7 @@ pub struct SurveyRun {
 #[serde(rename_all = "kebab-case")]
 pub enum SurveyGrade {
     NotTried,
-    /// Nothing went wrong, or the answer is a figure.
+    /// Nothing went wrong, or the question only asks for a measurement.
     Fine,
     /// Work failed or had to wait, and no data were damaged.
     Disrupted,

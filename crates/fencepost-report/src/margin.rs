@@ -103,7 +103,7 @@ fn formula(axis: Axis, edge: &PropertyThreshold, resolution: u64) -> String {
     }
 }
 
-/// Lists how many runs broke each property at each value of the axis.
+/// Lists how many runs broke each property at each value of the varied fault size or setting.
 pub fn rates(name: &str, axis: Axis, rates: &[Rate], properties: &[&'static str]) -> String {
     let mut text = format!("{name} · {axis}, stress runs of the scenario, not a probability\n");
     for rate in rates {

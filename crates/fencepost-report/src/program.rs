@@ -25,7 +25,7 @@ pub struct Program {
     pub findings: Vec<Found>,
     /// A sentence with the longest pause that did no harm and the shortest that did.
     pub tolerance: Option<String>,
-    /// A sentence with the figure that `fencepost advise` computes for the same lock.
+    /// A sentence with the tolerance that `fencepost advise` computes for the same lock.
     pub advised: Option<String>,
     /// The kinds of faults that were tried.
     pub tried: Vec<String>,
@@ -46,12 +46,12 @@ pub struct Found {
     pub is_notable: bool,
     /// Describes the finding in a sentence without a full stop.
     pub what: String,
-    /// The faults that led to it, each with the number of places where it was injected.
+    /// The faults that led to this finding, each with the number of points where it was injected.
     pub after: Vec<String>,
-    /// The command that runs the example again.
+    /// The command that reproduces this finding.
     pub repeat: String,
     pub story: Vec<Moment>,
-    /// The example as pictures for the page.
+    /// Diagrams of a run that shows this finding, for the HTML page.
     #[serde(skip)]
     pub picture: String,
     /// The topic for `fencepost explain` that describes the cure.

@@ -223,7 +223,8 @@ fn left(remedies: &Remedies, row: &RemedyResult) -> String {
     format!("uncertain: {}", hazards.join(", "))
 }
 
-/// Returns the checks that stop all harm, so that the report can point to their explanations.
+/// Names the checks at the resource that prevent all harm, so that the report can point to their
+/// explanations.
 fn checks_that_help(remedies: &Remedies) -> Vec<&'static str> {
     let mut words = Vec::new();
     for row in remedies.rows.iter().filter(|row| row.is_enough()) {

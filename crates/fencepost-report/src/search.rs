@@ -110,8 +110,8 @@ fn broke(field: &SearchTarget<'_>, found: &FoundViolation) -> String {
     text + &wrapped("    ", "    ", &format!("Why: {why}"), TEXT)
 }
 
-/// Says whether the lock promises to prevent a violation, or which of its assumptions did not hold.
-/// It follows the name of a property.
+/// Says whether the lock promises to prevent a violation, or which of its assumptions did not hold. The
+/// phrase is printed after the property's name.
 pub(crate) fn claim_status(standing: &StandingKind) -> String {
     match standing {
         StandingKind::Inside => "although the lock promises to prevent it".to_owned(),

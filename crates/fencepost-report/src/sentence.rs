@@ -106,7 +106,7 @@ fn flawed_lease(flaw: LeaseFlaw, owner: &str, lock: &str, after: Span) -> String
     }
 }
 
-/// Describes two grants or two beliefs that overlap.
+/// Describes two owners that were granted the lock, or thought they held it, at the same time.
 fn together(property: &str, evidence: &Evidence, cast: &Cast) -> String {
     let Evidence::Overlap { lock, first_owner, second_owner, from, until, .. } = evidence else {
         return String::new();
@@ -179,7 +179,7 @@ fn kept(lock: LockId, tenure: TenureId, owner: OwnerId, cast: &Cast) -> String {
     format!("the service kept `{}` for {} (tenure #{})", cast.lock(lock), cast.owner(owner), tenure.0)
 }
 
-/// A reply that was false during the whole call, and what was true instead.
+/// Returns two phrases for a false reply: what the owner was told, and what was actually true.
 fn false_reply(outcome: &Outcome) -> (&'static str, &'static str) {
     match outcome {
         Outcome::Granted { .. } => ("returned \"granted\"", "it did not hold the lock"),
@@ -220,7 +220,7 @@ fn who<'a>(tag: &OpTag, cast: &'a Cast) -> &'a str {
     cast.owner(tag.owner)
 }
 
-/// Completes the sentence "the lock's code …".
+/// Describes a misbehaviour such as a panic or a hang, to complete the sentence "the lock's code …".
 pub fn finding(finding: &Finding) -> String {
     match finding {
         Finding::Panicked(message) => format!("panicked: {}", one_line(message)),

@@ -6,7 +6,7 @@ use crate::paint::{BAD, COMMAND, HEAD, MUTED, UNCLEAR, paint};
 use fencepost_explore::store::{CountedSweep, StoredRow, StoredSweep};
 use fencepost_explore::{Exit, NotRepeated, RowStatus, Summary};
 
-/// At most this many incomplete rows are listed one by one.
+/// The maximum number of incomplete scenario variants to list individually.
 const TOLD: usize = 5;
 
 /// Summarises a stored run in one line.

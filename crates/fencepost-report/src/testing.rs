@@ -163,7 +163,8 @@ pub(crate) fn history() -> Vec<Event> {
     reported.into_iter().enumerate().map(event).collect()
 }
 
-/// The verdicts on [`history`]: an overlap of beliefs and a late write.
+/// The verdicts on [`history`]: two owners thought they held the lock at once, and a stale write was
+/// accepted.
 pub(crate) fn judgement() -> Judgement {
     let violated = |event: usize, at, evidence| {
         Verdict::Violated(vec![Violation {

@@ -212,7 +212,7 @@ impl RespServer {
         self.apply_effects(Some(connection));
     }
 
-    /// Handles a command that was refused before it ran: the client's transaction fails.
+    /// Handles a command that was rejected before it ran, by failing the client's open transaction.
     fn refuse(&mut self, connection: ClientId, failure: Failure, is_exec: bool) -> Failure {
         let session = self.session(connection);
         if !is_exec {

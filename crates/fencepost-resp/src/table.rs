@@ -91,7 +91,7 @@ impl From<NotFound> for Failure {
     }
 }
 
-/// Finds the command in these words. Also returns its arguments.
+/// Looks up the command that a request names, and returns it with its arguments.
 pub fn find(words: &[Bytes]) -> Result<(&'static CommandSpec, &[Bytes]), NotFound> {
     let name = String::from_utf8_lossy(&words[0]).to_ascii_lowercase();
     let Some(command) = BY_NAME.get(name.as_str()) else {

@@ -1,4 +1,4 @@
-//! Tests of the whole server, without a real one for comparison.
+//! Tests of the whole Redis model that need no real `redis-server`.
 
 use super::{ClientId, RespServer};
 use fencepost_model::Wall;

@@ -17,8 +17,8 @@ pub(crate) struct Clients {
 }
 
 impl Clients {
-    /// Reads `[clients]`. A file can list clients by name instead of their number. So a client can
-    /// be removed without renaming the others, whose random draws depend on their names.
+    /// Reads `[clients]`, which gives either a count or a list of names. Names allow removing a client
+    /// without renaming the others, which would change their random draws.
     pub(crate) fn read(section: Option<Section<'_>>, errors: &mut Diagnostics) -> Clients {
         let Some(section) = section else { return Clients { numbers: up_to(USUAL), owners: 1 } };
         let numbers = match section.get("names") {
@@ -59,7 +59,7 @@ impl Clients {
         u32::try_from(client).is_ok_and(is_there) && owner <= u64::from(self.owners)
     }
 
-    /// All names as a phrase for messages.
+    /// Lists the clients' names for an error message.
     pub(crate) fn in_words(&self) -> String {
         let without_gap = self.numbers.iter().zip(1..).all(|(number, place)| *number == place);
         match self.numbers[..] {
@@ -99,6 +99,7 @@ fn named(section: &Section<'_>, errors: &mut Diagnostics) -> Vec<u32> {
         errors.add("no-clients", section.key_span("names"), "there is no client", "nobody", help);
     }
     numbers.sort_unstable();
-    // Errors have been reported already. The rest of the file is checked with the default clients.
+    // If no client is valid, that has been reported already. Check the rest of the file with the default
+    // clients.
     if numbers.is_empty() { up_to(USUAL) } else { numbers }
 }

@@ -3,7 +3,8 @@
 use crate::words;
 use std::ops::Range;
 
-/// More errors than this are only counted, because garbage can have one error per byte.
+/// The maximum number of errors to keep. Further ones are only counted, because garbage input can have one
+/// per byte.
 const KEPT: usize = 50;
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -27,7 +27,7 @@ pub(crate) struct Draft {
     pub(crate) drawn_as: Option<DrawnAs>,
 }
 
-/// A fault before its values are drawn.
+/// A fault as the scenario file describes it, before its random values are drawn.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct FaultDraft {
     /// The 1-based position among the faults of the file.
@@ -63,7 +63,7 @@ pub(crate) enum Placing {
 /// The kind of fault with its target, before values are drawn.
 pub(crate) type FaultAction = Fault<TargetSpec, Distribution, SignedDistribution>;
 
-/// The fault's kind and target, which start the name that seeds its random draws.
+/// The prefix of the name that seeds a fault's random draws: its kind and target.
 pub(crate) fn identity(what: &FaultAction) -> String {
     let target = match what {
         Fault::Message { kind, .. } => kind.as_str(),

@@ -90,7 +90,7 @@ fn variant_plan(variant: &Variant) -> VariantPlan {
     }
 }
 
-/// The identity of a random value, made of its name and the number of the occurrence.
+/// The key that determines a random value: its name and which occurrence it is.
 pub(crate) fn cause(name: &[&str], n: u32) -> Cause {
     let mut digest = Digest::default();
     name.iter().for_each(|part| {

@@ -125,8 +125,8 @@ impl FaultDraws<'_> {
         }
     }
 
-    /// Draws a target that is not `who`, because nothing can be cut off from itself. Returns `who`
-    /// if several draws give no other target.
+    /// Draws the other side of a partition, which must differ from `who`. Falls back to `who` if several
+    /// draws give no other target.
     fn other(&self, from: &TargetSpec, who: &Target, values: &Values<'_>) -> Target {
         let mut drawn = TRIES.iter().map(|name| self.aim(name, from, values));
         let other = drawn.find(|target| target != who);
@@ -139,15 +139,15 @@ impl FaultDraws<'_> {
             return Target::Lacking(who.word().to_owned());
         }
         match who.resolve(clients, self.servers, rank) {
-            // The leader is not a fixed machine. It is known only when the fault fires.
+            // Leave the target `leader` unresolved, because the leader is known only when the fault fires.
             Target::Lacking(role) if role == LEADER && self.has_role(LEADER) => Target::Leader,
             Target::Lacking(word) if word == SERVER => self.server(rank),
             target => target,
         }
     }
 
-    /// The most important server: the leader, or else a server with the first role in the lock's
-    /// descriptor.
+    /// Resolves the target `server`: the leader, or else a server with the lock's first listed role, picked
+    /// by the random number `rank`.
     fn server(&self, rank: u64) -> Target {
         let roles = self.variant.descriptor.roles;
         match roles.first() {

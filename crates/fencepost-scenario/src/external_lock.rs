@@ -8,32 +8,32 @@ use fencepost_model::{Descriptor, Gate, Settings};
 
 /// An external lock that is added to the variants of a file.
 ///
-/// Everything that it does not specify comes from the variant in `like`, or else from the values
-/// that all variants without defects share, such as the length of the lease. Settings that the lock
-/// does not have are ignored.
+/// Unspecified values come from the variant named in `like`, or else from what all defect-free variants
+/// share, such as the lease. Settings that the lock does not have are ignored.
 #[derive(Clone, Debug, Default)]
 pub struct ExternalLock {
     /// The name of the new variant; the second part of its case ids.
     pub name: String,
-    /// The name of the lock in the vocabulary.
+    /// The name under which the lock is registered.
     pub lock: String,
-    /// A variant of the file. The new variant gets its gate and may violate the same properties.
+    /// The scenario variant to imitate: the external lock gets the same check at the resource, and may
+    /// violate the same properties.
     pub like: Option<String>,
     /// Settings as pairs of name and value, such as `ttl` and `2s`. Values have no quotes.
     pub settings: Vec<(String, String)>,
     /// The name of a gate; `None` to take the gate from the file.
     pub gate: Option<String>,
-    /// Properties that it may violate, in addition to those of the variant in `like`.
+    /// Properties that the lock may violate, in addition to those allowed for the variant in `like`.
     pub may_break: Vec<String>,
-    /// Properties that it must violate in at least one run.
+    /// Properties that the lock must violate in at least one run.
     pub broken: Vec<String>,
-    /// Whether it may violate any property that a variant without planted bugs may violate. Meant for
-    /// comparisons, not tests.
+    /// Whether the lock may violate every property that some defect-free variant of the scenario may violate.
+    /// Meant for comparisons, not tests.
     pub lenient: bool,
 }
 
 impl Scenario {
-    /// The variants that the file names.
+    /// The variants defined in the scenario file, without external locks added later.
     pub fn own_variants(&self) -> &[Variant] {
         &self.variants[..self.named]
     }
@@ -120,8 +120,8 @@ impl Scenario {
     }
 }
 
-/// Writes the external lock as text of a scenario file, to read it like any other variant. The gate
-/// is left out, because it may need tokens that depend on a setting of the file.
+/// Formats the external lock as a `[variant.NAME]` table, so that the normal parser can validate it. Omits
+/// `gate`, whose validity may depend on settings inherited from the scenario.
 fn text(external: &ExternalLock) -> String {
     let quoted = |word: &str| toml::Value::String(word.to_owned()).to_string();
     let setting = |(name, value): &(String, String)| {
@@ -144,7 +144,7 @@ fn mistake(external: &ExternalLock, code: &'static str, message: String, help: &
     errors
 }
 
-/// Reads the variant with its own settings only.
+/// Parses the external lock as a variant, without inheriting any settings from the scenario.
 fn read(external: &ExternalLock, vocabulary: &Vocabulary) -> Result<Variant, Diagnostics> {
     let (path, text) = (path(external), text(external));
     let document = toml_text::document(&path, &text, &toml_text::SCENARIO)?;

@@ -37,8 +37,8 @@ pub(crate) fn what(
         // placeholder will do.
         _ => {
             let who = reader.who();
-            // Datagrams between servers only make this fault valid if it targets a server. For other targets,
-            // check the workload's transport.
+            // This fault only affects datagrams. The servers use them, but the target is not a server, so
+            // check that the workload uses them too.
             if of_datagrams && targets.server_datagrams && !matches!(who, Some(TargetSpec::Part(_)) | None) {
                 target_rules::check_transport(kind, fault.key_span(kind), datagrams, reader.errors);
             }

@@ -8,11 +8,12 @@ use fencepost_model::{
 };
 use std::fmt::Write;
 
-/// Returns the entry of a planned fault in a scenario file, without its heading `[[fault]]`. Every
-/// value is written as it was drawn. A target that the variant lacks keeps its word from the file.
+/// Formats a planned fault as the body of a `[[fault]]` table, with its drawn values as constants. A target
+/// that does not exist in this variant keeps its original name.
 pub fn write_fault(fault: &PlannedFault) -> String {
     let mut text = String::new();
-    // A skew exists from the beginning, and a message fault fires with its message.
+    // Write no start time for a clock skew, which exists from the beginning, or for a fault that fires with
+    // its message.
     let implied = matches!(fault.what, Fault::Skew { .. } | Fault::Message { .. });
     if let Some((key, placing)) = placing(&fault.place).filter(|_| !implied) {
         let _ = writeln!(text, "{key} = {placing}");

@@ -82,7 +82,7 @@ fn fault(
     let given: Vec<&str> = fault_kinds().into_iter().filter(|kind| section.get(kind).is_some()).collect();
     let kind = match given[..] {
         [kind] => kind,
-        // A misspelt kind has been reported already.
+        // Do not report a missing fault kind if a misspelt key has been reported already.
         [] if errors.len() > before => return None,
         [] => {
             let help = format!("add one of {}", words::list(&fault_kinds()));

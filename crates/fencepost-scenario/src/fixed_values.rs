@@ -1,5 +1,5 @@
-//! Checks the fixed values of a scenario with `within = "claims"`. If they alone exceed a claim,
-//! drawing smaller faults cannot help, so they are reported with a suggestion.
+//! Checks the non-random values of a scenario with `within = "claims"`. If they alone exceed the lock's
+//! assumptions, smaller faults cannot help, so they are reported as errors.
 
 use crate::limits::Limits;
 use crate::reduce::work::around_work;
@@ -95,8 +95,8 @@ impl Fit<'_, '_> {
         self.add("workload", "hold", message, "outside the claims", &help);
     }
 
-    /// Finds a setting that raises a limit to `needed`. Returns the beginning of a help line, which
-    /// is empty if no setting does.
+    /// Suggests a lock setting that would raise the claimed limit to `needed`. Returns the start of a help
+    /// message, or an empty string if no setting does.
     fn raise(&self, needed: Span, limit: fn(&Limits) -> Option<Span>) -> String {
         let Variant { descriptor, settings, name, .. } = self.variant;
         for spec in descriptor.settings {

@@ -1,14 +1,13 @@
-//! The limits that the claims of a variant set for drawn faults.
+//! The limits within which random faults must stay for a lock's claims to apply.
 //!
-//! A claim has alternatives, and a violation counts against the lock if the assumptions of one
-//! alternative were kept. A scenario with `within = "claims"` keeps the assumptions of *all*
-//! alternatives. So every violation in it is inside the claims.
+//! A claim lists alternative sets of assumptions, and a violation counts against the lock if any one set
+//! held. A scenario with `within = "claims"` keeps *all* of them, so every violation in it counts.
 
 use crate::Variant;
 use fencepost_model::{Alternative, Assumption, Bound, ClaimContext, Quantity, Settings, Span, WorkloadPlan};
 use std::collections::BTreeMap;
 
-/// For each assumption of any claim, the smallest limit among all alternatives.
+/// The strictest limit that any of the lock's claims sets for each assumption.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Limits {
     smallest: BTreeMap<Assumption, Quantity>,

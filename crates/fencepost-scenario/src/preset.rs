@@ -124,7 +124,8 @@ fn settle(
     Some((*descriptor, settings))
 }
 
-/// Factors may be written as decimal numbers: `0.01` is stored as 10,000 millionths.
+/// Reads the value of a library option. Factors may be decimal numbers: `0.01` is stored as 10,000
+/// millionths.
 fn option_value(spec: &SettingSpec, value: &Value<'_>, errors: &mut Diagnostics) -> Option<SettingValue> {
     if let (VERSION, SettingKind::Word(listed), Some(text)) = (spec.name, spec.kind, value.get_ref().as_str())
         && let Some(version) = listed_version(text, listed)

@@ -19,8 +19,8 @@ pub(crate) fn has_quantiles(section: &Section<'_>) -> bool {
 
 /// Reads the quantiles of a table, from `min` to `max`. `name` is the table's name in error messages.
 ///
-/// Without `min` the smallest value is 0, or the lower bound if that is larger. The smallest given
-/// quantile would be wrong: a median says that half of all values are below it.
+/// `min` defaults to 0, or to the lower bound if that is larger. It cannot default to the lowest given
+/// quantile, because some values lie below that.
 pub(crate) fn points(
     name: &str,
     section: &Section<'_>,

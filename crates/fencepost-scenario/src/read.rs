@@ -133,7 +133,7 @@ pub(crate) fn words<'a>(name: &str, value: &'a Value<'a>, errors: &mut Diagnosti
     Some(words)
 }
 
-/// `None` if the value is not an integer, or if it needs more than 128 bits.
+/// Reads an integer; `None` if the value has another type or needs more than 128 bits.
 fn integer(value: &Value<'_>) -> Option<i128> {
     match value.get_ref() {
         DeValue::Integer(number) => i128::from_str_radix(number.as_str(), number.radix()).ok(),
@@ -163,7 +163,8 @@ fn is_negative(value: &Value<'_>) -> bool {
 }
 
 impl<'a> Section<'a> {
-    /// Returns `None` if the key is absent or its value is invalid, like all readers below.
+    /// Reads the string under `key`. Like the other accessors, returns `None` if the key is absent or its
+    /// value is invalid.
     pub(crate) fn word(&self, key: &str, errors: &mut Diagnostics) -> Option<Word<'a>> {
         word(key, self.get(key)?, errors)
     }

@@ -25,13 +25,13 @@ impl Diagnostics {
         let title = Level::ERROR.primary_title(mistake.message.as_str()).id(mistake.code);
         let help = Level::HELP.message(mistake.help.as_str());
         if self.text.is_empty() {
-            // There is no text to point into.
+            // The file is empty, so show the error without a source snippet.
             return renderer.render(&[title.element(Origin::path(self.path.as_str())).element(help)]);
         }
         let (line, span) = self.line_around(&mistake.span);
         let mark = AnnotationKind::Primary.span(span).label(mistake.label.as_str());
-        // One line is enough to find the place, and it keeps the output short for every file. The
-        // renderer shortens long lines by itself.
+        // Quote only the first source line of the error, to keep the output short. The renderer truncates
+        // long lines.
         let snippet = Snippet::source(line)
             .line_start(words::line_at(&self.text, mistake.span.start))
             .path(self.path.as_str())

@@ -13,12 +13,12 @@ use fencepost_model::property_name::FENCING;
 use fencepost_model::{Commit, Descriptor, Digest, Gate, MachineSpec, Settings, UseCase, WorkloadPlan};
 use std::hash::Hasher;
 
-/// A family of runs. It has several variants of locks, and one plan for each variant and seed.
+/// A parsed scenario file. It lists lock variants, and yields the plan of one run for each variant and seed.
 #[derive(Clone)]
 pub struct Scenario {
     /// The name of the file without its extension; the first part of case ids.
     pub id: String,
-    /// The name of the file in messages.
+    /// The file's name in error messages.
     pub path: String,
     pub title: String,
     /// A few sentences on what happens and why it matters.
@@ -57,9 +57,9 @@ pub struct Variant {
     pub commit: Commit,
     /// The check at the external provider; `None` if owners do not call one.
     pub provider: Option<Gate>,
-    /// `None` if the file names the lock itself and not a preset.
+    /// The library preset that configures the lock; `None` if the file names the lock directly.
     pub preset: Option<ChosenPreset>,
-    /// Its workload, if that differs from the workload of the file.
+    /// The variant's own workload; `None` if it uses the scenario's.
     pub own_workload: Option<WorkloadPlan>,
 }
 
@@ -107,7 +107,7 @@ impl Scenario {
         (count >= clients_here && owners >= owners_here).then_some(self)
     }
 
-    /// The purpose of a variant's lock; `None` for a general workload.
+    /// What the variant's lock protects, such as a payment; `None` for a generic workload.
     pub fn use_case(&self, variant: &Variant) -> Option<UseCase> {
         variant.workload(&self.draft.workload).use_case()
     }

@@ -44,7 +44,8 @@ impl<'a> Section<'a> {
     }
 
     pub(crate) fn get(&self, key: &str) -> Option<&'a Value<'a>> {
-        // A key that is read but not listed would be rejected as unknown.
+        // Every key that the parser reads must be in the table's definition, or files that use it would be
+        // rejected.
         debug_assert!(self.kind.names().contains(&key), "`{key}` is no key of {}", self.kind.name);
         self.table.get(key)
     }
@@ -59,7 +60,7 @@ impl<'a> Section<'a> {
     pub(crate) fn require(&self, key: &str, errors: &mut Diagnostics) -> Option<&'a Value<'a>> {
         let value = self.get(key);
         let misspelt = || {
-            // An unknown key that was probably meant to be this one has been reported already.
+            // Do not report the key as missing if a likely misspelling of it has been reported already.
             let valid = self.kind.names();
             let unknown = self.table.keys().filter(|known| !valid.contains(&known.get_ref().as_ref()));
             unknown

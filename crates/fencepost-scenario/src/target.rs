@@ -21,8 +21,8 @@ pub(crate) enum TargetSpec {
     AnyClient,
     /// The external provider, which only some variants have.
     Provider,
-    /// A client or the resource, which exist in every variant. Where a single owner can be meant
-    /// (for `cancel` and at decision points), also an owner.
+    /// A client or the resource, both of which exist in every variant. For `cancel` and `at-point` faults, it
+    /// may also be a single owner.
     Machine(String),
     /// A role or a server. The matching machine depends on the variant; there may be none.
     Part(String),
@@ -46,7 +46,8 @@ impl Targets {
         roles.dedup();
         let mut specs: Vec<MachineSpec> = variants.whole.iter().flat_map(Variant::machines).collect();
         if !variants.broken.is_empty() {
-            // The machines of an invalid variant are unknown, so those of every lock are accepted.
+            // An invalid variant's machines are unknown, so accept any lock's machines as targets to avoid
+            // follow-up errors.
             let defaults = |system: &Descriptor| (system.machines)(&Settings::defaults(system.settings));
             specs.extend(vocabulary.systems.iter().flat_map(defaults));
         }
@@ -90,7 +91,7 @@ impl Targets {
         None
     }
 
-    /// Reads who asks for the lock: `client`, `c1` or `c1.1`.
+    /// Reads a fault target that must be a contender for the lock: `client`, `c1` or `c1.1`.
     pub(crate) fn asker(&self, word: &Word<'_>, errors: &mut Diagnostics) -> Option<TargetSpec> {
         if word.text == "client" {
             return Some(TargetSpec::AnyClient);
@@ -159,7 +160,8 @@ pub(crate) fn client_number(word: &str) -> Option<u32> {
     u32::try_from(client).ok().filter(|number| *number <= MOST_CLIENTS)
 }
 
-/// Client and owner in `c1.2`. A client alone, such as `c1`, stands for its first owner.
+/// Parses the client and owner numbers from a name such as `c1.2`. A plain `c1` means the client's first
+/// owner.
 fn client_and_owner(word: &str) -> Option<(u64, u64)> {
     let (client, owner) = word.strip_prefix('c')?.split_once('.').unwrap_or((&word[1..], "1"));
     Some((number(client)?, number(owner)?))

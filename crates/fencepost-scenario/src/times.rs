@@ -10,7 +10,7 @@ use toml::de::DeValue;
 
 const ADVICE: &str = "write a number with a unit, such as \"150ms\", \"2s\" or \"1m 30s\"";
 
-/// A distribution of signed times: the smallest one, and how far the others are above it.
+/// A distribution of times that may be negative, stored as its minimum plus a non-negative distribution.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct SignedDistribution {
     low: i64,

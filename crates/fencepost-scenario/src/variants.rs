@@ -79,7 +79,7 @@ fn inherited(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostic
     if errors.len() == before { Inherited::Lock(Box::new(variant)) } else { Inherited::Invalid }
 }
 
-/// Reads a shared list of variants. Reports an unknown list; panics if a list that ships is invalid.
+/// Reads a shared list of variants. Reports an unknown name; panics if a built-in list is invalid.
 fn lock_list(word: &Word<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> Option<Vec<Variant>> {
     let Some(list) = vocabulary.lock_lists.iter().find(|list| list.name == word.text) else {
         let valid: Vec<&str> = vocabulary.lock_lists.iter().map(|list| list.name).collect();
@@ -118,7 +118,7 @@ fn of_preset(name: &str, (descriptor, settings, chosen): (Descriptor, Settings, 
     Variant { settings, preset: Some(chosen), ..with_defaults(name, &descriptor) }
 }
 
-/// Finds a lock by its name. Reports an unknown lock, and a preset in place of a lock.
+/// Finds a lock by its name. Reports an error if the name is unknown or belongs to a preset.
 fn lock<'v>(word: &Word<'_>, vocabulary: &'v Vocabulary, errors: &mut Diagnostics) -> Option<&'v Descriptor> {
     let system = vocabulary.system(word.text);
     if vocabulary.preset(word.text).is_some() {

@@ -59,7 +59,8 @@ pub(crate) const NAMES: &str = "names have 1 to 64 letters, digits, `-`, `_` and
 const SHOWN: usize = 60;
 /// The maximum number of words that an error message lists.
 const LISTED: usize = 24;
-/// Longer words get no suggestion: the cost grows with the product of both lengths.
+/// The longest word that gets a spelling suggestion, because computing the edit distance takes quadratic
+/// time.
 const COMPARED: usize = 48;
 
 /// Puts user input in backticks, truncated and with control characters escaped.

@@ -96,7 +96,7 @@ fn datagrams(section: &Section<'_>, errors: &mut Diagnostics) -> bool {
     word.text == "datagram"
 }
 
-/// The names of the locks, if the file has any, and how many an owner takes together.
+/// Reads the names of the locks, if the file gives any, and how many of them an owner holds at once.
 fn locks(section: &Section<'_>, errors: &mut Diagnostics) -> (Option<Vec<String>>, usize) {
     let one = section.word("lock", errors);
     let locks = several("locks", 1, section, errors);

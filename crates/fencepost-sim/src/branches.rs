@@ -1,8 +1,8 @@
 //! Runs many plans that differ only in their last fault. Their common prefix is run once. Where a plan
 //! diverges, the run is saved, and it is restored when that plan has finished.
 //!
-//! Only a program that uses [`RunAllocator`](crate::RunAllocator) can do that, and only with systems
-//! that keep nothing outside a run: see [`SimSystem::is_self_contained`].
+//! Saving a run requires [`RunAllocator`](crate::RunAllocator) as the global allocator, and a system without
+//! global state: see [`SimSystem::is_self_contained`].
 
 use crate::buffers::RunBuffers;
 use crate::client::SimEnv;
@@ -26,12 +26,12 @@ use std::sync::Arc;
 /// separately anyway, so sharing a prefix saves no time.
 const WASTED: usize = 16;
 
-/// A plan with one more fault, at a decision point or a message.
+/// A variation of the base plan that adds one fault.
 #[derive(Clone, Debug)]
 pub struct Branch {
     /// The step of the run in which the fault fires. See [`FaultPlace::step`](crate::FaultPlace::step).
     pub step: u64,
-    /// Counts the decision points or messages that match the fault before `step`.
+    /// The number of injection points or messages before `step` that match the fault's trigger.
     pub passed: u32,
     pub fault: PlannedFault,
 }
@@ -177,7 +177,7 @@ fn run_branch(
     }
     let result = conclude(&mut world.shared.state.borrow_mut(), end);
     let of_branch = BranchResult::of(&result);
-    // No need to drop it: restoring the snapshot reclaims its memory.
+    // Skip the result's destructor: restoring the snapshot reclaims its memory.
     forget(result);
     of_branch
 }

@@ -9,7 +9,8 @@ use crate::network::Network;
 use crate::observer::Tenures;
 use crate::world::{Queue, Tasks};
 
-/// Empty tables of earlier runs. Using them does not change the result of a run.
+/// Cleared collections from earlier runs, kept for their allocations. Reusing them does not change a run's
+/// result.
 #[derive(Default)]
 pub struct RunBuffers {
     world: WorldBuffers,
@@ -17,7 +18,7 @@ pub struct RunBuffers {
     _blocks: SmallBlocks,
 }
 
-/// The tables of a [`WorldState`](crate::world::WorldState).
+/// The reusable allocations of a [`WorldState`](crate::world::WorldState).
 #[derive(Default)]
 pub(crate) struct WorldBuffers {
     pub queue: Queue,
@@ -33,7 +34,7 @@ impl RunBuffers {
         (std::mem::take(&mut self.world), std::mem::take(&mut self.tasks))
     }
 
-    /// Empties the tables of a finished run, and keeps them.
+    /// Clears a finished run's collections and keeps them for reuse.
     pub(crate) fn put(&mut self, mut world: WorldBuffers, tasks: Tasks) {
         world.clear();
         (self.world, self.tasks) = (world, tasks);

@@ -1,5 +1,5 @@
-//! Systems with another descriptor or another projection. They let users run their own locks on
-//! servers that ship with fencepost.
+//! Wrappers that replace a system's data sheet, or the way its store events are interpreted as grants. They
+//! let users run their own locks on the built-in servers.
 
 use crate::{ClientContext, Projection, Server, SimSystem};
 use fencepost_check::Property;

@@ -9,7 +9,7 @@ use std::sync::Arc;
 /// The random values of a run.
 pub(crate) struct Draws {
     key: DrawKey,
-    /// Values that the plan sets, sorted by the cause of the draw that each one replaces.
+    /// Random values that the plan pins, sorted by the id of the draw that each replaces.
     overrides: Vec<(Cause, u64)>,
     pub origins: Arc<Origins>,
 }
@@ -21,7 +21,7 @@ impl Draws {
         Draws { key: plan.key, overrides, origins }
     }
 
-    /// The random value for a cause, or the one that the plan sets instead.
+    /// Returns the random value that these arguments identify, unless the plan overrides it.
     #[inline(always)]
     pub fn draw(&self, purpose: DrawPurpose, origin: Origin, n: u32) -> u64 {
         if self.overrides.is_empty() {
@@ -55,25 +55,25 @@ impl Origins {
         }
     }
 
-    /// For draws in an operation.
+    /// The key for random values drawn during this operation.
     #[inline]
     pub fn operation(&self, tag: OpTag, kind: u8) -> Origin {
         self.owner(tag.owner, tag.incarnation, tag.op, kind)
     }
 
-    /// For draws in an operation of an owner that may not have begun yet.
+    /// The key for the random values of an owner's operation, which need not have started yet.
     #[inline]
     pub fn owner(&self, owner: OwnerId, incarnation: u16, op: u32, kind: u8) -> Origin {
         Origin::Op { owner: self.owners[owner.index()], incarnation, op, kind }
     }
 
-    /// For draws of a process outside any operation.
+    /// The key for random values that a process draws outside any operation.
     #[inline]
     pub fn process(&self, process: ProcessId, incarnation: u16, kind: u8) -> Origin {
         Origin::Process { process: self.processes[process.index()], incarnation, peer: 0, kind }
     }
 
-    /// For draws of a process that concern one of its peers.
+    /// The key for random values that a process draws for its traffic to `peer`.
     #[inline]
     pub fn between(&self, process: ProcessId, incarnation: u16, peer: ProcessId, kind: u8) -> Origin {
         let (process, peer) = (self.processes[process.index()], self.processes[peer.index()]);

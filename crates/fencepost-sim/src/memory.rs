@@ -6,8 +6,8 @@
 //!   region is a copy of the run, futures included. Pointers stay valid, because everything returns
 //!   to where it was.
 //!
-//! Everything else is left to the system's allocator. So is everything in a program that does not
-//! install [`RunAllocator`].
+//! All other allocations go to the system allocator. Neither feature is available unless the program installs
+//! [`RunAllocator`].
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::{Cell, UnsafeCell};
@@ -16,7 +16,8 @@ use std::marker::PhantomData;
 use std::mem::MaybeUninit;
 use std::ptr::{copy_nonoverlapping, null_mut};
 
-/// Blocks up to this size are small. The future of a lock's call is one of the largest.
+/// The largest allocation served from the small-block free lists. It is big enough for the future of a lock
+/// call.
 const SMALL: usize = 2040;
 /// The alignment of all blocks in the free lists, the same as the system allocator's.
 const ALIGN: usize = 16;
@@ -26,7 +27,8 @@ const MOST: u32 = 256;
 /// The size of a region. Only the part that is used takes memory.
 const REGION: usize = 1 << 28;
 
-/// Install it as the `#[global_allocator]` of a program that runs plans.
+/// An allocator that caches small blocks and supports snapshots of a run. Install it as the
+/// `#[global_allocator]`.
 #[derive(Clone, Copy, Debug)]
 pub struct RunAllocator;
 

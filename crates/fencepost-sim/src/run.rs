@@ -110,8 +110,8 @@ pub fn run(
     run_on(&Topology::of(rules, &plan), &mut RunBuffers::default(), &plan, system, workload, options)
 }
 
-/// Like [`run`], for many runs in succession. They share memory. All seeds of a variant share its
-/// rules, and plans that only differ in their faults share one [`Topology`].
+/// Like [`run`], but reuses buffers and a [`Topology`] across runs. Plans that differ only in their faults
+/// can share a topology.
 pub fn run_on(
     topology: &Topology,
     buffers: &mut RunBuffers,

@@ -46,8 +46,7 @@ impl Runtime {
 
 #[cfg(madsim)]
 fn on_madsim<T>(key: DrawKey, work: impl FnOnce(RuntimeClock) -> T) -> T {
-    // One runtime for each run, because a reused one leaks memory and never resets its clock
-    // (measured).
+    // Create a new madsim runtime for each run, because a reused one leaks memory and never resets its clock.
     let runtime = madsim::runtime::Runtime::with_seed_and_config(key.0 ^ key.1, madsim::Config::default());
     runtime.block_on(async move {
         work(RuntimeClock { clock: Some(madsim::time::TimeHandle::current()), at: Instant::START })

@@ -1,5 +1,5 @@
-//! The interface between a system and the simulator: its servers, the lock's client code, and the
-//! projection that derives tenures from the servers' events.
+//! The interface that a lock system implements for the simulator: its servers, its client code, and how to
+//! interpret store changes as grants.
 
 use crate::{Server, SimEnv, WithDescriptor, WithProjection};
 use fencepost_check::Property;
@@ -27,7 +27,7 @@ pub trait SimSystem: Send + Sync {
         Vec::new()
     }
 
-    /// Creates the projection that derives tenures from the servers' events.
+    /// Creates the component that interprets the servers' data changes as grants, extensions and releases.
     fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection>;
 
     /// Whether the lock and its servers keep no state in statics or thread-locals, directly or through
@@ -47,8 +47,8 @@ pub trait SimSystem: Send + Sync {
         WithDescriptor { system: self, change }
     }
 
-    /// Returns the same system with another projection, for a lock that stores its state in its own
-    /// way.
+    /// Returns the same system with a different mapping from store events to grants, for a lock with its own
+    /// data layout.
     fn with_projection(self, make: fn(&Plan, &Cast) -> Box<dyn Projection>) -> WithProjection<Self>
     where
         Self: Sized,
@@ -70,10 +70,10 @@ pub struct ClientContext {
 /// Reads the wall clock of a server at the time of an event.
 pub type WallClocks<'a> = dyn Fn(NodeId) -> Wall + 'a;
 
-/// Derives tenures from store events, which it is given in order. It has no side effects.
+/// Interprets store events, in order, as grants, extensions and releases of locks. It has no side effects.
 pub trait Projection {
-    /// Appends the meaning of `event` to `changes`. A tenure is identified by the operation that
-    /// created its state. `wall` is for locks that store times, such as the end of a lease.
+    /// Appends the lock changes that `event` implies to `changes`. Each grant is identified by the operation
+    /// that stored it. `wall` is for locks that store timestamps, such as the end of a lease.
     fn project(&mut self, event: &StoreEvent, wall: &WallClocks<'_>, changes: &mut Vec<TenureChange>);
 
     /// Returns an id that distinguishes the lock entries created by one operation. Called for each grant.
@@ -85,14 +85,14 @@ pub trait Projection {
     }
 }
 
-/// The projection of a system without servers.
+/// A no-op `Projection` for a system without servers.
 pub struct NoProjection;
 
 impl Projection for NoProjection {
     fn project(&mut self, _event: &StoreEvent, _wall: &WallClocks<'_>, _changes: &mut Vec<TenureChange>) {}
 }
 
-/// A change of the tenure whose state the operation `created_by` created at `node`.
+/// A change to the lock entry that the operation `created_by` stored at `node`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TenureChange {
     Granted {
@@ -120,7 +120,7 @@ pub enum TenureChange {
     Extended {
         node: NodeId,
         created_by: OpTag,
-        /// Counted from now; `None` if the grant lasts until the lock is released.
+        /// The new lease duration, counted from now; `None` if the grant lasts until the lock is released.
         promised: Option<Span>,
     },
     Gone {

@@ -60,7 +60,7 @@ fn skews(plan: &Plan) -> impl Iterator<Item = (&str, i64)> {
 
 /// The participants of a plan: a process on each machine, the owners, and a probe for each lock.
 pub fn cast_of(plan: &Plan) -> Cast {
-    // One more, for the machine of the probe.
+    // Reserve room for one extra machine, which probes the locks at the end of the run.
     let machines = plan.machines.len() + 1;
     let owners = plan.clients.iter().map(|client| client.owners.len()).sum::<usize>();
     let mut cast = Cast {

@@ -1,5 +1,5 @@
-//! Wakers that allocate no memory. Their data word holds the run and the task. Waking adds the task
-//! to a list of the thread, unless the waker belongs to an earlier run.
+//! Allocation-free wakers, whose data pointer encodes the run and task numbers. Waking adds the task to a
+//! thread-local list, unless the waker belongs to an earlier run.
 
 use crate::memory::Region;
 use std::cell::{Cell, RefCell};
@@ -29,7 +29,7 @@ fn wake(data: *const ()) {
     WOKEN.with_borrow_mut(|woken| {
         if woken.run == run {
             if woken.tasks.len() == woken.tasks.capacity() {
-                // The list outlives the run, so allocate it outside the run's memory region.
+                // The list of woken tasks outlives the run, so allocate it outside the run's memory arena.
                 Region::outside(|| woken.tasks.reserve(64));
             }
             woken.tasks.push(task);
@@ -55,7 +55,7 @@ pub(crate) fn waker(run: u32, task: u32) -> Waker {
     unsafe { Waker::from_raw(RawWaker::new(data, &VTABLE)) }
 }
 
-/// The task of a waker that was made here; `None` for the waker of a combinator.
+/// The task that a waker belongs to; `None` if this module did not create the waker.
 pub(crate) fn task_of(waker: &Waker) -> Option<u32> {
     std::ptr::eq(waker.vtable(), &VTABLE).then(|| waker.data() as u64 as u32)
 }

@@ -1,7 +1,8 @@
-//! Measures the contention between the copies of a program.
+//! Measures lock contention between the running instances of the program under test.
 //!
-//! Calls of the lock library are not visible. An acquire begins with the first command that takes
-//! the lock or finds it taken. It ends when the copy holds the lock, or as a time-out when the copy ends.
+//! Calls into the lock library cannot be observed, so acquires are inferred from store commands. An acquire
+//! begins with the first command that takes the lock or finds it taken. It succeeds when the instance holds
+//! the lock, and counts as timed out if the instance exits first.
 //! If grants are known only from printed lines, only the first acquire of each copy is measured,
 //! from the first request to the server.
 
@@ -20,11 +21,12 @@ use fencepost_model::{
 use fencepost_report::monitoring::MonitoredLock;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The least time to allow for a hand-over, because one run shows only few of them.
+/// The minimum time that alert rules allow for passing the lock to a waiter. One run has too few hand-overs
+/// to justify a tighter limit.
 const HAND_OVER: Span = Span::from_secs(1);
 
-/// The metrics of the run without faults, and of those `with_faults`. A program states no claims,
-/// so its limits follow from its lease and from the run without faults.
+/// Returns the metrics to export, for the fault-free run `calm` and for the runs with faults. Alert
+/// thresholds are derived from the lease and the fault-free run, because a real program declares no limits.
 pub fn monitored(program: &str, calm: &FaultFreeRun, with_faults: &ContentionMetrics) -> Vec<MonitoredLock> {
     let usual = measure(&calm.outcome, &calm.judged.history, &calm.locks);
     let mut rules = Rules::default();
@@ -46,7 +48,7 @@ pub fn monitored(program: &str, calm: &FaultFreeRun, with_faults: &ContentionMet
     locks.collect()
 }
 
-/// Measures one run.
+/// Computes the wait times, hold times and other contention metrics of one run.
 pub fn measure(outcome: &RunOutcome, history: &History, locks: &Locks) -> ContentionMetrics {
     let judge = Judge::with(history.cast.clone(), Rules::default(), Vec::new()).with_measures();
     let mut calls =
@@ -66,7 +68,7 @@ pub fn measure(outcome: &RunOutcome, history: &History, locks: &Locks) -> Conten
     calls.judge.finish_measured(EndOfRun::Complete, outcome.ended_at).1.unwrap_or_default().contention
 }
 
-/// Adds the calls of acquire to the events of a run.
+/// Infers when each acquire began and ended, and feeds these events to `judge` along with the recorded ones.
 struct Calls {
     judge: Judge,
     open: BTreeMap<(OwnerId, LockId), OpTag>,

@@ -24,7 +24,8 @@ pub struct DatabaseSession {
     owes_answer: bool,
 }
 
-/// The number of short sleeps to wait for an answer. None may come while another client holds a row lock.
+/// How many times to poll for the database's answer, with a short sleep in between. The wait is bounded
+/// because the query may be blocked by another client's row lock.
 const PATIENCE: usize = 500;
 
 impl DatabaseSession {

@@ -4,11 +4,11 @@ use fencepost_model::Span;
 use std::fmt;
 use std::str::FromStr;
 
-/// A moment at which a program is about to send something to the store, or is about to see
-/// something that the store sent. A fault can only make a difference at such a moment.
+/// An injection point: a moment at which a program is about to send to the store or receive from it. Faults
+/// are injected only at these moments.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct FaultMoment {
-    /// The 0-based index of the program copy.
+    /// The 0-based index of the program instance.
     pub copy: usize,
     /// The 1-based position among this program copy's sends and receives.
     pub number: u64,
@@ -41,7 +41,7 @@ pub enum InjectedFault {
     Failover,
     /// The store stops and starts again.
     Restart {
-        /// Whether it still has its data afterwards.
+        /// Whether the store's data survives the restart.
         keeps_data: bool,
     },
 }
@@ -76,7 +76,8 @@ impl InjectedFault {
         }
     }
 
-    /// The same fault with another duration. A fault without one stays as it is.
+    /// Returns this fault with its duration set to `length`. Faults without a duration are returned
+    /// unchanged.
     pub const fn with_length(self, length: Span) -> InjectedFault {
         match self {
             InjectedFault::Pause(_) => InjectedFault::Pause(length),

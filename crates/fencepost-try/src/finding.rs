@@ -1,4 +1,4 @@
-//! Judges a run and lists what went wrong, the most convincing findings first.
+//! Judges a run and lists what went wrong, the most severe findings first.
 
 mod jobs;
 mod result;
@@ -47,8 +47,8 @@ pub enum ProgramFinding {
     Stuck,
     /// The programs did not end, although they do without a fault.
     NeverEnds,
-    /// Like `Stuck`, but only for this long. It does not count as damage, because a dead holder causes the
-    /// same wait.
+    /// The lock was unavailable for this long, because its holder did not know that it held it. This does not
+    /// count as damage, because a dead holder causes the same wait.
     Blocked(Span),
     /// A copy of the program removed the lock while another copy held it, so a third one could have taken it.
     RemovedForeignLock,
@@ -91,7 +91,7 @@ impl ProgramFinding {
 pub struct JudgedRun {
     pub history: History,
     pub judgement: Judgement,
-    /// The most severe first.
+    /// Everything that went wrong in the run, the most severe first.
     pub findings: Vec<ProgramFinding>,
 }
 
@@ -152,7 +152,8 @@ pub fn judge(outcome: &RunOutcome, locks: &Locks, copies: usize, calm: Option<&R
     let lost = violations(property_name::NO_LOST_UPDATE);
     findings
         .extend(lost.iter().filter_map(|violation| lost_update(violation, &history, outcome, calm, locks)));
-    // Skip the comparison if a copy of the program gave up on the lock, because its work is rightly missing.
+    // Do not compare the final data with the fault-free run's if a program gave up on the lock: its work is
+    // expected to be missing.
     let comparable = calm.filter(|_| !gave_up(outcome, locks, copies));
     let late = violations(property_name::EXCLUSIVE_EFFECT);
     let writes = late.iter().filter_map(|late| history.writes.get(&late.event));
@@ -215,7 +216,7 @@ fn lost_update(
         differences.iter().any(|difference| difference.key == *key)
     };
     let text = |data: &BTreeMap<StoreKey, LoggedValue>| data.get(key).map(LoggedValue::text);
-    // If a copy of the program was killed, the run cannot be expected to end with the same data.
+    // Compare the final data with the fault-free run's only if no program was killed.
     let comparable = calm.filter(|_| all_finished(outcome));
     let (expected, value) = (comparable.and_then(|calm| text(&calm.data)), text(&outcome.data));
     // It is not a lost update if the final value is right: a script may have checked the old value, or a flag
@@ -245,7 +246,8 @@ pub(crate) fn took(outcome: &RunOutcome, locks: &Locks, copy: usize) -> bool {
 
 /// Whether a copy of the program ended without ever having held a lock, although the fault did not affect it.
 pub(crate) fn gave_up(outcome: &RunOutcome, locks: &Locks, copies: usize) -> bool {
-    // A copy of the program that the fault affects may end with an error. All others only had to wait longer.
+    // Exempt programs that the fault hit, because they may legitimately fail. The others should only have had
+    // to wait longer.
     let is_struck = |copy: usize| {
         outcome.log.iter().any(|entry| match entry.what {
             Observation::FaultInjected {
@@ -317,7 +319,7 @@ impl LoggedValue {
     }
 }
 
-/// Whether a line of the protocol contains only the length of the next part.
+/// Whether this Redis protocol line is a length header, such as `$5` or `*2`.
 fn is_head(line: &str) -> bool {
     line.starts_with(['$', '*', '%', '~']) && line[1..].bytes().all(|byte| byte.is_ascii_digit())
 }

@@ -16,7 +16,7 @@ pub fn length(bytes: &[u8]) -> Option<usize> {
         },
         b'*' | b'~' | b'>' => messages(bytes, line, number()),
         b'%' => messages(bytes, line, number().map(|pairs| pairs * 2)),
-        // Attributes come before the message that they belong to.
+        // A RESP3 attribute map precedes the message that it annotates, so read one more element.
         b'|' => messages(bytes, line, number().map(|pairs| pairs * 2 + 1)),
         _ => Some(line),
     }
@@ -36,7 +36,7 @@ pub fn take(buffer: &mut Vec<u8>) -> Vec<Vec<u8>> {
     taken
 }
 
-/// The words of a command, as the server reads them.
+/// Splits an encoded Redis command into its name and arguments.
 pub fn words(command: &[u8]) -> Vec<Vec<u8>> {
     if command.first() != Some(&b'*') {
         return command.trim_ascii().split(|byte| *byte == b' ').map(<[u8]>::to_vec).collect();

@@ -192,8 +192,8 @@ impl Writer<'_> {
                 LineMeaning::Inside => self.enters(*copy, at),
                 LineMeaning::Outside => self.leaves(*copy, at),
                 LineMeaning::Effect { job } => {
-                    // A named job is wrong only if it is done twice, so lateness is reported only for unnamed
-                    // work.
+                    // Report late work only if the printed line names no job. Named jobs are checked for
+                    // duplicates instead.
                     let line = job.is_none().then_some(line.as_str());
                     self.says_it_is_done(*copy, line, at);
                 }
@@ -269,7 +269,8 @@ impl Writer<'_> {
             if let (Some((id, holder)), Some(_)) = (holder, &change.before) {
                 self.standing(lock).expect("it stands").is_promised = false;
                 let reason = if holder == copy { EndReason::Released } else { EndReason::RemovedByOther };
-                // End the belief now: a release inside a transaction cannot be recognised when it is sent.
+                // The owner stops believing that it holds the lock now at the latest. A release inside a
+                // transaction is recognised only when it executes.
                 self.stop_believing(copy, at, BeliefEnd::Released);
                 self.tell(at, gone(id, reason));
             }
@@ -322,8 +323,8 @@ impl Writer<'_> {
         self.tenures.iter().rposition(|tenure| tenure.copy == copy && tenure.is_held)
     }
 
-    /// Handles a reply reaching a program copy. If the command took a lock, the copy now holds it. Its belief
-    /// starts too, unless a printed line marks that.
+    /// Handles a reply reaching a program. If the command acquired a lock, the program now holds it. It also
+    /// starts believing so, unless the user's `--inside` pattern marks that moment.
     fn sees_grant(&mut self, copy: usize, command: CommandId, at: Instant) {
         for tenure in self.tenures.iter_mut().filter(|tenure| tenure.by == command) {
             (tenure.is_held, tenure.held_from) = (true, at);
@@ -339,7 +340,7 @@ impl Writer<'_> {
         if self.locks.is_by_lines() && self.held_by(copy).is_none_or(|held| !self.tenures[held].is_believed) {
             self.stop_believing(copy, at, BeliefEnd::Released);
             self.end_promise(LockId(0), at);
-            // The number only has to be unique, because no answer is matched to it.
+            // No command belongs to this grant, so make up a unique command id.
             let attempt = self.tenures.len();
             self.grant(copy, attempt, LockId(0), None, at);
             self.sees_grant(copy, attempt, at);
@@ -357,7 +358,7 @@ impl Writer<'_> {
         }
     }
 
-    /// Starts a belief for every lock that this program copy holds.
+    /// Emits `BeliefStarted` for every lock that this instance of the program holds.
     fn believe(&mut self, copy: usize, at: Instant) {
         let held = self.tenures.iter_mut();
         let held = held.filter(|tenure| tenure.copy == copy && tenure.is_held && !tenure.is_believed);

@@ -22,7 +22,7 @@ pub struct ProgramCommand {
 }
 
 impl ProgramCommand {
-    /// The first word is the program, and the others are its arguments.
+    /// Builds a command from the program's name followed by its arguments.
     pub fn new(words: &[impl AsRef<std::ffi::OsStr>]) -> ProgramCommand {
         let arguments = words[1..].iter().map(Into::into).collect();
         ProgramCommand { program: (&words[0]).into(), arguments, environment: Vec::new(), folder: None }
@@ -140,7 +140,7 @@ pub trait Host {
     /// pipes. Returns false if a program ran for too long without blocking.
     fn settle(&mut self, meanwhile: &mut dyn FnMut()) -> io::Result<bool>;
 
-    /// Lets the next [`Host::settle`] watch only these programs, which saves most of its time.
+    /// Restricts the next [`Host::settle`] to the programs that may have woken, which makes it much faster.
     fn narrow(&mut self, _: Woken) {}
 
     /// Whether a program may have done something since this was last asked.
@@ -157,7 +157,8 @@ pub trait Host {
     /// Starts a program. Its connections to these ports are returned by [`Host::accept`].
     fn start(&mut self, command: &ProgramCommand, ports: &[u16]) -> io::Result<StartedProgram>;
 
-    /// Starts a server. If it connects to the first port of a pair, it reaches the second.
+    /// Starts a server. Its outgoing connections are redirected from the first port of each given pair to the
+    /// second.
     fn start_server(
         &mut self,
         command: &ProgramCommand,
@@ -172,10 +173,10 @@ pub trait Host {
     /// The traffic of a socket; `None` if it is not known or the program has closed the socket.
     fn traffic(&self, socket: Socket) -> Option<Traffic>;
 
-    /// The time at which a program will do something by itself; `None` if it only waits for others.
+    /// When the program's next timer or time-out is due; `None` if it has none.
     fn next_deadline(&self, program: ProgramId) -> Option<Instant>;
 
-    /// Handles the program's next deadline. Call this once its time has come.
+    /// Fires the program's next timer or time-out. Call this once it is due.
     fn expire(&mut self, program: ProgramId) -> io::Result<()>;
 
     /// Whether a thread of the program has done nothing but read the clock for a long time.

@@ -37,7 +37,8 @@ pub const KNOWN: [LockLibrary; 5] = [
     LockLibrary {
         preset: "node-redlock",
         lease: "duration",
-        // Version 5 renews in `using`, but that is indistinguishable from a program that calls `extend`.
+        // node-redlock 5 renews automatically in `using`, but on the wire that looks the same as manual calls
+        // of `extend`.
         renewal: None,
         script: "-- Return the number of entries added.",
     },

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct Locks {
     /// The keys that are locks, with the longest lease of each; `None` if it never expires.
     pub leases: BTreeMap<StoreKey, Option<Span>>,
-    /// The signatures of the commands that released a lock.
+    /// The commands that were seen to release a lock, each reduced to its name, script and lock key.
     releases: BTreeSet<Vec<Vec<u8>>>,
     /// Whether a copy of the program took a lock more than once.
     pub was_taken_again: bool,
@@ -40,7 +40,8 @@ struct Candidate {
 }
 
 impl Locks {
-    /// Learns from the log of a run. If `names` is not empty, only these keys can be locks.
+    /// Infers from the log of a run which keys are locks. If `names` is not empty, only these keys are
+    /// considered.
     ///
     /// A lock is a key that one copy of the program creates, that another fails to change, and that is
     /// deleted or expires.
@@ -58,7 +59,8 @@ impl Locks {
         }
         let named = !names.is_empty();
         candidates.retain(|_, it| !it.takers.is_empty() && (named || it.was_freed && it.was_refused));
-        // A queue that is emptied looks like a lock without a lease. Only a lease tells them apart.
+        // If any candidate key has an expiry, discard those without one: a queue that is emptied looks like a
+        // lock without a lease.
         if !named && candidates.values().any(|it| it.lease.is_some()) {
             candidates.retain(|_, it| it.lease.is_some());
         }
@@ -164,8 +166,8 @@ pub fn commands(log: &[LogEntry]) -> BTreeMap<usize, &[Vec<u8>]> {
     sent.collect()
 }
 
-/// The parts of a command that releases a lock: its name, its script and the lock. They are the same
-/// for every tenure. Other keys may not be: some libraries use a new one each time.
+/// Reduces a release command to the parts that never vary: its name, its script and the lock key. Other keys
+/// are left out, because some libraries use a new one for each release.
 fn signature(words: &[Vec<u8>], lock: &[u8]) -> Vec<Vec<u8>> {
     let name = words.first().map(|name| name.to_ascii_uppercase()).unwrap_or_default();
     let script = words.get(1).filter(|_| is_script(words)).cloned();

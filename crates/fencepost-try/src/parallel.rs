@@ -1,4 +1,4 @@
-//! Spreads tasks over threads, each of which has a number that selects its processor.
+//! Runs tasks on a pool of threads. Each task gets its thread's index, so that it can pin itself to a CPU.
 
 use fencepost_explore::StopFlag;
 use std::collections::BTreeMap;

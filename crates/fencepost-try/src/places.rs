@@ -96,13 +96,15 @@ pub fn long_pause(locks: &Locks) -> Span {
         }
 }
 
-/// The commands of a run, by what they mean for the lock.
+/// The commands of a run, classified by whether they use the lock, wait for it, or read or write the
+/// protected data.
 #[derive(Default)]
 struct Roles {
     lock: BTreeSet<CommandId>,
     changes: BTreeSet<CommandId>,
     takes: BTreeSet<CommandId>,
-    /// Retries and heartbeats of a waiting program. A fault would have the same effect at each of them.
+    /// Retries and heartbeats that a program sends while it waits for the lock. They are equivalent as fault
+    /// injection points.
     waits: BTreeSet<CommandId>,
     reads: BTreeSet<CommandId>,
     writes: BTreeSet<CommandId>,
@@ -203,7 +205,8 @@ pub fn spots(log: &[LogEntry], locks: &Locks) -> Vec<CandidatePlace> {
         let [writes_data, reads_data, takes_lock, concerns_lock, changes_lock] =
             [&writes, &reads, &takes, &lock, &changes].map(|role| role.contains(&command));
         let (place, at) = (FaultMoment { copy, number: place }, entry.at);
-        // Pipelined commands share an injection point. The most important one represents it.
+        // Pipelined commands share one injection point. Prefer to label it with a command that writes data or
+        // changes the lock.
         if writes_data || takes_lock || changes_lock && !locks.is_by_lines() {
             spots.pop_if(|last: &mut CandidatePlace| last.place == place);
         }
@@ -239,8 +242,8 @@ pub fn plan(spots: &[CandidatePlace], locks: &Locks, kinds: &[FaultType]) -> Vec
                 FaultType::Cut => struck.push((spot, InjectedFault::Cut)),
                 FaultType::Kill => struck.push((spot, InjectedFault::Kill)),
                 FaultType::SlowWork if write => struck.push((spot, InjectedFault::SlowWork(long))),
-                // Also restart at reads: the work is still ahead, so another copy of the program has time to
-                // take the lock.
+                // Restart the store at reads as well as at writes. At a read the holder's work is still
+                // ahead, so a waiter has time to take the lost lock.
                 FaultType::Restart if write || read => {
                     let restarts =
                         [false, true].map(|keeps_data| (spot, InjectedFault::Restart { keeps_data }));
@@ -258,7 +261,8 @@ pub fn plan(spots: &[CandidatePlace], locks: &Locks, kinds: &[FaultType]) -> Vec
                 FaultType::Silence if spot.is_send || taken => {
                     struck.push((spot, InjectedFault::Silence(long)));
                 }
-                // Some locks let a waiter decide by its own clock that a lease has ended.
+                // Step the waiter's clock too, because some locks let a waiter decide by its own clock that a
+                // lease has expired.
                 FaultType::Clock
                     if spots.iter().find(|it| it.place.copy == spot.place.copy) == Some(spot) =>
                 {
@@ -276,7 +280,7 @@ pub fn plan(spots: &[CandidatePlace], locks: &Locks, kinds: &[FaultType]) -> Vec
                 _ => {}
             }
         }
-        // A pause does most harm just before a write.
+        // Try the injection points just before a write first, because a pause does the most harm there.
         struck.sort_by_key(|(spot, _)| !(spot.is_send && spot.writes_data));
         plan.extend(struck.into_iter().map(|(spot, fault)| PlacedFault { place: spot.place, fault }));
     }

@@ -1,4 +1,4 @@
-//! One copy of the program under test, with its connections to the store.
+//! One running instance ("copy") of the program under test, with its connections to the store.
 
 use crate::database::DatabaseSession;
 use crate::frame;
@@ -16,7 +16,7 @@ use std::net::TcpStream;
 /// TCP's first retransmission time-out, on Linux with a fast network.
 const FIRST_RETRANSMISSION: Span = Span::from_millis(200);
 
-/// The length at which lines are split.
+/// Output lines longer than this many bytes are split.
 const LONGEST_LINE: usize = 4096;
 /// The most output that is kept in memory, in bytes.
 pub const MOST_OUTPUT: usize = 100 * LONGEST_LINE;
@@ -41,7 +41,7 @@ pub struct ProgramCopy {
 
 #[derive(Debug)]
 pub struct ProgramConnection {
-    /// The program's end; `None` once either side has closed it.
+    /// The socket that leads to the program; `None` once either side has closed it.
     pub client: Option<TcpStream>,
     pub port: u16,
     /// The connection to the database, if the program connected to one.
@@ -58,7 +58,8 @@ pub struct ProgramConnection {
     /// The program's own socket, and the traffic through it that was seen so far.
     socket: Option<Socket>,
     seen: Traffic,
-    /// The program's count of injection points at the last check. Each send adds one.
+    /// The number of injection points that the program had reached when this connection was last read. Every
+    /// send adds one, so a change means that there may be new data.
     places: u64,
 }
 
@@ -171,7 +172,7 @@ impl ProgramConnection {
             return vec![(std::mem::take(&mut self.unanswered).pop_back(), Vec::new())];
         }
         let matched = |reply: Vec<u8>| {
-            // A subscription is confirmed by a push message, which is the only answer to it.
+            // Push messages are not replies to a command, except for those that confirm a subscription.
             let is_answer =
                 !reply.starts_with(b">") || reply.windows(11).take(16).any(|it| it == b"subscribe\r\n");
             (is_answer.then(|| self.unanswered.pop_front()).flatten(), reply)
@@ -182,8 +183,8 @@ impl ProgramConnection {
     /// Closes the program's end of the connection.
     pub fn break_off(&mut self) {
         if let Some(client) = self.client.take() {
-            // Dropping the socket is not enough: a program that another run starts may have
-            // inherited it.
+            // Shut the socket down explicitly. Dropping it is not enough, because a process forked by a
+            // concurrent run may have inherited it.
             let _ = client.shutdown(std::net::Shutdown::Both);
         }
     }
@@ -201,7 +202,8 @@ impl ProgramConnection {
     /// Sends bytes to the program, which may have ended already.
     pub fn deliver(&mut self, host: &dyn Host, bytes: &[u8]) {
         let Some(client) = &mut self.client else { return };
-        // Few replies exceed the socket's buffer, and the program reads while this waits.
+        // A blocking write is safe: few replies exceed the socket's buffer, and the program keeps reading
+        // meanwhile.
         let _ = client.set_nonblocking(false).and_then(|()| client.write_all(bytes));
         let _ = client.set_nonblocking(true);
         self.seen.received += bytes.len() as u64;

@@ -28,16 +28,18 @@ pub struct Results<'a> {
     pub store: String,
     /// Whether the user's own check examined the data after each run.
     pub is_checked: bool,
-    /// The purpose of the lock, in whose words findings are described.
+    /// What the lock is used for, such as a flash sale. It determines the wording of findings.
     pub use_case: Option<UseCase>,
     /// The result of `fencepost advise` for the same lock; `None` if nothing is known about it.
     pub advised: Option<AdvisedLimit>,
     calm: &'a FaultFreeRun,
-    /// By description of the finding: the first run with it, and all faults that led to it.
+    /// Maps each finding's description to the first run that showed it, and to all combinations of faults
+    /// that caused it.
     found: BTreeMap<String, (FaultRun, Vec<Vec<PlacedFault>>)>,
     tried: Vec<PlacedFault>,
     pairs: usize,
-    /// The faults whose longest harmless duration can be searched for.
+    /// The pauses, outages and other timed faults that did harm. The search for the longest harmless duration
+    /// starts from these.
     pub harmful: Vec<HarmfulFault>,
     /// Whether a copy of the program renewed its lock while its work took longer than usual.
     renews_if_slow: bool,
@@ -124,7 +126,7 @@ impl<'a> Results<'a> {
         is_new
     }
 
-    /// Describes a run as one in which nothing went wrong.
+    /// Builds the report entry for a run in which nothing went wrong.
     pub fn to_report(&self, attempt: &FaultRun) -> Found {
         let what = "nothing went wrong in this run".to_owned();
         let mut found =
@@ -155,7 +157,8 @@ impl<'a> Results<'a> {
         let advised = tolerance.and_then(|it| Some(self.advised.as_ref()?.compared(it)));
         let tolerance = tolerance.map(|it| {
             let (safe, harmful) = (lasting(it.kind, it.safe), time(it.harmful));
-            // Kinds of faults are tried in order, so this kind is complete once a later one was tried.
+            // Faults are tried kind by kind, so all faults of one kind have been tried once a later kind has
+            // begun.
             let are_all_tried =
                 is_complete || self.tried.iter().any(|planned| planned.fault.kind() > it.kind);
             let place = match are_all_tried {
@@ -180,7 +183,8 @@ impl<'a> Results<'a> {
         }
     }
 
-    /// A question about the finding that only the user can answer; `None` if nothing is open.
+    /// If it is unclear whether this finding did damage, returns a hint that names the option needed to
+    /// decide.
     fn question(&self, finding: &ProgramFinding, what: &str) -> Option<String> {
         let ask = match finding {
             _ if self.is_checked || self.is_harmed() => return None,

@@ -1,4 +1,4 @@
-//! Runs the copies of a program once, together with their store.
+//! Runs all instances ("copies") of the program under test once, together with their store.
 //!
 //! Virtual time stands still while any program works. When all of them wait, the earliest message
 //! is delivered or the earliest deadline expires. At the same instant, messages come first, then
@@ -44,7 +44,8 @@ pub struct RunOutcome {
     pub ended_at: Instant,
     /// The content of the store.
     pub data: BTreeMap<StoreKey, LoggedValue>,
-    /// Everything that could not be controlled, with the index of the program copy.
+    /// Program behaviour that fencepost could not control, such as TLS, each with the index of the program
+    /// instance.
     pub troubles: Vec<(usize, Trouble)>,
     /// The last line that the user's check printed, if it failed; otherwise `None`.
     pub failed_check: Option<String>,
@@ -155,8 +156,8 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Runs a single command with the same store, before or after the programs. Returns its last
-    /// output, or how it ended, if it failed.
+    /// Runs the user's `--before` or `--after` command against the run's store. Returns `None` on success, or
+    /// else its last line of output or its exit status.
     fn check(&mut self, command: &ProgramCommand) -> io::Result<Option<String>> {
         self.begin(std::slice::from_ref(command))?;
         let (from, end) = (self.log.len(), self.go_on()?);

@@ -18,7 +18,7 @@ pub fn environment(own: &[(OsString, OsString)]) -> BTreeMap<OsString, OsString>
         java.push(" ");
     }
     java.push(JAVA_OPTIONS);
-    // Otherwise Python buffers its output when it is not writing to a terminal.
+    // Turn off Python's output buffering, so that lines are seen as soon as they are printed.
     all.insert("PYTHONUNBUFFERED".into(), "1".into());
     all.extend(own.iter().cloned());
     all

@@ -63,7 +63,7 @@ const AFTER_LEASE: Span = Span::from_millis(20);
 /// The time after which a sentinel has promoted the replica, so that a new program copy finds a primary.
 const PROMOTION: Span = Span::from_secs(4);
 
-/// A program with this many connections probably has a pool.
+/// A program with this many connections probably uses a connection pool.
 const POOL: usize = 8;
 const HEAD_START: Span = Span::from_millis(20);
 
@@ -76,7 +76,7 @@ impl FaultSearch {
         }
     }
 
-    /// Runs the program without faults. Jobs with different numbers use different processors.
+    /// Runs the program without faults. `job` selects the CPU to run on.
     pub fn calm(&self, job: usize) -> io::Result<FaultFreeRun> {
         let limit = if self.setup.limit == USUAL_LIMIT { ENDLESS_LIMIT } else { self.setup.limit };
         let mut calm = self.calm_run(Setup { limit, ..self.setup.clone() }, None, job)?;
@@ -157,14 +157,14 @@ impl FaultSearch {
         Span(calm.outcome.ended_at.0) + long_pause(&calm.locks)
     }
 
-    /// Runs the program with these faults. Jobs with different numbers use different processors.
+    /// Runs the program with these faults. `job` selects the CPU to run on.
     pub fn attempt(&self, calm: &FaultFreeRun, faults: &[PlacedFault], job: usize) -> io::Result<FaultRun> {
         let limit = match calm.outcome.end {
-            // Allow time for several consecutive leases.
+            // Set the run's time limit high enough for several leases to expire in a row.
             StopReason::Complete => {
                 Span(calm.outcome.ended_at.0).saturating_mul(2) + long_pause(&calm.locks).saturating_mul(5)
             }
-            // The program never ends, so a higher limit would not help.
+            // The program did not finish even without faults, so a higher time limit would not help.
             _ => self.estimated_run_time(calm),
         };
         let limit = faults
@@ -219,8 +219,8 @@ fn in_virtual_time(job: usize) -> io::Result<Box<dyn Host>> {
     let allowed = sched_getaffinity(nix::unistd::Pid::this())?;
     let allowed = (0..CpuSet::count()).filter(|processor| allowed.is_set(*processor) == Ok(true));
     let allowed: Vec<usize> = allowed.collect();
-    // Start numbering at the first run's processor, so that concurrent fencepost processes use different
-    // ones.
+    // Assign CPUs starting from the one that the first run happens to be on, so that concurrent fencepost
+    // processes use different CPUs.
     static FIRST: OnceLock<usize> = OnceLock::new();
     let here = || sched_getcpu().ok().and_then(|here| allowed.iter().position(|it| *it == here));
     let first = *FIRST.get_or_init(|| here().unwrap_or(0));

@@ -7,12 +7,12 @@ use crate::store::{Replication, ServerKind};
 use fencepost_explore::StopFlag;
 use fencepost_model::Span;
 
-/// The virtual time for a run without faults, unless the user chooses another.
+/// The default limit on the virtual time of a fault-free run.
 pub const USUAL_LIMIT: Span = Span::from_secs(300);
 
 #[derive(Clone, Debug)]
 pub struct Setup {
-    /// The copies of the program, or different programs.
+    /// The command for each competing process. Usually all run the same program.
     pub copies: Vec<ProgramCommand>,
     /// Each copy of the program starts this much later than the one before it.
     pub stagger: Span,
@@ -35,7 +35,7 @@ pub struct Setup {
     pub lines: LinePatterns,
     /// The number of copies that may be in the critical section at once; `None` for a mutex.
     pub permits: Option<usize>,
-    /// Ends the run with [`std::io::ErrorKind::Interrupted`].
+    /// Raising this flag aborts the run with [`std::io::ErrorKind::Interrupted`].
     pub stop: StopFlag,
 }
 

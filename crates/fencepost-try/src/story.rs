@@ -52,8 +52,8 @@ struct Story<'a> {
     late: BTreeSet<(Instant, &'a String)>,
     /// The jobs that were done so far.
     done: BTreeSet<&'a String>,
-    /// The line of each copy of the program that best explains why it failed, unless the story contains it
-    /// already.
+    /// For each program instance, the printed line that best explains its failure, unless the story already
+    /// shows it.
     last_printed: BTreeMap<usize, &'a String>,
     holders: BTreeMap<&'a StoreKey, usize>,
     now: Instant,
@@ -189,7 +189,8 @@ fn harmful(judged: &JudgedRun) -> BTreeSet<CommandId> {
     late.collect()
 }
 
-/// Printed lines that report work finished after that of a newer owner, with their times.
+/// The output lines, with their times, in which a former lock holder reported finishing its work after a
+/// newer holder had.
 fn late_lines(judged: &JudgedRun) -> BTreeSet<(Instant, &String)> {
     let late = judged.judgement.of(property_name::EXCLUSIVE_EFFECT).map_or(&[][..], Verdict::violations);
     let line =

@@ -16,16 +16,16 @@ pub struct FaultTolerance {
     pub harmful: Span,
     /// The injection point of the shortest harmful fault.
     pub place: FaultMoment,
-    /// Whether `safe` was also tried at all other places where a longer fault did harm.
+    /// Whether the duration `safe` was confirmed at every injection point where a longer fault did harm.
     pub is_everywhere: bool,
 }
 
-/// The search for a [`FaultTolerance`] ends once its two values are this close.
+/// The bisection for a [`FaultTolerance`] stops once the safe and the harmful duration are this close.
 const PRECISION: Span = Span::from_millis(20);
 /// The precision of the search for outages. It is coarser, because clients retry after random delays.
 const OUTAGE_PRECISION: Span = Span::from_millis(100);
 
-/// A fault with a duration that did harm by itself.
+/// A pause, outage or other timed fault that did harm as the only fault of its run.
 #[derive(Clone, Copy, Debug)]
 pub struct HarmfulFault {
     planned: PlacedFault,
@@ -35,7 +35,8 @@ pub struct HarmfulFault {
 }
 
 impl HarmfulFault {
-    /// `None` if the run did no harm, had several faults, or had one without a duration.
+    /// Returns the fault that harmed this run. `None` if the run was unharmed, had several faults, or its
+    /// fault has no duration.
     pub fn of(run: &FaultRun) -> Option<HarmfulFault> {
         let [planned] = run.faults[..] else { return None };
         let length = planned.fault.length().filter(|_| run.judged.is_harmed())?;
@@ -51,8 +52,9 @@ fn next_owner_began(run: &FaultRun) -> Option<Span> {
 }
 
 impl FaultSearch {
-    /// Finds the longest harmless pause or, if no pause did harm, the same for the next kind of fault.
-    /// `goes_on` gets the number of tries so far. If it returns false, the result is less exact, or `None`.
+    /// Finds the longest pause that the program tolerates. If no pause did harm, measures the next harmful
+    /// kind of fault instead. `goes_on` gets the number of runs so far, and can return false to stop early
+    /// with a coarser result or `None`.
     pub fn tolerance(
         &self,
         calm: &FaultFreeRun,
@@ -111,7 +113,8 @@ fn bisect(
     let precision = if kind == FaultType::Pause { PRECISION } else { OUTAGE_PRECISION };
     // Round durations to milliseconds, so that the printed value reproduces the run.
     let rounded = |nanos: u64| Span::from_millis(Span(nanos).as_millis());
-    // Harm may begin a little earlier than the guess, if the next owner was slow to notice the free lock.
+    // Probe on both sides of the estimated threshold. It is too high if the next owner was slow to notice the
+    // free lock.
     let around = |guess: Span| {
         [
             guess.0 + precision.0 / 2,

@@ -143,7 +143,8 @@ fn run_supervised(catalogue: Catalogue, command: &Command) -> ExitCode {
     }
 }
 
-/// Whether a command runs edited plans, which no seed can identify.
+/// Whether the command runs modified fault plans, as searches and shrinking do. Such runs cannot be
+/// reproduced from a seed.
 const fn edits_plans(command: &Command) -> bool {
     matches!(
         command,

@@ -1,4 +1,4 @@
-//! Shows progress on standard error, so that results do not depend on it.
+//! Shows a progress bar on standard error, which keeps it out of the results on standard output.
 
 use crate::stopwatch::Stopwatch;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};

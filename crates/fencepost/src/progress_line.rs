@@ -1,4 +1,4 @@
-//! A progress line on standard error. Results never depend on it.
+//! Shows a status line on standard error, which keeps it out of the results on standard output.
 
 use indicatif::{ProgressBar, ProgressDrawTarget};
 

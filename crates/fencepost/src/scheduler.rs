@@ -27,8 +27,7 @@ struct Scheduler {
 }
 
 const SCHEDULERS: [Scheduler; 6] = [
-    // `SLURM_ARRAY_TASK_COUNT` only counts the tasks of one submission. If a lost task is submitted
-    // again on its own, it is 1.
+    // Do not take the total from `SLURM_ARRAY_TASK_COUNT`: it is 1 if a lost task is resubmitted on its own.
     Scheduler { name: "Slurm", index: "SLURM_ARRAY_TASK_ID", first: 1, total: None },
     Scheduler { name: "Kubernetes", index: "JOB_COMPLETION_INDEX", first: 0, total: None },
     Scheduler { name: "GitLab", index: "CI_NODE_INDEX", first: 1, total: Some("CI_NODE_TOTAL") },
@@ -161,7 +160,8 @@ impl Scheduler {
 mod tests {
     use super::*;
 
-    /// The part, or the first line of the error message.
+    /// Resolves a `--partition` argument with these environment variables. Returns the result, or the first
+    /// line of the error.
     fn error_text(arg: &str, variables: &[(&str, &str)]) -> String {
         let Ok(PartitionArg::Auto(of)) = arg.parse() else { panic!("{arg}") };
         let variable = |name: &str| {

@@ -42,7 +42,7 @@ fn rewrite<'a>(text: &'a str, program: &str) -> Cow<'a, str> {
     let mut typed = parts.next().unwrap_or_default().to_owned();
     for part in parts {
         let word = part.split(|letter: char| !letter.is_ascii_lowercase()).next().unwrap_or_default();
-        // `target/release/fencepost run` can be typed as it is.
+        // Do not rewrite `fencepost` where it ends a path, as in `target/release/fencepost run`.
         let is_path = typed.ends_with(['/', '\\', '-', '.']);
         if !is_path && commands.iter().any(|command| command == word) {
             typed += program;

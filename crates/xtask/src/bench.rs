@@ -3,10 +3,9 @@
 //! Criterion measures times, which are only shown. Callgrind counts instructions, which vary by
 //! less than a percent between runs, and the result is compared with limits.
 //!
-//! The example `cells` of the catalogue contains the programs to measure. Without an argument it
-//! prints their names, one per line, in the form `<engine>/<clients>`. With a name, it runs that
-//! cell once and prints a line `messages <count>`. The engine `heap` is the baseline for all cells
-//! with the same number of clients.
+//! The benchmarks are in the catalogue crate's example `cells`. Without an argument it lists their names, in
+//! the form `<engine>/<clients>`. With a name, it runs that benchmark once and prints `messages <count>`.
+//! Each is compared with the minimal event loop `heap` at the same number of clients.
 
 use std::fs;
 use std::io;
@@ -30,7 +29,8 @@ const PACKAGE: &str = "fencepost-catalogue";
 const CELLS: &str = "cells";
 const BASELINE: &str = "heap";
 
-/// The limit on each engine's instructions per message, as a multiple of those of the `heap` engine.
+/// The maximum instructions per message for each simulator configuration, as a multiple of those of the
+/// minimal event loop `heap`.
 const LIMITS: [(&str, f64); 2] = [("bare", 6.0), ("judged", 7.5)];
 
 pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
@@ -124,7 +124,8 @@ impl Cell {
         self.instructions as f64 / self.messages as f64
     }
 
-    /// The instructions per message, relative to the `heap` engine with the same number of clients.
+    /// This benchmark's instructions per message, relative to the minimal event loop `heap` with the same
+    /// number of clients.
     fn ratio(&self, cells: &[Cell]) -> Option<f64> {
         let (_, clients) = self.name.split_once('/')?;
         let yardstick = cells.iter().find(|cell| cell.name == format!("{BASELINE}/{clients}"))?;
@@ -164,13 +165,14 @@ fn count(program: &PathBuf, profiles: &Path, name: &str) -> io::Result<Cell> {
     }
 }
 
-/// The number in `==7== Collected : 123`.
+/// Parses the instruction count from callgrind's line `==7== Collected : 123`.
 fn collected(stderr: &str) -> Option<u64> {
     let line = stderr.lines().find(|line| line.contains("Collected :"))?;
     line.rsplit(' ').next()?.parse().ok()
 }
 
-/// The number in `messages 123`, or in `plans 123` for whole runs; `None` if it is zero.
+/// Parses the count from a benchmark's output line `messages 123` or `plans 123`; `None` if it is missing or
+/// zero.
 fn messages(stdout: &str) -> Option<u64> {
     let counted = |line: &'_ str| {
         ["messages ", "plans "].iter().find_map(|word| line.strip_prefix(word)).map(str::to_owned)

@@ -5,11 +5,11 @@ use std::process::ExitCode;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum TaskOutcome {
     Passed,
-    /// It was skipped on request, by this option.
+    /// The step was skipped because of this command-line option.
     Skipped(&'static str),
-    /// It could not run. The text gives the reason and what to do.
+    /// The step could not run. The text says why, and what to do.
     NotRun(String),
-    /// It ran and failed. The text gives the reason, unless the output shows it.
+    /// The step ran and failed. The text says why, unless its output already does.
     Failed(String),
 }
 

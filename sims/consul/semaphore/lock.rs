@@ -1,5 +1,5 @@
-//! A contender locks a key of its own, which shows that it lives. Then it adds its session to the list of
-//! holders, and drops those from the list that have no such key.
+//! Consul's semaphore. A contender locks its own key to show that it is alive. It then adds its session to
+//! the list of holders, and removes listed sessions that have no such key.
 
 use super::HOLDERS;
 use crate::consul::{ConsulLock, ConsulProof, ConsulSettings};
@@ -18,7 +18,7 @@ use fencepost_sim::{ClientContext, SimEnv};
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// Its `name` is the folder of the semaphore.
+/// The data needed to release a permit. Its `name` is the semaphore's key prefix.
 type Proof = ConsulProof<SimEnv, SimMembers>;
 
 pub(super) struct Semaphore {
@@ -33,7 +33,7 @@ impl Semaphore {
         ErasedLock::boxed(Semaphore { mutex, permits: permits(&client.plan.variant.settings) })
     }
 
-    /// Makes one attempt. `None` if it got no permit, and another one may help.
+    /// Tries once to acquire a permit. `None` means that the caller should retry.
     async fn try_acquire(&self, ask: &AcquireRequest) -> Option<Acquired<Proof>> {
         let (log, name, until) = (&self.mutex.log, prefix_of(&ask.name), ask.wait_until);
         let session = self.mutex.session(ask).await.done()?;
@@ -65,7 +65,7 @@ impl Semaphore {
         Some(Acquired::Granted(Grant { proof, lease, token: None, slot: Slot(0) }))
     }
 
-    /// Takes the session off the list. `None` if the outcome is unknown.
+    /// Removes the session from the list of permit holders. `None` if the outcome is unknown.
     async fn give_back(&self, name: &Arc<str>, session: SessionId) -> Option<Released> {
         let until = self.mutex.env.mono() + self.mutex.settings.call_timeout;
         loop {
@@ -87,7 +87,8 @@ impl Semaphore {
         }
     }
 
-    /// Writes the list, unless it has changed since it was read. Returns whether it did.
+    /// Updates the list of permit holders by compare-and-swap. Returns whether that succeeded, or `None`
+    /// without a reply.
     async fn write(&self, purpose: Purpose, name: &str, folder: ConsulFolder, until: Mono) -> Option<bool> {
         let key = format!("{name}{HOLDERS}").into();
         let swap = ConsulCommand::Swap { key, modified: folder.list_modified, list: folder.list };

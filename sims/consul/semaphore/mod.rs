@@ -22,7 +22,8 @@ pub(crate) fn system() -> SystemParts {
         features: |settings| semaphore_features(&DESCRIPTOR, settings),
         settings: settings_with(SemaphoreSettings::SPECS, &DESCRIPTOR, &["behavior"]),
         defects: &[],
-        // `capacity` is missing: the lock-delay concerns only the dead session's own key, so nobody waits for it.
+        // `capacity` is not claimed: no lock-delay protects an expired session's permit, so it can be
+        // reassigned while its holder still works.
         claims: |_| semaphore_claims(of_service()),
         tolerances: |around| {
             let mut settings = around.context.settings.clone();

@@ -1,4 +1,5 @@
-//! Derives tenures: a session has a permit while it is on the list of holders and has its own key.
+//! Derives tenures for the semaphore. A session holds a permit while it is listed as a holder and keeps its
+//! contender key locked.
 
 use super::HOLDERS;
 use crate::stores::classify_end;
@@ -9,7 +10,7 @@ use fencepost_sim::{Projection, TenureChange, WallClocks};
 pub(super) struct ListedSessions {
     locks: Vec<LockEntry>,
     reports: FirstReports,
-    /// The sessions that have their key, with the acquire that put each on the list, if one has.
+    /// The sessions that have locked a contender key, each with the acquire that won it a permit, if any.
     contenders: Vec<(String, Option<OpTag>)>,
 }
 
@@ -38,7 +39,8 @@ impl ListedSessions {
                 });
                 match place {
                     Some(place) => self.contenders[place].1 = row.by,
-                    // Consul writes the list even for a client whose session has ended.
+                    // The session ended before it was listed as a holder, which Consul allows. End its grant
+                    // immediately.
                     None => {
                         changes.push(TenureChange::Gone { node, created_by, reason: EndReason::SessionEnded })
                     }

@@ -50,7 +50,7 @@ const IF_MINE: &str = "if not is_mine then return 0 end";
 const EXPIRE_ALL: &str =
     "for _, other in ipairs(redis.call('keys', siblings .. '*')) do redis.call('pexpire', other, lease) end";
 
-/// The command that a defect sends in place of this one; `None` if no defect concerns it.
+/// The faulty replacement for `command`; `None` if no enabled defect affects it.
 pub(super) fn replacement(command: &Command, settings: &ReadWriteSettings, env: &SimEnv) -> Option<Command> {
     use RecipeDefect::{
         PermitByClientClock, PermitLeakOnCrash, PermitOverRelease, ReaderTtlClobber, ZombieRenewal,
@@ -83,7 +83,8 @@ pub(super) fn replacement(command: &Command, settings: &ReadWriteSettings, env: 
         Script::DeleteIfEqual { key, value } if has(PermitOverRelease) => {
             lua(&[GIVE_BACK], (&key, value, Span::ZERO), None, env)
         }
-        // A value that Lua has stored is read as a number if it has only digits. So Lua has to compare it, too.
+        // Extend and release in Lua too. The built-in scripts would misread an all-digit owner value written
+        // by Lua as an integer.
         Script::ExpireIfEqual { key, value, lives } => {
             lua(&[IF_MINE, EXPIRE], (&key, value, lives), None, env)
         }
@@ -94,7 +95,7 @@ pub(super) fn replacement(command: &Command, settings: &ReadWriteSettings, env: 
     }
 }
 
-/// Joins parts to a script, with the arguments that [`NAMES`] expects.
+/// Concatenates Lua fragments into one script command, with the arguments that [`NAMES`] expects.
 fn lua(
     parts: &[&str],
     (key, value, lease): (&str, StoreValue, Span),

@@ -1,5 +1,5 @@
-//! Each acquire takes a mutex of its own, `NAME/KIND/RANDOM`. A script sets that key only if the keys of
-//! the other holders leave room. Leases, retries and renewal are those of the mutex.
+//! The semaphore and read-write lock on Redis. Each acquire sets its own key, `NAME/KIND/RANDOM`, with a
+//! script that first checks the other holders' keys. Leases, retries and renewal reuse the mutex's code.
 
 use super::{ReadWriteSettings, defects, has_replicas};
 use crate::redis::{RedisLock, RedisProof, RedisSettings};
@@ -14,12 +14,12 @@ use std::sync::Arc;
 pub(super) const PERMIT: &str = "permit";
 pub(super) const READ: &str = "read";
 pub(super) const WRITE: &str = "write";
-/// The kind of key that a writer leaves while it waits.
+/// The key segment that marks a waiting writer.
 pub(super) const WAITS: &str = "waits";
 
 struct SharedLock<P> {
     mutex: RedisLock<SimEnv, P>,
-    /// `None` for a read-write lock.
+    /// The semaphore's number of permits; `None` for a read-write lock.
     permits: Option<usize>,
     settings: ReadWriteSettings,
 }
@@ -100,7 +100,7 @@ impl<P: PubSub> Lock for SharedLock<P> {
             Rc::make_mut(&mut mutex.settings).ttl = short.min(self.mutex.settings.ttl);
         }
         match mutex.acquire(AcquireRequest { name, ..ask }).await {
-            // A writer that only waits may have kept a reader out.
+            // Do not report `Held`: the refusal may be due to a waiting writer while nobody holds the lock.
             Acquired::Refused(Refusal::Held) if self.settings.writers_first => {
                 Acquired::Refused(Refusal::TimedOut)
             }

@@ -75,7 +75,8 @@ pub(crate) fn read_write() -> SystemParts {
     recipe(sheet, |client| lock::boxed(None, client))
 }
 
-/// The lock promises what the mutex would with the shortest lease that anybody asks for.
+/// Returns the settings with `ttl` lowered to `short-ttl`, because the lock's guarantees depend on the
+/// shortest lease in use.
 fn with_shortest_lease(settings: &Settings) -> Settings {
     let mut shortest = settings.clone();
     if let Some(short) = ReadWriteSettings::of(settings).short_ttl {

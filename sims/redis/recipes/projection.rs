@@ -10,7 +10,8 @@ use std::sync::Arc;
 
 pub(super) struct HolderKeys {
     locks: Vec<LockEntry>,
-    /// The acquire behind each key. It is kept, because a restart may bring a deleted key back.
+    /// The acquire that created each key. Entries outlive their keys, because a restart may restore a deleted
+    /// key.
     makers: BTreeMap<Arc<str>, OpTag>,
     /// Follows the keys through failovers; `None` if there are no replicas.
     replicated: Option<FailoverProjection>,

@@ -49,7 +49,7 @@ pub enum ConsulCommand {
         key: Arc<str>,
         session: ConsulSessionId,
     },
-    /// Write a list of sessions into the key, if its last change is still this one (`?cas=`).
+    /// Store a list of sessions in the key, if its `ModifyIndex` still equals `modified` (`?cas=`).
     Swap {
         key: Arc<str>,
         modified: u64,
@@ -87,7 +87,7 @@ pub enum ConsulAnswer {
     Released,
     /// The session does not have the key.
     NotHeld,
-    /// Whether the list was written.
+    /// Whether the compare-and-swap succeeded.
     Swapped(bool),
 }
 
@@ -95,7 +95,7 @@ pub enum ConsulAnswer {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ConsulQuery {
     Key(Arc<str>),
-    /// All keys that begin with this (`?recurse`).
+    /// Read all keys with this prefix (`?recurse`).
     Folder(Arc<str>),
     Renew {
         session: ConsulSessionId,
@@ -111,7 +111,7 @@ pub enum ConsulQuery {
 pub struct KeyChange {
     /// A key, or a folder if it ends with `/`.
     pub key: Arc<str>,
-    /// The last change that the client knows of.
+    /// The latest `ModifyIndex` that the client has seen.
     pub after: u64,
 }
 
@@ -125,14 +125,15 @@ pub enum ConsulView {
     NoSession,
 }
 
-/// The keys of a folder, of which at most one holds a list.
+/// A summary of the keys under one prefix. At most one of them stores a list of sessions: a semaphore's
+/// holders.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ConsulFolder {
-    /// The last change of any of them (`X-Consul-Index`).
+    /// The highest `ModifyIndex` of the keys in the folder (`X-Consul-Index`).
     pub modified: u64,
-    /// The sessions that have locked one of them.
+    /// The sessions that have locked a key in the folder.
     pub sessions: Vec<ConsulSessionId>,
     pub list: Vec<ConsulSessionId>,
-    /// The last change of the list; 0 if it was never written.
+    /// The `ModifyIndex` of the key that lists the semaphore's holders; 0 if it was never written.
     pub list_modified: u64,
 }

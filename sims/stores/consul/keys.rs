@@ -17,7 +17,7 @@ pub struct ConsulState {
     sessions: BTreeMap<ConsulSessionId, SessionOptions>,
     /// The active lock-delays, by the log index at which they began: the key and the duration.
     delays: BTreeMap<u64, (Arc<str>, Span)>,
-    /// The values of those keys that have one.
+    /// The keys that store a list of sessions, such as a semaphore's holders, each with its list.
     lists: Vec<(Arc<str>, Vec<ConsulSessionId>)>,
 }
 
@@ -101,7 +101,8 @@ impl ConsulState {
         ConsulAnswer::Ended
     }
 
-    /// Each element of a list is reported as a row of its own.
+    /// Replaces the list of sessions stored in `key`. Each added or removed session is reported as a separate
+    /// store event.
     fn swap(
         &mut self,
         index: u64,
@@ -270,8 +271,8 @@ mod tests {
         key.lock_index
     }
 
-    /// As seen with Consul 1.7.3: a release frees the key at once, the end of a session only after the
-    /// lock-delay.
+    /// A release frees the key immediately, but an ended session frees it only after the lock-delay, as
+    /// observed with Consul 1.7.3.
     #[test]
     fn only_the_end_of_a_session_delays_the_next_lock() {
         let mut keys = ConsulState::default();

@@ -4,7 +4,7 @@ use fencepost_model::Span;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// Number of the last change of the store. All changes of a transaction have the same one.
+/// The store-wide change counter. All changes in one transaction share a revision.
 pub type Revision = u64;
 
 pub type LeaseId = u64;

@@ -139,7 +139,7 @@ impl StateMachine for EtcdKeyspace {
     }
 
     fn watch(&self, watch: &KeyDeletion) -> Option<EtcdView> {
-        // A member that lags may not have the key yet.
+        // A lagging member that has not yet created the key must not report it as deleted.
         let is_known = self.revision >= watch.created;
         let exists = self.keys.get(&watch.key).is_some_and(|entry| entry.created == watch.created);
         (is_known && !exists).then_some(EtcdView::Deleted)

@@ -1,4 +1,4 @@
-//! A lock that `flock` has taken, and the ways in which it ends without a call of its process.
+//! A held `flock` lock, and how it ends when its process dies or its NFS lease expires.
 
 use super::{FileSystemRules, Mount};
 use crate::holder_rows::holder_row;
@@ -7,21 +7,21 @@ use fencepost_sim::{Pid, ReplyTo, ServerContext};
 use std::sync::Arc;
 
 pub(super) struct Flock {
-    /// The path and the inode of the file. Locks conflict if this is the same.
+    /// The file's path and inode. Only locks with the same key can conflict.
     pub key: Arc<str>,
     pub mode: Mode,
     pub handle: u64,
     pid: Pid,
     taken_by: ReplyTo,
-    /// When the kernel will have closed the files of the process; `None` while it runs.
+    /// When the kernel closes the dead holder's files; `None` while the holder is alive.
     closes: Option<Mono>,
-    /// `None` unless an NFS server keeps the lock.
+    /// The lock's NFS lease; `None` unless an NFS server manages the lock.
     lease: Option<NfsLease>,
 }
 
 struct NfsLease {
     ends: Mono,
-    /// When the client's kernel sends its next renewal, and how long it then waits before a retry.
+    /// When the client's kernel next tries to renew the NFS lease.
     next: Mono,
     retry_after: Span,
 }
@@ -35,7 +35,7 @@ impl Flock {
         holder_row(&self.key, self.mode, self.handle)
     }
 
-    /// Counts all times anew. The client's kernel is next heard of after `silence`.
+    /// Starts or restarts the lock's timers. On NFS, the client's first lease renewal is due after `silence`.
     pub fn start(&mut self, world: &mut ServerContext<'_>, rules: &FileSystemRules, silence: Span) {
         self.closes = None;
         if rules.mount == Mount::Nfs {
@@ -49,7 +49,8 @@ impl Flock {
         }
     }
 
-    /// Does what the kernels have to do by now. Returns whether the lock still exists.
+    /// Processes the holder's death and any NFS renewal or expiry that is due. Returns whether the lock is
+    /// still held.
     pub fn survives(&mut self, world: &mut ServerContext<'_>, rules: &FileSystemRules) -> bool {
         let (now, delay) = (world.mono(), world.delay_from_kernel(self.pid.host));
         let is_heard = self.lease.is_none() || delay.is_some();

@@ -1,4 +1,4 @@
-//! A file system, as far as lock files need it: on one machine, or on an NFS server.
+//! A minimal file system model for lock files, either local or on an NFS server.
 
 mod flocks;
 mod port;

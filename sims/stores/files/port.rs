@@ -16,13 +16,13 @@ pub(crate) enum FileCall {
     Open,
     /// `flock` with `LOCK_NB` and `LOCK_EX` or `LOCK_SH`, on the file that was opened.
     Flock(Mode),
-    /// `close`. The result says whether it gave up a lock.
+    /// `close`. The result says whether it released a lock.
     Close,
-    /// `open` with `O_CREAT | O_EXCL`, and a `write` of the process number.
+    /// `open` with `O_CREAT | O_EXCL`, followed by a `write` of the caller's PID.
     CreateExclusive,
-    /// Reads the process number in the file.
+    /// Reads the PID stored in the file.
     Read,
-    /// `kill` with the signal 0: whether the caller's machine has this process.
+    /// `kill(pid, 0)`: checks whether the process exists on the caller's machine.
     Signal(Pid),
     Unlink,
 }
@@ -43,12 +43,12 @@ pub(super) struct FileRequest {
     pub pid: Pid,
     pub path: Arc<str>,
     pub handle: u64,
-    /// Counts the calls of the handle, so that each takes effect once and in order.
+    /// The call's sequence number on its file handle, so that each call takes effect once and in order.
     pub sequence: u64,
     pub call: FileCall,
 }
 
-/// The use of one path by one thread, with at most one open descriptor.
+/// One thread's handle for system calls on a path. It has at most one open file descriptor.
 pub(crate) struct FileHandle {
     env: SimEnv,
     server: ProcessId,

@@ -1,4 +1,4 @@
-//! The kernel of the machine that has the files.
+//! The simulated kernel that hosts the lock files, either locally or as an NFS server.
 
 use super::flocks::Flock;
 use super::port::{CallResult, FileCall, FileRequest};
@@ -31,7 +31,8 @@ pub(crate) struct FileSystemRules {
 }
 
 impl FileSystemRules {
-    /// Linux renews a lease after two thirds of it (`nfs4_schedule_state_renewal`).
+    /// The interval between NFS lease renewals: two thirds of the lease, as in Linux
+    /// (`nfs4_schedule_state_renewal`).
     pub fn renewal(&self) -> Span {
         Span(self.lease.0 / 3 * 2)
     }
@@ -43,19 +44,20 @@ pub(crate) struct FileServer {
     inodes: u64,
     handles: BTreeMap<u64, HandleState>,
     flocks: Vec<Flock>,
-    /// After a restart, an NFS server grants no new locks until then, so that clients can reclaim theirs.
+    /// The end of the NFS grace period after a restart. Until then no new locks are granted, so that clients
+    /// can reclaim theirs.
     grace_ends: Mono,
 }
 
 struct File {
     inode: u64,
-    /// The process and the handle that created it exclusively.
+    /// The process and handle that created the file with `O_EXCL`, if any.
     creator: Option<(Pid, u64)>,
 }
 
 #[derive(Default)]
 struct HandleState {
-    /// The inode that it has opened, which may have lost its name since.
+    /// The inode that this handle has open. It may have been unlinked since.
     inode: u64,
     sequence: u64,
     /// The result of the last call, in case it is sent again.
@@ -113,7 +115,7 @@ impl FileServer {
         if is_done { CallResult::Done } else { CallResult::Failed }
     }
 
-    /// Returns `false` if the file exists.
+    /// Creates the file. Returns `false` if it already exists.
     fn create(&mut self, path: &Arc<str>, creator: Option<(Pid, u64)>) -> bool {
         let is_new = !self.files.contains_key(path);
         if is_new {
@@ -205,6 +207,6 @@ impl Server for FileServer {
         self.keep_house(world);
     }
 
-    /// Files are on the disk, and locks are reclaimed in the grace period.
+    /// A crash loses nothing: files are on disk, and clients reclaim their locks during the NFS grace period.
     fn died(&mut self, _world: &mut ServerContext<'_>, _death: DeathCause) {}
 }

@@ -1,4 +1,4 @@
-//! One server of items that are changed by compare-and-swap.
+//! A single-server key-value store with compare-and-swap, used by the coordinator and DynamoDB locks.
 
 mod port;
 mod server;

@@ -18,18 +18,18 @@ pub(crate) enum Expected {
 #[derive(Clone, Copy)]
 pub(crate) struct Swap {
     pub expected: Expected,
-    /// `None` deletes the item.
+    /// The new value; `None` deletes the item.
     pub value: Option<u64>,
     /// The time after which the server deletes the item; `None` for never.
     pub lives: Option<Span>,
 }
 
-/// A read is answered with the value, and a swap with its revision. `None` means that there is no item,
-/// or that the condition failed.
+/// A read or compare-and-swap of one item. The reply is the value read or the write's revision; `None` if the
+/// item is missing or the condition failed.
 #[derive(Clone)]
 pub(super) struct ItemRequest {
     pub key: Arc<str>,
-    /// `None` for a read.
+    /// The conditional write to perform; `None` for a read.
     pub swap: Option<Swap>,
 }
 
@@ -51,7 +51,8 @@ impl Items {
         self.send(purpose, ItemRequest { key: key.clone(), swap: None }).await
     }
 
-    /// Returns the revision of the write, which is larger than all before; `None` if the condition failed.
+    /// Performs a compare-and-swap. Returns the write's revision, which always increases, or `None` if the
+    /// condition failed.
     pub async fn swap(&self, purpose: Purpose, key: &Arc<str>, swap: Swap) -> Reply<Option<u64>> {
         self.send(purpose, ItemRequest { key: key.clone(), swap: Some(swap) }).await
     }

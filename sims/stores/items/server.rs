@@ -1,4 +1,4 @@
-//! The simulated server of items.
+//! The simulated server of the compare-and-swap store.
 
 use super::port::{Expected, ItemRequest, Swap};
 use fencepost_model::{EndReason, Mono, RowChange, Span, StoreValue};
@@ -7,7 +7,8 @@ use std::any::Any;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// A write takes effect when it is on the disk, so the items survive every restart.
+/// A key-value server with compare-and-swap. Writes take effect only once they are on disk, so items survive
+/// every restart.
 #[derive(Default)]
 pub(crate) struct ItemServer {
     items: BTreeMap<Arc<str>, Item>,
@@ -22,7 +23,7 @@ struct Item {
     expires: Option<Mono>,
 }
 
-/// Starts the time of an item. It ends a moment after its time, and never before.
+/// Schedules an item's expiry for 1 ms after its TTL, and returns that time. `None` if it has no TTL.
 fn expiry(world: &mut ServerContext<'_>, lives: Option<Span>) -> Option<Mono> {
     let at = world.mono() + lives? + Span::from_millis(1);
     world.timer(at, 0);
@@ -55,7 +56,8 @@ impl ItemServer {
             Some(value) => {
                 let before =
                     self.items.insert(key.clone(), Item { value, lives, expires: expiry(world, lives) });
-                // DynamoDB has neither expiries nor revisions, so its rows must not show any.
+                // Report the revision as a fencing token only for items with a TTL. Items without one model
+                // DynamoDB, which has no revisions.
                 let value =
                     lives.map_or(StoreValue::Opaque(value), |_| StoreValue::Integer(self.revision as i64));
                 before.map_or(RowChange::Created { value, lives }, |_| RowChange::Changed { value, lives })
@@ -69,7 +71,7 @@ impl ItemServer {
 
 impl Server for ItemServer {
     fn start(&mut self, world: &mut ServerContext<'_>, boot: StartKind) {
-        // The monotonic clock may have started again, so every item gets its full time.
+        // Restart every item's TTL, because a reboot may have reset the monotonic clock.
         for item in self.items.values_mut() {
             item.expires = expiry(world, item.lives);
         }

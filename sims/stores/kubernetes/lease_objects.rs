@@ -50,7 +50,7 @@ pub struct LeaseQuery {
     pub name: Arc<str>,
 }
 
-/// The objects of one member.
+/// The `Lease` objects stored on one server of the cluster.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct LeaseObjects {
     objects: BTreeMap<Arc<str>, LeaseObject>,

@@ -29,7 +29,8 @@ pub struct Pace {
     /// Longest time between two removals. The time doubles after each removal until it reaches
     /// this.
     pub slowest: Span,
-    /// Time after sending in which a command may still take effect: the lease that it asks for.
+    /// The TTL that the unanswered command requested. The clean-up keeps retrying for this long, in case that
+    /// command arrives late.
     pub lease: Span,
 }
 

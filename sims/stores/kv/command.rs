@@ -86,19 +86,22 @@ pub enum Script {
     /// one: [`Answer::Integer`] with the counter, or 1. [`Answer::Nil`] if the key has another
     /// value. Afterwards the key does not expire.
     ReplaceIfEqual { key: Arc<str>, old: StoreValue, value: StoreValue, counter: Option<Arc<str>> },
-    /// Does the same as [`Script::SetIfAbsentOrEqual`] if there is room, and answers [`Answer::Nil`] if not.
+    /// Like [`Script::SetIfAbsentOrEqual`], but answers [`Answer::Nil`] if the limit on keys in `room` has
+    /// been reached.
     SetIfRoom { key: Arc<str>, value: StoreValue, lives: Option<Span>, room: Arc<KeyLimit> },
 }
 
-/// The condition of [`Script::SetIfRoom`].
+/// A limit on the number of keys with certain prefixes, which [`Script::SetIfRoom`] checks before it sets a
+/// key.
 #[derive(Debug, PartialEq, Eq)]
 pub struct KeyLimit {
-    /// There is room if fewer than `limit` keys begin with one of these.
+    /// The key may be set only if fewer than `limit` existing keys have one of these prefixes.
     pub prefixes: Vec<String>,
     pub limit: usize,
-    /// There is also room if this key exists.
+    /// A key whose existence bypasses the limit.
     pub pass: Option<Arc<str>>,
-    /// A key that is set for this long if there is no room, and deleted if there is.
+    /// A key that marks the caller as waiting, with its TTL. It is set if the limit refuses the caller, and
+    /// deleted otherwise.
     pub mark: Option<(Arc<str>, Span)>,
 }
 

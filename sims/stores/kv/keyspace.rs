@@ -164,7 +164,8 @@ impl Keyspace {
         }
     }
 
-    /// Checks the limit, and sets or deletes its mark.
+    /// Returns whether the limit allows another key. Sets the caller's waiting marker if it does not, and
+    /// deletes the marker if it does.
     fn has_room(&mut self, room: &KeyLimit, now: i64) -> bool {
         let mut keys = Vec::new();
         for prefix in &room.prefixes {

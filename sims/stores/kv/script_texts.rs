@@ -105,7 +105,7 @@ fn in_lua(script: &Script) -> Command {
             &[Some(key)],
             &[Some(value(own))],
         ),
-        // A key with a hold count is a hash. Its field is the value.
+        // In Lua, a re-entrant lock is a hash that maps the owner's value to its hold count.
         Script::IncrementHolds { key, value: own, lives } => eval(
             "if redis.call('hexists', KEYS[1], ARGV[1]) == 0 then return nil end \
              if ARGV[2] then redis.call('pexpire', KEYS[1], ARGV[2]) end \

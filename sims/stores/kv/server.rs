@@ -15,8 +15,8 @@ use std::sync::Arc;
 
 /// Time between two runs of the cycle that removes expired keys (`hz 10`).
 const CYCLE: Span = Span::from_millis(100);
-/// If the next key expires in more than this many milliseconds, the cycle runs less often.
-/// Otherwise a run over days would do little else.
+/// If the next key expires in more than this many milliseconds, the expiry cycle runs less often. Otherwise
+/// it would dominate simulations that span days.
 const LONG_LIFE: i64 = 3_600_000;
 /// Time between two syncs with `appendfsync everysec`.
 const SYNC_EVERY: Span = Span::from_secs(1);
@@ -142,9 +142,9 @@ impl KvServer {
         KvServer { silence: Some(silence), ..self }
     }
 
-    /// Makes the server a replica of `follows`, or a primary if that is `None`. `backlog` is in
-    /// bytes. With `counts_in_epochs`, a promotion makes all counters continue above the numbers of
-    /// the epoch before. A Redis module can do that, because it is told of changes of role.
+    /// Makes the server a replica of `follows`, or a primary if that is `None`. `backlog` is in bytes. With
+    /// `counts_in_epochs`, a promotion makes all counters jump above their earlier values, as a custom Redis
+    /// module could do.
     pub fn with_replication(
         mut self,
         follows: Option<ProcessId>,

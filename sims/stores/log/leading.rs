@@ -36,8 +36,8 @@ pub(super) struct Clocks {
     pub wall: Wall,
 }
 
-/// Largest difference by which the two clocks of a machine may drift apart during a lease. If it is
-/// larger, one of them was set or the machine slept.
+/// The maximum divergence of a machine's wall and monotonic clocks during a leader lease. More means that the
+/// wall clock was set or the machine slept.
 const MAX_CLOCK_DIFFERENCE: u64 = Span::from_millis(10).0;
 
 /// The promise of a majority to elect nobody else for a while.

@@ -68,7 +68,8 @@ pub trait StateMachine: 'static {
         None
     }
 
-    /// The same for a command that reaches the leader.
+    /// The deadline to restart when this command reaches the leader, because it shows that the client is
+    /// alive.
     fn renewed_by_command(&self, _command: &Self::Command) -> Option<Self::Deadline> {
         None
     }

@@ -19,7 +19,7 @@ pub(crate) struct SqlConnection {
     done: Notify,
 }
 
-/// The exclusive use of a connection by one statement.
+/// A guard that reserves a connection for one statement.
 struct Turn<'a>(&'a SqlConnection);
 
 impl Drop for Turn<'_> {
@@ -78,7 +78,8 @@ impl SqlDriver {
             }
         }
         let _turn = Turn(on);
-        // It stays broken if this call is dropped.
+        // Mark the connection as broken until the reply arrives, so that cancelling this call leaves it
+        // unusable.
         if on.is_broken.replace(true) {
             return Reply::Refused;
         }
@@ -101,8 +102,8 @@ impl SqlDriver {
         if matches!(reply, Reply::Unknown) { Reply::Unknown } else { Reply::Refused }
     }
 
-    /// Runs a statement on any connection. If that one turns out to be closed, or to lead to the wrong
-    /// server, another one is tried.
+    /// Runs a statement on a pooled connection. Tries another if the connection is closed or its server is
+    /// not the primary.
     pub async fn run_pooled(
         &self,
         purpose: Purpose,

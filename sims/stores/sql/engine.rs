@@ -1,4 +1,4 @@
-//! Sessions and their transactions: runs statements, lets them wait, and times them out.
+//! The SQL engine: runs each session's statements and transactions, including lock waits and time-outs.
 
 use super::lock_table::{Hold, LockTable, Lockable};
 use super::rows::{RowVersion, RowWrites};
@@ -9,11 +9,11 @@ use fencepost_model::{EndReason, Mono, Span, Wall};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// After this time, a waiter looks once for a deadlock in PostgreSQL (`deadlock_timeout`). At this
-/// interval, `GET_LOCK` checks whether its client is still connected.
+/// How long a PostgreSQL session waits for a lock before its one deadlock check (`deadlock_timeout`). Also
+/// the interval at which MySQL's `GET_LOCK` checks that its client is still connected.
 const CHECK_AFTER: Span = Span::from_secs(1);
 
-/// The number of a session. It is never used again.
+/// A session's id. Ids are never reused.
 pub type SqlSessionId = usize;
 
 /// The answer of a statement, or the lock that it has to wait for.
@@ -28,13 +28,14 @@ pub struct SqlRules {
     pub one_lock_per_session: bool,
 }
 
-/// Something that happened in a session.
+/// An event in a session that the engine's caller has to handle.
 pub enum SessionEffect {
     Answered(SqlAnswer),
     /// It got a named lock, or a row by `SELECT … FOR UPDATE` or `FOR SHARE`.
     Locked(Arc<str>),
     Unlocked(Arc<str>, EndReason),
-    /// It waits until these writes are durable. Then call [`SqlEngine::apply`] and [`SqlEngine::committed`].
+    /// The session is committing these writes. Once they are durable, call [`SqlEngine::apply`] and
+    /// [`SqlEngine::committed`].
     Commits(RowWrites),
     Ended,
 }
@@ -81,7 +82,7 @@ pub struct SqlEngine {
     pub(super) locks: LockTable,
     pub(super) table: RowWrites,
     pub(super) order: SerialOrder,
-    /// The number of the last write.
+    /// The sequence number of the latest row write.
     pub(super) writes: u64,
     pub(super) effects: VecDeque<(SqlSessionId, SessionEffect)>,
     mono: Mono,
@@ -125,7 +126,7 @@ impl SqlEngine {
         self.sessions[id].transaction.began.is_some()
     }
 
-    /// Returns the oldest effect, and lets waiters go on whose lock has become free.
+    /// Returns the next pending session event, and resumes statements whose lock has become free.
     pub fn next_effect(&mut self) -> Option<(SqlSessionId, SessionEffect)> {
         while let Some(id) = self.locks.hand_over() {
             if let Activity::Waiting(running) = self.set_idle(id) {
@@ -208,7 +209,8 @@ impl SqlEngine {
         Ok(SqlAnswer::Done)
     }
 
-    /// Gives back one hold. Returns whether there was one.
+    /// Releases one of the session's holds on the lock `of`, or on any lock if `None`. Returns whether it had
+    /// one.
     fn unlock(&mut self, id: SqlSessionId, scope: LockScope, of: Option<&Lockable>, why: EndReason) -> bool {
         let Some(hold) = self.locks.release(id, scope, of) else { return false };
         if let Some(name) = hold.name {
@@ -284,7 +286,7 @@ impl SqlEngine {
         self.effects.push_back((id, SessionEffect::Answered(answer)));
     }
 
-    /// Lets a session go on whose writes have been applied.
+    /// Completes a session's commit after its writes have been applied.
     pub fn committed(&mut self, id: SqlSessionId) {
         if let Activity::Committing(answer) = self.sessions[id].activity {
             self.sessions[id].transaction = Transaction::default();
@@ -298,7 +300,7 @@ impl SqlEngine {
         while self.unlock(id, LockScope::Transaction, None, why) {}
     }
 
-    /// Takes the session out of its queue, and returns what it was doing.
+    /// Marks the session as idle and removes it from any lock's wait queue. Returns its previous activity.
     fn set_idle(&mut self, id: SqlSessionId) -> Activity {
         let before = std::mem::replace(&mut self.sessions[id].activity, Activity::IdleSince(self.mono));
         if let Activity::Waiting(running) = &before
@@ -318,7 +320,7 @@ impl SqlEngine {
         self.sessions[id].activity = Activity::Ended;
     }
 
-    /// The time at which [`SqlEngine::expire`] has something to do for the session.
+    /// When the session's next time-out or check is due. Call [`SqlEngine::expire`] then.
     pub fn deadline(&self, id: SqlSessionId) -> Option<Mono> {
         match &self.sessions[id].activity {
             Activity::IdleSince(since) => Some(*since + self.rules.idle_timeout?),

@@ -38,10 +38,10 @@ impl Lockable {
     }
 }
 
-/// One of the times that a session has taken a lock.
+/// One acquisition of a lock by a session. A session can hold the same lock several times.
 pub(super) struct Hold {
     pub scope: LockScope,
-    /// The name in events; `None` for the lock that a write takes by itself.
+    /// The lock's name in store events; `None` for the implicit row lock of a write.
     pub name: Option<Arc<str>>,
 }
 
@@ -51,7 +51,8 @@ type User = (SqlSessionId, bool);
 struct Entry {
     lockable: Lockable,
     holds: Vec<(User, Hold)>,
-    /// The waiter whose turn it is, until its statement has decided whether it needs the lock.
+    /// The waiter that was just woken. The lock is reserved for it until its statement takes the lock or no
+    /// longer needs it.
     woken: Option<SqlSessionId>,
     waiters: VecDeque<User>,
 }
@@ -66,7 +67,8 @@ impl Entry {
     }
 }
 
-/// Locks that waiters get in the order of their arrival. A holder goes before them.
+/// The database's row locks and named locks. Waiters are served in arrival order, but a session that already
+/// holds the lock skips the queue.
 #[derive(Default)]
 pub(super) struct LockTable {
     entries: Vec<Entry>,
@@ -108,7 +110,7 @@ impl LockTable {
         self.entries.iter_mut().find(|entry| entry.lockable.is_same(lockable))
     }
 
-    /// Takes a lock that has no blocker.
+    /// Grants a lock to `holder`. The caller must have checked that no other session blocks it.
     pub fn take(&mut self, lockable: Lockable, holder: SqlSessionId, hold: Hold) {
         let hold = ((holder, lockable.is_shared()), hold);
         match self.entry(&lockable) {
@@ -154,7 +156,7 @@ impl LockTable {
         )
     }
 
-    /// Gives a lock to its first waiter if no hold is in the way, and returns that session.
+    /// Wakes the first waiter for a lock that has no conflicting holder, and returns that session.
     pub fn hand_over(&mut self) -> Option<SqlSessionId> {
         self.entries.retain_mut(|entry| {
             entry.woken = None;
@@ -176,7 +178,8 @@ impl LockTable {
 mod tests {
     use super::*;
 
-    /// PostgreSQL 15.18 serves three sessions in this order.
+    /// A new reader queues behind a waiting writer, but an existing holder does not, as observed with
+    /// PostgreSQL 15.18.
     #[test]
     fn a_new_reader_waits_behind_a_writer_but_a_holder_does_not() {
         let (mut table, read, write) = (LockTable::default(), Lockable::Shared(1), Lockable::Named(1));

@@ -4,7 +4,8 @@ use super::{RowWrites, SqlSessionId, StandbyMode};
 use fencepost_model::ProcessId;
 use fencepost_sim::{ReplyTo, ServerContext};
 
-/// It gets one byte for each commit, so its length says how many have survived a crash.
+/// The write-ahead log file. Each commit appends one byte, so its length shows how many commits survived a
+/// crash.
 const FILE: &str = "wal";
 
 /// The number of missed heartbeats after which the standby takes over.
@@ -15,13 +16,13 @@ pub(super) struct LoggedCommit {
     pub writes: RowWrites,
     /// The session at the server that made the commit.
     pub session: SqlSessionId,
-    /// The request behind it, for the observer only.
+    /// The client request that caused the commit. Used only to attribute store events.
     pub cause: ReplyTo,
 }
 
 #[derive(Clone)]
 pub(super) enum LogMessage {
-    /// The commits from this position on. Without any, it is a heartbeat.
+    /// A log position, and the commits that start there. An empty list is a heartbeat.
     Commits(usize, Vec<LoggedCommit>),
     /// The standby has this many commits on its disk.
     Has(usize),
@@ -38,11 +39,13 @@ pub(super) enum Role {
 
 pub(super) struct WriteAheadLog {
     pub role: Role,
-    /// `None` for a standby that has taken over, because it has no standby itself.
+    /// The replication mode. A promoted standby uses `StandbyMode::None`, because it has no standby of its
+    /// own.
     mode: StandbyMode,
     peer: Option<ProcessId>,
     pub commits: Vec<LoggedCommit>,
-    /// The numbers of commits that are on the disk, at the standby, visible, and from before the last start.
+    /// The number of commits synced to disk. The next three fields count those acknowledged by the standby,
+    /// made visible, and recovered at start-up.
     synced: usize,
     acknowledged: usize,
     applied: usize,
@@ -117,7 +120,8 @@ impl WriteAheadLog {
         world.send(peer, "replicate", LogMessage::Commits(self.acknowledged, missing));
     }
 
-    /// Sends or counts a heartbeat. Returns whether the standby takes over now.
+    /// Sends a heartbeat on the primary, or counts a missed one on the standby. Returns whether the standby
+    /// takes over now.
     pub fn heartbeat(&mut self, world: &mut ServerContext<'_>) -> bool {
         self.tell_peer(world);
         self.missed_heartbeats += u64::from(self.role == Role::Standby);
@@ -128,7 +132,8 @@ impl WriteAheadLog {
         takes_over
     }
 
-    /// Handles a message of the other server. Returns whether this one has to step down now.
+    /// Handles a replication message from the peer server. Returns whether this server must step down as
+    /// primary.
     pub fn receive(&mut self, world: &mut ServerContext<'_>, from: ProcessId, message: LogMessage) -> bool {
         match message {
             LogMessage::Commits(first, commits) if self.role == Role::Standby => {

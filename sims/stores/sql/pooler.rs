@@ -6,19 +6,19 @@ use fencepost_sim::{ConnectionId, ServerContext};
 
 struct Client {
     connection: ConnectionId,
-    /// `None` between two transactions behind a pooler.
+    /// The database session that serves this client; `None` between transactions with transaction pooling.
     session: Option<SqlSessionId>,
     heard: Mono,
     unanswered_keepalives: u64,
 }
 
-/// Assigns sessions to connections. A pooler in session mode frees all locks of a client that leaves,
-/// so it differs from none only in speed.
+/// Assigns database sessions to client connections. Session pooling behaves like a direct connection, because
+/// both free a client's locks when it disconnects.
 #[derive(Default)]
 pub(super) struct Pooler {
-    /// By the number that each client got with its first answer; `None` once the connection is closed.
+    /// The clients, indexed by the id sent in their first reply; `None` once the connection is closed.
     clients: Vec<Option<Client>>,
-    /// Sessions that serve nobody. As in PgBouncer, the one that was used last is used first.
+    /// Unassigned sessions. As in PgBouncer, the most recently used one is reused first.
     idle: Vec<SqlSessionId>,
 }
 
@@ -33,7 +33,8 @@ impl Pooler {
         self.clients.iter().rposition(|client| client.as_ref().is_some_and(|it| it.connection == connection))
     }
 
-    /// The session for a client's next statement; `None` if its first connection is closed.
+    /// Returns the session for a client's next statement; `None` if the client's original connection has
+    /// closed.
     pub fn session(
         &mut self,
         number: usize,
@@ -46,14 +47,15 @@ impl Pooler {
         Some(*client.session.get_or_insert_with(|| self.idle.pop().unwrap_or_else(|| engine.connect())))
     }
 
-    /// In transaction mode, takes the session back with all the locks that it still has.
+    /// With transaction pooling, returns the client's session to the pool. The session keeps any locks that
+    /// it still holds.
     pub fn transaction_ended(&mut self, number: usize, mode: PoolMode) {
         if let (PoolMode::Transaction, Some(client)) = (mode, &mut self.clients[number]) {
             self.idle.extend(client.session.take());
         }
     }
 
-    /// Closes the connection of the session's last client, if that still uses it.
+    /// Disconnects client `number` if it is still using the session that has ended.
     pub fn session_ended(&mut self, session: SqlSessionId, number: usize) {
         self.idle.retain(|idle| *idle != session);
         self.clients[number].take_if(|client| client.session == Some(session));

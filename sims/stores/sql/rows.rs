@@ -14,12 +14,13 @@ const NOT_SERIALIZABLE: SqlAnswer = SqlAnswer::Failed(SqlError::Serialization);
 #[derive(Clone, Copy, PartialEq)]
 pub(super) struct RowVersion {
     row: SqlRow,
-    /// The numbers of the write that inserted the row, and of the one that made this version.
+    /// The sequence number of the write that inserted the row. `written` is that of the write that created
+    /// this version.
     inserted: u64,
     written: u64,
 }
 
-/// The last write to each of some rows: a table, a snapshot, or the changes of a transaction.
+/// Maps row keys to their latest version or deletion. Used for tables, snapshots and a transaction's changes.
 #[derive(Clone, Default)]
 pub struct RowWrites(Vec<(Arc<str>, Option<RowVersion>)>);
 
@@ -33,7 +34,7 @@ impl RowWrites {
         self.0.is_empty()
     }
 
-    /// The outer `None` means that the row was not written.
+    /// Looks up a row. Returns `None` if it was never written, and `Some(None)` if it was deleted.
     fn get(&self, key: &str) -> Option<Option<RowVersion>> {
         self.0.iter().find(|(known, _)| **known == *key).map(|(_, version)| *version)
     }
@@ -126,7 +127,8 @@ impl SqlEngine {
             return Err(lockable);
         }
         let answer = self.change(running, key, statement, latest);
-        // A row that does not match stays locked, too, unless InnoDB got it at once under read committed.
+        // Keep the row locked even if it fails the `WHERE` clause, unless InnoDB locked it without waiting
+        // under read committed.
         let keeps_lock = running.waits_for.is_some() || self.rules.isolation != Isolation::ReadCommitted;
         if answer != SqlAnswer::Nothing || latest.is_some() && keeps_lock {
             let is_explicit =
@@ -150,8 +152,9 @@ impl SqlEngine {
         }
     }
 
-    /// PostgreSQL looks at its snapshot first, and locks only a row that matches there. InnoDB locks
-    /// first. `is_written`: another transaction has an uncommitted write of the row.
+    /// Returns the statement's result if it needs no row lock. PostgreSQL locks only rows that match in its
+    /// snapshot, whereas InnoDB locks first. `is_written` means that another transaction has an uncommitted
+    /// write to the row.
     fn answer_without_lock(
         &self,
         running: &Running,

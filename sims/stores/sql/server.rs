@@ -1,4 +1,5 @@
-//! The simulated server: connects the engine to the network, the log and the observer.
+//! The simulated SQL server: connects the engine to the network and the write-ahead log, and reports store
+//! events.
 
 use super::log::{HEARTBEATS, LoggedCommit, Role, WriteAheadLog};
 use super::pooler::Pooler;
@@ -11,13 +12,13 @@ use std::sync::Arc;
 /// The version of a row is reported under its key with this suffix, just before the row itself.
 pub(crate) const VERSION_SUFFIX: &str = ":version";
 
-/// Timers below `KEEPALIVE` belong to sessions, those from it on to clients.
+/// The first timer id for clients' TCP keepalives. Lower ids are session timers.
 const KEEPALIVE: u32 = 1 << 31;
 const HEARTBEAT: u32 = u32::MAX;
 
 #[derive(Clone)]
 pub(super) struct Request {
-    /// The number from the last answer on this connection; `None` for its first statement.
+    /// The client id from the server's last reply on this connection; `None` for the first statement.
     pub client: Option<usize>,
     pub statement: Statement,
     pub wait: Span,
@@ -34,22 +35,22 @@ struct LastRequest {
     timer: Option<Mono>,
 }
 
-/// A primary or its standby.
+/// A simulated SQL server, either the primary or its standby.
 ///
-/// A lock of a session is reported as `Created`. A committed row is reported as `Changed`: its value is
-/// the column `until`, or opaque if the row has no owner.
+/// In store events, a lock taken by a session appears as `Created`, and a committed row as `Changed`. The
+/// row's reported value is its `until` column, or an opaque value if it has no owner.
 pub(crate) struct SqlServer {
     settings: SqlSettings,
     engine: SqlEngine,
     pooler: Pooler,
     log: WriteAheadLog,
-    /// By session.
+    /// Each session's last request, indexed by session id.
     requests: Vec<LastRequest>,
     locks_granted: u64,
 }
 
 impl SqlServer {
-    /// Creates the server for the machine at `index` of the data sheet.
+    /// Creates the SQL server for the server machine with this index.
     pub fn boxed(settings: SqlSettings, plan: &Plan, index: usize) -> Box<dyn Server> {
         let (role, other) = if index == 0 { (Role::Primary, "replica") } else { (Role::Standby, "store") };
         let peer = plan.machines.iter().position(|machine| machine.role == other);
@@ -58,7 +59,8 @@ impl SqlServer {
         Box::new(SqlServer { settings, engine, pooler, log, requests: Vec::new(), locks_granted: 0 })
     }
 
-    /// Applies the commits that have become durable, and carries out what the engine has done.
+    /// Applies the commits that have become durable, and handles the engine's pending replies, lock changes
+    /// and commits.
     fn settle(&mut self, world: &mut ServerContext<'_>) {
         self.engine.set_time(world.mono(), world.wall());
         let is_primary = self.log.role == Role::Primary;
@@ -89,7 +91,8 @@ impl SqlServer {
                 self.set_timer(world, session);
             }
             SessionEffect::Locked(name) => {
-                // A named request has no time of sending, so its wait in the queue does not count as a delay.
+                // Attribute the grant to its request by id, without the send time, so that waiting for the
+                // lock does not count as network delay.
                 self.locks_granted += 1;
                 let request = (u64::from(world.me().0), self.locks_granted);
                 world.name_request(request, from);
@@ -138,7 +141,7 @@ impl SqlServer {
         }
     }
 
-    /// Reports the last write of each row, which tells the observer what a failover has lost.
+    /// Reports the last write to each row, so that the checkers can tell what a failover has lost.
     fn report_table(&self, world: &mut ServerContext<'_>) {
         let mut reported = Vec::new();
         for commit in self.log.commits.iter().rev() {

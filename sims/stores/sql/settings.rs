@@ -4,7 +4,7 @@ use super::SqlRules;
 use crate::declare::{LEASE, PART_OF_LEASE, TIMEOUT, number};
 use fencepost_model::{Descriptor, MachineSpec, Settings, Span};
 
-/// The time that formulas allow for a commit: the longest sync of the default disk.
+/// The commit duration that tolerance formulas assume: the longest sync of the default disk.
 pub(crate) const LONGEST_COMMIT: Span = Span::from_millis(20);
 
 words! {
@@ -102,7 +102,7 @@ impl SqlSettings {
     }
 }
 
-/// The servers of every lock on this store.
+/// The base descriptor of all SQL locks, which defines their servers.
 pub(crate) const SQL_DESCRIPTOR: Descriptor = Descriptor {
     roles: &[("store", "the database server that is the primary at first"), ("replica", "its standby")],
     machines,

@@ -62,7 +62,7 @@ pub struct RowValues {
 }
 
 impl RowValues {
-    /// No owner, and a time that is long past.
+    /// The values of a free lock: no owner, and an expiry in the distant past.
     pub const EMPTY: RowValues = RowValues { owner: 0, until: SqlTime::At(Wall(0)), increment: 0 };
 }
 

@@ -70,7 +70,7 @@ pub enum ZooKeeperCommand {
 }
 
 impl ZooKeeperCommand {
-    /// `None` for commands that open or end a session.
+    /// The request's id; `None` for commands that open or end a session.
     pub(super) fn request(&self) -> Option<RequestId> {
         match self {
             Self::Create { request, .. } | Self::Find { request, .. } | Self::Delete { request, .. } => {
@@ -111,7 +111,7 @@ pub enum ZooKeeperQuery {
         session: ZooKeeperSessionId,
         path: NodePath,
     },
-    /// All children: `getChildren`. It is a sign of life, too.
+    /// List all children (`getChildren`). This also keeps the session alive.
     Children {
         session: ZooKeeperSessionId,
         parent: Arc<str>,
@@ -131,7 +131,7 @@ pub enum ZooKeeperView {
     SessionExpired,
     /// The node does not exist.
     NoNode,
-    /// The child before the node; `None` if the node is the first.
+    /// The sibling just before the queried znode; `None` if that znode is the first.
     After(Option<NodePath>),
     /// The first child; `None` if there is none.
     First(Option<Znode>),

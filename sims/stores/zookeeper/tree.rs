@@ -31,7 +31,7 @@ struct Parent {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct OpenSession {
     timeout: Span,
-    /// The last request that was carried out.
+    /// The sequence number of the session's last applied request.
     last: u64,
 }
 
@@ -183,7 +183,7 @@ impl StateMachine for Tree {
     }
 
     fn watch(&self, path: &NodePath) -> Option<ZooKeeperView> {
-        // A server that lags may not have the node yet.
+        // A lagging server that has not yet created the znode must not report it as deleted.
         let parent = self.parents.get(&path.parent).filter(|parent| parent.next > path.sequence)?;
         (!parent.children.contains_key(&path.sequence)).then_some(ZooKeeperView::Deleted)
     }
@@ -285,7 +285,7 @@ mod tests {
         assert_eq!(apply(&mut tree, 6, create(1, 6, 9)), ZooKeeperAnswer::SessionExpired);
     }
 
-    /// After a client has looked for its node, an older request can no longer create it.
+    /// Once a client has searched for its znode, a delayed earlier request to create it is rejected.
     #[test]
     fn a_request_that_was_overtaken_has_no_effect() {
         let mut tree = tree();

@@ -69,7 +69,7 @@ impl RealAndModel {
         let connection = self.connections[client];
         let guess = self.model.clone().receive(connection, command, at(before));
         let mut found = self.read_as_in(&guess);
-        // Once the server has answered with its time, it has sent everything else.
+        // Use `TIME` as a barrier: once Redis has answered it, all earlier replies have been sent.
         let after = self.time();
         for (client, bytes) in self.clients.iter_mut().zip(&mut found) {
             bytes.extend(client.rest());
@@ -168,7 +168,7 @@ fn numbers(replies: &[u8]) -> Vec<i64> {
     text.lines().filter_map(|line| line.strip_prefix(':')?.parse().ok()).collect()
 }
 
-/// Asks for the expiry of every key with a short name; also returns the number of replies.
+/// Builds the commands that query the expiry of each test key. Also returns the number of replies to expect.
 fn when_keys_expire() -> (Vec<u8>, usize) {
     let mut commands = Vec::new();
     for database in ["0", "1", "2", "5"] {

@@ -22,7 +22,7 @@ type Proof = ZooKeeperProof<SimEnv, SimMembers>;
 
 pub(super) struct SharedLock {
     mutex: ZooKeeperLock<SimEnv, SimMembers>,
-    /// `None` for a read-write lock.
+    /// The semaphore's number of permits; `None` for a read-write lock.
     permits: Option<usize>,
     downgrade_keeps_place: bool,
 }
@@ -37,7 +37,8 @@ impl SharedLock {
         ErasedLock::boxed(SharedLock { mutex, permits, downgrade_keeps_place: !is_overtaken })
     }
 
-    /// `None` if the time is up or the session has ended. A contender that is dropped deletes its node.
+    /// Queues for a permit or lock, and waits for it. `None` on time-out or session loss, in which case the
+    /// znode is deleted.
     async fn take(&self, ask: &AcquireRequest) -> Option<Grant<Proof>> {
         let client = &self.mutex.client;
         let reads = self.permits.is_none() && ask.mode == Mode::Shared;
@@ -103,7 +104,8 @@ impl SharedLock {
         }
     }
 
-    /// The nodes of which one has to go before it is worth looking again; `None` if `own` is gone.
+    /// The znodes to watch: `own` cannot get the lock until one of them is deleted. `None` if `own` no longer
+    /// exists.
     fn blockers(&self, mut nodes: Vec<Znode>, own: &Znode) -> Option<Vec<Znode>> {
         if let Some(place) = nodes.iter().position(|node| node.id & DOWNGRADED != 0) {
             nodes[..=place].rotate_right(1);

@@ -34,7 +34,8 @@ pub(crate) fn semaphore() -> SystemParts {
         settings: settings_with(SemaphoreSettings::SPECS, &DESCRIPTOR, &["reentrant"]),
         defects: &[],
         claims: |context| semaphore_claims((DESCRIPTOR.claims)(context)),
-        // A contender that dies with the inner mutex blocks all permits until its session ends.
+        // Allow extra hand-over time: a contender that dies holding the semaphore's internal mutex blocks all
+        // permits until its session expires.
         bounds: |settings| {
             (DESCRIPTOR.bounds)(settings).map(|it| Bounds { hand_over: it.hand_over + it.dead_holder, ..it })
         },

@@ -1,10 +1,12 @@
-//! The names of the nodes of a read-write lock. Curator writes `__READ__` or `__WRIT__` into them, and
-//! after a downgrade the number of the write node, which is the first. Here two bits of the id say that.
+//! The znode names of a read-write lock. Curator marks them with `__READ__` or `__WRIT__`, and a downgrade
+//! reuses the write znode's sequence number. The model encodes mode and downgrade in two bits of the znode's
+//! id.
 
 use fencepost_model::Mode;
 
 pub(super) const READS: u64 = 1;
-/// The node sorts at the front of the queue, whatever its own number is.
+/// The id bit that marks a downgrading writer's read znode. It sorts first in the queue, whatever its
+/// sequence number.
 pub(super) const DOWNGRADED: u64 = 2;
 
 /// The mode of the node with this name, and whether it comes from a downgrade.

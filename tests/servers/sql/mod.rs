@@ -1,4 +1,4 @@
-//! Holds the model of a relational server against PostgreSQL and MariaDB.
+//! Compares the SQL database model with real PostgreSQL and MariaDB servers.
 
 mod pair;
 mod sequence;
@@ -21,7 +21,8 @@ struct Database {
 }
 
 impl Database {
-    /// Runs one sequence against a model of this dialect. Returns its end and its transcript.
+    /// Runs one random statement sequence on the real database and on a model of the dialect `of_model`.
+    /// Returns the result of the comparison and a transcript.
     fn run(&mut self, number: u64, of_model: Dialect) -> (Result<(), Stop>, String) {
         let mut choices = Choices::new(number);
         let rules = SqlRules {
@@ -46,7 +47,8 @@ impl Database {
     }
 }
 
-/// Sequences of one server run one after the other, so a long suite uses several servers at once.
+/// Checks that the real database matches the model of `dialect` but not that of `other`, and that all
+/// `situations` occur. Long tests are split between several servers.
 fn compare(kind: ServerKind, dialect: Dialect, other: Dialect, situations: &[&str]) {
     let count = sequence_count(100);
     let servers = (count / 2_500).clamp(1, 4);
@@ -93,7 +95,8 @@ fn compare_on_one_server(
     assert!((numbers.end..numbers.end + 50).any(differs), "the model of the other product passes, too");
 }
 
-/// Parts of transcripts that have to occur.
+/// Strings that must appear in the transcripts of both PostgreSQL and MariaDB, to show that the random
+/// statements cover these situations.
 const IN_BOTH: [&str; 8] =
     ["gets", "SHARE", "DuplicateKey", "LockTimeout", "Deadlock", "idle for", "disconnects", "restarts"];
 

@@ -9,24 +9,25 @@ use fencepost_catalogue::stores::sql::{
 use fencepost_model::{Mono, Span, Wall};
 use fencepost_try::store::StoreLink;
 
-/// The time between two steps. All other times are whole seconds, so no two deadlines are close together.
+/// The time between two test steps. All time-outs are whole seconds, so those started in different steps
+/// never nearly coincide.
 const STEP: Span = Span::from_millis(11);
 
-/// The reason why a sequence ends early.
+/// Why the comparison of a statement sequence ended early.
 #[derive(Debug)]
 pub enum Stop {
     Differs(String),
-    /// Both found a deadlock, but InnoDB chose another victim.
+    /// The model and the real server both detected a deadlock, but InnoDB aborted a different transaction.
     OtherVictim,
 }
 
-/// A session of the model, and its twin.
+/// A session of the model, paired with the corresponding connection to the real server.
 #[derive(Default)]
 pub struct Twin {
-    /// `None` once the connection is closed.
+    /// The connection to the real server; `None` once it is closed.
     pub link: Option<StoreLink>,
     pub running: Option<Statement>,
-    /// The model's answer to `running`, until it is compared.
+    /// The model's answer to the running statement, kept until it is compared with the real server's.
     answer: Option<SqlAnswer>,
     pub last: Option<(Statement, SqlAnswer)>,
     has_ended: bool,
@@ -36,14 +37,15 @@ pub struct Pair<'a> {
     pub real: &'a mut RealServer,
     pub rules: SqlRules,
     pub model: SqlEngine,
-    /// By the model's session.
+    /// The state of each session on both servers, indexed by the model's session id.
     pub twins: Vec<Twin>,
     pub transcript: Vec<String>,
-    /// The lead of the server's clock in nanoseconds. The tracer gives each start another one.
+    /// How far the real server's clock is ahead of the test's wall clock, in nanoseconds. It changes with
+    /// each restart.
     pub lead: i64,
 }
 
-/// Runs a statement that concerns only the real server, and returns its row.
+/// Runs a statement on the real server only, and returns the resulting row.
 pub fn prepare(real: &mut RealServer, dialect: Dialect, link: StoreLink, sql: &str) -> Vec<String> {
     real.send(link, &query(dialect, sql));
     let reply = real.reply(link, |bytes| take_reply(dialect, bytes)).expect("an answer");
@@ -52,7 +54,8 @@ pub fn prepare(real: &mut RealServer, dialect: Dialect, link: StoreLink, sql: &s
 }
 
 impl Pair<'_> {
-    /// Opens a session. A connection from an earlier sequence saves time.
+    /// Opens a session on the model and on the real server. Reuses the connection `used` if it is still open,
+    /// which is faster.
     pub fn connect(&mut self, used: Option<StoreLink>) -> Result<SqlSessionId, Stop> {
         let dialect = self.rules.dialect;
         let link = used.filter(|link| self.real.is_open(*link)).unwrap_or_else(|| log_in(self.real, dialect));
@@ -156,8 +159,9 @@ impl Pair<'_> {
         }
     }
 
-    /// The same sessions have to be closed, waiting and answered, with the same answers.
-    /// `unseen` is a session that was waiting without a client: it may be a victim, but cannot tell.
+    /// Checks that each session is in the same state on the model and the real server: closed, blocked, or
+    /// answered identically. `unseen` is a blocked session whose client has disconnected, so it cannot report
+    /// being a deadlock victim.
     fn compare(&mut self, unseen: Option<SqlSessionId>) -> Result<(), Stop> {
         let (mut differences, mut victims) = (Vec::new(), (None, None));
         for session in 0..self.twins.len() {

@@ -36,7 +36,7 @@ impl SqlSequence<'_> {
         if self.number.is_multiple_of(4) {
             self.approach_deadlock()?;
         }
-        // Sequences that keep to one kind of lock have more conflicts.
+        // Often use only row locks or only named locks, because that causes more conflicts.
         let share_of_named = self.choices.one_of(&[0, 0, 4, 10]);
         for _ in 0..STEPS {
             let session = &mut sessions[self.choices.below(3) as usize];
@@ -49,7 +49,8 @@ impl SqlSequence<'_> {
         self.compare_final_state(used.pop())
     }
 
-    /// Two sessions take a lock each, and the first one asks for that of the second.
+    /// Sets up all but the last step of a deadlock: two sessions take one lock each, and the first then
+    /// requests the second's.
     fn approach_deadlock(&mut self) -> Result<(), Stop> {
         let locks = [0, 1].map(|nth| {
             let select =
@@ -90,7 +91,7 @@ impl SqlSequence<'_> {
         if can_try && self.choices.below(4) == 0 { Span::ZERO } else { WAIT }
     }
 
-    /// Only row 2 is ever missing.
+    /// The primary key of one of this sequence's three table rows. Rows 0 and 1 always exist; row 2 may not.
     fn row(&self, row: u64) -> Arc<str> {
         format!("{:06}-{row}", self.number).into()
     }
@@ -186,7 +187,8 @@ impl SqlSequence<'_> {
         Ok(())
     }
 
-    /// Another session reads every row, and tries the locks.
+    /// Checks that the model and the real server end in the same state, by reading every row and trying the
+    /// locks from a new session.
     fn compare_final_state(&mut self, used: Option<StoreLink>) -> Result<(), Stop> {
         let session = self.pair.connect(used)?;
         for row in 0..3 {

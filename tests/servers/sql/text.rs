@@ -1,4 +1,4 @@
-//! The statements of the model as SQL, and the comparison of their answers.
+//! Translates the model's statements to SQL, and compares the model's answers with a real server's.
 
 use super::wire::WireReply;
 use fencepost_catalogue::stores::sql::{
@@ -7,14 +7,14 @@ use fencepost_catalogue::stores::sql::{
 };
 use fencepost_model::Span;
 
-/// Times are stored as milliseconds.
+/// Creates the lock table. `expiry` is in milliseconds.
 pub const TABLE: &str =
     "CREATE TABLE locks (name VARCHAR(20) PRIMARY KEY, owner BIGINT, expiry BIGINT, version BIGINT)";
 
-/// The time for which a statement waits for a lock, if it waits.
+/// The lock time-out for blocking statements.
 pub const WAIT: Span = Span::from_secs(3);
 
-/// Frees the named locks of a session, and gives it these rules.
+/// Returns SQL that releases a session's named locks and applies the settings in `rules`.
 pub fn reset(rules: &SqlRules) -> String {
     let (level, uses_index) = match rules.isolation {
         Isolation::ReadCommitted => ("read committed", true),
@@ -58,7 +58,7 @@ pub fn sql(dialect: Dialect, statement: &Statement, wait: Span) -> String {
     }
 }
 
-/// The time in seconds.
+/// The SQL expression for the current Unix time in seconds.
 pub fn now(dialect: Dialect) -> &'static str {
     if dialect == Dialect::Postgres { "extract(epoch FROM now())" } else { "unix_timestamp(now(6))" }
 }

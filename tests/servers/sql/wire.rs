@@ -1,4 +1,4 @@
-//! As much of the protocols of PostgreSQL and MySQL as it takes to send a text and read one row.
+//! A minimal client for the PostgreSQL and MySQL wire protocols, which can send a query and read one row.
 
 use crate::real_server::RealServer;
 use fencepost_catalogue::stores::sql::Dialect;
@@ -9,7 +9,7 @@ pub struct WireReply {
     /// The columns of the last row.
     pub row: Vec<String>,
     pub changed_a_row: bool,
-    /// The code and the text.
+    /// The error code and message, if the statement failed.
     pub error: Option<(String, String)>,
 }
 
@@ -21,7 +21,8 @@ pub fn log_in(server: &mut RealServer, dialect: Dialect) -> StoreLink {
             server
                 .reply(link, |bytes| (!std::mem::take(bytes).is_empty()).then_some(()))
                 .expect("a greeting");
-            // The flags: matched rows count as changed, a database is named, and the protocol is 4.1.
+            // The MySQL capability flags ask for matched rather than changed row counts, an initial database,
+            // and protocol 4.1.
             packet(1, &[b"\x0b\x82\0\0\0\0\0\x01\x08", &[0; 23][..], b"root\0\0test\0"].concat())
         }
     };

@@ -1,4 +1,4 @@
-//! Sessions, ephemeral sequential nodes and watches of ZooKeeper.
+//! Compares the ZooKeeper model's sessions, ephemeral sequential nodes and watches with a real server.
 
 mod wire;
 
@@ -15,7 +15,8 @@ use wire::{CHILDREN, CLOSE, CREATE, DELETE, EXISTS, PING, RealSession, ZooKeeper
 
 struct ZooKeeperSequence {
     parent: Arc<str>,
-    /// The first one outlasts the sequence and only reads. The others may have ended.
+    /// Pairs of a model session and a real session. The first pair only reads and never expires; the others
+    /// may have ended.
     sessions: Vec<(ZooKeeperSessionId, RealSession)>,
     /// All nodes that were created, by their sequence number, each with the real server's zxid.
     nodes: Vec<(Znode, u64)>,
@@ -44,7 +45,7 @@ impl ZooKeeperSequence {
         Ok(())
     }
 
-    /// The nodes that the real server has, in their order.
+    /// Lists the parent node's children on the real server through session `by`, sorted by sequence number.
     fn children(&mut self, both: &mut ZooKeeper, by: usize) -> Result<Vec<Znode>, ZooKeeperError> {
         let mut reply =
             self.sessions[by].1.call(&mut both.real, CHILDREN, &[sized(&*self.parent), vec![0]].concat())?;
@@ -53,7 +54,8 @@ impl ZooKeeperSequence {
         Ok(numbers.iter().map(|number| self.nodes[*number as usize].0.clone()).collect())
     }
 
-    /// Zxids differ between the servers, so only their order is compared.
+    /// Creates an ephemeral sequential node on the real server, and returns the answer in the model's format.
+    /// Real and model zxids differ, so only their order is checked.
     fn create(
         &mut self,
         both: &mut ZooKeeper,
@@ -147,7 +149,8 @@ impl Sequence for ZooKeeperSequence {
     type Machine = Tree;
     const SERVER: ServerKind = ServerKind::Zookeeper;
     const LOCK: &str = "zookeeper";
-    /// Sessions last 4, 5 or 8 s, and ZooKeeper ends them up to one tick of 2 s late.
+    /// The time between rounds of commands. Sessions time out after 4, 5 or 8 s, and no round may fall in the
+    /// following 2 s, in which ZooKeeper may not have noticed yet.
     const ROUND: Span = Span::from_millis(3_700);
 
     fn new(number: u64) -> ZooKeeperSequence {

@@ -1,4 +1,4 @@
-//! The requests of ZooKeeper's binary protocol that the sequences need. Source: `zookeeper.jute`.
+//! A minimal client for ZooKeeper's binary protocol, as defined in `zookeeper.jute`.
 
 use crate::real_server::RealServer;
 use fencepost_model::Span;
@@ -27,7 +27,7 @@ pub fn node(path: &str, is_ephemeral_sequential: bool) -> Vec<u8> {
     [sized(path), sized(""), int(1), int(31), sized("world"), sized("anyone"), int(flags)].concat()
 }
 
-/// The rest of a reply.
+/// The bytes of a ZooKeeper reply that have not been parsed yet.
 pub struct Fields(Vec<u8>);
 
 impl Fields {
@@ -54,7 +54,7 @@ impl Fields {
 pub struct RealSession {
     pub link: StoreLink,
     timeout: Span,
-    /// Its id and password, as the server sent them.
+    /// The session's id and password, as the server sent them.
     identity: Vec<u8>,
     /// The paths whose watches have fired.
     notified: Vec<String>,
@@ -107,7 +107,7 @@ impl RealSession {
         }
     }
 
-    /// Takes note of notifications, and returns the next reply from its error code on.
+    /// Returns the next reply, positioned at its error code. Records any watch notifications that precede it.
     fn take_reply(&mut self, bytes: &mut Vec<u8>) -> Option<Fields> {
         loop {
             let mut reply = Fields::take(bytes)?;

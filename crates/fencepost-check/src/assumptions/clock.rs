@@ -1,4 +1,5 @@
-//! Measures the clocks that time a tenure. The table in the parent module defines each measure.
+//! Measures the drift, skew and jumps of the clocks that a lease depends on. The parent module defines each
+//! measure.
 
 use super::{ExcessCause, Measure, Scope};
 use fencepost_model::{MachineId, ProcessRole, Quantity, Span, TenureId};
@@ -49,7 +50,7 @@ fn largest_wall_difference(scope: &Scope<'_>, first: MachineId, second: MachineI
     instants.map(|at| first.wall_at(at).abs_diff(second.wall_at(at))).max().unwrap_or(0)
 }
 
-/// The machine with the largest error is named as the cause.
+/// Measures how far apart the clients' wall clocks were, and blames the machine with the largest error.
 pub(super) fn spread_of_clients(scope: &Scope<'_>) -> Measure {
     let (mut least, mut most, mut worst) = (i64::MAX, i64::MIN, (0, ExcessCause::Nobody));
     for process in &scope.state.cast().processes {

@@ -30,10 +30,9 @@
 //! | majority alive | never exceeded: what a majority fails to do leaves no event | this file |
 //! | resource checks tokens | always exceeded: a lock lists this assumption only if the gate does not check | this file |
 //!
-//! Bounded pause, bounded delay and suspended time use up the same reserve of time. If several of
-//! them are in one alternative with the same limit, their measures are added for each tenure before
-//! they are compared. The sum is compared and reported as the measure of the assumption that
-//! contributed most.
+//! Pauses, message delays and suspensions all use up the same safety margin before a deadline. If one set of
+//! assumptions gives several of them the same limit, their sum per tenure is compared with that limit. The
+//! report blames the assumption that contributed most.
 
 mod clock;
 mod link;
@@ -87,7 +86,7 @@ struct Measure {
 struct Scope<'a> {
     state: &'a LockState,
     tenures: Vec<TenureId>,
-    /// When the earlier tenure's acquire was called.
+    /// The start of the earliest acquire involved in the violation.
     from: Instant,
     /// When the violation happened.
     to: Instant,
@@ -213,7 +212,7 @@ impl<'a> Scope<'a> {
         Measure { amount: Quantity::Span(span), by }
     }
 
-    /// Sums the counts that `of` returns for the tenures. The cause is taken from the first non-zero count.
+    /// Sums `of` over the tenures involved in the violation. Reports the cause of the first non-zero count.
     fn all(&self, of: fn(&Scope<'_>, TenureId) -> Option<(u64, ExcessCause)>) -> Measure {
         let measured = self.tenures.iter().filter_map(|tenure| of(self, *tenure));
         let none = (0, ExcessCause::Nobody);
@@ -223,7 +222,8 @@ impl<'a> Scope<'a> {
         Measure { amount: Quantity::Times(times), by }
     }
 
-    /// The largest sum of these measures for any tenure, and the assumption that contributed most.
+    /// Adds up the measured times of `sharers` for each tenure. Returns the assumption that contributed most
+    /// to the largest sum, and that sum.
     fn added(&self, sharers: &[Assumption]) -> (Assumption, Measure) {
         let mut worst = (sharers[0], Measure { amount: Quantity::Span(Span::ZERO), by: ExcessCause::Nobody });
         for tenure in &self.tenures {

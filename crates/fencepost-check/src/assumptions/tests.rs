@@ -70,7 +70,8 @@ fn an_unrelated_pause_excuses_nothing() {
     assert_eq!(broken(&story("a"), EXCLUSIVE_BELIEF).0, BoundedPause);
 }
 
-/// A pause does not count if it ended before the deadline, or began after the belief had ended.
+/// A pause excuses no violation if it ended before the deadline, or began after the owner had given up the
+/// lock.
 #[test]
 fn a_pause_of_somebody_who_need_not_run_excuses_nothing() {
     let claimed = || HistoryBuilder::new().claim(EXCLUSIVE_EFFECT, &[&[(BoundedPause, for_("1s"))]]).at("1s");
@@ -88,7 +89,8 @@ fn a_stop_past_an_earlier_deadline_counts() {
     assert_eq!(broken(&extended.believes("b1").judged(), EXCLUSIVE_BELIEF).1, for_("3s"));
 }
 
-/// Without a deadline, every pause counts while the owner thinks it holds the lock.
+/// If the lock has no deadline, any pause while the owner thinks it holds the lock counts towards the pause
+/// limit.
 #[test]
 fn a_guard_without_a_deadline() {
     let story = |limit| {
@@ -159,8 +161,8 @@ fn owner_records_what_was_done_outside() {
     assert_inside(&story(None, false), NO_LOST_UPDATE);
 }
 
-/// The job that causes the violation does not count as unrecorded, because its owner had no time to record
-/// it.
+/// A provider job that itself causes a violation cannot excuse it as "done but not recorded", because its
+/// owner had no time to record it.
 #[test]
 fn a_job_that_has_just_been_done_is_still_to_be_recorded() {
     let claimed = HistoryBuilder::new().claim(NO_LOST_UPDATE, &[&[(OwnerRecords, NEVER)]]);
@@ -209,8 +211,8 @@ fn monotonic_clock_counts_suspended_time() {
     assert_inside(&story("c"), EXCLUSIVE_BELIEF);
 }
 
-/// A suspension between the grant and its reply counts. The lease is already running, while the clock from
-/// which the owner computes its deadline is stopped.
+/// A suspension between the grant and its reply excuses a violation: the lease is already running while the
+/// owner's clock is stopped.
 #[test]
 fn time_suspended_before_the_answer_was_heard_counts() {
     let story = |granted: &str, woken: &str| {
@@ -222,7 +224,7 @@ fn time_suspended_before_the_answer_was_heard_counts() {
     };
     let expected = (MonotonicCountsSuspension, for_("4s"), "a");
     assert_eq!(broken(&story("asleep", "6s"), EXCLUSIVE_BELIEF), expected);
-    // Here the lock was granted only after the wake-up, so no part of the lease was slept through.
+    // A suspension that ended before the grant does not excuse the violation.
     assert_inside(&story("awake", "6s"), EXCLUSIVE_BELIEF);
 }
 
@@ -332,8 +334,8 @@ fn pause_and_suspension_are_added() {
     assert_eq!(broken(&story("4s", "5s"), EXCLUSIVE_BELIEF).0, MonotonicCountsSuspension);
 }
 
-/// The sum is reported as the assumption that contributed most. Every message takes some time, so
-/// otherwise the first assumption in the list would always be blamed.
+/// If pause and delay together exceed the safety margin, the report blames the larger of the two, not the
+/// first one listed.
 #[test]
 fn the_sum_is_compared_in_the_place_of_its_larger_part() {
     let bounds =
@@ -348,7 +350,7 @@ fn the_sum_is_compared_in_the_place_of_its_larger_part() {
     assert_eq!(broken(&story(false), EXCLUSIVE_EFFECT).0, BoundedDelay);
 }
 
-/// Each tenure has its own safety margin.
+/// One holder's pause is not added to another's message delay, because each has its own safety margin.
 #[test]
 fn pause_and_delay_of_different_tenures_are_not_added() {
     let bounds = [(BoundedPause, for_("3s")), (BoundedDelay, for_("3s"))];
@@ -385,7 +387,8 @@ fn only_the_window_of_the_tenures_counts() {
     assert_eq!(broken(&lasting.judged(), EXCLUSIVE_GRANT).0, BoundedDrift);
 }
 
-/// A client that holds nothing counts, too: it may have taken the lock away in between.
+/// A wrong clock on any client breaks the assumption, even on one that holds no lock: it could have taken the
+/// lock over.
 #[test]
 fn clocks_of_clients_agree() {
     let story = |machine: &str, by: &str| {

@@ -11,7 +11,7 @@ pub(super) struct Writer<'a> {
 
 impl Writer<'_> {
     pub fn new(cast: &Cast) -> Writer<'_> {
-        // One observer saw everything, so the order of the lines is the true one.
+        // Declare a single clock in the header, because the simulator records all events in their true order.
         let head = "{\"history\": \"fencepost\", \"version\": 1, \"clocks\": \"one\"}\n";
         Writer { cast, text: head.to_owned() }
     }

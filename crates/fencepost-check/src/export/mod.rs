@@ -5,11 +5,10 @@
 //! an unknown outcome an owner goes on under a new process number, as in Jepsen. Status calls are
 //! left out, because no model has them.
 //!
-//! The file also contains what a run knows and a client does not: when the service's grants began
-//! and ended, when an owner lost its belief without a release, and what the resource accepted. In
-//! EDN these are notes of processes without a number, which other tools skip. So each of the three
-//! views of a lock can be judged from the file as in the run. Tenures are numbered in the order in
-//! which the run ranks them.
+//! The file also records what only the simulator knows: when grants began and ended, when an owner lost the
+//! lock without a release, and what the resource accepted. So mutual exclusion can be checked from the file
+//! just as in the run. In EDN these records have non-numeric process names, which other tools skip. Tenures
+//! are numbered in the order of their grants.
 
 mod edn;
 mod lines;
@@ -80,7 +79,7 @@ fn who(tag: OpTag) -> OwnerIncarnation {
     (tag.owner, tag.incarnation)
 }
 
-/// Passes the lines of a run to `write`, in order.
+/// Converts the events of a run to history lines, and passes them to `write` in order.
 fn tell(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event], write: &mut dyn FnMut(Line)) {
     let known = TenureFacts::of(cast, rules, events);
     let mut state = LockState::new(cast.clone(), rules.clone());
@@ -90,7 +89,8 @@ fn tell(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event], write: &mut dyn 
         if let EventKind::Client(ClientEvent::Invoked { tag, .. }) = &event.kind
             && let Some((dropped, call, lock)) = open.remove(&who(*tag))
         {
-            // The owner dropped the open call. It still runs, so nobody will know its outcome.
+            // A new call means that the owner cancelled its pending one. Export that one with an unknown
+            // outcome, because it may still take effect.
             write(known.call(event, dropped, lock, LineContent::Unknown(call)));
         }
         match &event.kind {
@@ -114,8 +114,7 @@ fn tell(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event], write: &mut dyn 
                     Access::Read { .. } => Some(LineContent::Read { accepted }),
                     Access::Write { .. } | Access::Stage { .. } => Some(LineContent::Write { accepted }),
                     Access::Charge { .. } => Some(LineContent::Charge { accepted }),
-                    // A commit only makes accepted writes visible. It is not an operation of its
-                    // own.
+                    // Do not export commits: they only make visible the writes that were already exported.
                     Access::Commit { .. } => None,
                 };
                 what.into_iter().for_each(|what| known.tell(event, *tenure, what, write));
@@ -129,7 +128,7 @@ fn tell(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event], write: &mut dyn 
     }
 }
 
-/// Status calls and the inner calls of a re-entrant lock are not written.
+/// Whether the call is exported. Status calls and the nested calls of a re-entrant lock are not.
 fn is_told(call: Call) -> bool {
     matches!(call, Call::Acquire | Call::Extend | Call::Release)
 }
@@ -209,8 +208,8 @@ impl TenureFacts {
         }
     }
 
-    /// Writes an observation that is not a call. The service's grants of permits are left out: they
-    /// conflict only within a slot, and a history has no slots.
+    /// Exports an event that is not a call. Grants of semaphore permits are skipped, because the history
+    /// format cannot say which permit was granted.
     fn tell(&self, event: &Event, id: TenureId, what: LineContent, write: &mut dyn FnMut(Line)) {
         let Some(tenure) = self.tenures.get(&id) else { return };
         if tenure.mode == Mode::Permit && matches!(what, LineContent::Granted | LineContent::Ended) {

@@ -44,8 +44,8 @@ impl HistoryBuilder {
         self.client(ClientEvent::Returned { tag, call, lock, outcome })
     }
 
-    /// The tag that identifies a call. An acquire uses the attempt's number; other calls get a distinct
-    /// number derived from it.
+    /// Builds the id of a call. An acquire uses the number in the tenure's name (1 for `a1`); other calls
+    /// derive a distinct number from it.
     fn tag_of(&self, tenure: &str, call: Call) -> OpTag {
         let attempt = self.tag(tenure);
         let op = if call == Call::Acquire { attempt.op } else { 100 * attempt.op + call as u32 };

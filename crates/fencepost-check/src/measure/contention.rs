@@ -11,7 +11,7 @@ use fencepost_model::{
 /// The contention in one run or in many, for all their locks together. Times are in microseconds.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ContentionMetrics {
-    /// The time that was observed.
+    /// The total simulated time that these metrics cover.
     pub observed: u64,
     /// The duration of each acquire that was granted.
     pub waits: Histogram,
@@ -24,13 +24,13 @@ pub struct ContentionMetrics {
     /// Acquires that could not reach the store, or got no answer.
     pub errors: u64,
     pub renewals: u64,
-    /// Holds whose lease ended before the release.
+    /// The number of times that a holder lost the lock before releasing it.
     pub losses: u64,
     /// The longest hold, including those that have not ended.
     pub longest_hold: u64,
-    /// The longest time for which a hold went on without a new lease.
+    /// The longest that a lock was held without a renewal.
     pub longest_unrenewed: u64,
-    /// The longest time for which clients waited for a lock between two holds.
+    /// The longest that clients waited for a lock while nobody held it.
     pub longest_blocked: u64,
 }
 
@@ -57,9 +57,10 @@ pub(super) struct ContentionMeter {
     holds: Vec<Hold>,
     /// When a replicated log elected its first leader. The time before that is not measured.
     ready: Option<Instant>,
-    /// Whether the store reports each renewal once.
+    /// Whether renewals are counted from the store's events instead of the clients'.
     is_store_renewing: bool,
-    /// For each lock: since when it is blocked now, and for how long it was before, since the last hold.
+    /// For each lock that is requested but not held: when the current wait began, and the earlier waiting
+    /// time since it was last held.
     blocked: Vec<(Option<Instant>, u64)>,
 }
 
@@ -114,7 +115,8 @@ impl ContentionMeter {
                 Outcome::Refused { reason } if reason != Refusal::Unreachable => metrics.timeouts += 1,
                 _ => metrics.errors += 1,
             },
-            // The owner's view counts where several nodes report one renewal, or a session is renewed.
+            // Count renewals on the client side if the store does not report each exactly once, as with
+            // quorums and sessions.
             ClientEvent::BeliefExtended { tenure, .. } if !self.is_store_renewing => {
                 self.renewed(tenure, now)
             }

@@ -33,7 +33,7 @@ impl Histogram {
         self.max = self.max.max(other.max);
     }
 
-    /// Each upper bound with the number of values up to it. The sequence has no end.
+    /// An infinite iterator over the buckets' upper bounds, each with the number of values at or below it.
     pub fn cumulative(&self) -> impl Iterator<Item = (u64, u64)> {
         (0..).scan(0, |below, bucket| {
             *below += self.counts.get(bucket).unwrap_or(&0);

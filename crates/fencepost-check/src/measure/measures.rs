@@ -26,14 +26,14 @@ pub struct Measures {
     pub time: TimeShares,
     /// Duration of each overlap of two conflicting grants.
     pub grant_overlaps_us: Vec<u64>,
-    /// Duration of each overlap of two conflicting beliefs.
+    /// The duration of each period in which two conflicting owners both thought they held the lock.
     pub belief_overlaps_us: Vec<u64>,
     /// Writes of an older tenure that the resource accepted after an operation of a newer one.
     pub stale_writes: u64,
     pub messages: u64,
     pub syncs: u64,
     pub windows: Vec<Window>,
-    /// Only added up during a sweep, and not stored.
+    /// Contention metrics. They are aggregated across runs, but not serialised.
     #[serde(skip)]
     pub contention: super::ContentionMetrics,
 }
@@ -58,8 +58,7 @@ pub struct Recovery {
     pub at_us: u64,
     pub death: Death,
     pub of: Bereft,
-    /// Time until a new tenure of an affected lock began; `None` if none began before the calm
-    /// tail.
+    /// The time from the crash until an affected lock was next acquired; `None` if measuring stopped first.
     pub took_us: Option<u64>,
 }
 

@@ -1,11 +1,11 @@
-//! Measures how long conflicting grants or beliefs overlapped.
+//! Measures for how long two owners were granted a lock, or thought they held it, at the same time.
 
 use crate::LockState;
 use crate::state::Boundary;
 use fencepost_model::{Instant, LockId, TenureId};
 
-/// The durations of overlaps, either of grants or of beliefs. An overlap lasts while at least two
-/// conflicting intervals of a lock are open.
+/// The durations of mutual-exclusion violations, as seen either by the service (grants) or by the owners
+/// (beliefs).
 #[derive(Debug)]
 pub struct Overlaps {
     /// For each lock, when the current overlap began.
@@ -18,8 +18,8 @@ impl Overlaps {
         Overlaps { since: vec![None; locks], lengths_us: Vec::new() }
     }
 
-    /// Starts or ends an overlap after a grant or belief has changed. `open` returns the tenures of a lock
-    /// that currently have one.
+    /// Starts or stops timing an overlap after the holders of a lock have changed. `open` returns a lock's
+    /// current holders.
     pub fn note(
         &mut self,
         change: Option<(TenureId, Boundary)>,

@@ -8,10 +8,9 @@ use fencepost_model::{
 
 /// Tracks crashes, and when the lock is next acquired after each.
 ///
-/// A recovery ends when a new tenure begins: at its grant or at its belief, whichever comes first.
-/// So a reply that was on its way when its server died does not end it. If another tenure outlives
-/// the death, the rest of it is part of the recovery, because a waiting owner cannot tell the
-/// difference.
+/// A recovery ends when the lock is newly granted, or when an owner thinks it holds a lock that was never
+/// granted. A late reply to a grant from before the crash does not end it. Time for which a surviving holder
+/// keeps the lock is included, because a waiting owner cannot tell the difference.
 #[derive(Debug, Default)]
 pub struct RecoveryTracker {
     /// The machine that has just lost power. The death of its process is the next event.
@@ -25,7 +24,7 @@ struct Open {
     process: ProcessId,
     /// The locks that a dead client held; `None` for a dead server, which affects all locks.
     locks: Option<Vec<LockId>>,
-    /// Index into `done`, which is in the order of deaths.
+    /// The index of this crash's record in `RecoveryTracker::done`.
     place: usize,
 }
 

@@ -63,7 +63,8 @@ impl StateDurations {
 
 impl TimeShares {
     fn add(&mut self, spent: Spent, from: Instant, until: Instant) {
-        // Subtract rounded times, so that the parts add up to the whole.
+        // Round to microseconds before subtracting, so that held, free and blocked time add up exactly to the
+        // total.
         let micros = until.0 / 1_000 - from.0 / 1_000;
         match spent {
             Spent::Held => self.held_us += micros,

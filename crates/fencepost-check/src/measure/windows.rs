@@ -46,8 +46,8 @@ impl FaultWindows {
             }
             _ => {}
         }
-        // Do not close a crash's window on a world event. The death is reported after its fault, so only a
-        // later event shows whether the process left a lock behind.
+        // Do not end a crash's fault period on a machine or fault event. The process's death is reported
+        // after the fault, so only a later event shows whether it left a lock behind.
         let recovered =
             |open: &Open| matches!(open.ends, Ends::Recovered(process) if !recoveries.is_open(process));
         if !matches!(event.kind, EventKind::World(_)) {

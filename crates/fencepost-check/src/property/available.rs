@@ -1,7 +1,8 @@
 //! `available`: while no fault is in force, a lock that nobody holds is handed to somebody who asks.
 //!
-//! This is the owners' view, so the cause does not matter: a leftover key, a lost wake-up, a long
-//! back-off, or grants that never reach their owner. The calm tail is left to `progress`.
+//! This is the clients' view, so the cause does not matter: a leftover key, a lost wake-up, a long back-off,
+//! or grants that never reach their owner. The run's final fault-free period is checked by `progress`
+//! instead.
 
 use super::{EventSource, Property};
 use crate::state::ChangedLocks;
@@ -10,21 +11,21 @@ use fencepost_model::{
     Bounds, Cast, Event, EventKind, Evidence, Instant, LockId, OwnerId, Span, property_name,
 };
 
-/// No lock is unused and asked for in vain for longer than its bounds allow.
+/// Checks that clients do not wait too long for a lock that nobody holds.
 #[derive(Default)]
 pub struct Available {
-    /// By [`LockId`].
+    /// The ongoing wait for each lock that nobody holds, indexed by [`LockId`].
     waits: Vec<Option<Wait>>,
 }
 
-/// A period in which nobody holds a lock, as it was before the current event.
+/// A period in which clients want a lock that nobody holds, as of the previous event.
 #[derive(Clone, Copy)]
 struct Wait {
     began: Instant,
     healthy_since: Instant,
-    /// Since when no acquire is open; `None` while one is.
+    /// When the last pending acquire ended; `None` while one is pending.
     unasked_since: Option<Instant>,
-    /// Whether something was in the way that only the end of a lease removes.
+    /// Whether the lock was blocked by a leftover entry that no client can remove, so that it has to expire.
     needs_expiry: bool,
     kept_for: Option<OwnerId>,
 }
@@ -82,10 +83,11 @@ impl Wait {
         Wait { began, healthy_since: began, unasked_since: None, needs_expiry: false, kept_for: None }
     }
 
-    /// Reports a wait that has become too long. Returns `false` then, or if the owners gave up.
+    /// Reports a violation if the wait has exceeded its limit. Returns `false` if it has, or if the clients
+    /// stopped asking.
     fn goes_on(&self, lock: LockId, bounds: Bounds, state: &LockState, findings: &mut Findings) -> bool {
         if let Some(unasked) = self.unasked_since {
-            // An owner that is refused and soon asks again is still waiting.
+            // A short gap between a refused acquire and its retry does not end the wait.
             return state.now().since(unasked) <= Span(bounds.hand_over.0 / 2);
         }
         let since = self.began.max(self.healthy_since);
@@ -101,7 +103,7 @@ impl Wait {
 
     fn update(&mut self, lock: LockId, state: &LockState) {
         let health = state.health();
-        // The lock of a hung worker is a matter for `bounded-hold`.
+        // Do not count waiting time while a worker hangs. The `bounded-hold` property covers that case.
         self.healthy_since = if health.hung.is_empty() { health.since() } else { Instant::NEVER };
         self.unasked_since = (!state.is_asked(lock)).then(|| self.unasked_since.unwrap_or(state.now()));
         self.kept_for = None;

@@ -1,16 +1,17 @@
 //! `bounded-hold`: the lock of a hung worker becomes free, like that of a dead one.
 //!
-//! Renewal in the background shows that a process lives, but not that its work goes on.
+//! Background renewal only proves that a process is alive, not that its work is progressing.
 
 use super::{EventSource, Property, RunEnd};
 use crate::{Findings, LockState};
 use fencepost_model::{Cast, Event, Evidence, Instant, LeaseFlaw, TenureId, property_name};
 
-/// No grant outlasts its owner's work by more than the longest hold and the limit for dead holders.
+/// Checks that a hung worker's lock is freed within the maximum hold time plus the time allowed for a dead
+/// holder.
 #[derive(Default)]
 pub struct BoundedHold {
-    /// The grants of hung owners before the current event: since when the owner hangs, and when
-    /// the grant has to be over.
+    /// The locks held by hung owners as of the previous event: the tenure, when the hang began, and when the
+    /// lock must be free.
     watched: Vec<(TenureId, Instant, Instant)>,
     applied: bool,
 }
@@ -49,7 +50,8 @@ impl Property for BoundedHold {
         }
     }
 
-    /// A lock that renews without a limit does not pass just because nobody hung for long enough.
+    /// Lets the property pass only if the lock claims it. Otherwise a lock that renews for ever would pass
+    /// whenever no worker hung for long enough.
     fn finish(&mut self, _: &RunEnd, state: &LockState, _: &mut Findings) {
         self.applied |= state.rules().claim(property_name::BOUNDED_HOLD).is_some();
     }

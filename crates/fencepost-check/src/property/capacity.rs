@@ -7,7 +7,7 @@ use super::{EventSource, ExclusiveBelief, Property};
 use crate::{Findings, LockState, Rules};
 use fencepost_model::{Cast, Event, property_name};
 
-/// At most one belief for each permit is open at once.
+/// Checks that no more owners think they hold a permit than the semaphore has permits.
 #[derive(Clone, Copy, Debug)]
 pub struct Capacity;
 

@@ -1,7 +1,7 @@
 //! `complete`: a transfer makes both of its updates or none, and a scheduler runs every job.
 //!
-//! No lock claims this. It is judged at the end of the run, because a missing update may be under way
-//! until then.
+//! No lock claims this property. It is checked at the end of the run, because until then a missing update may
+//! still be in flight.
 
 use super::{EventSource, Property, RunEnd};
 use crate::{Findings, LockState, Rules};
@@ -10,7 +10,7 @@ use fencepost_model::{
     TenureId, UnclearReason, UseCase, property_name,
 };
 
-/// No work is left half done or undone.
+/// Checks that no transfer is left half done and no scheduled job is skipped.
 #[derive(Default)]
 pub struct Complete {
     transfers: Vec<Transfer>,
@@ -18,13 +18,13 @@ pub struct Complete {
     jobs: Vec<u64>,
 }
 
-/// The work of an owner from an acquire up to its next release.
+/// One transfer between accounts, from its owner's first acquire to the next release.
 struct Transfer {
     first_acquire: OpTag,
     is_released: bool,
     /// The number of updates that took effect.
     updates: u64,
-    /// The tenure and the time of the last of them.
+    /// The tenure and time of the transfer's latest update.
     last: Option<(TenureId, Instant)>,
     /// The tenure of each write in a transaction.
     staged: Vec<TenureId>,
@@ -67,7 +67,8 @@ impl Property for Complete {
         }
         if state.cast().use_case == Some(UseCase::Scheduler) {
             let period = state.rules().period.0;
-            // The last job is left out: owners with slow clocks meet it in the calm tail, and begin no work.
+            // Do not require the last scheduled job. On a slow clock it may only become due after owners have
+            // stopped starting new work.
             let jobs = (state.calm_tail_start().unwrap_or(end.at).0 / period).saturating_sub(1);
             self.jobs.sort_unstable();
             if let Some(job) = (0..jobs).find(|job| self.jobs.binary_search(job).is_err()) {

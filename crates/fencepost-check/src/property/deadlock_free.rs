@@ -1,9 +1,8 @@
 //! `deadlock-free`: owners do not wait for each other in a cycle for too long.
 //!
-//! An owner with an open acquire waits for the owners that the service has granted the lock to. A
-//! cycle of such waits is a violation if it lasts longer than a bound. The bound is the one for
-//! removing a dead holder: lease locks break a cycle by themselves, and by then its first lease
-//! should be over. A timeout, a release or the end of a grant breaks it too.
+//! An owner with a pending acquire waits for the lock's holders. A cycle of such waits is a violation if it
+//! outlasts the time limit for freeing a dead holder's lock. By then, an expiring lease should have broken
+//! the cycle. A time-out or a release also breaks it.
 //!
 //! - An acquire that was granted no longer waits, even if its reply is still on the way.
 //! - An owner waits for itself only if it asks for a lock that it thinks it holds. State that an earlier
@@ -21,11 +20,11 @@ use fencepost_model::{
     UseCase, property_name,
 };
 
-/// No cycle of waits lasts longer than the bound.
+/// Checks that no cycle in the wait-for graph outlasts the time limit.
 #[derive(Clone, Debug, Default)]
 pub struct DeadlockFree {
-    /// For each [`OwnerId`], its latest acquire, and the earlier ones that were open when it was
-    /// called.
+    /// For each [`OwnerId`], its latest acquire, plus any earlier ones that were still pending when that one
+    /// began.
     asks: Vec<Vec<PendingAcquire>>,
     circles: Vec<WaitCycle>,
 }
@@ -107,7 +106,7 @@ impl DeadlockFree {
         }
     }
 
-    /// Returns true if a wait from the last link leads back to the owner of the first.
+    /// Searches the wait-for graph for a path that extends `links` to a cycle. Returns whether there is one.
     fn closes(&self, links: &mut Vec<PendingAcquire>, seen: &mut Vec<OwnerId>, state: &LockState) -> bool {
         let (first, last) = (links[0], links[links.len() - 1]);
         if last.waits_for(first, state) {
@@ -130,7 +129,7 @@ impl DeadlockFree {
         false
     }
 
-    /// Adds a cycle, unless it is known already from another of its owners.
+    /// Records a cycle, unless the same cycle was already found from another starting owner.
     fn add(&mut self, mut circle: WaitCycle) {
         let first = (0..circle.links.len()).min_by_key(|index| circle.links[*index].tag).unwrap_or(0);
         circle.links.rotate_left(first);
@@ -258,7 +257,8 @@ mod tests {
         line().at("20s").judged().holds(DEADLOCK_FREE);
     }
 
-    /// The last edge may be a grant: `a` is already waiting for lock 1 when `b` gets it.
+    /// A deadlock is also detected if a grant completes the cycle: `a` is already waiting for lock 1 when `b`
+    /// gets it.
     #[test]
     fn a_grant_may_close_a_circle() {
         let asked = has(story(), 0, "a1").lock(1).asks("a2").asks("b1");

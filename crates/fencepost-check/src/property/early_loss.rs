@@ -9,13 +9,14 @@ use fencepost_model::{
     ServiceLevel, Span, TenureEvent, TenureId, property_name,
 };
 
-/// A deadline has never passed when the owner gets it. Without faults, half of the lease is left.
+/// Checks that a lease has not already expired when the owner gets it. Without faults, at least half of it
+/// must be left.
 pub struct UsableLease;
 
 /// A lease that is renewed in the background ends only if faults left no time for a renewal.
 #[derive(Default)]
 pub struct KeepsRenewing {
-    /// The time until the first renewal that was seen, for a lock that states no interval.
+    /// The renewal interval inferred from the first observed renewal, if the lock does not declare one.
     observed: Option<Span>,
     applied: bool,
 }
@@ -75,7 +76,8 @@ impl Property for KeepsRenewing {
         self.applied = true;
         let Some(loss) = Loss::at(event, state).filter(|loss| !loss.is_excused(state)) else { return };
 
-        // A renewal in this time would have made the lease last until now.
+        // Find the longest fault-free period within the last lease duration. If a renewal fitted into it, the
+        // lease should not have been lost.
         let calm = state.health().longest_calm(state.now(), loss.shortest_lease(state), loss.level.recovery);
         if calm > interval + state.health().clock_error(interval) + state.rules().call_time {
             loss.report(LeaseFlaw::NotRenewed, state, findings);
@@ -87,14 +89,15 @@ impl Property for KeepsRenewing {
 fn background_renewal(event: &Event, state: &LockState) -> Option<Span> {
     let EventKind::Tenure(TenureEvent::Extended { tenure, node, .. }) = event.kind else { return None };
     let tenure = state.tenure(tenure).filter(|tenure| tenure.belief.is_open())?;
-    // Tasks carry the tag of the acquire that started them. So do late copies of its requests.
+    // A background renewal is attributed to the acquire that spawned its task. So is a delayed request of
+    // that acquire, which the two timing checks rule out.
     let is_by_task = state.operation_behind(node) == Some(tenure.attempt);
     let is_calm = state.health().since() <= state.attempt(tenure.attempt)?.invoked;
     let is_later = state.now().since(tenure.belief.since?) > state.rules().call_time;
     (is_by_task && is_calm && is_later).then_some(state.now().since(tenure.promised?))
 }
 
-/// The end of a lease whose owner has not given it back.
+/// A lease that ended before its owner released the lock.
 struct Loss<'a> {
     id: TenureId,
     tenure: &'a Tenure,
@@ -108,7 +111,7 @@ struct Loss<'a> {
 enum LossCause {
     Deadline,
     Notice,
-    /// The time that the service had promised is over.
+    /// The lease ran out at the lock service.
     Expiry,
 }
 
@@ -120,7 +123,8 @@ impl<'a> Loss<'a> {
             EventKind::Client(ClientEvent::BeliefEnded { tenure, why: BeliefEnd::Lost }) => {
                 (tenure, LossCause::Notice)
             }
-            // An owner that checks its deadline at once gives the lock back before any timer fires.
+            // Also catch a lease that had expired on arrival. The owner may notice that and release the lock
+            // before the deadline timer fires.
             EventKind::Client(ClientEvent::HeldBack { tag }) => {
                 let tenure = state.tenure_of_guard(tag)?;
                 let is_new = state.tenure(tenure)?.belief.since == Some(state.now());
@@ -145,7 +149,8 @@ impl<'a> Loss<'a> {
     fn of(id: TenureId, cause: LossCause, state: &'a LockState) -> Option<Loss<'a>> {
         let (tenure, level) = (state.tenure(id)?, state.rules().features.service_level?);
         let belief = &tenure.belief;
-        // Only the first sign of a loss counts. Other properties are about data that was removed.
+        // Count each lost lease once, at the first event that shows it. Locks deleted from the store are left
+        // to other properties.
         let is_intact = tenure.granted && tenure.presence.is_there();
         let is_first = match cause {
             LossCause::Deadline => is_intact || belief.since == Some(state.now()),
@@ -162,13 +167,15 @@ impl<'a> Loss<'a> {
         self.level.lease.saturating_sub(state.health().clock_error(self.level.lease))
     }
 
-    /// Whether the lock had nothing to renew, may stop renewing, or could not know that it was time.
+    /// Whether the lost lease is not the renewal code's fault, for example because the maximum hold time was
+    /// reached or a clock jumped.
     fn is_excused(&self, state: &LockState) -> bool {
         let Some(promised) = self.tenure.promised else { return true };
         let health = state.health();
         self.tenure.belief.since == Some(state.now())
             || self.level.max_hold.is_some_and(|limit| state.now().since(promised) >= limit)
-            // A power cut closes no connections. Each dead one in the pool costs a renewal later.
+            // Any earlier power cut excuses the loss: it leaves dead connections in the pool, and each can
+            // make a later renewal fail.
             || health.has_lost_power
             || !health.hung.is_empty()
             || health.hang_ended >= Some(promised)

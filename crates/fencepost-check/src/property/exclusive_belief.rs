@@ -1,13 +1,13 @@
 //! `exclusive-belief`: no two owners think at the same time that they hold the lock.
 //!
-//! The observer of the run reports when a belief starts and ends. It knows the owner's own clock,
-//! and whether the owner's process was running.
+//! The simulator reports when an owner starts and stops thinking that it holds the lock. It takes the owner's
+//! own clock and its pauses into account.
 
 use super::{EventSource, Property, overlap};
 use crate::{Findings, LockState, Rules};
 use fencepost_model::{Cast, Event, TenureId, property_name};
 
-/// No two conflicting beliefs are open at once.
+/// Checks that no two owners think at the same time that they hold a lock in conflicting modes.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ExclusiveBelief;
 
@@ -16,7 +16,7 @@ impl Property for ExclusiveBelief {
         property_name::EXCLUSIVE_BELIEF
     }
 
-    /// For a semaphore, `capacity` takes its place.
+    /// Does not apply to optimistic locks, or to semaphores, which the `capacity` property covers.
     fn offered(&self, rules: &Rules, _: &Cast) -> bool {
         rules.features.permits.is_none() && !rules.features.optimistic
     }

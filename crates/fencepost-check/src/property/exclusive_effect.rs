@@ -22,8 +22,8 @@ pub struct ExclusiveEffect {
     marks: Vec<((LockId, Slot, Site), Marks)>,
 }
 
-/// The newest accepted operation of one lock and slot at one site. Shared tenures are kept apart,
-/// because they conflict with all others but not with each other.
+/// The newest holder's accepted operation for one lock or permit, at the resource or at the provider. Readers
+/// are tracked separately, because they do not conflict with each other.
 #[derive(Clone, Copy, Debug, Default)]
 struct Marks {
     shared: Option<Mark>,

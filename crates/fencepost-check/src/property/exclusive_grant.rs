@@ -39,7 +39,7 @@ mod tests {
     use crate::history_builder::{HistoryBuilder, instant};
     use fencepost_model::{EndReason, Evidence, Mode, property_name::EXCLUSIVE_GRANT};
 
-    /// A store with sessions and an administrator, which may both end a promise.
+    /// An empty history in which a session ending or a forced release legitimately ends a grant.
     fn store() -> HistoryBuilder {
         HistoryBuilder::new().rules(|rules| {
             rules.rightful_ends = &[EndReason::Released, EndReason::SessionEnded, EndReason::Forced];
@@ -116,7 +116,7 @@ mod tests {
         }
     }
 
-    /// Intervals do not include their end.
+    /// A grant may start at the very instant at which the previous one ends.
     #[test]
     fn an_end_and_a_start_at_one_instant_do_not_overlap() {
         let judged = store().at("1s").granted("a1").at("2s").promise_ends("a1").granted("b1").judged();
@@ -207,7 +207,8 @@ mod tests {
             story.granted_on("b1", "n3", None).judged().holds(EXCLUSIVE_GRANT);
         }
 
-        /// The classic failure of a quorum that keeps its votes in memory.
+        /// A node that forgets its vote in a restart and votes again gives two owners a majority, which is a
+        /// violation.
         #[test]
         fn a_node_that_forgets_and_votes_again_breaks_it() {
             let story = || {

@@ -1,13 +1,13 @@
 //! `fair`: waiting owners get the lock in the order that the service promised.
 //!
-//! This is the order in which the service reports to have queued them. The order in which they
-//! asked does not count, because nobody in a distributed system knows it. An owner that gets the
-//! lock has overtaken everybody who was ahead of it in the queue. If it never was in the queue, it
-//! has overtaken everybody there. A waiting owner leaves the queue when it gets the lock or loses
-//! its place, because it gave up or the service no longer heard from it.
+//! The order is that in which the service queued the waiters, not that in which they called, which nobody in
+//! a distributed system knows. An owner that gets the lock overtakes everybody still ahead of it, or all
+//! waiters if it never queued. A waiter leaves the queue when it gets the lock, gives up, or stops
+//! responding.
 //!
-//! A writer that downgrades keeps its turn. A read-write lock without a queue promises no order, so only
-//! starvation counts: a reader gets in although a writer has waited for longer than a dead holder may stay.
+//! A writer that downgrades overtakes nobody. A read-write lock without a queue promises no order, so only
+//! writer starvation is checked. A reader must not get in once a writer has waited longer than the time limit
+//! for freeing a dead holder's lock.
 
 use super::{EventSource, Property};
 use crate::{Findings, LockState, Rules};
@@ -18,7 +18,7 @@ use fencepost_model::{
 /// Nobody is overtaken while waiting.
 #[derive(Clone, Debug, Default)]
 pub struct Fair {
-    /// For each [`LockId`], the waiting acquires in the order of the queue, and since when they wait.
+    /// For each [`LockId`], the waiting acquires in queue order, each with the time at which it was queued.
     queues: Vec<Vec<(OpTag, Instant)>>,
 }
 
@@ -108,7 +108,8 @@ mod tests {
         waiting().waits_no_more("b1").gone("a1", Released).granted("c1").judged().holds(FAIR);
     }
 
-    /// An acquire whose connection broke queues up again, and its first place is removed later.
+    /// A waiter that queues again after a broken connection keeps its new position when its old entry is
+    /// removed.
     #[test]
     fn who_queued_up_twice_keeps_the_second_place() {
         let twice = || queue().granted("a1").waits("b1").waits("b1").waits("c1").waits_no_more("b1");

@@ -1,10 +1,9 @@
 //! `fencing`: successive tenures have increasing tokens.
 //!
-//! A tenure's token comes with its grant or with its belief, and a reentrant lock may repeat it. It is judged
-//! once, when both the token and the tenure's position in the order of grants are known. A tenure that never
-//! won its quorum does not count. An owner that learns its token late, after a newer one, still counts as the
-//! older one. A token may be issued again if its grant was lost before the reply was sent, because nobody
-//! received it.
+//! A token is reported with the service's grant or with the reply to the owner, and a re-entrant lock may
+//! repeat it. Each is checked once, in the order of the grants, even if its owner learns it late. Attempts
+//! that never won a quorum are ignored. A token may be reissued if its grant was lost before the reply was
+//! sent, because nobody received it.
 
 use super::{EventSource, Property};
 use crate::{Findings, LockState, Rules, Tenure};
@@ -120,7 +119,8 @@ impl Fencing {
     }
 }
 
-/// Compares a tenure that became known after a newer one with all others: slow, but rare.
+/// Checks a token that was reported out of grant order against all other tokens of the lock. This is slow,
+/// but rare.
 fn judge_late(place: (LockId, Slot), late: Ranked, state: &LockState, findings: &mut Findings) {
     for (id, tenure) in state.tenures() {
         if (tenure.lock, tenure.slot) != place || id == late.tenure {
@@ -183,8 +183,8 @@ mod tests {
         assert_eq!(handed_out([5, 5]).violations(FENCING).len(), 1);
     }
 
-    /// Token 6 is larger than the one just before it, but not than all. The eviction excuses only
-    /// the drop from 9 to 4, so the drop from 9 to 6 is reported separately.
+    /// With tokens 9, 4 and 6, both 4 and 6 are violations. An eviction excuses only token 4, so token 6 is
+    /// reported separately.
     #[test]
     fn a_token_must_exceed_all_before_not_only_the_last() {
         let story = with_tokens().claim(FENCING, &[&[(Assumption::NoEviction, Quantity::Times(0))]]);
@@ -208,7 +208,7 @@ mod tests {
         );
     }
 
-    /// The order of the tenures counts, not the order in which owners learn their tokens.
+    /// Tokens are compared in the order of the grants, not in the order in which owners learn them.
     #[test]
     fn a_token_that_is_told_late_still_belongs_to_the_older_tenure() {
         let reported = |older: u64, newer: u64| {
@@ -234,7 +234,7 @@ mod tests {
         assert_eq!(counted.violations(FENCING).len(), 1);
     }
 
-    /// The store lost power before its reply was sent, so nobody saw the token twice.
+    /// A token may be reissued if the store lost power before sending it to any client.
     #[test]
     fn a_token_that_was_promised_to_nobody_may_come_again() {
         let minted_again = |lost: EndReason| {

@@ -104,7 +104,8 @@ pub trait Property {
         true
     }
 
-    /// Like [`offered`](Property::offered), for what is known only after the run.
+    /// Whether the property turned out to apply to this run. Like [`offered`](Property::offered), but called
+    /// after the run.
     fn applied(&self) -> bool {
         true
     }
@@ -128,8 +129,8 @@ pub enum EventSource {
     Call,
     /// All other events of an owner, such as a change in whether it thinks it holds the lock.
     Owner,
-    /// A server. Its events do not change the state of tenures or locks; the tenure events that are
-    /// derived from them do.
+    /// Low-level changes in a server's data. Their effects on locks are reported separately, as `Tenure`
+    /// events.
     Store,
     /// Changes in what the service has granted, including leases that run out.
     Tenure,

@@ -1,14 +1,15 @@
-//! Finds overlapping intervals, for both grants and beliefs. A semaphore allows one for each permit.
+//! Finds owners that hold a lock at the same time, as seen by the service or by the owners. A semaphore
+//! allows one holder per permit.
 
 use crate::state::Boundary;
 use crate::{Findings, LockState};
 use fencepost_model::{Evidence, TenureId};
 
-/// Reports overlaps when a grant or belief starts, and closes them when it ends. `open` returns the tenures
-/// of the same lock that currently have one.
+/// Reports an overlap when a conflicting holder appears, and records its end when a holder leaves. `open`
+/// returns the lock's current holders.
 ///
-/// Intervals do not include their end. If one ends and another starts at the same instant, the end
-/// has the smaller event number. So whatever is still open at a start overlaps.
+/// If one holder leaves and another arrives at the same instant, the departure is reported first. So the two
+/// do not overlap.
 #[inline]
 pub(super) fn check_overlaps(
     change: Option<(TenureId, Boundary)>,

@@ -1,10 +1,8 @@
 //! `ownership`: nobody ends or extends a tenure of somebody else.
 //!
-//! A tenure may be ended or extended by operations under its own guard. The acquire attempt that
-//! created it may do so, too, to undo a grant that came too late. Everybody else is a stranger,
-//! even the same client under an older guard. Changes without an operation are not judged: a lease
-//! that expired at the store, a forced release by an administrator, or a keep-alive of a whole
-//! session.
+//! Only the holder may release or extend a lock. The acquire that obtained it may also undo a grant that came
+//! too late. Any other operation is a violation, even one from the same client's earlier tenure. Expiry,
+//! forced release by an administrator and session keep-alives are not checked.
 
 use super::{EventSource, Property};
 use crate::{Findings, LockState};
@@ -12,7 +10,7 @@ use fencepost_model::{
     Cast, EndReason, Event, EventKind, Evidence, NodeId, TenureEvent, TenureId, property_name,
 };
 
-/// Nobody ends or extends a tenure of somebody else.
+/// Checks that nobody releases or extends a lock that somebody else holds.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Ownership;
 
@@ -66,7 +64,8 @@ mod tests {
         Assumption::BoundedPause, EndReason, Evidence, Mode, Quantity, Standing, property_name::OWNERSHIP,
     };
 
-    /// `a1` is granted, and at 2 s the node processes an operation of `attempt`.
+    /// A history in which `a` gets the lock, and at 2 s the server processes a request from the tenure named
+    /// `attempt`.
     fn touched_by(attempt: &str) -> HistoryBuilder {
         HistoryBuilder::new().at("1s").granted("a1").at("2s").processed(attempt, "n1", "2s")
     }
@@ -97,7 +96,7 @@ mod tests {
         touched_by("a1").extended("a1").judged().holds(OWNERSHIP);
     }
 
-    /// The classic mistake: a late release takes the lock from its next holder.
+    /// A late release that removes a newer grant is a violation, even if both belong to the same client.
     #[test]
     fn an_older_guard_of_the_same_client_is_a_stranger() {
         let again = |by| {
@@ -149,7 +148,8 @@ mod tests {
         assert!(is_foreign(&judged, true));
     }
 
-    /// A lock may claim ownership only as long as nobody is paused past its lease.
+    /// Releasing another owner's lock is excused if the releaser was paused for longer than the lock's claim
+    /// allows.
     #[test]
     fn the_pause_of_the_stranger_excuses_it() {
         let late_release = |limit| {

@@ -2,21 +2,19 @@
 //! limit how long it takes to grant a free lock, to remove a dead owner's tenure, and to remove a tenure that
 //! its living owner does not want or know of.
 //!
-//! *Hand-over*: the wait begins when the service keeps no state of the lock on any node and a
-//! living owner asks for it. It ends with a grant or a belief, or when nobody asks any more. State
-//! on a minority of nodes does not end it: contenders that split the votes and back off for ever
-//! have granted the lock to nobody.
+//! *Hand-over*: the wait begins when no node stores the lock and a live owner requests it. It ends when
+//! somebody gets the lock, or when nobody requests it any more. Winning a minority of nodes does not end it,
+//! because contenders might split the votes for ever.
 //!
-//! *Dead holder*: the time counts from the tail's start, the owner's death or the appearance of the
-//! state, whichever is latest. It ends when the state is gone, for whatever reason. An owner is
-//! dead when its incarnation has ended; after a restart, its process runs a new one.
+//! *Dead holder*: the time counts from the end of all faults, the owner's death or the storing of the lock,
+//! whichever is latest. It ends when the store drops the lock, for whatever reason. An owner stays dead even
+//! if its process restarts.
 //!
-//! *Orphan*: this is state of a living owner that has released its tenure or never heard of it. The
-//! time counts from the tail's start, the appearance of the state, or the return of the last
-//! acquire or release for it, whichever is latest. A clean-up may go on after these calls without
-//! an event; the bound allows for it. State can be an orphan although it is extended. If the belief
-//! ended in another way (by a notice of loss, the deadline, or a dropped guard), the state is left
-//! to the lease.
+//! *Orphan*: a stored lock whose owner is alive, but has released it or never learned of the grant. The time
+//! counts from the end of all faults, the storing of the lock, or the return of its last acquire or release,
+//! whichever is latest. The limit allows for background clean-up. A lock can be an orphan even while it is
+//! renewed. If the owner stopped using it without a release (after a loss, its deadline or a dropped guard),
+//! it is left to expire.
 
 #[cfg(test)]
 mod tests;
@@ -136,8 +134,8 @@ fn judge_kept(id: TenureId, appeared: Instant, tail: Instant, state: &LockState,
     }
 }
 
-/// Since when a living owner has had no use for the tenure. `None` if it thinks it holds the lock, has an
-/// open call for it, or stopped holding it without a release.
+/// The time since which a live owner has not wanted this lock. `None` if the owner thinks it holds the lock,
+/// has a pending call for it, or stopped using it without a release.
 fn unwanted_since(tenure: &Tenure, state: &LockState) -> Option<Instant> {
     let gave_it_back = tenure.belief.end_reason == Some(BeliefEnd::Released);
     let never_heard_of_it = tenure.belief.since.is_none();

@@ -14,11 +14,11 @@ use fencepost_model::{
 };
 use std::collections::BTreeMap;
 
-/// The owner and the service agree on the number of holds.
+/// Checks that the owner and the service agree on a re-entrant lock's hold count.
 #[derive(Clone, Debug, Default)]
 pub struct Reentrant {
-    /// For each acquire attempt, the holds that its owner knows of. Removed after the last release,
-    /// and if the owner did not get the lock.
+    /// The hold count as the owner sees it, keyed by the outermost acquire. Removed after the last release,
+    /// or if the acquire fails.
     holds: BTreeMap<OpTag, Holds>,
 }
 
@@ -78,12 +78,12 @@ impl Reentrant {
         let Some(holds) = self.holds.get_mut(&attempt) else { return };
         match (call, outcome) {
             (Call::Extend | Call::Status, _) => return,
-            // The owner did not get the lock, so it makes no further calls under this attempt.
+            // Stop tracking a failed acquire, because no re-entry or release will follow it.
             (Call::Acquire, Outcome::Unknown | Outcome::Refused { .. }) => {
                 self.holds.remove(&attempt);
                 return;
             }
-            // The call stays in doubt for ever.
+            // After a call with an unknown outcome, the hold count stays uncertain for good.
             (_, Outcome::Unknown) => return,
             (_, Outcome::Refused { .. }) => {
                 holds.in_doubt -= 1;

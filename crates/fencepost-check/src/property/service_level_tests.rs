@@ -1,4 +1,5 @@
-//! Histories for the properties that follow from a [`ServiceLevel`], each with its correct twin.
+//! Tests each property that a [`ServiceLevel`] implies, with a history that violates it and a similar one
+//! that does not.
 
 use crate::history_builder::{HistoryBuilder, span};
 use fencepost_model::property_name::{AVAILABLE, BOUNDED_HOLD, KEEPS_RENEWING, USABLE_LEASE};

@@ -26,10 +26,10 @@ use fencepost_model::{
     Refusal, TenureId, property_name,
 };
 
-/// Every definite reply was true at some instant of its call.
+/// Checks that every reply, such as "granted" or "held", was true at some instant during its call.
 ///
-/// A change in the store costs the same, however many calls are open. Each call remembers the event
-/// that began it, and what was true since then follows from the latest changes.
+/// Handling a store change takes the same time however many calls are pending. Each call only records its
+/// first event number, which is compared with the latest changes when it returns.
 #[derive(Clone, Debug, Default)]
 pub struct Truthful {
     /// The open calls, indexed by [`OwnerId`].
@@ -43,8 +43,8 @@ struct OpenCall {
     tag: OpTag,
     since: Instant,
     event: u64,
-    /// The tenure that the reply may be about: that of the guard, or the last one that this acquire
-    /// created.
+    /// The caller's own tenure: the one that it held when it called or, for an acquire, the last one that the
+    /// call created.
     own: Option<TenureId>,
 }
 
@@ -104,7 +104,7 @@ impl Truthful {
         let own = state.tenure_of_guard(tag);
         let call = OpenCall { tag, since: state.now(), event: state.event(), own };
         let calls = self.calls_of(tag.owner);
-        // Calls from before a restart never return.
+        // Forget the owner's pending calls from before a restart, because they never return.
         calls.retain(|call| call.tag.incarnation == tag.incarnation);
         calls.push(call);
     }
@@ -138,7 +138,7 @@ impl Truthful {
         let own = open.own.and_then(|id| state.tenure(id)).map(|tenure| tenure.presence).unwrap_or_default();
         let had_own = own.was_there(open.event);
         match outcome {
-            // `own` is set only if the store granted the lock while this acquire was open.
+            // A "granted" reply is true only if the store granted the lock during this acquire.
             Outcome::Granted { .. } => open.own.is_some(),
             Outcome::Extended { .. }
             | Outcome::Counted { .. }
@@ -162,7 +162,7 @@ impl Truthful {
             || gone.any(|gone| is_another(gone.attempt) && gone.event > open.event)
     }
 
-    /// The tenures that a reply may be about. Only what happened to them can excuse a false one.
+    /// The tenures that a reply may refer to. Only faults that affected them can excuse a false reply.
     fn subjects(&self, open: OpenCall, lock: LockId) -> Vec<TenureId> {
         let gone = self.held(lock).gone.into_iter().flatten();
         open.own.into_iter().chain(gone.map(|gone| gone.tenure)).collect()
@@ -227,7 +227,7 @@ mod tests {
             .believes("a1")
     }
 
-    /// The state of `a`'s tenure is lost at 2 s.
+    /// A history in which the store loses `a`'s lock at 2 s.
     fn a_lost_it() -> HistoryBuilder {
         a_has_it().at("2s").gone("a1", EndReason::Evicted)
     }
@@ -333,7 +333,7 @@ mod tests {
         said(HistoryBuilder::new().at("3s").asks("b1").granted("a1")).holds(TRUTHFUL);
     }
 
-    /// The classic mistake: a retry finds the key that its first try set.
+    /// "Held by somebody else" is false if a retry merely finds the key that its own first try set.
     #[test]
     fn a_refusal_for_what_one_has_oneself_is_false() {
         let own = || HistoryBuilder::new().at("3s").asks("b1").granted("b1");

@@ -7,9 +7,9 @@ pub(crate) struct Health {
     /// Periods with faults, in order and without overlaps. The last one may end in the future.
     disturbed: Vec<(Instant, Instant)>,
     servers_down: Vec<ProcessId>,
-    /// Owners whose own work hangs, and since when.
+    /// The owners whose worker task is hung, each with the start of the hang.
     pub hung: Vec<(OwnerId, Instant)>,
-    /// When a hung owner last went on.
+    /// When a hung worker last resumed.
     pub hang_ended: Option<Instant>,
     /// When a clock was last set or stopped.
     pub clock_changed: Option<Instant>,
@@ -64,8 +64,8 @@ impl Health {
         }
     }
 
-    /// The longest time without a fault within the `window` before `now`. Each fault counts as
-    /// longer by `recovery`. There were no faults before the run.
+    /// The longest fault-free period in the `window` that ends at `now`. Each fault is extended by
+    /// `recovery`. Time before the run counts as fault-free.
     pub fn longest_calm(&self, now: Instant, window: Span, recovery: Span) -> Span {
         let ago = |at: Instant| now.since(at).min(window);
         let (mut longest, mut calm_end) = (Span::ZERO, Span::ZERO);
@@ -81,7 +81,7 @@ impl Health {
         longest.max(window.saturating_sub(calm_end))
     }
 
-    /// The most by which two clocks can disagree about this time.
+    /// The most that two clocks can drift apart during `span`.
     pub fn clock_error(&self, span: Span) -> Span {
         span.millionths(2 * u64::from(self.drift))
     }

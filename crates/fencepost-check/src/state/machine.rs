@@ -33,14 +33,14 @@ impl MachineClocks {
         i64::from(last.map_or(self.ppm, |(_, ppm)| *ppm))
     }
 
-    /// The offset of the wall clock at an instant in nanoseconds, older steps included. Time gained
-    /// by a wrong rate is not, because that belongs to bounded drift.
+    /// The wall clock's offset at an instant in nanoseconds, including earlier jumps. Excludes drift, which
+    /// is measured separately.
     pub fn wall_at(&self, at: Instant) -> i64 {
         let so_far = self.steps.iter().take_while(|(when, _)| *when <= at);
         so_far.fold(self.wall_offset, |sum, (_, by)| sum.saturating_add(*by))
     }
 
-    /// The lead of the wall clock over true time in nanoseconds, with the time gained by a wrong rate.
+    /// How far the wall clock is ahead of true time in nanoseconds, including drift.
     pub fn wall_error_at(&self, at: Instant) -> i64 {
         let (mut since, mut gained) = (Instant::START, 0);
         for until in self.rate_changes(Instant::START, at).chain([at]) {

@@ -54,7 +54,8 @@ pub struct LockState {
 pub(crate) struct Changes {
     pub grant: Option<(TenureId, Boundary)>,
     pub belief: Option<(TenureId, Boundary)>,
-    /// A tenure whose state appeared or disappeared, and the time at which it had appeared.
+    /// A tenure that has just been stored on its first node or removed from its last, and when it was first
+    /// stored.
     pub kept: Option<(TenureId, Boundary, Instant)>,
     /// A tenure that has just started or stopped being stored on a quorum of nodes.
     pub present: Option<(TenureId, Boundary)>,
@@ -159,7 +160,8 @@ impl LockState {
         (0..self.locks.len()).map(|index| LockId(index as u16))
     }
 
-    /// Whether a living owner asks for the lock: an acquire is open, or a probe has not got it yet.
+    /// Whether a live owner wants the lock: an acquire is pending, or the end-of-run availability probe is
+    /// still retrying.
     pub fn is_asked(&self, lock: LockId) -> bool {
         self.locks.get(lock.index()).is_some_and(LockTenures::is_asked)
     }
@@ -181,12 +183,12 @@ impl LockState {
         self.process(self.process_of(tag.owner)?)?.death_of(tag.incarnation)
     }
 
-    /// The operation that caused the tenure event which a node has just reported; `None` if the
-    /// node acted by itself.
+    /// The client operation that caused `node` to grant, extend or drop a lock just now; `None` if the node
+    /// acted by itself.
     ///
-    /// Tenure events carry no tag, but the store's row that they were derived from does. The same
-    /// node reports the row at the same instant, directly before them. Only other events derived
-    /// from that row, and faults that waited for it, can come in between.
+    /// Tenure events do not name their operation, so it is taken from the row change that the node reported
+    /// just before, at the same instant. Only other events derived from that change, and faults triggered by
+    /// it, can come in between.
     pub fn operation_behind(&self, node: NodeId) -> Option<OpTag> {
         let (at, tag) = self.process(node)?.last_row?;
         (at == self.now).then_some(tag)
@@ -201,8 +203,8 @@ impl LockState {
         self.attempt(tag)?.guards
     }
 
-    /// When the last acquire or release of this operation's attempt returned; `None` while one is open.
-    /// Returns the start of the run if the attempt is no longer tracked.
+    /// When the acquire that `tag` belongs to, or its release, last returned; `None` while either is pending.
+    /// Returns the start of the run if the acquire is no longer tracked.
     pub(crate) fn idle_since(&self, tag: OpTag) -> Option<Instant> {
         self.attempt(tag).map_or(Some(Instant::START), AcquireAttempt::idle_since)
     }
@@ -220,10 +222,9 @@ impl LockState {
             || self.rules.features.service_level.is_some_and(|level| attempt.longest_delay >= level.lease)
     }
 
-    /// The longest single pause of an owner past its deadline, while it thought it held the lock.
-    /// Without a deadline, the longest pause since the promise: the lease runs from there, so an
-    /// owner that is paused before the answer arrives also renews too late. Zero if the owner never
-    /// believed.
+    /// The owner's longest single pause past its deadline, while it thought it held the lock; zero if it
+    /// never thought so. Without a deadline, pauses count from the grant, because a pause before the reply
+    /// arrives also delays renewal.
     pub fn longest_pause_past_deadline(&self, tenure: TenureId) -> Span {
         let stopped = self.tenure(tenure).and_then(|tenure| {
             let belief = &tenure.belief;

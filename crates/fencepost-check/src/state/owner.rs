@@ -6,9 +6,11 @@ use fencepost_model::{Instant, LockId, OpTag, ProcessId, Span, TenureId};
 #[derive(Clone, Debug, Default)]
 pub struct OwnerAttempts {
     attempts: Vec<AcquireAttempt>,
-    /// The lock that this owner keeps requesting until it gets it, if the owner is a probe.
+    /// The lock that this owner keeps requesting, if it is the probe that checks availability at the end of a
+    /// run.
     pub probing: Option<LockId>,
-    /// Periods in which the lock's tasks hung. For renewals and loss notices, they are pauses.
+    /// Periods in which the lock's background tasks hung. These count as pauses, because they delay renewals
+    /// and loss notifications.
     pub background_hangs: Periods,
 }
 
@@ -26,7 +28,7 @@ pub struct AcquireAttempt {
     returned: Instant,
     /// The tenure that the owner obtained through this attempt.
     pub guards: Option<TenureId>,
-    /// Whether it was definitely refused, so that nothing more is expected of it.
+    /// Whether the acquire was definitely refused.
     refused: bool,
     /// The longest time from sending to processing of any of its messages.
     pub longest_delay: Span,
@@ -36,11 +38,11 @@ pub struct AcquireAttempt {
     pub asked: Option<Instant>,
     /// When the store last answered this attempt, or when it granted the lock.
     pub heard: Instant,
-    /// The longest time without an answer since its belief started.
+    /// The longest time without an answer from the store since the owner got the lock.
     pub longest_silence: Span,
 }
 
-/// Number of latest attempts that are kept even if refused, because their messages may be late.
+/// The number of recent acquires that stay tracked even if refused, because their messages may still arrive.
 const REMEMBERED: usize = 8;
 
 impl OwnerAttempts {
@@ -67,8 +69,8 @@ impl OwnerAttempts {
         std::mem::replace(&mut attempt.open, false).then_some(attempt.lock)
     }
 
-    /// Ends the open calls of an incarnation, or of all if it is `None`, because the owner's code
-    /// is gone. Returns the locks of its open acquires.
+    /// Ends the pending calls of an owner that has stopped running: those of one incarnation, or all if
+    /// `None`. Returns the locks that it was acquiring.
     pub fn ended(&mut self, incarnation: Option<u16>) -> impl Iterator<Item = LockId> {
         let of_that_life = move |attempt: &&mut AcquireAttempt| {
             incarnation.is_none_or(|life| attempt.tag.incarnation == life)
@@ -148,7 +150,7 @@ mod tests {
         OpTag { attempt, op: attempt, ..OpTag::default() }
     }
 
-    /// An owner that polls for ever would otherwise fill the memory with refusals.
+    /// Old refused acquires are dropped, so that an owner that polls for ever does not fill the memory.
     #[test]
     fn refused_attempts_are_forgotten_and_others_are_not() {
         let mut owner = OwnerAttempts::default();

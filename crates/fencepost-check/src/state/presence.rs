@@ -1,11 +1,11 @@
 //! Tracks whether a store held a tenure or a lock at any time since a given event.
 
-/// Whether something is present, and when that last changed. This is enough to tell what was true
-/// at some instant since an earlier event, and costs nothing for each open call.
+/// Whether a store has a lock, and when that last changed. This is enough to tell whether it had the lock at
+/// any time since a given event.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Presence {
     there: bool,
-    /// The number of the event that last changed it.
+    /// The number of the last event at which the lock appeared in the store or disappeared.
     changed: Option<u64>,
 }
 
@@ -20,7 +20,7 @@ impl Presence {
         }
     }
 
-    /// Whether it was present at some instant since this event.
+    /// Whether the store had the lock at any time since event number `since`.
     pub fn was_there(self, since: u64) -> bool {
         self.there || self.has_changed(since)
     }

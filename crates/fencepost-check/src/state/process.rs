@@ -12,11 +12,11 @@ pub struct ProcessState {
     pub stops: Periods,
     /// Each incarnation that ended, and when.
     deaths: Vec<(u16, Instant)>,
-    /// For a node: when it started without rows that it had before.
+    /// For a server: the times at which it restarted with data missing.
     pub losses: Vec<Instant>,
     /// When its machine last lost power.
     pub lost_power: Option<Instant>,
-    /// For a node: when it last reported a row, and the operation that caused it.
+    /// For a server: when it last reported a change to its data, and the operation that caused it.
     pub last_row: Option<(Instant, OpTag)>,
 }
 

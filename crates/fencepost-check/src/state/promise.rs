@@ -1,32 +1,30 @@
-//! The promises of a tenure: which nodes made them, and whether they still stand.
+//! Tracks promises: which nodes granted a lock to an owner, and whether each grant is still valid.
 //!
-//! A node's promise ends with the promised duration, or when its state ends for a reason that the
-//! rules list as rightful. If state is *lost*, the promise still stands, because the owner was told
-//! that it has the lock. A second grant beside it is a violation.
+//! A node's promise ends when the lease runs out, or for a legitimate reason such as a release. Losing the
+//! data does not end it, because the owner was told that it has the lock. Granting the lock again in that
+//! time is a violation.
 //!
-//! An extension renews the promise if the state is still there, even after the promised duration.
-//! This happens in a store whose wall clock was set back: it extends what it still keeps, and so
-//! promises it again. If the state was lost, an extension changes nothing.
+//! An extension renews the promise if the node still stores the lock, even after the lease has run out. That
+//! can happen if its wall clock was set back. If the node has lost the lock, an extension changes nothing.
 
 use fencepost_model::{EndReason, NodeId};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct NodePromise {
     pub node: NodeId,
-    /// Whether the promise still stands.
+    /// Whether this node's grant is still valid, even if the node has lost the data.
     pub stands: bool,
     /// Whether the node still stores the lock.
     pub kept: bool,
     pub(crate) session_ended: bool,
     pub(crate) evicted: u32,
     pub(crate) forced: u32,
-    /// Number of times that a replica lacked its state: after a failover or a roll-back, or because
-    /// a replaced primary had changed it.
+    /// The number of unreplicated changes to this lock: lost in a failover, rolled back, or made by a deposed
+    /// primary.
     pub(crate) unreplicated: u32,
 }
 
-/// The promises of one tenure, one for each node. Most tenures have only one, which needs no
-/// allocation.
+/// The per-node grants of one tenure. Most tenures have only one, which needs no allocation.
 #[derive(Clone, Debug, Default)]
 pub struct Promises {
     first: Option<NodePromise>,
@@ -85,7 +83,8 @@ impl Promises {
             EndReason::Evicted => told_by.evicted += 1,
             EndReason::Forced => told_by.forced += 1,
             EndReason::LostInFailover => told_by.unreplicated += 1,
-            // A change by a replaced primary was counted when it was made.
+            // Do not count a rolled-back change twice: a deposed primary's change was already counted as
+            // unreplicated when it was made.
             EndReason::RolledBack => told_by.unreplicated = told_by.unreplicated.max(1),
             _ => {}
         }
@@ -125,7 +124,7 @@ impl NodePromise {
 mod tests {
     use super::*;
 
-    /// A replaced primary changes its state and is rolled back later: one change was not replicated.
+    /// A change that a deposed primary makes and later rolls back counts as one unreplicated change, not two.
     #[test]
     fn a_change_that_is_rolled_back_counts_once() {
         let (node, mut promises) = (NodeId::default(), Promises::default());

@@ -19,10 +19,10 @@ pub struct Tenure {
     pub rank: Option<u32>,
     pub token: Option<Token>,
     pub promises: Promises,
-    /// When a node first promised it; `None` if none has.
+    /// When a node first granted the lock for this tenure; `None` if none has.
     pub(crate) promised: Option<Instant>,
     pub granted: bool,
-    /// Whether a node lost its state for another reason than the end of the lease.
+    /// Whether a node dropped the lock for a reason other than the end of its lease or session.
     pub(crate) was_removed: bool,
     /// Since when at least one node has stored it; `None` if none does.
     pub kept_since: Option<Instant>,
@@ -55,7 +55,7 @@ pub struct Belief {
     pub has_deadline: bool,
     /// When the current deadline passed on the owner's own clock.
     pub deadline_passed_at: Option<Instant>,
-    /// The longest pause past an earlier deadline, which was extended only after it had passed.
+    /// The owner's longest pause past an earlier deadline, if the lease was later extended.
     pub(crate) stopped_before: Span,
 }
 

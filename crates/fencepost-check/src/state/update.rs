@@ -95,7 +95,8 @@ impl LockState {
             }
             StoreEvent::Promoted { node } => {
                 self.promoted = Some(*node);
-                // Clients may take any time to find the new primary, unless the lock says otherwise.
+                // Count the time after a failover as faulty, up to the lock's hand-over limit, because
+                // clients must find the new primary.
                 self.health.disturb(at, self.rules.bounds_in_force().hand_over);
             }
             StoreEvent::NodeUp { node, lost_rows: true } => {
@@ -129,7 +130,7 @@ impl LockState {
             TenureEvent::Gone { tenure, node, reason } => {
                 let rightful = self.rules.is_rightful(reason);
                 let is_replaced = self.is_replaced(node);
-                // A replaced primary ends only its own promise.
+                // When a deposed primary drops a lock, the grants of other nodes stay valid.
                 let everywhere = self.rules.quorum <= 1 && !is_replaced;
                 if let Some(known) = self.tenure_mut(tenure) {
                     known.promises.note_replaced_primary(node, is_replaced);
@@ -373,7 +374,7 @@ impl LockState {
         }
     }
 
-    /// Ends the owner's probing for `lock`, or for any lock if that is `None`.
+    /// Records that an end-of-run probe has stopped requesting `lock`, or any lock if that is `None`.
     fn stop_probing(&mut self, id: OwnerId, lock: Option<LockId>) {
         let Some(owner) = self.owners.get_mut(id.index()) else { return };
         if owner.probing.is_some_and(|probed| lock.is_none_or(|lock| lock == probed))

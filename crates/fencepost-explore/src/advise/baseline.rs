@@ -13,7 +13,7 @@ pub struct BaselineFigures {
     pub hold: Option<Span>,
     /// The longest round trip.
     pub round_trip: Span,
-    /// One sentence for each figure that the file leaves out, with the assumption that replaces it.
+    /// One sentence for each timing that the advice file leaves out, saying what is assumed instead.
     pub assumed: Vec<String>,
 }
 
@@ -24,7 +24,7 @@ const ROUND_TRIP: Span = Span::from_millis(5);
 const LONGEST_WORK: Span = Span::from_secs(60);
 
 impl BaselineFigures {
-    /// Takes the figures from the file, and assumes the missing ones.
+    /// Reads the timings from the advice file, with defaults for missing ones.
     pub(super) fn of(advice: &Advice) -> BaselineFigures {
         let mut assumed = Vec::new();
         let environment = &advice.environment;
@@ -61,7 +61,7 @@ impl BaselineFigures {
         let longer = lease + Span(lease.0 / 4);
         match self.hold {
             Some(hold) => hold.min(longer),
-            // The lease may or may not outlast the work: test only what does not depend on it.
+            // The hold time is unknown, so simulate work that ends well before the lease expires.
             None if ends_under_work(advice) => Span(lease.0 / 2),
             None => longer,
         }

@@ -1,4 +1,5 @@
-//! Maps each hazard to the axes of the search, and to the user's figures in the advice file.
+//! Maps each hazard to the fault parameters that a search varies, and to the user's figures in the advice
+//! file.
 
 use super::missing::{has_replicas, lease_of};
 use crate::margin::Axis;
@@ -10,8 +11,8 @@ use fencepost_scenario::{Environment, Variant};
 pub(super) fn axes(hazard: Hazard, variant: &Variant) -> &'static [Axis] {
     match hazard {
         Hazard::Pause => &[Axis::PauseHold],
-        // With replicas, another server replaces one that refuses connections. Only the client's
-        // own connection matters.
+        // With replicas, only test cutting off the client: a server that refuses connections would be
+        // replaced.
         Hazard::Unreachable if has_replicas(variant) => &[Axis::CutHold],
         Hazard::Unreachable => &[Axis::CutHold, Axis::RefusedHold],
         Hazard::Failover if has_replicas(variant) => &[Axis::ReplicationLag],
@@ -56,8 +57,8 @@ pub const fn environment_key(hazard: Hazard) -> Option<&'static str> {
     }
 }
 
-/// The properties whose violation does harm despite this gate. Gates that check a write's job or base version
-/// do not care who writes, or in which order.
+/// The properties whose violation still does harm when the resource checks writes with `gate`. Idempotency
+/// keys and version checks make the order of writers irrelevant.
 pub(crate) fn harmful_properties(gate: Gate) -> &'static [&'static str] {
     match gate {
         Gate::None => &[
@@ -95,8 +96,8 @@ pub(super) fn amounts(axis: Axis, yours: u64) -> Vec<u64> {
     parts.iter().map(|part| yours / part).filter(|amount| *amount > 0).collect()
 }
 
-/// The largest amount to search for: twice the largest one in `known`. If nothing is known or there
-/// is no formula, it is at least twice the lease.
+/// The largest fault size to try: twice the largest in `known`. Without a known size or a tolerance formula,
+/// it is at least twice the lease.
 pub(super) fn reach(axis: Axis, known: &[Option<u64>], is_stated: bool, variant: &Variant) -> u64 {
     let lease = lease_of(variant).map_or(1_000_000_000, |ttl| ttl.0);
     let known = known.iter().flatten().copied().max().unwrap_or(0);

@@ -3,7 +3,7 @@
 use super::missing::MissingFigure;
 use fencepost_model::{Hazard, Quantity, ToleratedAmount};
 
-/// The amount of a hazard that does no harm according to the search, in the unit of its axis.
+/// The amount of a hazard that did no harm in simulation: nanoseconds, parts per million or a count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MeasuredTolerance {
     /// The hazard does not apply to this lock.
@@ -35,7 +35,7 @@ impl MeasuredTolerance {
 /// The headroom of a lock for one hazard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Headroom {
-    /// The answer depends on something that the file does not say.
+    /// The headroom depends on a figure that the advice file leaves out.
     NotKnown(MissingFigure),
     /// The lock breaks even without any fault.
     BrokenAnyway,
@@ -45,7 +45,7 @@ pub enum Headroom {
     NotTried,
     /// No amount that was tried does harm.
     Unlimited,
-    /// The formula promises no tolerance, but this hazard alone did no harm.
+    /// The lock's tolerance formula guarantees nothing, but this hazard alone did no harm in simulation.
     NotPromised,
     /// The hazard could grow by this much without doing harm.
     Left(u64),
@@ -90,7 +90,8 @@ pub enum Agreement {
     NoFormula,
     /// Formula and search give the same tolerance, within the accuracy of the search.
     Agree,
-    /// The formula promises no tolerance, but one fault alone did no harm: it takes two.
+    /// The formula says that no amount is safe, but the search found no harm, because that takes a second
+    /// fault.
     NotShown,
     /// The search found harm where the formula promises none. This is a bug in fencepost.
     TooStrong,
@@ -113,7 +114,7 @@ pub(super) fn weaker(limit: Option<ToleratedAmount>, measured: MeasuredTolerance
     }
 }
 
-/// Compares the search with the formula. `slack` is the amount by which the search may exceed it.
+/// Compares the measured tolerance with the one from the lock's formula, which it may exceed by `slack`.
 pub(super) fn agreement(
     hazard: Hazard,
     limit: Option<ToleratedAmount>,
@@ -154,8 +155,8 @@ pub(super) fn agreement(
     }
 }
 
-/// Compares formula and search for the holder's death. The formula gives the longest possible wait, so the
-/// search may measure less.
+/// Compares the measured wait for a dead holder's lock with the formula's. The formula is an upper bound, so
+/// the measured wait may be shorter.
 fn death(limit: ToleratedAmount, measured: MeasuredTolerance, slack: u64) -> Agreement {
     match (limit, measured) {
         (ToleratedAmount::Nothing, MeasuredTolerance::Never) => Agreement::Agree,
@@ -164,13 +165,14 @@ fn death(limit: ToleratedAmount, measured: MeasuredTolerance, slack: u64) -> Agr
             limit if longest.saturating_add(slack) < limit => Agreement::TooWeak,
             _ => Agreement::Agree,
         },
-        // The lock becomes free, but taking it over is a race that needs several contenders.
+        // The formula predicts harm that the search did not show: it needs several clients racing to take
+        // over the lock.
         (ToleratedAmount::Nothing, _) => Agreement::NotShown,
         _ => Agreement::TooStrong,
     }
 }
 
-/// Converts a quantity to the unit of its axis.
+/// Converts a quantity to a plain number: nanoseconds, parts per million or a count.
 pub fn amount(quantity: Quantity) -> u64 {
     match quantity {
         Quantity::Span(span) => span.0,

@@ -28,7 +28,7 @@ pub struct ExpectedLoss {
 pub enum HazardFrequency {
     /// Never observed during `over`. With 95 % confidence, it occurs fewer than three times in such a period.
     NotSeen { over: Span },
-    /// It was never seen, but the length of the observation is unknown.
+    /// Never observed, but the length of the observation is unknown.
     NotSeenAnyTime,
     /// At most this share of the samples exceeds the tolerance.
     Share {
@@ -37,7 +37,7 @@ pub enum HazardFrequency {
         /// The length of the observation, if known.
         over: Option<Span>,
     },
-    /// It occurs this many times per year.
+    /// The hazard exceeds the tolerance this many times per year.
     Yearly(u64),
 }
 
@@ -106,7 +106,7 @@ fn failover(advice: &Advice, row: &HazardResult, beyond: Span) -> Option<Expecte
     })
 }
 
-/// The frequency of samples above a value.
+/// How often the measured times exceed `beyond`.
 fn tail(sample: &TimeSample, beyond: Span) -> HazardFrequency {
     if sample.max <= beyond {
         return sample.over.map_or(HazardFrequency::NotSeenAnyTime, |over| HazardFrequency::NotSeen { over });
@@ -209,7 +209,7 @@ mod tests {
     #[test]
     fn a_log_of_a_month_promises_no_more_than_three_a_month() {
         let month = Span(30 * DAY as u64);
-        // If the lock is always held: 36.5 in a year of 365 days.
+        // A lock that is always held suffers at most 3 losses in 30 days, or 36.5 per year.
         assert_eq!(yearly(HazardFrequency::NotSeen { over: month }, 1_000_000), Some(36_500));
         // If the lock is held a tenth of the time, losses drop to a tenth.
         assert_eq!(yearly(HazardFrequency::NotSeen { over: month }, 100_000), Some(3_650));

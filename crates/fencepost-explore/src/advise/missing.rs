@@ -21,7 +21,7 @@ pub fn deployment(advice: &Advice) -> Vec<&'static str> {
         paths.iter().any(|path| advice.places.of(path).is_some())
     };
     if variant.settings.get("replication").is_some() {
-        // A pooler only matters to a lock that belongs to the session.
+        // Ask about a connection pooler only if the lock is tied to the database session.
         let is_of_session =
             matches!(variant.settings.get("scope"), Some(SettingValue::Word(word)) if word == "session");
         let keys = ["replication"].into_iter().chain(is_of_session.then_some("pooler"));

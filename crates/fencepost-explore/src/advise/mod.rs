@@ -126,7 +126,8 @@ impl AdviceResult {
         for change in cures.chain(remedies) {
             let known = largest.iter_mut().find(|known| known.option == change.option);
             match known.map(|known| (&mut known.then, &change.then)) {
-                // Keep a zero: it means omitting the option, which helps more than any value.
+                // Keep a suggested duration of zero: it means omitting the option, which helps more than any
+                // value.
                 Some((SettingValue::Span(Span::ZERO), _)) => {}
                 Some((SettingValue::Span(then), SettingValue::Span(more))) => *then = (*then).max(*more),
                 Some(_) => {}
@@ -189,7 +190,7 @@ pub fn advise_with_progress(
         hear(*hazard);
         let (row, made) = study.row(*hazard, long_work.as_ref()).map_err(ReplayError::Internal)?;
         if stop.is_raised() {
-            // An unfinished search must not count as safe.
+            // Discard the result of the interrupted search, which could wrongly look safe.
             break;
         }
         rows.push(row);

@@ -77,7 +77,7 @@ fn row(advised: &AdviceResult, hazard: Hazard) -> Option<&HazardResult> {
     advised.rows.iter().find(|row| row.hazard == hazard)
 }
 
-/// Ranks the headroom: too little, not promised, sufficient.
+/// Orders headroom from worst to best: 0 for too little, 1 for uncertain, 2 for sufficient.
 const fn rank(headroom: Headroom) -> u8 {
     match headroom {
         Headroom::Short(_) | Headroom::None | Headroom::BrokenAnyway => 0,
@@ -151,7 +151,8 @@ fn chosen(advice: &Advice) -> BTreeMap<String, SettingValue> {
     all
 }
 
-/// The line of the first change. If the new file mentions no changed option, the line of the lock.
+/// The line of the advice file that sets the first option changed since `old`, or else the line of the `lock`
+/// key.
 fn line(advice: &Advice, old: Option<&Advice>) -> Option<usize> {
     let changes = changes(advice, old?);
     let of = |path: &str| advice.places.of(path).map(|place| place.line);

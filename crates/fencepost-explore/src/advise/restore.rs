@@ -13,7 +13,7 @@ use fencepost_scenario::Advice;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Remedy {
     pub change: SuggestedChange,
-    /// The resulting tolerance by formula, in the unit of the axis; `None` if it is unlimited.
+    /// The tolerance after the change, according to the lock's formula; `None` if it is unlimited.
     pub tolerance: Option<u64>,
     /// Whether the search found no harm with the new value, up to the amount that is needed.
     pub confirmed: bool,
@@ -103,7 +103,7 @@ pub(super) fn least_change(
 
 /// The smallest sufficient increase of an option, rounded as a person would type it.
 fn turned(knob: &TimeOption, does: &dyn Fn(Span) -> bool) -> Option<Span> {
-    // If the present value is sufficient, no other one is needed.
+    // Suggest no increase if the option is zero or already large enough.
     if knob.now == Span::ZERO || does(knob.now) {
         return None;
     }

@@ -30,9 +30,10 @@ pub(crate) struct Study<'a> {
     /// The same run with a single member of the replicated log, if the lock has one. Unless members fail,
     /// that makes no difference to clients, and it saves most of the messages.
     alone: Option<Scenario>,
-    /// Treats the deployment as known, even if the file does not state it.
+    /// Whether to judge failovers even if the advice file does not say how the store is deployed.
     pub is_deployed: bool,
-    /// The failover tolerance according to the formula. Set only if the search leaves out the replicas.
+    /// The failover tolerance according to the lock's formula. Set only if replicas are too costly to
+    /// simulate.
     failover: Option<Tolerance>,
 }
 
@@ -59,7 +60,7 @@ impl HazardOutcome {
 /// Why a lock may not tolerate something, although nothing broke.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ToleranceDoubt {
-    /// The answer depends on something that the file does not say.
+    /// The result depends on a figure that the advice file leaves out.
     NotKnown(MissingFigure),
     /// The amount exceeds what the lock's formula promises to tolerate.
     NotPromised,
@@ -114,8 +115,7 @@ impl<'a> Study<'a> {
         Ok(Study { catalogue, advice, options, stop, calm, scenario, alone, is_deployed, failover })
     }
 
-    /// The same lock with other settings, and a fault-free run of its own. Fails if the lock does
-    /// not accept them.
+    /// Sets up the same lock with other settings and a new fault-free run. Fails if the settings are invalid.
     pub fn with(&self, settings: Settings) -> Result<Study<'a>, Refused> {
         let variant = Variant { settings, ..self.advice.variant.clone() };
         let advice = Advice { variant, ..self.advice.clone() };
@@ -174,7 +174,7 @@ impl<'a> Study<'a> {
             return Ok((row, 0));
         }
         let is_broken = long_work.is_some_and(LongWork::does_harm);
-        // Nobody waits for a lock that keeps nobody out, so no take-over can be timed.
+        // Detect a lock that excludes nobody: there is no wait to measure after its holder dies.
         let is_open = || {
             limit.is_none()
                 && self.stand(Hazard::Pause).is_some_and(|it| it.limit == ToleratedAmount::Nothing)
@@ -195,7 +195,8 @@ impl<'a> Study<'a> {
         };
         row.agreement = agreement(hazard, limit, row.measured, self.slack(&row));
         if is_partial && row.agreement == Agreement::TooWeak {
-            // Do not blame the formula: the search may have skipped the harmful injection points.
+            // Do not report the tolerance formula as too cautious: the search may have skipped the harmful
+            // injection points.
             row.agreement = Agreement::Agree;
         }
         row.searched = row.measured;
@@ -203,7 +204,8 @@ impl<'a> Study<'a> {
         if let (Hazard::Death, Agreement::Agree | Agreement::TooWeak, Some(ToleratedAmount::UpTo(wait))) =
             (hazard, row.agreement, limit)
         {
-            // Report the formula's longer wait, to be on the safe side.
+            // Report the calculated worst-case wait for a dead holder's lock, rather than the shorter
+            // measured one.
             row.measured = MeasuredTolerance::Within(amount(wait));
         }
         row.headroom = headroom(row.measured, limit, row.agreement, yours);
@@ -221,7 +223,8 @@ impl<'a> Study<'a> {
             let mut search = self.search(*axis)?;
             let found = search.tolerance(&amounts, resolution, &harm)?;
             let (measured, witness) = match (found.0, limit_of(row)) {
-                // The formula promises too much. Search again at a finer resolution to show by how much.
+                // Harm occurred within the calculated tolerance. Search again at a finer resolution to find
+                // the real threshold.
                 (MeasuredTolerance::UpTo { breaks, .. }, Some(limit)) if breaks <= limit => {
                     search.tolerance(&amounts, resolution.min(breaks / 50).max(1), &harm)?
                 }
@@ -266,7 +269,8 @@ impl<'a> Study<'a> {
                 if has_gaps(axis) {
                     all.extend([to / 128, limit / 2]);
                 } else {
-                    // Skip amounts below the limit: if the limit is harmless, so are they.
+                    // Skip fault sizes below the calculated tolerance: if that size is harmless, so are
+                    // smaller ones.
                     all.retain(|amount| *amount >= limit.min(to));
                 }
             }
@@ -276,7 +280,8 @@ impl<'a> Study<'a> {
             all.extend([1, 2]);
         }
         if limit == Some(0) && axis == Axis::DownHold {
-            // The shortest restart does most harm to a lock that ends with its connection.
+            // Also try the shortest possible restart, the worst case for a lock that is released when its
+            // connection closes.
             all.push(1);
         }
         all.retain(|amount| (1..=to).contains(amount));
@@ -292,8 +297,9 @@ impl<'a> Study<'a> {
         HazardSearch::new(self.crowded_field(axis)?, axis, threads(jobs), places, self.stop)
     }
 
-    /// Finds out which properties break with this amount of a hazard, or with less. For a death, use
-    /// [`Study::killed`]. `harmful` is an amount that did harm before: a larger one may do none.
+    /// Finds the properties that break with at most `yours` of a hazard. `harmful` is an amount that did harm
+    /// earlier, and is worth retrying because a larger one may do none. For the holder's death, use
+    /// [`Study::killed`].
     pub fn outcome(
         &self,
         hazard: Hazard,
@@ -318,7 +324,7 @@ impl<'a> Study<'a> {
         for axis in axes(hazard, self.variant()) {
             let mut search = self.search(*axis)?;
             let mut amounts = amounts(*axis, yours);
-            // Retry the amount that did harm before, unless a formula already flags excessive amounts.
+            // If the lock has no tolerance formula, also try the smaller fault size that did harm earlier.
             amounts.extend(harmful.filter(|harmful| limit.is_none() && *harmful < yours));
             let broken = search.broken(&amounts)?;
             outcome.placements += search.placements;
@@ -347,12 +353,13 @@ impl<'a> Study<'a> {
     }
 
     fn missing(&self, hazard: Hazard, limit: Option<ToleratedAmount>) -> Option<MissingFigure> {
-        // If every restart does harm, the deployment does not matter.
+        // Do not ask how the store is deployed if every server restart does harm anyway.
         let is_fragile = self.variant().settings.get("replication").is_some()
             && limit.is_some_and(|limit| limit <= ToleratedAmount::UpTo(Quantity::Span(Span::ZERO)));
         let is_known =
             hazard == Hazard::Failover && (self.is_deployed || is_fragile || self.failover.is_some());
-        // If the lease ends while the owner works, only a gate can prevent harm.
+        // Do not ask for the hold time if the resource's check makes the lock safe even when a lease expires
+        // mid-work.
         let is_gated = self.variant().gate != Gate::None && limit == Some(ToleratedAmount::Everything);
         let is_settled = is_gated || limit == Some(ToleratedAmount::Nothing);
         missing(&self.advice, &self.calm, hazard, is_settled).filter(|_| !is_known)
@@ -363,7 +370,8 @@ impl<'a> Study<'a> {
         let field = self.field(false)?;
         let (mut settings, mut later) = (field.variant.settings.clone(), Span::ZERO);
         let rarest = lease_of(self.variant()).map_or(Span::ZERO, |lease| Span(lease.0 / POLLS_PER_LEASE));
-        // The lock of a session may be free long before its lease ends.
+        // Slow down polling only if waiters must wait out the lease. A session-based lock may become free
+        // much sooner.
         let waits_for_lease = !(self.variant().descriptor.features)(&settings).keep_alive;
         if let Some(retry) =
             span_of(self.variant(), "retry-max").filter(|retry| waits_for_lease && *retry < rarest)
@@ -374,12 +382,14 @@ impl<'a> Study<'a> {
         }
         let mut field = field.with_settings(settings);
         if matches!(self.variant().settings.get("wait"), Some(SettingValue::Number(copies)) if *copies > 0) {
-            // Too few replicas may have the write at first, so owners need a second attempt.
+            // Give owners a second attempt: the first acquire may fail because too few replicas acknowledge
+            // it.
             field = field.with_workload(|workload| workload.per_owner = Some(2));
         }
         let AdviseOptions { jobs, places, .. } = self.options;
         let mut found = take_over(&field, harm, places, threads(jobs), self.stop)?;
-        // Subtract the delay from rarer polls, but never go below the lease.
+        // Polling was slowed down to save messages. Subtract that delay from the measured wait, but never go
+        // below the lease.
         let lease = lease_of(self.variant()).unwrap_or_default();
         found.longest = found.longest.map(|longest| longest.saturating_sub(later).max(lease.min(longest)));
         Ok(found)
@@ -412,18 +422,19 @@ impl<'a> Study<'a> {
         };
         set("retry-min", SettingValue::Span(self.asks()));
         set("retry-max", SettingValue::Span(self.asks()));
-        // If only the end of the lease matters, notifications are enough and save messages.
+        // For faults that only do harm by outlasting the lease, let waiters use notifications, which need
+        // fewer messages than polling.
         let ends = matches!(axis, Axis::PauseHold | Axis::CutHold | Axis::RefusedHold | Axis::LossCount);
         set("wait-by", SettingValue::Word(if ends { "notify" } else { "poll" }.to_owned()));
         if axis == Axis::RefusedHold {
-            // Only the connections fail. The servers must not lose any data.
+            // Make the servers durable: this fault must only refuse connections, not lose data.
             set("persistence", SettingValue::Word("aof-always".to_owned()));
         }
         Ok(field.with_settings(crowded))
     }
 
-    /// The amount by which the search may exceed the formula. Competing clients come a little late,
-    /// messages may take no time, and the threshold is only searched to a certain resolution.
+    /// How far the measured tolerance may exceed the formula's and still agree with it. This allows for
+    /// polling intervals, message latency and the resolution of the search.
     fn slack(&self, row: &HazardResult) -> u64 {
         let uncounted = row.formula.as_ref().map_or(Span::ZERO, |stand| stand.uncounted);
         let time = self.asks().saturating_mul(2) + self.calm.round_trip.saturating_mul(8) + uncounted;
@@ -432,7 +443,8 @@ impl<'a> Study<'a> {
                 let lease = span_of(self.variant(), "ttl").unwrap_or(Span::from_secs(10));
                 50 + (u128::from(time.0) * 1_000_000 / u128::from(lease.0.max(1))) as u64
             }
-            // The formula counts time-outs, but clients may notice a broken connection much sooner.
+            // Allow three extra lost messages: the formula assumes a time-out for each, but clients may
+            // notice a broken connection sooner.
             Some(Axis::LossCount) => 3,
             _ => time.0,
         }

@@ -105,7 +105,7 @@ pub(super) fn broken(run: &RunResult, plan: &Arc<Plan>, property: &str) -> Optio
     Some(FailingRun { plan: plan.clone(), violation, cast: run.cast.clone() })
 }
 
-/// The time that the others waited for the lock of a dead client.
+/// How long other clients waited for a dead client's lock.
 enum Waited {
     /// The client did not hold the lock when it died.
     NotLeftBehind,
@@ -125,7 +125,8 @@ fn waited(run: &RunResult, client: &str) -> Waited {
             EventKind::Client(ClientEvent::BeliefStarted { tag, .. }) if of_client(tag.owner) => holds = true,
             EventKind::Client(ClientEvent::BeliefStarted { tag, .. }) => {
                 let Some(died) = died else { return Waited::NotLeftBehind };
-                // Measure from the death or from the next holder's request, whichever came later.
+                // Measure the wait from the old holder's death or the next holder's request, whichever came
+                // later.
                 let since = asked.get(&tag.owner).map_or(died, |asked| died.max(*asked));
                 return Waited::For(event.at.since(since));
             }

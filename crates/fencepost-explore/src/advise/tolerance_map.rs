@@ -16,9 +16,9 @@ pub struct ToleranceMap {
     pub hazard: Hazard,
     /// The user's amount of the hazard. The search tests every cell with it.
     pub yours: Option<u64>,
-    /// The option of the columns, and its values.
+    /// The option that varies across the map's columns, and its values.
     pub across: (String, Vec<Span>),
-    /// The option of the rows, and its values; `None` for a map with a single row.
+    /// The option that varies down the map's rows, and its values; `None` for a map with a single row.
     pub down: Option<(String, Vec<Span>)>,
     pub cells: Vec<Vec<ToleranceCell>>,
 }
@@ -98,7 +98,7 @@ fn values(knob: &TimeOption) -> Vec<Span> {
     all
 }
 
-/// The settings after changing some options, the second on top of the first.
+/// The lock's settings after applying the option changes in `turned`, in order.
 fn with(advice: &Advice, knobs: &[TimeOption], turned: &[Option<(usize, Span)>]) -> Option<Settings> {
     let mut settings = advice.variant.settings.clone();
     for (knob, value) in turned.iter().flatten() {

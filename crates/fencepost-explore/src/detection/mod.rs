@@ -40,7 +40,7 @@ pub struct AttemptLimits {
     pub jobs: Option<NonZero<usize>>,
 }
 
-/// The result of one attempt.
+/// The result of one search for a planted defect.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DetectionResult {
     /// The property and the number of the run that revealed the defect; `None` if it was not found.

@@ -155,7 +155,8 @@ impl Axis {
         }
     }
 
-    /// Sets all faults of the axis's kind to this size. `false` if there is nothing to vary.
+    /// Sets the size of every fault in the plan that this axis varies. Returns `false` if there is nothing to
+    /// vary.
     pub(super) fn resize(self, plan: &mut Plan, value: u64) -> bool {
         let mut resized = self.setting().is_some();
         for fault in &mut plan.faults {
@@ -236,7 +237,8 @@ fn at_servers<'a>(
     })
 }
 
-/// The places of clients, if their own wall clocks decide when a lease ends.
+/// Injection points in clients, each with the client's name. Empty unless the clients' wall clocks decide
+/// when a lease ends.
 fn at_clients_with_clocks<'a>(
     places: &'a NamedPlaces<'a>,
     calm: &Plan,
@@ -290,7 +292,7 @@ fn before_deadlines(run: &RunResult) -> Vec<(Span, String)> {
         .collect()
 }
 
-/// Drifts of each machine, of all clients and of all servers, each both fast and slow.
+/// The clock drifts to try: for each single machine, all clients and all servers, both fast and slow.
 fn drifts(calm: &Plan, ppm: i32) -> Vec<Vec<PlannedFault>> {
     let names = |wanted: fn(&str) -> bool| -> Vec<&str> {
         calm.machines
@@ -317,7 +319,7 @@ fn drifts(calm: &Plan, ppm: i32) -> Vec<Vec<PlannedFault>> {
     placements
 }
 
-/// The same fault for a later message of the same kind.
+/// Copies a message fault so that it hits the message of the same kind that comes `more` messages later.
 fn lost_after(message: &Fault, more: u64) -> PlannedFault {
     let mut what = message.clone();
     if let Fault::Message { nth, .. } = &mut what {

@@ -30,7 +30,7 @@ pub struct MarginOptions {
     pub to: u64,
     /// The number of steps between `from` and `to`.
     pub steps: u64,
-    /// Additional values of the grid.
+    /// Values to try in addition to the evenly spaced ones between `from` and `to`.
     pub also: Vec<u64>,
     /// Bisection stops once the safe and the failing value are this close.
     pub resolution: u64,
@@ -78,7 +78,7 @@ pub struct Margin {
     /// The number of points at which the fault was injected; the maximum over all values.
     pub placements: usize,
     pub runs: u64,
-    /// The values of the grid, each with the properties that broke.
+    /// The values tried before bisecting, each with the properties that broke.
     pub grid: Vec<(u64, Vec<&'static str>)>,
     /// For each property, the values at which safe turns into broken.
     pub edges: Vec<PropertyThreshold>,
@@ -149,13 +149,13 @@ fn grid(options: &MarginOptions) -> Vec<u64> {
     values
 }
 
-/// An axis, with the results for the values that were measured so far.
+/// Measures a lock at different values of one fault size or setting, and caches the results.
 pub(crate) struct Scale<'a> {
     field: &'a SearchTarget<'a>,
     axis: Axis,
     options: &'a MarginOptions,
     known: BTreeMap<u64, Broken>,
-    /// The fault-free run, once it was recorded. If a setting is varied, each value has its own.
+    /// The cached fault-free run. It cannot be reused when a lock setting is being varied.
     calm: Option<(Arc<Plan>, RunResult)>,
     of_grid: usize,
     runs: u64,
@@ -278,7 +278,7 @@ pub(crate) fn try_all(
     Ok(TriedPlacements { runs, broken })
 }
 
-/// The tolerance that the claims state for an axis.
+/// The fault size up to which the lock claims to keep a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClaimedTolerance {
     NotClaimed,
@@ -286,6 +286,6 @@ pub enum ClaimedTolerance {
     Any,
     /// The property is claimed up to this value.
     UpTo(u64),
-    /// The axis is a setting. The claims depend on it, but set no limit for it.
+    /// A lock setting is being varied rather than a fault, so the claims state no limit.
     Silent,
 }

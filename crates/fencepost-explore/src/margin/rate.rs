@@ -1,4 +1,4 @@
-//! Measures rates over many seeds. These are rates of stress runs, not of production.
+//! Measures how often properties break over many seeds. The rates apply to stress tests, not to production.
 
 use super::Axis;
 use crate::StopFlag;
@@ -6,7 +6,7 @@ use crate::search::{SearchFindings, SearchTarget};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The runs in which properties broke, at one value of an axis.
+/// How many runs broke each property at one value of the fault size or setting being varied.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Rate {
     pub value: u64,

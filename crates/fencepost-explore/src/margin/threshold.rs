@@ -6,7 +6,7 @@ use crate::search::FoundViolation;
 use fencepost_model::{Cast, Plan, Violation};
 use std::sync::Arc;
 
-/// The verdicts on one property along an axis.
+/// The values of a fault size or setting at which one property starts to break.
 #[derive(Clone, Debug)]
 pub struct PropertyThreshold {
     pub property: &'static str,
@@ -125,7 +125,8 @@ pub(crate) fn between(low: u64, high: u64, resolution: u64) -> u64 {
 mod tests {
     use super::*;
 
-    /// The pattern of a lock that breaks at these values, and the number of values that were tried.
+    /// Runs the threshold search against the stub `is_broken`. Returns its result and the number of values
+    /// tried.
     fn pattern_of(grid: &[u64], resolution: u64, is_broken: fn(u64) -> bool) -> (ThresholdPattern, usize) {
         let mut tried = 0;
         let mut breaks = |value| {

@@ -19,10 +19,10 @@ use std::sync::Arc;
 /// A clock drift larger than any lock allows for, in parts per million.
 const FAR_OFF: u64 = 450_000;
 
-/// The results for one lock.
+/// Which assumptions each property of one lock was found to need.
 #[derive(Clone, Debug)]
 pub struct Matrix {
-    /// One cell for each property and assumption that is claimed or blamed.
+    /// One entry for each property and assumption that a claim links, or that a violation was attributed to.
     pub cells: Vec<AssumptionResult>,
     /// Properties that broke inside the claims: these claims are too strong.
     pub too_strong: Vec<&'static str>,
@@ -37,7 +37,7 @@ pub struct Matrix {
 pub struct AssumptionResult {
     pub property: &'static str,
     pub assumption: Assumption,
-    /// Whether some alternative of the claim relies on the assumption.
+    /// Whether the lock lists this assumption in its claim for the property.
     pub claimed: bool,
     /// The number of runs in which the property broke and only this assumption was to blame.
     pub alone: u64,
@@ -123,9 +123,9 @@ fn far_beyond(
     Ok(())
 }
 
-/// Kills each server in turn. From then on, its oscillator is slow and those of the others are
-/// fast. This tests leases that one server granted and another one ends. No oscillator is slow
-/// before, because a slow server would not be chosen to grant anything.
+/// Tests leases that one server grants and another expires. Kills each server in turn, and at that moment
+/// slows its clock and speeds up the others. The drift starts no earlier, because a slow server would not be
+/// elected.
 fn leaderless(
     field: &SearchTarget<'_>,
     findings: &mut SearchFindings,
@@ -170,7 +170,7 @@ impl Matrix {
     fn of(field: &SearchTarget<'_>, findings: SearchFindings, stopped: bool) -> Matrix {
         let mut matrix =
             Matrix { cells: Vec::new(), too_strong: Vec::new(), not_claimed: Vec::new(), findings, stopped };
-        // A claim with an alternative that needs no assumption relies on nothing.
+        // Skip claims that also hold without any assumption.
         let rests = |claim: &&Claim| claim.alternatives.iter().all(|alternative| !alternative.is_empty());
         for claim in field.claims().iter().filter(rests) {
             for bound in claim.alternatives.iter().flatten() {

@@ -49,7 +49,8 @@ pub enum Necessity {
     Yes(Option<(String, String)>),
 }
 
-/// Finds out what a violation of this property needs; `None` for the most severe violation.
+/// Finds the faults needed to reproduce a case's violation of `property`, or its most severe violation if
+/// that is `None`.
 pub fn necessary(
     catalogue: &Catalogue,
     index: &ScenarioIndex,

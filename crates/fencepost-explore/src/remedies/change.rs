@@ -8,7 +8,7 @@ use fencepost_scenario::{Advice, Variant};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RemedyChange {
     AsItIs,
-    /// An option of the file gets the value that the advice suggests.
+    /// Sets an option to the value that `fencepost advise` suggests.
     Option(SuggestedChange),
     /// The lock's key gets an expiry of this length.
     Expiry(Span),
@@ -36,7 +36,8 @@ pub enum RemedyChange {
 }
 
 impl RemedyChange {
-    /// Whether the change determines everything about the deployment that a failover depends on.
+    /// Whether failovers can be judged after this change, even if the advice file does not say how the store
+    /// is deployed.
     pub(super) fn settles_deployment(&self, advice: &Advice) -> bool {
         match self {
             RemedyChange::Lock { .. } | RemedyChange::NoLock(_) | RemedyChange::Replicated(_) => true,
@@ -106,7 +107,7 @@ fn other_options(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, 
     all.filter_map(turn).collect()
 }
 
-/// Features of the same lock that its current settings do not use.
+/// Remedies that turn on features of the lock that its current settings leave unused.
 fn settings(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advice)> {
     let variant = &advice.variant;
     let set = |values: &[(&str, SettingValue)]| {
@@ -162,7 +163,7 @@ fn has(variant: &Variant, name: &str, is: impl Fn(SettingKind) -> bool) -> bool 
     variant.descriptor.settings.iter().any(|spec| spec.name == name && is(spec.kind))
 }
 
-/// Twice the sum of the longest hold and the longest pause, rounded up to whole seconds.
+/// A generous lease: twice the sum of the longest hold and the longest pause, rounded up to whole seconds.
 fn long_enough(advice: &Advice, advised: &AdviceResult) -> Span {
     const SECOND: u64 = 1_000_000_000;
     let pause = advice.environment.pause.as_ref().map_or(Span::ZERO, |pause| pause.max);
@@ -202,8 +203,8 @@ fn with_tokens(variant: &Variant) -> Option<Settings> {
     (variant.descriptor.features)(&settings).tokens.then_some(settings)
 }
 
-/// The lease for another lock: the present one, or at least twice the work, because it is not
-/// renewed. `None` if the lock does not accept it.
+/// The lease for a replacement lock that does not renew: the current lease or twice the hold time, whichever
+/// is longer. `None` if the replacement does not accept that value.
 fn lease(other: &Variant, like: &Variant, hold: Span) -> Option<Span> {
     let is_span = |kind: SettingKind| matches!(kind, SettingKind::Span { .. });
     let own = if has(like, "ttl", is_span) { like.settings.span("ttl") } else { Span::ZERO };
@@ -212,7 +213,7 @@ fn lease(other: &Variant, like: &Variant, hold: Span) -> Option<Span> {
     has(other, "ttl", takes).then_some(least)
 }
 
-/// Another lock in place of this one, on servers that sync to disk before they answer.
+/// Builds a replacement for `like` with the lock `name`, on servers that sync to disk before they answer.
 fn other(catalogue: &Catalogue, name: &str, like: &Variant) -> Option<Variant> {
     let descriptor = catalogue.system(name)?.descriptor();
     let mut variant = Variant {

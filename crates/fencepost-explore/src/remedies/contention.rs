@@ -19,7 +19,7 @@ const PIECES: u32 = 10;
 /// The number of fault-free runs from which the cost is measured.
 const CALM_RUNS: u64 = 3;
 
-/// The number of plans with many faults.
+/// The number of stress runs, each with many faults.
 const BAD_DAYS: u64 = 200;
 
 /// The longest simulated work. Longer work would only add more polling by waiters.
@@ -111,7 +111,8 @@ impl<'a> Contention<'a> {
     }
 }
 
-/// Whether a client got the lock and begins its work. The probe at the end of a run does no work.
+/// Whether this event is a client getting the lock and starting work. The final check that the lock is free
+/// does not count.
 fn begins(kind: &EventKind, cast: &Cast) -> bool {
     let EventKind::Client(ClientEvent::BeliefStarted { tag, .. }) = kind else { return false };
     cast.processes[cast.process_of(tag.owner).index()].role == ProcessRole::Client
@@ -145,7 +146,7 @@ fn upsets(variant: &Variant, some: Span, length: Span) -> (&'static str, String)
 
 fn text(advice: &Advice, calm: &BaselineFigures, count: u32) -> String {
     let hold = calm.work(advice).clamp(Span::from_millis(10), LONGEST_WORK);
-    // Long enough for every client to get the lock as often as it wants, one after the other.
+    // Make the run long enough for all clients to finish their work, one after the other.
     let turns = u64::from(2 * count * PIECES) + 10;
     let (some, length) = (Span(hold.0 / 10), hold.saturating_mul(turns));
     let longest = advice.environment.pause.as_ref().map_or(hold, |pause| pause.max.max(hold));

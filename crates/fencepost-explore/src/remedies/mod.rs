@@ -31,9 +31,10 @@ pub const REPORTED_PROPERTIES: [&str; 6] = [
 ];
 
 pub struct Remedies {
-    /// The hazards that were tried, each with its size in the unit of its axis; 0 for the holder's death.
+    /// The hazards that were tried, each with its size (nanoseconds, parts per million or a count); 0 for the
+    /// holder's death.
     pub hazards: Vec<(Hazard, u64)>,
-    /// First the unchanged lock, then one row for each completed change.
+    /// The result for the unchanged lock, followed by one for each change that was fully tested.
     pub rows: Vec<RemedyResult>,
     pub stopped: bool,
 }
@@ -43,7 +44,7 @@ pub struct Remedies {
 pub struct RemedyResult {
     pub change: RemedyChange,
     pub gate: Gate,
-    /// `None` if there is no provider.
+    /// The check at the external provider, such as a payment service; `None` if there is no provider.
     pub provider: Option<Gate>,
     /// Set if the work still outlives its lease.
     pub long_work: Option<LongWork>,
@@ -148,7 +149,7 @@ struct Asked<'a> {
     advised: &'a AdviceResult,
     options: AdviseOptions,
     stop: &'a StopFlag,
-    /// Whether the unchanged lock has replicas. If so, its failover is measured by their lag.
+    /// Whether the unchanged lock has replicas. If so, the size of a failover is given as replication lag.
     has_replicas: bool,
 }
 

@@ -1,6 +1,6 @@
-//! Limits the faults of a search (its deviations) to what the lock's claims allow, in size and in
-//! combination. Results are cached, because most faults differ only in their injection point, which does not
-//! matter to the claims.
+//! Limits the size and combination of the faults that a search injects to what the lock claims to tolerate.
+//! Results are cached, because most faults differ only in their injection point, which does not affect the
+//! limits.
 
 use fencepost_model::{Fault, Plan, PlannedFault};
 use fencepost_scenario::ClaimLimits;
@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 /// The limits that the lock's claims set on adding a fault to a plan.
 pub(super) struct DeviationLimits<'a> {
-    /// `None` if the search need not stay inside the claims.
+    /// The limits from the lock's claims; `None` if the search may exceed them.
     within: Option<&'a ClaimLimits>,
     /// A copy of the plan, whose faults are reduced to what the claims allow.
     scratch: Plan,
@@ -23,8 +23,8 @@ impl<'a> DeviationLimits<'a> {
         DeviationLimits { within, scratch: (**plan).clone(), shapes: Vec::new(), fits: Vec::new() }
     }
 
-    /// Caps a fault as if the plan had `of` faults of the same kind, so that adding one never changes the
-    /// others. `None` if the claims forbid it.
+    /// Caps a fault's size so that `of` such faults together stay within the lock's claims. Faults added
+    /// later then never change earlier ones. `None` if the claims forbid the fault.
     pub fn shaped(&mut self, fault: PlannedFault, of: usize) -> Option<PlannedFault> {
         let Some(within) = self.within else { return Some(fault) };
         let left = match self.shapes.iter().find(|(known, _)| are_alike(known, &fault.what)) {
@@ -41,8 +41,8 @@ impl<'a> DeviationLimits<'a> {
         Some(PlannedFault { what: of_size(fault.what, left?), ..fault })
     }
 
-    /// Whether the claims allow the last fault in addition to the others, which must be the same in every
-    /// call.
+    /// Whether the lock's claims still allow the last of `faults` on top of the preceding ones. Those must be
+    /// the same in every call, because results are cached.
     pub fn has_room(&mut self, faults: &[PlannedFault]) -> bool {
         let (Some(within), Some(last)) = (self.within, faults.last()) else { return true };
         if let Some((_, fits)) = self.fits.iter().find(|(known, _)| are_alike(known, &last.what)) {
@@ -56,7 +56,7 @@ impl<'a> DeviationLimits<'a> {
     }
 }
 
-/// Whether the claims treat two faults alike: it does not matter which message is hit.
+/// Whether two faults are equal, apart from which message they hit.
 fn are_alike(one: &Fault, other: &Fault) -> bool {
     match (one, other) {
         (Fault::Message { upset: one, .. }, Fault::Message { upset: other, .. }) => one == other,

@@ -19,20 +19,21 @@ pub struct SearchFindings {
     /// The closest near miss: the shortest gap between two owners' beliefs that they hold a lock, with its
     /// plan.
     pub nearest: Option<(Span, Arc<Plan>)>,
-    /// Violations, grouped by property and relation to the claims, in order of discovery.
+    /// Violations in order of discovery, grouped by property and by which of the lock's assumptions were
+    /// exceeded.
     pub breaks: Vec<FoundViolation>,
     /// The first run without a clear verdict on some property, and that property.
     pub unclear: Option<(&'static str, Arc<Plan>)>,
     /// Runs in which fencepost itself panicked.
     pub crashes: u64,
     pub first_crash: Option<Crash>,
-    /// Subtrees that were skipped, because an earlier run had reached the same state.
+    /// The number of search branches that were skipped because an earlier run had reached the same state.
     pub merged: u64,
     /// The number of faults that were skipped because the claims forbid them.
     pub outside: u64,
 }
 
-/// Violations of one property that have the same relation to the claims.
+/// Violations of one property in which the same assumptions of the lock were exceeded, if any.
 #[derive(Clone, Debug)]
 pub struct FoundViolation {
     pub property: &'static str,
@@ -145,9 +146,9 @@ impl SearchFindings {
         })
     }
 
-    /// The violations that the scenario does not expect. These are all that `[expect]` does not
-    /// list. Without a planted defect, they include every violation inside the claims, and every
-    /// violation of a scenario that stays within the claims.
+    /// The violations that the scenario's `[expect]` does not allow. Unless the variant has a planted defect,
+    /// a violation is always unexpected if the lock's assumptions held or the scenario has
+    /// `within = "claims"`.
     pub fn unexpected<'a>(
         &'a self,
         field: &'a SearchTarget<'_>,

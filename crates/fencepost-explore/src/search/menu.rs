@@ -6,7 +6,7 @@ use fencepost_model::{Fault, PacketFault, Placement, PlannedFault, PointKind, Pr
 use fencepost_sim::FaultPlaceKind;
 use std::fmt;
 
-/// A kind of deviation from the fault-free run.
+/// A kind of fault that a search can inject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Deviation {
     Lateness,
@@ -31,7 +31,8 @@ pub enum Deviation {
 }
 
 impl Deviation {
-    /// Every kind with its name, a description of its choices, and the scenario faults that enable it.
+    /// Every kind of fault with its name, a description of what is tried, and the faults in a scenario file
+    /// that enable it.
     pub const ALL: &'static [(Deviation, &'static str, &'static str, &'static [&'static str])] = &[
         (
             Deviation::Lateness,
@@ -69,12 +70,12 @@ impl fmt::Display for Deviation {
     }
 }
 
-/// The drift of an oscillator, in parts per million.
+/// The clock drift to inject, in parts per million.
 const DRIFT: i32 = 100_000;
-/// The time after which a process restarts, if it restarts before the calm tail.
+/// The downtime of a process that restarts quickly, rather than staying down until the end of the run.
 const BACK: Span = Span::from_millis(10);
 
-/// The kinds of deviations to try, with their sizes for one variant.
+/// The kinds of faults that a search tries, with durations that suit one lock variant.
 #[derive(Clone, Debug)]
 pub struct Menu {
     kinds: Vec<Deviation>,
@@ -84,8 +85,8 @@ pub struct Menu {
 }
 
 impl Menu {
-    /// The menu for a field. If `kinds` is empty, it has the kinds that the scenario's faults ask
-    /// for, or all kinds but `hang` if the scenario has no fault.
+    /// Selects the faults to try on a search target. If `kinds` is empty, uses the kinds in the scenario, or
+    /// all but `hang` if the scenario has no faults.
     pub fn of(field: &SearchTarget<'_>, kinds: &[Deviation]) -> Menu {
         let named = field.scenario.fault_kinds();
         let asked = Deviation::ALL.iter().filter(|(deviation, _, _, faults)| match kinds {
@@ -96,8 +97,8 @@ impl Menu {
             kinds => kinds.contains(deviation),
         });
         let calm = field.fault_free_plan(0);
-        // Overshoot each duration a little, because clock errors and message delays could hide a smaller
-        // excess.
+        // Make faults clearly outlast the lease or renewal interval, because clock errors and message delays
+        // could hide a small excess.
         let beyond = |span: Span| span + Span(span.0 / 8) + Span(calm.network.latency.max().0 * 2);
         Menu {
             kinds: asked.map(|(deviation, ..)| *deviation).collect(),
@@ -149,8 +150,8 @@ impl Menu {
                 add(Deviation::Drift, Fault::Drift { who: who(), ppm, hold: None });
             }
         }
-        // A clock that was set matters only when it is read next. Clients have decision points for
-        // that; servers read their clock when they receive a message.
+        // Step a clock only where it is about to be read: at a client's clock read, or when a server receives
+        // a message.
         if kind == PointKind::ClockRead || (is_server && kind == PointKind::Deliver) {
             jumps(&mut add);
         }

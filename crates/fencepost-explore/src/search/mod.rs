@@ -77,7 +77,7 @@ pub fn search(
     hear: &mut dyn FnMut(&SearchProgress),
 ) -> SearchEnd {
     let threads = field.threads(threads(options.jobs));
-    // Raised when this search ends for any reason. The caller's `stop` is only read.
+    // Stop the workers with a separate flag, `over`, so that the caller's `stop` is never raised here.
     let (next, over) = (AtomicU64::new(progress.unit), StopFlag::new());
     let (sender, receiver) = channel();
     thread::scope(|scope| {
@@ -149,7 +149,7 @@ impl Merger<'_> {
     fn end(&self, progress: &SearchProgress) -> Option<SearchEnd> {
         let findings = &progress.findings;
         let until = |found: &FoundViolation| self.options.until.is_some_and(|until| until(self.field, found));
-        // Further runs would hang or end the process too.
+        // Also stop after a run that hangs or crashes the process, because further runs would do the same.
         if findings.has_fatal_run() || findings.breaks.iter().any(until) {
             return Some(SearchEnd::Broken);
         }

@@ -1,4 +1,4 @@
-//! Names the places of a recorded run: the points and messages at which a plan can put a fault.
+//! Gives names to the points and messages of a recorded run, so that a plan can inject faults there.
 
 use fencepost_model::{
     Cast, Event, EventKind, Fault, Instant, LogChange, PacketFault, Placement, Point, PointKind, ProcessId,
@@ -14,16 +14,16 @@ const STEADY: &[&str] = &["heartbeat", "heartbeat-reply", "ping", "pong", "hello
 /// A point at which a fault can be injected, with the names by which a plan refers to it.
 pub struct Named<'a> {
     pub place: &'a FaultPlace,
-    /// The process of a decision point, or the sender of a message.
+    /// The process in which this injection point lies, or the sender if it is a message.
     pub process: &'a str,
     pub role: ProcessRole,
     /// The owner whose operation this point belongs to.
     pub owner: Option<&'a str>,
     /// The client that sends or receives the message, if one does.
     pub client: Option<&'a str>,
-    /// The 1-based position among the injection points of the same name.
+    /// Which occurrence this is of the same kind of point or message, counted from 1.
     pub nth: u32,
-    /// The number of injection points of the same name in earlier simulation steps.
+    /// How often the same kind of point or message occurred in earlier simulation steps.
     pub passed: u32,
     /// Whether this is the first point of its kind in its process.
     pub is_first: bool,
@@ -45,7 +45,7 @@ impl Named<'_> {
     }
 }
 
-/// Whether scenario files can name this message. Others are numbered by kind and process only.
+/// Whether scenario files have a name for this kind of message.
 fn is_known(message: &str) -> bool {
     MESSAGE_KINDS.contains(&message)
 }
@@ -78,14 +78,14 @@ fn deliveries(places: &[FaultPlace]) -> BTreeMap<ProcessId, Vec<Instant>> {
     all
 }
 
-/// Numbers the injection points that have the same name.
+/// Numbers the occurrences of each kind of injection point, so that a plan can refer to the nth one.
 struct Namer<'a> {
     cast: &'a Cast,
     points: BTreeMap<(PointKind, ProcessId, Option<&'a str>), Count>,
     messages: BTreeMap<(&'a str, Option<ProcessId>), Count>,
 }
 
-/// Counts the injection points of one name.
+/// Counts the occurrences of one kind of injection point.
 #[derive(Clone, Copy, Default)]
 struct Count {
     all: u32,
@@ -123,7 +123,7 @@ impl<'a> Namer<'a> {
             FaultPlaceKind::Sent { label, source, target, .. } => {
                 let is_client = |process: &ProcessId| self.role(*process) == ProcessRole::Client;
                 let client = [*source, *target].into_iter().find(is_client);
-                // Messages without a client are numbered among all of their kind.
+                // Number messages per kind and client, or per kind alone if no client is involved.
                 let of_all = self.messages.entry((label, None)).or_default().next(place.step);
                 let nth = match client {
                     Some(_) => self.messages.entry((label, client)).or_default().next(place.step),
@@ -208,7 +208,8 @@ impl<'a> NamedPlaces<'a> {
         NamedPlaces(named(&run.places, &run.cast))
     }
 
-    /// The decision points, without repeated heartbeats.
+    /// The injection points inside processes, such as clock reads and message deliveries, without repeated
+    /// heartbeats.
     pub fn points(&self) -> impl Iterator<Item = &Named<'a>> {
         let is_point = |place: &&Named<'_>| matches!(place.place.what, FaultPlaceKind::Point { .. });
         self.0.iter().filter(is_point).filter(|place| !place.is_repeated)

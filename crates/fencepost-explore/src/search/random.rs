@@ -13,7 +13,7 @@ use std::sync::Arc;
 /// The number of runs in one unit of work.
 const RUNS: u64 = 4;
 
-/// Tries one plan for each seed, with a configuration of its own.
+/// Tries one plan per seed, each with a random subset of the scenario's faults and clients.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct RandomStrategy {
     pub from: u64,

@@ -15,7 +15,7 @@ const FORMAT: u32 = 1;
 pub struct SearchState {
     format: u32,
     version: String,
-    /// Identifies the search: no other one can continue from this file.
+    /// Identifies the search, so that a different search cannot resume from this file.
     what: String,
     unit: u64,
     runs: u64,

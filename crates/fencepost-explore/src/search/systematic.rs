@@ -24,7 +24,8 @@ use std::sync::{Arc, OnceLock};
 
 /// The number of runs per work unit, for plans with a single fault.
 const RUNS: usize = 16;
-/// One in this many plans that branch off a shared run is also run from the start, as a cross-check.
+/// Plans normally resume from a shared simulated prefix. One in this many is also run from the start, as a
+/// cross-check.
 const CHECKED: usize = 100;
 
 /// The points of a run at which faults are injected.
@@ -54,7 +55,7 @@ impl Default for SystematicOptions {
     }
 }
 
-/// Tries every plan with few deviations from the fault-free run.
+/// Tries every way to add a small number of faults to the fault-free run.
 pub struct SystematicStrategy {
     options: SystematicOptions,
     menu: Menu,
@@ -85,7 +86,7 @@ struct Level {
 struct Step {
     place: usize,
     choice: usize,
-    /// The simulation step of the injection point, and the number of points of the same name before that
+    /// The simulation step of the injection point, and how often the same kind of point occurred before that
     /// step.
     at: (u64, u32),
     fault: PlannedFault,
@@ -129,7 +130,7 @@ impl SystematicStrategy {
         Arc::new(plan)
     }
 
-    /// Runs every plan that has exactly `more` deviations in addition to these.
+    /// Runs every plan that adds exactly `more` faults to those already chosen.
     fn deepen(
         &self,
         field: &SearchTarget<'_>,
@@ -266,7 +267,7 @@ fn faults_of(steps: &[&Step]) -> Vec<PlannedFault> {
     steps.iter().enumerate().map(fault).collect()
 }
 
-/// The name of a deviation, by its index in the plan.
+/// The name of the fault at this index of a plan: its 1-based number.
 fn nth(place: usize) -> String {
     (place + 1).to_string()
 }

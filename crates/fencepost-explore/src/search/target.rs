@@ -27,8 +27,8 @@ pub struct SearchTarget<'a> {
     workload: &'a dyn Workload<SimEnv>,
     rules: Arc<Rules>,
     watch: Option<&'a PlanMonitor>,
-    /// Whether the lock is built in. External locks may keep state outside a run, so their runs cannot be
-    /// branched.
+    /// Whether the lock is built in. External locks may keep state outside the simulation, so their runs
+    /// cannot resume from a shared prefix.
     is_shipped: bool,
 }
 

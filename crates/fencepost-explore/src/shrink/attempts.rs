@@ -19,11 +19,13 @@ pub(super) struct Attempts<'a> {
     signature: ViolationSignature,
     runtime: Runtime,
     stop: &'a StopFlag,
-    /// The twins, each with the properties that it violates in the smallest story so far.
+    /// Control runs that each remove a suspected cause, with the properties that they violate in the smallest
+    /// scenario so far.
     twins: Vec<(Twin, Vec<&'static str>)>,
     pub tried: u64,
     pub succeeded: u64,
-    /// The number of removals tried in this round of shrinking that made the violation disappear.
+    /// How often removing part of the scenario made the violation disappear, in the current shrinking
+    /// iteration.
     pub vain_removals: u64,
 }
 
@@ -73,7 +75,8 @@ impl<'a> Attempts<'a> {
         self.signature.violation(&result).is_some().then_some(result)
     }
 
-    /// Makes these twins a condition of every attempt. Those that cannot run the story are left out.
+    /// Registers control runs (twins), which must violate nothing new as the scenario shrinks. Skips those
+    /// that cannot run `story`.
     pub fn watch(&mut self, twins: Vec<Twin>, story: &ScenarioDraft) {
         for twin in twins {
             if let Some(broken) = self.broken_by(&twin, story) {
@@ -82,7 +85,7 @@ impl<'a> Attempts<'a> {
         }
     }
 
-    /// The twins that keep the property in the smallest story, in words.
+    /// Describes each change that prevents the violation in the smallest scenario, such as "without faults".
     pub fn survivors(&self) -> Vec<String> {
         self.twins
             .iter()
@@ -97,7 +100,8 @@ impl<'a> Attempts<'a> {
         Some(properties_of(&broken_in(&result)))
     }
 
-    /// Whether no twin violates a property that it has kept so far.
+    /// Whether every control run (twin) of this draft scenario violates only properties that it violated
+    /// before.
     fn twins_survive(&mut self, story: &ScenarioDraft) -> bool {
         let mut all = Vec::new();
         for (twin, before) in &self.twins {
@@ -110,7 +114,8 @@ impl<'a> Attempts<'a> {
         true
     }
 
-    /// Like `run`, but the twins have to survive the story. Counts the attempt.
+    /// Runs a draft scenario and counts the attempt. Returns the result only if the violation remains and no
+    /// control run (twin) violates anything new.
     pub fn attempt(&mut self, story: &ScenarioDraft) -> Option<RunResult> {
         self.tried += 1;
         let result = self.run(story).filter(|_| self.twins_survive(story));

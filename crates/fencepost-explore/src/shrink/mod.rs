@@ -4,8 +4,8 @@
 //! fixed faults, and `drawn-as` keeps its random draws. Every attempt is such a file, parsed and
 //! run like any other. So the result can be read, edited, run and committed.
 //!
-//! A smaller story has to fail for the same cause: it shows the same kind of evidence, exceeds the
-//! same assumptions, and its twins (see `twin.rs`) violate nothing new.
+//! A smaller scenario has to fail for the same cause: it shows the same kind of evidence, exceeds the same
+//! assumptions, and its control runs (see `twin.rs`) violate nothing new.
 //!
 //! The order is greedy: fewest faults, clients, owners, servers and operations first, then the
 //! shortest times and the roundest numbers. This is repeated until nothing more can be removed
@@ -35,12 +35,13 @@ use std::sync::Arc;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ViolationSignature {
     pub property: &'static str,
-    /// Whether it is inside the claims, and if not, which assumptions were exceeded.
+    /// Whether the lock's assumptions held during the violation, and if not, which were exceeded.
     pub standing: StandingKind,
-    /// Whether it involves the probe, which asks for every lock at the end of a run. A violation
-    /// between clients must not shrink to one with the probe, because real systems have none.
+    /// Whether the violation involves the probe, an extra client that requests every lock at the end of a
+    /// run. Shrinking must not bring in the probe, because real systems have none.
     pub needs_probe: bool,
-    /// The kind of evidence, such as a dead holder or a leftover key, and the case within that kind.
+    /// The kind of evidence, such as a dead holder or a leftover key, and a number that distinguishes its
+    /// subtypes.
     symptom: (Discriminant<Evidence>, u8),
 }
 
@@ -51,11 +52,11 @@ pub struct Shrunk {
     pub attempts: u64,
     /// The number of attempts that still showed the violation.
     pub successes: u64,
-    /// Attempts in the last round to remove a fault, client or owner, all of which failed.
+    /// The number of failed attempts to remove a fault, client or owner in the last shrinking iteration.
     pub vain_removals: u64,
     /// Whether shrinking was interrupted before it finished.
     pub stopped: bool,
-    /// Changes with which the smallest run keeps the property, such as "without the bug".
+    /// Changes that prevent the violation in the smallest run, such as "without the bug".
     pub holds: Vec<String>,
     /// The violation in the smallest run.
     pub violation: Violation,

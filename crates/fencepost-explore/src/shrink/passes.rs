@@ -172,7 +172,7 @@ fn fewer_owners(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     (1..story.owners).map(|owners| ScenarioDraft { owners, ..story.clone() }).collect()
 }
 
-/// Reduces settings that specify a number of servers.
+/// Lowers the settings that specify a number of servers.
 fn fewer_servers(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     let mut fewer = Vec::new();
     for (place, (name, value)) in story.settings.iter().enumerate() {
@@ -210,8 +210,8 @@ fn true_clocks(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     there.map(|key| story.with("clock", key, None)).collect()
 }
 
-/// Replaces distributions by constants, so that the run draws fewer random numbers.
-/// A longer time than any before could be a new cause, such as work that outlives the lease.
+/// Replaces distributions with constants, so that the run draws fewer random numbers. No constant exceeds the
+/// old maximum: a longer time could cause a different failure, such as work that outlives the lease.
 fn constants(story: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     const LAWS: [(&str, &str, &[&str]); 4] = [
         ("network", "latency", &["1ms", "2ms", "5ms", "10ms"]),
@@ -224,7 +224,8 @@ fn constants(story: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     let distributions = [&network.latency, &workload.think, &workload.hold, &disk.sync];
     for ((table, key, times), distribution) in LAWS.into_iter().zip(distributions) {
         let now = story.get(table, key);
-        // Few violations depend on disks. If the scenario does not mention them, do not add them.
+        // Skip values that are already constant. Do not add a disk setting either, because few violations
+        // depend on disks.
         if now.is_some_and(Value::is_str) || (table == "disk" && now.is_none()) {
             continue;
         }
@@ -289,7 +290,7 @@ fn counted_from_one(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraf
         return Vec::new();
     }
     let mut story = story.clone();
-    // The old numbers rise with the index, so no new name is later mistaken for an old one.
+    // Rename clients in ascending order, so that a new name is never mistaken for one still to be renamed.
     for (old, new) in story.clients.iter().zip(&names) {
         story.faults.iter_mut().for_each(|fault| rename(fault, old, new));
     }
@@ -333,7 +334,8 @@ fn named(target: &mut Target) -> Option<&mut String> {
     }
 }
 
-/// The rest after the client's name if `name` is the client or one of its owners, such as `.2`.
+/// Strips the client's name from its own or an owner's name: `c1.2` gives `.2`. `None` if `name` belongs to
+/// another client.
 fn owner_of<'a>(client: &str, name: &'a str) -> Option<&'a str> {
     name.strip_prefix(client).filter(|rest| rest.is_empty() || rest.starts_with('.'))
 }

@@ -14,7 +14,7 @@ const TABLES: [&str; 5] = ["network", "disk", "clock", "workload", "budget"];
 pub struct ScenarioDraft {
     pub(super) title: String,
     pub(super) about: String,
-    /// The case whose random draws it repeats.
+    /// The id of the original run, whose random values this scenario reuses.
     pub(super) drawn_as: String,
     pub(super) length: Span,
     pub(super) progress_bound: Span,
@@ -168,7 +168,8 @@ impl ScenarioDraft {
     }
 }
 
-/// Moves the variant's own keys for the workload into `[workload]`. `None` if it has none.
+/// Merges the variant's workload overrides into the file's `[workload]`. Returns `None` if it has no
+/// overrides.
 fn merge_workload(file: &mut Table, variant: &str) -> Option<()> {
     const LOCK_KEYS: [&str; 3] = ["lock", "locks", "takes"];
     let variants = file.get("variant")?;

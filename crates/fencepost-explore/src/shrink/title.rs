@@ -1,8 +1,8 @@
-//! The title of a shrunk story: the faults that are left, and their result.
+//! Builds the title of a shrunk scenario from its remaining faults and their result.
 
 use fencepost_model::{Fault, PacketFault, PlannedFault, property_name};
 
-/// For example "A pause and a lost write: damage done".
+/// Builds a title such as "A pause and a lost write: damage done".
 pub(super) fn title(faults: &[PlannedFault], property: &str) -> String {
     let all: Vec<String> = faults.iter().map(|fault| noun(&fault.what)).collect();
     let mut kinds = Vec::new();

@@ -1,5 +1,5 @@
-//! Twins of a failing run: the same story without the cause of the failure. If a twin fails in a
-//! smaller story, that story has another cause.
+//! Control runs (twins) for shrinking: the failing scenario with one suspected cause removed. If a twin
+//! starts to fail as the scenario shrinks, the smaller scenario fails for a different reason.
 
 use super::ScenarioDraft;
 use crate::Catalogue;
@@ -8,15 +8,15 @@ use fencepost_scenario::Scenario;
 
 pub(super) enum Twin {
     WithoutBugs,
-    /// The lock that ships, in the place of a user's own.
+    /// Replaces the user's lock with the built-in lock that it derives from.
     Shipped(&'static str),
-    /// Another variant of the scenario, which is expected to keep the property.
+    /// Uses the settings of another variant of the scenario, which is expected not to show the violation.
     Cure(Box<ScenarioDraft>),
     WithoutFaults,
 }
 
 impl Twin {
-    /// All twins of a plan that violates `property`.
+    /// Lists the control runs for a plan that violates `property`. Each removes one suspected cause.
     pub fn all(catalogue: &Catalogue, scenario: &Scenario, plan: &Plan, property: &str) -> Vec<Twin> {
         let lock = &plan.variant.lock;
         let mut twins = vec![Twin::WithoutFaults];
@@ -34,7 +34,8 @@ impl Twin {
         twins
     }
 
-    /// The story as this twin runs it.
+    /// Returns a copy of the draft scenario with this control run's change applied, such as removing all
+    /// faults.
     pub fn of(&self, story: &ScenarioDraft) -> ScenarioDraft {
         let mut twin = story.clone();
         match self {
@@ -53,7 +54,7 @@ impl Twin {
         twin
     }
 
-    /// Completes the sentence "The property holds …".
+    /// Describes the change, such as "without faults", to complete the sentence "The property holds …".
     pub fn words(&self) -> String {
         match self {
             Twin::WithoutBugs => "without the bug".to_owned(),

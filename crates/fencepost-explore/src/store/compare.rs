@@ -1,10 +1,9 @@
 //! Compares two sweeps: what got worse, and what got better.
 //!
-//! A property of a row has one of three levels: it held, it broke outside the claims, or it broke
-//! inside them. It got worse if the level rose, and a seed that both sweeps ran shows this. A
-//! violation that only additional seeds reveal is reported, but does not count as worse. The number
-//! of broken runs is reported but not judged, because it changes with every small change of the
-//! runs.
+//! In each scenario variant, a property has one of three levels: it held, it broke outside the claims, or it
+//! broke inside them. It got worse if the level rose on a seed that both sweeps ran. A violation that only
+//! additional seeds reveal is reported, but does not count as worse. The number of broken runs is reported
+//! but not judged, because any small change to the simulation shifts it.
 
 use super::count::{StoredProperty, StoredRow};
 use crate::StandingKind;
@@ -29,9 +28,9 @@ pub fn is_safety(property: &str) -> bool {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum BreakLevel {
     Held,
-    /// Some run broke it, outside the claims of the lock.
+    /// The property broke, but only in runs that the lock's claims do not cover.
     Outside,
-    /// Some run broke it, inside the claims of the lock.
+    /// The property broke in a run in which all of the lock's assumptions held.
     Inside,
 }
 

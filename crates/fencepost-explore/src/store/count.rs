@@ -45,7 +45,8 @@ pub struct StoredProperty {
     pub opinion: Opinion,
     pub broken: u64,
     pub first: Option<u64>,
-    /// Violations inside the claims come first.
+    /// The violations, grouped by which of the lock's assumptions were exceeded. Those that exceeded none
+    /// come first.
     pub standings: Vec<StoredStanding>,
     pub unclear: u64,
     pub first_unclear: Option<(u64, String)>,
@@ -53,7 +54,7 @@ pub struct StoredProperty {
     pub not_offered: u64,
 }
 
-/// Violations of one property that have the same relation to the claims.
+/// Violations of one property in which the same assumptions of the lock were exceeded, if any.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct StoredStanding {
@@ -84,7 +85,8 @@ pub struct MissingRuns {
 pub struct RowCounter {
     rows: Vec<StoredRow>,
     places: BTreeMap<(String, String), usize>,
-    /// The row of the last run. The next run usually belongs to it too.
+    /// The index of the previous run's scenario variant, cached because the next run usually has the same
+    /// one.
     last: usize,
 }
 
@@ -105,7 +107,8 @@ impl RowCounter {
         Some(self.last)
     }
 
-    /// Judges the rows. `partial` means that they are only a part of a sweep.
+    /// Compares each variant's counts with its expectations. `partial` means that the runs are only a part of
+    /// a sweep.
     pub fn finish(mut self, partial: bool) -> Vec<StoredRow> {
         self.rows.iter_mut().for_each(|row| row.judge(partial));
         self.rows
@@ -206,7 +209,7 @@ impl StoredRow {
         self.status = worst.unwrap_or_default().max(crashed).max(cut_short);
     }
 
-    /// Changes what is expected, and judges the row again.
+    /// Applies changes to this variant's expectations, and recomputes its status.
     pub fn accept(&mut self, changes: &[ExpectationChange]) {
         for change in changes.iter().filter(|change| change.variant == self.head.variant) {
             let expect = &mut self.head.expect;
@@ -221,7 +224,7 @@ impl StoredRow {
         self.judge(self.partial);
     }
 
-    /// The case of one seed, as `fencepost replay` accepts it.
+    /// The case id for a seed (`scenario/variant@seed`), as `fencepost replay` accepts it.
     pub fn typed(&self, seed: u64) -> String {
         format!("{}/{}@{seed}", self.of.called, self.head.variant)
     }

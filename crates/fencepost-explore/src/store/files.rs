@@ -36,7 +36,7 @@ pub struct Head {
     /// The start time as in RFC 3339. It is the only wall-clock time in the folder.
     pub started: String,
     pub asked: Asked,
-    /// The part of the sweep that was run here; `None` for all.
+    /// The part of a split sweep that this folder holds; `None` if it holds the whole sweep.
     pub partition: Option<Partition>,
     pub scenarios: Vec<ScenarioHead>,
     pub rows: Vec<RowHead>,
@@ -51,7 +51,7 @@ pub struct Asked {
     pub what: Vec<String>,
     pub lock: Option<String>,
     pub scenario: Option<String>,
-    /// The requested seeds; `None` uses those that each scenario declares.
+    /// The requested seeds; `None` to use each scenario's own number of seeds.
     pub seeds: Option<Seeds>,
 }
 
@@ -62,12 +62,12 @@ pub struct ScenarioHead {
     pub title: String,
     pub about: String,
     pub path: String,
-    /// How users name the scenario: by its id, or by its path if the id is not in the index.
+    /// The scenario's name on the command line: its id, or its path if it cannot be found by id.
     pub called: String,
     #[serde(with = "hex")]
     pub digest: u64,
     pub seeds: u64,
-    /// Whether its faults stay within all claims of the lock.
+    /// Whether the scenario limits its faults to what the lock claims to tolerate.
     pub within_claims: bool,
     /// A few words on what prevents the failure; empty if the file has none.
     #[serde(default, skip_serializing_if = "String::is_empty")]
@@ -75,7 +75,7 @@ pub struct ScenarioHead {
 }
 
 impl ScenarioHead {
-    /// Whether it shows a pattern or a workload. Its variants are not compared with those of other scenarios.
+    /// Whether the scenario is in the `patterns` folder, whose variants are not compared across scenarios.
     pub fn is_pattern(&self) -> bool {
         self.path.rsplit('/').nth(1) == Some(crate::catalogue::PATTERNS)
     }
@@ -132,7 +132,7 @@ pub struct Finished {
     pub exit: Exit,
 }
 
-/// One run: a line of `runs.jsonl`. The lines are sorted by row, and within a row by seed.
+/// One run: a line of `runs.jsonl`. Lines are grouped by scenario variant, and then sorted by seed.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct StoredRun {
@@ -174,18 +174,18 @@ pub struct StoredRun {
 #[serde(rename_all = "kebab-case")]
 pub struct StoredViolation {
     pub property: String,
-    /// Whether it is inside the claims, and if not, which assumptions were exceeded.
+    /// Whether the lock's assumptions held during the violation, and if not, which were exceeded.
     pub standing: Standing,
     pub at: Instant,
-    /// The number of the event that shows it.
+    /// The sequence number of the event at which the violation shows.
     pub event: u64,
-    /// The duration of the overlap, if two promises or beliefs overlapped. `None` for other
-    /// violations, and if the overlap lasted until the end.
+    /// How long two owners were granted the lock, or thought they held it, at the same time. `None` for other
+    /// violations, and if the overlap lasted until the end of the run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lasted: Option<Span>,
     /// A sentence about what went wrong.
     pub sentence: String,
-    /// A sentence that says whether it is inside the claims.
+    /// A sentence that says whether the lock promises to prevent this violation.
     pub excuse: String,
 }
 
@@ -194,7 +194,7 @@ pub struct StoredViolation {
 #[serde(rename_all = "kebab-case")]
 pub struct StoredUnclear {
     pub property: String,
-    /// The reason, as part of a sentence.
+    /// Why the verdict is unclear, as a sentence fragment.
     pub why: String,
     /// Whether the reason is a panic of the checker, which is a bug in fencepost.
     #[serde(default, skip_serializing_if = "is_false")]

@@ -65,7 +65,7 @@ pub(crate) fn is_folder_name(name: &str) -> bool {
 pub fn point_latest(reports: &Path, name: &str) -> Result<(), Refused> {
     let latest = reports.join(LATEST);
     if fs::symlink_metadata(&latest).is_ok_and(|found| !found.is_symlink()) {
-        // The user has created this file or folder, so it must not be replaced.
+        // Leave `latest` alone if it is not a symlink, because then the user created it.
         return Ok(());
     }
     link(reports, name, &latest).map_err(|error| cannot_write(&latest, &error))

@@ -1,4 +1,4 @@
-//! Converts a row of a sweep that was just run to its stored form.
+//! Converts the in-memory results of a scenario variant to their stored form.
 
 use super::count::{StoredExample, StoredProperty, StoredRow, StoredStanding};
 use super::files::{Head, StoredFault, StoredViolation};
@@ -6,8 +6,8 @@ use super::text_renderer::TextRenderer;
 use crate::{Opinion, PropertyTally, Row};
 
 impl StoredRow {
-    /// Converts a live result to the row that counting its stored runs would give. Panics if `head` does not
-    /// list its variant.
+    /// Converts a variant's in-memory results to the form they would have if read back from disk. Panics if
+    /// `head` does not list the variant.
     pub fn of(row: &Row, head: &Head, pen: &dyn TextRenderer) -> StoredRow {
         let is_it = |one: &&super::RowHead| one.scenario == row.scenario && one.variant == row.variant;
         let row_head = head.rows.iter().find(is_it).expect("the head is of the same selection");

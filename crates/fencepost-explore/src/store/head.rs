@@ -96,7 +96,7 @@ fn expected_of(chosen: &SelectedScenario, variant: &Variant, judged: &[String]) 
 }
 
 impl RowHead {
-    /// Describes a violation of this property in plain words, and in those of the workload if it has some.
+    /// Describes a violation of this property in plain words, using the workload's own terms if it has any.
     pub fn describe<'a>(&self, property: &'a str) -> &'a str {
         UseCase::describe(self.use_case.as_deref().and_then(UseCase::of), property)
     }

@@ -78,7 +78,7 @@ fn is_repeated(run: &StoredRun) -> bool {
     came_back && is_sample(lane_digest(&run.scenario, &run.variant), run.seed)
 }
 
-/// The runs that gave a different digest when they were repeated, in the order of rows.
+/// The runs that gave a different digest when they were repeated, ordered by scenario variant.
 fn differing(ends: &[&Finished], head: &Head) -> Vec<NotRepeated> {
     let mut all: Vec<NotRepeated> = ends.iter().flat_map(|end| end.not_repeated.clone()).collect();
     let place = |one: &NotRepeated| {
@@ -88,7 +88,7 @@ fn differing(ends: &[&Finished], head: &Head) -> Vec<NotRepeated> {
     all
 }
 
-/// The scenario, variant and seed of the first run with each kind of violation in each row.
+/// The scenario, variant and seed of each variant's first run with each kind of violation.
 fn first_violations(rows: &[StoredRow]) -> BTreeSet<(String, String, u64)> {
     let mut firsts = BTreeSet::new();
     for row in rows {
@@ -127,14 +127,15 @@ fn copy(from: &Path, to: &Path) -> Result<(), Refused> {
     Ok(())
 }
 
-/// The runs of all parts, sorted by row and seed.
+/// Reads the runs of all parts of a sweep, ordered by scenario variant and seed.
 struct InOrder {
     parts: Vec<Peekable<StoredRuns>>,
     /// The number of runs that were read from each part.
     read: Vec<u64>,
     places: BTreeMap<(String, String), usize>,
     last: Option<(usize, u64)>,
-    /// The row in which a run hung or ended the process. Its later runs are dropped, as on a single machine.
+    /// The index of the scenario variant in which a run hung or crashed the process. Its later runs are
+    /// dropped, as on a single machine.
     lost: Option<usize>,
 }
 
@@ -195,7 +196,7 @@ impl InOrder {
     }
 }
 
-/// The position of a run in the merged sweep: the index of its row, and its seed.
+/// A run's sort key in the merged sweep: the index of its scenario variant, and its seed.
 fn key_of(places: &BTreeMap<(String, String), usize>, run: &StoredRun) -> Result<(usize, u64), Refused> {
     let row = places.get(&(run.scenario.clone(), run.variant.clone())).ok_or_else(|| {
         let message = format!("`{}/{}` is stored and was not asked for", run.scenario, run.variant);

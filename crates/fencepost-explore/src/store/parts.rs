@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 /// At most this many missing parts are listed with their commands.
 const LISTED: usize = 8;
 
-/// Opens the parts in these folders. Each one is a part itself, or contains the folders of parts.
+/// Opens the parts of a split sweep. Each of `folders` holds either one part, or a subfolder per part.
 pub fn open_parts(folders: &[PathBuf]) -> Result<Vec<StoredSweep>, Refused> {
     let mut parts = Vec::new();
     for folder in folders {

@@ -19,11 +19,11 @@ pub struct Pruning {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KeepReason {
     New,
-    /// It has a file called `keep`.
+    /// The run's folder contains a file called `keep`.
     Marked,
     Latest,
     Written,
-    /// This build cannot read it, so it may belong to another version.
+    /// This build cannot read the stored run, which may come from another version of fencepost.
     Foreign,
 }
 
@@ -59,7 +59,7 @@ impl Pruning {
     /// Deletes the selected runs. Fails at the first folder that cannot be deleted.
     pub fn apply(&self) -> Result<(), Refused> {
         for dir in &self.goes {
-            // Renamed first, so that a half-deleted folder never looks like a stored run.
+            // Rename the folder first, so that a half-deleted one never looks like a stored run.
             let doomed = dir.with_extension("pruned");
             fs::rename(dir, &doomed).map_err(|error| cannot_delete(dir, &error))?;
             fs::remove_dir_all(&doomed).map_err(|error| cannot_delete(&doomed, &error))?;

@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 pub const RUN_FILE: &str = "run.json";
 /// The file with one run on each line.
 pub const RUNS_FILE: &str = "runs.jsonl";
-/// The folder that contains the folders of the cases.
+/// The subfolder that holds a folder for each stored example of a violation.
 pub(crate) const CASES: &str = "cases";
 /// The file that describes a case.
 pub(crate) const CASE_FILE: &str = "case.json";
@@ -26,13 +26,13 @@ pub struct StoredSweep {
     pub head: Head,
 }
 
-/// The rows of a stored sweep, counted from all its runs.
+/// The results of a stored sweep, aggregated by scenario variant.
 #[derive(Clone, Debug)]
 pub struct CountedSweep {
     pub rows: Vec<StoredRow>,
     /// Whether the last line was cut off while it was written. Such a line is ignored.
     pub torn: bool,
-    /// The requested runs that are missing, with one entry for each row that lacks any.
+    /// The requested runs that are missing, with one entry for each incomplete scenario variant.
     pub missing: Vec<MissingRuns>,
     /// The number of stored runs, including those that were not completed.
     pub runs: u64,
@@ -75,13 +75,13 @@ impl StoredSweep {
         }
     }
 
-    /// Reads all runs, judges the rows, and finds out what is missing.
+    /// Reads all runs, compares each variant's results with its expectations, and lists the missing runs.
     pub fn count_runs(&self) -> Result<CountedSweep, Refused> {
         self.count_runs_with(&mut |_, _| {})
     }
 
-    /// Like [`count_runs`](StoredSweep::count_runs), and calls `see` with each run and the index of its row. So a
-    /// caller that needs more than the counts reads the runs only once.
+    /// Like [`count_runs`](StoredSweep::count_runs), but also passes each run and the index of its scenario
+    /// variant to `see`. This saves the caller a second pass over the file.
     pub fn count_runs_with(&self, see: &mut dyn FnMut(usize, &StoredRun)) -> Result<CountedSweep, Refused> {
         let mut counted = RowCounter::new(&self.head);
         let mut there: Vec<Seen> = self.head.rows.iter().map(|_| Seen::default()).collect();

@@ -65,7 +65,7 @@ impl StoredRun {
         }
     }
 
-    /// The line of the run in the file, with the line break.
+    /// Serialises the run as a line of `runs.jsonl`, including the line break.
     pub(crate) fn line(&self) -> Vec<u8> {
         let mut line = serde_json::to_vec(self).expect("a stored run has no maps with odd keys");
         line.push(b'\n');

@@ -4,9 +4,9 @@
 //! the files do not depend on the threads. A thread that is far ahead of the slowest one waits, which bounds
 //! the memory for buffered chunks.
 //!
-//! If the process is killed at any moment, the folder has a head, complete lines (except perhaps
-//! for the last one) and complete cases. If the disk is full, the sweep stops, and the folder is
-//! never marked as finished.
+//! If the process is killed at any moment, the folder has a `run.json`, complete lines (except perhaps the
+//! last) and complete cases. If the disk is full, the sweep stops, and the folder is never marked as
+//! finished.
 
 use super::files::{Finished, Head, STORE_FORMAT};
 use super::read::{RUN_FILE, RUNS_FILE, StoredSweep};
@@ -27,7 +27,7 @@ pub(crate) const WRITING: &str = "writing";
 
 pub struct Store {
     pub dir: PathBuf,
-    /// Writes the sentences and drawings.
+    /// Renders the descriptions and diagrams of stored violations.
     pub(crate) pen: Box<dyn TextRenderer>,
     /// Selects the scenarios whose runs are stored with measurements.
     pub(crate) measured: MeasurementScope,
@@ -54,8 +54,8 @@ struct State {
     next: u64,
     /// Chunks that arrived out of order and wait for earlier ones.
     waiting: BTreeMap<u64, Vec<u8>>,
-    /// Lines to insert before a chunk. They record a run that hangs or ends the process, after the other runs
-    /// of its variant.
+    /// Extra lines, keyed by the chunk of runs that they precede. Each records a run that hangs or crashes
+    /// the process.
     before: BTreeMap<u64, Vec<u8>>,
     runs: u64,
     /// The first error. Nothing is written after it.
@@ -162,7 +162,7 @@ impl Store {
         self.state().failed.get_or_insert(refused);
     }
 
-    /// Writes everything that is left, after the last chunk has come.
+    /// Writes all buffered lines. Call this after the last chunk of runs has been submitted.
     pub(crate) fn close_runs(&self) {
         let mut state = self.state();
         let waiting = std::mem::take(&mut state.waiting);
@@ -231,7 +231,7 @@ fn clear_own(dir: &Path, token: &str) -> Result<(), Refused> {
     if Store::is_begun_by(dir, token) || has_no_head() { clear(dir) } else { Ok(()) }
 }
 
-/// Empties a folder with an unfinished part, if `head` describes the same part.
+/// Empties the folder if it holds an unfinished attempt at the part of the sweep that `head` describes.
 fn clear_unfinished(dir: &Path, head: &Head) -> Result<(), Refused> {
     let Ok(StoredSweep { head: found, .. }) = StoredSweep::open(dir) else { return Ok(()) };
     let is_same = found == Head { started: found.started.clone(), ..head.clone() };

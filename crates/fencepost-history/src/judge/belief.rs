@@ -5,12 +5,11 @@
 //! overlap. An acquire of unknown outcome starts no belief. For the end of a belief, it does not
 //! matter whether the release succeeded.
 //!
-//! **Expired deadlines leave no line.** An owner that obeys its deadline stops believing without
-//! logging anything. So an overlap is *unclear* if the first lease had run out, if its release did
-//! not succeed and nobody knows the lease, or if its owner fell silent and may have died. An owner
-//! that still reads or writes under the lock shows that it still believes. If the history also
-//! tells what the service granted, its recorder saw everything, and a missing end means that the
-//! belief went on.
+//! **Expired deadlines are not logged.** An owner that obeys its deadline stops using the lock silently. So
+//! an overlap is *unclear* if the first owner's lease had run out, if its release did not succeed and the
+//! lease is unknown, or if it fell silent and may have died. A later read or write shows that it still
+//! thought it held the lock. A history that includes the service's grants is taken to be complete: there, a
+//! belief lasts until its end is logged.
 //!
 //! Takes one pass; memory grows with the number of owners.
 
@@ -30,11 +29,11 @@ pub(super) struct Beliefs<F> {
     kind: TenureRules,
     rules: HistoryRules,
     believers: BTreeMap<HistoryOwnerId, Belief>,
-    /// Owners with an open belief that no other one has overlapped yet.
+    /// Owners that think they hold the lock, and have not yet overlapped with another holder.
     live: Vec<HistoryOwnerId>,
-    /// Beliefs that ended so recently that the clock error may hide an overlap.
+    /// Holders that gave up the lock so recently that clock error may hide an overlap with the next one.
     recent: Vec<Belief>,
-    /// Whether the recorder logged every end of a belief.
+    /// Whether the history records every time that an owner stops thinking it holds the lock.
     is_complete: bool,
     opinion: HistoryVerdict,
     flaw: PhantomData<F>,
@@ -46,14 +45,14 @@ struct Belief {
     count: u32,
     acquired: CitedEvent,
     renewed: Option<i64>,
-    /// The call of its release, or the notice of its loss.
+    /// When the owner called release, or was told that it had lost the lock.
     ended: Option<(Stamp, Action)>,
     /// Its last read or write under the lock.
     used: Option<CitedEvent>,
     intruder: Option<Intruder>,
 }
 
-/// The evidence for the end of a belief.
+/// How the history shows that an owner stopped thinking it held the lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum EndEvidence {
     /// A notice of loss, or a successful release: until then the owner really held the lock.
@@ -62,7 +61,7 @@ enum EndEvidence {
     Tried,
     /// A successful release that was logged only when it returned.
     Bare,
-    /// No end was logged.
+    /// Neither a release nor a loss of the lock was logged.
     Silent,
 }
 
@@ -89,7 +88,7 @@ impl<F: FlawChoice> Beliefs<F> {
                     belief.renewed = belief.renewed.max(renewal::<F>(event));
                 }
             }
-            // A refused operation also shows that its owner still believes.
+            // Even a refused operation shows that its owner still thinks it holds the lock.
             (Action::GuardedRead | Action::GuardedWrite | Action::Charge, _) => self.used(event),
             (Action::Release, Phase::Invoke) => {
                 if let Some(belief) = self.believers.get_mut(&event.who)
@@ -162,7 +161,8 @@ impl<F: FlawChoice> Beliefs<F> {
 
     fn used(&mut self, event: &HistoryEvent) {
         let Some(belief) = self.believers.get_mut(&event.who) else { return };
-        // A write sent under an earlier tenure of the same owner has another token.
+        // Ignore an operation with a different fencing token: the owner sent it during an earlier hold of the
+        // lock.
         let is_of_this = event.token.is_none_or(|token| belief.acquired.token.is_none_or(|own| own == token));
         if is_of_this && belief.ended.is_none() {
             belief.used = Some(CitedEvent::of(event));
@@ -192,7 +192,7 @@ impl<F: FlawChoice> Beliefs<F> {
         }
     }
 
-    /// Reports an overlap if a conflicting belief began before this one ended.
+    /// Reports an overlap if a conflicting owner got the lock while this one still thought it held it.
     fn settle(&mut self, belief: &Belief, event: &HistoryEvent, how: EndEvidence) {
         let Some(intruder) = belief.intruder else { return };
         let (came, error) = (intruder.acquired.stamp, self.rules.error());
@@ -247,7 +247,7 @@ impl<F: FlawChoice> Beliefs<F> {
     }
 }
 
-/// Whether a new belief conflicts with an older one that may not have ended yet.
+/// Whether a new holder conflicts with an earlier one that may still think it holds the lock.
 fn meets(belief: &Belief, new: &Belief, error: i64) -> bool {
     let is_over = belief.ended.is_some_and(|(ended, _)| !nearly(ended, new.acquired.stamp, error));
     !(is_over || belief.shared && new.shared)

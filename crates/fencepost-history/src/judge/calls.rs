@@ -57,7 +57,7 @@ impl Calls {
     }
 }
 
-/// Marks a refused call. No event has this number.
+/// A sentinel value that marks a call as refused.
 const REFUSED: Stamp = Stamp { n: u64::MAX, line: 0, at: None };
 
 fn call(event: &HistoryEvent, invoked: Stamp, returned: Option<Stamp>) -> Call {

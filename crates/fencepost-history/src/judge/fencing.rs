@@ -55,7 +55,8 @@ impl Fencing {
     }
 
     pub fn say(&mut self, opinion: HistoryVerdict) {
-        // The clock error may have swapped the two events.
+        // Downgrade the violation to "unclear" if clock error could have reversed the order of the two
+        // acquires.
         let opinion = match opinion {
             HistoryVerdict::Violated(mut example)
                 if self.error > 0

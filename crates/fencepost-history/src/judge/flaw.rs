@@ -60,24 +60,24 @@ flaws! {
     RefusedReleaseGivesBack,
     /// An owner without a permit may return one.
     ForgivesPermits,
-    /// The open call with the latest deadline is placed first, not the one with the earliest.
+    /// Linearizes the pending call that returns last, instead of the one that returns first.
     LatestDeadline,
-    /// Open calls of unknown outcome are never placed.
+    /// Wrongly assumes that calls with an unknown outcome never take effect.
     NoUnknowns,
     /// The lease runs from the reply, not from the call.
     LeaseFromReply,
     ExtensionIgnored,
-    /// A release of unknown outcome proves that the tenure still existed.
+    /// Wrongly treats a release with an unknown outcome as proof that the lock was still held.
     TriedIsDone,
-    /// A belief lasts until its release has returned.
+    /// Wrongly assumes that an owner thinks it holds the lock until its release returns.
     BelievesPastRelease,
     BelievesPastLease,
     /// The clock error is ignored.
     TrustsClocks,
-    /// A tenure that ended within the clock error is forgotten.
+    /// Ignores holders that released so recently that clock error may hide an overlap.
     ForgetsRecentEnds,
     IgnoresReads,
-    /// An element is known only from its add, not from reads.
+    /// Ignores reads as evidence that an element was in the set.
     KnownByAddOnly,
     /// Reads are ordered by their returns, not by their invocations.
     ReadsByReturn,

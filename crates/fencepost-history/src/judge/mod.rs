@@ -45,7 +45,7 @@ use std::collections::BTreeMap;
 use tenures::{TenureRules, Tenures};
 use tokens::Tokens;
 
-/// The property reported for models that are judged as a whole.
+/// The property name for models that get a single linearizability verdict.
 const LINEARIZABLE: &str = "linearizable";
 
 /// Judges a history, event by event. The type parameter is for tests only: see [`flaw`].
@@ -58,7 +58,7 @@ pub struct HistoryJudge<F: FlawChoice = Sound> {
 
 struct LockJudge<F> {
     judge: Algorithm<F>,
-    /// `None` if the history cannot show when owners believed.
+    /// Checks whether two owners thought they held the lock at once; `None` if the history cannot show that.
     beliefs: Option<Box<Beliefs<F>>>,
     service: Option<ServiceGrants>,
     tokens: Tokens,
@@ -220,7 +220,7 @@ fn set_verdict(
     }
 }
 
-/// The rules for the tenures of a model; `None` if it has none.
+/// The rules for holding a lock in this model; `None` if the model is not a lock with an owner.
 fn tenure_rules(model: Model) -> Option<TenureRules> {
     let kind = |depth, fenced, shared| Some(TenureRules { depth, fenced, shared });
     match model {
@@ -246,8 +246,8 @@ fn whole<F: FlawChoice>(rules: &HistoryRules, key: ObjectId, calls: &[calls::Cal
     judge_ownerless::<F>(key, permits, calls)
 }
 
-/// Searches for a legal order if one pass could not decide. The search ignores leases and losses.
-/// If these may explain why it finds no order, the verdict stays unclear.
+/// Searches for a linearization if the one-pass check was inconclusive. The search ignores expired and lost
+/// locks, so the verdict stays unclear if those could explain its failure.
 fn decide(rules: &HistoryRules, rows: &mut [PropertyVerdict], whole: Calls) {
     let is_open =
         |row: &PropertyVerdict| matches!(row.opinion, HistoryVerdict::Unclear(Uncertainty::NeedsSearch(_)));

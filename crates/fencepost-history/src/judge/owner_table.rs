@@ -28,7 +28,8 @@ impl<T: Default> OwnerTable<T> {
         self.pages.get(&(who.0 / PAGE)).map(|page| &page[(who.0 % PAGE) as usize])
     }
 
-    /// All entries on the pages in use, ordered by owner. Some may never have been asked for.
+    /// All entries on allocated pages, ordered by owner. Includes default entries for owners that were never
+    /// looked up.
     pub fn iter_mut(&mut self) -> impl Iterator<Item = (HistoryOwnerId, &mut T)> {
         self.pages.iter_mut().flat_map(|(page, entries)| {
             (0..PAGE)

@@ -1,9 +1,8 @@
 //! Judges mutexes and semaphores that anybody may release. A mutex is treated as a single permit.
 //!
-//! **Algorithm.** Do nothing when a call begins. When a call returns that has no place in the order
-//! yet, place it if it is legal now. If it is not, first place the open call of the opposite kind
-//! that returns earliest; calls of unknown outcome come last. If there is no such call, no order is
-//! legal.
+//! **Algorithm.** Build the linearization lazily. When a call returns that is not linearized yet, append it
+//! if that is legal. Otherwise, first append the pending call of the opposite kind (acquire or release) that
+//! returns earliest; calls of unknown outcome come last. If there is none, the history is not linearizable.
 //!
 //! **Proof.** By induction over returns, with the invariant that some legal order begins with our
 //! prefix. The *deadline* of a call is its return. Calls of one kind are interchangeable, and all

@@ -1,10 +1,10 @@
-//! Searches for a legal order of the calls, within a budget of steps.
+//! Searches for a linearization of the calls, up to a limit on the number of steps.
 //!
-//! **Algorithm.** Go from return to return. A *configuration* is a state of the object, the open
-//! calls that have a place in the order, and the number of placed calls of each kind with an
-//! unknown outcome. When a call returns, each configuration in which it has no place is extended by
-//! every sequence of open calls that ends with it. If no configuration is left, no order is legal.
-//! If the budget is spent, the result is unknown.
+//! **Algorithm.** Process the returns in order. A *configuration* consists of the object's state, the pending
+//! calls that are already linearized, and how many unknown-outcome calls of each kind are. When a call
+//! returns, each configuration that lacks it is extended by every sequence of pending calls that ends with
+//! it. If no configuration is left, the history is not linearizable. If the step limit is reached, the result
+//! is unknown.
 //!
 //! **Proof.** A call need not be placed before some return demands it (just-in-time linearization),
 //! so these are all orders. Calls of unknown outcome have no deadline. Those of one kind are
@@ -27,7 +27,7 @@ use std::collections::{BTreeMap, VecDeque};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SearchResult {
     Order,
-    /// No order is legal once the call with this index has returned.
+    /// The history stops being linearizable when the call with this index returns.
     NoOrder(usize),
     Budget,
 }
@@ -131,7 +131,7 @@ impl Search<'_> {
     /// the step budget is used up.
     fn place_at_return(&mut self, place: usize) -> Option<bool> {
         let (mut next, mut seen) = (Vec::new(), Frontier::default());
-        // First in, first out, so that configurations with fewer unknown outcomes come first.
+        // Search breadth-first, so that states that use fewer unknown-outcome calls are found first.
         let mut queue = VecDeque::new();
         for mut configuration in std::mem::take(&mut self.configurations) {
             configuration.used.resize(self.kinds.len(), 0);

@@ -10,9 +10,9 @@
 //! counts fit, this order is legal; if not, none is. The assumptions are those of
 //! [`tenures`](super::tenures).
 //!
-//! **In a stream.** A release is assumed to succeed when it is called. For each open release, the
-//! highest count since then is kept. If the release is refused, its permit was out all along, and
-//! that count was one higher.
+//! **Streaming.** A release is assumed to succeed as soon as it is called. The peak number of held permits is
+//! tracked until it returns. If it is refused, its permit was held all along, so the true peak was one
+//! higher.
 //!
 //! Source: our own argument. Tests compare it with a complete search.
 

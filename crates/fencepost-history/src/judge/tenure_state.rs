@@ -15,8 +15,8 @@ pub(super) struct Owner {
     pub open: u32,
     /// Whether one of its calls had an unknown outcome.
     pub unknown: bool,
-    /// Whether the owner made further calls after an unknown outcome, or two calls at once. The proof in
-    /// `tenures` does not hold for such an owner.
+    /// Whether the owner made further calls after an unknown outcome, or two calls at once. The one-pass
+    /// check cannot prove a violation by such an owner.
     pub went_on: bool,
     /// Whether it was told that it lost the lock. A release after that is not a violation.
     pub reported: bool,
@@ -32,40 +32,40 @@ pub(super) struct Tenure {
     pub token: Option<u64>,
     pub releasing: Option<Stamp>,
     pub intruder: Option<Intruder>,
-    /// The first overlapping tenure whose start the clock error cannot explain. Only set if it can explain
-    /// that of `intruder`.
+    /// The first overlapping holder that clock error cannot explain. Only set if the overlap with the first
+    /// one, `intruder`, may be due to clock error.
     pub second: Option<Intruder>,
     pub bad_token: Option<BadToken>,
     /// Whether its lease may have run out before its acquire returned.
     pub late: bool,
     /// Owners whose tenures it overlaps, if it is unclear which grant came first.
     pub overlaps_with: Vec<HistoryOwnerId>,
-    /// Violations that count only if this tenure is shown to have existed when its acquire
-    /// returned.
+    /// Suspected violations that only count once the history proves that this owner still held the lock when
+    /// its acquire returned.
     pub possible_violations: Vec<PossibleViolation>,
 }
 
-/// A possible violation by a tenure.
+/// A suspected violation that later events may confirm.
 #[derive(Clone, Debug)]
 pub(super) enum PossibleViolation {
     Grant(CounterExample),
     Token(CounterExample),
 }
 
-/// A tenure that began while another one was open.
+/// An owner that acquired the lock before the previous holder was known to have given it up.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Intruder {
     pub acquired: CitedEvent,
-    /// Whether the lease of the other tenure had run out by then.
+    /// Whether the previous holder's lease had run out when this owner got the lock.
     pub ran: LeaseState,
-    /// Whether its own lease may have run out before its acquire returned.
+    /// Whether this owner's lease may have run out before its acquire returned.
     pub late: bool,
-    /// Whether it was certainly granted after the other one: it was requested later, or is shown to
-    /// have existed later. Otherwise it may be an earlier grant whose reply came late.
+    /// Whether this owner was certainly granted the lock after the holder that it overlaps. If not, it may
+    /// have had an earlier grant whose reply was delayed.
     pub is_later: bool,
 }
 
-/// Whether a lease had run out. It is unknown if the clock error leaves it open.
+/// Whether a lease had run out. Clock error can make this impossible to tell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum LeaseState {
     On,
@@ -83,7 +83,7 @@ pub(super) enum End {
     Bare,
     /// Ended when the owner was notified that it had lost the lock.
     Lost(Stamp),
-    /// No end was logged.
+    /// Neither a release nor a loss of the lock was logged.
     Silent,
 }
 

@@ -1,4 +1,4 @@
-//! Judges the tokens of numbered tenures: a larger number must have a larger token.
+//! Checks fencing tokens in histories that number their grants: a later grant must have a larger token.
 //!
 //! **Rule.** Ordered by the numbers of their tenures, tokens increase, and each tenure has one
 //! token. So an owner that learns its token late is still compared at the right place.

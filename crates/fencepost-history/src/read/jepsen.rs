@@ -15,8 +15,8 @@
 //! files record this under the processes `:service`, `:owner`, `:resource` and `:provider`, with a
 //! `:client` in each value. Other tools skip them, as they skip a nemesis.
 //!
-//! Nothing is corrected. If a harness logs an acquire that timed out as `:fail`, it says that its
-//! client did not use the lock, and is believed.
+//! Outcomes are taken at face value. If a harness logs a timed-out acquire as `:fail`, its client is assumed
+//! not to have used the lock.
 
 use super::super::event::{Action, Atom, CallValue, HistoryEvent, Phase, Stamp};
 use super::super::names::{HistoryOwnerId, NameTable, ObjectId};
@@ -29,7 +29,7 @@ use super::{ReadError, Skipped, log};
 use std::collections::BTreeMap;
 use std::io::BufRead;
 
-/// Processes that make no calls, but record what they saw.
+/// The names of pseudo-processes whose records are observations instead of client calls.
 const OBSERVERS: [&str; 4] = ["service", "owner", "resource", "provider"];
 
 enum Records<R> {
@@ -263,7 +263,7 @@ impl Translator {
             value = self.value(stamp.line, action, found)?;
         }
         if phase == Phase::Info {
-            // Jepsen never reuses a process number after an `:info`.
+            // Forget the process, because Jepsen never reuses its number after an `:info`.
             self.clients.remove(&process);
         }
         let (invoked, tenure) = (Some(invoked), holding);
@@ -298,7 +298,8 @@ impl Translator {
         self.name(line, &process.to_string())
     }
 
-    /// The client that a value names. It is remembered for the process and the uid.
+    /// Extracts the client name from a record's value, and remembers it for later records with the same
+    /// process or uid.
     fn named(&mut self, line: u64, process: i64, value: &Form) -> Result<Option<HistoryOwnerId>, ReadError> {
         let Some(client) = value.get("client").and_then(Form::name) else { return Ok(None) };
         let who = self.name(line, client)?;

@@ -134,9 +134,9 @@ impl<'a> Reader<'a> {
         self.format
     }
 
-    /// Whether one recorder stamped all lines, so that their order is the true one. This is always
-    /// so for Jepsen, which writes its histories in one place. Our own lines come from many
-    /// recorders, unless their header says otherwise. Fails if the first record cannot be read.
+    /// Whether all timestamps come from one clock, so that the lines are in their true order. Always true for
+    /// Jepsen files; fencepost's JSON Lines must declare it in their header. Fails if the first record cannot
+    /// be read.
     pub fn is_one_clock(&mut self) -> Result<bool, ReadError> {
         self.look_ahead(|_| Some(()))?;
         Ok(match &self.importer {
@@ -185,9 +185,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Guesses the model from the first events; `None` if that is not safe. A lock in a Jepsen file
-    /// may follow any of several models, with different verdicts. So it is guessed only if our own
-    /// observations are in the file.
+    /// Guesses the model (mutex, register and so on) from the first events; `None` if it is ambiguous. A lock
+    /// in a Jepsen file fits several models, so it is only guessed if fencepost exported the file.
     pub fn guess_model(&mut self) -> Result<Option<Model>, ReadError> {
         let lock = |is_shared: bool| Some(if is_shared { Model::Rw } else { Model::Fenced });
         let is_shared = |event: &HistoryEvent| {

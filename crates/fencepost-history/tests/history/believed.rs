@@ -5,7 +5,7 @@ use super::generate::push;
 use fencepost_history::{Action, CallValue, HistoryEvent, LeaseTerm, Phase, Stamp};
 use fencepost_model::Span;
 
-/// Inserts notices of loss at random places.
+/// Inserts "lock lost" events at random positions.
 pub fn with_losses(events: Vec<HistoryEvent>, chance: &mut Chance) -> Vec<HistoryEvent> {
     let mut reported: Vec<HistoryEvent> = Vec::new();
     let mut places: Vec<Stamp> = Vec::new();
@@ -25,14 +25,15 @@ struct Belief {
     who: u32,
     shared: bool,
     from: u64,
-    /// The number of the event that ends it; the maximum if there is none.
+    /// The number of the event at which the owner stops thinking that it holds the lock; `u64::MAX` if it
+    /// never does.
     until: u64,
-    /// The time from which the owner may have stopped believing unnoticed.
+    /// The earliest time at which the owner may have given up the lock without logging it.
     may_end: Option<i64>,
     expires: Option<i64>,
 }
 
-/// Whether no conflicting beliefs overlap. `None` if that depends on something that nobody logged.
+/// Whether no two conflicting owners thought they held the lock at once; `None` if the log cannot decide it.
 pub fn truth(events: &[HistoryEvent], lease: LeaseTerm) -> Option<bool> {
     let beliefs: Vec<Belief> = events.iter().filter_map(|event| belief(events, event, lease)).collect();
     let mut truth = Some(true);

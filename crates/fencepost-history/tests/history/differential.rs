@@ -5,7 +5,8 @@ use super::compare::{VerdictCounts, compare, is_wrong, says, truth};
 use super::generate::{FAMILIES, history};
 use fencepost_history::judge::flaw::{Flaw, FlawChoice, Mutant};
 
-/// The first history that exposes a flaw, among `limit` histories of each family.
+/// Finds the first random history that exposes the planted checker bug `F`, trying `limit` histories of each
+/// kind.
 fn caught<F: FlawChoice>(limit: u64) -> Option<(&'static str, u64)> {
     (0..limit).find_map(|number| {
         FAMILIES.iter().find_map(|family| {

@@ -63,8 +63,8 @@ pub fn history(chance: &mut Chance) -> Vec<HistoryEvent> {
     events
 }
 
-/// Whether no element was missing after it was known, and none was read twice. `None` if no element
-/// was stable.
+/// Whether no read missed an element known to be in the set, or returned one twice. `None` if the last read
+/// saw no element.
 pub fn truth(events: &[HistoryEvent]) -> Option<bool> {
     let reads: Vec<(u64, u64, &[Atom])> = events
         .iter()

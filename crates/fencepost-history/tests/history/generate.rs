@@ -131,7 +131,7 @@ fn calls(model: Model, family: &Family, chance: &mut Chance) -> Vec<HistoryEvent
     let mut made = 0;
     for _ in 0..80 {
         let who = chance.below(owners as u64) as usize;
-        // A lease runs out, and nobody is told.
+        // Occasionally expire a lease without logging it.
         if family.lease != LeaseTerm::Never && chance.percent(3) {
             service.has[who] = 0;
         }
@@ -159,7 +159,7 @@ fn calls(model: Model, family: &Family, chance: &mut Chance) -> Vec<HistoryEvent
                 if chance.percent(15) {
                     (phase, token, result) = (Phase::Info, None, value);
                     silent[who] = !family.outlives;
-                    // A process that dies logs nothing.
+                    // Sometimes omit the call's completion, as if the process had crashed.
                     if chance.percent(30) && !family.outlives {
                         continue;
                     }

@@ -25,7 +25,7 @@ fn history(calls: u64, chance: &mut Chance) -> Vec<HistoryEvent> {
         if chance.percent(2) {
             call(who, Action::Release, Phase::Info, None);
         }
-        // Repeat the release until it is known to have succeeded. The first one had no effect.
+        // Occasionally add a release that has an unknown outcome and no effect, before the one that succeeds.
         call(who, Action::Release, Phase::Ok, None);
     }
     events

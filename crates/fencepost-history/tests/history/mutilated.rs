@@ -38,7 +38,7 @@ fn endless(head: &str, piece: &'static [u8], bytes: u64) -> impl std::io::BufRea
     BufReader::new(head.chain(Again(piece, 0).take(bytes)))
 }
 
-/// Without the limits, each of these would fill the memory or overflow the stack.
+/// Files designed to exhaust memory or overflow the stack are rejected, with the offending line number.
 #[test]
 fn hostile_files_are_refused_at_their_line() {
     let cases: [(&str, &'static [u8], u64, &str); 9] = [

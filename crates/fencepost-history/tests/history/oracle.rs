@@ -72,7 +72,7 @@ fn retimed(events: &[HistoryEvent], shift: impl Fn(HistoryOwnerId) -> i64) -> Ve
 
 enum Expiry {
     Never,
-    /// Nanoseconds since its last acquire or extension was called.
+    /// The lock expires this many nanoseconds after its last acquire or extension was called.
     After(i64),
     Anytime,
 }
@@ -121,7 +121,7 @@ fn ops(events: &[HistoryEvent]) -> Vec<Op> {
             (Action::Read, CallValue::One(value)) => Kind::Read(number(*value)),
             (Action::Write, CallValue::One(value)) => Kind::Write(number(*value)),
             (Action::Cas, CallValue::Pair(old, new)) => Kind::Cas(number(*old), number(*new)),
-            // A read with an unknown result proves nothing.
+            // Skip reads with an unknown result, because they do not constrain the order.
             _ => continue,
         };
         let token = last.token.map_or(0, |token| token as i64);
@@ -139,7 +139,8 @@ fn expiries(ops: &mut Vec<Op>, events: &[HistoryEvent], lease: i64) {
             continue;
         }
         let mut renewed = clock(ops[place].from);
-        // The calls of one owner are in their true order.
+        // Scan this owner's later calls for extensions of the lease. One owner's calls are always in their
+        // true order.
         for later in place + 1..ops.len() {
             if ops[later].who != ops[place].who {
                 continue;

@@ -186,7 +186,8 @@ fn each_of_the_three_views_is_judged_by_its_own_lines() {
     assert!(!is_broken(&told_in_time, "exclusive-belief"));
 }
 
-/// Nothing is logged when a deadline passes, so the owner may already have given up the lock.
+/// An overlap after the first owner's lease has run out is "unclear", because that owner may have given up
+/// the lock without logging it.
 #[test]
 fn a_belief_past_the_lease_is_unclear() {
     let text = r#"{"t": 0, "who": "a", "op": "acquiring"}
@@ -206,8 +207,8 @@ fn a_belief_past_the_lease_is_unclear() {
     assert!(matches!(by(&reported, 50), Some(HistoryVerdict::Violated(_))));
 }
 
-/// The first leader's renewal has an unknown outcome. It still writes after somebody else got the
-/// lock, so it still thinks that it leads.
+/// An owner that writes after somebody else got the lock violates `exclusive-belief`, even if its last
+/// renewal had an unknown outcome.
 #[test]
 fn who_still_writes_still_believes() {
     let text = r#"{"history": "fencepost", "version": 1, "clocks": "one"}
@@ -429,7 +430,7 @@ fn a_refused_release_keeps_its_permit() {
     assert_eq!(judged(&text(":fail"), strict("semaphore:2")).worst(), &HistoryVerdict::Holds);
 }
 
-/// `a` extended its lease of 10 s at 8 s. So it still believed when `b` got the lock at 12 s.
+/// `a` extends its 10 s lease at 8 s, so it still thinks it holds the lock when `b` gets it at 12 s.
 #[test]
 fn an_extension_prolongs_the_belief() {
     let text = |extension: &str| {

@@ -1,4 +1,4 @@
-//! Reads whole histories.
+//! Test helpers that read a whole history.
 
 use fencepost_history::HistoryEvent;
 use fencepost_history::read::{Format, ReadError, Reader};

@@ -1,5 +1,6 @@
-//! The resource that locks protect: one register for each lock, behind a gate. It is a pure state
-//! machine that decides on requests in the order in which they arrive.
+//! The resource that locks protect: one versioned register per lock. A *gate*, such as a fencing-token check,
+//! accepts or refuses each request. The resource is a pure state machine that handles requests in arrival
+//! order.
 //!
 //! Most gates check a request and carry it out in one step, in [`Resource::check`]. The flawed
 //! [`Gate::TokenTwoStep`] lets some time pass between the two. There, `check` only lets a write
@@ -24,8 +25,8 @@
 //! - A rollback discards all writes, including the tokens that the gate stored. So does closing
 //!   the connection: [`Resource::connection_closed`].
 //!
-//! A transaction concerns the row of one lock. Within a transaction, a two-step gate checks and
-//! writes while the row is locked, which makes it one step.
+//! A transaction touches only the row of one lock. The row stays locked from the check to the write, so even
+//! `Gate::TokenTwoStep` is atomic in a transaction.
 //!
 //! # A provider
 //!
@@ -120,13 +121,13 @@ pub enum ResourceReply {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ResourceResult {
-    /// The gate's decision or the commit's effect. `None` if a duplicate request only got its earlier reply
-    /// again, or if a transaction ended without writes.
+    /// The operation to report to the checkers. `None` if a duplicate request got a cached reply, or if a
+    /// transaction ended without writes.
     pub decided: Option<Decision>,
     pub reply: ResourceReply,
 }
 
-/// A decision of the gate, or the effect of a commit.
+/// An operation on the resource, and whether it was accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Decision {
     pub access: Access,
@@ -136,16 +137,17 @@ pub struct Decision {
 /// The state of a request after [`Resource::check`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CheckResult {
-    /// It was carried out or refused.
+    /// The request was carried out or refused.
     Ruled(ResourceResult),
-    /// A two-step gate let the write through. [`Resource::write`] has to follow.
+    /// The write passed a non-atomic token check. The caller must apply it later with [`Resource::write`].
     LetThrough,
     /// It waits for a row that another transaction has locked. [`Resource::next_ready`] returns it
     /// when its turn comes.
     Waits(Ticket),
 }
 
-/// The registers and their gate. The tokens that the gate stores are as durable as the registers.
+/// The data that the locks protect, one register per lock. The fencing tokens that it has seen are as durable
+/// as the data.
 #[derive(Clone, Debug)]
 pub struct Resource {
     gate: Gate,
@@ -189,8 +191,8 @@ impl Resource {
         }
     }
 
-    /// Carries out a write that a two-step gate has let through, whatever has happened since. Only
-    /// used outside transactions, which need no second step.
+    /// Applies a write that passed a non-atomic token check earlier, without checking it again. Not used in
+    /// transactions.
     pub fn write(&mut self, request: ResourceRequest) -> ResourceResult {
         self.rows[request.lock.index()].write(self.gate, request)
     }

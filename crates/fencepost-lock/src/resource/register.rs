@@ -1,4 +1,4 @@
-//! The register of a lock, and the rules by which each gate decides on requests for it.
+//! The versioned value that a lock protects, and the checks (gates) that accept or refuse requests for it.
 
 use super::{Decision, ResourceReply, ResourceRequest, ResourceResult};
 use fencepost_model::{Access, Gate, Site, Token};
@@ -38,8 +38,8 @@ impl Register {
         *self = Register { written, ..staged };
     }
 
-    /// Returns the reply if the gate stops the request. Otherwise stores the request's token, if the gate
-    /// tracks it. Within a transaction, `base` is the committed register.
+    /// Checks a request, and returns the reply if it must not be applied. Otherwise records its fencing
+    /// token, if `gate` tracks it. Within a transaction, `base` is the committed register.
     pub fn check(
         &mut self,
         base: Option<&Register>,
@@ -128,7 +128,7 @@ impl Register {
     }
 }
 
-/// Gives an earlier answer again, without a new decision.
+/// Answers a duplicate request with the earlier reply, without reporting a new operation.
 fn repeat(reply: ResourceReply) -> ResourceResult {
     ResourceResult { decided: None, reply }
 }

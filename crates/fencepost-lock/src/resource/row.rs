@@ -1,5 +1,5 @@
-//! The row of a lock: its committed register, the writes of one open transaction, and the requests
-//! that wait for it.
+//! The database row that a lock protects: its committed value, one open transaction's writes, and the
+//! requests blocked on it.
 
 use super::register::Register;
 use super::{CheckResult, ResourceRequest, ResourceResult, Ticket, TransactionId};
@@ -24,7 +24,7 @@ pub(super) struct Staged {
     parent: Option<u64>,
 }
 
-/// Whether a request changes the row. A read does if the gate stores its token.
+/// Whether a request modifies the row. Even a read does if the resource records its fencing token.
 fn writes(gate: Gate, request: &ResourceRequest) -> bool {
     request.act.parent().is_some() || gate.counts_reads()
 }
@@ -50,7 +50,7 @@ impl Row {
         }
     }
 
-    /// Carries out a write that the gate let through earlier.
+    /// Applies a write that passed its token check earlier.
     pub fn write(&mut self, gate: Gate, request: ResourceRequest) -> ResourceResult {
         self.committed.apply(gate, request)
     }

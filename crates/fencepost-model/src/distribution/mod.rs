@@ -7,7 +7,7 @@ use crate::Span;
 use points::Points;
 use serde::{Deserialize, Serialize};
 
-/// The maximum number of steps of equal probability in a table.
+/// The maximum number of equally likely intervals in a quantile table.
 const STEPS: usize = 64;
 
 /// A probability distribution of time spans: a quantile function, linear between its known points.
@@ -134,12 +134,13 @@ fn interpolated(quantiles: &[u64], rank: u64) -> u64 {
     low + ((u128::from(high - low) * u128::from(fraction)) >> 64) as u64
 }
 
-/// The quantiles for a mean of `rise`, as offsets from the smallest value. `rise` is at most half
-/// of `width`.
+/// The quantile table of a distribution from 0 to `width` with mean `rise`. The mean must be at most half of
+/// `width`.
 fn rising_quantiles(width: u64, rise: u64) -> Vec<u64> {
     let (width, rise) = (u128::from(width), u128::from(rise));
     let power = (width / rise - 1).max(1);
-    // rise = width * ((1 - w) / (k + 1) + w / (k + 2)), solved for w in units of 2^32.
+    // Find the weight w of u^(k+1) against u^k that gives the requested mean, in 32-bit fixed point: rise =
+    // width * ((1 - w) / (k + 1) + w / (k + 2)).
     let excess = (width << 32) / (power + 1) - (rise << 32).min((width << 32) / (power + 1));
     let weight = ((excess * (power + 1) * (power + 2)) / width).min(1 << 32);
     (0..=STEPS as u128)

@@ -21,8 +21,8 @@ struct Piece {
     from: u64,
     /// The value at the start of the piece.
     low: u64,
-    /// How much the value rises for each unit of `from`, times 2^64. Calculated in advance, so that
-    /// a draw needs no division.
+    /// The increase in value per 2^-64 of cumulative probability, scaled by 2^64. Precomputed so that
+    /// sampling needs no division.
     slope: u128,
 }
 
@@ -41,7 +41,7 @@ impl Points {
         }
         let piece = |(from, to): (&(u32, u64), &(u32, u64))| {
             let width = rank(to.0) - rank(from.0);
-            // Cannot overflow, because the difference has 64 bits.
+            // Shifting a 64-bit difference left by 64 bits cannot overflow a `u128`.
             let slope = (u128::from(to.1 - from.1) << 64) / width;
             Piece { ppm: from.0, from: rank(from.0) as u64, low: from.1, slope }
         };
@@ -51,7 +51,8 @@ impl Points {
     /// The value at cumulative probability `rank / 2^64`.
     #[inline]
     pub(super) fn at(&self, rank: u64) -> u64 {
-        // Scan all pieces: exiting early is slower, because that branch is unpredictable.
+        // Find the line segment with a branchless scan. Exiting early is slower, because that branch is
+        // unpredictable.
         let begun: usize = self.pieces[1..].iter().map(|piece| usize::from(piece.from <= rank)).sum();
         let piece = &self.pieces[begun];
         // The result cannot overshoot the next point, because the slope was rounded down.

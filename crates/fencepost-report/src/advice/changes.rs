@@ -84,8 +84,8 @@ const ONE_AFTER_THE_OTHER: &str = "a lock prevents two at once, but not one afte
                                    several machines, a second one may do it again. Keep the lock for longer than the clocks \
                                    of the machines differ, or record which jobs are done";
 
-/// Whether this looks like a scheduled job so short that it ends before a machine with a slower clock starts
-/// it again.
+/// Whether this looks like a scheduled job short enough to run twice: a machine whose clock is behind would
+/// find the lock already released.
 fn is_short_job(advice: &Advice) -> bool {
     const ONCE_A_MINUTE: u64 = 24 * 60;
     let holds = advice.environment.holds.as_ref();

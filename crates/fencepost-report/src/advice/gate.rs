@@ -22,7 +22,7 @@ pub fn verdict(advice: &Advice, old: Option<&Advice>, undercuts: &[HeadroomLoss]
     text
 }
 
-/// Lists what the check covers, so that nobody takes it for a statement about the whole lock.
+/// Lists what `advise --gate` checked, so that a pass is not mistaken for proof that the lock is safe.
 fn covered(advice: &Advice, has_old: bool) -> String {
     let failures: Vec<&str> = advice.floor.iter().map(|floor| failures(floor.hazard)).collect();
     let failures = failures.join(", ");

@@ -111,7 +111,8 @@ fn head(advice: &Advice, advised: &AdviceResult) -> String {
     text
 }
 
-/// Warns that an outage can act like a pause. Real runs of redis-py and redsync lost an update in this way.
+/// Warns that a store outage delays writes like a client pause if the data lives on the lock's server. Real
+/// runs of redis-py and redsync lost an update this way.
 fn data_during_outage(advised: &AdviceResult) -> Option<String> {
     let row = |hazard| advised.rows.iter().find(|row| row.hazard == hazard);
     let (pause, outage) = (row(Hazard::Pause)?, row(Hazard::Unreachable)?);

@@ -4,7 +4,7 @@ use super::{Agreement, Axis, Hazard, HazardResult, Headroom, MeasuredTolerance, 
 use crate::formatting::{counted, roughly};
 use fencepost_explore::advise::{MissingFigure, environment_key};
 
-/// Formats a value in the unit of its axis.
+/// Formats a fault size in the unit that `axis` uses: a duration, a drift or a count.
 pub(super) fn value(axis: Option<Axis>, value: u64) -> String {
     match axis {
         Some(Axis::LossCount) => format!("{value} in a row"),
@@ -43,7 +43,7 @@ pub(crate) fn of_hazard(hazard: Hazard, amount: u64) -> String {
     }
 }
 
-/// Formats a duration in seconds from one second on, and in milliseconds below.
+/// Formats a duration in seconds, or in milliseconds if it is below one second.
 fn time(nanos: u64) -> String {
     if nanos >= 600_000_000_000 {
         return exact(Span(nanos / 1_000_000_000 * 1_000_000_000));

@@ -1,5 +1,5 @@
-//! Reports for continuous integration: JUnit, GitHub annotations and GitHub job summaries. They are
-//! built from stored rows, so merged partial runs are reported like a single run.
+//! Reports for continuous integration: JUnit, GitHub annotations and GitHub job summaries. They are built
+//! from stored results, so a sweep merged from several machines is reported like any other.
 
 mod finding;
 mod github;

@@ -84,7 +84,7 @@ impl DefectResult {
         self.columns.iter().any(|column| column.caught() > 0)
     }
 
-    /// Formats the row as several lines.
+    /// Formats the defect's results as several lines of text.
     pub fn describe(&self) -> String {
         let mut text = format!("{} · {}", self.lock, self.defect);
         match &self.place {

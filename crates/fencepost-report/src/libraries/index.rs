@@ -1,4 +1,4 @@
-//! The first page of the survey: every library against every question.
+//! The index page of the library survey: a table with each library's answer to each question.
 
 use super::{LibraryDefect, LibraryResult, OmittedLibrary, SurveyGrade, SurveyQuestion, kebab_name};
 use crate::page::{document, figure};

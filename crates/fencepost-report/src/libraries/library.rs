@@ -57,7 +57,7 @@ fn answer(result: &LibraryResult, answer: &SurveyAnswer) -> Markup {
     }
 }
 
-/// A text that can be pasted into the library's issue tracker.
+/// Writes a bug report that can be pasted into the library's issue tracker.
 fn report(result: &LibraryResult, defect: LibraryDefect, run: &SurveyRun) -> String {
     let worker = &result.worker;
     let issues = worker.issue.iter().filter(|issue| issue.defect == defect);

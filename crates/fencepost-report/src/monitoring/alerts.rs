@@ -18,7 +18,7 @@ struct Alert {
 
 /// Returns a rule file with one group for each lock.
 pub fn alert_rules(locks: &[MonitoredLock]) -> String {
-    // A string of JSON is also one of YAML.
+    // Quote as JSON, because a JSON string is also a valid YAML string.
     let quoted = |text: &str| serde_json::Value::from(text).to_string();
     let mut text = HEADER.to_owned();
     for lock in locks {
@@ -37,7 +37,7 @@ pub fn alert_rules(locks: &[MonitoredLock]) -> String {
             }
         }
         text += "    rules:\n";
-        // Values of labels are templates.
+        // Break up `{{`, because Prometheus treats label values as templates.
         let group = quoted(&name.replace("{{", "{ {"));
         for Alert { name, query, summary } in alerts {
             text += &format!("      - alert: {name}\n        expr: '{}'\n", query.replace('\'', "''"));
@@ -67,7 +67,7 @@ fn of_promises(lock: &MonitoredLock) -> Vec<Alert> {
         summary: "A lease ended before its release, so two clients may have worked at once.".to_owned(),
     });
     if let Some(ServiceLevel { lease, renewal, .. }) = level.filter(ServiceLevel::has_lease) {
-        // Half of the headroom is gone.
+        // Alert halfway between the time when the lease should be renewed or released and its expiry.
         let limit = Span((renewal.unwrap_or(work).min(lease) + lease).0 / 2);
         let summary = format!("A holder came close to the end of its lease of {}.", lease.in_seconds());
         alerts.push(above("LockLeaseRunningOut", "unrenewed", limit, summary));
@@ -91,7 +91,8 @@ fn assumptions(lock: &MonitoredLock) -> &[Bound] {
     alternatives.iter().min_by_key(|bounds| bounds.len()).map_or(&[], Vec::as_slice)
 }
 
-/// `None` if no common metric shows whether the assumption is kept.
+/// Builds an alert that fires when an assumption of the lock is exceeded; `None` if no common metric shows
+/// that.
 fn of_assumption(bound: &Bound) -> Option<Alert> {
     // Two clocks may be off in opposite directions, so each gets half of the limit.
     let (name, query) = match (bound.assumption, bound.limit) {

@@ -1,4 +1,5 @@
-//! Contention for monitoring systems: metrics as OpenMetrics text, and alert rules for Prometheus.
+//! Output for monitoring systems: lock contention metrics as OpenMetrics text, and alert rules for
+//! Prometheus.
 
 mod alerts;
 mod open_metrics;
@@ -10,21 +11,21 @@ use fencepost_check::Rules;
 use fencepost_check::measure::ContentionMetrics;
 use fencepost_model::Span;
 
-/// A variant of a scenario or a user's program, with what was measured and what is promised.
+/// A simulated lock or one in a user's program, with its metrics and its guarantees.
 pub struct MonitoredLock {
-    /// The labels of its metrics, as names and values.
+    /// The labels of the lock's metrics, as names and values.
     pub labels: Vec<(&'static str, String)>,
     pub metrics: ContentionMetrics,
     /// Whether leases were visible. If not, only waits and holds are reported.
     pub is_store_visible: bool,
-    /// The claims and limits from which alerts follow.
+    /// The lock's claims and time limits, from which alert rules are derived.
     pub rules: Rules,
     /// The longest time for which the lock should be held.
     pub longest_work: Span,
 }
 
 impl MonitoredLock {
-    /// The labels without braces. Metrics and queries escape their values in the same way.
+    /// Formats the labels as `name="value"` pairs without braces, for both metrics and queries.
     fn label_text(&self) -> String {
         let label = |(name, value): &(&str, String)| {
             format!("{name}=\"{}\"", value.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n"))

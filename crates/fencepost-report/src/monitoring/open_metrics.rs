@@ -44,13 +44,14 @@ const OF_RENEWALS: &[Family] = &[
     ),
 ];
 
-/// Returns the metrics of these locks as one exposition.
+/// Formats the metrics of these locks as one OpenMetrics document.
 pub fn open_metrics(locks: &[MonitoredLock]) -> String {
     let mut locks: Vec<&MonitoredLock> = locks.iter().collect();
     let mut text: String = OF_CLIENTS.iter().map(|it| family(it, &locks)).collect();
     locks.retain(|lock| lock.is_store_visible);
     text.extend(OF_STORE.iter().map(|it| family(it, &locks)));
-    // A client may keep its session alive without telling the owner.
+    // Omit renewal metrics for session-based locks that report no renewals: their keep-alives may just be
+    // invisible.
     locks.retain(|lock| !lock.rules.features.keep_alive || lock.metrics.renewals > 0);
     text.extend(OF_RENEWALS.iter().map(|it| family(it, &locks)));
     text + "# EOF\n"

@@ -106,7 +106,8 @@ impl<'a> Contest<'a> {
         calm.rev().max_by_key(|id| runs(id))
     }
 
-    /// The seeds for which every fault took effect for every contestant that it applies to.
+    /// The scenario's seeds on which locks are compared: those in which each fault took effect for every lock
+    /// that it applies to.
     fn seeds_of(&self, scenario: &str) -> Vec<u64> {
         let places = self.contestants.iter().flat_map(|one| &one.rows).copied();
         let theirs =
@@ -125,8 +126,8 @@ impl<'a> Contest<'a> {
         common.unwrap_or_default()
     }
 
-    /// Whether every kind of fault took effect at least once in this row. Other rows are ignored when pairing
-    /// seeds, or one stuck lock would leave no seeds to compare.
+    /// Whether each kind of fault fired at least once for this scenario variant. If not, it has no say in
+    /// which seeds are compared; otherwise one stuck lock would rule out every seed.
     fn takes_part(&self, place: usize) -> bool {
         self.row(place).faults.iter().all(|fault| fault.fired > 0)
     }

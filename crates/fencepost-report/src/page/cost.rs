@@ -20,7 +20,8 @@ pub struct GrantCost {
 }
 
 impl GrantCost {
-    /// `None` if the run has no fault-free scenario, or nothing was granted in it.
+    /// Computes a lock's cost per grant. `None` if there is no fault-free scenario, or nothing was granted in
+    /// it.
     pub fn of(contest: &Contest<'_>, contestant: &Contestant<'_>) -> Option<GrantCost> {
         let runs: Vec<&RunMeasurements> = contest.runs(contestant, contest.calm?).collect();
         let mut took: Vec<u32> = runs.iter().flat_map(|run| &run.waits).map(|wait| wait.took_us).collect();
@@ -45,13 +46,14 @@ impl GrantCost {
 /// Times from a crash until somebody holds the lock again.
 #[derive(Clone, Debug)]
 pub struct RecoveryTimes {
-    /// In microseconds, sorted.
+    /// The recovery times in microseconds, sorted.
     pub took_us: Vec<u64>,
     /// The number of crashes after which nobody got the lock before the run's final fault-free period.
     pub never: u64,
 }
 
-/// A crash is included only if the run continues for at least this many microseconds after it.
+/// A crash counts towards recovery times only if the run continues for at least this many microseconds after
+/// it.
 pub const LEFT_US: u64 = 6_000_000;
 
 /// Whether this fault kills a process or a machine.

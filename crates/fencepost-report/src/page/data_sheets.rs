@@ -10,9 +10,9 @@ use std::collections::BTreeMap;
 /// The data sheets of all locks, and the claims of each scenario variant in a stored run.
 #[derive(Clone, Default)]
 pub struct DataSheets {
-    /// By name of the lock.
+    /// The data sheets, keyed by lock name.
     locks: BTreeMap<String, DataSheet>,
-    /// By scenario and variant. Scenarios that have changed since the run are missing.
+    /// The claims, keyed by scenario and variant. Scenarios edited since the run are left out.
     claims: BTreeMap<(String, String), Vec<Claim>>,
     /// Whether the searches find planted defects; `None` if that was not tested.
     teeth: Option<DetectionResults>,
@@ -22,7 +22,7 @@ pub struct DataSheets {
 #[derive(Clone)]
 pub struct DataSheet {
     pub about: String,
-    /// Behaviour that the model of its servers leaves out.
+    /// Behaviour of the real servers that the simulation does not model.
     pub leaves_out: String,
     descriptor: Descriptor,
 }

@@ -16,7 +16,7 @@ pub struct LoadedRun {
     pub missing: Vec<MissingRuns>,
     /// Whether the last line of the store was cut off while it was written.
     pub torn: bool,
-    /// Measurements by row, one for each run in the order of seeds.
+    /// For each entry of `rows`, the measurements of its runs in seed order.
     pub measured: Vec<Vec<RunMeasurements>>,
     /// The folder and description of each stored example of a violation.
     pub cases: Vec<(PathBuf, CaseHead)>,
@@ -69,7 +69,7 @@ impl LoadedRun {
         self.head.scenarios.iter().filter(|it| !it.is_pattern()).map(|it| it.id.as_str())
     }
 
-    /// The number of completed runs in all rows.
+    /// The number of completed runs over all scenarios and variants.
     pub fn runs(&self) -> u64 {
         self.rows.iter().map(|row| row.runs).sum()
     }

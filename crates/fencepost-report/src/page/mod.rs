@@ -79,7 +79,7 @@ pub fn page(reading: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedRun
         (hatching())
         main {
             (section::first(&report))
-            // A link to a place inside a closed element opens it.
+            // Put each anchor inside its `details` element, so that following a link expands the section.
             @for (anchor, title, body) in &sections {
                 details.section open[*anchor == "unexpected" && report.has_surprises()] {
                     summary { h2 { (title) } }

@@ -73,14 +73,14 @@ pub struct LockResults<'a> {
     pub stuck: u64,
     /// The cost of a grant; `None` if it was not measured.
     pub cost: Option<GrantCost>,
-    /// The libraries that implement it; `None` if its data sheet is not known.
+    /// The libraries that implement the lock; `None` if its data sheet is not known.
     pub libraries: Option<&'static [&'static str]>,
-    /// The number of servers that it needs; `None` if its data sheet is not known.
+    /// The number of servers that the lock needs; `None` if its data sheet is not known.
     pub machines: Option<usize>,
     /// Recoveries after a server was killed or lost power.
     pub server: RecoveryTimes,
-    /// The assumptions under which the lock claims exclusive belief, and those under which it claims
-    /// undamaged data. `None` if unknown or not claimed.
+    /// The assumptions behind two of the lock's claims: that only one owner thinks it holds the lock, and
+    /// that data stays undamaged. `None` if unknown or not claimed.
     pub rests_on: [Option<Vec<Assumption>>; 2],
     /// Runs with damage, counted by the assumption that was exceeded. The key `None` stands for
     /// breaks that no assumption excuses.
@@ -142,7 +142,7 @@ impl<'a> LockResults<'a> {
         }
     }
 
-    /// Whether somebody got stuck in more than one run of fifty. Rarer cases may be chance.
+    /// Whether the lock got stuck in more than 2 % of the runs. Rarer cases may be chance.
     fn gets_stuck(&self) -> bool {
         self.stuck * 50 > self.runs
     }

@@ -17,7 +17,7 @@ pub enum Safety {
 impl Safety {
     /// Judges a run. Any harm counts, even if the scenario expects it.
     pub fn of(reading: &LoadedRun) -> Safety {
-        // Harm done by a planted defect says nothing about the lock.
+        // Ignore variants with planted defects, whose failures say nothing about the real lock.
         let rows = || reading.rows.iter().filter(|row| row.head.defects.is_empty());
         let worst = rows().filter_map(|row| harm(row).map(|(property, runs)| (runs, property, row)));
         if let Some((runs, property, row)) =
@@ -71,7 +71,8 @@ fn harm(row: &StoredRow) -> Option<(&str, u64)> {
             DAMAGE.contains(&name)
                 || [property_name::EXCLUSIVE_BELIEF, property_name::EXCLUSIVE_GRANT].contains(&name)
         }
-        // These gates accept one write per job, no matter which owner sends it.
+        // With an idempotency key or a version check, only a lost update is harm: it does not matter which
+        // owner writes.
         "once-per-key" | "if-version" => name == property_name::NO_LOST_UPDATE,
         _ => DAMAGE.contains(&name),
     };

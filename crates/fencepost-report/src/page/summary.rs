@@ -11,7 +11,7 @@ use fencepost_explore::RowStatus;
 use fencepost_explore::store::Comparison;
 use std::fmt::Write;
 
-/// At most this many rows are listed one by one.
+/// The maximum number of results to list individually.
 const ROWS: usize = 20;
 
 /// Summarises whether the lock is safe or which one to choose, then unexpected results and changes.

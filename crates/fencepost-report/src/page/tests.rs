@@ -358,7 +358,7 @@ fn nothing_changed_against_itself() {
     assert!(whole_page().contains("No verdict changed."));
 }
 
-/// The page and the summary use the same words as `run --against`.
+/// The page and the summary describe changes since an earlier run in the same words as `run --against`.
 #[test]
 fn what_got_worse_is_told() {
     let (now, mut baseline) = (reading(), reading());
@@ -377,7 +377,8 @@ fn what_got_worse_is_told() {
     assert!(better.contains("held now") && !better.contains("worse: "));
 }
 
-/// The section says which defects were missed, and why.
+/// The section on planted defects appears only if there are results, and says which defects were missed and
+/// why.
 #[test]
 fn teeth_are_told_where_there_are_any() {
     assert!(!whole_page().contains("id=\"teeth\""));

@@ -85,7 +85,7 @@ pub fn summary(program: &Program, shown: Option<&Found>, is_verbose: bool) -> St
     text
 }
 
-/// A line of a summary: a word in the margin, and the text that belongs to it.
+/// Formats a summary line: the label `word` in the left margin, followed by `note`.
 pub fn margin_note(word: &str, note: &str) -> String {
     format!("{}{}\n", paint(HEAD, format!("{word:<8}")), wrapped(note, 8))
 }

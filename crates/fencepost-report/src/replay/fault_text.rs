@@ -122,7 +122,7 @@ fn share(rate: u32) -> String {
     }
 }
 
-/// Names a decision point, such as `send of acquire by c1 number 2`.
+/// Describes the point at which a fault is injected, such as `send of acquire by c1 number 2`.
 fn spot(point: &Point) -> String {
     let word =
         PointKind::ALL.iter().find(|(kind, ..)| *kind == point.kind).map_or("a point", |(_, word, _)| word);

@@ -1,4 +1,5 @@
-//! Selects the tenures and owners to show. Those involved in violations come first.
+//! Selects which owners and tenures (single holdings of a lock) a replay shows. Those involved in violations
+//! come first.
 
 use super::recorded_run::RecordedRun;
 use crate::sentence;
@@ -8,9 +9,9 @@ use fencepost_model::{
 };
 use std::collections::BTreeMap;
 
-/// At most this many tenures are shown.
+/// The maximum number of tenures (single holdings of a lock) that a replay shows.
 const FOLLOWED: usize = 6;
-/// At most this many tenures are shown if nothing was violated.
+/// The maximum number of tenures (single holdings of a lock) to show if nothing was violated.
 const SAMPLED: usize = 3;
 
 /// The part of a run that is shown.

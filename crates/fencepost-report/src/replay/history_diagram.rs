@@ -1,4 +1,4 @@
-//! Diagrams of histories that were recorded elsewhere.
+//! Diagrams of histories that were recorded outside the simulator.
 
 use super::recorded_run::{Elsewhere, RecordedRun};
 use super::{PictureOptions, ReplayOptions, figure, lanes, svg};

@@ -47,7 +47,7 @@ impl<'a> LaneStates<'a> {
         &self.states
     }
 
-    /// Updates the states. Beliefs in tenures that are not shown are ignored.
+    /// Updates the owners' states with an event. Ignores holdings of the lock that the diagram does not show.
     pub fn step(&mut self, event: &Event) {
         let is_drawn =
             tenure_of(&event.kind).is_none_or(|t| self.every_event || self.choice.tenures.contains(&t));

@@ -15,7 +15,8 @@ use fencepost_model::{
 /// If a message takes longer than this, the time at which it was sent is shown as well.
 pub(super) const LONG_FLIGHT: Span = Span::from_millis(100);
 
-/// Faults that are followed by specific events, which describe them better.
+/// The kinds of faults whose injection is not drawn, because a more specific event follows, such as a process
+/// being paused.
 pub(super) const HAS_EVENTS: [&str; 8] =
     ["kill", "restart", "power-cut", "pause", "suspend", "skew", "jump", "drift"];
 
@@ -61,7 +62,7 @@ impl<'a> Marker<'a> {
         let in_window = (self.choice.window.0..=self.choice.window.1).contains(&event.at) || self.every_event;
         match &event.kind {
             EventKind::Client(client) => self.client(client, states),
-            // These events concern an acquire that has no tenure yet.
+            // Hide the events for joining and leaving the wait queue, unless every event is requested.
             EventKind::Tenure(TenureEvent::Waits { .. } | TenureEvent::WaitsNoMore { .. })
                 if !self.every_event =>
             {
@@ -133,7 +134,8 @@ impl<'a> Marker<'a> {
             ClientEvent::BeliefExtended { tenure, .. } => self.of_tenure(*tenure, Some('├'), "extended"),
             ClientEvent::DeadlineReached { tenure } => {
                 let lane = self.lane(self.choice.owner_of(*tenure)?)?;
-                // A running owner notices its deadline at once, which ends its belief.
+                // Show a missed deadline only for a stopped owner. A running owner notices it at once, which
+                // is a separate event.
                 let Lane::Owner(index) = lane else { return None };
                 (states[index].is_stopped()).then(|| owner(lane, None, "deadline missed".to_owned()))
             }
@@ -163,7 +165,7 @@ impl<'a> Marker<'a> {
 
     fn returned(&self, tag: &OpTag, outcome: &Outcome) -> Option<Mark> {
         let text = match outcome {
-            // These results start, extend or end a belief, which has an event of its own.
+            // Skip successful acquires, extensions and releases: separate events already show them.
             Outcome::Granted { .. }
             | Outcome::Counted { .. }
             | Outcome::CountedWithToken { .. }
@@ -200,7 +202,8 @@ impl<'a> Marker<'a> {
         };
         let is_late = at.at.since(*sent) > LONG_FLIGHT;
         if self.run.elsewhere.is_some() {
-            // Imported histories do not have meaningful versions.
+            // Show only whether the operation was accepted, because imported histories have no meaningful
+            // data versions.
             answer = if *accepted { "accepted".to_owned() } else { "refused".to_owned() };
         } else if is_late {
             let refused = if *accepted { "" } else { "refused, " };
@@ -247,7 +250,7 @@ impl<'a> Marker<'a> {
             }
             WorldEvent::Fired { fault, target, .. } => {
                 let fault = &self.run.faults[fault.index()].what;
-                // All other faults have events of their own.
+                // Skip faults that a more specific event describes, such as pauses and kills.
                 (!HAS_EVENTS.contains(&fault.word())).then_some(())?;
                 let process = self.run.cast.processes.iter().position(|process| process.name == *target)?;
                 (ProcessId(process as u32), fault_text::what(fault))
@@ -265,7 +268,8 @@ impl<'a> Marker<'a> {
         Some(Mark { lane: self.lane_of(process)?, glyph: None, text, answer: None })
     }
 
-    /// Whether the process stops or wakes together with its machine, which has an event of its own.
+    /// Whether the process stops or wakes only because its machine is suspended or resumed, which is shown
+    /// separately.
     fn sleeps(&self, index: usize, process: ProcessId) -> bool {
         let (at, of) = (self.run.history[index].at, self.run.cast.machine_of(process));
         let is_now = |event: &&Event| event.at == at;
@@ -301,8 +305,8 @@ impl<'a> Marker<'a> {
 
     fn trace(&self, event: &TraceEvent) -> Option<Mark> {
         let name = |process: &ProcessId| self.run.cast.process(*process);
-        // Only client peers are named. Servers and the resource need no name, because the label of
-        // the message tells where it goes, and the lane is narrow.
+        // To save space, name the other end of a message only if it is a client. For servers and the
+        // resource, the message's label is enough.
         let beyond = |peer: &ProcessId, word: &str| match self.lane_of(*peer) {
             Some(Lane::Owner(_)) => format!(" {word} {}", name(peer)),
             _ => String::new(),

@@ -1,4 +1,4 @@
-//! Describes one run: a diagram with a lane per participant, the story, and the verdicts.
+//! Describes one run: a diagram with a lane per participant, an account in prose, and the verdicts.
 
 mod event_words;
 mod fault_text;
@@ -33,7 +33,7 @@ pub struct ReplayOptions {
     pub width: usize,
     /// Whether to show messages, faults and machines.
     pub messages: bool,
-    /// Whether to show every event, and not only those of the tenures that matter.
+    /// Whether to show every event, rather than only those of the relevant lock holders.
     pub every_event: bool,
 }
 
@@ -48,7 +48,7 @@ pub fn replay_text(replayed: &Replayed, detail: &ReplayOptions) -> String {
     replay_story(replayed, detail) + &next(replayed)
 }
 
-/// The text of a replay: its facts, diagram, story and verdicts.
+/// The text of a replay: basic facts, the diagram, an account in prose, and the verdicts.
 pub fn replay_story(replayed: &Replayed, detail: &ReplayOptions) -> String {
     let result = &replayed.result;
     let run = recorded_run::RecordedRun::of(replayed);
@@ -87,7 +87,7 @@ fn next(replayed: &Replayed) -> String {
     let case = &replayed.called;
     let mut commands = vec![format!("fencepost replay {case} --html story.html")];
     let broken = replayed.result.judgement.properties.iter().find(|report| report.verdict.is_violated());
-    // A scenario with one run has usually been shrunk already.
+    // Do not suggest shrinking a single-seed scenario, which has usually been shrunk already.
     let of_many = replayed.scenario.as_ref().is_some_and(|scenario| scenario.seeds > 1);
     commands.extend(broken.filter(|_| of_many).map(|_| format!("fencepost shrink {case}")));
     commands.extend(broken.map(|report| format!("fencepost explain {}", report.property)));

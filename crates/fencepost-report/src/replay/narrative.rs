@@ -1,4 +1,4 @@
-//! Describes in sentences what happened to the relevant tenures of a run.
+//! Describes in prose what happened to the relevant lock holders of a run.
 
 use super::event_words::end_word;
 use super::fault_text;
@@ -57,7 +57,7 @@ impl Sentence {
 struct Narrator<'a> {
     run: RecordedRun<'a>,
     choice: &'a Focus,
-    /// The numbers of events that violate a property.
+    /// The sequence numbers of the events that violate a property.
     flagged: BTreeSet<u64>,
     /// The time of the first grant of each tenure that is described.
     granted: BTreeMap<TenureId, Instant>,
@@ -133,7 +133,7 @@ impl<'a> Narrator<'a> {
                     clause(format!("The lease of #{}", tenure.0), predicate)
                 })
             }
-            // Releases are already described by other clauses.
+            // Skip the server's side of a release, because the owner's side is already described.
             TenureEvent::Gone { reason: EndReason::Released | EndReason::ReleasedElsewhere, .. } => None,
             TenureEvent::Gone { tenure, reason: EndReason::Expired, .. }
                 if self.promise_over.contains(tenure) =>
@@ -177,7 +177,7 @@ impl<'a> Narrator<'a> {
                     BeliefEnd::Lost => "was told that it had lost the lock",
                     BeliefEnd::DeadlinePassed => "noticed that its deadline had passed",
                     BeliefEnd::TaskEnded => "stopped without releasing the lock",
-                    // Already described by the event that killed the owner.
+                    // Skip the owner's death, which is described by the event that killed it.
                     BeliefEnd::Died => return None,
                 };
                 Some(clause(owner, format!("{what} at {when}")))
@@ -216,7 +216,7 @@ impl<'a> Narrator<'a> {
         let at = self.run.history[index].at;
         let when = at.in_seconds();
         match event {
-            // A process that stops with its machine is covered by the machine's event.
+            // Skip a pause caused by suspending the machine, because the suspension is described instead.
             WorldEvent::Paused { process } if !self.is_suspended(index, *process) => {
                 self.stop(*process, "was paused", index)
             }

@@ -1,4 +1,4 @@
-//! The data that diagrams and stories are made from.
+//! The data from which a run's diagrams and descriptions are made.
 
 use crate::formatting::short;
 use fencepost_explore::Replayed;
@@ -12,11 +12,12 @@ pub(crate) struct RecordedRun<'a> {
     pub cast: &'a Cast,
     pub judgement: &'a Judgement,
     pub history: &'a [Event],
-    /// Set only for a history that was recorded elsewhere.
+    /// Extra texts for an imported history; `None` for a simulated run.
     pub elsewhere: Option<Elsewhere<'a>>,
 }
 
-/// Texts that replace true times and verdicts in a history that was recorded elsewhere.
+/// Texts to show instead of times and verdicts for an imported history, one that was recorded outside the
+/// simulator.
 #[derive(Clone, Copy)]
 pub(crate) struct Elsewhere<'a> {
     /// The position of each event in its file.

@@ -1,9 +1,9 @@
-//! Sentences about semaphores, readers, and the workloads that have nouns of their own.
+//! Describes violations in terms specific to semaphores, readers, and workloads such as payments.
 
 use super::{names, who};
 use fencepost_model::{Cast, Evidence, UseCase, property_name};
 
-/// Says who did what; `None` if the general sentence fits.
+/// Describes a violation in the terms of its use case; `None` if the generic wording should be used.
 pub(super) fn sentence(property: &str, evidence: &Evidence, cast: &Cast) -> Option<String> {
     Some(match evidence {
         Evidence::LostUpdate { lock, parent, first, second, .. } => {

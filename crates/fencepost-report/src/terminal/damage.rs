@@ -42,7 +42,7 @@ pub(super) struct Damage<'a> {
     rank: Option<usize>,
 }
 
-/// Returns `None` if nothing was violated.
+/// The worst violation in a variant's runs; `None` if nothing was violated.
 pub(super) fn worst(row: &Row) -> Option<Damage<'_>> {
     let broken = || row.tally.properties.iter().filter(|property| property.broken > 0);
     let is_overlap =
@@ -61,12 +61,12 @@ pub(super) fn worst_of(rows: &[Row]) -> Option<Damage<'_>> {
     rows.iter().filter_map(worst).min_by_key(|damage| damage.rank)
 }
 
-/// The place of a property among the kinds of damage, the worst first.
+/// The severity of violating this property, with 0 as the worst; `None` for a property that is not ranked.
 pub(crate) fn rank(property: &str) -> Option<usize> {
     DAMAGE.iter().position(|(name, _)| *name == property)
 }
 
-/// The use case of the runs that broke this property.
+/// What the lock was protecting, such as a payment, in the runs that broke this property.
 pub(super) fn use_case(property: &PropertyTally) -> Option<UseCase> {
     property.standings.first()?.example.cast.use_case
 }

@@ -19,7 +19,8 @@ pub enum Verbosity {
     /// Also a line for each scenario, or for each lock if there is only one scenario.
     #[default]
     Normal,
-    /// Also every violated property of every lock, with the reason, and what occurred.
+    /// Also lists every violated property of every lock with its cause, and the events and faults that
+    /// occurred.
     Verbose,
 }
 
@@ -113,7 +114,7 @@ impl SweepReport {
         text
     }
 
-    /// The text that follows the last row of a scenario.
+    /// The text to print after the result of a scenario's last variant.
     fn end_of_scenario(&mut self) -> String {
         let rows = &self.rows[self.printed..];
         let Some(first) = rows.first() else { return String::new() };

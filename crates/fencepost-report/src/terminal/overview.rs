@@ -16,7 +16,7 @@ pub(super) fn header() -> String {
     format!("{}\n", paint(HEAD, line))
 }
 
-/// Returns the line for the rows of one scenario.
+/// Summarises the results of all variants of one scenario in one line.
 pub(super) fn line(texts: Option<&ScenarioTexts>, rows: &[Row]) -> String {
     let title = texts.map_or(rows[0].scenario.as_str(), |texts| &texts.title);
     let damage = worst_of(rows).map_or("none found", |damage| damage.words);

@@ -51,7 +51,7 @@ fn outcome(row: &Row) -> String {
     }
 }
 
-/// Lists every broken property, the reasons, and the events and faults that occurred.
+/// Lists every broken property, why it broke, and the events and faults that occurred.
 pub(super) fn details(row: &Row) -> String {
     let mut text = String::new();
     for (property, opinion) in row.properties() {
@@ -77,8 +77,8 @@ fn facts(label: &str, text: &str) -> String {
     format!("{}\n", paint(MUTED, lines.trim_end()))
 }
 
-/// Explains each kind of violation once. The latest example is the clearest: an earlier one may
-/// have barely exceeded a limit.
+/// Explains each kind of violation once, using the example that occurred latest in its run. An earlier one
+/// may have barely exceeded the lock's assumptions.
 fn reasons(row: &Row) -> Vec<String> {
     if !row.defects.is_empty() {
         return vec![format!("this variant has a bug on purpose: {}", row.defects.join(", "))];

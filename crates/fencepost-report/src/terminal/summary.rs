@@ -78,7 +78,7 @@ fn first_break(row: &Row) -> Option<String> {
     row.tally.properties.iter().filter_map(|property| property.first).min().map(|seed| row.typed(seed))
 }
 
-/// The seed of a run that shows the reason for the status of a row.
+/// The seed to replay to see why this scenario variant got its status.
 fn telling_seed(row: &Row) -> Option<u64> {
     let of = |wanted: RowStatus| {
         let those = row.properties().filter(move |(_, opinion)| opinion.status() == wanted);

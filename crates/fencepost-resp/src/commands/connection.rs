@@ -55,8 +55,7 @@ pub fn hello(server: &mut RespServer, connection: ClientId, arguments: &[Bytes])
     Ok(RespReply::Map(facts.into_iter().map(|(name, fact)| (RespReply::bulk(name), fact)).collect()))
 }
 
-/// Checks a user name. The only user is `default`, who needs no password, so every password is
-/// right.
+/// Checks a user name. The only user is `default`, for whom any password is accepted.
 fn check_user(user: Option<&Bytes>) -> Result<(), Failure> {
     user.is_some_and(|user| user == b"default").then_some(()).ok_or(WRONG_PASSWORD)
 }

@@ -1,5 +1,5 @@
-//! The code of each command, one file for each type of value. Arguments come without the name of
-//! the command. There are at least as many as the [table](super::table) says.
+//! The command implementations, one file per data type. Each receives its arguments without the command name,
+//! already checked against the arity in the [table](super::table).
 
 pub mod connection;
 pub mod expiry;

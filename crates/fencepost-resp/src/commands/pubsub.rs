@@ -1,4 +1,4 @@
-//! Commands of publish and subscribe.
+//! Pub/sub commands.
 
 use crate::dataset::{Caller, Dataset};
 use crate::glob;

@@ -55,16 +55,15 @@ pub fn step<T>(cursor: u64, count: usize, items: impl Iterator<Item = (Bytes, T)
     let mut rest: Vec<(u64, (Bytes, T))> =
         items.map(|item| (place(&item.0), item)).filter(|(place, _)| *place >= cursor).collect();
     rest.sort_by(|left, right| (left.0, &left.1.0).cmp(&(right.0, &right.1.0)));
-    // Names with the same hash have to be in the same part, because a cursor cannot tell them
-    // apart.
+    // Return names with the same hash in the same reply, because a cursor cannot tell them apart.
     let last = rest.get(count - 1).map_or(u64::MAX, |(place, _)| *place);
     let next = rest.iter().map(|(place, _)| *place).find(|place| *place > last);
     let taken = rest.into_iter().take_while(|(place, _)| *place <= last);
     (next.unwrap_or(0), taken.map(|(_, item)| item).collect())
 }
 
-/// Does the same as [`step`] for the elements of one value. Like Redis, it returns all elements of
-/// a small value at once.
+/// Like [`step`], but scans the elements of a hash, set or sorted set. As in Redis, a small collection is
+/// returned all at once.
 pub fn step_of_value<T>(
     cursor: u64,
     count: usize,

@@ -162,7 +162,7 @@ pub fn get_range(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandRe
     let (start, end) = (integer(&arguments[1])?, integer(&arguments[2])?);
     let text = database.read::<Text>(&arguments[0])?.map_or(&[][..], |text| &text.0);
     let is_backwards = start < 0 && end < 0 && start > end;
-    // Unlike in lists, an end before the first byte counts as the first byte.
+    // Clamp an end index that lies before the string to its first byte. List ranges do not do this.
     let end = if is_backwards { end } else { end.max(-(text.len() as i64)) };
     Ok(RespReply::bulk(&text[slice_range(start, end, text.len())]))
 }
@@ -215,8 +215,8 @@ pub fn add_float(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandRe
     })
 }
 
-/// The range from `start` to `end` of something with this length. Negative positions count from the
-/// end.
+/// Converts Redis' inclusive `start` and `end` indexes to a range within `length`. Negative indexes count
+/// from the end.
 pub fn slice_range(start: i64, end: i64, length: usize) -> std::ops::Range<usize> {
     let length = length as i64;
     let place = |place: i64| if place < 0 { length.saturating_add(place) } else { place };

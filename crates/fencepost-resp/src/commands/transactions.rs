@@ -26,7 +26,7 @@ pub fn watch(server: &mut RespServer, connection: ClientId, arguments: &[Bytes])
         return Err(Failure::new("ERR WATCH inside MULTI is not allowed"));
     }
     let database = session.caller.database;
-    // This removes keys that have expired, so that their removal is not taken for a change later.
+    // Remove expired keys now, so that `WATCH` does not later mistake their removal for a change.
     arguments.iter().for_each(|key| {
         server.dataset.database(database).exists(key);
     });

@@ -10,8 +10,8 @@ use crate::table;
 use mlua::{Function, HookTriggers, Lua, LuaOptions, StdLib, Table, Value, Variadic, VmState};
 use std::fmt;
 
-/// Largest number of instructions that a script may run. No time passes here while it runs, so a
-/// time limit would never end it.
+/// The maximum number of instructions that a script may run. A time limit would not work, because virtual
+/// time stands still during a script.
 const MAX_INSTRUCTIONS: u32 = 100_000_000;
 const LOOK_EVERY: u32 = 1_000_000;
 
@@ -130,7 +130,7 @@ fn run_command(running: &mut Running, arguments: &[Value]) -> Result<RespReply, 
     running.dataset.run(&mut running.caller, command, arguments)
 }
 
-/// The line of the running script.
+/// The line number that the script is currently executing.
 fn line(lua: &Lua, (): ()) -> mlua::Result<Option<usize>> {
     for level in 0.. {
         let found = lua.inspect_stack(level, |frame| {

@@ -75,7 +75,7 @@ pub(super) fn environment(section: &Section<'_>, logs: &Logs<'_>, errors: &mut D
     }
 }
 
-/// An example of measured times, for messages.
+/// An example of measured times, for error messages.
 const TIMES: &str = "{ p50 = \"8ms\", p99 = \"210ms\", max = \"4.1s\" }";
 
 /// Opens the table under a key. If the value is something else, the message shows `example`.

@@ -21,7 +21,8 @@ pub struct RequiredTolerance {
 /// The amount of a hazard that a lock has to tolerate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LeastTolerance {
-    /// This much does no harm. For a holder's death: another owner gets the lock within this time.
+    /// The lock must tolerate this amount. For a holder's death: another owner must get the lock within this
+    /// time.
     UpTo(Quantity),
     /// The lock must tolerate any amount. For a holder's death: the lock must eventually become free.
     Hold,

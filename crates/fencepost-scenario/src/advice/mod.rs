@@ -21,10 +21,10 @@ use fencepost_model::{Span, UseCase};
 /// The content of an advice file. Read one with [`parse_advice`].
 #[derive(Clone)]
 pub struct Advice {
-    /// The name of the file in messages.
+    /// The file's name in error messages.
     pub path: String,
     pub title: Option<String>,
-    /// The purpose of the lock. It chooses the words of the answer, and changes no figure.
+    /// What the lock protects. This affects only the wording of the advice, not its figures.
     pub use_case: Option<UseCase>,
     /// The lock with all its settings and its gate, named after the preset or the lock.
     pub variant: Variant,

@@ -7,7 +7,7 @@ use crate::section::{Section, Value};
 use crate::{Diagnostics, GcLog, parse_gc_log, words};
 use fencepost_model::{Distribution, Span};
 
-/// Returns the content of a log, by the name that the file uses for it.
+/// Returns the content of a log, given its name in the advice file.
 pub(super) type Logs<'a> = dyn Fn(&str) -> Result<Vec<u8>, String> + 'a;
 
 /// Measured times and their distribution.

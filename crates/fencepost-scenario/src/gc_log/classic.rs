@@ -33,9 +33,10 @@ const BESIDE: [&str; 2] = ["GC concurrent", "Preclean "];
 static SHENANDOAH: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"\[Pause [^\]]*, (?:start\]|(?P<ms>\d+(?:[.,]\d+)?) ms\])?"));
 
-/// The position in a line at which the text of a collection, or of a dump around one, begins.
+/// The offset in a line at which the log entry of a collection, heap dump or class histogram begins.
 pub(super) fn begins(line: &str) -> Option<usize> {
-    // Concurrent phases and tables of worker threads begin with the same word.
+    // Skip `GC concurrent`, `GC Worker` and `GC locker` entries, which look like collections but are not
+    // pauses.
     let is_pause =
         |next: &str| ![" concurrent", " Worker", " locker"].iter().any(|word| next.starts_with(word));
     let mut found = COLLECTION.captures_iter(line).filter(|found| is_pause(&found["next"]));
@@ -55,16 +56,18 @@ pub(super) fn detail(line: &str) -> Line {
     }
 }
 
-/// The text of one collection, or of a dump outside of one.
+/// The log entry of one garbage collection, or of a separate heap dump or class histogram. It may span many
+/// lines.
 pub(super) struct Entry {
-    /// The number of its first line.
+    /// The line number at which the entry starts.
     pub(super) number: usize,
-    /// Its first line, cut short.
+    /// The entry's first line, truncated.
     pub(super) text: String,
-    /// Whether a dump was taken after the collection; `None` if this is not a dump.
+    /// For a heap dump or class histogram, whether it was taken after the collection; `None` for other
+    /// entries.
     dump: Option<bool>,
-    /// Whether this is the final mark of CMS. It may contain a young collection, whose text begins
-    /// in the middle of its own.
+    /// Whether this is the remark phase of the CMS collector, whose log entry may have a young collection
+    /// nested in it.
     is_remark: bool,
     longest: Option<u64>,
     /// A lower bound on the elapsed wall-clock time (`real=`), in nanoseconds.
@@ -89,7 +92,8 @@ impl Entry {
         entry
     }
 
-    /// Whether a collection that begins now is a part of this one.
+    /// Whether the next collection in the log is nested in this entry, as happens during an unfinished CMS
+    /// remark.
     pub(super) fn contains_next(&self) -> bool {
         self.is_remark && self.longest.is_none()
     }

@@ -32,15 +32,15 @@ const SHOWN: usize = 100;
 /// The application pauses that a log reports.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct GcLog {
-    /// The length of each stop, the shortest first.
+    /// The duration of each pause, shortest first.
     pub pauses: Vec<Span>,
     /// The time from the first timestamp to the last; `None` if there are fewer than two.
     pub covered_time: Option<Span>,
-    /// The number of lines that report a stop.
+    /// The number of lines that report a pause.
     pub pause_lines: usize,
     /// The number of lines that are not about pauses.
     pub other_lines: usize,
-    /// The number of lines that look like a stop, but whose length could not be read.
+    /// The number of lines that seem to report a pause, but whose duration could not be read.
     pub unreadable_lines: usize,
     /// The first few unreadable lines: their 1-based numbers and their truncated text.
     pub examples: Vec<(usize, String)>,
@@ -51,7 +51,7 @@ impl GcLog {
         self.understood() + self.unreadable_lines
     }
 
-    /// The number of lines that were understood: they report a stop, or are about something else.
+    /// The number of lines that were understood, whether or not they report a pause.
     pub fn understood(&self) -> usize {
         self.pause_lines + self.other_lines
     }
@@ -71,9 +71,9 @@ enum Line {
     PauseBegins,
     /// A heap dump or class histogram around a full collection. Threads stay stopped meanwhile.
     Dump { is_after: bool, length: Span },
-    /// The line says nothing about stops.
+    /// The line reports no pause.
     Quiet,
-    /// Something that looks like a stop, without a length that can be read.
+    /// The line seems to report a pause, but its duration cannot be read.
     Unknown,
 }
 
@@ -94,14 +94,15 @@ struct Reader {
     log: GcLog,
     number: usize,
     clock: Clock,
-    /// Pauses and stops since the runtime was last started.
+    /// The collector's pauses since the runtime was last started.
     pauses: Vec<Span>,
     stops: Vec<Span>,
     /// The multi-line entry in the pre-JDK 9 format that the current line may belong to.
     entry: Option<Entry>,
     /// Whether a pause has begun whose length is still to come.
     is_paused: bool,
-    /// The time taken by dumps before the next pause. Threads are stopped during both.
+    /// The time spent on heap dumps just before a collection. It is added to that pause, because threads stay
+    /// stopped.
     dumped: Span,
 }
 
@@ -114,7 +115,8 @@ impl Reader {
             return self.take(line, self.number, raw);
         }
         if let Some(line) = unified::line(&text) {
-            // Lines about stopped threads occur in both formats.
+            // Try both timestamp formats, because "threads were stopped" lines also occur in logs from before
+            // JDK 9.
             let uptime = stamp::uptime(&text, Form::Unified).or_else(|| stamp::uptime(&text, Form::Classic));
             self.stamp(uptime, raw);
             return self.take(line, self.number, raw);
@@ -147,7 +149,7 @@ impl Reader {
             Line::Stop(length) => self.stops.push(length),
             Line::Stall(length) => self.log.pauses.push(length),
             Line::PauseBegins => self.is_paused = true,
-            // A dump within a pause is part of its length already.
+            // Ignore a heap dump during a pause, because the pause's duration already includes it.
             Line::Dump { .. } if self.is_paused => {}
             Line::Dump { is_after: false, length } => self.dumped += length,
             Line::Dump { is_after: true, length } => match self.pauses.last_mut() {
@@ -182,8 +184,8 @@ impl Reader {
         self.take(entry.line(), entry.number, &entry.text);
     }
 
-    /// Collects the pauses since the runtime last started. After a restart, the log may report them in
-    /// another way.
+    /// Adds the pauses since the runtime last started to the result. Each start is handled separately,
+    /// because logging options may differ.
     fn end_of_run(&mut self) {
         let dumped = std::mem::take(&mut self.dumped);
         self.pauses.extend((dumped > Span::ZERO).then_some(dumped));

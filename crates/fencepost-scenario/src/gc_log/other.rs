@@ -18,15 +18,15 @@ static STOPS: LazyLock<Vec<Regex>> = LazyLock::new(|| {
         // …`. Several collections in a row are reported as one; the length of each is not known.
         r"\[gc\]\[\w+\]\[\d+\]\[\d+\] duration \[(?P<time>[^\]]+)\]",
         r"\[gc\]\[\d+\] overhead, spent \[(?P<time>[^\]]+)\] collecting in the last",
-        // Hadoop, HBase and other programs that use their monitor.
+        // The JVM pause monitor of Hadoop, HBase and related programs.
         r"Detected pause in JVM or host machine .*pause of approximately (?P<time>\d+ms)",
         // Eclipse OpenJ9 and IBM J9, `-verbose:gc`.
         r#"<exclusive-end .*durationms="(?P<time>[\d.]+)""#,
         r#"<time totalms="(?P<time>[\d.]+)""#,
-        // Older runtimes of IBM.
+        // The GC log format of older IBM Java runtimes.
         r"<(?:AF|CON|GC)[^:]*: (?:completed|freed .*) in (?P<time>\d+ ms)",
         r"GC \d+: collect \(milliseconds\) (?P<time>\d+)",
-        // JRockit.
+        // The GC log format of the JRockit JVM.
         r"collection(?: phase [\d-]+)? pause time: (?P<time>[\d.]+ ms)",
         r"\[pau\] +(?P<time>[\d.]+ ms)",
         r"longest pause (?P<time>[\d.]+ ms)",
@@ -52,10 +52,11 @@ static LOOKS_LIKE_STOP: LazyLock<Regex> = LazyLock::new(|| {
     )
 });
 
-/// Matches lines that mention pauses but report none: targets, and sums over many pauses.
+/// Matches lines that mention pauses but report none: pause time goals, and totals over many pauses.
 static NO_STOP: LazyLock<Regex> = LazyLock::new(|| pattern(r"\[G1Ergonomics|Pauses? .*\([GN]\)|\(pause "));
 
-/// Reads a line in one of these formats; `None` if it has none of them.
+/// Parses a line from Go, a non-HotSpot JVM or a pause monitor; `None` if it matches no format of this
+/// module.
 pub(super) fn line(text: &str) -> Option<Line> {
     if let Some(found) = GO.captures(text) {
         let length = |part| stop(nanos(&found[part], MILLIS), Line::Pause);

@@ -6,7 +6,8 @@ use fencepost_model::Span;
 use regex::Regex;
 use std::sync::LazyLock;
 
-/// Lines of several threads may be out of order by less than this.
+/// How far timestamps may go backwards, in nanoseconds, before this counts as a restart rather than as
+/// interleaved threads.
 const OUT_OF_ORDER: u64 = 1_000_000_000;
 /// The number of characters at the beginning of a line that are searched for timestamps.
 const HEAD: usize = 200;
@@ -18,7 +19,7 @@ pub(super) enum Form {
     Unified,
     /// `12.345: `, used before Java 9.
     Classic,
-    /// `gc 7 @12.345s`.
+    /// Go's format: `gc 7 @12.345s`.
     Go,
 }
 

@@ -13,10 +13,10 @@ use std::sync::LazyLock;
 /// The message about one collection. A collector with two generations writes `Y:` or `O:` in front.
 static COLLECTION: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"(?:^|[\s\]])GC\(\d+\) +(?:[YyOo]: )?(?P<what>.*?)\s*$"));
-/// A thread that waits until memory is available, or until an object was moved.
+/// Matches the stall of a thread that waits for free memory or for an object to be relocated.
 static STALL: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"(?:Allocation|Relocation) Stall \(.*\)(?P<rest>.*)$"));
-/// The runtime's report of stopped threads, in both formats of the log.
+/// The JVM's message for a stop-the-world period, both before and since JDK 9.
 const STOPPED: &str = "Total time for which application threads were stopped: ";
 /// Matches the `gc` and `safepoint` log tags.
 static TAGS: LazyLock<Regex> = LazyLock::new(|| pattern(r"\[(?:\w+,)*(?:gc|safepoint)(?:,\w+)*\s*\]"));
@@ -24,7 +24,7 @@ static TAGS: LazyLock<Regex> = LazyLock::new(|| pattern(r"\[(?:\w+,)*(?:gc|safep
 static PACED: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"(?P<held>\d+) of +(?P<all>\d+) ms \( *\d+\.\d%\): [^<]"));
 
-/// Reads a line in this format; `None` if it has another format.
+/// Parses a line in the JDK 9+ log format; `None` if it has another format.
 pub(super) fn line(text: &str) -> Option<Line> {
     if let Some((_, stopped)) = text.split_once(STOPPED) {
         let length = stopped.split_once(" seconds").and_then(|(number, _)| nanos(number, SECONDS));
@@ -53,7 +53,7 @@ fn of_collection(what: &str) -> Line {
         length @ Some(_) if is_dump && what.contains("(before full gc)") => stop(length, dump(false)),
         length @ Some(_) if is_dump => stop(length, dump(true)),
         length if what.starts_with("Pause ") => paused(what, length),
-        // Concurrent phases, heap sizes and tables.
+        // Other GC messages, such as concurrent phases, heap sizes and tables, report no pause.
         _ => Line::Quiet,
     }
 }
@@ -61,7 +61,8 @@ fn of_collection(what: &str) -> Line {
 /// Classifies a pause message. Each pause is logged twice: when it begins, and with its duration when it
 /// ends.
 fn paused(what: &str, length: Option<u64>) -> Line {
-    // If the line ends with sizes or a number, its length was cut off.
+    // Heap sizes or a trailing number without a duration mean that the line was truncated, not that a pause
+    // begins.
     let last = what.rsplit(' ').next().unwrap_or_default();
     let is_cut_off = what.contains("->") || last.starts_with(|letter: char| letter.is_ascii_digit());
     if length.is_none() && !is_cut_off { Line::PauseBegins } else { stop(length, Line::Pause) }

@@ -63,7 +63,7 @@ pub enum HazardUnit {
     Whole,
 }
 
-/// The kind of thing that a word names.
+/// What a string value in a scenario file refers to, such as a lock or a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WordKind {
     /// A user-chosen name.
@@ -290,7 +290,7 @@ impl WordKind {
             WordKind::Client | WordKind::Process => "c1",
             WordKind::Owner | WordKind::CancelTarget => "c1.1",
             WordKind::Run => "pause-past-lease@17",
-            // Skip the words that mean "nothing", so that the example has an effect.
+            // Skip no-op values such as `none`, so that the example has an effect.
             WordKind::Lock
             | WordKind::Gate
             | WordKind::ProviderGate
@@ -306,7 +306,7 @@ impl WordKind {
 }
 
 impl TableSpec {
-    /// The required keys as an inline table, or the first key if none is required.
+    /// An example of this table in inline TOML, with its required keys, or its first key if none is required.
     fn example(&self, vocabulary: &Vocabulary) -> String {
         let required: Vec<_> = self.keys.iter().filter(|key| key.is_required()).collect();
         let shown = if required.is_empty() { self.keys.iter().take(1).collect() } else { required };

@@ -22,7 +22,8 @@ pub(super) fn clip(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
         keep_together(plan, limit, descriptor, is_server);
     }
     if let Some(limit) = limits.span(Assumption::ClientClocksAgree) {
-        // It is not known here whose clock that will be.
+        // Remove clock jumps aimed at the lock holder: they cannot be capped, because the holder is not known
+        // in advance.
         retain(plan, |_, fault| !matches!(fault.what, Fault::Jump { who: Target::Holder, .. }));
         keep_together(plan, limit, descriptor, |role| role == "client");
     }
@@ -45,14 +46,14 @@ fn clip_rates(plan: &mut Plan, most: u64, of: fn(&str) -> bool) {
     }
 }
 
-/// Keeps the wall clocks of some roles within half of `limit` of true time during the whole run. Half
-/// of that allowance is for the effect of their rates, the rest for offsets, skews and jumps.
+/// Keeps the wall clocks of the roles selected by `of` within `limit / 2` of true time for the whole run.
+/// Half of that allowance is for drift, the rest for offsets and jumps.
 fn keep_together(plan: &mut Plan, limit: Span, descriptor: &Descriptor, of: fn(&str) -> bool) {
     let lasts = longest_run(plan, descriptor);
     let most_ppm = u128::from(limit.0 / 4) * 1_000_000 / u128::from(lasts.0.max(1));
     clip_rates(plan, u64::try_from(most_ppm).unwrap_or(u64::MAX), of);
     let most = i64::try_from(limit.0 / 4).unwrap_or(i64::MAX);
-    // The most that each clock can be behind and ahead, no matter which of its steps have happened.
+    // Track how far each clock can be behind and ahead, whichever of its jumps have happened.
     let mut reaches: BTreeMap<String, (i64, i64)> = BTreeMap::new();
     for machine in plan.machines.iter_mut().filter(|machine| of(&machine.role)) {
         machine.wall_offset = machine.wall_offset.clamp(-most, most);
@@ -69,7 +70,7 @@ fn keep_together(plan: &mut Plan, limit: Span, descriptor: &Descriptor, of: fn(&
     retain(plan, |_, fault| !matches!(fault.what, Fault::Skew { by: 0, .. } | Fault::Jump { by: 0, .. }));
 }
 
-/// An upper bound for the duration of a run: its length plus the calm tail.
+/// An upper bound for the duration of a run, including the final fault-free period.
 fn longest_run(plan: &Plan, descriptor: &Descriptor) -> Span {
     let bounds = (descriptor.bounds)(&plan.variant.settings);
     let bound = bounds

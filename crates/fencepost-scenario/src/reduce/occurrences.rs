@@ -16,7 +16,7 @@ pub(super) fn leave_out(plan: &mut Plan, limits: &Limits) {
     keep_first(Assumption::SessionSurvives, |_, fault| restarts(fault) || is_upset(fault));
     keep_first(Assumption::NoEviction, |_, fault| matches!(fault, Fault::Evict { .. }));
     keep_first(Assumption::NoLossOrDuplicate, |_, fault| is_upset(fault));
-    // No claim says how long a task may hang.
+    // Remove all `hang` faults, because no lock states how long a hang it tolerates.
     retain(plan, |_, fault| !matches!(fault.what, Fault::Hang { .. }));
     if limits.has(Assumption::NoLossOrDuplicate) {
         // Remove random loss and duplication, because the number of affected datagrams cannot be bounded.

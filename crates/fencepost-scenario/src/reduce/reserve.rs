@@ -5,7 +5,8 @@ use fencepost_model::{Fault, PacketFault, Placement, Plan, PlannedFault, Span, T
 /// A time budget that several faults share.
 pub(super) struct Pool<'a> {
     pub(super) budget: Span,
-    /// Faults that are further apart than this do not add up; `None` if all faults of a run do.
+    /// The maximum gap between two faults that still share the budget; `None` if all faults of a run share
+    /// it.
     pub(super) reach: Option<Span>,
     /// Selects the faults that consume the budget.
     pub(super) of: &'a dyn Fn(&Plan, &PlannedFault) -> bool,
@@ -21,9 +22,8 @@ struct Window {
 impl Pool<'_> {
     /// Gives each fault an equal part of the budget, and removes a fault whose part is zero.
     ///
-    /// The number of parts is the number of faults that are near enough to add up with it,
-    /// including itself. So if `k` faults add up in a run, each has at most a `k`th of the budget,
-    /// and together they stay within it.
+    /// A fault's share is the budget divided by the number of faults within `reach` of it, including itself.
+    /// So faults whose effects add up never exceed the budget together.
     pub(super) fn share(&self, plan: &mut Plan) {
         let drawing: Vec<bool> = plan.faults.iter().map(|fault| (self.of)(plan, fault)).collect();
         if !drawing.contains(&true) {
@@ -65,8 +65,8 @@ fn windows(plan: &Plan, drawing: &[bool], reach: Span) -> Vec<Window> {
     };
     let waiting: Vec<Option<u64>> = drawn.map(|(fault, _)| waits(fault)).collect();
     for (window, at) in windows.iter_mut().zip(&waiting) {
-        // Two pauses that wait for the same holder begin together and overlap, so they do not add
-        // up. A pause adds up with others only if it begins before the next one is due.
+        // A pause aimed at the holder waits until somebody holds the lock. End its window soon after the next
+        // such pause is due: from then on, both would start together and overlap rather than add up.
         let next = at.and_then(|at| waiting.iter().flatten().filter(|other| **other > at).min());
         if let Some(next) = next {
             window.to = window.to.min(next.saturating_add(reach.0));
@@ -116,7 +116,8 @@ fn clip(fault: &mut Fault, part: Span, latency: Span, retransmit: Span) -> bool 
             lower(hold, tries.saturating_sub(latency))
         }
         Fault::Stall { slower: None, hold, .. } => lower(hold, part),
-        // A sync that begins just before the end of the fault is slowed as well.
+        // Budget for the fault's duration plus one slow disk sync, which may start just before the fault
+        // ends.
         Fault::Stall { slower: Some(slower), hold, .. } => {
             lower(slower, Span(part.0 / 2)) && lower(hold, part.saturating_sub(*slower))
         }

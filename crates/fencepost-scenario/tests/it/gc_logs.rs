@@ -5,7 +5,7 @@ use fencepost_model::Span;
 use fencepost_scenario::{GcLog, parse_gc_log};
 use proptest::prelude::*;
 
-/// `-Xlog:gc*` of G1.
+/// A sample log of the G1 collector with `-Xlog:gc*`.
 const G1: &str = "\
 [0.005s][info][gc,init] CardTable entry size: 512
 [0.008s][info][gc     ] Using G1
@@ -25,14 +25,14 @@ const G1: &str = "\
 [9.505s][info][gc          ] GC(2) Pause Full (System.gc()) 200M->20M(256M) 1234.567ms
 ";
 
-/// `-Xlog:gc,safepoint` since JDK 13.
+/// A sample log with `-Xlog:gc,safepoint`, from JDK 13 or later.
 const SAFEPOINTS: &str = "\
 [0.500s][info][gc       ] GC(0) Pause Young (Normal) (G1 Evacuation Pause) 24M->4M(256M) 5.123ms
 [0.500s][info][safepoint] Safepoint \"G1CollectForAllocation\", Time since last: 228071482 ns, Reaching safepoint: 104050 ns, At safepoint: 4960664 ns, Total: 5064714 ns
 [0.700s][info][safepoint] Safepoint \"Cleanup\", Time since last: 1000140224 ns, Reaching safepoint: 196482 ns, Cleanup: 99 ns, At safepoint: 16740 ns, Leaving safepoint: 1459 ns, Total: 214780 ns, Threads: 1 runnable, 12 total
 ";
 
-/// `-Xlog:gc,safepoint` from JDK 9 to 12.
+/// A sample log with `-Xlog:gc,safepoint`, from JDK 9 to 12.
 const REGIONS: &str = "\
 [2022-10-04T15:44:48.045-0400][0.997s][info ][safepoint      ] Leaving safepoint region
 [2022-10-04T15:44:48.045-0400][0.997s][info ][safepoint      ] Total time for which application threads were stopped: 0.0061608 seconds, Stopping threads took: 0.0000084 seconds
@@ -41,7 +41,7 @@ const REGIONS: &str = "\
 [2022-10-04T15:44:58.046-0400][10.997s][info ][safepoint      ] Total time for which application threads were stopped: 0.0001255 seconds, Stopping threads took: 0.0000450 seconds
 ";
 
-/// ZGC with generations, and Shenandoah.
+/// Sample log lines of generational ZGC and of Shenandoah.
 const LOW_PAUSE: &str = "\
 [0.187s][info][gc,phases   ] GC(0) Y: Young Generation
 [0.188s][info][gc,phases   ] GC(0) Y: Pause Mark Start (Major) 0.004ms
@@ -69,7 +69,8 @@ Desired survivor size 8912896 bytes, new threshold 15 (max 15)
 2015-02-20T14:50:41.461+0100: 16578,607: Total time for which application threads were stopped: 0,0292120 seconds
 ";
 
-/// JDK 8 without stopped times: entries of Parallel and CMS with other lines between them.
+/// A JDK 8 log without "threads were stopped" lines: entries of the Parallel and CMS collectors, mixed with
+/// other lines.
 const DETAILS: &str = "\
 OpenJDK 64-Bit Server VM (25.292-b10) for linux-amd64 JRE (1.8.0_292-b10), built on Apr 20 2021 by \"x\" with gcc 4.4
 Memory: 4k page, physical 16265036k(9000000k free), swap 2097148k(2097148k free)
@@ -139,7 +140,7 @@ fn pauses_of_the_form_before_jdk_9() {
     assert_eq!(read(DETAILS).covered_time, Some(Span::from_millis(721_002 - 668_806)));
 }
 
-/// The final mark of CMS contains a young collection. This is one pause, written on two lines.
+/// A CMS remark with a nested young collection counts as one pause, although it spans two lines.
 #[test]
 fn a_pause_within_a_pause_is_one() {
     let log = "\
@@ -185,7 +186,8 @@ fn commas_line_ends_and_bare_messages() {
 
 #[test]
 fn every_run_of_the_runtime_says_for_itself_how_it_tells_pauses() {
-    // The first run did not log safepoints, the second did.
+    // The JVM restarts within this log and reports safepoints only afterwards. Pauses from both parts must
+    // count.
     let found = read(&format!("{G1}{SAFEPOINTS}"));
     assert_eq!(found.pauses.len(), 4 + 2);
     assert_eq!(found.covered_time, Some(Span::from_millis(9_500 + 200)));
@@ -215,8 +217,8 @@ fn a_log_of_dates_covers_what_lies_between_them() {
     assert_eq!(read(log.lines().next().expect("a line")).covered_time, None, "one stamp covers nothing");
 }
 
-/// `[C` in a class histogram is the name of a class. The text of the collection continues after the
-/// table.
+/// A full collection's pause is still found if a class histogram with unbalanced brackets, such as `[C`,
+/// interrupts its entry.
 #[test]
 fn a_histogram_within_a_full_collection_hides_nothing() {
     let log = "\
@@ -233,8 +235,8 @@ Total        110000       10600000
     assert_eq!(pauses(log), [42_000_000, 30_000_000_000]);
 }
 
-/// The parallel collector writes dumps before and after its own entry. Threads stay stopped the
-/// whole time.
+/// Heap dumps logged before and after a full collection count towards its pause, because threads stay
+/// stopped.
 #[test]
 fn dumps_around_a_full_collection_are_a_part_of_the_stop() {
     let classic = "\
@@ -257,7 +259,7 @@ fn dumps_around_a_full_collection_are_a_part_of_the_stop() {
     for log in [classic, unified] {
         assert_eq!(pauses(log), [12_000_000, 22_000_000_000], "{log}");
     }
-    // G1 writes the dump within its own pause.
+    // G1 logs the class histogram inside the pause, so its time must not be added again.
     let within = "\
 [7.000s][info ][gc,start        ] GC(3) Pause Full (System.gc())
 [8.000s][trace][gc,classhisto   ] GC(3) Class Histogram (before full gc) 1000.000ms
@@ -277,7 +279,8 @@ fn entries_with_the_number_of_their_collection() {
     assert_eq!(pauses(log), [10_654_800, 1_250_000_000]);
 }
 
-/// A concurrent phase may write into the text of a pause, and it may be longer than the pause.
+/// A concurrent phase logged in the middle of a pause's entry is ignored, even if it lasts longer than the
+/// pause.
 #[test]
 fn a_phase_beside_the_application_is_no_pause() {
     let log = "\
@@ -418,7 +421,7 @@ fn examples_are_few_and_short() {
     assert!(long.examples[0].1.chars().count() <= 101);
 }
 
-/// A line of the logs above, with some of its characters changed.
+/// Applies random character edits to a log line.
 fn mutated(line: &str, edits: &[(prop::sample::Index, u8, char)]) -> String {
     let mut letters: Vec<char> = line.chars().collect();
     for (index, edit, letter) in edits {
@@ -461,13 +464,14 @@ proptest! {
         prop_assert_eq!(found.lines(), log.split_terminator('\n').count());
         prop_assert_eq!(found.lines(), found.pause_lines + found.other_lines + found.unreadable_lines);
         prop_assert_eq!(found.examples.len(), found.unreadable_lines.min(3));
-        // The parts of a cut-off entry that can be read are kept.
+        // An unreadable line may still yield a pause, because the readable part of a truncated entry is kept.
         prop_assert!(found.pauses.len() <= found.pause_lines + found.unreadable_lines);
         prop_assert!(found.pauses.is_sorted());
         prop_assert!(found.pauses.iter().all(|pause| *pause <= Span::from_secs(86_400)));
     }
 
-    /// Random bytes, and logs that are cut in the middle of a character.
+    /// The parser counts every line of random bytes, and does not panic on a log that is cut in the middle of
+    /// a character.
     #[test]
     fn any_bytes(bytes in prop::collection::vec(any::<u8>(), 0..400), from in 0..2_000usize, to in 0..2_000usize) {
         let found = parse_gc_log(&bytes);

@@ -5,7 +5,7 @@ use crate::vocabulary::vocabulary;
 use fencepost_scenario::parse;
 use proptest::prelude::*;
 
-/// Enough for twenty error messages, but far less than a megabyte.
+/// The maximum size of the error output in bytes, which is enough for twenty messages.
 const LONGEST_ANSWER: usize = 40_000;
 
 fn answer(text: &str) -> String {
@@ -182,7 +182,7 @@ fn the_whole_file_is_right() {
     assert_eq!(answer(WHOLE), "test/none@3test/plain@3test/cluster@3");
 }
 
-/// Values and words that are valid in some places and wrong in others.
+/// TOML fragments to splice into a valid file. Each is valid in some places and wrong in others.
 const SCRAPS: &[&str] = &[
     "\"2s\"",
     "\"-2s\"",
@@ -228,13 +228,14 @@ const SCRAPS: &[&str] = &[
 proptest! {
     #![proptest_config(ProptestConfig { cases: 300, failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// A valid file with some lines removed, duplicated, inserted or given another value.
+    /// The parser does not panic if lines of a valid file are removed, duplicated, inserted or given another
+    /// value.
     #[test]
     fn mutated_files(edits in prop::collection::vec((any::<prop::sample::Index>(), 0..4u8, 0..SCRAPS.len()), 1..6)) {
         answer(&edited(WHOLE, SCRAPS, edits));
     }
 
-    /// A valid file that is cut off, or that has a piece removed anywhere.
+    /// The parser does not panic if a valid file is truncated or has any piece removed.
     #[test]
     fn torn_files(from in 0..WHOLE.len(), length in 0..400usize) {
         let to = (from + length).min(WHOLE.len());
@@ -242,7 +243,7 @@ proptest! {
         answer(&WHOLE[..from]);
     }
 
-    /// Text that has nothing to do with the format.
+    /// The parser does not panic on arbitrary text.
     #[test]
     fn any_text(text in any::<String>(), pieces in prop::collection::vec(prop::sample::select(SCRAPS), 0..12)) {
         answer(&text);

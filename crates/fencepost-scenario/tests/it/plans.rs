@@ -1,5 +1,5 @@
-//! Drawn plans are reproducible, the same for all variants, and no value changes for an unrelated
-//! reason.
+//! Tests that generated plans are reproducible, give all variants the same faults, and keep their random
+//! values after unrelated edits.
 
 use crate::scenario;
 use fencepost_model::{Digest, Distribution, Fault, Placement, Plan, PlannedFault, Span, Split, Target};

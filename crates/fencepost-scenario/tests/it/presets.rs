@@ -1,4 +1,4 @@
-//! Locks that are named by their library.
+//! Tests of presets, which configure a lock by a real library's name and options.
 
 use crate::{error_text, scenario};
 use fencepost_model::Span;

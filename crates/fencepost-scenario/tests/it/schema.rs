@@ -8,7 +8,7 @@ use fencepost_scenario::{advice_schema, schema};
 use jsonschema::Validator;
 use serde_json::Value;
 
-/// The schema that the first line of every scenario names for editors.
+/// The checked-in JSON schema, to which the first line of every scenario file points editors.
 const SHIPPED: &str = include_str!("../../../../scenarios/scenario.schema.json");
 
 fn validator(schema: &Value) -> Validator {

@@ -12,7 +12,7 @@ fn files(folder: &Path) -> Vec<PathBuf> {
     let entries = std::fs::read_dir(folder).expect("the folder can be read");
     let mut paths: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry").path()).collect();
     paths.sort();
-    // The example programs contain TOML files of package managers.
+    // Skip the example programs, whose TOML files are package manifests rather than scenarios.
     paths.retain(|path| !path.ends_with("scenarios/programs"));
     let (folders, files): (Vec<_>, Vec<_>) = paths.into_iter().partition(|path| path.is_dir());
     let below = folders.iter().flat_map(|folder| self::files(folder));

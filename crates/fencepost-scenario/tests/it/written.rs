@@ -58,7 +58,8 @@ fn what_is_written_is_read_back() {
 fn a_run_can_have_the_draws_of_another_scenario() {
     let clock = "[clock]\ndrift = \"200ppm\"\nskew = \"50ms\"\n";
     let own = scenario(&format!("{HEAD}{clock}"));
-    // The id of every scenario here is `test`.
+    // `test@5` refers to seed 5 of the first scenario, because the test helper gives every scenario the id
+    // `test`.
     let other = scenario(&format!("{HEAD}drawn-as = \"test@5\"\n{clock}"));
     assert_eq!((other.plan("redis", 0).key, other.plan("redis", 0).machines), {
         let plan = own.plan("redis", 5);

@@ -98,9 +98,8 @@ impl SimEnv {
         process.alive && process.incarnation == self.incarnation
     }
 
-    /// Reads a clock. If a fault stops the process at this very point, the code gets the reading
-    /// from when the process resumes. Nothing that the code does afterwards leaves the machine
-    /// before that.
+    /// Reads a clock. If a fault pauses the process at this read, returns the time at which it will resume.
+    /// Any messages that the code then sends are held until that time.
     #[cold]
     fn read_clock<T: Hash>(&self, state: &mut WorldState, read: impl Fn(&MachineClock, Instant) -> T) -> T {
         if state.watches_points(PointKind::ClockRead) {

@@ -33,7 +33,7 @@ pub(crate) struct OwnerState {
     pub next_op: u32,
     /// The call that has not returned yet, and its start.
     pub open_call: Option<(OpTag, Call, Instant)>,
-    /// The number of the acquire that its caller has dropped.
+    /// The operation number of an acquire that has been cancelled.
     pub cancelled: Option<u32>,
     pub task: u32,
 }
@@ -121,7 +121,7 @@ impl Clients {
         OpTag { owner, incarnation: state.incarnation, attempt: attempt.unwrap_or(op), op }
     }
 
-    /// Whether the caller has dropped this acquire. Returns `true` only once.
+    /// Returns whether this acquire has been cancelled, and clears the cancellation.
     pub fn takes_cancel(&mut self, tag: OpTag) -> bool {
         let cancelled = &mut self.owners[tag.owner.index()].cancelled;
         let taken = *cancelled == Some(tag.op);

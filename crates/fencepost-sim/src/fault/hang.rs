@@ -9,12 +9,12 @@ pub(super) struct Hang {
     fault: u32,
     owner: OwnerId,
     background: bool,
-    /// The tasks that would have run by now.
+    /// Tasks that became ready during the hang and are waiting for it to end.
     held_back: Vec<u32>,
 }
 
 impl WorldState {
-    /// The newest holder in this process whose task does not hang yet.
+    /// Picks the owner to hang: the most recent lock holder in this process that is not already hung.
     pub(super) fn owner_to_hang(&self, process: ProcessId, background: bool) -> Option<OwnerId> {
         let tenures = &self.observer.tenures;
         let hangs =
@@ -52,8 +52,8 @@ impl WorldState {
         }
     }
 
-    /// Holds a task back if it hangs. A worker hangs in its own code, so a call of the lock returns
-    /// first.
+    /// Defers a task if a hang fault affects it, and returns whether it did. A worker hangs only in its own
+    /// code, so a pending lock call finishes first.
     #[inline]
     pub fn holds_back(&mut self, task: u32, owner: Option<OwnerId>) -> bool {
         !self.faults.hangs.is_empty() && self.hold_if_hung(task, owner)

@@ -33,7 +33,7 @@ pub(crate) struct Faults {
     states: Vec<FaultState>,
     /// Faults that wait for an event, each with the number of occurrences left until it fires.
     triggered: Vec<(u32, u32)>,
-    /// Faults that fire before the running code goes on.
+    /// Faults that must fire before the currently running code continues.
     due: Vec<u32>,
     /// Faults that are due, but wait for somebody to hold the lock.
     awaiting_holder: Vec<u32>,

@@ -31,7 +31,8 @@ pub struct FaultPlace {
 /// The kind of place at which a fault can be injected.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum FaultPlaceKind {
-    /// A decision point. A fault refers to it by kind, message and process.
+    /// A point between two actions of the code, such as just before a clock read. Faults select it by kind,
+    /// message and process.
     Point {
         kind: PointKind,
         process: ProcessId,
@@ -97,8 +98,8 @@ impl WorldState {
         }
     }
 
-    /// Adds a clock reading of client code to the state, because the code's next actions may depend
-    /// on it.
+    /// Adds a client's clock reading to the digest of the simulation's state, because the client's next
+    /// actions may depend on it.
     #[inline]
     pub fn note_reading(&mut self, process: ProcessId, reading: &impl Hash) {
         if self.observer.log.digests_states() {
@@ -110,8 +111,8 @@ impl WorldState {
     pub(super) fn list_place(&mut self, what: FaultPlaceKind) {
         let mut state = 0;
         if self.observer.log.digests_states() {
-            // Add the place itself to the digest: two places at the same instant may differ only in how far
-            // the code has got.
+            // Add the injection point itself to the state digest: two points at the same instant may differ
+            // only in how far the code has got.
             self.observer.log.note_input(&what);
             state = self.state();
         }

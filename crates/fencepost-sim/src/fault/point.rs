@@ -11,8 +11,8 @@ use std::rc::Rc;
 #[derive(Default)]
 pub(super) struct PointFaults {
     faults: Vec<AtPoint>,
-    /// A bit for each kind of point that a fault waits for. It quickly rules out most points of a
-    /// run.
+    /// A bit mask of the kinds of injection point that faults are waiting for, used to skip all other points
+    /// quickly.
     kinds: u8,
 }
 
@@ -20,7 +20,7 @@ pub(super) struct AtPoint {
     pub fault: u32,
     kind: PointKind,
     who: Option<NamedTarget>,
-    /// The number of matching points until it fires.
+    /// The number of matching injection points left until the fault fires.
     pub left: u32,
 }
 
@@ -82,7 +82,7 @@ impl NamedTarget {
     }
 }
 
-/// Whether a fault waits for a point that concerns this message, or any message.
+/// Whether a fault's injection point matches this message. A point that names no message matches all.
 fn is_about(place: &Placement, message: Option<&str>) -> bool {
     let Placement::AtPoint(Point { message: wanted, .. }) = place else { return false };
     wanted.is_none() || wanted.as_deref() == message
@@ -95,8 +95,8 @@ impl WorldState {
         self.faults.points.wait_for(kind) || self.faults.places.is_some()
     }
 
-    /// Makes a fault wait for a point. `passed` is the number of matching points that the run has
-    /// passed.
+    /// Arms a fault to fire at an injection point. `passed` is the number of matching points that have
+    /// already occurred.
     pub(super) fn await_point(&mut self, fault: u32, point: &Point, passed: u32) {
         let named = |name: &str| NamedTarget {
             process: self

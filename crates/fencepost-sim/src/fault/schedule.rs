@@ -61,7 +61,7 @@ fn disturbance(what: &Fault) -> Disturbance {
         Fault::Delay { hold, by, .. } | Fault::Reorder { hold, by, .. } => hold + by,
         Fault::Stall { hold, slower, .. } => hold + slower.unwrap_or_default(),
         Fault::Message { upset: PacketFault::Delay(by), .. } => by,
-        // Nothing expires by a clock that was set back, until it has caught up.
+        // A backward clock jump delays expiries, so it counts as active until the clock has caught up.
         Fault::Jump { by, .. } => Span(by.min(0).unsigned_abs()),
         _ => Span::ZERO,
     })
@@ -80,7 +80,7 @@ fn is_caused_by_owner(event: TriggerEvent) -> bool {
 }
 
 impl Faults {
-    /// Notes that a fault hits this process.
+    /// Records when a fault first fired, and its target.
     fn fired(&mut self, fault: u32, at: Instant, target: Arc<str>) {
         let outcome = &mut self.states[fault as usize].outcome;
         if *outcome == FaultOutcome::NotFired {
@@ -194,7 +194,7 @@ impl WorldState {
         chosen.last().map(|(_, effect)| *effect)
     }
 
-    /// Fires the faults that waited for a holder, before it does anything under the lock.
+    /// Fires the faults that were waiting for somebody to hold the lock, before the new holder does any work.
     pub fn holder_appeared(&mut self) {
         self.faults.due.append(&mut self.faults.awaiting_holder);
     }
@@ -260,8 +260,8 @@ impl WorldState {
         }
     }
 
-    /// Begins the calm tail, unless it has begun: ends all faults, restarts servers that are down, and
-    /// starts the probes.
+    /// Starts the run's final fault-free period, unless it has begun: ends all faults, restarts crashed
+    /// servers, and starts probing the locks.
     pub fn calm(&mut self) {
         if self.in_tail {
             return;

@@ -129,8 +129,8 @@ impl Disk {
         self.syncs_begun
     }
 
-    /// Completes a sync and returns its ticket; `None` if the process died or the power failed
-    /// before.
+    /// Completes a sync and returns the id that the server gave it; `None` if the process died or lost power
+    /// first.
     pub(crate) fn end_sync(&mut self, number: u32) -> Option<u32> {
         let index = self.syncing.iter().position(|sync| sync.number == number)?;
         let Sync { ticket, extents, .. } = self.syncing.remove(index);

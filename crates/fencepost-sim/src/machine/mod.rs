@@ -133,7 +133,8 @@ impl Machines {
 pub(crate) struct WakeUp {
     pub at: Instant,
     pub process: ProcessId,
-    /// The epoch of the timers. The wake-up is ignored if a newer one has begun.
+    /// The generation of the process's timers. The wake-up is ignored if they have since been cleared or
+    /// rescheduled.
     pub epoch: u32,
 }
 

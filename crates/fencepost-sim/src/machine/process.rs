@@ -17,7 +17,7 @@ pub(crate) struct Process {
     /// The input that arrived while it was stopped.
     pub waiting: WaitingInput,
     pub timers: TimerQueue,
-    /// The number of draws outside any operation since the last start.
+    /// The number of random values drawn outside any lock operation since the process last started.
     draws: u32,
     pub wakeups: u32,
     /// Counts the polls of its tasks.
@@ -99,7 +99,7 @@ impl Process {
     }
 
     /// Handles a wake-up, and returns whether the process's timers should fire. They do not if the wake-up is
-    /// from an earlier epoch or the process is not running.
+    /// stale or the process is not running.
     #[inline]
     pub fn is_woken(&mut self, epoch: u32) -> bool {
         let counts = self.timers.epoch == epoch;

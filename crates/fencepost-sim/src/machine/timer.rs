@@ -1,6 +1,5 @@
-//! Timers of processes. They are kept in their machine's monotonic time. The world's queue only gets
-//! an entry for a timer if it has no earlier one for that process. So a time-out that is not needed
-//! costs the queue next to nothing.
+//! Per-process timers, in their machine's monotonic time. A timer only enters the simulator's event queue if
+//! its process has no earlier wake-up there. So a time-out that never fires costs almost nothing.
 
 use crate::exchange::{Exchange, Wait};
 use fencepost_model::Mono;
@@ -32,9 +31,9 @@ pub(crate) struct TimerQueue {
     first: Option<(Mono, Due)>,
     /// The later timers, sorted by deadline. Equal deadlines keep the order in which they were set.
     rest: VecDeque<(Mono, Due)>,
-    /// The clock readings for which the world's queue has an entry, latest first.
+    /// The times of this process's wake-ups in the simulator's event queue, latest first.
     entries: Vec<Mono>,
-    /// Incremented to make all existing entries in the world's queue invalid.
+    /// Incremented to invalidate this process's wake-ups in the simulator's event queue.
     pub epoch: u32,
 }
 
@@ -97,18 +96,18 @@ impl TimerQueue {
         if self.next()? > reading { None } else { self.pop() }
     }
 
-    /// Whether the world's queue needs an entry for this reading, because it has no earlier one.
+    /// Whether a timer due at `at` needs a wake-up in the simulator's event queue, because no earlier one is
+    /// scheduled.
     pub fn needs_entry(&self, at: Mono) -> bool {
         self.entries.last().is_none_or(|earliest| at < *earliest)
     }
 
-    /// Notes that the world's queue has an entry for this reading, which is earlier than all
-    /// others.
+    /// Records that a wake-up was scheduled for `at`, earlier than all others of this process.
     pub fn entered(&mut self, at: Mono) {
         self.entries.push(at);
     }
 
-    /// Notes that the earliest entry was removed from the world's queue.
+    /// Records that this process's earliest wake-up has left the simulator's event queue.
     pub fn entry_taken(&mut self) {
         self.entries.pop();
     }
@@ -119,14 +118,14 @@ impl TimerQueue {
         self.epoch = 0;
     }
 
-    /// Removes all timers, and makes the entries in the world's queue invalid.
+    /// Removes all timers and invalidates their scheduled wake-ups.
     pub fn clear(&mut self) {
         self.first = None;
         self.rest.clear();
         self.disarm();
     }
 
-    /// Makes the entries in the world's queue invalid.
+    /// Invalidates the scheduled wake-ups, but keeps the timers.
     pub fn disarm(&mut self) {
         self.entries.clear();
         self.epoch += 1;

@@ -61,7 +61,7 @@ impl RandomUser {
         (self.seed >> 33) as usize % bound
     }
 
-    /// A size near one of the limits, or any small or large one.
+    /// A random allocation size: small, large, or close to one of the allocator's thresholds.
     fn size(&mut self) -> usize {
         match self.below(4) {
             0 => 1 + self.below(64),

@@ -52,8 +52,7 @@ pub(crate) struct Connection {
     pub last: [Instant; 2],
     /// The number of messages sent in each direction.
     pub sent: [u32; 2],
-    /// The number of messages that arrived in each direction. A message that comes before its turn
-    /// has to wait.
+    /// The number of messages delivered in each direction, used to hold back those that arrive out of order.
     pub arrived: [u32; 2],
     /// The number of connections that the client had opened before, since its last start.
     pub of_client: u32,
@@ -241,8 +240,8 @@ impl Network {
         connection.waiting.take().map(|request| self.retire(&request)).is_none()
     }
 
-    /// Removes the connections of clients on a machine that lost power. Nobody is told. Clients of
-    /// a server on that machine go on as if nothing had happened.
+    /// Removes the outgoing connections of a process whose machine lost power, without notifying its peers.
+    /// Clients connected to that machine notice nothing.
     pub fn forget_connections_of(&mut self, process: ProcessId) {
         for slot in self.connections_in_order() {
             if self.connections[slot].client == process {

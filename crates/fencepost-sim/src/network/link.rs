@@ -16,7 +16,7 @@ pub struct LinkId(pub(crate) ConnectionId);
 
 /// The states of the two ends of a link: that of the server that opened it, and that of its peer.
 pub(crate) struct LinkEnds {
-    /// Indexed by [`end`].
+    /// The state of each end of the connection, indexed by [`end`].
     ends: [LinkEnd; 2],
     /// The number of links that the same server had opened to the same peer before.
     number: u32,
@@ -25,7 +25,7 @@ pub(crate) struct LinkEnds {
 #[derive(Clone, Copy)]
 struct LinkEnd {
     state: State,
-    /// The incarnation of the process at this end. A later one does not know the link.
+    /// The incarnation of the process at this end. The link does not survive a restart.
     life: u16,
     /// The number of travel times drawn for messages from this end.
     draws: u32,
@@ -73,8 +73,8 @@ impl Network {
         &mut ends.expect("only links are handled here").ends[end(to_server)]
     }
 
-    /// The direction of messages from this incarnation of a process on a link. `None` if its end is
-    /// in another state or belongs to another incarnation.
+    /// The direction in which a process sends on a link. `None` if its end is not in `state`, or if the
+    /// process has restarted since.
     fn direction_from(&self, (process, life): (ProcessId, u16), id: usize, state: State) -> Option<bool> {
         let connection = &self.connections[id];
         let to_server = connection.client == process;
@@ -133,7 +133,7 @@ impl Network {
                 end.state = State::Closed;
                 Received::ForServer(ServerInput::LinkBroke(link))
             }
-            // The machine is up, but nobody there knows that link (any more), so it sends a reset.
+            // The machine is up but does not know this connection, so it replies with a reset.
             (Kind::Open | Kind::Accept | Kind::Data, _) => Received::Reply(Kind::Close),
             _ => Received::Nothing,
         }
@@ -142,8 +142,7 @@ impl Network {
     /// Breaks a link after retransmitting a message for too long. Returns a notification for the sender,
     /// unless its end is already closed. `held` is the message's index among those that are held back.
     ///
-    /// The message that was given up keeps its position, because later ones could never arrive
-    /// otherwise.
+    /// The abandoned message keeps its sequence number, because a gap would block all later messages.
     pub(super) fn give_up_link(&mut self, held: usize, machines: &Machines) -> Option<Message> {
         let Packet { connection: id, source: sender, to_server, position, .. } = *self.held[held];
         let life = machines[sender].incarnation;

@@ -8,11 +8,11 @@ use fencepost_model::{Instant, Span};
 pub(crate) enum Arrival {
     /// The message is delivered. Holds the next message of the stream, if that one arrived early.
     InTurn(Option<Message>),
-    /// It waits for messages that were sent before it.
+    /// The message arrived out of order and waits for earlier ones.
     BeforeItsTurn,
     /// The sender had already timed out and closed the connection.
     GivenUp,
-    /// There is a partition, so it did not get there.
+    /// A partition blocked the message.
     HeldBack,
 }
 
@@ -104,8 +104,8 @@ impl Network {
         *last
     }
 
-    /// Gives up the first message of a connection that has been held back for at least `patience`,
-    /// if there is one.
+    /// Stops retransmitting a connection's first message that a partition has blocked for at least
+    /// `patience`, if there is one.
     pub fn give_up(
         &mut self,
         id: usize,

@@ -16,7 +16,7 @@ pub(crate) struct EventLog {
     /// `FaultPlaceListing::WithStates`.
     inputs: Digest,
     places: FaultPlaceListing,
-    /// The behaviour of the run, if a search compares runs.
+    /// A summary of what happened in the run, without times. Only collected for searches that compare runs.
     behaviour: Option<Behaviour>,
     count: u64,
     /// Whether the run is recorded or lists the places where a fault could be injected.
@@ -126,7 +126,8 @@ impl EventLog {
         }
     }
 
-    /// Adds an input of a process, but only to the digest of inputs.
+    /// Adds a process's input to the digest that identifies equivalent states. The run's main digest is not
+    /// affected.
     pub fn note_input(&mut self, input: &impl Hash) {
         input.hash(&mut self.inputs);
     }

@@ -1,9 +1,9 @@
-//! The observer knows things that no participant of the run can know. It numbers all events, derives
-//! tenures from them, follows the beliefs of owners, and reports the two ends that only time causes:
-//! a grant that runs out, and a deadline that passes.
+//! The observer has a global view that no simulated process has. It numbers all events, and tracks who was
+//! granted each lock and who thinks they hold it. It also emits an event when a lease runs out or an owner's
+//! deadline passes.
 //!
-//! Its timers use no random draw, no budget and no sequence number of the run, so observing changes
-//! nothing.
+//! The observer's timers consume no random values, steps or sequence numbers, so observing does not change
+//! the run.
 
 mod behaviour;
 mod event_digest;
@@ -28,7 +28,7 @@ use tenures::{ObserverTimer, Reading};
 /// An event that faults can wait for, and the owner concerned.
 pub(crate) type Triggered = (TriggerEvent, Option<OwnerId>);
 
-/// The clocks that the observer reads. It sees everything else as events.
+/// The current time and the machines' clocks. The observer learns everything else from events.
 #[derive(Clone, Copy)]
 pub(crate) struct Moment<'a> {
     pub now: Instant,
@@ -208,8 +208,8 @@ impl Observer {
         }
     }
 
-    /// Schedules a timer for the instant at which its clock shows the awaited reading. Ignores a
-    /// timer that is out of date.
+    /// Schedules a lease or deadline timer for when its machine's clock reaches the due time. Ignores stale
+    /// timers.
     fn schedule(&mut self, moment: Moment<'_>, timer: ObserverTimer) {
         let Some((machine, reading)) = self.tenures.reading(timer) else { return };
         let clock = &moment.machines[machine].clock;
@@ -235,8 +235,8 @@ impl Observer {
         self.tenures.next_at()
     }
 
-    /// Removes the next timer, and reports what ran out. Returns when that was; `None` if the timer
-    /// was out of date.
+    /// Fires the next timer, reporting an expired lease or deadline. Returns its time; `None` if the timer
+    /// was stale.
     pub fn expire_next(&mut self, machines: &Machines) -> Option<Instant> {
         let (now, timer) = self.tenures.pop()?;
         self.tenures.reading(timer)?;
@@ -275,8 +275,8 @@ impl Observer {
         }
     }
 
-    /// Reports that an owner was told of a later deadline. Has no effect if the owner's belief has
-    /// ended.
+    /// Reports that an owner was told of a later deadline. Ignored if the owner no longer thinks it holds the
+    /// lock.
     pub fn extend_belief(&mut self, moment: Moment<'_>, tenure: TenureId, deadline: Option<Mono>) {
         if let Some(timer) = self.tenures.extended(tenure, deadline) {
             self.emit(moment, EventKind::Client(ClientEvent::BeliefExtended { tenure, deadline }));

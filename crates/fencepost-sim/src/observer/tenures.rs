@@ -1,4 +1,5 @@
-//! Identifies tenures, and keeps the grants and the belief that belong to each of them.
+//! Tracks tenures (one holding of a lock by one owner): which nodes granted each, and whether its owner
+//! thinks it holds the lock.
 
 use fencepost_model::{BeliefEnd, Instant, MachineId, Mono, NodeId, OpTag, OwnerId, ProcessId, TenureId};
 use smallvec::SmallVec;
@@ -28,8 +29,8 @@ pub(crate) enum Reading {
 struct Promise {
     node: NodeId,
     machine: MachineId,
-    /// The oscillator's reading at which it runs out. `None` if it has ended, or if it lasts until
-    /// the lock is released.
+    /// When the grant expires on the node's hardware clock. `None` if it has ended, or lasts until the lock
+    /// is released.
     until: Option<u64>,
     /// Whether the node no longer stores the lock, for whatever reason.
     gone: bool,
@@ -47,7 +48,8 @@ pub(crate) struct Belief {
     pub process: ProcessId,
     machine: MachineId,
     pub deadline: Option<Mono>,
-    /// Why the belief ends when the process resumes; `None` if it goes on.
+    /// Set if the owner will stop thinking that it holds the lock as soon as its paused process resumes.
+    /// Holds the reason.
     pub ends_on_resume: Option<BeliefEnd>,
     armed: u32,
 }
@@ -64,7 +66,7 @@ struct Tenure {
 #[derive(Clone, Default)]
 struct Attempts {
     known: Vec<(OpTag, TenureId)>,
-    /// Whether `known` is not sorted by attempt. If it is sorted, a lookup can stop early.
+    /// Whether the tenures began out of the order of their acquires. If not, a lookup can stop early.
     is_mixed: bool,
 }
 
@@ -111,7 +113,7 @@ pub(crate) struct Tenures {
     tenures: Vec<Tenure>,
     /// Indexed by owner.
     attempts: Vec<Attempts>,
-    /// Tenures with an open belief, oldest first.
+    /// The tenures whose owners currently think they hold the lock, oldest first.
     believed: Vec<TenureId>,
     timers: BinaryHeap<Reverse<(Instant, u64, ObserverTimer)>>,
     sequence: u64,
@@ -136,7 +138,7 @@ impl Tenures {
         self.primary = Some(node);
     }
 
-    /// The tenures of an operation that are remembered, newest first.
+    /// The recent tenures that this operation's acquire created, newest first.
     fn tenures_of(&self, tag: OpTag) -> impl Iterator<Item = TenureId> + '_ {
         self.attempts[tag.owner.index()].tenures_of(tag)
     }
@@ -147,9 +149,8 @@ impl Tenures {
         known.unwrap_or_else(|| self.new_tenure(tag, 0))
     }
 
-    /// The tenure that an acquire was granted. If the acquire created several, it is the one that
-    /// most nodes keep, and the newest of these. A message of an earlier attempt may have arrived
-    /// after the last attempt succeeded.
+    /// The tenure that a successful acquire obtained. If retries created several, picks the one stored on the
+    /// most nodes, then the newest. The newest alone could stem from a delayed message of an earlier try.
     pub fn tenure_won(&mut self, tag: OpTag) -> TenureId {
         let keepers = |tenure: &TenureId| {
             let promises = &self.tenures[tenure.index()].promises;
@@ -253,8 +254,8 @@ impl Tenures {
         self.tenures[tenure.index()].belief.as_ref()
     }
 
-    /// Moves the deadline of a belief. Returns the timer to schedule. The outer `None` means that
-    /// the belief has ended; it never starts again.
+    /// Moves an owner's deadline, and returns the timer to schedule. The outer `None` means that the owner no
+    /// longer thinks it holds the lock.
     pub fn extended(&mut self, tenure: TenureId, deadline: Option<Mono>) -> Option<Option<ObserverTimer>> {
         let belief = self.tenures[tenure.index()].belief.as_mut()?;
         belief.deadline = deadline;
@@ -263,7 +264,7 @@ impl Tenures {
         Some(deadline.map(|_| ObserverTimer::Deadline { tenure, armed: belief.armed }))
     }
 
-    /// Ends a belief. Returns `false` if it had already ended.
+    /// Records that the owner no longer thinks it holds the lock. Returns `false` if that was already so.
     pub fn end_belief(&mut self, tenure: TenureId) -> bool {
         self.believed.retain(|believed| *believed != tenure);
         self.tenures[tenure.index()].belief.take().is_some()
@@ -273,7 +274,7 @@ impl Tenures {
         self.believed.last().and_then(|tenure| self.belief(*tenure))
     }
 
-    /// The tenures with a belief of an owner in this process.
+    /// The tenures that owners in this process think they hold.
     pub fn beliefs_in(&self, process: ProcessId) -> Vec<TenureId> {
         let inside =
             |tenure: &&TenureId| self.belief(**tenure).is_some_and(|belief| belief.process == process);
@@ -354,7 +355,8 @@ impl Tenures {
         }
     }
 
-    /// Ends a belief as soon as the owner's process resumes. The first reason counts.
+    /// Makes the owner stop thinking that it holds the lock once its process resumes. If called repeatedly,
+    /// keeps the first reason.
     pub fn end_belief_on_resume(&mut self, tenure: TenureId, why: BeliefEnd) {
         if let Some(belief) = &mut self.tenures[tenure.index()].belief {
             belief.ends_on_resume.get_or_insert(why);

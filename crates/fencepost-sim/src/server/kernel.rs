@@ -1,5 +1,5 @@
-//! The knowledge that kernels have about processes, for models of file systems. No server that is an
-//! ordinary program may use it.
+//! Kernel-level information about processes, for simulated file systems. Servers that model user-space
+//! programs must not use it.
 
 use super::ServerContext;
 use crate::SimEnv;
@@ -38,7 +38,7 @@ impl ServerContext<'_> {
         (!is_cut && !sleeps).then(|| network.delay(host, self.process))
     }
 
-    /// Reports that a client's kernel has renewed the state that the request `of` created.
+    /// Reports that a client's kernel has renewed the lock taken by the request `of`.
     pub fn report_kernel_renewal(&mut self, of: &ReplyTo) {
         self.report_answer(of, self.state.now);
     }

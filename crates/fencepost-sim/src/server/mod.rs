@@ -174,28 +174,26 @@ impl<'a> ServerContext<'a> {
         })
     }
 
-    /// Attributes everything that follows to the request `from`. For servers that answer later.
+    /// Attributes the server's next actions to the request `from`. For servers that handle a request later.
     pub fn on_behalf_of(&mut self, from: &ReplyTo) {
         self.cause = Some(Requester::of(from));
     }
 
-    /// Tells the observer that the servers know this request as `name` from now on. A command
-    /// travels from server to server as bytes, but the observer still has to know whose it is. If a
-    /// name is used for several requests, the first one counts.
+    /// Registers `name` as the id by which servers refer to this request. The simulator can then attribute a
+    /// replicated command to its client. If a name is reused, the first request keeps it.
     pub fn name_request(&mut self, name: (u64, u64), from: &ReplyTo) {
         self.state.observer.name_request(name, Requester::of(from));
     }
 
-    /// Attributes everything that follows to the request known as `name`, on whichever server it
-    /// arrived. If there is none, the server itself is responsible.
+    /// Attributes the server's next actions to the request registered as `name` by any server. If there is
+    /// none, they are attributed to the server itself.
     pub fn on_behalf_of_named(&mut self, name: (u64, u64)) {
-        // The time of sending is left out, because the command may have travelled in several
-        // messages.
+        // Omit the request's send time, because the command may have been forwarded in several messages.
         let named = self.state.observer.request_named(name);
         self.cause = named.map(|cause| Requester { sent: None, ..cause });
     }
 
-    /// Attributes everything that follows to the server itself.
+    /// Attributes the server's next actions to the server itself instead of a client's request.
     pub fn by_itself(&mut self) {
         self.cause = None;
     }
@@ -212,8 +210,8 @@ impl<'a> ServerContext<'a> {
         }
     }
 
-    /// Answers a request that changed or promised nothing. The observer does not count this as an answer from
-    /// the store.
+    /// Answers a request that neither changed nor renewed anything. The checkers do not count the reply as
+    /// successful contact with the store.
     pub fn reply_without_effect<A: Clone + 'static>(&mut self, to: &ReplyTo, answer: A) {
         match to.connection() {
             Some(id) => self.state.reply(id, &to.0, Box::new(answer), size_of::<A>() as u32),
@@ -256,8 +254,7 @@ impl<'a> ServerContext<'a> {
         self.state.emit_store(StoreEvent::NodeUp { node: self.process, lost_rows });
     }
 
-    /// The operation that is being handled. Only the resource may use this; no server may base a
-    /// decision on it.
+    /// The client operation being handled. Only the protected resource may use this, and only for reporting.
     pub(crate) fn cause(&self) -> Option<Requester> {
         self.cause
     }

@@ -22,7 +22,7 @@ pub(crate) const fn label_of(act: ResourceOperation) -> MessageLabel {
     }
 }
 
-/// The shortest and the longest time between check and write in a two-step gate.
+/// The range of the delay between the token check and the write, if the resource does not do both atomically.
 const BETWEEN_STEPS: (Span, Span) = (Span::from_millis(1), Span::from_millis(20));
 
 /// Runs the resource or the provider. Its state is durable, so only faults of links and pauses

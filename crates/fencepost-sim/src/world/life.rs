@@ -38,7 +38,7 @@ impl WorldState {
         }
     }
 
-    /// Ends the beliefs of a process and discards its memory.
+    /// Marks a process as dead and discards its memory. Its owners stop thinking that they hold their locks.
     fn die(&mut self, process: ProcessId, death: DeathCause) {
         self.emit(EventKind::World(WorldEvent::Killed { process }));
         self.end_hangs_in(process);

@@ -14,7 +14,8 @@ pub(crate) enum ScheduledStep {
     /// A process's earliest timer may be due.
     Wake {
         process: u32,
-        /// The epoch of the process's timers. The entry is ignored if a newer epoch has begun.
+        /// The generation of the process's timers. The wake-up is ignored if they have since been cleared or
+        /// rescheduled.
         epoch: u32,
     },
     Fire(u32),

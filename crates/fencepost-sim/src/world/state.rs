@@ -26,7 +26,7 @@ pub(crate) enum Notification {
     Started(ProcessId),
     /// The process runs again, and receives everything that waited for it.
     Resumed(ProcessId),
-    /// A sync is done. Holds the ticket that the server gave it.
+    /// A disk sync has completed. Holds the id that the server gave it.
     Synced(ProcessId, u32),
     Evict(ProcessId),
     /// A message from the kernel of the process's own machine.
@@ -57,7 +57,7 @@ pub(crate) struct WorldState {
 }
 
 impl WorldState {
-    /// Creates the state at the beginning of a run, using empty tables of an earlier one.
+    /// Creates the initial state of a run, reusing the allocations of an earlier one.
     pub fn new(
         buffers: WorldBuffers,
         plan: &Arc<Plan>,
@@ -91,7 +91,7 @@ impl WorldState {
         }
     }
 
-    /// Returns the tables, so that another run can use them.
+    /// Returns the allocations for reuse by another run.
     pub fn into_buffers(self) -> WorldBuffers {
         let WorldState { queue, machines, clients, network, faults, observer, .. } = self;
         WorldBuffers { queue, machines, clients, network, faults, tenures: observer.tenures }
@@ -106,7 +106,7 @@ impl WorldState {
 
     // Reporting events.
 
-    /// Lets the observer report something, and schedules the faults that it triggers.
+    /// Calls `report` to emit events, then schedules the faults that those events trigger.
     #[inline(always)]
     pub fn observe<T>(&mut self, report: impl FnOnce(&mut Observer, Moment<'_>) -> T) -> T {
         let result = report(&mut self.observer, Moment { now: self.now, machines: &self.machines });
@@ -150,7 +150,8 @@ impl WorldState {
     #[cold]
     pub fn expire_until(&mut self, until: Instant) {
         while self.observer.next_at() <= until && self.observer.next_at() < Instant::NEVER {
-            // The last report may have scheduled a step before the next expiry.
+            // Stop if a queued step precedes the next lease expiry. The previous expiry may have triggered a
+            // fault.
             if self.queue.next_at().is_some_and(|step| step < self.observer.next_at()) {
                 return;
             }
@@ -161,8 +162,8 @@ impl WorldState {
         }
     }
 
-    /// Reports that an owner's call returned. A granted acquire starts a belief, and a successful
-    /// extend moves its deadline.
+    /// Reports that an owner's call returned. After a granted acquire the owner thinks it holds the lock; a
+    /// successful extend moves its deadline.
     pub fn call_returned(
         &mut self,
         tag: OpTag,

@@ -145,7 +145,8 @@ impl WorldState {
     pub fn retransmit(&mut self) {
         for mut message in self.network.take_released() {
             if self.machines[machine_of(message.source)].lost_power.is_some_and(|at| message.sent <= at) {
-                // The machine's kernel forgot the message when it lost power.
+                // The sender has lost power since it sent the message, so the content cannot be
+                // retransmitted.
                 (message.kind, message.body) = (Kind::Lost, None);
             }
             let travel = self.travel_time(&message);

@@ -16,8 +16,8 @@ pub(super) struct Difference {
     pub expected: Option<String>,
 }
 
-/// Returns a difference for which the lock is to blame: all program copies succeeded, or the key is one of
-/// those that were written `late`. `None` if there is none.
+/// Reports a key whose final value differs from that in the fault-free run `calm`. A difference counts only
+/// if all programs succeeded, or if the key is in `late`, the keys that a former lock holder wrote.
 pub(super) fn wrong(
     outcome: &RunOutcome,
     calm: &RunOutcome,
@@ -44,9 +44,9 @@ pub(super) fn all_succeeded(outcome: &RunOutcome, copies: usize) -> bool {
 
 /// The keys whose values differ from those of the run without faults.
 ///
-/// Three kinds of differences are ignored. Values that expire say nothing about the work. Counters may be
-/// higher, because a copy of the program that tries again may count again. Keys that contain such a count are
-/// probably fencing tokens. But a number that is too low after a `late` write always counts.
+/// Ignores keys with an expiry, counters that are higher (a retry may increment again), and keys that hold a
+/// counter's value (probably fencing tokens). A number that is too low always counts if its key is in `late`,
+/// the keys that a former lock holder wrote.
 pub(super) fn differences(
     outcome: &RunOutcome,
     calm: &RunOutcome,

@@ -82,8 +82,8 @@ impl Writer<'_> {
         }
         let version = datum.version;
         datum.known.insert(copy, version);
-        // A value that the store computes itself, such as a counter, overwrites nobody's change. But the
-        // decision to change it may rest on a read that is out of date.
+        // Ignore writes whose value the store computes, such as `INCR`, because they overwrite nobody's
+        // change. The exception is an unconditional write after a read, which may have been stale.
         let matters = by_program || !change.is_written || has_read && !change.is_checked;
         let Some((tenure, lock, attempt, _)) = held.filter(|_| matters) else {
             return;
@@ -109,7 +109,7 @@ impl Writer<'_> {
 }
 
 impl Datum {
-    /// Each key has its own range of versions, so that they never overlap.
+    /// Starts tracking the `number`th data key. Each key gets its own range of version numbers.
     fn new(number: u64) -> Datum {
         Datum { version: number << 32, changes: Vec::new(), known: BTreeMap::new() }
     }

@@ -8,7 +8,8 @@ use crate::log::CommandId;
 use crate::store::ServerKind;
 use std::collections::BTreeMap;
 
-/// The words of a command for Redis. For other servers, a single word that describes the request.
+/// Splits a Redis request into the command's name and arguments. For other servers, returns a single element
+/// that describes the request.
 pub fn words(kind: ServerKind, request: &[u8]) -> Vec<Vec<u8>> {
     let text = match kind {
         ServerKind::Redis => return frame::words(request),
@@ -63,7 +64,8 @@ impl SqlSession {
         }
     }
 
-    /// The command, the statement and the number of changed rows; `None` if this answers no statement.
+    /// Matches a database reply to the pending statement. Returns its command id, its SQL and the number of
+    /// changed rows, or `None` if the reply completes no statement.
     pub fn answered(&mut self, kind: ServerKind, answer: &[u8]) -> Option<(CommandId, String, u64)> {
         let (changed, is_over) = match kind {
             ServerKind::Mysql => (mysql::changed_rows(answer), true),

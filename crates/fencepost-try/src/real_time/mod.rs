@@ -28,8 +28,8 @@ use store_port::StorePort;
 
 /// The interval at which the programs and their connections are checked.
 const GLANCE: Span = Span::from_millis(1);
-/// Each copy of the program sends its first command this much later than the copy before it, so that they get
-/// the lock in the same order in most runs. It waits for that copy no longer than [`LATEST_START`].
+/// The delay between the first commands of consecutive program instances, so that they usually get the lock
+/// in the same order. An instance waits at most [`LATEST_START`] for its predecessor.
 const HEAD_START: Span = Span::from_millis(50);
 const LATEST_START: Span = Span::from_secs(5);
 /// If a command has no answer after this time, it probably waits in the store, such as `BLPOP`.
@@ -50,7 +50,7 @@ pub struct RealTimeHost {
 #[derive(Debug)]
 struct Program {
     root: Child,
-    /// The value of [`processes::MARK`] in the environment of all its processes.
+    /// The value of the environment variable [`processes::MARK`] that identifies this program's processes.
     mark: String,
     _guard: ProcessGuard,
     ended: Option<Ended>,
@@ -63,7 +63,8 @@ struct Program {
     places: u64,
     hold_from: Option<u64>,
     state: State,
-    /// Whether the pending commands were held back before, so that their injection point is already counted.
+    /// Whether the injection point for the program's pending commands has been counted. Prevents counting it
+    /// again after they were held back.
     is_counted: bool,
     troubles: Vec<Trouble>,
 }
@@ -73,9 +74,9 @@ enum State {
     Runs,
     /// The program has sent these bytes, but they have not been forwarded.
     Held(Vec<u8>),
-    /// Its processes are stopped.
+    /// All of the program's processes are stopped with `SIGSTOP`.
     Paused {
-        /// Whether commands are held back, too.
+        /// Whether the paused program has sent commands that are not yet forwarded to the store.
         holds: bool,
     },
 }
@@ -105,7 +106,7 @@ fn sleep(time: Duration) {
 }
 
 impl RealTimeHost {
-    /// The run ends with [`io::ErrorKind::Interrupted`] once `stop` is raised.
+    /// Creates a host whose run fails with [`io::ErrorKind::Interrupted`] once `stop` is raised.
     pub fn new(stop: StopFlag) -> RealTimeHost {
         RealTimeHost {
             clock: Clock::start(),
@@ -164,7 +165,7 @@ impl Program {
 
     fn signal(&self, signal: Signal) {
         for process in self.processes() {
-            // The process may have ended in the meantime.
+            // Ignore errors: the process may already have exited.
             let _ = kill(Pid::from_raw(process), signal);
         }
     }
@@ -217,7 +218,8 @@ impl Host for RealTimeHost {
         Ok(self.now.since(since) < BROKEN)
     }
 
-    /// Opens only the first port. In real time the programs can reach all other servers themselves.
+    /// Starts a program and intercepts only the first of `ports`. In real time, programs connect to all other
+    /// servers directly.
     fn start(&mut self, command: &ProgramCommand, ports: &[u16]) -> io::Result<StartedProgram> {
         if let Some(port) = ports.first().filter(|_| self.door.is_none()) {
             self.door = Some(StorePort::open(*port)?);
@@ -229,8 +231,8 @@ impl Host for RealTimeHost {
         if let Some(folder) = &command.folder {
             starting.current_dir(folder);
         }
-        // In its own group, the program gets no Ctrl-C from the terminal. Fencepost ends it
-        // instead.
+        // Give the program its own process group, so that Ctrl-C reaches only fencepost, which then kills the
+        // program.
         starting.env(processes::MARK, &mark).process_group(0);
         starting.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut root = starting.spawn().map_err(|error| {
@@ -351,7 +353,7 @@ impl Host for RealTimeHost {
         Ok(())
     }
 
-    /// Closes or opens the port for all programs, because they share it.
+    /// Closes or reopens the store's port. This affects all programs, because they share the port.
     fn refuse(&mut self, _: ProgramId, refuse: bool) -> io::Result<()> {
         match &mut self.door {
             Some(door) if refuse => door.close(),

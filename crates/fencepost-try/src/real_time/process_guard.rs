@@ -17,8 +17,8 @@ grep -slF "$2" /proc/[0-9]*/environ | while IFS=/ read -r _ _ process _; do kill
 pub(super) struct ProcessGuard(Child);
 
 impl ProcessGuard {
-    /// Guards a program that leads a process group, or kills it if that fails. `mark` is the value
-    /// of [`MARK`] in the environment of its processes.
+    /// Starts a shell that kills `program`'s process group if fencepost dies. If the shell cannot be started,
+    /// kills the program at once. `mark` is the value of [`MARK`] in the program's environment.
     pub fn of(program: &mut Child, mark: &str) -> io::Result<ProcessGuard> {
         let mut shell = Command::new("sh");
         let (group, mark) = (program.id().to_string(), format!("{MARK}={mark}"));

@@ -13,7 +13,7 @@ pub(super) struct StorePort {
 }
 
 impl StorePort {
-    /// If another program listens on the port, the error names it.
+    /// Starts listening on the port. If it is in use, the error names the program that uses it.
     pub fn open(port: u16) -> io::Result<StorePort> {
         let mut door = StorePort { port, listeners: Vec::new() };
         door.reopen()?;
@@ -39,7 +39,7 @@ impl StorePort {
         match TcpListener::bind((Ipv6Addr::LOCALHOST, self.port)) {
             Ok(listener) => listeners.push(listener),
             Err(error) if error.kind() == io::ErrorKind::AddrInUse => return Err(taken(error)),
-            // This machine has no IPv6.
+            // Assume that this machine has no IPv6, and listen on IPv4 only.
             Err(_) => {}
         }
         for listener in &listeners {

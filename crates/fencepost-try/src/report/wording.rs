@@ -1,4 +1,4 @@
-//! The words for findings and faults, and the options that repeat a fault.
+//! Formats findings and faults for the report, along with the command-line options that reproduce them.
 
 use crate::fault::{InjectedFault, PlacedFault};
 use crate::finding::ProgramFinding;
@@ -57,7 +57,7 @@ pub fn describe(finding: &ProgramFinding) -> String {
     }
 }
 
-/// Like [`describe`], in the words of the use case if it has some for this finding.
+/// Like [`describe`], but uses the wording of the use case, such as a flash sale, where there is one.
 pub(super) fn describe_for(use_case: Option<UseCase>, finding: &ProgramFinding) -> String {
     let text = describe(finding);
     let property = match finding {

@@ -46,7 +46,8 @@ impl Run<'_> {
         let Some(planned) = self.take_fault(copy, place, fits) else { return Ok(true) };
         self.await_next_fault(copy);
         let command = self.copies[copy].connections[connection].unanswered.front().copied();
-        // Deliver the reply first, so that these faults hit the work that follows it.
+        // Postpone a store restart or outage until the reply is delivered, so that it hits the work that
+        // follows.
         if matches!(planned.fault, InjectedFault::Restart { .. } | InjectedFault::Refuse(_)) {
             self.send(Span::ZERO, Message::StartOf(planned, NextAction::See(command)));
             return Ok(true);
@@ -104,7 +105,7 @@ impl Run<'_> {
             }
             InjectedFault::SlowWork(_) => {
                 self.copies[copy].held_until = until;
-                // Other threads may send meanwhile.
+                // Slow work delays only one thread, so let the program's other threads keep sending.
                 self.host.hold_from(program, None);
             }
             InjectedFault::Kill => {

@@ -85,7 +85,8 @@ impl Run<'_> {
         }
     }
 
-    /// Closes all connections to the servers that `is_chosen` selects. `None` is the user's database.
+    /// Closes all connections to the servers that `is_chosen` selects. It gets a server's index, or `None`
+    /// for the user's own database.
     pub(super) fn disconnect(&mut self, is_chosen: impl Fn(Option<usize>) -> bool) {
         for (copy, connection) in self.connections() {
             if is_chosen(self.server_of(copy, connection)) {
@@ -109,7 +110,7 @@ impl Run<'_> {
         if let Some(database) = self.setup.database_at(port) {
             return self.query(copy, connection, bytes, database);
         }
-        // Without a link, the connection broke while the request was on its way.
+        // Drop the request if its connection broke while it was in flight.
         let Some((server, link)) = self.setup.server_at(port).zip(connected.link) else { return Ok(()) };
         let (Server { process, keys }, host) = (&mut self.servers[server], &mut *self.host);
         if kind != ServerKind::Redis {

@@ -93,7 +93,8 @@ fn sets_always(words: &[Vec<u8>]) -> bool {
     setters.contains(&name.as_slice()) && !is_conditional
 }
 
-/// Whether the command contains the value. Then the program computed it, not the store.
+/// Whether the key's new value appears in the command's arguments, which means that the program computed it
+/// rather than the store.
 fn contains_value(words: &[Vec<u8>], key: &StoreKey, value: &LoggedValue) -> bool {
     let name = words.first().map(|name| name.to_ascii_uppercase()).unwrap_or_default();
     let counts: [&[u8]; 4] = [b"INCR", b"DECR", b"HINCR", b"ZINCR"];
@@ -264,9 +265,9 @@ impl KeyWatch {
         Ok(Some(LoggedValue { content, expires }))
     }
 
-    /// The expiry of a key that had `left` remaining when it was asked for at `asked`. This is
-    /// exact in virtual time. In real time it is a little too early, so that a lease never ends
-    /// later than in the store, and it changes only if it moves by more than the possible error.
+    /// Computes when a key expires, from the TTL `left` that was queried at `asked`. The result is exact in
+    /// virtual time. In real time it errs on the early side, and the previous estimate is kept if the
+    /// difference is within the measurement error.
     fn expiry(&self, key: &StoreKey, asked: Instant, left: Span, now: Instant) -> Instant {
         if now == asked {
             return asked + left;

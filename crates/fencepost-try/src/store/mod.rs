@@ -24,7 +24,7 @@ use crate::setup::Setup;
 use fencepost_model::Instant;
 use std::io;
 
-/// The number of a connection to the store.
+/// Identifies a connection to the store.
 pub type StoreLink = usize;
 
 /// Starts the server with this index. Fails if it is not installed or does not become ready.
@@ -54,10 +54,10 @@ pub trait TestServer {
     /// Returns what the store has sent since the last call; `None` for a closed connection.
     fn receive(&mut self, host: &mut dyn Host) -> io::Result<Vec<(StoreLink, Option<Vec<u8>>)>>;
 
-    /// The time at which the store acts by itself; `None` if it only waits for clients.
+    /// When the server's next timer is due; `None` if it only waits for clients.
     fn next_deadline(&self, host: &dyn Host) -> Option<Instant>;
 
-    /// Handles the next deadline. Call this once its time has come.
+    /// Fires the server's next timer. Call this once it is due.
     fn expire(&mut self, host: &mut dyn Host) -> io::Result<()>;
 
     /// Restarts the store with or without its data. This closes all connections.

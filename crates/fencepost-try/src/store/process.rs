@@ -193,7 +193,8 @@ impl TestServer for ServerProcess {
     }
 }
 
-/// Whether each stream has something to read, from a single system call. A pool may have dozens.
+/// Returns whether each stream is readable. Uses a single system call, because a connection pool may have
+/// dozens of streams.
 fn readable<'a>(streams: impl Iterator<Item = &'a TcpStream>) -> Vec<bool> {
     let mut polled: Vec<_> = streams.map(|stream| PollFd::new(stream.as_fd(), PollFlags::POLLIN)).collect();
     let has_failed = poll(&mut polled, PollTimeout::ZERO).is_err();

@@ -82,7 +82,8 @@ pub struct ServerRecipe {
     pub(super) options: String,
     /// The configuration of a sentinel; `None` for every other server.
     pub(super) sentinel: Option<String>,
-    /// The servers that it may connect to: the port that it names, and the real one.
+    /// Port redirections for this server's connections to other servers: the port that it dials, and the port
+    /// that it reaches.
     pub(super) peers: Vec<(u16, u16)>,
 }
 
@@ -178,7 +179,8 @@ fn unprivileged() -> &'static [&'static str] {
     }
 }
 
-/// Copies an empty database, which is created only once because that takes ten times as long.
+/// Copies a cached empty PostgreSQL data directory into `folder`. This is ten times faster than creating a
+/// new one.
 fn prepare_postgres(folder: &Path) -> io::Result<()> {
     static TEMPLATE: Mutex<Option<PathBuf>> = Mutex::new(None);
     if folder.join("data").exists() {

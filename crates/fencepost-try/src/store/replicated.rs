@@ -9,9 +9,9 @@ use std::io;
 /// The way in which a replica becomes the primary.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Replication {
-    /// Immediately and at the same address, as with a managed service.
+    /// The replica is promoted immediately and takes over the primary's address, as with a managed service.
     Managed,
-    /// By a sentinel on this port, which knows the primary under this name.
+    /// A sentinel on `port`, which monitors the primary as `name`, promotes the replica.
     Sentinel { port: u16, name: String },
 }
 
@@ -50,7 +50,8 @@ impl ReplicatedRedis {
             &format!("--replicaof 127.0.0.1 {primary} --replica-announce-port {replica}"),
             None,
         )?;
-        // Changes flow only after the replica's first acknowledgement, which comes within a second.
+        // Wait for the replica's first acknowledgement, which comes within a second. The primary streams no
+        // changes before it.
         let synced = host.now() + Span::from_secs(3);
         while let Some(next) = redis.next_deadline(host).filter(|next| *next < synced) {
             host.advance(next);

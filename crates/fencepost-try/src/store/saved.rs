@@ -18,8 +18,8 @@ pub(super) fn commands(store: &mut dyn TestServer, host: &mut dyn Host) -> io::R
             let value = frame::words(&array_of_one(&one(store, host, link, &[b"DUMP", &key])?));
             let expires = integer(&one(store, host, link, &[b"PTTL", &key])?);
             let (Some(value), Some(expires @ -1..)) = (value.first(), expires) else { continue };
-            // A key without an expiry has a remaining time of -1, and `RESTORE` expects 0. So a key
-            // in its last millisecond needs 1.
+            // `RESTORE` takes a TTL of 0 to mean no expiry. So map -1 (no expiry) to 0, and 0 (about to
+            // expire) to 1.
             let expires = if expires < 0 { 0 } else { expires.max(1) }.to_string();
             restore.push(frame::command(&[b"RESTORE", &key, expires.as_bytes(), value]));
         }

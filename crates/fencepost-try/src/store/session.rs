@@ -23,7 +23,8 @@ pub struct AtomicStep {
 }
 
 impl RedisSession {
-    /// Returns the step that this command triggers. It is empty if the command is only queued.
+    /// Returns the commands that Redis executes on receiving this one: none if it is queued after `MULTI`,
+    /// and the whole transaction on `EXEC`.
     pub fn step(&mut self, words: Vec<Vec<u8>>) -> AtomicStep {
         let name = words.first().map(|name| name.to_ascii_uppercase()).unwrap_or_default();
         let is_watched = self.is_watching && name == b"EXEC";

@@ -15,14 +15,15 @@ use fencepost_report::program::{Found, Moment};
 use std::io;
 use std::rc::Rc;
 
-/// A search, with the options and the programs as a user types them.
+/// A fault search, with the command-line options and programs that reproduce it.
 pub struct PreparedSearch {
     pub search: FaultSearch,
     pub options: String,
     pub command: String,
 }
 
-/// The work of the second copy. It is still working when the first one resumes after a pause.
+/// How long the second worker works under the lock: long enough to be still working when the first one
+/// resumes from a pause.
 const SECOND_WORK: Span = Span::from_secs(3);
 
 /// A request of the first program copy, at which a fault can be injected.
@@ -70,7 +71,7 @@ impl Experiment {
         Self::with_waiters(&[SECOND_WORK], survey, command, work, options)
     }
 
-    /// Like [`Experiment::new`], with the length of the work of each copy after the first.
+    /// Like [`Experiment::new`], but starts one waiting worker for each given work duration.
     pub fn with_waiters(
         waiters: &[Span],
         survey: &LibrarySurvey<'_>,
@@ -117,7 +118,8 @@ impl Experiment {
             Step::Read => spot.at >= began && spot.reads_data && !spot.concerns_lock,
             Step::Renewal => Some(spot.at) == renewal && spot.changes_lock,
             Step::Write => write.is_some_and(|write| write.place == spot.place),
-            // A renewal may be sent at the very moment at which the work is done.
+            // Take the first lock change strictly after the write as the release, because a renewal may
+            // coincide with the write.
             Step::Release => write.is_some_and(|write| spot.at > write.at) && spot.changes_lock,
         })?;
         match at {
@@ -152,8 +154,8 @@ impl Experiment {
             return Err(io::Error::other(trouble_in_words(&name(*copy), trouble)));
         }
         let (consequence, Found { repeat, story, .. }) = (Consequence::of(&run), self.to_report(&run));
-        // Blame the library for a hang only if it has a lease and nobody was killed. Without a lease, any
-        // failed release blocks waiters; dead holders are surveyed separately.
+        // Blame the library for a hang only if its lock has a lease and no worker was killed. Without a
+        // lease, any failed release blocks waiters; dead holders are surveyed separately.
         let may_go_on = self.calm.locks.longest_lease().is_some()
             && run.faults.iter().all(|it| it.fault != InjectedFault::Kill);
         let defects = [

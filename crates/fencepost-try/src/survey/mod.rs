@@ -33,7 +33,8 @@ pub struct SurveyFindings {
 }
 
 impl LibrarySurvey<'_> {
-    /// Fails if the worker does not run cleanly without faults, or if a run cannot be controlled.
+    /// Answers these questions for one library by running its worker program. Fails if the worker does not
+    /// run cleanly without faults, or if a run cannot be controlled.
     pub fn ask(&self, questions: &[SurveyQuestion]) -> io::Result<SurveyFindings> {
         let (subject, mut findings) = (questions::Subject::new(self)?, SurveyFindings::default());
         for question in questions {

@@ -1,4 +1,4 @@
-//! Reads from a run what the users of a library would have noticed.
+//! Derives the user-visible outcome of a run from the output of the worker programs.
 
 use crate::fault::InjectedFault;
 use crate::finding::ProgramFinding;
@@ -121,7 +121,7 @@ pub(super) fn resumed_at(outcome: &RunOutcome) -> Option<Instant> {
         .map(|entry| entry.at)
 }
 
-/// Whether the first copy finished its work before the second one began.
+/// Whether the first worker finished its work before the second one began.
 pub(super) fn kept_lock(outcome: &RunOutcome) -> bool {
     printed(outcome, 0, WRITTEN).is_some_and(|written| Some(written) <= printed(outcome, 1, WORKING))
 }

@@ -20,7 +20,8 @@ use std::rc::Rc;
 
 const SHORT_WORK: Span = Span::from_millis(500);
 
-/// An answer with its runs, the worst first.
+/// One cell of the survey's table: a library's answer to a question, and the runs that support it, worst
+/// first.
 pub(super) struct Cell {
     pub grade: SurveyGrade,
     pub text: String,
@@ -40,7 +41,7 @@ impl Cell {
     }
 }
 
-/// A worker, and what its runs without faults have shown.
+/// The library being surveyed, with the fault-free runs of its worker program.
 pub(super) struct Subject<'a> {
     survey: &'a LibrarySurvey<'a>,
     short: Rc<Experiment>,
@@ -140,7 +141,7 @@ impl<'a> Subject<'a> {
     }
 
     fn pause(&self) -> io::Result<Cell> {
-        // Aim just before a renewal, when the remaining lease is shortest.
+        // Inject the fault just before a renewal, when the remaining lease is shortest.
         let experiment = match self.renews_after().map(|after| after.saturating_sub(Span::from_millis(20))) {
             Some(work) => Experiment::new(self.survey, &self.survey.worker.command, work, "")?,
             None => self.short.clone(),
@@ -226,7 +227,7 @@ impl<'a> Subject<'a> {
             format!("The token is {token}. w1 is paused for {} before it writes", time(self.beyond_lease));
         let fenced = Experiment::new(self.survey, command, SHORT_WORK, "")?;
         let trial = fenced.with(InjectedFault::Pause(self.beyond_lease), Request(Step::Write), &what)?;
-        // Without two holders, the token was not put to the test.
+        // The fencing token has proved itself only if two workers held the lock at once without doing damage.
         Ok(if trial.consequence == Consequence::TwoHolders {
             Cell::of(Fine, "yes", [trial])
         } else {
@@ -244,7 +245,8 @@ impl<'a> Subject<'a> {
         let mut trial =
             self.short.with(InjectedFault::Pause(self.beyond_lease), Reply(Step::Acquire), &what)?;
         let outcome = &trial.run.outcome;
-        // To get the lock again, it needs at least a round trip.
+        // A worker that starts working the instant it resumes is using the expired grant, because reacquiring
+        // takes at least a round trip.
         let is_at_once = resumed_at(outcome) == printed(outcome, 0, WORKING);
         let is_told = printed(outcome, 0, LOST).is_some() && printed(outcome, 0, WRITTEN).is_none();
         if is_told {
@@ -258,12 +260,14 @@ impl<'a> Subject<'a> {
         Ok(Cell::of(Broken, "accepted", [trial]))
     }
 
-    /// A third copy shows on any server whether the release took the lock away from the second one.
+    /// Tests whether a release sent after the lease has expired frees the next holder's lock. If it does, a
+    /// third worker gets the lock too early.
     fn late_release(&self) -> io::Result<Cell> {
         let Some(lease) = self.short.calm.locks.longest_lease() else {
             return Ok(Cell::of(NotTried, "no lease", []));
         };
-        // The next holder has to be working still when the release arrives.
+        // Make the waiters work long enough that the next holder still has the lock when the late release
+        // arrives.
         let waiters = [self.beyond_lease.saturating_sub(lease) + Span::from_secs(3); 2];
         let three =
             Experiment::with_waiters(&waiters, self.survey, &self.survey.worker.command, SHORT_WORK, "")?;
@@ -328,7 +332,8 @@ impl<'a> Subject<'a> {
     }
 
     fn clock(&self) -> io::Result<Cell> {
-        // A clock that is set back may delay a renewal.
+        // If the library renews its lease, use work that outlasts the lease, because setting the clock back
+        // may delay a renewal.
         let renewing = if self.renews_after().is_some() { &self.long } else { &self.steady };
         let (nanos, by) = (self.beyond_lease.0 as i64, time(self.beyond_lease));
         let mut trials = vec![

@@ -28,7 +28,8 @@ impl<T> OpenFiles<T> {
         self.files.remove(&(process, descriptor));
     }
 
-    /// `None` if nothing is known about the file that is open now.
+    /// Returns the data recorded for this descriptor; `None` if there is none, or if the descriptor now
+    /// refers to another file.
     pub fn get(&self, process: pid_t, descriptor: i32) -> Option<&T> {
         let (then, about) = self.files.get(&(process, descriptor))?;
         (inode(process, descriptor) == Some(*then)).then_some(about)
@@ -59,7 +60,7 @@ impl<T: Copy> OpenFiles<T> {
     }
 }
 
-/// `None` if the descriptor is closed.
+/// The inode of the file behind a process's descriptor; `None` if the descriptor is closed.
 pub(super) fn inode(process: pid_t, descriptor: i32) -> Option<u64> {
     std::fs::metadata(format!("/proc/{process}/fd/{descriptor}")).ok().map(|file| file.ino())
 }

@@ -45,13 +45,13 @@ pub(super) const SO_SNDTIMEO_NEW: i32 = 67;
 
 pub(super) fn filter() -> BpfProgram {
     let mut rules: BTreeMap<i64, Vec<SeccompRule>> = ALWAYS.iter().map(|call| (*call, Vec::new())).collect();
-    // Only waits matter, not wake-ups. The upper bits of the operation are flags.
+    // Intercept only futex waits, not wake-ups. Mask off the flags in the upper bits of the operation.
     let operation = |operation: i32| int(1, SeccompCmpOp::MaskedEq(0x7f), operation);
     let waits = [libc::FUTEX_WAIT, libc::FUTEX_WAIT_BITSET].map(|wait| rule(vec![operation(wait)]));
     let locks = [libc::FUTEX_LOCK_PI, libc::FUTEX_WAIT_REQUEUE_PI, libc::FUTEX_LOCK_PI2];
     let locks = locks.map(|lock| rule(vec![operation(lock), pointer_is_set(3)]));
     rules.insert(libc::SYS_futex, waits.into_iter().chain(locks).collect());
-    // With a time-out of 0, these calls do not wait.
+    // Intercept polling calls only if their time-out is not 0, because otherwise they cannot block.
     rules.insert(libc::SYS_epoll_wait, vec![rule(vec![int(3, SeccompCmpOp::Ne, 0)])]);
     rules.insert(libc::SYS_epoll_pwait, vec![rule(vec![int(3, SeccompCmpOp::Ne, 0)])]);
     rules.insert(libc::SYS_poll, vec![rule(vec![int(2, SeccompCmpOp::Ne, 0)])]);

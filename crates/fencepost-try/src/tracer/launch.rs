@@ -49,7 +49,8 @@ pub(super) struct Streams {
 }
 
 impl Launch {
-    /// Fails if the program does not exist or may not be executed.
+    /// Resolves the program's path and prepares the arguments of `execve`. Fails if the program is missing or
+    /// not executable.
     pub fn new(
         command: &super::ProgramCommand,
         streams: Streams,
@@ -82,7 +83,8 @@ impl Launch {
         })
     }
 
-    /// Runs in the child after `fork`, so it must not allocate memory or take a lock.
+    /// Sets up the child process and executes the program. Runs after `fork`, so it must not allocate memory
+    /// or take a lock.
     #[allow(unsafe_code, reason = "only system calls, on memory that was prepared before the fork")]
     pub fn run_in_child(&self) -> ! {
         // SAFETY: every pointer was made before the fork and lives in this copy of the memory.
@@ -92,7 +94,8 @@ impl Launch {
             if libc::getppid() as u32 != self.parent {
                 libc::_exit(NOT_STARTED);
             }
-            // Ctrl-C in the terminal only reaches fencepost, which then ends the programs.
+            // Start a new process group, so that Ctrl-C reaches only fencepost, which then kills the
+            // programs.
             libc::setpgid(0, 0);
             libc::dup2(self.input.as_raw_fd(), 0);
             libc::dup2(self.output.as_raw_fd(), 1);
@@ -101,7 +104,7 @@ impl Launch {
             libc::sigemptyset(&raw mut signals);
             libc::sigprocmask(libc::SIG_SETMASK, &raw const signals, std::ptr::null_mut());
             libc::signal(libc::SIGPIPE, libc::SIG_DFL);
-            // Use the same addresses in each run, because some programs print them or sort by them.
+            // Disable address space randomisation, because some programs print addresses or sort by them.
             libc::personality(libc::ADDR_NO_RANDOMIZE as libc::c_ulong);
             if let Some(processor) = self.processor {
                 let mut set: libc::cpu_set_t = std::mem::zeroed();

@@ -186,7 +186,8 @@ impl Tracer {
             return Ok(false);
         }
         if !self.threads.contains_key(&id) {
-            // The parent's clone event arrives later and resumes this thread.
+            // This new thread stopped before its parent's clone event arrived. Leave it stopped until that
+            // event is handled.
             self.early.push(id);
             return Ok(false);
         }
@@ -290,7 +291,8 @@ impl Tracer {
         self.programs[self.threads[&id].program].clocks.show(clock, self.now)
     }
 
-    /// Lets the kernel execute a call that may wait, but without its time-out.
+    /// Lets the kernel execute a blocking system call with its time-out removed. The tracer enforces the
+    /// time-out in virtual time.
     fn waits(&mut self, id: pid_t, call: &user_regs_struct) -> nix::Result<bool> {
         let now = self.now;
         let thread = self.threads.get_mut(&id).expect("it is stopped");

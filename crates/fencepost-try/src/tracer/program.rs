@@ -91,7 +91,8 @@ impl Program {
         self.carried.descriptors()
     }
 
-    /// `None` if the socket is not connected to fencepost.
+    /// The port that the program dialled on this socket; `None` if the socket was not redirected to
+    /// fencepost.
     pub fn port_of(&self, process: pid_t, socket: i32) -> Option<u16> {
         self.carried.about_file(process, socket).copied()
     }

@@ -29,11 +29,11 @@ const LONG: Span = Span::from_secs(10);
 pub(super) struct Readings {
     /// The number of clock readings since the CPU time was last checked.
     count: u32,
-    /// A bit for each depth of the stack at which these readings were made, modulo 64.
+    /// A bit set of the stack depths, modulo 64, at which the thread has read the clock.
     depths: u64,
     /// The thread's CPU time at the last check; `None` before the first.
     used: Option<ProcessorTime>,
-    /// The start of the loop; `None` if the thread also does something else.
+    /// When the thread began to busy-wait on the clock; `None` if it is not busy-waiting.
     spins_since: Option<Instant>,
 }
 
@@ -96,7 +96,7 @@ impl Tracer {
     pub(super) fn show_clock(&mut self, id: pid_t) -> nix::Result<()> {
         self.threads.get_mut(&id).expect("it is stopped").state = State::Works;
         match sys::registers(id).and_then(|call| self.execute(id, call)) {
-            // It was killed in the meantime. Its end is reported separately.
+            // The thread was killed in the meantime. Its exit is reported separately.
             Err(Errno::ESRCH) => Ok(()),
             shown => shown.map(drop),
         }

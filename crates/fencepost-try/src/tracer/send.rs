@@ -72,10 +72,10 @@ const LOOKED_AT: u64 = 4096;
 
 /// The first bytes that a call is about to send; empty if they cannot be read.
 fn outgoing(thread: pid_t, call: &user_regs_struct) -> Vec<u8> {
-    // A list of buffers begins with the address and the length of the first one.
+    // Find the call's `iovec` array, which begins with the address and length of the first buffer.
     let vector = match call.orig_rax as i64 {
         libc::SYS_writev => Some(call.rsi),
-        // The list is the third field of a message header.
+        // The pointer to the `iovec` array is the third field of `msghdr`.
         libc::SYS_sendmsg => memory::word(thread, call.rsi + 16).ok(),
         _ => None,
     };

@@ -51,7 +51,7 @@ impl Tracer {
     pub fn kill(&mut self, program: ProgramId) {
         let threads = self.threads.values().filter(|thread| thread.program == program.0);
         for thread in threads {
-            // The process may have ended in the meantime.
+            // Ignore errors: the process may already have exited.
             let _ = kill(Pid::from_raw(thread.process), Signal::SIGKILL);
         }
     }
@@ -119,7 +119,7 @@ impl Drop for Tracer {
             if let Some((id, change)) = change
                 && !matches!(change, Change::Ended(_))
             {
-                // A process that was started just before may have missed the signals above.
+                // Kill this process too: it may have been forked just as the others were killed.
                 let _ = kill(Pid::from_raw(id), Signal::SIGKILL);
             }
         }
@@ -137,10 +137,11 @@ fn is_thread_of(id: pid_t, process: pid_t) -> bool {
     std::path::Path::new(&format!("/proc/{process}/task/{id}")).exists()
 }
 
-/// Hides the clock that needs no system call (the vDSO), and fixes the random start value.
+/// Hides the vDSO from a new process, so that reading the clock takes a system call, and makes its
+/// `AT_RANDOM` bytes deterministic.
 ///
-/// From the stack pointer upwards, the memory contains the number of arguments, their addresses, 0,
-/// the addresses of the environment, 0, and then pairs of a number and a value.
+/// From the stack pointer upwards, the stack holds `argc`, the null-terminated `argv` and `envp`, and the
+/// type-value pairs of the auxiliary vector.
 fn edit_auxiliary_vector(id: pid_t, registers: &user_regs_struct, random: &[u8]) -> nix::Result<()> {
     let arguments = memory::word(id, registers.rsp)?;
     let mut place = registers.rsp + 8 * (arguments + 2);

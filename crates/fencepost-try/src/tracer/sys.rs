@@ -146,7 +146,7 @@ pub(super) fn copy_descriptor(process: pid_t, descriptor: c_int) -> nix::Result<
     }
 }
 
-/// Makes a copied timer descriptor readable now.
+/// Fires a traced program's `timerfd` immediately, through a duplicate of its descriptor.
 pub(super) fn expire_timer(timer: &OwnedFd) -> nix::Result<()> {
     let soon = libc::timespec { tv_sec: 0, tv_nsec: 1 };
     let never = libc::timespec { tv_sec: 0, tv_nsec: 0 };

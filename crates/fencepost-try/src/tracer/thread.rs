@@ -44,9 +44,9 @@ pub(super) enum State {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Activity {
     Works,
-    /// It does nothing until something else wakes it.
+    /// The thread is blocked until something wakes it.
     Waits,
-    /// It has ended. For the first thread of a process, this is reported after all others.
+    /// The thread has exited. The exit of a main thread is reported only after that of all other threads.
     Ended,
 }
 
@@ -97,7 +97,8 @@ impl Thread {
         match &self.state {
             State::Held(..) | State::Spins { .. } => Activity::Waits,
             State::Waits(wait) if wait.expired => Activity::Works,
-            // Count this as running: a local connection is established almost at once.
+            // A thread in `connect` counts as running, because a local connection is established almost at
+            // once.
             State::Connects(_) => Activity::Works,
             _ => match self.stat.as_ref().and_then(letter) {
                 Some(b'S') => Activity::Waits,
@@ -116,7 +117,7 @@ impl Thread {
         line.split_whitespace().nth(2).and_then(|turns| turns.parse().ok()).unwrap_or(0)
     }
 
-    /// The processor time that it has used, in steps of ten milliseconds.
+    /// The CPU time that the thread has used, with a resolution of 10 ms.
     pub fn processor_time(&self) -> ProcessorTime {
         let stat = self.stat().unwrap_or_default();
         let mut fields = stat.split(' ').skip(11).map(|ticks| ticks.parse().unwrap_or(0));
@@ -126,7 +127,8 @@ impl Thread {
 
     /// The fields of the thread's `stat` file, starting with the state; `None` if the thread is gone.
     fn stat(&self) -> Option<String> {
-        // The state follows the name, which is in brackets and may contain any character.
+        // In the `stat` file, the state follows the thread's name, which is in parentheses and may contain
+        // any character.
         let line = read(self.stat.as_ref()?)?;
         line.rsplit_once(") ").map(|(_, fields)| fields.to_owned())
     }
@@ -136,7 +138,7 @@ impl Thread {
 fn letter(stat: &File) -> Option<u8> {
     let mut line = [0; 64];
     let length = stat.read_at(&mut line, 0).ok()?;
-    // The state follows the name, which is in parentheses and may contain any character.
+    // Search for the last `)`: the state follows the thread's name, which may itself contain parentheses.
     let name = line[..length].iter().rposition(|byte| *byte == b')')?;
     line.get(name + 2).copied()
 }

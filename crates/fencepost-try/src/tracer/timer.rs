@@ -29,12 +29,13 @@ pub(super) struct Timers {
 #[derive(Clone, Copy, Debug)]
 struct Due {
     at: Instant,
-    /// The interval after which it fires again, in nanoseconds; 0 if it fires only once.
+    /// The timer's period in nanoseconds; 0 for a one-shot timer.
     every: u64,
 }
 
 impl Timers {
-    /// Returns `None` for timers that count processor time, which the kernel has to handle.
+    /// Emulates a system call that sets a timer, and returns its result. Returns `None` for CPU-time timers,
+    /// which are left to the kernel.
     pub fn set(
         &mut self,
         thread: pid_t,
@@ -73,8 +74,8 @@ impl Timers {
                 let due = match first {
                     0 => None,
                     first if is_absolute => {
-                        // Infer the clock from the value: the wall clock and the monotonic clock are decades
-                        // apart.
+                        // Infer which clock an absolute expiry time refers to from its size: the wall clock
+                        // and the monotonic clock are decades apart.
                         let is_wall = first > clocks.show(Clock::Wall, Instant::START) / 2;
                         let clock = if is_wall { Clock::Wall } else { Clock::Monotonic };
                         Some(Due { at: clocks.when(clock, first).max(now), every: every.max(0) as u64 })
@@ -112,7 +113,7 @@ impl Timers {
             if !due.again() {
                 self.alarms.remove(&process);
             }
-            // The process may have ended in the meantime.
+            // Ignore errors: the process may already have exited.
             let _ = kill(Pid::from_raw(process), Signal::SIGALRM);
             return Ok(true);
         }
@@ -141,7 +142,8 @@ impl Due {
 
 /// The interval at which the tracer checks for programs that blocked in an untraced call, in microseconds.
 const TICK: i64 = 300;
-/// After this many consecutive ticks, the tick interval grows by the same factor.
+/// Once a program has stayed busy for this many of the tracer's polls, the polling interval is multiplied by
+/// this number.
 const SLOWER: u32 = 8;
 
 /// Interrupts the thread that created it every [`TICK`] microseconds.

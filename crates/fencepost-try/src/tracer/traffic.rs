@@ -1,5 +1,5 @@
-//! Counts the bytes that a program's socket has sent and received. While a message is on its way
-//! between two processes, it would otherwise look as if all programs waited.
+//! Counts the bytes that a program's socket has sent and received. The counts reveal messages in flight,
+//! which must arrive before virtual time advances.
 
 use super::{ProgramId, Tracer, redirect, sys};
 use crate::host::{Socket, Traffic};

@@ -1,4 +1,4 @@
-//! A system call in which a thread waits: its deadline, and how it runs without a time-out.
+//! Handles blocking system calls by replacing their real time-out with a deadline in virtual time.
 
 use super::clocks::{Clock, Clocks};
 use super::memory;
@@ -17,9 +17,9 @@ pub(super) struct Wait {
 
 /// Codes for an interrupted call, from `ERESTARTSYS` to `ERESTART_RESTARTBLOCK`.
 const RESTARTS: std::ops::RangeInclusive<i64> = -516..=-512;
-/// The call starts again, unless a handler of the program has run. Then it returns `EINTR`.
+/// The kernel's `ERESTARTNOHAND`: restart the system call, or return `EINTR` if a signal handler has run.
 const RESTART_WITHOUT_HANDLER: i64 = -514;
-/// The call starts again with the rest of its time-out, which the kernel has recorded.
+/// The kernel's `ERESTART_RESTARTBLOCK`: restart the system call with the remainder of its time-out.
 const RESTART_BY_RECORD: i64 = -516;
 
 impl Wait {
@@ -33,7 +33,7 @@ impl Wait {
         let deadline = match timeout(thread, call, clocks)? {
             None => return Ok(None),
             Some(Timeout::Never) => None,
-            // The call does not wait. It only checks something, or lets other threads run.
+            // With a time-out of zero the system call only polls or yields, so it needs no deadline.
             Some(Timeout::After(..=0)) => return Ok(None),
             Some(Timeout::After(nanos)) => Some(Instant(now.0.saturating_add(nanos as u64))),
             Some(Timeout::At(at)) => Some(at.max(now)),
@@ -60,7 +60,7 @@ impl Wait {
                 (call.orig_rax, call.rdi, call.rsi, call.rdx, call.r10) =
                     (libc::SYS_ppoll as u64, 0, 0, 0, 0);
             }
-            // The time-out of a socket is not an argument of the call.
+            // Socket calls have no time-out argument to remove.
             _ => {}
         }
         call

@@ -5,8 +5,8 @@ use crate::{pauses, shell};
 use fencepost_report::program::Program;
 use fencepost_try::report::Results;
 
-/// Runs `work` under a lock, pausing the first program copy at each injection point. Like most libraries, the
-/// script fails if it has lost its lock.
+/// Tests a shell script that runs `work` under a lock, pausing its first instance at each injection point.
+/// Like most libraries, the script fails if it has lost its lock.
 fn paused(lease: u32, work: &str) -> Program {
     let search = pauses(shell(&format!(
         r#"

@@ -68,8 +68,8 @@ fn an_answer_that_is_seen_after_a_pause_is_one_place() {
     assert_eq!(sent(&paused.outcome.log), sent(&calm.outcome.log));
 }
 
-/// Data lost during a silence arrives with TCP's next retransmission: after 0.2 s, 0.6 s, 1.4 s, 3 s or 6.2
-/// s.
+/// Data lost during a network outage arrives with TCP's next retransmission: after 0.2, 0.6, 1.4, 3 or 6.2
+/// seconds.
 #[test]
 fn a_silent_connection_loses_nothing_and_delivers_it_late() {
     let search = pauses(command(&["bash", "-c", RENEWED], None));

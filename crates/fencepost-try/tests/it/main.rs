@@ -61,8 +61,8 @@ ask() {
     command(&["bash", "-c", &format!("{ASK}{script}")], None)
 }
 
-/// Everything that the programs did and were told, in order. Long answers are omitted: they answer
-/// `INFO`, where a real server reports its memory and its process.
+/// The commands and replies of a run, in order, for comparing runs. Long replies are omitted, because those
+/// to `INFO` contain memory and process details that vary.
 fn course(log: &[LogEntry]) -> Vec<String> {
     let reported = log.iter().filter_map(|entry| match &entry.what {
         Observation::Sent { copy, words, .. } => {

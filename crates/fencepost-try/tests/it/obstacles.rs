@@ -3,7 +3,7 @@
 use crate::{command, pauses};
 use fencepost_try::obstacle::obstacle;
 
-/// The message and the advice for a program that is a shell script.
+/// Returns the error message and the hint that explain why this shell script cannot be tested.
 fn describe(script: &str) -> (String, String) {
     let search = pauses(command(&["bash", "-c", script], None));
     let calm = search.calm(0).expect("there is a bash");

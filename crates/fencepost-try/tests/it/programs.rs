@@ -22,8 +22,8 @@ struct Example {
     name: String,
     folder: String,
     command: Vec<String>,
-    /// The reason why it could not be prepared. `cargo xtask programs` has reported that already,
-    /// so the test is skipped.
+    /// Why the example program could not be built, if so. Its test is then skipped, because
+    /// `cargo xtask programs` has already reported the problem.
     problem: Option<String>,
 }
 
@@ -49,8 +49,8 @@ fn a_pause_before_the_write_loses_an_update_and_a_fencing_token_prevents_it() {
             let search = on_real_redis(program);
             let calm = search.calm(0).unwrap_or_else(|error| panic!("{name}: {error}"));
             assert_eq!(calm.judged.findings, [], "{name} without faults");
-            // The plan begins with the pause just before the first write. Which copy of a JVM program gets
-            // the lock first differs between runs, and only a pause of that copy does harm.
+            // The first planned fault pauses the lock holder just before its write. With a JVM, which
+            // instance gets the lock first varies between runs, and only pausing that one does harm.
             let mut plan = search.plan(&calm);
             let mut copies = BTreeSet::new();
             plan.retain(|planned| copies.insert(planned.place.copy));

@@ -45,7 +45,7 @@ fn finds_the_lost_update() -> bool {
     if !calm.judged.findings.is_empty() || calm.locks.longest_lease() != Some(Span::from_secs(1)) {
         return false;
     }
-    // This is long enough for the other program copy, even on a busy machine.
+    // Pause the holder long enough for the waiter to take the lock and finish, even on a busy machine.
     let planned = PlacedFault { fault: InjectedFault::Pause(Span::from_secs(6)), ..search.plan(&calm)[0] };
     let paused = search.attempt(&calm, &[planned], 0).expect("it has run before");
     paused.judged.findings.iter().any(|it| matches!(it, ProgramFinding::LostUpdate { .. }))

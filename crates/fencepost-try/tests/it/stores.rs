@@ -16,7 +16,7 @@ fn is_missing(kind: ServerKind) -> bool {
     kind.installed().inspect_err(|error| eprintln!("not run: {error}")).is_err()
 }
 
-/// Runs with the most promising fault of a kind.
+/// Runs the program with the fault of this kind that the search would try first.
 fn first_fault(mut search: FaultSearch, kind: FaultType) -> FaultRun {
     search.kinds = vec![kind];
     let calm = search.calm(0).expect("it runs");

@@ -76,7 +76,7 @@ fn nothing_is_left_running() {
     assert!(tracer.settle(Duration::from_secs(20), &mut || {}).expect("it is traced"));
     let mut printed = String::new();
     let _ = started.output.read_to_string(&mut printed);
-    // An ended process is listed until its parent has collected its status.
+    // A killed process stays in `/proc` as a zombie until its parent reaps it.
     let stat = format!("/proc/{}/stat", printed.trim());
     let runs = || std::fs::read_to_string(&stat).is_ok_and(|stat| !stat.contains(") Z "));
     assert!(runs(), "it printed {printed:?}");

@@ -142,7 +142,7 @@ pub(crate) fn explore(catalogue: &Catalogue, args: &ExploreArgs, supervision: &S
 struct VariantSearch<'a> {
     catalogue: &'a Catalogue,
     args: &'a ExploreArgs,
-    /// The part to search here; `None` for all.
+    /// This machine's share of the search, from `--partition`; `None` for the whole search.
     partition: Option<Partition>,
     /// Whether to continue a search that was interrupted, or begun by an earlier process.
     goes_on: bool,
@@ -164,7 +164,7 @@ impl VariantSearch<'_> {
         let (end, seconds) = self.search(&*strategy, &mut progress, &state, &watch)?;
         match end {
             SearchEnd::Stopped | SearchEnd::RunsSpent => self.write(&state, &*strategy, &progress)?,
-            // The search is complete and cannot be continued.
+            // The search has finished, so delete the state that was saved for resuming it.
             SearchEnd::Exhausted | SearchEnd::Broken => drop(fs::remove_file(&state)),
         }
         if pretty {
@@ -253,7 +253,7 @@ impl VariantSearch<'_> {
             live.show(&report::progress_line(progress, watch.per_second(runs)));
             if spent >= written + WRITTEN {
                 written = spent;
-                // Ignore errors here; the final save reports them.
+                // Ignore errors when saving a checkpoint; the final save reports them.
                 let _ = SearchState::of(self.field, strategy, progress).write(state);
             }
         });

@@ -36,7 +36,8 @@ pub(super) struct ResultsToReport<'a> {
 }
 
 impl RequestedReports {
-    /// Checks before the first run that the baseline can be read and the JUnit file can be written.
+    /// Prepares the reports. Fails early if the earlier run to compare with cannot be read, or the JUnit file
+    /// cannot be written.
     pub fn new(
         junit: Option<&Path>,
         github: bool,

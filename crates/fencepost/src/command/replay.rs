@@ -23,7 +23,7 @@ pub(crate) fn replay(catalogue: &Catalogue, args: &ReplayArgs, supervision: &Sup
     if args.plan { show_plan(catalogue, args) } else { show_run(catalogue, args) }
 }
 
-/// Reports a case whose run never returned. Nothing else is known about it.
+/// Reports that the replayed run hung or crashed its process. There are no events to show.
 pub(crate) fn lost(args: &ReplayArgs, finding: &Finding) -> Exit {
     let property = property_name::WELL_BEHAVED;
     let text = format!(
@@ -75,7 +75,8 @@ fn replay_here(catalogue: &Catalogue, args: &ReplayArgs, runtime: Runtime) -> Re
     let index = index(catalogue)?;
     let replayed = replay_case(catalogue, &index, &args.case, runtime)?;
     match stored_digest(&args.case) {
-        // A stored case is self-contained, so scenario files of the same name do not matter.
+        // Warn if this build replays a stored case differently. Stored cases are self-contained, so no note
+        // about overridden scenario files is needed.
         Some(stored) if stored != replayed.result.digest => {
             let now = replayed.result.digest;
             print_stderr(&format!(
@@ -143,7 +144,7 @@ fn draw(
     runtime: Runtime,
 ) -> Result<Exit, ReplayError> {
     for path in drawings.iter().filter_map(Drawing::path) {
-        // An unwritable file is reported before anything is run.
+        // Fail before the replay if the output file cannot be written.
         drop(OutputFile::create(path)?);
     }
     let replayed = replay_here(catalogue, args, runtime)?;

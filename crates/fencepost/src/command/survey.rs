@@ -1,4 +1,5 @@
-//! `fencepost survey`: runs the workers of many lock libraries, records the results, and writes pages.
+//! `fencepost survey`: tests an example program for each of many lock libraries, records the results, and
+//! writes comparison pages.
 
 use super::try_program::{Setting, TryArgs, bad};
 use crate::output::print_stderr;

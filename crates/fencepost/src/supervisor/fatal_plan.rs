@@ -1,4 +1,5 @@
-//! Reports an edited plan that never returns. No seed identifies it, so it is stored in a file.
+//! Reports a modified plan whose run hung or crashed the process. No seed reproduces it, so it is saved to a
+//! file.
 
 use crate::output::print_stderr;
 use fencepost_model::{Finding, Plan, property_name};

@@ -1,10 +1,9 @@
-//! Supervises the process in which locks run. Code of a lock can do things that no process
-//! survives: overflow the stack, abort, exit, or never return. The process that the user starts
-//! therefore does its work in a child process.
+//! Runs the command in a supervised child process, because the lock under test may overflow the stack, abort,
+//! exit or hang.
 //!
-//! The child records the runs that it is about to start in a small file. If it ends too early, the
-//! supervisor tries these runs one by one to find the one that is to blame. Then it starts again.
-//! The new child reports that run as a finding about the lock, and everything else as usual.
+//! The child records in a small file which runs it is about to start. If it dies, the supervisor repeats
+//! these runs one by one to find the culprit, and then restarts the command. The new child reports that run
+//! as a finding about the lock instead of executing it.
 
 mod fatal_plan;
 mod progress_file;
@@ -26,15 +25,15 @@ use std::sync::{Arc, Mutex};
 
 /// The variable that gives a child the path of its [`ProgressFile`].
 const PROGRESS_FILE: &str = "FENCEPOST_PROGRESS_FILE";
-/// After this many plans that never return, the lock's code has to be fixed first.
+/// The supervisor gives up once this many plans have hung or crashed the child process.
 const MOST_FATAL_PLANS: usize = 8;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum WorkKind {
     OneRun,
     Sweep,
-    /// Searches, margins and shrinking. Their plans are too many to record, so the child records them
-    /// only when it repeats work that has ended a process.
+    /// Searches, margins and shrinking, which run modified plans. Recording every plan would be too slow, so
+    /// the child process does so only when it repeats the work after a crash.
     EditedPlans,
 }
 
@@ -42,14 +41,15 @@ pub(crate) enum WorkKind {
 pub(crate) enum WorkOutcome {
     /// The child finished and exited with this code.
     Done(u8),
-    /// The code under test ended the child. Only for work that consists of a single run.
+    /// The lock under test hung or crashed the child process. Only for commands that consist of a single run.
     Lost(Finding),
-    /// The child ended, but none of its runs does that on its own.
+    /// The child process died, but no single run reproduces the crash. Holds a description of its exit
+    /// status.
     Unexplained(String),
 }
 
-/// Does the work of this process in a child. Fails if none can be started; the work then has to be
-/// done here.
+/// Runs this process's command line in a child process, and restarts it if a lock crashes or hangs. Fails if
+/// no child can be started; the caller then runs the command itself.
 pub(crate) fn supervise(kind: WorkKind) -> io::Result<WorkOutcome> {
     let mut supervisor = Supervisor::new(kind);
     let mut instructions = Instructions { began: WorkStart::now(), fatal: Vec::new(), suspects: None };
@@ -81,9 +81,11 @@ pub(crate) fn supervise(kind: WorkKind) -> io::Result<WorkOutcome> {
 struct Supervisor {
     kind: WorkKind,
     progress_file: PathBuf,
-    /// The bytes of a sweep's output that were passed on. Every child begins with the same bytes.
+    /// The number of bytes of child output forwarded so far. A restarted child prints them again, so they are
+    /// skipped.
     printed: u64,
-    /// A byte on it asks the child to stop; its end means that the supervisor is gone.
+    /// The child's standard input. Writing a byte asks the child to stop; end of file tells it that the
+    /// supervisor has died.
     child_input: Arc<Mutex<Option<ChildStdin>>>,
 }
 
@@ -92,10 +94,11 @@ impl Supervisor {
         let progress_file = std::env::temp_dir().join(format!("fencepost-{}.progress", std::process::id()));
         let child_input: Arc<Mutex<Option<ChildStdin>>> = Arc::default();
         let input = child_input.clone();
-        // This fails if a program that embeds fencepost has its own handler for Ctrl-C.
+        // Forward Ctrl-C to the child. Ignore errors: a program that embeds fencepost may have installed its
+        // own handler.
         let _ = ctrlc::set_handler(move || {
             if let Some(child) = input.lock().ok().as_deref_mut().and_then(Option::as_mut) {
-                // The child may already be gone.
+                // Ignore errors: the child process may already have exited.
                 let _ = child.write_all(b"s").and_then(|()| child.flush());
             }
         });
@@ -107,7 +110,8 @@ impl Supervisor {
         let mut command = Command::new(std::env::current_exe()?);
         command.args(std::env::args_os().skip(1)).env(PROGRESS_FILE, &self.progress_file);
         command.env(typed_command::COMMAND, typed_command::program()).stdin(Stdio::piped());
-        // On a terminal the child prints by itself, because of its progress bar.
+        // Silence a child that only looks for the crashing run. Never pipe output that goes to a terminal,
+        // because of the child's progress bar.
         if instructions.suspects.is_some() {
             command.stdout(Stdio::null()).stderr(Stdio::null());
         } else if self.kind != WorkKind::EditedPlans && !io::stdout().is_terminal() {
@@ -123,7 +127,8 @@ impl Supervisor {
         Ok((status, ProgressFile::read(&self.progress_file)?))
     }
 
-    /// Finds the run that has ended a child, and what it does. `None` if no run does that on its own.
+    /// Finds the run that hung or crashed the child process, and how it failed. `None` if no single run
+    /// reproduces the failure.
     fn find_fatal_run(
         &mut self,
         progress: WorkProgress,
@@ -146,13 +151,13 @@ impl Supervisor {
 
 impl Drop for Supervisor {
     fn drop(&mut self) {
-        // The file is temporary, so it does no harm if it cannot be removed.
+        // Ignore errors: a leftover temporary file is harmless.
         let _ = std::fs::remove_file(&self.progress_file);
     }
 }
 
-/// Passes on the output of the child, except for the bytes that were passed on before. If the
-/// reader has gone, the child finds out by itself.
+/// Forwards the child's output to standard output, skipping the first `printed` bytes, which an earlier child
+/// has already produced. Stops without an error if standard output is closed.
 fn pass_on(mut output: ChildStdout, printed: &mut u64) -> io::Result<()> {
     let (mut buffer, mut position, mut stdout) = ([0; 16 * 1024], 0_u64, io::stdout());
     loop {
@@ -177,7 +182,8 @@ fn finding(status: ExitStatus, progress: &WorkProgress) -> Finding {
     if progress.hung.is_some() { Finding::Hung } else { Finding::EndedProcess(how(status)) }
 }
 
-/// The exit code of finished work. Plans that never returned count as unexpected results.
+/// The exit code to use once a child has finished. Plans that hung or crashed an earlier child count as
+/// unexpected results.
 fn exit_code(status: ExitStatus, instructions: &Instructions) -> u8 {
     let code = status.code().and_then(|code| u8::try_from(code).ok()).unwrap_or(u8::MAX);
     let is_cut_short = [Exit::Stopped.code(), Exit::Internal.code()].contains(&code);

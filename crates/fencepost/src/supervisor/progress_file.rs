@@ -10,10 +10,10 @@ use std::fs::{self, File};
 use std::io::{self, Seek, SeekFrom, Write};
 use std::path::Path;
 
-/// One run or a few, named so that another process can repeat them.
+/// Identifies one or more simulation runs, so that another process can repeat them.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) enum Runs {
-    /// Seeds of the row of a sweep that has this index.
+    /// The index of a scenario variant within a sweep, and a range of its seeds.
     Seeds(usize, Seeds),
     Plan(Box<Plan>),
 }
@@ -21,9 +21,10 @@ pub(super) enum Runs {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Instructions {
     pub began: WorkStart,
-    /// Runs that never return. They are reported instead of run.
+    /// Runs that hung or crashed an earlier child process. They are reported without being run again.
     pub fatal: Vec<(Runs, Finding)>,
-    /// If set, the child makes one run at a time and records each. A sweep runs only these seeds.
+    /// If set, the child looks for the run that caused a crash, by executing and recording one run at a time.
+    /// A sweep is limited to these variant indices and seeds.
     pub suspects: Option<Vec<(usize, Seeds)>>,
 }
 
@@ -31,11 +32,11 @@ pub(super) struct Instructions {
 pub(super) struct WorkProgress {
     pub is_done: bool,
     pub hung: Option<Runs>,
-    /// The runs that each thread is making.
+    /// The runs in progress, by thread index.
     pub running: BTreeMap<usize, Runs>,
 }
 
-/// The file, opened by the child.
+/// The child process's handle on the file in which it reports progress to its supervisor.
 pub(super) struct ProgressFile {
     file: File,
     second_line: u64,
@@ -56,12 +57,12 @@ impl ProgressFile {
 
     pub fn record(&mut self, change: impl FnOnce(&mut WorkProgress)) {
         change(&mut self.progress);
-        // If this fails, only the report on a run that ends the process becomes less precise.
+        // Ignore write errors: they only make it harder for the supervisor to tell which run caused a crash.
         let _ = (self.file.seek(SeekFrom::Start(self.second_line)))
             .and_then(|_| self.file.write_all(line(&self.progress).as_bytes()));
     }
 
-    /// A record that was only half written counts as empty.
+    /// Reads the progress that the child process last recorded. A half-written record counts as no progress.
     pub fn read(path: &Path) -> io::Result<WorkProgress> {
         Ok(serde_json::from_slice(&read_line(path, 1)?).unwrap_or_default())
     }

@@ -1,10 +1,11 @@
-//! The time at which the work started. All child processes that do the work share it.
+//! The time at which the user started the command. It stays the same when the supervisor restarts its child
+//! process.
 
 #[expect(clippy::disallowed_types, reason = "the time at which a person began, which no run sees")]
 use std::time::SystemTime;
 use std::time::{Duration, UNIX_EPOCH};
 
-/// The process and time at which the work started.
+/// The process id and start time of the user's command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub(crate) struct WorkStart {
     process: u32,
@@ -20,7 +21,7 @@ impl WorkStart {
         WorkStart { process: std::process::id(), since_epoch }
     }
 
-    /// A text that identifies this work. It begins with the process id.
+    /// A unique id for this invocation of fencepost. It begins with the process id.
     pub fn token(&self) -> String {
         format!("{}-{}", self.process, self.since_epoch.as_nanos())
     }

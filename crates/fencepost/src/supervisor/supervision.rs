@@ -1,4 +1,5 @@
-//! The child's side of supervision: its instructions, its records, and a watch over its runs.
+//! The child process's side of supervision: reads the supervisor's instructions, records progress, and
+//! detects runs that hang.
 
 use super::progress_file::{Instructions, ProgressFile, Runs, WorkProgress};
 use super::{PROGRESS_FILE, WorkStart};
@@ -12,10 +13,10 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-/// Interval at which the running code is checked.
+/// The interval between checks for runs that hang.
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
-/// Number of checks in a row that may find the same call into code under test: ten seconds. Checks
-/// are counted instead of reading a clock, so that a machine that was asleep causes no false alarm.
+/// A call into the lock's code counts as hung after this many consecutive checks, or ten seconds. Counting
+/// checks instead of reading a clock avoids false alarms after the machine was suspended.
 const MOST_CHECKS: u32 = 20;
 
 /// The instructions from a supervising process. Empty if there is none.
@@ -26,14 +27,14 @@ pub(crate) struct Supervision {
 }
 
 impl Supervision {
-    /// Reads the instructions of the supervisor. `None` if there is none yet.
+    /// Reads the supervisor's instructions. `None` if this process was not started by a supervisor.
     pub fn from_environment() -> Option<Supervision> {
         let (file, instructions) =
             ProgressFile::open(Path::new(&std::env::var_os(PROGRESS_FILE)?)).ok().unzip();
         Some(Supervision { file: file.map(|file| Arc::new(Mutex::new(file))), instructions })
     }
 
-    /// The start of the work: that of the supervisor, if there is one.
+    /// When the command was started: the supervisor's start time, or now if there is no supervisor.
     pub fn began(&self) -> WorkStart {
         self.instructions.as_ref().map_or_else(WorkStart::now, |instructions| instructions.began)
     }
@@ -42,7 +43,7 @@ impl Supervision {
         self.instructions.iter().flat_map(|instructions| instructions.fatal.clone())
     }
 
-    /// Runs of a sweep that are known to never return.
+    /// The runs of a sweep that hung or crashed an earlier child process.
     pub fn lost(&self) -> Vec<FatalRun> {
         let of_sweep = |(runs, finding)| match runs {
             Runs::Seeds(row, seeds) => Some(FatalRun { row, seed: seeds.from, finding }),
@@ -51,18 +52,19 @@ impl Supervision {
         self.fatal().filter_map(of_sweep).collect()
     }
 
-    /// The runs to try out, if that is all that this process has to do.
+    /// The runs suspected of crashing the previous child process. `None` unless this process was started to
+    /// find the culprit.
     pub fn suspects(&self) -> Option<&[(usize, Seeds)]> {
         self.instructions.as_ref()?.suspects.as_deref()
     }
 
-    /// Starts watching the runs on this many threads.
+    /// Starts recording progress and detecting hangs for a sweep on this many threads.
     pub fn watch(&self, threads: usize) -> &'static RunMonitor {
         let (recorder, reporter) = (self.clone(), self.clone());
         let monitor = RunMonitor::new(threads, move |thread, row, seeds| {
             recorder.record(|progress| drop(progress.running.insert(thread, Runs::Seeds(row, seeds))));
         });
-        // It lives until the process ends, because a watched thread may never end.
+        // Leak the monitor, because a hung thread may use it until the process exits.
         let monitor: &'static RunMonitor = Box::leak(Box::new(monitor));
         let hung = move |ActiveCall { row, seed, .. }| {
             reporter.hung(
@@ -74,7 +76,7 @@ impl Supervision {
         monitor
     }
 
-    /// Starts watching work that edits plans and runs them.
+    /// Starts detecting hangs for commands that run modified plans, such as searches and shrinking.
     pub fn watch_plans(&self) -> Arc<PlanMonitor> {
         let (recorder, reporter) = (self.clone(), self.clone());
         let run_of = |plan: &Plan| Runs::Plan(Box::new(plan.clone()));
@@ -98,7 +100,7 @@ impl Supervision {
         monitor
     }
 
-    /// Whether an earlier child has already started this work.
+    /// Whether this process repeats the command after an earlier child process hung or crashed.
     pub fn is_again(&self) -> bool {
         self.suspects().is_some() || self.fatal().next().is_some()
     }
@@ -156,13 +158,13 @@ impl Supervision {
         std::process::exit(i32::from(Exit::Stopped.code()))
     }
 
-    /// Records that the work is done, so that the code under test is not blamed for the end.
+    /// Records that the command has finished, so that the supervisor does not mistake the exit for a crash.
     pub fn done(&self) {
         self.record(|progress| progress.is_done = true);
     }
 }
 
-/// Checks the running calls until one of them has lasted too long.
+/// Polls the active calls into the lock's code, and passes the first one that lasts too long to `hung`.
 #[expect(clippy::disallowed_methods, reason = "wall time is what is watched, outside of every run")]
 fn watch_for_hang<T>(calls: impl Fn() -> Vec<T>, is_same: fn(&T, &T) -> bool, hung: impl Fn(T)) {
     let mut seen: Vec<(T, u32)> = Vec::new();
@@ -181,6 +183,7 @@ fn watch_for_hang<T>(calls: impl Fn() -> Vec<T>, is_same: fn(&T, &T) -> bool, hu
 }
 
 fn spawn(name: &str, work: impl FnOnce() + Send + 'static) {
-    // Without this thread the runs continue, but a run that hangs is not noticed.
+    // Ignore a failure to spawn the helper thread. Runs still work without it, although hangs may go
+    // unnoticed.
     let _ = std::thread::Builder::new().name(name.to_owned()).spawn(work);
 }

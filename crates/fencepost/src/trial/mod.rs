@@ -76,8 +76,8 @@ impl Trial {
     /// Settings that are the same in all sound variants of the scenario, such as the lease that its
     /// faults are designed for, also apply to this lock. All others keep their defaults.
     ///
-    /// The lock may only break what the scenario's `always` leaves open. [`Trial::like`] and
-    /// [`Trial::may_break`] allow more. Violations inside the lock's own claims are never allowed.
+    /// By default the lock must keep every property in the scenario's `always` list. [`Trial::like`] and
+    /// [`Trial::may_break`] relax this. Violations inside the lock's own claims are never allowed.
     ///
     /// # Panics
     ///
@@ -198,7 +198,7 @@ impl Trial {
             let plan = scenario.plan(name, seed);
             replay_plan(catalogue, &called, plan, Some(scenario.clone()), runtime)
         });
-        // Runs that failed because of a mistake in fencepost are already counted in the row.
+        // Ignore a failed replay: internal errors are already counted in the sweep's results.
         let example = example.and_then(Result::ok);
         Ok(TrialResult { row, summary, example, scenario, table, line })
     }

@@ -9,7 +9,7 @@ use tar::{Builder, EntryType, Header};
 
 /// Packs the files of `folder` under `name`. Owner, time and umask of this machine are left out.
 pub fn write(folder: &Path, name: &str, archive: &Path) -> io::Result<()> {
-    // The header of the gzip stream contains no name and no time.
+    // Leave the file name and time out of the gzip header, so that the archive is reproducible.
     let gzip = GzBuilder::new().mtime(0).write(File::create(archive)?, Compression::best());
     let mut tar = Builder::new(gzip);
     for path in files(folder)? {

@@ -22,7 +22,7 @@ const DOCUMENTS: &[&str] = &["LICENSE-APACHE", "LICENSE-MIT", "README.md"];
 /// A program of the release.
 struct Program {
     name: &'static str,
-    /// Relative to the root of the repository.
+    /// The path of the program's `Cargo.toml`, relative to the repository root.
     manifest: &'static str,
     runtime: BuildRuntime,
 }
@@ -48,7 +48,8 @@ pub fn run(root: &Path, profile: &str) -> TaskOutcome {
 fn pack(root: &Path, profile: &str) -> Result<PathBuf, String> {
     let place = process::target(root).join("dist");
     let binary = build(root, &place, &MAIN, profile)?;
-    // The profile `dist` exists only in the main workspace.
+    // Build `fencepost-copy` with a standard cargo profile, because `dist` is defined only in the main
+    // workspace.
     let copier = build(root, &place, &COPIER, if profile == "dev" { profile } else { "release" })?;
     let name = format!(
         "fencepost-{}-{}-{}",

@@ -131,7 +131,8 @@ fn names(folder: &Path) -> io::Result<Vec<String>> {
 mod tests {
     use super::*;
 
-    /// Each installation adds a line to `built/count`, and the manifest can make it fail.
+    /// A fake language for tests. Installing a project appends a line to `built/count` and runs the manifest
+    /// as a shell script, which may fail.
     const SHELL: Language = Language {
         name: "Shell",
         manifest: "manifest",

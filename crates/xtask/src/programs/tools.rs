@@ -18,7 +18,7 @@ const TOOLS: &[Tool] = &[
     Tool { name: "redis-server", probe: &["redis-server", "--version"], packages: &["redis-server"] },
     Tool { name: "promtool", probe: &["promtool", "--version"], packages: &["prometheus"] },
     Tool { name: "etcd", probe: &["etcd", "--version"], packages: &["etcd-server"] },
-    // Debian installs the next three outside a user's `PATH`.
+    // Debian installs ZooKeeper, PostgreSQL and MariaDB outside a user's `PATH`.
     Tool { name: "zookeeper", probe: &["ls", "/usr/share/java/zookeeper.jar"], packages: &["zookeeper"] },
     Tool {
         name: "postgres",
@@ -68,7 +68,7 @@ impl Tools {
         {
             let packages: Vec<&str> = missing.iter().flat_map(|tool| tool.packages).copied().collect();
             println!("installing {}", packages.join(", "));
-            // If this fails, the tool is still missing, and the caller reports that.
+            // Ignore apt's errors: the caller reports any tool that is still missing.
             let _ = run(&apt, &["update"]);
             let _ = run(&apt, &[&["install", "--yes", "--no-install-recommends"], &packages[..]].concat());
             tools.0.extend(missing.iter().map(|tool| (tool.name, version(tool))));

@@ -17,7 +17,8 @@ impl Cluster {
     pub fn start(folder: &Path) -> io::Result<Cluster> {
         let mut cluster = Cluster { folder: folder.to_owned(), daemons: Vec::new() };
         fs::write(folder.join("slurm.conf"), configuration(folder)?)?;
-        // Slurm may listen on more than the loopback address. Without this key, nobody can submit a job.
+        // Create a private MUNGE key, so that nobody else can submit jobs even if Slurm listens on a public
+        // address.
         output_of(cluster.command("mungekey").args(["--create", "--keyfile=munge.key"]))?;
         let files = ["socket", "key-file", "pid-file", "seed-file"].map(|option| {
             format!("--{option}={}/munge.{}", folder.display(), option.trim_end_matches("-file"))

@@ -1,10 +1,11 @@
-//! Checks that pages have titles and valid links, and that packages and systems are described.
+//! Checks that Markdown files have titles and valid links, and that every crate and simulated lock is
+//! documented.
 
 use super::finding::TidyFinding;
 use super::tree::{FileTree, SourceFile, line_of};
 use crate::programs;
 
-/// Folders under `sims/` that do not contain a system.
+/// Folders under `sims/` that do not contain a simulated lock.
 const NOT_SYSTEMS: [&str; 7] = ["src", "stores", "workloads", "benches", "examples", "tests", "bin"];
 
 /// These files are generated for other pages to include, so they need no title.

@@ -92,8 +92,8 @@ impl Node {
         self.report.is_some() && !self.says_primary() && now > self.role_since + span
     }
 
-    /// Whether `so` has been true in each call for at least `span`. The time starts over when it is
-    /// false.
+    /// Whether the condition `so` has been true in every call for at least `span`. Passing `false` resets the
+    /// timer.
     pub fn has_lasted(&mut self, so: bool, now: Mono, span: Span) -> bool {
         if !so {
             self.wrong_since = None;

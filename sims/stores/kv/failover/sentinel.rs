@@ -172,7 +172,7 @@ impl Sentinel {
 
     fn say_hello(&mut self, world: &mut ServerContext<'_>) {
         let ElectionState { epoch, primary, since, .. } = self.ballot;
-        // A leader reports the promoted server as soon as that is primary.
+        // The sentinel that leads a failover announces the new primary as soon as its promotion is confirmed.
         let (primary, since) = match self.failover {
             Some(Failover { step: Step::Reconfigure(to), epoch, .. }) => (to, epoch),
             _ => (primary, since),

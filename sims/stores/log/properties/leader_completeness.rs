@@ -64,8 +64,8 @@ impl LeaderCompleteness {
         lacking
     }
 
-    /// Checks the leaders of later terms after `node` has applied an entry. Returns the same as
-    /// `elected`.
+    /// Checks that the leaders of later terms have the entry that `node` has applied. If one lacks it,
+    /// returns `node`, that leader, and the index.
     fn applied(&mut self, node: NodeId, index: u64, within: u64) -> Option<(NodeId, NodeId, u64)> {
         let chain = self.logs.of(node)?.at(index)?.chain?;
         let committed =

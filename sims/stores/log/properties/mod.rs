@@ -32,7 +32,7 @@ pub const LOG_MATCHING: &str = "log-matching";
 pub const LEADER_COMPLETENESS: &str = "leader-completeness";
 pub const STATE_MACHINE_SAFETY: &str = "state-machine-safety";
 
-/// All names, in the order of the paper.
+/// The names of all checked Raft properties, in the order of the Raft paper.
 pub const NAMES: [&str; 4] = [ELECTION_SAFETY, LOG_MATCHING, LEADER_COMPLETENESS, STATE_MACHINE_SAFETY];
 
 /// Creates a checker for each property.

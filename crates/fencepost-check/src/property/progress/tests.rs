@@ -6,7 +6,8 @@ use fencepost_model::{
     Verdict, property_name::PROGRESS,
 };
 
-/// A lock with a bound of 2 s for hand-overs, 5 s for dead holders, and 1 s for orphans.
+/// A lock that must be granted within 2 s when free, and freed within 5 s of its holder's death or 1 s of
+/// being given up.
 fn bounded() -> HistoryBuilder {
     let bounds = Bounds { hand_over: span("2s"), dead_holder: span("5s"), orphan: span("1s") };
     HistoryBuilder::new().rules(|rules| rules.bounds = Some(bounds)).claim(PROGRESS, &[&[]])
@@ -182,7 +183,7 @@ fn what_its_owner_gave_back_is_removed_in_time_or_not() {
     assert!(is_orphan(&never.violation(PROGRESS).evidence, "10s"));
 }
 
-/// An acquire that did not return a grant may still have taken effect.
+/// If an unanswered or cancelled acquire takes the lock anyway, the lock must be freed within the time limit.
 #[test]
 fn what_its_owner_never_heard_of_is_an_orphan() {
     let cancelled = Outcome::Refused { reason: Refusal::Cancelled };
@@ -229,7 +230,8 @@ fn a_belief_that_ended_otherwise_leaves_no_orphan() {
     }
 }
 
-/// Dead owners cannot clean up, so the bound for dead holders applies.
+/// A lock left by a dead owner gets the longer time limit for dead holders, because that owner cannot clean
+/// up.
 #[test]
 fn the_dead_leave_no_orphans() {
     let left = || gives_back(a_holds().at("8s"), Outcome::Unknown).at("9s").killed("a");

@@ -13,13 +13,13 @@
 //! just before its return, and each release just after its call. Then the holds are the cores.
 //! Inner calls of a re-entrant lock lie inside, because an owner is sequential.
 //!
-//! **Assumptions.** Each owner has one call in flight, and makes no more calls after an unknown
-//! outcome. *Holds* is right even without this, because the order above is legal. A violation that
-//! involves an owner who went on after an unknown outcome is *unclear* until a search has decided.
+//! **Assumptions.** Each owner has one call in flight, and makes no more calls after an unknown outcome. A
+//! passing verdict is correct even without these, because the order above is legal. A violation that involves
+//! an owner that breaks them is *unclear* until the full search decides it.
 //!
-//! **In a stream.** The outcome of a release is known only after its call. So a tenure remembers
-//! the first one that began beside it, its *intruder*, until its own end is known. It is not
-//! compared with later ones, so memory grows with the number of owners.
+//! **Streaming.** The outcome of a release is known only after its call. So each tenure records the first one
+//! that began during it, its *intruder*, and is judged once its own end is known. Later ones are ignored, so
+//! memory only grows with the number of owners.
 //!
 //! **Leases.** A core also ends when the lease has run out, counted from the call of the last
 //! successful acquire or extension, less the clock error. If nobody knows the lease, a tenure with
@@ -57,9 +57,10 @@ pub(super) struct Tenures<F> {
     kind: TenureRules,
     rules: HistoryRules,
     owners: OwnerTable<Owner>,
-    /// Owners with an open tenure that must still be compared with new ones.
+    /// The current holders against which each new acquire must still be checked.
     live: Vec<HistoryOwnerId>,
-    /// Tenures that ended within the clock error: the end, and whether they were shared.
+    /// Tenures that ended so recently that clock error may hide an overlap: the ending event, and whether the
+    /// lock was shared.
     recent: Vec<(CitedEvent, bool)>,
     fencing: Fencing,
     grant: HistoryVerdict,
@@ -90,7 +91,8 @@ impl<F: FlawChoice> Tenures<F> {
                 owner.open += 1;
             }
             (_, Some(_)) => owner.open = owner.open.saturating_sub(1),
-            // A notice of loss is not a call.
+            // A "lock lost" notification is not a call, so it does not affect the tracking of concurrent
+            // calls.
             (_, None) if event.action == Action::Lost => {}
             (_, None) => owner.went_on |= owner.open > 0 || owner.unknown,
         }
@@ -181,7 +183,7 @@ impl<F: FlawChoice> Tenures<F> {
         self.live.push(event.who);
     }
 
-    /// Handles an owner that already has a tenure. Returns true if it may take the lock again.
+    /// Handles an acquire by an owner that already holds the lock. Returns whether re-entry is allowed.
     fn taken_again(&mut self, event: &HistoryEvent) -> bool {
         let Some(mut tenure) = self.owners.of(event.who).tenure.take() else { return false };
         let depth = self.kind.depth + u32::from(F::has(Flaw::OneTooDeep));
@@ -314,7 +316,8 @@ impl<F: FlawChoice> Tenures<F> {
         let left: Vec<Box<Tenure>> =
             self.owners.iter_mut().filter_map(|(_, owner)| owner.tenure.take()).collect();
         for tenure in left {
-            // A release that never returned may have taken effect at once.
+            // Treat a release that never returned as having an unknown outcome: it may have taken effect
+            // immediately.
             let end = match tenure.releasing {
                 Some(_) if F::has(Flaw::UnknownReleaseEndsNothing) => End::Silent,
                 Some(stamp) if F::has(Flaw::TriedIsDone) => End::Released(stamp),

@@ -1,9 +1,9 @@
 //! Judges overlapping tenures, once it is known how the first one ended.
 //!
-//! A tenure remembers the first one that began beside it, its *intruder*, until its own end is
-//! known. If the lease is unknown, the grant behind a late reply may have run out before the other
-//! tenure began. So if an intruder was requested before the first tenure was granted, the overlap
-//! is only a *possible violation*. It counts once the intruder is shown to have existed later.
+//! Each tenure records the first one that began during it, its *intruder*. If the lease is unknown, an
+//! apparent intruder may be an earlier grant that expired before its reply arrived. So if it was requested
+//! before the first tenure was granted, the overlap is only a *possible violation*. It counts once the
+//! history proves that the intruder still held the lock later.
 
 use super::super::super::LeaseTerm;
 use super::super::super::event::{Action, HistoryEvent, Phase};
@@ -18,8 +18,8 @@ use super::super::tenure_state::{
 use super::Tenures;
 
 impl<F: FlawChoice> Tenures<F> {
-    /// Records that a new tenure began while this owner's was open. Returns `false` if later tenures must
-    /// still be compared with this owner's.
+    /// Records that another owner acquired the lock while `who` held it. Returns `false` if later acquires
+    /// must still be checked against `who`.
     pub(super) fn note_intruder(
         &mut self,
         who: HistoryOwnerId,
@@ -41,8 +41,8 @@ impl<F: FlawChoice> Tenures<F> {
         if !is_later {
             new.overlaps_with.push(who);
         }
-        // A tenure that began within the clock error of this one is weaker evidence of an overlap than a
-        // later one.
+        // Two acquires within the clock error of each other are only weak evidence of an overlap, so prefer a
+        // later acquire as evidence.
         let began = tenure.acquired.stamp;
         let is_weak =
             |intruder: &Intruder| rules.error() > 0 && within(began, intruder.acquired.stamp, rules.error());
@@ -54,8 +54,8 @@ impl<F: FlawChoice> Tenures<F> {
         !is_weak(&intruder)
     }
 
-    /// Records that a tenure certainly existed when its acquire returned, so that its possible
-    /// violations count.
+    /// Records proof that an owner really held the lock when its acquire returned, which confirms its
+    /// suspected violations.
     pub(super) fn confirm(
         &mut self,
         acquired: &CitedEvent,
@@ -142,8 +142,8 @@ impl<F: FlawChoice> Tenures<F> {
         }
     }
 
-    /// The verdict on a tenure that began while this one was open, given how this one ended; `None` if they
-    /// did not overlap.
+    /// Judges whether `intruder` got the lock while `tenure` still held it, given how `tenure` ended. `None`
+    /// if they did not overlap.
     pub(super) fn clash(
         &self,
         event: &HistoryEvent,
@@ -154,9 +154,9 @@ impl<F: FlawChoice> Tenures<F> {
         let mut events = vec![tenure.acquired, intruder.acquired];
         let came = intruder.acquired.stamp;
         let until = match end {
-            // The grant may have ended before its owner was told.
+            // A lost lock proves no overlap, because the grant may have ended long before its owner was told.
             End::Lost(_) => return None,
-            // An event just after the end may really have come before it.
+            // An acquire after the release is no overlap, unless clock error could reverse their order.
             End::Released(stamp) | End::Tried(stamp)
                 if came.n > stamp.n && !nearly(stamp, came, self.rules.error()) =>
             {

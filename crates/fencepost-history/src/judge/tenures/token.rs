@@ -16,8 +16,8 @@ impl<F: FlawChoice> Tenures<F> {
         if self.rules.lease == LeaseTerm::Unknown && !bad.is_ordered {
             return tenure.possible_violations.push(PossibleViolation::Token(bad.example(event.key)));
         }
-        // If both calls were open at once, the order of the tenures is known only when the earlier
-        // one ends.
+        // If two acquires were concurrent, the order of their grants is only known once the first holder is
+        // done, so their tokens are judged then.
         let earlier = bad.before;
         if bad.is_ordered && earlier.who != event.who {
             return self.fencing.say(HistoryVerdict::Violated(bad.example(event.key)));

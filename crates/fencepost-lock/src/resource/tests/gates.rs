@@ -1,4 +1,5 @@
-//! Tests of the gates, outside transactions.
+//! Tests the checks that the resource makes on each request, such as comparing fencing tokens, outside
+//! transactions.
 
 use super::{CheckResult, LockId, Resource, ResourceRequest, answers, read, ruled, write};
 use crate::ResourceOperation;

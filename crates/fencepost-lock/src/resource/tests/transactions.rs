@@ -3,7 +3,7 @@
 use super::*;
 use crate::ResourceReply::{AlreadyEnded, Committed, Read, Refused, RolledBack, Written};
 
-/// A resource with transactions that are identified by their tokens.
+/// A test resource in which each transaction's fencing token also serves as its id.
 struct Table(Resource);
 
 impl Table {
@@ -180,7 +180,7 @@ fn waiters_are_woken_in_order_until_one_locks_the_row_again() {
     let current = table.waits(3, ResourceOperation::Write { parent: 1 });
     let last = table.waits(4, ResourceOperation::Write { parent: 1 });
     table.commit(1);
-    // A refused write leaves no lock behind, so the next one has its turn at once.
+    // A refused write does not lock the row, so the next waiting write proceeds immediately.
     assert_eq!(table.woken(), [(outdated, Refused), (current, Written { version: 2 })]);
     table.answer_to(3, 3, ResourceOperation::RollBack);
     assert_eq!(table.woken(), [(last, Written { version: 2 })]);

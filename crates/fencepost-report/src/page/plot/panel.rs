@@ -1,4 +1,4 @@
-//! One of several small plots side by side: curves, confidence intervals, and the times of faults.
+//! A small plot with curves, confidence intervals and the times of faults. Pages show several side by side.
 
 use super::axis::PlotAxis;
 use super::theme::{GRID, INK, SERIES, SHADE, dress};

@@ -1,4 +1,4 @@
-//! Report section: verdicts and costs that changed since a baseline.
+//! Report section: verdicts and costs that changed since an earlier run.
 
 use crate::comparison::change_in_words;
 use crate::page::ReportContext;

@@ -22,7 +22,7 @@ struct Lesson<'a> {
     places: BTreeMap<&'a str, usize>,
 }
 
-/// Keyed by the property's index and name, and by the assumptions that were exceeded.
+/// Groups of violations, keyed by the property's index and name, and by the assumptions that were exceeded.
 type Lessons<'a> = BTreeMap<(usize, &'a str, Vec<Assumption>), Lesson<'a>>;
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {

@@ -11,13 +11,14 @@ use maud::{Markup, html};
 
 /// Pauses are grouped into intervals of this length, in leases.
 const WIDTH: f64 = 0.375;
-/// End of the axis, in leases.
+/// The longest pause that the plot shows, as a multiple of the lease.
 const LONGEST: f64 = 3.0;
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let contest = &report.contest;
     let scenario = report.reading.compared().find(|id| has_edge(contest, id))?;
-    // Belief does not depend on the gate, so a lock with and without a gate is one curve.
+    // When plotting overlapping holders, draw one curve for variants that differ only in the resource's
+    // check, which cannot affect overlaps.
     let rows = |properties: &'static [&'static str], with_gates: bool| -> Vec<Markup> {
         families(contest.contestants.iter().filter(|one| with_gates || one.is_first_of_its_kind))
             .into_iter()
@@ -103,7 +104,7 @@ fn curve(
     let mut curve =
         Curve { series, is_dashed: false, has_dots: true, points: Vec::new(), whiskers: Vec::new() };
     for (place, (hits, runs)) in bins.iter().enumerate().filter(|(_, (_, runs))| *runs > 0) {
-        // Curves of the same lock are shifted slightly, so that their intervals do not overlap.
+        // Shift the curves of one lock slightly, so that their confidence intervals do not overlap.
         let at = (place as f64 + 0.5) * WIDTH + (series % 4) as f64 * 0.03 - 0.045;
         let Interval { low, high } = exact_interval(*hits, *runs);
         curve.points.push((at, *hits as f64 / *runs as f64));

@@ -1,4 +1,4 @@
-//! Report section: a line for each pattern and workload, with its damage and its cure.
+//! Report section: what goes wrong with each locking pattern and workload, and what prevents it.
 
 use crate::page::ReportContext;
 use crate::page::figure::counted;
@@ -31,7 +31,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
 
 fn worst(row: &StoredRow) -> String {
     let runs = counted(row.runs, "run");
-    // These gates accept a late write only if it harms nothing.
+    // Do not count a late write as damage if a version check or an idempotency key accepted it.
     let may_be_late = matches!(Gate::of(&row.head.gate), Some(Gate::IfVersion | Gate::OncePerKey));
     let harms = row.properties.iter().filter(|it| !(may_be_late && it.property == EXCLUSIVE_EFFECT));
     match harms.filter(|it| it.broken > 0).min_by_key(|it| rank(&it.property)) {

@@ -29,7 +29,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     })
 }
 
-/// Shows everything unexpected in a row, and one run with the first unexpected property.
+/// Shows all unexpected results of one scenario variant, with an example run for the first affected property.
 fn finding(report: &ReportContext<'_>, row: &StoredRow, with_picture: bool) -> Markup {
     let head = &row.head;
     let found = row.properties.iter().filter(|property| property.opinion.status() >= RowStatus::Unexpected);

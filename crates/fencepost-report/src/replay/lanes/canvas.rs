@@ -53,7 +53,7 @@ impl Sheet {
         sheet
     }
 
-    /// The number of characters that fit into the lane of a mark.
+    /// The number of characters that fit into the lane of this diagram entry.
     fn room_for(&self, mark: &Mark) -> usize {
         match mark.lane {
             Lane::Service => self.widths[0] - 1,

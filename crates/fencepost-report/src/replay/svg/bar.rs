@@ -1,4 +1,5 @@
-//! Draws grants and beliefs as bars, with outages on top of them.
+//! Draws bars for the times when a server grants the lock and when an owner thinks it holds it, with outages
+//! on top.
 
 use super::columns::BAR;
 use super::diagram_layout::DiagramLayout;

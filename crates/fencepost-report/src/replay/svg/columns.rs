@@ -7,7 +7,7 @@ use crate::replay::mark::Lane;
 pub(super) const MARGIN: i64 = 14;
 /// Width of a picture, unless it needs more.
 const USUAL: i64 = 1_000;
-/// Width of the column with true times.
+/// Width of the column that shows the simulator's true time.
 const TIME: i64 = 84;
 /// Width of the column for a clock.
 pub(super) const CLOCK: i64 = 84;
@@ -62,7 +62,7 @@ pub(super) struct Needs {
     pub promises: i64,
     pub owners: usize,
     pub flights: i64,
-    /// The widest texts of the servers, of any owner, and of the resource.
+    /// The width of the longest text in the servers' lane, in any owner's lane, and in the resource's lane.
     pub texts: (i64, i64, i64),
     pub has_flags: bool,
 }
@@ -100,8 +100,8 @@ impl ColumnLayout {
         }
     }
 
-    /// The layout for a phone. `heads` are the widths of the headings of the servers and of the
-    /// widest owner.
+    /// The layout for a phone. `heads` holds the widths of the servers' heading and of the widest owner
+    /// heading.
     pub fn narrow(promises: i64, count: usize, heads: (i64, i64)) -> ColumnLayout {
         let clocks = 54;
         let service = clocks + 5;
@@ -127,7 +127,7 @@ impl ColumnLayout {
         }
     }
 
-    /// The right edge of true times.
+    /// The right edge of the time column.
     pub fn times(&self) -> i64 {
         self.clocks - 8
     }

@@ -23,7 +23,7 @@ pub(super) struct DiagramLayout<'a> {
     pub more: usize,
     pub held: Intervals,
     pub clocks: Vec<LocalClock>,
-    /// The largest error of the clocks that have no column.
+    /// The largest error among the clocks whose readings the diagram does not show.
     pub other_clocks: Option<Span>,
     pub flights: Vec<SlowOperation>,
     pub sheet: ColumnLayout,
@@ -33,9 +33,9 @@ pub(super) struct DiagramLayout<'a> {
 /// An operation that was delayed on its way to the resource.
 pub(super) struct SlowOperation {
     pub owner: OwnerId,
-    /// The row at which it was sent. `None` if its owner has no lane.
+    /// The diagram row at which the operation was sent; `None` if its owner has no lane.
     pub from: Option<usize>,
-    /// The row at which it arrives.
+    /// The diagram row at which the operation reaches the resource.
     pub to: usize,
     pub sent: Instant,
 }
@@ -104,7 +104,7 @@ impl<'a> DiagramLayout<'a> {
     }
 }
 
-/// The index after the last event that precedes the row or belongs to it.
+/// The number of events in the history up to and including this diagram row.
 fn before(run: &RecordedRun<'_>, row: &Row) -> usize {
     match row.event {
         Some(index) => index + 1,

@@ -61,7 +61,7 @@ pub(super) fn foot(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) -> i64 {
 }
 
 fn say(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, y: i64, letters: Letters, text: &str) -> i64 {
-    // Text is wrapped by the width of plain letters. Bold letters are wider and so get less room.
+    // Wrap bold text at a narrower width, because wrapping measures with the regular font.
     let room = (layout.sheet.width - 2 * MARGIN) * if letters.bold { 85 } else { 100 } / 100;
     let lines = wrap(text, letters.size, room);
     for (place, line) in (0..).zip(&lines) {

@@ -9,7 +9,7 @@ use fencepost_model::{
     Target, TenureEvent, TenureId, Token, WorldEvent,
 };
 
-/// A grant of one node. `usize` fields are indexes into the history.
+/// The period for which one server granted the lock. `usize` fields are indexes into the history.
 #[derive(Clone, Debug)]
 pub(super) struct Promise {
     pub tenure: TenureId,
@@ -19,15 +19,15 @@ pub(super) struct Promise {
     pub from: usize,
     /// When and why the grant's data disappeared from the store.
     pub gone: Option<(usize, EndReason)>,
-    /// When the promised time ended.
+    /// The index of the event at which the lease ended.
     pub ended: Option<usize>,
     pub extended: Vec<usize>,
-    /// The column in which it is drawn, so that simultaneous grants do not overlap.
+    /// The column of the grant's bar, chosen so that simultaneous grants do not overlap.
     pub column: i64,
 }
 
 impl Promise {
-    /// Whether the grant was still promised after its state was lost.
+    /// Whether the server lost the lock's data while the lease was still valid.
     pub fn is_owed(&self) -> bool {
         let Some((gone, reason)) = self.gone else { return false };
         let lost = matches!(
@@ -72,7 +72,7 @@ impl DisruptionKind {
         (DisruptionKind::Cut, "cut", "links or disk disturbed"),
     ];
 
-    /// The name of the pattern, and the text for the legend.
+    /// The name of this outage's hatching pattern, and its text in the legend.
     pub fn words(self) -> (&'static str, &'static str) {
         let known = DisruptionKind::ALL.iter().find(|(kind, ..)| *kind == self);
         known.map_or(("pause", ""), |(_, pattern, word)| (*pattern, *word))

@@ -43,7 +43,7 @@ const MUTED: Letters = Letters::new("mute", text::SMALL);
 pub struct PictureOptions {
     /// Prefix of ids in the SVG, made of letters, digits and `-`. It has to be unique on a page.
     pub name: String,
-    /// Whether to show every event, and not only those of the tenures that matter.
+    /// Whether to show every event, rather than only those of the relevant lock holders.
     pub every_event: bool,
     /// The maximum number of rows to draw. Violations and faults take priority.
     pub rows: usize,
@@ -88,9 +88,9 @@ impl Default for PictureOptions {
 pub struct Picture {
     /// One SVG element.
     pub svg: String,
-    /// In pixels.
+    /// The width in pixels.
     pub width: i64,
-    /// In pixels.
+    /// The height in pixels.
     pub height: i64,
     /// The number of rows for which there was no room.
     pub left_out: usize,
@@ -111,7 +111,7 @@ pub fn picture(replayed: &Replayed, detail: &PictureOptions) -> Picture {
     drawn(run, (&replayed.plan.case.to_string(), &under), detail)
 }
 
-/// Draws layer by layer, so that later ones cover earlier ones. `titles` are two lines.
+/// Draws the picture layer by layer, from back to front. `titles` holds the title and the subtitle.
 pub(super) fn drawn(run: RecordedRun<'_>, titles: (&str, &str), detail: &PictureOptions) -> Picture {
     let layout = DiagramLayout::new(run, detail);
     let mut svg = SvgWriter::default();
@@ -191,7 +191,7 @@ fn heads(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, form: PictureForm) {
     for lane in lanes {
         use super::mark::Lane;
         let (left, right) = layout.sheet.lane(lane);
-        // On a phone, names need the space above the gaps between the bars as well.
+        // On a phone, start each heading at the lane's left edge rather than at its bar, to gain space.
         let place = |bar: i64| if is_narrow { left + 2 } else { bar };
         let (x, name, word) = match lane {
             Lane::Service => (place(layout.sheet.promise(0)), service_name(layout.run.cast), "grants"),

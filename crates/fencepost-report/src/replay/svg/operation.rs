@@ -81,18 +81,18 @@ fn behind_text(layout: &DiagramLayout<'_>, row: &Row, placed: &Placed) -> i64 {
     }
 }
 
-/// Draws a ring with a dot: written, but not yet visible to others.
+/// Draws a ring with a dot, the symbol for an uncommitted write.
 pub(super) fn staged(svg: &mut SvgWriter, (x, y): (i64, i64), title: &str) {
     svg.circle((x, y), 5, "class=\"read\"", title);
     svg.circle((x, y), 2, "class=\"write\"", "");
 }
 
-/// Draws a filled square: a job done by the provider.
+/// Draws a filled square, the symbol for a job done by an external provider, such as a payment.
 pub(super) fn charge(svg: &mut SvgWriter, (x, y): (i64, i64), title: &str) {
     svg.path(&format!("M{} {}h10v10h-10z", x - 5, y - 5), "class=\"write\"", title);
 }
 
-/// The path of a refused operation: a square with a bar across.
+/// The SVG path of the symbol for a refused operation: a square with a bar across.
 fn refused(x: i64, y: i64) -> String {
     format!("M{} {}h10v10h-10zM{} {}l10 10", x - 5, y - 5, x - 5, y - 5)
 }

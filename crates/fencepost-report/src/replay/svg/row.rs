@@ -38,7 +38,7 @@ impl Row {
         if let Lane::Owner(index) = self.lane {
             self.text = format!("{} {}", cast.owner(owners[index]), self.text);
         }
-        // There is no room for the answer, unless it is a refusal.
+        // To save space, drop the resource's response unless it is a refusal.
         if self.answer.take().is_some_and(|answer| answer.ends_with("refused")) {
             self.text += ": refused";
         }
@@ -163,7 +163,7 @@ fn worded(run: &RecordedRun<'_>, index: usize, text: String) -> String {
     }
 }
 
-/// The time at which a node's promise ended.
+/// The time at which the lease that `node` granted for `tenure` ended.
 fn promise_end(later: &[Event], tenure: TenureId, node: NodeId) -> Option<Instant> {
     later.iter().find_map(|event| match &event.kind {
         EventKind::Tenure(TenureEvent::PromiseEnded { tenure: of, node: at })

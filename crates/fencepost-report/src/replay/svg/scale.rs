@@ -25,7 +25,7 @@ pub(super) struct Tear {
     /// Vertical middle of the mark.
     pub y: i64,
     pub lasted: Span,
-    /// The number of rows that were left out in it.
+    /// The number of diagram rows that were left out in this period.
     pub rows: usize,
 }
 

@@ -37,7 +37,7 @@ fn is_of(violation: &Violation, run: &RecordedRun<'_>, row: &Row) -> bool {
     row.event.is_some_and(|index| run.history[index].n == violation.event)
 }
 
-/// Whether a violation is shown at this row. The row may have been added for it.
+/// Whether the violation belongs to this diagram row: by the row's event, or by its time if it has no event.
 fn is_at(violation: &Violation, run: &RecordedRun<'_>, row: &Row) -> bool {
     is_of(violation, run, row) || (row.event.is_none() && row.at == violation.at)
 }

@@ -12,7 +12,7 @@ fn answer(text: &str) {
     }
 }
 
-/// Values and words that are valid in some places and wrong in others.
+/// TOML fragments to splice into a valid file. Each is valid in some places and wrong in others.
 const SCRAPS: &[&str] = &[
     "\"2s\"",
     "\"-2s\"",
@@ -52,13 +52,14 @@ const SCRAPS: &[&str] = &[
 proptest! {
     #![proptest_config(ProptestConfig { cases: 500, failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// A valid file with some lines removed, duplicated, inserted or given another value.
+    /// The parser does not panic if lines of a valid file are removed, duplicated, inserted or given another
+    /// value.
     #[test]
     fn mutated_files(edits in prop::collection::vec((any::<prop::sample::Index>(), 0..4u8, 0..SCRAPS.len()), 1..6)) {
         answer(&edited(WHOLE, SCRAPS, edits));
     }
 
-    /// A valid file that is cut off, or that has a piece removed or replaced anywhere.
+    /// The parser does not panic if a valid file is truncated, or has any piece removed or replaced.
     #[test]
     fn torn_files(from in 0..WHOLE.len(), length in 0..200usize, scrap in prop::sample::select(SCRAPS)) {
         let to = (from + length).min(WHOLE.len());
@@ -67,7 +68,7 @@ proptest! {
         answer(&WHOLE[..from]);
     }
 
-    /// Text that has nothing to do with the format.
+    /// The parser does not panic on arbitrary text.
     #[test]
     fn any_text(text in any::<String>(), pieces in prop::collection::vec(prop::sample::select(SCRAPS), 0..12)) {
         answer(&text);

@@ -1,4 +1,4 @@
-//! Advice files and the messages that their authors see.
+//! Tests of parsing advice files, and of their error messages.
 
 mod garbage;
 mod reading;
@@ -35,7 +35,7 @@ const LOG: &str = "[0.100s][info][gc] GC(0) Pause Young (Normal) (G1 Evacuation 
 fn logs(name: &str) -> Result<Vec<u8>, String> {
     match name {
         "gc.log" => Ok(LOG.as_bytes().to_vec()),
-        // The earlier part of the log. Rotation cut it off in the middle of a line.
+        // The older file of a rotated GC log, cut off in the middle of a line.
         "gc.log.0" => Ok(
             b"[0.050s][info][gc] GC(0) Pause Remark 24M->4M(256M) 1.000ms\n[0.060s][info][gc] GC(0) Pause Re"
                 .to_vec(),

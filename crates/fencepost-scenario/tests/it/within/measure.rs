@@ -11,8 +11,8 @@ pub fn hits_server(fault: &Fault) -> bool {
     fault.target().is_some_and(is_server)
 }
 
-/// The start of each fault in the worst case. A fault that waits for a holder starts just before
-/// the next such fault does.
+/// The worst-case start time of each fault. One that must wait until somebody holds the lock is assumed to
+/// start just before the next such fault.
 fn begins(plan: &Plan) -> Vec<u64> {
     let mut waiting: Vec<u64> = Vec::new();
     for fault in &plan.faults {

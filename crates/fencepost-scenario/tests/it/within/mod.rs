@@ -15,7 +15,7 @@ use measure::{count, hits_server, is_server, longest_flight, longest_stop, resta
 const SEEDS: u64 = 500;
 const LIMIT: Span = Span::from_millis(900);
 
-/// The values of the setting `rests-on`, one for each assumption.
+/// The values of the test lock's `rests-on` setting, which selects the assumptions behind its claim.
 const RESTS_ON: &[(&str, &str)] = &[
     ("pause", ""),
     ("delay", ""),
@@ -82,7 +82,7 @@ fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         _ => vec![(Assumption::ResourceChecksTokens, never)],
     };
     let alternative = bounds.into_iter().map(|(assumption, limit)| Bound { assumption, limit }).collect();
-    // A second, weaker claim. The smaller limit has to apply.
+    // Add a second claim with a much larger pause limit, to check that the smaller limit wins.
     let weaker =
         vec![Bound { assumption: Assumption::BoundedPause, limit: Quantity::Span(Span::from_secs(600)) }];
     vec![
@@ -154,8 +154,8 @@ fn read(text: &str) -> Scenario {
     parse("test", "test.toml", text, &words()).unwrap_or_else(|mistakes| panic!("{mistakes}"))
 }
 
-/// Checks that `measure` never exceeds `limit` with `within = "claims"`, and that it does in some
-/// plan without.
+/// Asserts that `measure` stays within `limit` for every plan with `within = "claims"`, and exceeds it for
+/// some plan without that key.
 fn stays(rests_on: &str, measure: impl Fn(&Plan) -> u64, limit: u64) {
     let (within, without) = (read(&file(true, rests_on, "")), read(&file(false, rests_on, "")));
     let mut left = 0;
@@ -191,7 +191,7 @@ fn pause_and_delay_share_one_reserve() {
     stays("pause-and-delay", |plan| longest_stop(plan) + longest_flight(plan), LIMIT.0);
 }
 
-/// With few faults, each gets a large share of the limit, so handing out one share too many would exceed it.
+/// A few oversized faults are reduced until they together use 90 % to 100 % of the lock's claimed limit.
 #[test]
 fn a_few_faults_use_up_the_limit_and_no_more() {
     const PAUSE: &str = "[[fault]]\nat = \"1s\"\npause = { who = \"c1\", hold = \"3s\" }\n";
@@ -214,7 +214,8 @@ fn a_few_faults_use_up_the_limit_and_no_more() {
         let used = plan.faults.iter().map(|fault| match &fault.what {
             Fault::Pause { hold, .. } | Fault::Suspend { hold, .. } => hold.0,
             Fault::Delay { by, .. } => by.0,
-            // The gap between retransmissions doubles.
+            // A partition can delay a message by twice its duration, because the retransmission interval
+            // doubles.
             Fault::Partition { hold, .. } => 2 * (hold.0 + latency) + retransmit,
             other => panic!("{other:?}"),
         });

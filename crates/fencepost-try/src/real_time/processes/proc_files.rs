@@ -6,7 +6,7 @@ use procfs::process::{FDTarget, Process, all_processes};
 use std::ffi::OsStr;
 use std::net::SocketAddr;
 
-/// All processes of the program that began with `root`.
+/// The ids of all processes of the program whose first process is `root`.
 pub(in super::super) fn members(root: i32, mark: &str) -> Vec<i32> {
     let is_member = |process: &Process| {
         process.stat().is_ok_and(|stat| stat.pgrp == root)

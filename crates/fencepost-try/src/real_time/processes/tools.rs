@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::process::Command;
 
-/// All processes of the program that began with `root`.
+/// The ids of all processes of the program whose first process is `root`.
 pub(in super::super) fn members(root: i32, _: &str) -> Vec<i32> {
     family(root, &output("ps", &["-A", "-o", "pid=,ppid=,pgid="]))
 }
@@ -31,7 +31,8 @@ fn output(program: &str, arguments: &[&str]) -> String {
     output.map(|output| String::from_utf8_lossy(&output.stdout).into_owned()).unwrap_or_default()
 }
 
-/// The group of `root` and all descendants. Each line contains process, parent and group.
+/// The members of `root`'s process group and all descendants. `processes` is `ps` output with a process id,
+/// parent id and group id on each line.
 fn family(root: i32, processes: &str) -> Vec<i32> {
     let numbers = |line: &str| {
         let mut words = line.split_whitespace().map_while(|word| word.parse().ok());

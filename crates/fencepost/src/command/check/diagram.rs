@@ -15,7 +15,7 @@ use std::sync::Arc;
 const LOCK: LockId = LockId(0);
 const SERVICE: NodeId = ProcessId(0);
 
-/// A counter-example, converted to the data of a run.
+/// A counter-example from a recorded history, converted to simulator events so that it can be drawn.
 struct ConvertedRun {
     cast: Cast,
     judgement: Judgement,
@@ -95,8 +95,8 @@ fn at(example: &CounterExample, place: usize) -> Instant {
     Instant(since.unwrap_or(place as u64 * 1_000_000_000))
 }
 
-/// Assigns each event to a tenure. Every acquire or grant begins a new one. A stale write comes
-/// last but belongs to the older tenure, so the numbers are reversed.
+/// Returns the tenure (one holding of the lock) of each event. Every acquire or grant begins a new one. For a
+/// stale write, tenures are numbered in reverse, because the last event belongs to the older holder.
 fn tenures(example: &CounterExample, owners: &[HistoryOwnerId]) -> Vec<TenureId> {
     let is_taken = matches!(example.story, ViolationKind::StaleWrite);
     let mut now: Vec<Option<TenureId>> = vec![None; owners.len()];

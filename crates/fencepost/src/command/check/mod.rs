@@ -74,7 +74,7 @@ struct Checked {
 pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Refused> {
     let is_stdout = args.svg.as_deref().is_some_and(|path| path.as_os_str() == "-");
     if let Some(path) = args.svg.as_deref().filter(|_| !is_stdout) {
-        // An unwritable file is reported before anything is read.
+        // Fail before reading the history if the output file cannot be written.
         drop(OutputFile::create(path)?);
     }
     let checked = judge(args)?;
@@ -117,7 +117,8 @@ fn judge(args: &CheckArgs) -> Result<Checked, Refused> {
     pass(args, true)
 }
 
-/// Reads and judges the history once. `search` needs memory for the whole history.
+/// Reads and judges the history in one pass. With `search`, it also searches for a valid order of operations,
+/// which keeps the whole history in memory.
 fn pass(args: &CheckArgs, search: bool) -> Result<Checked, Refused> {
     examine(args, source(&args.file)?, search)
 }
@@ -198,7 +199,7 @@ impl Checked {
         exits.fold(Exit::AsExpected, Exit::worst)
     }
 
-    /// Lists facts that a history of this kind cannot show.
+    /// Returns notes on what could not be checked because the history lacks the necessary data.
     fn not_shown(&self) -> Vec<&'static str> {
         let mut notes = Vec::new();
         if !self.rules.order_shows_beliefs && self.rules.model.has_tenures() {

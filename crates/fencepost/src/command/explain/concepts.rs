@@ -26,7 +26,7 @@ fn target(name: &str, about: &str) -> Page {
         .row("example", format!("pause = {{ who = \"{name}\", hold = \"2s\" }}"))
 }
 
-/// Returns one page for each role of a server, with the locks that have it.
+/// Returns a help page for each server role, such as `replica`, listing the locks that use it.
 fn roles(vocabulary: &Vocabulary) -> impl Iterator<Item = Page> {
     let mut roles: BTreeMap<&str, Page> = BTreeMap::new();
     for lock in &vocabulary.systems {

@@ -39,7 +39,7 @@ fn several(pages: &[Page], words: &[String]) -> Result<String, Refused> {
 
 /// Returns the pages of a term, which may have several meanings.
 fn one(pages: &[Page], word: &str) -> Result<String, Refused> {
-    // Reports print some terms with spaces, so they may be typed like that.
+    // Accept spaces in place of hyphens, because reports print some terms that way.
     let name = word.trim().replace(' ', "-").to_lowercase();
     let name = SYNONYMS.iter().find(|(other, _)| *other == name).map_or(name, |(_, ours)| (*ours).to_owned());
     let meant: Vec<String> = pages.iter().filter(|page| page.name == name).map(Page::render).collect();
@@ -134,7 +134,8 @@ mod tests {
         assert!(words.join(" ").contains("renew = lockWatchdogTimeout / 3"), "{text}");
     }
 
-    /// The page of each correct gate shows SQL to copy; pages of flawed gates do not.
+    /// The help page of each correct resource check (gate) shows example SQL; those of deliberately flawed
+    /// checks do not.
     #[test]
     fn a_check_at_the_resource_is_shown_in_sql() {
         for (gate, word, _) in fencepost_model::Gate::ALL {

@@ -59,7 +59,8 @@ pub(super) fn with_default(spec: &SettingSpec) -> String {
     format!("{} [default: {}]", spec.about, (spec.default)())
 }
 
-/// Lists the properties that always hold in one row, and all others with their assumptions.
+/// Formats a lock's claims as table rows: one for all unconditional properties, then one for each other
+/// property with its assumptions.
 fn promises(claims: &[Claim]) -> Vec<(&'static str, String)> {
     let is_certain = |claim: &&Claim| claim.alternatives.iter().any(Vec::is_empty);
     let certain: Vec<&str> = claims.iter().filter(is_certain).map(|claim| claim.property).collect();
@@ -88,7 +89,7 @@ fn offers(features: Features) -> String {
     all.iter().filter(|(offered, _)| *offered).map(|(_, word)| *word).collect::<Vec<_>>().join(", ")
 }
 
-/// Returns one page for each setting. Locks share it if the setting means the same for them.
+/// Returns a help page for each lock setting. Locks for which a setting means the same share one page.
 fn settings(vocabulary: &Vocabulary) -> Vec<Page> {
     let mut pages: Vec<(&str, &str, Vec<&str>, Page)> = Vec::new();
     for lock in &vocabulary.systems {

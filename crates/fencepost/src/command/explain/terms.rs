@@ -8,7 +8,7 @@ pub(super) struct Term {
     pub name: &'static str,
     /// The explanation. Empty if it is generated from the code instead.
     pub text: String,
-    /// Labels and values.
+    /// The facts shown below the explanation, as pairs of label and value.
     rows: Vec<(String, String)>,
 }
 
@@ -36,7 +36,7 @@ impl Term {
     }
 }
 
-/// The terms of a family, in the order of the file.
+/// The terms in this category, in the order of `terms.txt`.
 pub(super) fn of(family: Family) -> impl Iterator<Item = &'static Term> {
     ALL.iter().filter(move |term| term.family == family)
 }

@@ -59,7 +59,7 @@ fn faults(vocabulary: &Vocabulary) -> Vec<Page> {
     fault_kinds().iter().map(page).collect()
 }
 
-/// Describes a key and the values that it takes, in one line.
+/// Describes a TOML key and its allowed values in one line.
 fn describe(key: &KeySpec) -> String {
     let default = match key.default {
         "required" => "required".to_owned(),
@@ -141,7 +141,8 @@ fn places() -> Vec<Page> {
     triggers.chain(PointKind::ALL.iter().map(point)).chain(MESSAGE_KINDS.iter().map(message)).collect()
 }
 
-/// Returns one page for each key and meaning, over all tables. Faults have pages of their own.
+/// Returns a help page for each key of scenario and advice files, or several if its meaning differs between
+/// TOML tables. Faults have their own pages.
 fn keys(vocabulary: &Vocabulary) -> Vec<Page> {
     let mut seen: Vec<(&KeySpec, Vec<&TableSpec>)> = Vec::new();
     for table in TABLES.iter().chain(ADVICE_TABLES) {

@@ -1,4 +1,4 @@
-//! `fencepost merge`: joins the parts of a run and judges the whole.
+//! `fencepost merge`: combines the results of a run that was split between machines, and judges them.
 
 mod object_store;
 

@@ -1,4 +1,4 @@
-//! Copies parts from an object store, before they are merged.
+//! Downloads the partial results of a sweep from an object store, so that they can be merged.
 //!
 //! The program `fencepost-copy` does the work. It needs a hundred crates that nothing else here
 //! needs, and it talks to the network, while madsim replaces the clock and the random numbers of

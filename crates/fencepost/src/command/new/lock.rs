@@ -47,7 +47,8 @@ pub(super) fn new(
     for (path, template) in FILES {
         write(&folder.join(path), &filled(template, name, &source))?;
     }
-    // Use the versions that fencepost was tested with, if they are known.
+    // Copy fencepost's `Cargo.lock` if it is available, so that the new project uses tested dependency
+    // versions.
     if let Some(lock) = checkout.and_then(|checkout| fs::read_to_string(checkout.join("Cargo.lock")).ok()) {
         write(&folder.join("Cargo.lock"), &lock)?;
     }

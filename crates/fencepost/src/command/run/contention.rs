@@ -1,4 +1,5 @@
-//! The metrics of a sweep, and the page about 1 to 10,000 contenders.
+//! Exports a sweep's contention metrics, and writes the `--contention` page, which shows how locks scale from
+//! 1 to 10,000 clients.
 
 use crate::command::monitoring::save;
 use crate::output::print_stderr;
@@ -14,7 +15,8 @@ use fencepost_report::page::{CrowdSeries, contention_page};
 use fencepost_sim::Runtime;
 use std::path::Path;
 
-/// `rows` are the results of the selection, in its order.
+/// Returns the metrics to export for each selected variant. `rows` holds one result per variant, in the order
+/// of `selection`.
 pub(super) fn monitored(selection: &Selection, rows: &[Row]) -> Vec<MonitoredLock> {
     let variants =
         selection.scenarios.iter().flat_map(|chosen| chosen.variants().map(move |it| (chosen, it)));

@@ -61,7 +61,8 @@ fn accepted(row: &StoredRow, property: &StoredProperty, weaker: bool) -> Option<
             ));
             None
         }
-        // The declared seeds do not show this violation, so it cannot be required.
+        // Allow the violation without requiring it, because it occurs only beyond the seeds that the scenario
+        // runs by default.
         Opinion::Broke if property.first.is_some_and(|seed| seed >= row.of.seeds) => {
             Some(NewExpectation::MayBreak)
         }

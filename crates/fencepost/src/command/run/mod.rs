@@ -78,7 +78,8 @@ impl Work {
             self.args.monitoring.write(&contention::monitored(&self.selection, &swept.rows))?;
         }
         let exit = self.after(catalogue, swept, &mut output)?;
-        // A lock that hangs or ends the process must not run without supervision.
+        // Skip the `--contention` page if a lock has hung or crashed the process, because the page's runs are
+        // not supervised.
         let page = self.args.contention.as_ref().filter(|_| self.selection.fatal_runs.is_empty());
         let Some(path) = page else { return Ok(exit) };
         Ok(exit.worst(contention::write_page(

@@ -14,7 +14,8 @@ const WISH: &str = "FENCEPOST_STORE";
 /// Maximum number of runs of one suite that may begin in the same second.
 const MOST: u32 = 100;
 
-/// Opens the store, if the run is to be stored. Fails early if nothing can be written there.
+/// Opens the folder for the run's results; `None` if they are not to be stored. Fails early if it is not
+/// writable.
 pub(super) fn open(args: &RunArgs, head: &Head, began: &WorkStart) -> Result<Option<Store>, Refused> {
     if !is_wanted(args) {
         return Ok(None);
@@ -34,7 +35,8 @@ pub(super) fn open(args: &RunArgs, head: &Head, began: &WorkStart) -> Result<Opt
 
 fn is_wanted(args: &RunArgs) -> bool {
     let is_asked_for = args.store || args.out.is_some();
-    // A folder with stored runs, or a file with profiles, marks a project. Its runs are stored.
+    // Store results by default inside a project, which is recognised by `reports/` or
+    // `.config/fencepost.toml`.
     let is_project = || Path::new(REPORTS).is_dir() || config::is_there();
     let is_forbidden = || std::env::var_os(WISH).is_some_and(|wish| wish == "never");
     !args.no_store && (is_asked_for || (is_project() && !is_forbidden()))
@@ -56,7 +58,7 @@ fn free(name: &str, token: &str) -> (String, PathBuf) {
     (name, dir)
 }
 
-/// Completes the store and prints its path.
+/// Finishes writing the run's results, and prints their folder.
 pub(super) fn close(
     args: &RunArgs,
     store: &Store,

@@ -23,7 +23,7 @@ impl TimeTaken {
         self.thorough += events / row.tally.runs.max(1) as f64 * most.min(THOROUGH) as f64;
     }
 
-    /// Returns one line for standard error.
+    /// Formats the line that says how long the run took, for standard error.
     pub fn describe(&self, args: &RunArgs, threads: usize, summary: &Summary, took: Duration) -> String {
         let seconds = took.as_secs_f64();
         if args.verbose {

@@ -49,8 +49,8 @@ pub(super) fn limit(
     Some(AdvisedLimit { longest, settings: format!("{} with {options}", library.preset), reason })
 }
 
-/// The longest harmless fault by the formula of a preset, for work that takes as long as `hold`. The
-/// inner `None` means that no fault of this kind does harm.
+/// Computes the longest tolerated fault from the library preset's formula, for a lock that is held for
+/// `hold`. `Some(None)` means that any duration is tolerated.
 fn tolerated(catalogue: &Catalogue, hazard: Hazard, lock: &str, hold: Span) -> Option<Option<Span>> {
     let text = format!(
         "lock = {{ {lock} }}\n\

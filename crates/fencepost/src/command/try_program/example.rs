@@ -1,4 +1,4 @@
-//! The output of `fencepost try` for its example program: the failure, its cause and the cure.
+//! The output of `fencepost try` for its example program: the failure, its cause and the fix.
 
 use super::Trying;
 use super::setting::Setting;

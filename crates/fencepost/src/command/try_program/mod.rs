@@ -38,7 +38,7 @@ pub(crate) fn try_program(
     Setting::of(args, &stop).and_then(|setting| Trying::begin(catalogue, &setting, &stop)).map_err(fitted)
 }
 
-/// Wraps an error message, which may contain long paths and program output.
+/// Word-wraps an error message, which may contain long paths and program output.
 fn fitted(refused: Refused) -> Refused {
     match refused {
         Refused::Bad { message, help } if !message.contains('\n') => Refused::Bad {
@@ -59,14 +59,14 @@ struct Trying<'a> {
     output: Output,
     /// The finding whose story was printed during the search.
     shown: Option<Found>,
-    /// The sum over all runs with faults, if metrics are wanted.
+    /// Contention metrics summed over all runs with faults. Collected only on request.
     contention: ContentionMetrics,
 }
 
 impl<'a> Trying<'a> {
     fn begin(catalogue: &'a Catalogue, setting: &'a Setting, stop: &'a StopFlag) -> Result<Exit, Refused> {
         for path in [&setting.args.html, &setting.args.junit].into_iter().flatten() {
-            // An unwritable file is reported before anything is run.
+            // Fail before the first run if a report file cannot be written.
             drop(OutputFile::create(path)?);
         }
         setting.args.monitoring.check()?;
@@ -181,8 +181,8 @@ impl<'a> Trying<'a> {
         let search = &self.setting.search;
         let mut plan = search.plan(self.calm);
         if let Some(partition) = self.setting.partition {
-            // Assign faults to parts by name rather than by position, because the plan may differ slightly
-            // between machines.
+            // Split the faults between machines by name rather than by position, because each machine may
+            // plan a slightly different list.
             plan.retain(|planned| partition.contains(&format!("{planned:?}")));
         }
         let mut results = self.results();
@@ -266,7 +266,8 @@ impl<'a> Trying<'a> {
             }
         });
         tried.map_err(|error| setting.broke_down(&error))?;
-        // Try the most promising pair for every first fault before any second-best pair.
+        // Interleave the fault pairs: try each first fault with its most promising second fault, then each
+        // with its next best, and so on.
         pairs.sort_by_key(|(rank, _)| *rank);
         Ok((done, pairs.into_iter().map(|(_, pair)| pair).collect()))
     }
@@ -279,7 +280,8 @@ impl<'a> Trying<'a> {
             return Ok(None);
         }
         self.line.show("looking for the longest fault of this kind that does no harm");
-        // Always allow three runs, even past the time limit: they usually give a first estimate.
+        // Allow at least three runs, even past the time limit. They usually give a rough estimate of the
+        // tolerated duration.
         let longest = self.setting.budget + self.setting.budget / 4;
         let goes_on = |tried: usize| !self.stop.is_raised() && (tried < 3 || self.watch.elapsed() < longest);
         let found = search.tolerance(self.calm, &results.harmful, 0, &goes_on);

@@ -12,7 +12,8 @@ pub(super) fn choose(setup: &mut Setup, options: &Options, is_example: bool) -> 
     if !options.redis.is_empty() {
         setup.servers = options.redis.iter().map(|port| (ServerKind::Redis, *port)).collect();
     }
-    // Databases come last, because the first of these servers is assumed to store the lock.
+    // List the databases last, because a lock that is not in Redis is assumed to be in the first server
+    // listed.
     let others = [
         (ServerKind::Etcd, options.etcd),
         (ServerKind::Zookeeper, options.zookeeper),

@@ -38,7 +38,7 @@ pub(crate) struct Setting {
     pub search: FaultSearch,
     pub budget: Duration,
     pub use_case: Option<UseCase>,
-    /// The part of the faults to try; `None` for all.
+    /// This machine's share of the faults, from `--partition`; `None` for all of them.
     pub partition: Option<Partition>,
 }
 
@@ -76,7 +76,8 @@ impl Setting {
             false => LONG,
         };
         let budget = options.budget.map_or(usual, |budget| Duration::from_nanos(budget.0));
-        // Runs in real time need the same port, and runs with a database share its data.
+        // Run one at a time in real time or with the user's own database, because parallel runs would share a
+        // port or data.
         let jobs = if options.real_time || !setup.databases.is_empty() { 1 } else { jobs };
         if options.real_time {
             let budget = budget.max(SHORTEST_LIMIT);
@@ -157,7 +158,7 @@ impl Setting {
         format!("{}{time}{part}", servers::describe(&self.search.setup))
     }
 
-    /// Explains why no run was possible.
+    /// Converts an I/O error that prevented a run into a message with a hint for the user.
     pub fn broke_down(&self, error: &io::Error) -> Refused {
         match error.kind() {
             // The error contains the name of the program.
@@ -237,7 +238,8 @@ fn copies(args: &TryArgs) -> Result<Vec<ProgramCommand>, Refused> {
 /// The kinds of faults to try. Fails if the user has named one that this setup does not allow.
 fn fault_kinds(args: &TryArgs, setup: &Setup) -> Result<Vec<FaultType>, Refused> {
     let impossible = |kind: FaultType| match kind {
-        // In real time, there is one clock for all programs, and a program is stopped as a whole.
+        // Clock steps and slow work need virtual time: in real time all programs share one clock, and single
+        // threads cannot be stopped.
         FaultType::Clock | FaultType::SlowWork if args.options.real_time => Some(bad(
             "clocks and single threads cannot be controlled in real time",
             "leave out `--real-time`, or the faults `clock` and `slow-work`",
@@ -295,7 +297,8 @@ fn own_worker(options: &Options) -> Vec<String> {
     let fencepost = std::env::current_exe().map_or("fencepost".to_owned(), |path| path.display().to_string());
     let mut words = vec![fencepost, "worker".to_owned()];
     if options.real_time {
-        // The default lease of half a minute would take too long in real time.
+        // In real time, give the example a short lease, because waiting out the default 30 s would take too
+        // long.
         let port = options.redis.first().unwrap_or(&REDIS).to_string();
         words.extend(["--lease", "2s", "--redis", &port].map(str::to_owned));
     }

@@ -8,7 +8,7 @@ use crate::replay::recorded_run::RecordedRun;
 use fencepost_model::{EventKind, Instant, ProcessId, ProcessRole, TenureEvent, TraceEvent};
 use std::collections::BTreeSet;
 
-/// Requests that have no effect unless they grant or end a tenure, with their replies.
+/// Pairs of request and reply that are drawn only if the request actually acquires or releases the lock.
 const IN_VAIN: [(&str, &str); 2] = [("acquire", "acquire-reply"), ("release", "release-reply")];
 
 /// A message on its way.
@@ -18,7 +18,7 @@ pub(super) struct Flight {
     pub target: ProcessId,
     pub label: &'static str,
     pub sent: Instant,
-    /// `None` if it did not arrive in the time that is shown.
+    /// The time of arrival; `None` if the message did not arrive within the period shown.
     pub arrived: Option<Instant>,
     /// The reason for a delay or loss.
     pub held_up: Option<&'static str>,
@@ -111,7 +111,8 @@ fn in_vain(run: &RecordedRun<'_>, choice: &Focus, flights: &[Flight]) -> Vec<boo
     vain
 }
 
-/// Whether the server granted a shown tenure to this client, or ended one, between two times.
+/// Whether the server granted the lock to this client, or ended its grant, between two times. Only displayed
+/// grants count.
 fn does_something(
     run: &RecordedRun<'_>,
     choice: &Focus,

@@ -1,4 +1,5 @@
-//! Labels and bars on the lines of processes, for grants, beliefs, operations and stops.
+//! Labels and bars on each process's timeline in the message diagram: grants, lock holding, operations and
+//! pauses.
 
 use crate::replay::event_words::{belief_end, end_word};
 use crate::replay::fault_text;
@@ -17,11 +18,11 @@ pub(super) struct Note {
     pub flags: Vec<&'static str>,
 }
 
-/// A bar on the line of a process: a belief, or a time in which the process does not run.
+/// A bar on a process's timeline: a period in which it thinks it holds the lock, or does not run.
 pub(super) struct Stretch {
     pub process: ProcessId,
     pub from: Instant,
-    /// `None` if it lasts until the end.
+    /// The end of the bar; `None` if it lasts until the end of the run.
     pub until: Option<Instant>,
     pub is_belief: bool,
 }

@@ -44,7 +44,8 @@ pub(super) struct Rows {
 impl Rows {
     pub fn new(flights: &[Flight], notes: &[Note], top: i64) -> Rows {
         let mut all = unplaced(flights, notes);
-        // Order simultaneous rows: arrivals first, then their effects, then new messages.
+        // Order rows with the same timestamp: arriving messages first, then their effects, then outgoing
+        // messages.
         all.sort_by_key(|row| {
             let order = match row.what {
                 What::Arrival => 0,

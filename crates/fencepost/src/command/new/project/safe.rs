@@ -1,9 +1,9 @@
-//! Tests of the lock in simulated failures. A failed test tells the story of one run.
+//! Tests the lock under simulated faults. A failing test prints what happened in one failing run.
 
 use {{crate}}::system;
 
-/// Runs the lock and the one that ships in the same scenarios, with the same faults. Fails if this
-/// lock breaks anything that the other one keeps.
+/// Runs your lock and the built-in one with the same scenarios and faults. Fails if yours violates a property
+/// that the built-in one keeps.
 #[test]
 fn it_is_as_safe_as_the_lock_that_ships() {
     fencepost::compare("{{name}}", system()).assert_no_worse();

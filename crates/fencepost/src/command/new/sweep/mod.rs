@@ -10,7 +10,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 const SCHEDULERS: [&str; 3] = ["slurm", "kubernetes", "github"];
-/// The number of parts if none is given.
+/// The default number of parts into which a sweep is split.
 const PARTS: u64 = 8;
 /// The arguments of `fencepost run` if none are given.
 const RUN: [&str; 3] = ["comparison", "--seeds", "10000"];
