@@ -116,3 +116,11 @@ fn no_message_to_the_resource_does_harm_inside_a_claim() {
     }
     assert!(harmed > 100, "the faults do harm: {harmed}");
 }
+
+/// In this run, a cancelled acquire has left a node in each of two sessions. Both have to be deleted.
+#[test]
+fn a_node_of_an_old_session_does_not_hide_a_newer_one() {
+    let storm = shipped_scenarios().into_iter().find(|it| it.id == "log-storm").expect("it ships");
+    let latch = storm.variants.iter().find(|it| it.name == "zookeeper-latch").expect("it ships");
+    assert_all_hold(&storm, latch, 8925);
+}

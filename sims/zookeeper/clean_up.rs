@@ -63,6 +63,8 @@ impl<E: Env, P: Members<Tree>> UnusedNode<E, P> {
                         return;
                     }
                 }
+                // A node of an earlier session has the same id, and hides this one until it is deleted.
+                Reply::Done(ZooKeeperAnswer::Found(Some(node))) if node.owner < self.session.id => {}
                 Reply::Done(_) => return,
                 _ => {}
             }
