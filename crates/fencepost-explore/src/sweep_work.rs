@@ -103,7 +103,7 @@ impl RowWork<'_> {
         self.partition.is_none_or(|partition| partition.takes(self.name, seed))
     }
 
-    /// How many of these seeds belong to this machine's part of the sweep.
+    /// The number of these seeds that belong to this machine's part of the sweep.
     pub fn count(&self, seeds: Seeds) -> u64 {
         match self.partition {
             None => seeds.count(),

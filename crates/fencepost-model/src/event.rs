@@ -372,8 +372,8 @@ pub enum ResourceEvent {
     },
 }
 
-/// How long a fault may slow down or block the lock; zero for an instantaneous fault. Excludes server
-/// downtime, which is tracked through restart events.
+/// The time for which a fault may slow down or block the lock; zero for an instantaneous fault. Excludes
+/// server downtime, which is tracked through restart events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Disturbance(pub Span);
 

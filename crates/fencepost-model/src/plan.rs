@@ -116,7 +116,7 @@ pub struct WorkloadPlan {
     pub hold: Distribution,
     /// An owner's idle time between a release and its next acquire.
     pub think: Distribution,
-    /// How many times each owner tries to take the lock; `None` for as often as the run allows.
+    /// The number of times that each owner tries to take the lock; `None` for as often as the run allows.
     pub per_owner: Option<u32>,
     /// The longest time that an acquire may wait.
     pub patience: Span,

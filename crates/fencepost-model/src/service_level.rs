@@ -22,7 +22,7 @@ pub struct ServiceLevel {
     pub bounds_before_failover: Option<Bounds>,
 }
 
-/// What happens to a holder after a store outage that is much shorter than its lease.
+/// The effect on a holder of a store outage that is much shorter than its lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AfterOutage {
     /// Renewal resumes, and the holder keeps the lock.

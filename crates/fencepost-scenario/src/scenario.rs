@@ -107,7 +107,7 @@ impl Scenario {
         (count >= clients_here && owners >= owners_here).then_some(self)
     }
 
-    /// What the variant's lock protects, such as a payment; `None` for a generic workload.
+    /// The work that the variant's lock protects, such as a payment; `None` for a generic workload.
     pub fn use_case(&self, variant: &Variant) -> Option<UseCase> {
         variant.workload(&self.draft.workload).use_case()
     }

@@ -24,7 +24,7 @@ pub struct DatabaseSession {
     owes_answer: bool,
 }
 
-/// How many times to poll for the database's answer, with a short sleep in between. The wait is bounded
+/// The maximum number of polls for the database's answer, with a short sleep in between. The wait is bounded
 /// because the query may be blocked by another client's row lock.
 const PATIENCE: usize = 500;
 

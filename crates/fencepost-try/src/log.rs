@@ -72,7 +72,7 @@ pub enum Observation {
         /// The number of the injection point within that program copy.
         place: u64,
         fault: InjectedFault,
-        /// What the program was about to send or receive when the fault was injected.
+        /// The message that the program was about to send or receive when the fault was injected.
         about: NextAction,
     },
     /// The effect of a fault ended.

@@ -28,7 +28,7 @@ pub struct Results<'a> {
     pub store: String,
     /// Whether the user's own check examined the data after each run.
     pub is_checked: bool,
-    /// What the lock is used for, such as a flash sale. It determines the wording of findings.
+    /// The purpose of the lock, such as a flash sale. It determines the wording of findings.
     pub use_case: Option<UseCase>,
     /// The result of `fencepost advise` for the same lock; `None` if nothing is known about it.
     pub advised: Option<AdvisedLimit>,

@@ -9,8 +9,8 @@ use fencepost_model::{EndReason, Mono, Span, Wall};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// How long a PostgreSQL session waits for a lock before its one deadlock check (`deadlock_timeout`). Also
-/// the interval at which MySQL's `GET_LOCK` checks that its client is still connected.
+/// The time that a PostgreSQL session waits for a lock before its one deadlock check (`deadlock_timeout`).
+/// Also the interval at which MySQL's `GET_LOCK` checks that its client is still connected.
 const CHECK_AFTER: Span = Span::from_secs(1);
 
 /// A session's id. Ids are never reused.

@@ -40,8 +40,8 @@ pub struct Pair<'a> {
     /// The state of each session on both servers, indexed by the model's session id.
     pub twins: Vec<Twin>,
     pub transcript: Vec<String>,
-    /// How far the real server's clock is ahead of the test's wall clock, in nanoseconds. It changes with
-    /// each restart.
+    /// The lead of the real server's clock over the test's wall clock, in nanoseconds. It changes with each
+    /// restart.
     pub lead: i64,
 }
 

@@ -32,7 +32,8 @@ pub(super) fn left_unrecorded(scope: &Scope<'_>, id: TenureId) -> Option<(u64, E
     Some((u64::from(is_left && tenure.belief.ended.is_some()), ExcessCause::Owner(tenure.owner())))
 }
 
-/// How long the owner ran past its deadline while still thinking that it held the lock; `None` if it did not.
+/// The time for which the owner ran past its deadline while still thinking that it held the lock; `None` if
+/// it did not.
 fn ran_past_deadline(scope: &Scope<'_>, id: TenureId) -> Option<Span> {
     let tenure = scope.state.tenure(id)?;
     let (reached, end) = (tenure.belief.deadline_passed_at?, end_of_belief(scope, id)?);

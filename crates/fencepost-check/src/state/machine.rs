@@ -40,7 +40,7 @@ impl MachineClocks {
         so_far.fold(self.wall_offset, |sum, (_, by)| sum.saturating_add(*by))
     }
 
-    /// How far the wall clock is ahead of true time in nanoseconds, including drift.
+    /// The wall clock's lead over true time in nanoseconds, including drift.
     pub fn wall_error_at(&self, at: Instant) -> i64 {
         let (mut since, mut gained) = (Instant::START, 0);
         for until in self.rate_changes(Instant::START, at).chain([at]) {

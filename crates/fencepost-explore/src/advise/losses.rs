@@ -106,7 +106,7 @@ fn failover(advice: &Advice, row: &HazardResult, beyond: Span) -> Option<Expecte
     })
 }
 
-/// How often the measured times exceed `beyond`.
+/// The frequency with which the measured times exceed `beyond`.
 fn tail(sample: &TimeSample, beyond: Span) -> HazardFrequency {
     if sample.max <= beyond {
         return sample.over.map_or(HazardFrequency::NotSeenAnyTime, |over| HazardFrequency::NotSeen { over });

@@ -433,8 +433,8 @@ impl<'a> Study<'a> {
         Ok(field.with_settings(crowded))
     }
 
-    /// How far the measured tolerance may exceed the formula's and still agree with it. This allows for
-    /// polling intervals, message latency and the resolution of the search.
+    /// The amount by which the measured tolerance may exceed the formula's and still agree with it. This
+    /// allows for polling intervals, message latency and the resolution of the search.
     fn slack(&self, row: &HazardResult) -> u64 {
         let uncounted = row.formula.as_ref().map_or(Span::ZERO, |stand| stand.uncounted);
         let time = self.asks().saturating_mul(2) + self.calm.round_trip.saturating_mul(8) + uncounted;

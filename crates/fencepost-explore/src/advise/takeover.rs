@@ -105,7 +105,7 @@ pub(super) fn broken(run: &RunResult, plan: &Arc<Plan>, property: &str) -> Optio
     Some(FailingRun { plan: plan.clone(), violation, cast: run.cast.clone() })
 }
 
-/// How long other clients waited for a dead client's lock.
+/// The time that other clients waited for a dead client's lock.
 enum Waited {
     /// The client did not hold the lock when it died.
     NotLeftBehind,

@@ -6,7 +6,7 @@ use crate::search::{SearchFindings, SearchTarget};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// How many runs broke each property at one value of the fault size or setting being varied.
+/// The number of runs that broke each property at one value of the fault size or setting being varied.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Rate {
     pub value: u64,

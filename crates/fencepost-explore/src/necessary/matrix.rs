@@ -19,7 +19,7 @@ use std::sync::Arc;
 /// A clock drift larger than any lock allows for, in parts per million.
 const FAR_OFF: u64 = 450_000;
 
-/// Which assumptions each property of one lock was found to need.
+/// The assumptions that each property of one lock was found to need.
 #[derive(Clone, Debug)]
 pub struct Matrix {
     /// One entry for each property and assumption that a claim links, or that a violation was attributed to.

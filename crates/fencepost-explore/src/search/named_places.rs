@@ -21,9 +21,9 @@ pub struct Named<'a> {
     pub owner: Option<&'a str>,
     /// The client that sends or receives the message, if one does.
     pub client: Option<&'a str>,
-    /// Which occurrence this is of the same kind of point or message, counted from 1.
+    /// The position among points or messages of the same kind, counted from 1.
     pub nth: u32,
-    /// How often the same kind of point or message occurred in earlier simulation steps.
+    /// The number of times that the same kind of point or message occurred in earlier simulation steps.
     pub passed: u32,
     /// Whether this is the first point of its kind in its process.
     pub is_first: bool,

@@ -24,8 +24,8 @@ pub(super) struct Attempts<'a> {
     twins: Vec<(Twin, Vec<&'static str>)>,
     pub tried: u64,
     pub succeeded: u64,
-    /// How often removing part of the scenario made the violation disappear, in the current shrinking
-    /// iteration.
+    /// The number of times that removing part of the scenario made the violation disappear, in the current
+    /// shrinking iteration.
     pub vain_removals: u64,
 }
 

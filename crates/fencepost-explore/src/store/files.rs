@@ -179,8 +179,8 @@ pub struct StoredViolation {
     pub at: Instant,
     /// The sequence number of the event at which the violation shows.
     pub event: u64,
-    /// How long two owners were granted the lock, or thought they held it, at the same time. `None` for other
-    /// violations, and if the overlap lasted until the end of the run.
+    /// The time for which two owners were granted the lock, or thought they held it, at the same time. `None`
+    /// for other violations, and if the overlap lasted until the end of the run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lasted: Option<Span>,
     /// A sentence about what went wrong.

@@ -66,7 +66,7 @@ pub(crate) fn rank(property: &str) -> Option<usize> {
     DAMAGE.iter().position(|(name, _)| *name == property)
 }
 
-/// What the lock was protecting, such as a payment, in the runs that broke this property.
+/// The work that the lock protected, such as a payment, in the runs that broke this property.
 pub(super) fn use_case(property: &PropertyTally) -> Option<UseCase> {
     property.standings.first()?.example.cast.use_case
 }

@@ -24,7 +24,7 @@ pub struct Advice {
     /// The file's name in error messages.
     pub path: String,
     pub title: Option<String>,
-    /// What the lock protects. This affects only the wording of the advice, not its figures.
+    /// The work that the lock protects. This affects only the wording of the advice, not its figures.
     pub use_case: Option<UseCase>,
     /// The lock with all its settings and its gate, named after the preset or the lock.
     pub variant: Variant,

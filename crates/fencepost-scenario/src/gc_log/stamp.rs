@@ -6,8 +6,8 @@ use fencepost_model::Span;
 use regex::Regex;
 use std::sync::LazyLock;
 
-/// How far timestamps may go backwards, in nanoseconds, before this counts as a restart rather than as
-/// interleaved threads.
+/// The amount by which timestamps may go backwards, in nanoseconds, before this counts as a restart rather
+/// than as interleaved threads.
 const OUT_OF_ORDER: u64 = 1_000_000_000;
 /// The number of characters at the beginning of a line that are searched for timestamps.
 const HEAD: usize = 200;

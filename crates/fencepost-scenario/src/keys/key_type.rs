@@ -63,7 +63,7 @@ pub enum HazardUnit {
     Whole,
 }
 
-/// What a string value in a scenario file refers to, such as a lock or a client.
+/// The kind of thing that a string value in a scenario file refers to, such as a lock or a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WordKind {
     /// A user-chosen name.

@@ -22,7 +22,7 @@ pub struct PreparedSearch {
     pub command: String,
 }
 
-/// How long the second worker works under the lock: long enough to be still working when the first one
+/// The time that the second worker spends under the lock: long enough to be still working when the first one
 /// resumes from a pause.
 const SECOND_WORK: Span = Span::from_secs(3);
 
