@@ -72,8 +72,8 @@ impl<E: Env, P: KeyValue> NaiveLock<E, P> {
         Answers(join_all(asked).await)
     }
 
-    /// Removes a name from every node and returns the first answers. Nodes that did not answer are
-    /// asked again by background tasks.
+    /// Deletes this client's key on every node, and returns the answers that arrive before the time-out.
+    /// Background tasks retry on the other nodes.
     pub(super) async fn remove(&self, name: &Name) -> Answers {
         let until = self.env.mono() + self.settings.command_timeout;
         let asked = self.nodes.iter().map(|node| node.run(Purpose::Release, name.remove(), until));

@@ -31,8 +31,8 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
             && client.clock == ExpiryClock::Client
             && timing.hold < Span(client.ttl.0 / 50)
         {
-            // A larger clock step may be harmless too: short work can finish before the client with the wrong
-            // clock retries.
+            // Clock steps beyond the calculated tolerance may be harmless too: short work can finish before
+            // the client with the wrong clock retries.
             tolerance.uncounted = Span::LONGEST;
         }
     }

@@ -31,8 +31,8 @@ pub trait SimSystem: Send + Sync {
     fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection>;
 
     /// Whether the lock and its servers keep no state in statics or thread-locals, directly or through
-    /// libraries. A search can then restore a snapshot instead of restarting the run, which is about twice as
-    /// fast.
+    /// libraries, and read no clock of `std`. A search can then restore a snapshot instead of restarting the
+    /// run, which is about twice as fast.
     fn is_self_contained(&self) -> bool {
         false
     }

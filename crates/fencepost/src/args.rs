@@ -303,7 +303,7 @@ pub(crate) struct MergeArgs {
     /// (`s3://bucket/folder`)
     #[arg(required = true)]
     pub parts: Vec<PathBuf>,
-    /// Folder for the joined run
+    /// Folder for the merged results
     #[arg(long, value_name = "DIR")]
     pub out: PathBuf,
     /// Output format

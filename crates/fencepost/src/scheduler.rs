@@ -12,7 +12,7 @@ use std::str::FromStr;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PartitionArg {
     Part(Partition),
-    /// The part that the scheduler assigns. Holds the N of `auto/N`, if given.
+    /// A job scheduler such as Slurm chooses the part of the sweep. Holds the number of parts, if given.
     Auto(Option<u64>),
 }
 

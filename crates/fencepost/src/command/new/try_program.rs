@@ -9,7 +9,7 @@ const TEMPLATE: &str = include_str!("try.toml");
 /// The line of the template that names the program.
 const PROGRAM: &str = "program = [\"python3\", \"worker.py\"]\n";
 
-/// Writes the file and returns the text to print. `program` may be empty.
+/// Writes an options file for `fencepost try`, and returns the message that tells the user how to run it.
 pub(super) fn new(out: Option<&Path>, program: &[String]) -> Result<String, Refused> {
     let path = place(out, PathBuf::from(FILE));
     write(&path, &text(program))?;
