@@ -1,3 +1,5 @@
+package patterns;
+
 import java.util.concurrent.TimeUnit;
 import org.redisson.Redisson;
 import org.redisson.api.RLock;
