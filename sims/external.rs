@@ -53,8 +53,8 @@ pub(crate) fn leaked(specs: Vec<SettingSpec>) -> &'static [SettingSpec] {
     Box::leak(specs.into_boxed_slice())
 }
 
-/// Whether `sheet` describes the built-in lock rather than a user's lock on the same servers. A user's lock
+/// Whether `descriptor` describes the built-in lock rather than a user's lock on the same servers. A user's lock
 /// may keep state outside the run, or use Lua scripts.
-pub(crate) fn is_shipped(sheet: &Descriptor, shipped: &Descriptor) -> bool {
-    sheet.about == shipped.about
+pub(crate) fn is_shipped(descriptor: &Descriptor, shipped: &Descriptor) -> bool {
+    descriptor.about == shipped.about
 }

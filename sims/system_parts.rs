@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 /// A system that is put together from plain functions, one for each method of [`SimSystem`].
 pub(crate) struct SystemParts {
-    pub sheet: Descriptor,
+    pub descriptor: Descriptor,
     pub server: fn(&Plan, usize) -> Box<dyn Server>,
     pub lock: fn(ClientContext) -> Rc<dyn AnyLock>,
     pub projection: fn(&Plan, &Cast) -> Box<dyn Projection>,
@@ -18,7 +18,7 @@ pub(crate) struct SystemParts {
 
 impl SimSystem for SystemParts {
     fn descriptor(&self) -> Descriptor {
-        self.sheet
+        self.descriptor
     }
 
     fn server(&self, plan: &Plan, index: usize) -> Box<dyn Server> {

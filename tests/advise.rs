@@ -193,7 +193,7 @@ fn a_lost_reply_locks_everybody_out_without_an_expiry() {
     let (advice, advised) = advise_on_file(&catalogue, file);
     let lost = row(&advised, Hazard::LostReply);
     assert_eq!(lost.headroom, Headroom::None, "{}", report::advice::describe(&advice, &advised));
-    assert_eq!(lost.witness.as_ref().map(|(property, _)| *property), Some(property_name::PROGRESS));
+    assert_eq!(lost.failing_run.as_ref().map(|(property, _)| *property), Some(property_name::PROGRESS));
     let expires = file.replace("'redis-py'", "'redis-py', timeout = '30s'");
     let (_, advised) = advise_on_file(&catalogue, &expires);
     assert_ne!(row(&advised, Hazard::LostReply).headroom, Headroom::None);
@@ -407,7 +407,7 @@ fn a_primary_with_asynchronous_replicas_has_no_room_under_failover() {
     );
     let failover = row(&advised, Hazard::Failover);
     assert!(matches!(failover.headroom, Headroom::None | Headroom::Short(_)), "{:?}", failover.headroom);
-    assert!(failover.witness.is_some(), "a run shows it");
+    assert!(failover.failing_run.is_some(), "a run shows it");
 }
 
 #[test]
@@ -437,9 +437,9 @@ fn a_lock_without_an_expiry_never_recovers_from_a_dead_holder() {
     assert_eq!(row(&advised, Hazard::Death).measured, MeasuredTolerance::Never);
     let worst = advised.worst().expect("there is no room at all");
     assert_eq!(worst.hazard, Hazard::Death);
-    let (property, witness) = worst.witness.as_ref().expect("a run shows it");
+    let (property, failing_run) = worst.failing_run.as_ref().expect("a run shows it");
     assert_eq!(*property, property_name::PROGRESS);
-    assert_eq!(witness.plan.faults.len(), 1, "one death is enough");
+    assert_eq!(failing_run.plan.faults.len(), 1, "one death is enough");
     let (_, advised) =
         advise_on_lock(&catalogue, "lock = 'redis'\nsettings = { ttl = '10s', persistence = 'aof-always' }");
     let MeasuredTolerance::Within(longest) = row(&advised, Hazard::Death).measured else {
@@ -465,13 +465,13 @@ fn a_death_does_harm_at_a_provider_without_keys() {
         death.measured
     );
     assert_eq!(death.headroom, Headroom::None, "{}", report::advice::describe(&advice, &open));
-    let (property, witness) = death.witness.as_ref().expect("a run shows it");
+    let (property, failing_run) = death.failing_run.as_ref().expect("a run shows it");
     assert_eq!(
-        (*property, witness.violation.evidence.site()),
+        (*property, failing_run.violation.evidence.site()),
         (property_name::NO_LOST_UPDATE, Site::Provider)
     );
     let (_, keyed) = of("once-per-key");
-    assert_eq!(row(&keyed, Hazard::Death).witness.as_ref().map(|(property, _)| *property), None);
+    assert_eq!(row(&keyed, Hazard::Death).failing_run.as_ref().map(|(property, _)| *property), None);
     let floored =
         parse_file(&catalogue, &format!("{lock}\nprovider = 'none'\n{ORDINARY}\n[floor]\ndeath = 'hold'\n"));
     let short = headroom_losses(&floored, &advised(&catalogue, &floored), None);
@@ -485,10 +485,16 @@ fn the_worst_hazard_has_a_story() {
     let (_, advised) = advise_on_lock(&catalogue, r#"lock = { preset = "redsync" }"#);
     let worst = advised.worst().expect("8s of lease and half of it held do not stand a pause of 4.1s");
     assert_eq!(worst.hazard, Hazard::Pause);
-    let (property, witness) = worst.witness.as_ref().expect("a run shows it");
-    let kept = ViolationSignature::of(property, &witness.violation, &witness.cast);
-    let shrunk =
-        shrink_found(&catalogue, &advised.scenario, &witness.plan, &kept, Runtime::best(), &StopFlag::new());
+    let (property, failing_run) = worst.failing_run.as_ref().expect("a run shows it");
+    let signature = ViolationSignature::of(property, &failing_run.violation, &failing_run.cast);
+    let shrunk = shrink_found(
+        &catalogue,
+        &advised.scenario,
+        &failing_run.plan,
+        &signature,
+        Runtime::best(),
+        &StopFlag::new(),
+    );
     let shrunk = shrunk.unwrap_or_else(|error| panic!("{error:?}"));
     assert_eq!(shrunk.after.faults, 1);
     assert_eq!(*property, property_name::EXCLUSIVE_BELIEF);

@@ -29,10 +29,13 @@ const ELSEWHERE: &[(&str, &str)] = &[
     ("margin margins", "the same"),
     ("margin margins-drift", "the same"),
     ("necessary assumptions", "tests/search.rs finds needed assumptions"),
-    ("teeth --starts 3 --for 60s", "tests/detection_cost.rs searches for every defect"),
+    ("detection --starts 3 --for 60s", "tests/detection_cost.rs searches for every defect"),
     ("explore cold-start --runs 200", "tests/search.rs searches there"),
     ("replay pause-past-lease/mine-as-plain@0", "tests/own_locks.rs, where there is a lock called mine"),
-    ("report --teeth history.jsonl", "crates/fencepost-report reads stored teeth, and the gallery has them"),
+    (
+        "report --detection history.jsonl",
+        "crates/fencepost-report reads stored results, and the gallery has them",
+    ),
     ("new advice", "the place of these commands begins with it"),
     ("new lock mine --out ../mine", "tests/own_locks.rs, which also builds and runs it"),
 ];

@@ -24,9 +24,9 @@ fn every_defect_is_found_as_soon_as_before() {
     let index = ScenarioIndex::open(&catalogue, Path::new("only what is built in")).expect("it can be read");
     let planted = planted(&catalogue, &index).unwrap_or_else(|refused| panic!("{refused}"));
     let (mut table, mut worse) = (String::new(), Vec::new());
-    for tooth in planted {
-        let name = format!("{} {}", tooth.lock, tooth.defect);
-        let Some((scenario, variant)) = &tooth.place else {
+    for bug in planted {
+        let name = format!("{} {}", bug.lock, bug.defect);
+        let Some((scenario, variant)) = &bug.place else {
             worse.push(format!("{name}: no scenario plants it by itself"));
             continue;
         };

@@ -103,10 +103,10 @@ fn both_runtimes_give_the_same_run() {
 /// Reusing the buffers of earlier runs does not change a run.
 #[test]
 fn what_a_run_leaves_behind_is_empty() {
-    let mut spare = RunBuffers::default();
+    let mut buffers = RunBuffers::default();
     for plan in first_plans(1) {
         let alone = as_text(&run_plan(&plan, RECORDED));
-        let together = as_text(&run_plan_in(&mut spare, &plan, RECORDED));
+        let together = as_text(&run_plan_in(&mut buffers, &plan, RECORDED));
         assert!(alone == together, "{} differs in the memory of another run", plan.case);
     }
 }

@@ -52,7 +52,7 @@ fn small_scenario(catalogue: &Catalogue, variant: &str) -> Scenario {
          [variant.it]\nlock = 'redis'\n{variant}\n"
     );
     let scenario = parse("small", "small.toml", &text, &catalogue.vocabulary());
-    scenario.unwrap_or_else(|mistakes| panic!("{}", mistakes.render(false)))
+    scenario.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false)))
 }
 
 /// The search finds that a crash between `SETNX` and `EXPIRE` leaves the key forever. Without that defect, it
@@ -211,7 +211,7 @@ fn a_margin_agrees_with_its_claim() {
         panic!("{edge:?}")
     };
     assert!(*safe >= limit && *breaks - limit <= 3_000, "safe {safe}, breaks {breaks}, limit {limit}");
-    assert!(edge.witness.is_some());
+    assert!(edge.failing_run.is_some());
 }
 
 /// Faults that cannot be tried must not be reported as safe, such as replication lag without

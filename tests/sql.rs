@@ -36,7 +36,7 @@ fn a_lock_table_tolerates_a_little_less_than_the_real_library() {
                 "{preset}: {}",
                 Span(safe)
             );
-            assert!(row.witness.is_some(), "{preset}: no run shows the harm of a {hazard}");
+            assert!(row.failing_run.is_some(), "{preset}: no run shows the harm of a {hazard}");
         }
         assert_eq!(result.is_safe(), Some(true), "{preset}");
     }
@@ -63,7 +63,9 @@ fn a_lock_table_is_safe_only_if_its_replication_is_known_to_be() {
 fn an_advisory_lock_behind_a_pooler_breaks_without_a_fault() {
     let (result, headline) = advice("'pg-advisory-lock', pooler = 'transaction'");
     assert!(headline.starts_with("No: the pooler"), "{headline}");
-    assert!(row(&result, Hazard::Pause).witness.as_ref().is_some_and(|(_, run)| run.plan.faults.is_empty()));
+    assert!(
+        row(&result, Hazard::Pause).failing_run.as_ref().is_some_and(|(_, run)| run.plan.faults.is_empty())
+    );
 }
 
 /// `advise` finds that locks tied to a database session survive a pause but not a server restart, as measured
@@ -82,6 +84,6 @@ fn the_lock_of_a_session_survives_a_pause_but_no_restart() {
             "{preset}"
         );
         assert_eq!(row(&result, Hazard::Failover).headroom, Headroom::None, "{preset}");
-        assert!(row(&result, Hazard::Failover).witness.is_some(), "{preset}");
+        assert!(row(&result, Hazard::Failover).failing_run.is_some(), "{preset}");
     }
 }

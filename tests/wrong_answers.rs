@@ -23,7 +23,7 @@ fn a_leader_that_cannot_renew_and_goes_on_working_does_damage() {
         );
         let scenario =
             fencepost_scenario::parse("cut", "cut.toml", &text, &fencepost::catalogue().vocabulary());
-        let scenario = scenario.unwrap_or_else(|mistakes| panic!("{}", mistakes.render(false)));
+        let scenario = scenario.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false)));
         let run = run_plan(&scenario.plan("lease", 0), RunOptions::default());
         run.judgement.of(NO_LOST_UPDATE).is_some_and(|verdict| !verdict.violations().is_empty())
     };

@@ -33,8 +33,8 @@ where
     L: Lock,
     F: Fn(SimEnv, SimMembers, ConsulSettings) -> L + Send + Sync,
 {
-    let sheet = external::descriptor(DESCRIPTOR, "your own lock on Consul");
-    SessionSystem::<ConsulState, ConsulSettings, F>::new(make, sheet)
+    let descriptor = external::descriptor(DESCRIPTOR, "your own lock on Consul");
+    SessionSystem::<ConsulState, ConsulSettings, F>::new(make, descriptor)
 }
 
 /// The built-in lock, whose defects scenarios can switch on.

@@ -22,7 +22,7 @@ use lock::CoordinatorLock;
 /// The lock on a simulated coordinator.
 pub fn shipped() -> impl SimSystem {
     SystemParts {
-        sheet: DESCRIPTOR,
+        descriptor: DESCRIPTOR,
         server: |_, _| Box::new(ItemServer::default()),
         lock: |client| {
             let lock = CoordinatorLock::new(&client);

@@ -23,7 +23,7 @@ use lock::DynamoDbLock;
 /// The lock client on a simulated table.
 pub fn shipped() -> impl SimSystem {
     SystemParts {
-        sheet: DESCRIPTOR,
+        descriptor: DESCRIPTOR,
         server: |_, _| Box::new(ItemServer::default()),
         lock: |client| ErasedLock::boxed(DynamoDbLock::new(&client)),
         projection: |plan, cast| {

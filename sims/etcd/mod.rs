@@ -35,8 +35,8 @@ where
     L: Lock,
     F: Fn(SimEnv, SimMembers, EtcdSettings) -> L + Send + Sync,
 {
-    let sheet = external::descriptor(DESCRIPTOR, "your own lock on etcd");
-    SessionSystem::<EtcdKeyspace, EtcdSettings, F>::new(make, sheet)
+    let descriptor = external::descriptor(DESCRIPTOR, "your own lock on etcd");
+    SessionSystem::<EtcdKeyspace, EtcdSettings, F>::new(make, descriptor)
 }
 
 /// The built-in lock, whose defects scenarios can switch on.

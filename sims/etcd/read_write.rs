@@ -12,7 +12,7 @@ use fencepost_model::{ClaimContext, Descriptor, Mode, SettingValue};
 use std::sync::Arc;
 
 pub(crate) fn system() -> SystemParts {
-    let sheet = Descriptor {
+    let descriptor = Descriptor {
         name: "etcd-rwlock",
         about: "`RWMutex` of etcd's recipes: one queue, in which a reader waits only for the writers before it",
         libraries: |_| &["`RWMutex` of etcd's package `experimental/recipes`"],
@@ -27,7 +27,7 @@ pub(crate) fn system() -> SystemParts {
         ..DESCRIPTOR
     };
     SystemParts {
-        sheet,
+        descriptor,
         server: |plan, index| {
             let log = EtcdSettings::of_plan(plan).log();
             Box::new(LogServer::new(log, members_of(plan), index, EtcdKeyspace::default()))

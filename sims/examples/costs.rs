@@ -113,7 +113,7 @@ fn play(clients: u32, fault: &str, locks: &[&str]) -> Vec<Played> {
     let catalogue = catalogue();
     let text = SCENARIO.replace("CLIENTS", &clients.to_string()).replace("FAULT", fault);
     let scenario = parse("costs", "costs.toml", &text, &catalogue.vocabulary());
-    let scenario = scenario.unwrap_or_else(|mistakes| panic!("{}", mistakes.render(false)));
+    let scenario = scenario.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false)));
     let variants = scenario.variants.iter().filter(|variant| locks.contains(&variant.descriptor.name));
     let all = |name: &str, record| -> Vec<RunResult> {
         let one = |seed| {

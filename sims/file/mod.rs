@@ -21,7 +21,7 @@ use lock::FileLock;
 /// The lock on a simulated file system.
 pub fn shipped() -> impl SimSystem {
     SystemParts {
-        sheet: DESCRIPTOR,
+        descriptor: DESCRIPTOR,
         server: |plan, _| {
             Box::new(FileServer::new(FileSettings::of_plan(plan).file_system(plan.network.retransmit)))
         },

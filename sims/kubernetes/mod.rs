@@ -24,7 +24,7 @@ use fencepost_sim::SimSystem;
 /// The leader election on a simulated cluster.
 pub fn shipped() -> impl SimSystem {
     SystemParts {
-        sheet: DESCRIPTOR,
+        descriptor: DESCRIPTOR,
         server: |plan, index| {
             let log = KubernetesSettings::of_plan(plan).log();
             Box::new(LogServer::new(log, members_of(plan), index, LeaseObjects::default()))

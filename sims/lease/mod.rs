@@ -300,10 +300,10 @@ impl LeaseTiming {
 
     fn drift(&self, ttl: Span) -> (ToleratedAmount, String) {
         let (stretch, parts) = self.longest_unrenewed();
-        let spare = u128::from(ttl.saturating_sub(stretch).0) * 1_000_000;
+        let slack = u128::from(ttl.saturating_sub(stretch).0) * 1_000_000;
         // The owner's clock may run slow by this much: a slow clock stretches the times that the
         // owner measures.
-        let ppm = (spare / u128::from(ttl.0.max(1))) as u64;
+        let ppm = (slack / u128::from(ttl.0.max(1))) as u64;
         (ToleratedAmount::UpTo(Quantity::Ppm(ppm)), format!("(ttl {ttl} − {parts}) / ttl"))
     }
 

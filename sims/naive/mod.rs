@@ -21,7 +21,7 @@ use projection::NaiveProjection;
 /// The naive majority lock on simulated key-value stores.
 pub fn shipped() -> impl SimSystem {
     SystemParts {
-        sheet: DESCRIPTOR,
+        descriptor: DESCRIPTOR,
         server: |plan, _| {
             let settings = NaiveSettings::of_plan(plan);
             Box::new(KvServer::new(settings.persistence, Eviction::Never))

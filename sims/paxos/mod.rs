@@ -40,19 +40,22 @@ where
 {
     Paxos {
         make,
-        sheet: external::descriptor(DESCRIPTOR, "your own lock on registers of which a majority decides"),
+        descriptor: external::descriptor(
+            DESCRIPTOR,
+            "your own lock on registers of which a majority decides",
+        ),
     }
 }
 
 /// The built-in lock, whose defects scenarios can switch on.
 pub fn shipped() -> impl SimSystem {
-    Paxos { make: PaxosLock::new, sheet: DESCRIPTOR }
+    Paxos { make: PaxosLock::new, descriptor: DESCRIPTOR }
 }
 
 /// A lock on simulated nodes with registers.
 pub struct Paxos<F> {
     make: F,
-    sheet: Descriptor,
+    descriptor: Descriptor,
 }
 
 impl<L, F> SimSystem for Paxos<F>
@@ -61,7 +64,7 @@ where
     F: Fn(SimEnv, Vec<SimRegisters>, PaxosSettings) -> L + Send + Sync,
 {
     fn descriptor(&self) -> Descriptor {
-        self.sheet
+        self.descriptor
     }
 
     fn server(&self, plan: &Plan, _index: usize) -> Box<dyn Server> {
@@ -90,6 +93,6 @@ where
     }
 
     fn is_self_contained(&self) -> bool {
-        external::is_shipped(&self.sheet, &DESCRIPTOR)
+        external::is_shipped(&self.descriptor, &DESCRIPTOR)
     }
 }

@@ -40,7 +40,7 @@ where
 {
     Raft {
         make,
-        sheet: external::descriptor(
+        descriptor: external::descriptor(
             DESCRIPTOR,
             "a client of somebody's own for a lock table on a replicated log",
         ),
@@ -49,13 +49,13 @@ where
 
 /// The built-in lock, whose defects scenarios can switch on.
 pub fn shipped() -> impl SimSystem {
-    Raft { make: RaftLock::new, sheet: DESCRIPTOR }
+    Raft { make: RaftLock::new, descriptor: DESCRIPTOR }
 }
 
 /// A lock on a simulated replicated log.
 pub struct Raft<F> {
     make: F,
-    sheet: Descriptor,
+    descriptor: Descriptor,
 }
 
 impl<L, F> SimSystem for Raft<F>
@@ -64,7 +64,7 @@ where
     F: Fn(SimEnv, SimMembers, RaftSettings) -> L + Send + Sync,
 {
     fn descriptor(&self) -> Descriptor {
-        self.sheet
+        self.descriptor
     }
 
     fn server(&self, plan: &Plan, index: usize) -> Box<dyn Server> {

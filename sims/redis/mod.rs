@@ -46,20 +46,24 @@ where
 {
     Redis {
         make,
-        sheet: external::redis_descriptor(DESCRIPTOR, "your own lock on one Redis", RedisSettings::SPECS),
+        descriptor: external::redis_descriptor(
+            DESCRIPTOR,
+            "your own lock on one Redis",
+            RedisSettings::SPECS,
+        ),
         keys: Keys::SHIPPED,
     }
 }
 
 /// The built-in lock, whose defects scenarios can switch on.
 pub fn shipped() -> impl SimSystem {
-    Redis { make: RedisLock::new, sheet: DESCRIPTOR, keys: Keys::SHIPPED }
+    Redis { make: RedisLock::new, descriptor: DESCRIPTOR, keys: Keys::SHIPPED }
 }
 
 /// A lock on one simulated Redis.
 pub struct Redis<F> {
     make: F,
-    sheet: Descriptor,
+    descriptor: Descriptor,
     keys: Keys,
 }
 
@@ -88,7 +92,7 @@ impl<F> Redis<F> {
     #[must_use]
     #[track_caller]
     pub fn with_settings(self, names: &[&str]) -> Redis<F> {
-        Redis { sheet: external::add_settings(self.sheet, &DESCRIPTOR, names), ..self }
+        Redis { descriptor: external::add_settings(self.descriptor, &DESCRIPTOR, names), ..self }
     }
 }
 
@@ -98,7 +102,7 @@ where
     F: Fn(SimEnv, SimKeyValue, RedisSettings) -> L + Send + Sync,
 {
     fn descriptor(&self) -> Descriptor {
-        self.sheet
+        self.descriptor
     }
 
     fn server(&self, plan: &Plan, _index: usize) -> Box<dyn Server> {
@@ -119,6 +123,6 @@ where
     }
 
     fn is_self_contained(&self) -> bool {
-        external::is_shipped(&self.sheet, &DESCRIPTOR)
+        external::is_shipped(&self.descriptor, &DESCRIPTOR)
     }
 }

@@ -32,7 +32,7 @@ where
 {
     RedisFailover {
         make,
-        sheet: external::redis_descriptor(
+        descriptor: external::redis_descriptor(
             DESCRIPTOR,
             "your own lock on a Redis with replicas",
             RedisSettings::SPECS,
@@ -43,13 +43,13 @@ where
 
 /// The built-in lock.
 pub fn shipped() -> impl SimSystem {
-    RedisFailover { make: RedisLock::new, sheet: DESCRIPTOR, keys: Keys::SHIPPED }
+    RedisFailover { make: RedisLock::new, descriptor: DESCRIPTOR, keys: Keys::SHIPPED }
 }
 
 /// A lock on a simulated Redis with replicas.
 pub struct RedisFailover<F> {
     make: F,
-    sheet: Descriptor,
+    descriptor: Descriptor,
     keys: Keys,
 }
 
@@ -73,7 +73,7 @@ impl<F> RedisFailover<F> {
     #[must_use]
     #[track_caller]
     pub fn with_settings(self, names: &[&str]) -> RedisFailover<F> {
-        RedisFailover { sheet: external::add_settings(self.sheet, &DESCRIPTOR, names), ..self }
+        RedisFailover { descriptor: external::add_settings(self.descriptor, &DESCRIPTOR, names), ..self }
     }
 }
 
@@ -83,7 +83,7 @@ where
     F: Fn(SimEnv, SimFailoverKeyValue, RedisSettings) -> L + Send + Sync,
 {
     fn descriptor(&self) -> Descriptor {
-        self.sheet
+        self.descriptor
     }
 
     fn server(&self, plan: &Plan, index: usize) -> Box<dyn Server> {
@@ -114,7 +114,7 @@ where
     }
 
     fn is_self_contained(&self) -> bool {
-        external::is_shipped(&self.sheet, &DESCRIPTOR)
+        external::is_shipped(&self.descriptor, &DESCRIPTOR)
     }
 }
 

@@ -38,20 +38,20 @@ where
 {
     Redlock {
         make,
-        sheet: external::descriptor(DESCRIPTOR, "your own lock on independent Redis nodes"),
+        descriptor: external::descriptor(DESCRIPTOR, "your own lock on independent Redis nodes"),
         keys: Keys::SHIPPED,
     }
 }
 
 /// The built-in lock, whose defects scenarios can switch on.
 pub fn shipped() -> impl SimSystem {
-    Redlock { make: RedlockLock::new, sheet: DESCRIPTOR, keys: Keys::SHIPPED }
+    Redlock { make: RedlockLock::new, descriptor: DESCRIPTOR, keys: Keys::SHIPPED }
 }
 
 /// A lock on independent simulated Redis nodes.
 pub struct Redlock<F> {
     make: F,
-    sheet: Descriptor,
+    descriptor: Descriptor,
     keys: Keys,
 }
 
@@ -70,7 +70,7 @@ where
     F: Fn(SimEnv, Vec<SimKeyValue>, RedlockSettings) -> L + Send + Sync,
 {
     fn descriptor(&self) -> Descriptor {
-        self.sheet
+        self.descriptor
     }
 
     fn server(&self, plan: &Plan, _index: usize) -> Box<dyn Server> {
@@ -95,6 +95,6 @@ where
     }
 
     fn is_self_contained(&self) -> bool {
-        external::is_shipped(&self.sheet, &DESCRIPTOR)
+        external::is_shipped(&self.descriptor, &DESCRIPTOR)
     }
 }

@@ -20,13 +20,13 @@ pub(crate) trait SessionSettings: 'static {
 /// `make` builds the lock for one client process.
 pub(crate) struct SessionSystem<M, S, F> {
     make: F,
-    sheet: Descriptor,
+    descriptor: Descriptor,
     types: PhantomData<fn() -> (M, S)>,
 }
 
 impl<M, S, F> SessionSystem<M, S, F> {
-    pub fn new(make: F, sheet: Descriptor) -> Self {
-        SessionSystem { make, sheet, types: PhantomData }
+    pub fn new(make: F, descriptor: Descriptor) -> Self {
+        SessionSystem { make, descriptor, types: PhantomData }
     }
 }
 
@@ -38,7 +38,7 @@ where
     F: Fn(SimEnv, SimMembers, S) -> L + Send + Sync,
 {
     fn descriptor(&self) -> Descriptor {
-        self.sheet
+        self.descriptor
     }
 
     fn server(&self, plan: &Plan, index: usize) -> Box<dyn Server> {

@@ -63,13 +63,13 @@ fn idleness(
         Some(every) => (every, "a statement every"),
         None => (hold, "longest hold"),
     };
-    let spare = timeout.saturating_sub(idle + round_trip.saturating_mul(3));
+    let slack = timeout.saturating_sub(idle + round_trip.saturating_mul(3));
     let terms = format!("idle time-out {timeout} − {what} {idle} − 3 round trips of {round_trip}");
     if hazard == Hazard::Drift {
-        let ppm = u128::from(spare.0) * 1_000_000 / u128::from(timeout.0);
+        let ppm = u128::from(slack.0) * 1_000_000 / u128::from(timeout.0);
         return (UpTo(Quantity::Ppm(ppm as u64)), format!("({terms}) / idle time-out"));
     }
-    (UpTo(Quantity::Span(spare)), terms)
+    (UpTo(Quantity::Span(slack)), terms)
 }
 
 fn death(setup: &Setup, round_trip: Span) -> (ToleratedAmount, String) {

@@ -37,8 +37,8 @@ where
     L: Lock,
     F: Fn(SimEnv, SimMembers, ZooKeeperSettings) -> L + Send + Sync,
 {
-    let sheet = external::descriptor(DESCRIPTOR, "your own lock on ZooKeeper");
-    SessionSystem::<Tree, ZooKeeperSettings, F>::new(make, sheet)
+    let descriptor = external::descriptor(DESCRIPTOR, "your own lock on ZooKeeper");
+    SessionSystem::<Tree, ZooKeeperSettings, F>::new(make, descriptor)
 }
 
 /// The built-in lock, whose defects scenarios can switch on.

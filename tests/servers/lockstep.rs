@@ -105,7 +105,8 @@ pub fn compare<S: Sequence>(count: u64, ppm: u64, kinds: &[&str]) -> Agreed {
             START + S::ROUND.saturating_mul(restart_after) + Span::from_millis(50),
         );
         let scenario = fencepost_scenario::parse("lockstep", "lockstep.toml", &text, &catalogue.vocabulary());
-        let plan = scenario.unwrap_or_else(|mistakes| panic!("{}", mistakes.render(false))).plan("model", 0);
+        let plan =
+            scenario.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false))).plan("model", 0);
         let server = plan.machines.iter().position(|machine| machine.role == "store").expect("it has one");
         let (result, results) = channel();
         let batch =

@@ -20,7 +20,7 @@ holds       = { max = "4s" }
 pub fn parse_file(catalogue: &Catalogue, text: &str) -> Advice {
     let no_logs = |name: &str| Err(format!("there is no `{name}`"));
     let advice = parse_advice("lock.toml", text, &catalogue.vocabulary(), &no_logs);
-    advice.unwrap_or_else(|mistakes| panic!("{}", mistakes.render(false)))
+    advice.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false)))
 }
 
 /// Runs `advise` on this file, injecting each fault at every possible point.

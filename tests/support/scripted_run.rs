@@ -198,7 +198,7 @@ impl ScriptedRun {
             properties: property_name::PROPERTIES.iter().map(|(name, _)| *name).collect(),
         };
         let scenario = parse("test", "test.toml", &text, &vocabulary);
-        scenario.unwrap_or_else(|mistakes| panic!("{}", mistakes.render(false))).plan("it", self.seed)
+        scenario.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false))).plan("it", self.seed)
     }
 
     pub fn run(self) -> Run {

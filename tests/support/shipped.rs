@@ -23,7 +23,7 @@ pub fn shipped_scenarios() -> Vec<Scenario> {
         let text = fs::read_to_string(path).expect("a scenario is readable");
         let id = path.file_stem().expect("it has a name").to_string_lossy().into_owned();
         let scenario = parse(&id, &path.to_string_lossy(), &text, &vocabulary);
-        scenario.unwrap_or_else(|mistakes| panic!("{}", mistakes.render(false)))
+        scenario.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false)))
     };
     let scenarios: Vec<Scenario> = paths.iter().map(read).collect();
     assert!(scenarios.len() >= 9, "only {} scenarios under {}", scenarios.len(), root.display());
@@ -66,10 +66,10 @@ pub fn run_plan(plan: &Plan, options: RunOptions) -> RunResult {
 }
 
 /// Runs a plan in the buffers of an earlier run.
-pub fn run_plan_in(spare: &mut RunBuffers, plan: &Plan, options: RunOptions) -> RunResult {
+pub fn run_plan_in(buffers: &mut RunBuffers, plan: &Plan, options: RunOptions) -> RunResult {
     let catalogue = catalogue();
     let system = catalogue.system(&plan.variant.lock).expect("the lock ships");
     let workload = catalogue.workload(&plan.workload.name).expect("the workload ships");
     let (rules, plan) = (Rules::of(&system.descriptor(), plan), Arc::new(plan.clone()));
-    run_on(&Topology::of(Arc::new(rules), &plan), spare, &plan, system, workload, options)
+    run_on(&Topology::of(Arc::new(rules), &plan), buffers, &plan, system, workload, options)
 }

@@ -30,9 +30,9 @@ pub fn measure_crowd(
     let length = length(original, variant, count);
     let text = format!("length = \"{length}\"\nclients = {{ count = {count} }}\n{rest}");
     let vocabulary = catalogue.vocabulary();
-    let scenario = parse(&original.id, &original.path, &text, &vocabulary).map_err(|mistakes| {
+    let scenario = parse(&original.id, &original.path, &text, &vocabulary).map_err(|diagnostics| {
         let message =
-            format!("`{}` cannot run with {count} clients:\n{}", original.id, mistakes.render(false));
+            format!("`{}` cannot run with {count} clients:\n{}", original.id, diagnostics.render(false));
         Refused::bad(message, "choose another scenario, such as `contention`")
     })?;
     let plan = add_external_locks(catalogue, scenario, &vocabulary).plan(variant, 0);

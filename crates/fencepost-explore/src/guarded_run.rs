@@ -43,7 +43,7 @@ pub(crate) fn named<'a>(
 #[derive(Default)]
 pub(crate) struct Runner {
     rules: Option<Arc<Rules>>,
-    spare: RunBuffers,
+    buffers: RunBuffers,
 }
 
 impl Runner {
@@ -59,7 +59,7 @@ impl Runner {
             let same = self.rules.take().filter(|rules| words.eq(rules.fault_names.iter().copied()));
             let rules = same.unwrap_or_else(|| Arc::new(Rules::of(&system.descriptor(), plan)));
             self.rules = Some(rules.clone());
-            run_on(&Topology::of(rules, plan), &mut self.spare, plan, system, workload, options)
+            run_on(&Topology::of(rules, plan), &mut self.buffers, plan, system, workload, options)
         })
     }
 }

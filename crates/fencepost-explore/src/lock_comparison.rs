@@ -226,10 +226,11 @@ fn reference_of<'a>(catalogue: &'a Catalogue, lock: &str, asked: Option<&str>) -
 /// Fails if the user's lock dropped the `service_level` of the lock that it derives from. Four properties
 /// would then go unchecked, and the comparison would miss their violations.
 fn check_service_level(catalogue: &Catalogue, lock: &str, reference: &str) -> Result<(), Refused> {
-    let sheet = |name| catalogue.system(name).map(|system| system.descriptor());
-    let has_level =
-        |sheet: &Descriptor| (sheet.features)(&Settings::defaults(sheet.settings)).service_level.is_some();
-    match (sheet(lock), sheet(reference)) {
+    let descriptor = |name| catalogue.system(name).map(|system| system.descriptor());
+    let has_level = |descriptor: &Descriptor| {
+        (descriptor.features)(&Settings::defaults(descriptor.settings)).service_level.is_some()
+    };
+    match (descriptor(lock), descriptor(reference)) {
         (Some(own), Some(shipped)) if own.name == shipped.name && has_level(&shipped) && !has_level(&own) => {
             Err(Refused::bad(
                 format!("the features of `{lock}` lack the `service_level` of `{reference}`"),

@@ -19,7 +19,7 @@ pub enum Refused {
         message: String,
         help: String,
     },
-    Mistakes(Vec<Diagnostics>),
+    Diagnostics(Vec<Diagnostics>),
     /// Globs and filters that match nothing.
     Nothing {
         /// The user's request, as part of a sentence.
@@ -63,8 +63,8 @@ impl Refused {
             Refused::Nothing { asked } => {
                 format!("error: {asked} selects nothing\n  help: `fencepost list` shows what there is\n")
             }
-            Refused::Mistakes(files) => {
-                let texts: Vec<String> = files.iter().map(|mistakes| mistakes.render(colour)).collect();
+            Refused::Diagnostics(files) => {
+                let texts: Vec<String> = files.iter().map(|diagnostics| diagnostics.render(colour)).collect();
                 texts.join("\n")
             }
         }

@@ -244,7 +244,7 @@ fn read_all(
     by_lock: bool,
 ) -> Result<Vec<SelectedScenario>, Refused> {
     let vocabulary = catalogue.vocabulary();
-    let (mut chosen, mut mistakes) = (Vec::new(), Vec::new());
+    let (mut chosen, mut diagnostics) = (Vec::new(), Vec::new());
     for pick in picks {
         match read(catalogue, &pick.source, &vocabulary) {
             Ok(scenario) => {
@@ -255,11 +255,11 @@ fn read_all(
                     (variants_of(catalogue, &scenario, pick, with_external_locks)?, called.clone());
                 chosen.push(SelectedScenario { scenario, variants, called });
             }
-            Err(Refused::Mistakes(found)) => mistakes.extend(found),
+            Err(Refused::Diagnostics(found)) => diagnostics.extend(found),
             Err(other) => return Err(other),
         }
     }
-    if mistakes.is_empty() { Ok(chosen) } else { Err(Refused::Mistakes(mistakes)) }
+    if diagnostics.is_empty() { Ok(chosen) } else { Err(Refused::Diagnostics(diagnostics)) }
 }
 
 /// Parses one file and adds the catalogue's external locks as variants.
@@ -270,7 +270,7 @@ pub(crate) fn read(
 ) -> Result<Scenario, Refused> {
     let text = source.read().map_err(|error| unreadable(&source.path, &error))?;
     let scenario = parse(&source.id, &source.path, &text, vocabulary);
-    let scenario = scenario.map_err(|mistakes| Refused::Mistakes(vec![mistakes]))?;
+    let scenario = scenario.map_err(|diagnostics| Refused::Diagnostics(vec![diagnostics]))?;
     Ok(external_locks::add_external_locks(catalogue, scenario, vocabulary))
 }
 

@@ -79,7 +79,7 @@ pub(crate) fn row(hazard: Hazard, measured: MeasuredTolerance, headroom: Headroo
         user_amount: None,
         headroom,
         placements: 1,
-        witness: None,
+        failing_run: None,
         remedy: None,
     }
 }
@@ -102,7 +102,7 @@ pub(crate) fn plan(seed: u64) -> Plan {
 
 fn planned(text: &str, seed: u64) -> Plan {
     let scenario = fencepost_scenario::parse("test", "test.toml", text, &catalogue().vocabulary());
-    let scenario = scenario.unwrap_or_else(|mistakes| panic!("{mistakes:?}"));
+    let scenario = scenario.unwrap_or_else(|diagnostics| panic!("{diagnostics:?}"));
     scenario.plan("stub", seed)
 }
 

@@ -236,7 +236,8 @@ pub enum Fault<Who = Target, Time = Span, Offset = i64> {
         nth: u32,
         /// The client that sends or receives it, by name; `None` for any.
         client: Option<String>,
-        upset: PacketFault<Time>,
+        #[serde(alias = "upset")]
+        effect: PacketFault<Time>,
     },
     /// Stops one task of a holder for a while. The fault waits until the target holds a lock.
     Hang {
@@ -317,7 +318,7 @@ impl<Who, Time, Offset> Fault<Who, Time, Offset> {
             | Fault::Jump { who, .. }
             | Fault::Evict { who }
             | Fault::Cancel { who } => (who, Vec::new()),
-            Fault::Message { upset: PacketFault::Delay(by), .. } => return (None, vec![by]),
+            Fault::Message { effect: PacketFault::Delay(by), .. } => return (None, vec![by]),
             Fault::Message { .. } => return (None, Vec::new()),
         };
         (Some(who), times)

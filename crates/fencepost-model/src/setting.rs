@@ -55,11 +55,11 @@ pub struct SettingSpec {
 /// map.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(from = "BTreeMap<String, SettingValue>", into = "BTreeMap<String, SettingValue>")]
-pub struct Settings(Arc<Sheet>);
+pub struct Settings(Arc<SettingTable>);
 
 /// The values, sorted by name, and the cached result of [`Settings::parse_cached`].
 #[derive(Default)]
-struct Sheet {
+struct SettingTable {
     values: Vec<(String, SettingValue)>,
     reading: OnceLock<Box<dyn Any + Send + Sync>>,
 }
@@ -85,9 +85,9 @@ impl Settings {
 
     /// Sets a value without checking it against its specification; the caller does that.
     pub fn set(&mut self, name: &str, value: SettingValue) {
-        let sheet = Arc::make_mut(&mut self.0);
-        sheet.reading.take();
-        let all = &mut sheet.values;
+        let table = Arc::make_mut(&mut self.0);
+        table.reading.take();
+        let all = &mut table.values;
         match all.binary_search_by(|(known, _)| known.as_str().cmp(name)) {
             Ok(index) => all[index].1 = value,
             Err(index) => all.insert(index, (name.to_owned(), value)),
@@ -107,8 +107,8 @@ impl Settings {
     /// for all clones, because every process of every run needs it. Later calls that ask for another type are
     /// not cached.
     pub fn parse_cached<T: Clone + Send + Sync + 'static>(&self, read: impl Fn(&Settings) -> T) -> T {
-        let kept = self.0.reading.get_or_init(|| Box::new(read(self)));
-        kept.downcast_ref().cloned().unwrap_or_else(|| read(self))
+        let cached = self.0.reading.get_or_init(|| Box::new(read(self)));
+        cached.downcast_ref().cloned().unwrap_or_else(|| read(self))
     }
 
     /// Returns a flag. Panics if the descriptor has no flag of this name, which is a bug and not a
@@ -147,7 +147,7 @@ impl Settings {
 
 impl From<BTreeMap<String, SettingValue>> for Settings {
     fn from(all: BTreeMap<String, SettingValue>) -> Settings {
-        Settings(Arc::new(Sheet::of(all.into_iter().collect())))
+        Settings(Arc::new(SettingTable::of(all.into_iter().collect())))
     }
 }
 
@@ -157,34 +157,34 @@ impl From<Settings> for BTreeMap<String, SettingValue> {
     }
 }
 
-impl Sheet {
-    fn of(values: Vec<(String, SettingValue)>) -> Sheet {
-        Sheet { values, reading: OnceLock::new() }
+impl SettingTable {
+    fn of(values: Vec<(String, SettingValue)>) -> SettingTable {
+        SettingTable { values, reading: OnceLock::new() }
     }
 }
 
 /// Omits the cached parse result, which would go stale: settings are only cloned in order to be changed.
-impl Clone for Sheet {
-    fn clone(&self) -> Sheet {
-        Sheet::of(self.values.clone())
+impl Clone for SettingTable {
+    fn clone(&self) -> SettingTable {
+        SettingTable::of(self.values.clone())
     }
 }
 
-impl fmt::Debug for Sheet {
+impl fmt::Debug for SettingTable {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.values.fmt(f)
     }
 }
 
-impl PartialEq for Sheet {
-    fn eq(&self, other: &Sheet) -> bool {
+impl PartialEq for SettingTable {
+    fn eq(&self, other: &SettingTable) -> bool {
         self.values == other.values
     }
 }
 
-impl Eq for Sheet {}
+impl Eq for SettingTable {}
 
-impl Hash for Sheet {
+impl Hash for SettingTable {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.values.hash(state);
     }

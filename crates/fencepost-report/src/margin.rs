@@ -31,10 +31,11 @@ pub fn to_text(name: &str, margin: &Margin) -> String {
     for edge in &margin.edges {
         let _ = writeln!(text, "  {:<17} {}", edge.property, shape(axis, &edge.shape));
         let _ = writeln!(text, "  {:<17} claims: {}", "", formula(axis, edge, options.resolution));
-        if let Some(witness) = &edge.witness {
-            let said = sentence::violation(edge.property, &witness.violation, &witness.cast);
+        if let Some(failing_run) = &edge.failing_run {
+            let said = sentence::violation(edge.property, &failing_run.violation, &failing_run.cast);
             let blank = " ".repeat(20);
-            text += &wrapped(&blank, &blank, &format!("{} {said}", witness.violation.at.in_seconds()), TEXT);
+            text +=
+                &wrapped(&blank, &blank, &format!("{} {said}", failing_run.violation.at.in_seconds()), TEXT);
         }
     }
     text
@@ -157,8 +158,8 @@ pub fn to_json(name: &str, margin: &Margin) -> Value {
             "shape": kind,
             "values": values,
             "claims": formula,
-            "violation": edge.witness.as_ref().map(|witness| &witness.violation),
-            "faults": edge.witness.as_ref().map(|witness| &witness.plan.faults),
+            "violation": edge.failing_run.as_ref().map(|failing_run| &failing_run.violation),
+            "faults": edge.failing_run.as_ref().map(|failing_run| &failing_run.plan.faults),
         })
     };
     json!({

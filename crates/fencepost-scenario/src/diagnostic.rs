@@ -5,7 +5,7 @@ use std::ops::Range;
 
 /// The maximum number of errors to keep. Further ones are only counted, because garbage input can have one
 /// per byte.
-const KEPT: usize = 50;
+const MOST_ENTRIES: usize = 50;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
@@ -26,24 +26,24 @@ pub struct Diagnostic {
 pub struct Diagnostics {
     pub(crate) path: String,
     pub(crate) text: String,
-    pub(crate) kept: Vec<Diagnostic>,
+    pub(crate) entries: Vec<Diagnostic>,
     pub(crate) left_out: usize,
 }
 
 impl Diagnostics {
     /// Creates an empty list of errors for `text`; messages call the file `path`.
     pub(crate) fn none(path: &str, text: &str) -> Diagnostics {
-        Diagnostics { path: path.to_owned(), text: text.to_owned(), kept: Vec::new(), left_out: 0 }
+        Diagnostics { path: path.to_owned(), text: text.to_owned(), entries: Vec::new(), left_out: 0 }
     }
 
     /// Creates a list of one error. Use it to report errors in other files in the same style.
-    pub fn one(path: &str, text: &str, mistake: Diagnostic) -> Diagnostics {
-        Diagnostics { kept: vec![mistake], ..Diagnostics::none(path, text) }
+    pub fn one(path: &str, text: &str, diagnostic: Diagnostic) -> Diagnostics {
+        Diagnostics { entries: vec![diagnostic], ..Diagnostics::none(path, text) }
     }
 
     /// The number of errors, including those that were counted but not kept.
     pub fn len(&self) -> usize {
-        self.kept.len() + self.left_out
+        self.entries.len() + self.left_out
     }
 
     /// Whether there are no errors. An `Err` of [`parse`](crate::parse) always contains some.
@@ -53,12 +53,12 @@ impl Diagnostics {
 
     /// The errors in the order of the file, at most 50.
     pub fn iter(&self) -> impl Iterator<Item = &Diagnostic> {
-        self.kept.iter()
+        self.entries.iter()
     }
 
     /// The 1-based line of an error, for annotations.
-    pub fn line_of(&self, mistake: &Diagnostic) -> usize {
-        words::line_at(&self.text, mistake.span.start)
+    pub fn line_of(&self, diagnostic: &Diagnostic) -> usize {
+        words::line_at(&self.text, diagnostic.span.start)
     }
 
     pub(crate) fn add(
@@ -69,12 +69,12 @@ impl Diagnostics {
         label: impl Into<String>,
         help: impl Into<String>,
     ) {
-        if self.kept.len() == KEPT {
+        if self.entries.len() == MOST_ENTRIES {
             self.left_out += 1;
             return;
         }
         let (message, label, help) = (message.into(), label.into(), help.into());
-        self.kept.push(Diagnostic { code, span, message, label, help });
+        self.entries.push(Diagnostic { code, span, message, label, help });
     }
 
     /// Reports a word that is not among the `valid` ones. `code` is `unknown-` and the kind of
@@ -105,7 +105,7 @@ impl Diagnostics {
 
     /// Sorts the errors by their position in the file.
     pub(crate) fn sorted(mut self) -> Diagnostics {
-        self.kept.sort_by_key(|mistake| (mistake.span.start, mistake.span.end));
+        self.entries.sort_by_key(|diagnostic| (diagnostic.span.start, diagnostic.span.end));
         self
     }
 }

@@ -114,13 +114,13 @@ impl FaultDraws<'_> {
             Fault::Duplicate { who, rate, direction, hold: time } => {
                 Fault::Duplicate { who: aim(who), rate: *rate, direction: *direction, hold: hold(time) }
             }
-            Fault::Message { kind, nth, client, upset } => {
-                let upset = match upset {
+            Fault::Message { kind, nth, client, effect } => {
+                let effect = match effect {
                     PacketFault::Delay(time) => PacketFault::Delay(span("delay", time)),
                     PacketFault::Lose => PacketFault::Lose,
                     PacketFault::Duplicate => PacketFault::Duplicate,
                 };
-                Fault::Message { kind: kind.clone(), nth: *nth, client: client.clone(), upset }
+                Fault::Message { kind: kind.clone(), nth: *nth, client: client.clone(), effect }
             }
         }
     }

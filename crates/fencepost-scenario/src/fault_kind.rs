@@ -157,12 +157,12 @@ impl Reader<'_, '_> {
         let nth = self.section.count("nth", self.errors).unwrap_or(1) as u32;
         let client = self.section.word("client", self.errors);
         let client = client.and_then(|word| self.targets.client(&word, self.errors));
-        let upset = self.upset();
-        if let (Some(kind), Some(PacketFault::Duplicate)) = (&kind, &upset) {
+        let effect = self.effect();
+        if let (Some(kind), Some(PacketFault::Duplicate)) = (&kind, &effect) {
             let span = self.section.key_span("duplicate");
             target_rules::check_doubled(kind, span, self.datagrams, self.errors);
         }
-        Some(Fault::Message { kind: kind?, nth, client, upset: upset? })
+        Some(Fault::Message { kind: kind?, nth, client, effect: effect? })
     }
 
     fn message_kind(&mut self) -> Option<String> {
@@ -176,7 +176,7 @@ impl Reader<'_, '_> {
         None
     }
 
-    fn upset(&mut self) -> Option<PacketFault<Distribution>> {
+    fn effect(&mut self) -> Option<PacketFault<Distribution>> {
         const WAYS: [&str; 3] = ["delay", "lose", "duplicate"];
         let is_meant = |value: &DeValue<'_>| !matches!(value, DeValue::Boolean(false));
         let given = WAYS.map(|way| self.section.get(way).filter(|value| is_meant(value.get_ref())));
@@ -190,7 +190,7 @@ impl Reader<'_, '_> {
                 let message = "a message fault needs exactly one of `delay`, `lose` and `duplicate`";
                 let help = "write `delay = \"3s\"`, `lose = true` or `duplicate = true`";
                 let label = "late, lost or doubled?";
-                self.errors.add("one-upset", self.section.span.clone(), message, label, help);
+                self.errors.add("one-effect", self.section.span.clone(), message, label, help);
                 None
             }
         }

@@ -97,13 +97,13 @@ fn what(what: &Fault) -> String {
             table.time_if("slower", *slower);
             table.raw("hold", time(*hold));
         }
-        Fault::Message { kind, nth, client, upset } => {
+        Fault::Message { kind, nth, client, effect } => {
             table.text("kind", kind);
             table.raw("nth", nth);
             if let Some(client) = client {
                 table.text("client", client);
             }
-            match upset {
+            match effect {
                 PacketFault::Delay(by) => table.raw("delay", time(*by)),
                 PacketFault::Lose => table.raw("lose", true),
                 PacketFault::Duplicate => table.raw("duplicate", true),

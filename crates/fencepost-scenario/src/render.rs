@@ -14,26 +14,26 @@ impl Diagnostics {
     pub fn render(&self, colour: bool) -> String {
         let renderer = if colour { Renderer::styled() } else { Renderer::plain() };
         let mut paragraphs: Vec<String> =
-            self.kept.iter().take(SHOWN).map(|mistake| self.paragraph(&renderer, mistake)).collect();
+            self.entries.iter().take(SHOWN).map(|diagnostic| self.paragraph(&renderer, diagnostic)).collect();
         if self.len() > SHOWN {
             paragraphs.push(format!("and {} more in {}", self.len() - SHOWN, self.path));
         }
         paragraphs.join("\n\n") + "\n"
     }
 
-    fn paragraph(&self, renderer: &Renderer, mistake: &Diagnostic) -> String {
-        let title = Level::ERROR.primary_title(mistake.message.as_str()).id(mistake.code);
-        let help = Level::HELP.message(mistake.help.as_str());
+    fn paragraph(&self, renderer: &Renderer, diagnostic: &Diagnostic) -> String {
+        let title = Level::ERROR.primary_title(diagnostic.message.as_str()).id(diagnostic.code);
+        let help = Level::HELP.message(diagnostic.help.as_str());
         if self.text.is_empty() {
             // The file is empty, so show the error without a source snippet.
             return renderer.render(&[title.element(Origin::path(self.path.as_str())).element(help)]);
         }
-        let (line, span) = self.line_around(&mistake.span);
-        let mark = AnnotationKind::Primary.span(span).label(mistake.label.as_str());
+        let (line, span) = self.line_around(&diagnostic.span);
+        let mark = AnnotationKind::Primary.span(span).label(diagnostic.label.as_str());
         // Quote only the first source line of the error, to keep the output short. The renderer truncates
         // long lines.
         let snippet = Snippet::source(line)
-            .line_start(words::line_at(&self.text, mistake.span.start))
+            .line_start(words::line_at(&self.text, diagnostic.span.start))
             .path(self.path.as_str())
             .annotation(mark);
         renderer.render(&[title.element(snippet).element(help)])

@@ -6,6 +6,9 @@ use std::ops::Range;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
+/// Renamed keys, each with its old name, which files may still use.
+const RENAMED_KEYS: &[(&str, &str)] = &[("headroom", "room")];
+
 /// A value of the document and its position.
 pub(crate) type Value<'a> = Spanned<DeValue<'a>>;
 
@@ -26,7 +29,12 @@ impl<'a> Section<'a> {
         errors: &mut Diagnostics,
     ) -> Section<'a> {
         let valid = kind.names();
-        for key in table.keys().filter(|key| !valid.contains(&key.get_ref().as_ref())) {
+        let is_known = |key: &str| {
+            let stands_in =
+                |&(new, old): &(&str, &str)| key == old && valid.contains(&new) && !table.contains_key(new);
+            valid.contains(&key) || RENAMED_KEYS.iter().any(stands_in)
+        };
+        for key in table.keys().filter(|key| !is_known(key.get_ref())) {
             let whole = format!("the keys of {} are", kind.name);
             errors.add_unknown("unknown-key", key.span(), key.get_ref(), &valid, &whole);
         }
@@ -47,7 +55,7 @@ impl<'a> Section<'a> {
         // Every key that the parser reads must be in the table's definition, or files that use it would be
         // rejected.
         debug_assert!(self.kind.names().contains(&key), "`{key}` is no key of {}", self.kind.name);
-        self.table.get(key)
+        self.table.get(key).or_else(|| self.table.get(RENAMED_KEYS.iter().find(|(new, _)| *new == key)?.1))
     }
 
     /// The kind of value that a key takes. Panics if the table does not list the key.

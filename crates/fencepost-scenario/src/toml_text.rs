@@ -38,21 +38,21 @@ pub(crate) fn document<'a>(
     meant: &FileKind,
 ) -> Result<Spanned<DeTable<'a>>, Diagnostics> {
     if text.len() > MAX_FILE_BYTES {
-        let mut mistakes = Diagnostics::none(path, "");
+        let mut diagnostics = Diagnostics::none(path, "");
         let message = format!("{} bytes are too much for {}", text.len(), meant.noun);
-        mistakes.add(
+        diagnostics.add(
             "too-large",
             0..0,
             message,
             "",
             format!("{} has at most {MAX_FILE_BYTES} bytes", meant.noun),
         );
-        return Err(mistakes);
+        return Err(diagnostics);
     }
     if text.trim_start_matches('\u{feff}').trim().is_empty() {
-        let mut mistakes = Diagnostics::none(path, "");
-        mistakes.add("empty-file", 0..0, "the file is empty", "", meant.begin);
-        return Err(mistakes);
+        let mut diagnostics = Diagnostics::none(path, "");
+        diagnostics.add("empty-file", 0..0, "the file is empty", "", meant.begin);
+        return Err(diagnostics);
     }
     let (document, errors) = DeTable::parse_recoverable(text);
     if errors.is_empty() { Ok(document) } else { Err(syntax(path, text, &errors, meant)) }
@@ -60,22 +60,22 @@ pub(crate) fn document<'a>(
 
 /// Reports only the first syntax error of each line, and only the first few lines with errors.
 fn syntax(path: &str, text: &str, errors: &[toml::de::Error], meant: &FileKind) -> Diagnostics {
-    let mut mistakes = Diagnostics::none(path, text);
+    let mut diagnostics = Diagnostics::none(path, text);
     let mut places: Vec<_> = errors.iter().map(|error| (error.span().unwrap_or(0..0), error)).collect();
     places.sort_by_key(|(span, _)| span.start);
     let mut last_line = 0;
     for (span, error) in places {
-        if mistakes.len() == TOLD {
+        if diagnostics.len() == TOLD {
             break;
         }
         let line = words::line_at(text, span.start);
         if line != last_line {
             let (code, message) = describe(error.message());
-            mistakes.add(code, span, message, "here", meant.page);
+            diagnostics.add(code, span, message, "here", meant.page);
         }
         last_line = line;
     }
-    mistakes
+    diagnostics
 }
 
 fn describe(message: &str) -> (&'static str, String) {

@@ -1,8 +1,8 @@
 //! The commands and their arguments. Their comments are the text of `--help`.
 
 use crate::command::{
-    AdviseArgs, CheckArgs, CompareArgs, ExploreArgs, MarginArgs, NecessaryArgs, RemediesArgs, SurveyArgs,
-    TeethArgs, TryArgs,
+    AdviseArgs, CheckArgs, CompareArgs, DetectionArgs, ExploreArgs, MarginArgs, NecessaryArgs, RemediesArgs,
+    SurveyArgs, TryArgs,
 };
 use crate::scheduler::PartitionArg;
 use clap::{Args, Parser, Subcommand, ValueEnum};
@@ -48,7 +48,8 @@ pub(crate) enum Command {
     /// Find which faults a failure needs
     Necessary(NecessaryArgs),
     /// Check that the searches find known bugs
-    Teeth(TeethArgs),
+    #[command(alias = "teeth")]
+    Detection(DetectionArgs),
     /// Run one case again and show what happened
     Replay(ReplayArgs),
     /// Write the smallest scenario that still fails
@@ -331,9 +332,9 @@ pub(crate) struct ReportArgs {
     /// Earlier run to compare with
     #[arg(long, value_name = "RUN")]
     pub against: Option<String>,
-    /// Include the results of `fencepost teeth --format json` from this file
-    #[arg(long, value_name = "FILE", conflicts_with_all = ["summary", "decision"])]
-    pub teeth: Option<PathBuf>,
+    /// Include the results of `fencepost detection --format json` from this file
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["summary", "decision"], alias = "teeth")]
+    pub detection: Option<PathBuf>,
     /// File to write; `-` writes to standard output [default: `index.html` next to the run]
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,

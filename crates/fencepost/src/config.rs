@@ -94,7 +94,7 @@ fn mistake(path: &str, text: &str, error: &toml::de::Error) -> Refused {
         label: "here".to_owned(),
         help,
     };
-    Refused::Mistakes(vec![Diagnostics::one(path, text, mistake)])
+    Refused::Diagnostics(vec![Diagnostics::one(path, text, mistake)])
 }
 
 impl Profile {

@@ -8,7 +8,7 @@ use fencepost_report::width::{TEXT, wrapped};
 const GROUPS: &[(&str, &[&str])] = &[
     ("Start here", &["try", "run", "advise", "check"]),
     ("Understand a result", &["replay", "explain", "list", "remedies"]),
-    ("Search further", &["compare", "explore", "margin", "shrink", "necessary", "teeth"]),
+    ("Search further", &["compare", "explore", "margin", "shrink", "necessary", "detection"]),
     ("Projects and stored runs", &["new", "report", "merge", "prune"]),
     ("Shells and editors", &["completions", "schema"]),
 ];

@@ -151,7 +151,7 @@ const fn edits_plans(command: &Command) -> bool {
         Command::Explore(_)
             | Command::Margin(_)
             | Command::Necessary(_)
-            | Command::Teeth(_)
+            | Command::Detection(_)
             | Command::Shrink(_)
             | Command::Advise(_)
             | Command::Remedies(_)
@@ -181,7 +181,7 @@ fn execute(catalogue: &Catalogue, command: &Command, supervision: &Supervision) 
         Command::Advise(args) => command::advise(catalogue, args, supervision)?,
         Command::Remedies(args) => command::remedies(catalogue, args, supervision)?,
         Command::Necessary(args) => command::necessary(catalogue, args, supervision)?,
-        Command::Teeth(args) => command::teeth(catalogue, args, supervision)?,
+        Command::Detection(args) => command::detection(catalogue, args, supervision)?,
         Command::Replay(args) => command::replay(catalogue, args, supervision)?,
         Command::Shrink(args) => command::shrink(catalogue, args, supervision)?,
         Command::Check(args) => command::check(args)?,

@@ -12,8 +12,8 @@ use std::path::Path;
 /// The number of seeds for each row of the report's tables.
 const SEEDS: &str = "8";
 
-/// The saved output of `fencepost teeth --format json`, which takes minutes to create.
-const TEETH: &str = "teeth.jsonl";
+/// The saved output of `fencepost detection --format json`, which takes minutes to create.
+const DETECTION: &str = "detection.jsonl";
 
 /// Runs the comparison and writes its page, its summary and its decision record.
 pub fn run(root: &Path) -> TaskOutcome {
@@ -34,9 +34,9 @@ fn made(root: &Path) -> io::Result<bool> {
     if !fencepost(root, &["run", "comparison", "--seeds", SEEDS, "--out", &stored])? {
         return Ok(false);
     }
-    let teeth = gallery.join(TEETH).to_string_lossy().into_owned();
+    let detection = gallery.join(DETECTION).to_string_lossy().into_owned();
     for (file, form) in [
-        ("index.html", vec!["--teeth", &teeth]),
+        ("index.html", vec!["--detection", &detection]),
         ("summary.md", vec!["--summary"]),
         ("decision.md", vec!["--decision"]),
     ] {

@@ -55,7 +55,8 @@ impl Cell {
         );
         let catalogue = catalogue().with_workload(HoldOnly);
         let scenario = parse("yardstick", "yardstick.toml", &text, &catalogue.vocabulary());
-        let plan = scenario.unwrap_or_else(|mistakes| panic!("{}", mistakes.render(false))).plan("redis", 0);
+        let plan =
+            scenario.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false))).plan("redis", 0);
         Cell { plan, catalogue }
     }
 

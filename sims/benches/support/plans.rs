@@ -18,7 +18,7 @@ impl Plans {
     pub fn new() -> Plans {
         let catalogue = catalogue();
         let scenario = parse("two-owners", "two-owners.toml", TEXT, &catalogue.vocabulary());
-        let scenario = scenario.unwrap_or_else(|mistakes| panic!("{}", mistakes.render(false)));
+        let scenario = scenario.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false)));
         Plans { catalogue, scenario }
     }
 

@@ -26,7 +26,7 @@ pub struct Tiny {
     catalogue: Catalogue,
     scenario: Scenario,
     rules: Arc<Rules>,
-    spare: RunBuffers,
+    buffers: RunBuffers,
     seed: u64,
 }
 
@@ -34,10 +34,10 @@ impl Tiny {
     pub fn new() -> Tiny {
         let catalogue = catalogue();
         let scenario = parse("tiny", "tiny.toml", TEXT, &catalogue.vocabulary());
-        let scenario = scenario.unwrap_or_else(|mistakes| panic!("{}", mistakes.render(false)));
+        let scenario = scenario.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false)));
         let descriptor = scenario.variants[0].descriptor;
         let rules = Arc::new(Rules::of(&descriptor, &scenario.plan("redis", 0)));
-        Tiny { catalogue, scenario, rules, spare: RunBuffers::default(), seed: 0 }
+        Tiny { catalogue, scenario, rules, buffers: RunBuffers::default(), seed: 0 }
     }
 
     /// Draws a plan, runs and judges it, and returns the number of delivered messages.
@@ -46,7 +46,7 @@ impl Tiny {
         let plan = Arc::new(self.scenario.plan("redis", self.seed));
         let system = self.catalogue.system("redis").expect("it ships");
         let workload = self.catalogue.workload("register").expect("it ships");
-        let stage = Topology::of(self.rules.clone(), &plan);
-        run_on(&stage, &mut self.spare, &plan, system, workload, RunOptions::default()).messages
+        let topology = Topology::of(self.rules.clone(), &plan);
+        run_on(&topology, &mut self.buffers, &plan, system, workload, RunOptions::default()).messages
     }
 }

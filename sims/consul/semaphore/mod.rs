@@ -15,7 +15,7 @@ use fencepost_model::{ClaimContext, Descriptor, SettingValue, Span, ToleranceCon
 const HOLDERS: &str = ".lock";
 
 pub(crate) fn system() -> SystemParts {
-    let sheet = Descriptor {
+    let descriptor = Descriptor {
         name: "consul-semaphore",
         about: "the semaphore of Consul's Go client: a list of sessions in one key, changed by compare-and-swap",
         libraries: |_| &["`api.Semaphore` of Consul's Go client", "`consul lock -n`"],
@@ -34,7 +34,7 @@ pub(crate) fn system() -> SystemParts {
         ..DESCRIPTOR
     };
     SystemParts {
-        sheet,
+        descriptor,
         server: |plan, index| {
             Box::new(LogServer::new(
                 ConsulSettings::of_plan(plan).log(),

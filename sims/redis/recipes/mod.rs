@@ -44,7 +44,7 @@ settings! {
 }
 
 pub(crate) fn semaphore() -> SystemParts {
-    let sheet = Descriptor {
+    let descriptor = Descriptor {
         name: "redis-semaphore",
         about: "a semaphore on Redis, in the style of Redisson: each permit has a name and a lease",
         not_modelled: "several permits in one call, waiting for a message; permits expire by the server's \
@@ -55,11 +55,11 @@ pub(crate) fn semaphore() -> SystemParts {
         claims: |context| semaphore_claims((mutex(context.settings).claims)(context)),
         ..DESCRIPTOR
     };
-    recipe(sheet, |client| lock::boxed(Some(permits(&client.plan.variant.settings)), client))
+    recipe(descriptor, |client| lock::boxed(Some(permits(&client.plan.variant.settings)), client))
 }
 
 pub(crate) fn read_write() -> SystemParts {
-    let sheet = Descriptor {
+    let descriptor = Descriptor {
         name: "redis-rwlock",
         about: "a read-write lock on Redis, in the style of Redisson: each reader has a lease of its own",
         not_modelled: "re-entry, waiting for a message",
@@ -72,7 +72,7 @@ pub(crate) fn read_write() -> SystemParts {
         claims: read_write_claims,
         ..DESCRIPTOR
     };
-    recipe(sheet, |client| lock::boxed(None, client))
+    recipe(descriptor, |client| lock::boxed(None, client))
 }
 
 /// Returns the settings with `ttl` lowered to `short-ttl`, because the lock's guarantees depend on the
@@ -102,17 +102,17 @@ fn mutex(settings: &Settings) -> Descriptor {
 }
 
 /// Adds the servers, settings and limits of the mutex to a recipe's own data sheet.
-fn recipe(sheet: Descriptor, lock: fn(ClientContext) -> Rc<dyn AnyLock>) -> SystemParts {
-    let own = [sheet.settings, ReplicaCount::SPECS].concat();
+fn recipe(descriptor: Descriptor, lock: fn(ClientContext) -> Rc<dyn AnyLock>) -> SystemParts {
+    let own = [descriptor.settings, ReplicaCount::SPECS].concat();
     SystemParts {
-        sheet: Descriptor {
+        descriptor: Descriptor {
             libraries: |_| &[],
             settings: settings_with(&own, &redis_failover::DESCRIPTOR, LEFT_OUT),
             roles: redis_failover::DESCRIPTOR.roles,
             machines: |settings| (mutex(settings).machines)(settings),
             bounds: |settings| (mutex(settings).bounds)(settings),
             tolerances: |around| (mutex(around.context.settings).tolerances)(around),
-            ..sheet
+            ..descriptor
         },
         server: |plan, index| {
             if has_replicas(&plan.variant.settings) {

@@ -25,7 +25,7 @@ defects! {
 }
 
 pub(crate) fn semaphore() -> SystemParts {
-    let sheet = Descriptor {
+    let descriptor = Descriptor {
         name: "zookeeper-semaphore",
         about: "Curator's semaphore on ZooKeeper: an ephemeral node for each permit, created under a mutex",
         not_modelled: "followers that serve clients, several permits in one call, a number of permits that changes",
@@ -42,7 +42,7 @@ pub(crate) fn semaphore() -> SystemParts {
         ..DESCRIPTOR
     };
     SystemParts {
-        sheet,
+        descriptor,
         server,
         lock: |client| SharedLock::boxed(Some(permits(&client.plan.variant.settings)), client),
         projection: |plan, cast| {
@@ -54,7 +54,7 @@ pub(crate) fn semaphore() -> SystemParts {
 }
 
 pub(crate) fn read_write() -> SystemParts {
-    let sheet = Descriptor {
+    let descriptor = Descriptor {
         name: "zookeeper-rwlock",
         about: "Curator's read-write lock on ZooKeeper: one queue, in which a reader waits only for the writers before it",
         not_modelled: "followers that serve clients, re-entry",
@@ -66,7 +66,7 @@ pub(crate) fn read_write() -> SystemParts {
         ..DESCRIPTOR
     };
     SystemParts {
-        sheet,
+        descriptor,
         server,
         lock: |client| SharedLock::boxed(None, client),
         projection: |_, cast| {

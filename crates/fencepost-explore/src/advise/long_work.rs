@@ -36,7 +36,7 @@ impl LongWork {
 }
 
 /// A suggested lease exceeds the duration of the work by `1 / SPARE` of that duration.
-const SPARE: u64 = 4;
+const SLACK: u64 = 4;
 
 /// Checks whether the work outlives its lease. `None` if it does not.
 pub(crate) fn long_work(study: &Study<'_>) -> Result<Option<LongWork>, String> {
@@ -75,10 +75,10 @@ fn cures(advice: &Advice, hold: Span) -> Vec<SuggestedChange> {
             cures.push(SuggestedChange { option: spec.name.to_owned(), now, then });
         }
     }
-    let spare = hold + Span(hold.0 / SPARE);
+    let slack = hold + Span(hold.0 / SLACK);
     cures.extend(least_change(&knobs(advice), |name, value| {
         with_option(advice, name, SettingValue::Span(value))
-            .is_some_and(|settings| outlasts(&settings, spare))
+            .is_some_and(|settings| outlasts(&settings, slack))
     }));
     cures
 }

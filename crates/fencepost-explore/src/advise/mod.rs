@@ -80,7 +80,7 @@ pub struct HazardResult {
     /// The number of points in the fault-free run at which the hazard was injected.
     pub placements: usize,
     /// The property that breaks first, and a run that shows it.
-    pub witness: Option<(&'static str, FailingRun)>,
+    pub failing_run: Option<(&'static str, FailingRun)>,
     /// The change of an option that restores the wanted headroom.
     pub remedy: Option<Remedy>,
 }

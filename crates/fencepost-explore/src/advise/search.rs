@@ -171,7 +171,7 @@ fn threshold<W>(
 ) -> Result<(MeasuredTolerance, Option<W>), String> {
     let mut safe = 0;
     for amount in amounts {
-        let Some(mut witness) = harm_at(*amount)? else {
+        let Some(mut failing_run) = harm_at(*amount)? else {
             safe = *amount;
             continue;
         };
@@ -179,11 +179,11 @@ fn threshold<W>(
         while breaks - safe > resolution.max(1) {
             let middle = between(safe, breaks, resolution);
             match harm_at(middle)? {
-                Some(found) => (breaks, witness) = (middle, found),
+                Some(found) => (breaks, failing_run) = (middle, found),
                 None => safe = middle,
             }
         }
-        return Ok((MeasuredTolerance::UpTo { safe, breaks }, Some(witness)));
+        return Ok((MeasuredTolerance::UpTo { safe, breaks }, Some(failing_run)));
     }
     Ok((MeasuredTolerance::Everything { tried: safe }, None))
 }
@@ -200,8 +200,8 @@ mod tests {
     #[test]
     fn of_several_stretches_of_harm_the_first_counts() {
         let is_harmful = |amount| (13..20).contains(&amount) || amount >= 40;
-        let (measured, witness) = search(&[5, 15, 30, 60], is_harmful);
-        assert_eq!((measured, witness), (MeasuredTolerance::UpTo { safe: 12, breaks: 13 }, Some(13)));
+        let (measured, failing_run) = search(&[5, 15, 30, 60], is_harmful);
+        assert_eq!((measured, failing_run), (MeasuredTolerance::UpTo { safe: 12, breaks: 13 }, Some(13)));
     }
 
     #[test]

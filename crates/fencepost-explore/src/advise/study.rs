@@ -107,7 +107,7 @@ impl<'a> Study<'a> {
         let advice = advice.clone();
         let written = |advice: &Advice| {
             parse("advice", "advice.toml", &calm.text(advice), &catalogue.vocabulary())
-                .map_err(|mistakes| Refused::Mistakes(vec![mistakes]))
+                .map_err(|diagnostics| Refused::Diagnostics(vec![diagnostics]))
         };
         let scenario = written(&advice)?;
         let alone = on_one_member(&advice).map(|advice| written(&advice)).transpose()?;
@@ -165,7 +165,7 @@ impl<'a> Study<'a> {
             user_amount: yours,
             headroom: Headroom::NotTried,
             placements: 0,
-            witness: None,
+            failing_run: None,
             remedy: None,
         };
         let limit = row.formula.as_ref().map(|stand| stand.limit);
@@ -209,7 +209,7 @@ impl<'a> Study<'a> {
             row.measured = MeasuredTolerance::Within(amount(wait));
         }
         row.headroom = headroom(row.measured, limit, row.agreement, yours);
-        if hazard == Hazard::Death && row.witness.is_some() {
+        if hazard == Hazard::Death && row.failing_run.is_some() {
             row.headroom = Headroom::None;
         }
         Ok((row, runs))
@@ -222,7 +222,7 @@ impl<'a> Study<'a> {
             let (amounts, resolution) = self.amounts(row, *axis);
             let mut search = self.search(*axis)?;
             let found = search.tolerance(&amounts, resolution, &harm)?;
-            let (measured, witness) = match (found.0, limit_of(row)) {
+            let (measured, failing_run) = match (found.0, limit_of(row)) {
                 // Harm occurred within the calculated tolerance. Search again at a finer resolution to find
                 // the real threshold.
                 (MeasuredTolerance::UpTo { breaks, .. }, Some(limit)) if breaks <= limit => {
@@ -243,7 +243,7 @@ impl<'a> Study<'a> {
             is_partial |= search.is_partial;
             row.placements += search.placements;
             if row.measured == MeasuredTolerance::NotTried || measured.safe() < row.measured.safe() {
-                (row.measured, row.witness) = (measured, witness);
+                (row.measured, row.failing_run) = (measured, failing_run);
             }
         }
         Ok((runs, is_partial))
@@ -396,9 +396,10 @@ impl<'a> Study<'a> {
     }
 
     fn kill(&self, row: &mut HazardResult, harm: &'static [&'static str]) -> Result<u64, String> {
-        let TakeOver { placements, longest, witness, harm } = self.killed(harm)?;
+        let TakeOver { placements, longest, failing_run, harm } = self.killed(harm)?;
         row.placements = placements;
-        row.witness = harm.into_iter().next().or(witness.map(|witness| (property_name::PROGRESS, witness)));
+        row.failing_run =
+            harm.into_iter().next().or(failing_run.map(|failing_run| (property_name::PROGRESS, failing_run)));
         row.measured =
             longest.map_or(MeasuredTolerance::Never, |longest| MeasuredTolerance::Within(longest.0));
         Ok(placements as u64)

@@ -21,7 +21,7 @@ pub struct TakeOver {
     /// The longest time until the next grant; `None` if nobody got the lock in some run.
     pub longest: Option<Span>,
     /// A run in which nobody else got the lock, with its violation of `progress`.
-    pub witness: Option<FailingRun>,
+    pub failing_run: Option<FailingRun>,
     /// The properties that broke, each with the first run that shows it.
     pub harm: BTreeMap<&'static str, FailingRun>,
 }
@@ -52,7 +52,7 @@ pub(super) fn take_over(
 
 impl TakeOver {
     fn none() -> TakeOver {
-        TakeOver { placements: 0, longest: Some(Span::ZERO), witness: None, harm: BTreeMap::new() }
+        TakeOver { placements: 0, longest: Some(Span::ZERO), failing_run: None, harm: BTreeMap::new() }
     }
 
     /// Adds a run in which the client was killed.
@@ -60,9 +60,9 @@ impl TakeOver {
         self.placements += 1;
         for property in harm {
             if !self.harm.contains_key(property)
-                && let Some(witness) = broken(run, plan, property)
+                && let Some(failing_run) = broken(run, plan, property)
             {
-                self.harm.insert(property, witness);
+                self.harm.insert(property, failing_run);
             }
         }
         match waited(run, client) {
@@ -70,7 +70,8 @@ impl TakeOver {
             Waited::For(span) => self.longest = self.longest.map(|longest| longest.max(span)),
             Waited::InVain => {
                 self.longest = None;
-                self.witness = self.witness.take().or_else(|| broken(run, plan, property_name::PROGRESS));
+                self.failing_run =
+                    self.failing_run.take().or_else(|| broken(run, plan, property_name::PROGRESS));
             }
         }
     }
@@ -79,9 +80,9 @@ impl TakeOver {
     fn merge(mut self, later: TakeOver) -> TakeOver {
         self.placements += later.placements;
         self.longest = self.longest.zip(later.longest).map(|(one, other)| one.max(other));
-        self.witness = self.witness.or(later.witness);
-        for (property, witness) in later.harm {
-            self.harm.entry(property).or_insert(witness);
+        self.failing_run = self.failing_run.or(later.failing_run);
+        for (property, failing_run) in later.harm {
+            self.harm.entry(property).or_insert(failing_run);
         }
         self
     }

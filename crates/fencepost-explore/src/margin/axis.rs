@@ -169,7 +169,7 @@ impl Axis {
                     Fault::Kill { restart_after, .. } | Fault::PowerCut { restart_after, .. },
                 ) => *restart_after = Some(Span(value)),
                 (Axis::DelayBy | Axis::ReplicationLag, Fault::Delay { by, .. }) => *by = Span(value),
-                (Axis::DelayBy, Fault::Message { upset: PacketFault::Delay(by), .. }) => *by = Span(value),
+                (Axis::DelayBy, Fault::Message { effect: PacketFault::Delay(by), .. }) => *by = Span(value),
                 (Axis::DriftPpm, Fault::Drift { ppm, .. }) => *ppm = value as i32 * ppm.signum(),
                 (Axis::JumpBy, Fault::Jump { by, .. }) => *by = value as i64 * by.signum(),
                 _ => continue,

@@ -196,8 +196,8 @@ impl Scale<'_> {
         // For each property, keep the first failing run in list order, whichever thread ran it.
         let mut broken = Broken::new();
         for part in parts {
-            part.broken.into_iter().for_each(|(property, witness)| {
-                broken.entry(property).or_insert(witness);
+            part.broken.into_iter().for_each(|(property, failing_run)| {
+                broken.entry(property).or_insert(failing_run);
             });
         }
         Ok(broken)
@@ -257,7 +257,7 @@ pub(crate) fn try_all(
     stop: &StopFlag,
 ) -> Result<TriedPlacements, String> {
     let (mut plan, mut broken, mut runs) = (calm.clone(), Broken::new(), 0);
-    let (stage, mut spare) = (field.topology(&Arc::new(calm.clone())), RunBuffers::default());
+    let (topology, mut buffers) = (field.topology(&Arc::new(calm.clone())), RunBuffers::default());
     for faults in placements {
         if stop.is_raised() || enough.iter().any(|property| broken.contains_key(property)) {
             break;
@@ -266,7 +266,7 @@ pub(crate) fn try_all(
         plan.faults = faults.clone();
         let shared = Arc::new(plan);
         let mut findings = SearchFindings::default();
-        findings.count(&shared, field.run_on(&stage, &mut spare, &shared), field);
+        findings.count(&shared, field.run_on(&topology, &mut buffers, &shared), field);
         if let Some(crash) = findings.first_crash {
             return Err(crash.message);
         }

@@ -12,7 +12,7 @@ pub struct PropertyThreshold {
     pub property: &'static str,
     pub shape: ThresholdPattern,
     /// The run that shows the violation closest to the safe values.
-    pub witness: Option<FailingRun>,
+    pub failing_run: Option<FailingRun>,
     /// The tolerance that the claims state.
     pub formula: ClaimedTolerance,
 }
@@ -77,13 +77,13 @@ fn edge(scale: &mut Scale<'_>, grid: &[u64], property: &'static str) -> Result<P
             first
         }
     };
-    let witness = match shown {
+    let failing_run = match shown {
         Some(value) => scale.broken_at(value)?.get(property).cloned(),
         None => None,
     };
     let shape = if scale.placements == 0 { ThresholdPattern::Untried } else { shape };
     let formula = scale.formula(property);
-    Ok(PropertyThreshold { property, shape, witness, formula })
+    Ok(PropertyThreshold { property, shape, failing_run, formula })
 }
 
 /// Finds the values between which the verdict changes. `breaks` says whether a value breaks the

@@ -13,7 +13,7 @@ pub(super) fn size_of(fault: &Fault) -> Option<u64> {
         | Fault::Loss { hold, .. }
         | Fault::Duplicate { hold, .. } => hold.0,
         Fault::Delay { by, .. } | Fault::Reorder { by, .. } => by.0,
-        Fault::Message { upset: PacketFault::Delay(by), .. } => by.0,
+        Fault::Message { effect: PacketFault::Delay(by), .. } => by.0,
         Fault::Skew { by, .. } | Fault::Jump { by, .. } => by.unsigned_abs(),
         Fault::Drift { ppm, .. } => u64::from(ppm.unsigned_abs()),
         _ => return None,
@@ -32,7 +32,7 @@ pub(super) fn resized(fault: &Fault, size: u64) -> Fault {
         | Fault::Loss { hold, .. }
         | Fault::Duplicate { hold, .. } => *hold = Span(size),
         Fault::Delay { by, .. } | Fault::Reorder { by, .. } => *by = Span(size),
-        Fault::Message { upset: PacketFault::Delay(by), .. } => *by = Span(size),
+        Fault::Message { effect: PacketFault::Delay(by), .. } => *by = Span(size),
         Fault::Skew { by, .. } | Fault::Jump { by, .. } => *by = size as i64 * by.signum(),
         Fault::Drift { ppm, .. } => *ppm = size as i32 * ppm.signum(),
         _ => {}

@@ -62,7 +62,7 @@ impl<'a> Contention<'a> {
     ) -> Result<Contention<'a>, ReplayError> {
         let text = text(advice, calm, count);
         let scenario = parse("crowd", "crowd.toml", &text, &catalogue.vocabulary())
-            .map_err(|mistakes| Refused::Mistakes(vec![mistakes]))?;
+            .map_err(|diagnostics| Refused::Diagnostics(vec![diagnostics]))?;
         Ok(Contention { catalogue, scenario, variant: advice.variant.name.clone(), options })
     }
 
@@ -128,7 +128,7 @@ fn is_done(kind: &EventKind) -> bool {
 
 /// The transport and the faults for messages to the resource and the provider. Transactions need a
 /// stream, on which nothing is lost or duplicated.
-fn upsets(variant: &Variant, some: Span, length: Span) -> (&'static str, String) {
+fn packet_faults(variant: &Variant, some: Span, length: Span) -> (&'static str, String) {
     if variant.commit.is_transaction() {
         return ("stream", String::new());
     }
@@ -152,7 +152,7 @@ fn text(advice: &Advice, calm: &BaselineFigures, count: u32) -> String {
     let longest = advice.environment.pause.as_ref().map_or(hold, |pause| pause.max.max(hold));
     let pause = longest.min(Span(length.0 / 2));
     let gives_up = (calm.round_trip.saturating_mul(4)).max(Span::from_millis(50));
-    let (transport, upsets) = upsets(&advice.variant, some, length);
+    let (transport, packet_faults) = packet_faults(&advice.variant, some, length);
     format!(
         "title = \"A crowd\"\n\
          about = \"Clients contend; they stop, and what they send to the resource is lost, doubled and late.\"\n\
@@ -163,7 +163,7 @@ fn text(advice: &Advice, calm: &BaselineFigures, count: u32) -> String {
          transport = \"{transport}\"\n{lock}\n\
          [[fault]]\nevery = {{ min = \"{some}\", max = \"{hold}\" }}\n\
          pause = {{ who = \"client\", hold = {{ min = \"{some}\", max = \"{pause}\" }} }}\n\
-         {upsets}",
+         {packet_faults}",
         latency = calm.latency(advice),
         obeys = advice.obeys_deadline,
         lock = lock(advice),

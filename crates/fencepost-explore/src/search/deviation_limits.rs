@@ -14,7 +14,7 @@ pub(super) struct DeviationLimits<'a> {
     scratch: Plan,
     /// Cache for `shaped`: each fault with its capped form, or `None` if the claims forbid it.
     shapes: Vec<(Fault, Option<Fault>)>,
-    /// Cache for `has_room`: each fault, and whether the claims allow it in addition to the others.
+    /// Cache for `allows`: each fault, and whether the claims allow it in addition to the others.
     fits: Vec<(Fault, bool)>,
 }
 
@@ -43,7 +43,7 @@ impl<'a> DeviationLimits<'a> {
 
     /// Whether the lock's claims still allow the last of `faults` on top of the preceding ones. Those must be
     /// the same in every call, because results are cached.
-    pub fn has_room(&mut self, faults: &[PlannedFault]) -> bool {
+    pub fn allows(&mut self, faults: &[PlannedFault]) -> bool {
         let (Some(within), Some(last)) = (self.within, faults.last()) else { return true };
         if let Some((_, fits)) = self.fits.iter().find(|(known, _)| are_alike(known, &last.what)) {
             return *fits;
@@ -59,7 +59,7 @@ impl<'a> DeviationLimits<'a> {
 /// Whether two faults are equal, apart from which message they hit.
 fn are_alike(one: &Fault, other: &Fault) -> bool {
     match (one, other) {
-        (Fault::Message { upset: one, .. }, Fault::Message { upset: other, .. }) => one == other,
+        (Fault::Message { effect: one, .. }, Fault::Message { effect: other, .. }) => one == other,
         _ => one == other,
     }
 }
@@ -67,8 +67,8 @@ fn are_alike(one: &Fault, other: &Fault) -> bool {
 /// The fault `what` with the size of `like`.
 fn of_size(what: Fault, like: Fault) -> Fault {
     match (what, like) {
-        (Fault::Message { kind, nth, client, .. }, Fault::Message { upset, .. }) => {
-            Fault::Message { kind, nth, client, upset }
+        (Fault::Message { kind, nth, client, .. }, Fault::Message { effect, .. }) => {
+            Fault::Message { kind, nth, client, effect }
         }
         (_, like) => like,
     }

@@ -176,9 +176,9 @@ impl Menu {
 
     fn of_message(&self, place: &Named<'_>, choices: &mut Vec<(Deviation, PlannedFault)>) {
         let FaultPlaceKind::Sent { label, is_datagram, next_timer, .. } = place.place.what else { return };
-        let mut add = |deviation, upset| {
+        let mut add = |deviation, effect| {
             let (kind, client) = (label.to_owned(), place.client.map(str::to_owned));
-            let what = Fault::Message { kind, nth: place.nth, client, upset };
+            let what = Fault::Message { kind, nth: place.nth, client, effect };
             let fault = PlannedFault { name: String::new(), place: Placement::WithMessage, what };
             choices.push((deviation, fault));
         };

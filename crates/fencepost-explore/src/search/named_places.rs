@@ -238,12 +238,12 @@ impl<'a> NamedPlaces<'a> {
         self
     }
 
-    /// One fault per message, which applies `upset` to that message. Repeated heartbeats are skipped.
-    pub fn messages(&self, upset: PacketFault) -> impl Iterator<Item = Fault> + '_ {
+    /// One fault per message, which applies `effect` to that message. Repeated heartbeats are skipped.
+    pub fn messages(&self, effect: PacketFault) -> impl Iterator<Item = Fault> + '_ {
         self.0.iter().filter(|place| !place.is_repeated).filter_map(move |place| {
             let FaultPlaceKind::Sent { label, .. } = place.place.what else { return None };
             let (kind, client) = (label.to_owned(), place.client.map(str::to_owned));
-            Some(Fault::Message { kind, nth: place.nth, client, upset })
+            Some(Fault::Message { kind, nth: place.nth, client, effect })
         })
     }
 }

@@ -62,7 +62,7 @@ pub struct SystematicStrategy {
     horizon: fencepost_model::Span,
     /// The fault-free plan.
     calm: Plan,
-    stage: Topology,
+    topology: Topology,
     first: Level,
     /// The limits set by the claims, if the search has to stay inside them.
     within: Option<ClaimLimits>,
@@ -99,15 +99,15 @@ impl SystematicStrategy {
         let calm = field.fault_free_plan(options.seed);
         let within = field.scenario.within_claims.then(|| ClaimLimits::of(&field.variant, &calm.workload));
         let plan = Arc::new(calm.clone());
-        let mut room = DeviationLimits::in_plan(within.as_ref(), &plan);
-        let level = Level::of(&field.run(&plan, true)?, (&menu, &options), &mut room, 0..usize::MAX);
-        let (horizon, stage) = (calm.length, field.topology(&plan));
+        let mut limits = DeviationLimits::in_plan(within.as_ref(), &plan);
+        let level = Level::of(&field.run(&plan, true)?, (&menu, &options), &mut limits, 0..usize::MAX);
+        let (horizon, topology) = (calm.length, field.topology(&plan));
         Ok(SystematicStrategy {
             options,
             menu,
             horizon,
             calm,
-            stage,
+            topology,
             first: level,
             within,
             ends: OnceLock::new(),
@@ -140,12 +140,12 @@ impl SystematicStrategy {
         stop: &StopFlag,
         findings: &mut SearchFindings,
     ) -> Option<()> {
-        let (mut spare, plan) = (RunBuffers::default(), self.plan(steps));
+        let (mut buffers, plan) = (RunBuffers::default(), self.plan(steps));
         let last = steps.last().map(|step| (step.place, step.choice));
-        let (places, mut room) =
+        let (places, mut limits) =
             (last.map_or(0, |last| last.0)..end, DeviationLimits::in_plan(self.within.as_ref(), &plan));
-        let level = match field.places_on(&self.stage, &mut spare, &plan, FaultPlaceListing::Listed) {
-            Ok(result) => Level::of(&result, (&self.menu, &self.options), &mut room, places),
+        let level = match field.places_on(&self.topology, &mut buffers, &plan, FaultPlaceListing::Listed) {
+            Ok(result) => Level::of(&result, (&self.menu, &self.options), &mut limits, places),
             Err(message) => {
                 findings.count(&plan, Err(message), field);
                 return Some(());
@@ -158,7 +158,7 @@ impl SystematicStrategy {
             }
             let steps = [steps, &[&step]].concat();
             let mut faults = faults_of(&steps);
-            if !room.has_room(&faults) {
+            if !limits.allows(&faults) {
                 findings.outside += 1;
             } else if more > 1 {
                 self.deepen(field, &steps, usize::MAX, more - 1, stop, findings)?;
@@ -166,20 +166,20 @@ impl SystematicStrategy {
                 branches.push(Branch { step: step.at.0, passed: step.at.1, fault });
             }
         }
-        self.run_all(field, &mut spare, &plan, &branches, stop, findings)
+        self.run_all(field, &mut buffers, &plan, &branches, stop, findings)
     }
 
     /// Runs the plan with each of these faults added.
     fn run_all(
         &self,
         field: &SearchTarget<'_>,
-        spare: &mut RunBuffers,
+        buffers: &mut RunBuffers,
         trunk: &Arc<Plan>,
         branches: &[Branch],
         stop: &StopFlag,
         findings: &mut SearchFindings,
     ) -> Option<()> {
-        let results = field.run_branches(&self.stage, trunk, branches, || stop.is_raised());
+        let results = field.run_branches(&self.topology, trunk, branches, || stop.is_raised());
         for (index, branch) in branches.iter().enumerate() {
             if stop.is_raised() {
                 return None;
@@ -195,7 +195,7 @@ impl SystematicStrategy {
                 continue;
             }
             let plan = with_fault(trunk, &branch.fault);
-            let mut ran = field.run_on(&self.stage, spare, &plan);
+            let mut ran = field.run_on(&self.topology, buffers, &plan);
             if let (Some(branched), Ok(alone)) = (result, &ran)
                 && *branched != BranchResult::of(alone)
             {
@@ -211,10 +211,10 @@ impl SystematicStrategy {
     fn ends(&self, field: &SearchTarget<'_>) -> &[usize] {
         self.ends.get_or_init(|| {
             let mut met: BTreeSet<u64> = self.first.states.iter().copied().collect();
-            let mut spare = RunBuffers::default();
+            let mut buffers = RunBuffers::default();
             let end = |step: &Step| {
                 let plan = self.plan(&[step]);
-                let ran = field.places_on(&self.stage, &mut spare, &plan, FaultPlaceListing::WithStates);
+                let ran = field.places_on(&self.topology, &mut buffers, &plan, FaultPlaceListing::WithStates);
                 let Ok(result) = ran else { return usize::MAX };
                 for (place, passed) in result.places.iter().enumerate().skip(step.place + 1) {
                     if !met.insert(passed.state()) {
@@ -234,7 +234,7 @@ impl Level {
     fn of(
         result: &RunResult,
         (menu, options): (&Menu, &SystematicOptions),
-        room: &mut DeviationLimits<'_>,
+        limits: &mut DeviationLimits<'_>,
         places: Range<usize>,
     ) -> Level {
         let mut level = Level { steps: Vec::new(), places: 0, states: Vec::new(), outside: 0 };
@@ -247,7 +247,7 @@ impl Level {
             level.places += 1;
             let first = level.steps.len();
             for (choice, (_, fault)) in menu.at(named).into_iter().enumerate() {
-                match room.shaped(fault, options.deviations) {
+                match limits.shaped(fault, options.deviations) {
                     // Skip duplicates: the claims may cap different faults to the same size.
                     Some(fault) if level.steps[first..].iter().any(|step| step.fault == fault) => {}
                     Some(fault) => {
@@ -309,7 +309,7 @@ impl Strategy for SystematicStrategy {
             return Some(findings);
         };
         let Some(unit) = unit.checked_sub(self.chunks()) else {
-            let (from, mut spare) = (unit as usize * RUNS, RunBuffers::default());
+            let (from, mut buffers) = (unit as usize * RUNS, RunBuffers::default());
             for step in self.first.steps.iter().skip(from).take(RUNS) {
                 if stop.is_raised() {
                     return None;
@@ -318,7 +318,7 @@ impl Strategy for SystematicStrategy {
                     break;
                 }
                 let plan = self.plan(&[step]);
-                let ran = field.run_on(&self.stage, &mut spare, &plan);
+                let ran = field.run_on(&self.topology, &mut buffers, &plan);
                 findings.count(&plan, ran, field);
             }
             return Some(findings);

@@ -163,12 +163,12 @@ impl<'a> SearchTarget<'a> {
     /// Runs a plan on an existing topology, and reuses the memory of the previous run.
     pub fn run_on(
         &self,
-        stage: &Topology,
-        spare: &mut RunBuffers,
+        topology: &Topology,
+        buffers: &mut RunBuffers,
         plan: &Arc<Plan>,
     ) -> Result<RunResult, String> {
         let options = self.options(false);
-        self.watched(plan, || self.run_here(stage, spare, plan, options))
+        self.watched(plan, || self.run_here(topology, buffers, plan, options))
     }
 
     /// Runs plans that each add one fault to `trunk`, simulating their common prefix only once. Returns the
@@ -201,13 +201,13 @@ impl<'a> SearchTarget<'a> {
     /// Runs a plan only to list its injection points. Nothing is judged.
     pub fn places_on(
         &self,
-        stage: &Topology,
-        spare: &mut RunBuffers,
+        topology: &Topology,
+        buffers: &mut RunBuffers,
         plan: &Arc<Plan>,
         places: FaultPlaceListing,
     ) -> Result<RunResult, String> {
         let options = RunOptions { judge: false, compare: false, places, ..self.options(false) };
-        self.watched(plan, || self.run_here(stage, spare, plan, options))
+        self.watched(plan, || self.run_here(topology, buffers, plan, options))
     }
 
     fn options(&self, record: bool) -> RunOptions {
@@ -218,12 +218,12 @@ impl<'a> SearchTarget<'a> {
 
     fn run_here(
         &self,
-        stage: &Topology,
-        spare: &mut RunBuffers,
+        topology: &Topology,
+        buffers: &mut RunBuffers,
         plan: &Arc<Plan>,
         options: RunOptions,
     ) -> RunResult {
-        run_on(stage, spare, plan, self.system, self.workload, options)
+        run_on(topology, buffers, plan, self.system, self.workload, options)
     }
 
     fn watched(&self, plan: &Arc<Plan>, run: impl FnOnce() -> RunResult) -> Result<RunResult, String> {

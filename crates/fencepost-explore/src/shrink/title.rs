@@ -19,9 +19,9 @@ pub(super) fn title(faults: &[PlannedFault], property: &str) -> String {
 
 fn noun(fault: &Fault) -> String {
     match fault {
-        Fault::Message { kind, upset: PacketFault::Delay(_), .. } => format!("late {kind}"),
-        Fault::Message { kind, upset: PacketFault::Lose, .. } => format!("lost {kind}"),
-        Fault::Message { kind, upset: PacketFault::Duplicate, .. } => format!("duplicated {kind}"),
+        Fault::Message { kind, effect: PacketFault::Delay(_), .. } => format!("late {kind}"),
+        Fault::Message { kind, effect: PacketFault::Lose, .. } => format!("lost {kind}"),
+        Fault::Message { kind, effect: PacketFault::Duplicate, .. } => format!("duplicated {kind}"),
         Fault::Skew { .. } | Fault::Jump { .. } | Fault::Drift { .. } => format!("clock {}", fault.word()),
         Fault::Kill { .. } => "crash".to_owned(),
         Fault::Suspend { .. } => "suspended machine".to_owned(),

@@ -66,7 +66,7 @@ fn call(event: &HistoryEvent, invoked: Stamp, returned: Option<Stamp>) -> Call {
 }
 
 impl Call {
-    pub fn witnesses(&self) -> Vec<CitedEvent> {
+    pub fn cited_events(&self) -> Vec<CitedEvent> {
         let Call { who, action, token, .. } = *self;
         let asked = CitedEvent { stamp: self.invoked, who, action, phase: Phase::Invoke, token: None };
         let returned = self.returned.map(|stamp| CitedEvent { stamp, who, action, phase: Phase::Ok, token });

@@ -116,7 +116,7 @@ impl Placing<'_> {
     fn example(&self, key: ObjectId, place: usize) -> CounterExample {
         let before = self.last[usize::from(self.calls[place].action == Action::Release)];
         let calls = before.into_iter().chain([place]);
-        let mut events: Vec<_> = calls.flat_map(|place| self.calls[place].witnesses()).collect();
+        let mut events: Vec<_> = calls.flat_map(|place| self.calls[place].cited_events()).collect();
         events.sort_by_key(|event| event.stamp.n);
         CounterExample { key, story: ViolationKind::NoOrder, events }
     }

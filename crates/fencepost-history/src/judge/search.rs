@@ -96,7 +96,7 @@ pub(super) fn opinion(key: ObjectId, calls: &[Call], found: SearchResult, budget
         SearchResult::NoOrder(place) => HistoryVerdict::Violated(CounterExample {
             key,
             story: ViolationKind::NoOrder,
-            events: calls[place].witnesses(),
+            events: calls[place].cited_events(),
         }),
     }
 }

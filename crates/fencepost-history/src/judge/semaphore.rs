@@ -102,13 +102,13 @@ impl<F: FlawChoice> Semaphore<F> {
     fn acquired(&mut self, event: &HistoryEvent) {
         self.owners.of(event.who).permits += 1;
         self.out += 1;
-        let witness = CitedEvent::of(event);
-        self.holders.insert(event.who, witness);
+        let cited = CitedEvent::of(event);
+        self.holders.insert(event.who, cited);
         for peak in self.releasing.values_mut().filter(|peak| peak.count < self.out) {
-            (peak.count, peak.at) = (self.out, Some(witness));
+            (peak.count, peak.at) = (self.out, Some(cited));
         }
         if self.out > self.permits {
-            self.too_many(event, witness);
+            self.too_many(event, cited);
         }
     }
 

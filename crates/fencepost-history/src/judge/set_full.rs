@@ -53,22 +53,22 @@ impl SetFull {
 
     fn read<F: FlawChoice>(&mut self, event: &HistoryEvent, values: &[Atom]) {
         let seen: BTreeSet<Atom> = values.iter().copied().collect();
-        let witness = CitedEvent::of(event);
+        let cited = CitedEvent::of(event);
         if seen.len() < values.len() {
-            self.twice.get_or_insert(witness);
+            self.twice.get_or_insert(cited);
         }
         let asked = event.invoked.filter(|_| !F::has(Flaw::ReadsByReturn)).unwrap_or(event.stamp).n;
         for (value, element) in &mut self.elements {
             let text = if seen.contains(value) {
                 if !F::has(Flaw::KnownByAddOnly) {
-                    element.known.get_or_insert(witness);
+                    element.known.get_or_insert(cited);
                 }
                 &mut element.present
             } else {
                 &mut element.absent
             };
             if text.is_none_or(|(before, _)| before < asked) {
-                *text = Some((asked, witness));
+                *text = Some((asked, cited));
             }
         }
     }

@@ -65,8 +65,11 @@ fn reason(advice: &Advice, advised: &AdviceResult, change: &SuggestedChange) -> 
         effects.push(format!("it tolerates {}{doubt}", listed(&hazards, "and")));
     }
     let is_doubled = advice.headroom.is_none() && rows.iter().any(|row| new_tolerance(row).is_some());
-    let headroom =
-        if is_doubled { " The aim is twice your figure; `room = \"5s\"` sets another headroom." } else { "" };
+    let headroom = if is_doubled {
+        " The aim is twice your figure; `headroom = \"5s\"` sets another headroom."
+    } else {
+        ""
+    };
     format!("Now {now}. With the change, {}.{headroom}", effects.join(", and "))
 }
 

@@ -55,7 +55,7 @@ pub fn annotations(
     file: Option<&str>,
 ) -> String {
     let of = |undercut: &HeadroomLoss| {
-        let title = format!("room for {} falls", undercut.hazard);
+        let title = format!("headroom for {} falls", undercut.hazard);
         at_line("error", file, undercut.line, &title, &sentence(advice, old, undercut))
     };
     undercuts.iter().map(of).collect()

@@ -20,8 +20,8 @@ pub fn headline(advice: &Advice, advised: &AdviceResult) -> String {
             "Good enough for a cache: an entry may be computed twice, which wastes work but does no harm. For other data it is not safe: {why}"
         );
     }
-    let witness = advised.worst().and_then(|worst| worst.witness.as_ref());
-    let is_stuck = witness.is_some_and(|(property, _)| *property == property_name::PROGRESS);
+    let failing_run = advised.worst().and_then(|worst| worst.failing_run.as_ref());
+    let is_stuck = failing_run.is_some_and(|(property, _)| *property == property_name::PROGRESS);
     let is_outlived = advised.long_work.as_ref().is_some_and(|work| work.harm.is_some());
     let property = match use_case {
         _ if is_stuck && !is_outlived => property_name::PROGRESS,
@@ -29,7 +29,7 @@ pub fn headline(advice: &Advice, advised: &AdviceResult) -> String {
         UseCase::Pool => property_name::CAPACITY,
         _ => property_name::NO_LOST_UPDATE,
     };
-    if let Some(loss) = use_case.loss(property).filter(|_| witness.is_some() || is_outlived) {
+    if let Some(loss) = use_case.loss(property).filter(|_| failing_run.is_some() || is_outlived) {
         text += &format!(" You may then find that {}.", loss.sentence);
     }
     text + match use_case {
@@ -44,7 +44,8 @@ pub fn headline(advice: &Advice, advised: &AdviceResult) -> String {
 /// Whether the lock always becomes free again and all work gets done, even if it is done twice.
 fn only_wastes_work(advised: &AdviceResult) -> bool {
     let is_stuck = |row: &HazardResult| {
-        row.measured == MeasuredTolerance::Never || matches!(row.witness, Some((property_name::PROGRESS, _)))
+        row.measured == MeasuredTolerance::Never
+            || matches!(row.failing_run, Some((property_name::PROGRESS, _)))
     };
     !advised.rows.iter().any(is_stuck)
         && advised.long_work.as_ref().is_none_or(|work| work.is_harmless || work.does_harm() && !work.stops)
@@ -116,7 +117,8 @@ fn without_fault(advice: &Advice, advised: &AdviceResult) -> Option<String> {
 fn broken(worst: &HazardResult) -> String {
     let amount =
         worst.user_amount.map_or_else(String::new, |yours| format!(" of {}", value(worst.axis, yours)));
-    let is_stuck = worst.witness.as_ref().is_some_and(|(property, _)| *property == property_name::PROGRESS);
+    let is_stuck =
+        worst.failing_run.as_ref().is_some_and(|(property, _)| *property == property_name::PROGRESS);
     match (worst.hazard, worst.headroom) {
         (Hazard::Death, _) if worst.measured != MeasuredTolerance::Never => {
             "if a holder dies, the next one may repeat what it had already done outside.".to_owned()

@@ -178,7 +178,7 @@ fn notes(row: &HazardResult) -> Vec<String> {
         notes.push(format!("formula: {}{}", stand.arithmetic, outcome(row, stand.limit)));
     }
     notes.push(searched(row));
-    if let Some((property, _)) = &row.witness {
+    if let Some((property, _)) = &row.failing_run {
         notes.push(format!("then {property} breaks: {}", property_name::plain_description(property)));
     }
     notes
@@ -241,9 +241,9 @@ pub fn value(advice: &Advice, advised: &AdviceResult) -> Value {
                 _ => None,
             },
             "yours": row.user_amount,
-            "room": headroom(row),
+            "headroom": headroom(row),
             "agrees": !matches!(row.agreement, Agreement::TooStrong | Agreement::TooWeak),
-            "breaks": row.witness.as_ref().map(|(property, _)| property),
+            "breaks": row.failing_run.as_ref().map(|(property, _)| property),
             "placements": row.placements,
         })
     });

@@ -29,7 +29,7 @@ pub fn page(advice: &Advice, advised: &AdviceResult, beside: &PageExtras<'_>) ->
     let body = html! {
         main.story {
             (head(advice, advised, title))
-            (rooms(advised))
+            (headrooms(advised))
             (to_do(advice, advised))
             @if let Some((replayed, path)) = &beside.story { section #story {
                 h2 { "How it breaks" } (story(advised, replayed, path))
@@ -83,7 +83,7 @@ fn to_do(advice: &Advice, advised: &AdviceResult) -> Markup {
 }
 
 /// Draws one bar per hazard: the tolerance, with a mark at the amount that the user stated.
-fn rooms(advised: &AdviceResult) -> Markup {
+fn headrooms(advised: &AdviceResult) -> Markup {
     html! {
         div.scroll { table.stack {
             thead { tr {
@@ -187,7 +187,7 @@ fn swept(map: &ToleranceMap) -> Markup {
 }
 
 fn modelled(advice: &Advice, advised: &AdviceResult) -> Markup {
-    let sheet = &advice.variant.descriptor;
+    let descriptor = &advice.variant.descriptor;
     html! {
         p {
             "The lock and its servers are models, with your settings. This page is about these settings, not about \
@@ -196,7 +196,7 @@ fn modelled(advice: &Advice, advised: &AdviceResult) -> Markup {
             @for assumed in advised.calm.assumed.iter().chain(&read(advice)) { " " (figure::opening(assumed)) "." }
         }
         dl.words {
-            dt { (sheet.name) } dd { (figure::sentence(sheet.about)) " Left out: " (sheet.not_modelled) "." }
+            dt { (descriptor.name) } dd { (figure::sentence(descriptor.about)) " Left out: " (descriptor.not_modelled) "." }
             @if let Some(chosen) = &advice.variant.preset {
                 dt { (chosen.preset.name) }
                 dd {

@@ -2,7 +2,7 @@
 
 mod stored;
 
-pub use stored::{DetectionHead, DetectionResults, Tooth, ToothColumn};
+pub use stored::{DetectionHead, DetectionResults, StoredDefect, StoredStrategy};
 
 use crate::formatting::thousands;
 use fencepost_explore::detection::{DetectionMethod, DetectionResult};

@@ -1,4 +1,4 @@
-//! The table of planted defects as JSON Lines, as `fencepost teeth --format json` prints it.
+//! The table of planted defects as JSON Lines, as `fencepost detection --format json` prints it.
 
 use super::{DefectResult, StrategyResult};
 use serde::{Deserialize, Serialize};
@@ -8,10 +8,10 @@ use serde::{Deserialize, Serialize};
 pub struct DetectionResults {
     pub head: DetectionHead,
     /// One entry per defect.
-    pub defects: Vec<Tooth>,
+    pub defects: Vec<StoredDefect>,
 }
 
-/// The limits with which `fencepost teeth` searched for planted defects.
+/// The limits with which `fencepost detection` searched for planted defects.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct DetectionHead {
@@ -30,7 +30,7 @@ pub struct DetectionHead {
 /// Results for one defect.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub struct Tooth {
+pub struct StoredDefect {
     pub lock: String,
     pub defect: String,
     /// The scenario and variant with only this defect. `None` if there is none.
@@ -38,13 +38,13 @@ pub struct Tooth {
     /// Whether any strategy found the defect.
     pub caught: bool,
     /// One entry per strategy.
-    pub strategies: Vec<ToothColumn>,
+    pub strategies: Vec<StoredStrategy>,
 }
 
 /// Results of one strategy for one defect.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub struct ToothColumn {
+pub struct StoredStrategy {
     pub strategy: String,
     pub starts: u64,
     /// The number of searches that found the defect.
@@ -67,35 +67,37 @@ pub struct ToothColumn {
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", tag = "event")]
 enum Line {
-    Teeth(DetectionHead),
-    Tooth(Tooth),
+    #[serde(alias = "teeth")]
+    Detection(DetectionHead),
+    #[serde(alias = "tooth")]
+    Defect(StoredDefect),
 }
 
 impl DetectionResults {
-    /// Parses the output of `fencepost teeth --format json`. Errors name the 1-based line.
+    /// Parses the output of `fencepost detection --format json`. Errors name the 1-based line.
     pub fn read(text: &str) -> Result<DetectionResults, String> {
-        let mut teeth = DetectionResults::default();
+        let mut results = DetectionResults::default();
         for (number, line) in text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
             match serde_json::from_str(line).map_err(|error| format!("line {}: {error}", number + 1))? {
-                Line::Teeth(head) => teeth.head = head,
-                Line::Tooth(tooth) => teeth.defects.push(tooth),
+                Line::Detection(head) => results.head = head,
+                Line::Defect(bug) => results.defects.push(bug),
             }
         }
-        Ok(teeth)
+        Ok(results)
     }
 }
 
 impl DetectionHead {
     /// Formats the limits as one line of JSON, with a line break.
     pub fn line(&self) -> String {
-        line(&Line::Teeth(self.clone()))
+        line(&Line::Detection(self.clone()))
     }
 }
 
-impl Tooth {
+impl StoredDefect {
     /// Formats the defect's results as one line of JSON, with a line break.
     pub fn line(&self) -> String {
-        line(&Line::Tooth(self.clone()))
+        line(&Line::Defect(self.clone()))
     }
 }
 
@@ -103,25 +105,25 @@ fn line(line: &Line) -> String {
     serde_json::to_string(line).expect("a line has no maps with odd keys") + "\n"
 }
 
-impl From<&DefectResult> for Tooth {
-    fn from(row: &DefectResult) -> Tooth {
-        Tooth {
+impl From<&DefectResult> for StoredDefect {
+    fn from(row: &DefectResult) -> StoredDefect {
+        StoredDefect {
             lock: row.lock.to_owned(),
             defect: row.defect.to_owned(),
             place: row.place.clone(),
             caught: row.is_caught(),
-            strategies: row.columns.iter().map(ToothColumn::from).collect(),
+            strategies: row.columns.iter().map(StoredStrategy::from).collect(),
         }
     }
 }
 
-impl From<&StrategyResult> for ToothColumn {
-    fn from(column: &StrategyResult) -> ToothColumn {
+impl From<&StrategyResult> for StoredStrategy {
+    fn from(column: &StrategyResult) -> StoredStrategy {
         let median = column.median();
         let alarm = |(variant, property, run): &(String, &'static str, u64)| {
             (variant.clone(), (*property).to_owned(), *run)
         };
-        ToothColumn {
+        StoredStrategy {
             strategy: column.way.word().to_owned(),
             starts: column.bites.len() as u64,
             caught: column.caught() as u64,
@@ -147,7 +149,7 @@ mod tests {
             starts: 3,
             ..DetectionHead::default()
         };
-        let column = ToothColumn {
+        let column = StoredStrategy {
             strategy: "random".to_owned(),
             starts: 3,
             caught: 1,
@@ -158,16 +160,16 @@ mod tests {
             failed: None,
             false_alarms: vec![("twin".to_owned(), "fair".to_owned(), 2)],
         };
-        let tooth = Tooth {
+        let bug = StoredDefect {
             lock: "redis".to_owned(),
             defect: "a < b".to_owned(),
             place: None,
             caught: true,
             strategies: vec![column],
         };
-        let text = head.line() + &tooth.line();
-        assert_eq!(DetectionResults::read(&text), Ok(DetectionResults { head, defects: vec![tooth] }));
-        let wrong = DetectionResults::read("{\"event\":\"tooth\"}").expect_err("it lacks a lock");
+        let text = head.line() + &bug.line();
+        assert_eq!(DetectionResults::read(&text), Ok(DetectionResults { head, defects: vec![bug] }));
+        let wrong = DetectionResults::read("{\"event\":\"defect\"}").expect_err("it lacks a lock");
         assert!(wrong.starts_with("line 1: "), "{wrong}");
     }
 }

@@ -15,7 +15,7 @@ pub struct DataSheets {
     /// The claims, keyed by scenario and variant. Scenarios edited since the run are left out.
     claims: BTreeMap<(String, String), Vec<Claim>>,
     /// Whether the searches find planted defects; `None` if that was not tested.
-    teeth: Option<DetectionResults>,
+    detection: Option<DetectionResults>,
 }
 
 /// The part of a data sheet that pages show.
@@ -61,15 +61,15 @@ impl DataSheets {
         }
     }
 
-    /// Adds the results of `fencepost teeth`, which tests whether searches find planted defects.
+    /// Adds the results of `fencepost detection`, which tests whether searches find planted defects.
     #[must_use]
-    pub fn with_teeth(mut self, teeth: DetectionResults) -> DataSheets {
-        self.teeth = Some(teeth);
+    pub fn with_detection(mut self, detection: DetectionResults) -> DataSheets {
+        self.detection = Some(detection);
         self
     }
 
-    pub const fn teeth(&self) -> Option<&DetectionResults> {
-        self.teeth.as_ref()
+    pub const fn detection(&self) -> Option<&DetectionResults> {
+        self.detection.as_ref()
     }
 
     pub fn lock(&self, name: &str) -> Option<&DataSheet> {

@@ -380,13 +380,13 @@ fn what_got_worse_is_told() {
 /// The section on planted defects appears only if there are results, and says which defects were missed and
 /// why.
 #[test]
-fn teeth_are_told_where_there_are_any() {
-    assert!(!whole_page().contains("id=\"teeth\""));
+fn detection_results_are_shown_even_from_files_with_the_old_names() {
+    assert!(!whole_page().contains("id=\"detection\""));
     let text = r#"{"event":"teeth","version":"1","most-millis":60000,"most-runs":500,"twin-runs":20,"starts":3,"jobs":2}
 {"event":"tooth","lock":"<b>","defect":"a","place":"one/planted","caught":true,"strategies":[{"strategy":"random","starts":3,"caught":2,"property":"fair","median-runs":7,"median-millis":20,"most-runs":9,"failed":null,"false-alarms":[["twin","fair",4]]}]}
 {"event":"tooth","lock":"x","defect":"b","place":null,"caught":false,"strategies":[]}"#;
-    let teeth = crate::detection::DetectionResults::read(text).expect("it is right");
-    let page = page(&reading(), &DataSheets::default().with_teeth(teeth), None);
+    let detection = crate::detection::DetectionResults::read(text).expect("it is right");
+    let page = page(&reading(), &DataSheets::default().with_detection(detection), None);
     for message in [
         "<strong>1 of 2 were found</strong>, with 1 false alarm",
         "&lt;b&gt;",

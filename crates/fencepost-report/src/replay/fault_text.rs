@@ -99,14 +99,14 @@ pub(crate) fn what(fault: &Fault) -> String {
         Fault::Drift { ppm, hold, .. } => {
             Some(format!(" at {ppm:+} ppm{}", hold.map(lasting).unwrap_or_default()))
         }
-        Fault::Message { kind, nth, client, upset } => {
+        Fault::Message { kind, nth, client, effect } => {
             let whose = client.as_deref().map(|client| format!(" of {client}")).unwrap_or_default();
-            let upset = match upset {
+            let effect = match effect {
                 PacketFault::Delay(by) => format!("delayed by {}", seconds(*by)),
                 PacketFault::Lose => "lost".to_owned(),
                 PacketFault::Duplicate => "duplicated".to_owned(),
             };
-            Some(format!(" {kind} number {nth}{whose} {upset}"))
+            Some(format!(" {kind} number {nth}{whose} {effect}"))
         }
     };
     format!("{word}{at}{}", rest.unwrap_or_default())
@@ -184,7 +184,7 @@ mod tests {
                 "partition c2 from everybody for 3.000s",
             ),
             (
-                Fault::Message { kind: "write".to_owned(), nth: 2, client: None, upset: PacketFault::Lose },
+                Fault::Message { kind: "write".to_owned(), nth: 2, client: None, effect: PacketFault::Lose },
                 "message write number 2 lost",
             ),
         ] {

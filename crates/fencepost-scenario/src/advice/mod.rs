@@ -59,7 +59,7 @@ pub fn parse_advice(
     let use_case = crate::workload::workload_name("workload", &top, vocabulary, found)
         .and_then(|name| UseCase::of(&name));
     let obeys_deadline = top.flag("obeys-deadline", found).unwrap_or(false);
-    let headroom = top.span("room", found);
+    let headroom = top.span("headroom", found);
     let section = top.section("environment", &keys::ENVIRONMENT, found);
     let environment =
         section.map(|section| environment::environment(&section, logs, found)).unwrap_or_default();

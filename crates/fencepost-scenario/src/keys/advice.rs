@@ -41,7 +41,12 @@ pub const ADVICE: TableSpec = TableSpec {
             "false",
             "whether your code checks before each write that its lock has not expired, and stops if it has",
         ),
-        key("room", ANY_TIME, ABSENT, "headroom that you want beyond the largest value that you have seen"),
+        key(
+            "headroom",
+            ANY_TIME,
+            ABSENT,
+            "headroom that you want beyond the largest value that you have seen",
+        ),
         key("environment", Table(&ENVIRONMENT), ABSENT, "figures from your production environment"),
         key("floor", Table(&FLOOR), ABSENT, "tolerances that a change of settings must not reduce"),
     ],

@@ -91,7 +91,7 @@ fn delays(plan: &Plan, fault: &PlannedFault) -> bool {
     match &fault.what {
         Fault::Pause { who, .. } | Fault::Suspend { who, .. } => !is_client(plan, who),
         Fault::Partition { .. } | Fault::Delay { .. } | Fault::Reorder { .. } | Fault::Stall { .. } => true,
-        Fault::Message { upset: PacketFault::Delay(_), .. } => true,
+        Fault::Message { effect: PacketFault::Delay(_), .. } => true,
         _ => false,
     }
 }

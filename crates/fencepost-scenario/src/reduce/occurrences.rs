@@ -13,9 +13,9 @@ pub(super) fn leave_out(plan: &mut Plan, limits: &Limits) {
     };
     keep_first(Assumption::DurableNodes, |plan, fault| restarts(fault) && hits_server(plan, fault));
     keep_first(Assumption::SynchronousReplication, silences_primary);
-    keep_first(Assumption::SessionSurvives, |_, fault| restarts(fault) || is_upset(fault));
+    keep_first(Assumption::SessionSurvives, |_, fault| restarts(fault) || loses_or_duplicates(fault));
     keep_first(Assumption::NoEviction, |_, fault| matches!(fault, Fault::Evict { .. }));
-    keep_first(Assumption::NoLossOrDuplicate, |_, fault| is_upset(fault));
+    keep_first(Assumption::NoLossOrDuplicate, |_, fault| loses_or_duplicates(fault));
     // Remove all `hang` faults, because no lock states how long a hang it tolerates.
     retain(plan, |_, fault| !matches!(fault.what, Fault::Hang { .. }));
     if limits.has(Assumption::NoLossOrDuplicate) {
@@ -27,7 +27,7 @@ pub(super) fn leave_out(plan: &mut Plan, limits: &Limits) {
         // reconnect is unknown here.
         retain(plan, |plan, fault| {
             let comes_back = restarts(&fault.what) && hits_server(plan, &fault.what);
-            !comes_back && !is_upset(&fault.what)
+            !comes_back && !loses_or_duplicates(&fault.what)
         });
     }
     if limits.has(Assumption::MajorityAlive) {
@@ -88,8 +88,8 @@ fn silences_server(plan: &Plan, fault: &Fault) -> bool {
 
 /// Whether the fault loses or duplicates one message. If it was part of a stream, the connection
 /// breaks, and the client may repeat an operation that was already applied.
-fn is_upset(fault: &Fault) -> bool {
-    matches!(fault, Fault::Message { upset: PacketFault::Lose | PacketFault::Duplicate, .. })
+fn loses_or_duplicates(fault: &Fault) -> bool {
+    matches!(fault, Fault::Message { effect: PacketFault::Lose | PacketFault::Duplicate, .. })
 }
 
 /// Removes faults so that only a minority of the servers can become unreachable. Faults earlier in the plan

@@ -108,7 +108,7 @@ fn clip(fault: &mut Fault, part: Span, latency: Span, retransmit: Span) -> bool 
     match fault {
         Fault::Pause { hold, .. } | Fault::Suspend { hold, .. } => lower(hold, part),
         Fault::Delay { by, .. } | Fault::Reorder { by, .. } => lower(by, part),
-        Fault::Message { upset: PacketFault::Delay(by), .. } => lower(by, part),
+        Fault::Message { effect: PacketFault::Delay(by), .. } => lower(by, part),
         // A message that was cut off arrives with the sender's next retransmission, and the gap
         // between retransmissions doubles. So it can be late by twice the length of the partition.
         Fault::Partition { hold, .. } => {

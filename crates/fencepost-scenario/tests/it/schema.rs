@@ -133,7 +133,7 @@ fn advice_has_a_schema_of_its_own() {
         "lock = { preset = \"libary\" }\n".to_owned(),
         "lock = { preset = \"library\", expireAftr = \"5s\" }\n".to_owned(),
         file("rom = \"5s\""),
-        file("room = 5"),
+        file("headroom = 5"),
         environment("pause = \"4s\""),
         environment("unreachable = { p50 = \"4s\" }"),
         environment("unreachable = { p98 = \"4s\", max = \"5s\" }"),

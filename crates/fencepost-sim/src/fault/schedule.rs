@@ -60,7 +60,7 @@ fn disturbance(what: &Fault) -> Disturbance {
         | Fault::Hang { hold, background: true, .. } => hold,
         Fault::Delay { hold, by, .. } | Fault::Reorder { hold, by, .. } => hold + by,
         Fault::Stall { hold, slower, .. } => hold + slower.unwrap_or_default(),
-        Fault::Message { upset: PacketFault::Delay(by), .. } => by,
+        Fault::Message { effect: PacketFault::Delay(by), .. } => by,
         // A backward clock jump delays expiries, so it counts as active until the clock has caught up.
         Fault::Jump { by, .. } => Span(by.min(0).unsigned_abs()),
         _ => Span::ZERO,
@@ -113,10 +113,10 @@ impl WorldState {
         self.faults.states.push(FaultState { outcome, hit: None, until: Instant::START });
         match (&fault.place, &fault.what) {
             _ if lacking => {}
-            (_, Fault::Message { kind, nth, client, upset }) => {
+            (_, Fault::Message { kind, nth, client, effect }) => {
                 let client = client.as_ref().map(|name| self.process_named(name));
                 let (kind, left) = (kind.clone(), (*nth).max(1) - passed);
-                self.faults.messages.push(MessageFault { fault: index, kind, left, client, effect: *upset });
+                self.faults.messages.push(MessageFault { fault: index, kind, left, client, effect: *effect });
             }
             (_, Fault::Skew { who, .. }) => {
                 // The skew is already part of the initial clock offsets, so no clock has to be set here.

@@ -200,11 +200,11 @@ impl<'a> Asked<'a> {
     /// Writes the smallest run that shows the worst hazard to a file. `None` if no run shows one.
     fn story(&self, advised: &AdviceResult) -> Result<Option<PathBuf>, ReplayError> {
         let Some(row) = advised.worst() else { return Ok(None) };
-        let Some((property, witness)) = &row.witness else { return Ok(None) };
-        let signature = ViolationSignature::of(property, &witness.violation, &witness.cast);
+        let Some((property, failing_run)) = &row.failing_run else { return Ok(None) };
+        let signature = ViolationSignature::of(property, &failing_run.violation, &failing_run.cast);
         let (catalogue, scenario) = (self.catalogue, &advised.scenario);
         let smaller =
-            shrink_found(catalogue, scenario, &witness.plan, &signature, self.how.runtime, &self.stop)?;
+            shrink_found(catalogue, scenario, &failing_run.plan, &signature, self.how.runtime, &self.stop)?;
         let folder = self.args.folder.join("advice");
         fs::create_dir_all(&folder).map_err(|error| Refused::Bad {
             message: format!("the folder `{}` cannot be made: {error}", folder.display()),
@@ -266,7 +266,7 @@ pub(super) fn read(catalogue: &Catalogue, path: &Path) -> Result<Advice, Refused
         read.map(|_| log).map_err(|error| error.to_string())
     };
     parse_advice(&path.display().to_string(), &text, &catalogue.vocabulary(), &log)
-        .map_err(|mistakes| Refused::Mistakes(vec![mistakes]))
+        .map_err(|diagnostics| Refused::Diagnostics(vec![diagnostics]))
 }
 
 fn text_of(path: &Path) -> Result<String, Refused> {

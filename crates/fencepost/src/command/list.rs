@@ -53,21 +53,21 @@ fn scenarios(catalogue: &Catalogue, suite: Option<&str>) -> Result<String, Refus
     let loose = has_loose_files.then_some("");
     let mut shown: Vec<&str> = loose.into_iter().chain(folders).filter(|folder| !is_other(folder)).collect();
     shown.sort_by_key(|folder| *folder != CLASSICS);
-    let (mut text, mut mistakes) = (String::new(), Vec::new());
+    let (mut text, mut diagnostics) = (String::new(), Vec::new());
     for folder in shown {
         let mut rows = Vec::new();
         for source in index.sources().iter().filter(|source| source.folder == folder) {
             match read(catalogue, source) {
                 Ok(scenario) => rows.push((scenario.id, scenario.title)),
-                Err(Refused::Mistakes(found)) => mistakes.extend(found),
+                Err(Refused::Diagnostics(found)) => diagnostics.extend(found),
                 Err(other) => return Err(other),
             }
         }
         let name = if folder.is_empty() { "scenarios" } else { folder };
         text += &format!("{name}\n{}\n", table(rows.into_iter()));
     }
-    if !mistakes.is_empty() {
-        return Err(Refused::Mistakes(mistakes));
+    if !diagnostics.is_empty() {
+        return Err(Refused::Diagnostics(diagnostics));
     }
     if suite.is_none() {
         text += &format!("Other suites\n{}\n", table(OTHERS.iter().map(|(name, it)| (*name, *it))));
@@ -82,7 +82,7 @@ fn read(catalogue: &Catalogue, source: &ScenarioSource) -> Result<Scenario, Refu
         help: "check its permissions".to_owned(),
     })?;
     let scenario = parse(&source.id, &source.path, &content, &catalogue.vocabulary());
-    scenario.map_err(|mistakes| Refused::Mistakes(vec![mistakes]))
+    scenario.map_err(|diagnostics| Refused::Diagnostics(vec![diagnostics]))
 }
 
 fn runs() -> Result<String, Refused> {

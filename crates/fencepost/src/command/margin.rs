@@ -151,7 +151,7 @@ impl Asked<'_> {
 
     /// Writes the failing run whose value is closest to a safe one, and returns its path.
     fn write(&self, field: &SearchTarget<'_>, edge: &PropertyThreshold) -> Option<PathBuf> {
-        let witness = edge.witness.as_ref()?;
+        let failing_run = edge.failing_run.as_ref()?;
         let folder = self.args.folder.join("margin");
         let name = format!(
             "{}-{}-{}-{}",
@@ -161,10 +161,11 @@ impl Asked<'_> {
             edge.property
         );
         let (path, text) =
-            match ScenarioDraft::written(self.catalogue, field.scenario, &witness.plan, &[edge.property]) {
+            match ScenarioDraft::written(self.catalogue, field.scenario, &failing_run.plan, &[edge.property])
+            {
                 Some(text) => (folder.join(format!("{name}.toml")), text),
                 None => {
-                    let text = serde_json::to_string_pretty(&*witness.plan).expect("a plan is data");
+                    let text = serde_json::to_string_pretty(&*failing_run.plan).expect("a plan is data");
                     (folder.join(format!("{name}.json")), text)
                 }
             };

@@ -16,8 +16,8 @@ pub(crate) fn report(catalogue: &Catalogue, args: &ReportArgs) -> Result<(), Ref
     let against = args.against.as_deref().map(|run| LoadedRun::of(&find(Some(run))?));
     let against = against.transpose()?;
     let mut sheets = DataSheets::of(catalogue, &index(catalogue)?, &reading.head);
-    if let Some(path) = &args.teeth {
-        sheets = sheets.with_teeth(teeth(path)?);
+    if let Some(path) = &args.detection {
+        sheets = sheets.with_detection(detection(path)?);
     }
     if args.decision || args.summary {
         let text = match args.decision {
@@ -40,10 +40,10 @@ pub(crate) fn report(catalogue: &Catalogue, args: &ReportArgs) -> Result<(), Ref
     Ok(())
 }
 
-fn teeth(path: &Path) -> Result<DetectionResults, Refused> {
+fn detection(path: &Path) -> Result<DetectionResults, Refused> {
     let bad = |message: String| Refused::Bad {
-        message: format!("`{}` is not a result of `fencepost teeth`: {message}", path.display()),
-        help: "write one with `fencepost teeth --format json > FILE`".to_owned(),
+        message: format!("`{}` is not a result of `fencepost detection`: {message}", path.display()),
+        help: "write one with `fencepost detection --format json > FILE`".to_owned(),
     };
     let text = fs::read_to_string(path).map_err(|error| bad(error.to_string()))?;
     DetectionResults::read(&text).map_err(bad)

@@ -42,7 +42,7 @@ mod tests {
         for source in index.sources() {
             let text = source.read().expect("the file can be read");
             let scenario = parse(&source.id, &source.path, &text, &catalogue.vocabulary());
-            let scenario = scenario.unwrap_or_else(|mistakes| panic!("{mistakes}"));
+            let scenario = scenario.unwrap_or_else(|diagnostics| panic!("{diagnostics}"));
             for variant in &scenario.variants {
                 let plan = scenario.plan(&variant.name, 1);
                 assert_eq!(plan.case.to_string(), format!("{}/{}@1", scenario.id, variant.name));

@@ -214,7 +214,7 @@ impl Trial {
         let shipped = fencepost_catalogue::catalogue();
         let scenario = shipped.scenario(&index, &self.what)?;
         let scenario = scenario.with_external_lock(&self.external, &catalogue.vocabulary());
-        let scenario = scenario.map_err(|mistakes| Refused::Mistakes(vec![mistakes]))?;
+        let scenario = scenario.map_err(|diagnostics| Refused::Diagnostics(vec![diagnostics]))?;
         let (clients, owners) = scenario.clients_and_owners();
         let wanted = (self.clients.unwrap_or(clients), self.owners.unwrap_or(owners));
         scenario.with_clients(wanted.0, wanted.1).ok_or_else(|| {

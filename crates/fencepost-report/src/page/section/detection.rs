@@ -1,39 +1,39 @@
 //! Report section: how many planted defects the searches caught.
 
-use crate::detection::{DetectionResults, Tooth, ToothColumn};
+use crate::detection::{DetectionResults, StoredDefect, StoredStrategy};
 use crate::page::ReportContext;
 use crate::page::figure::{counted, list, thousands, time};
 use maud::{Markup, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
-    let teeth = report.sheets.teeth()?;
-    let (all, caught) = (teeth.defects.len(), teeth.defects.iter().filter(|tooth| tooth.caught).count());
-    let strategies: Vec<&str> = teeth
+    let results = report.sheets.detection()?;
+    let (all, caught) = (results.defects.len(), results.defects.iter().filter(|bug| bug.caught).count());
+    let strategies: Vec<&str> = results
         .defects
         .iter()
-        .map(|tooth| tooth.strategies.iter().map(|column| column.strategy.as_str()).collect())
+        .map(|bug| bug.strategies.iter().map(|column| column.strategy.as_str()).collect())
         .max_by_key(Vec::len)
         .unwrap_or_default();
     Some(html! {
         p {
             "Each lock has bugs that can be switched on. The search has to find them, and must not report anything \
              for the same "
-            "lock without the bug. " strong { (caught) " of " (all) " were found" } ", with " (alarms(teeth)) ". Each search "
-            "was started " (counted(teeth.head.starts, "time")) " on " (counted(teeth.head.jobs, "thread")) ", and gave up after "
-            (thousands(teeth.head.most_runs)) " runs or " (time(teeth.head.most_millis * 1_000)) "."
+            "lock without the bug. " strong { (caught) " of " (all) " were found" } ", with " (alarms(results)) ". Each search "
+            "was started " (counted(results.head.starts, "time")) " on " (counted(results.head.jobs, "thread")) ", and gave up after "
+            (thousands(results.head.most_runs)) " runs or " (time(results.head.most_millis * 1_000)) "."
         }
         div.scroll { table.stack {
             thead { tr {
                 th scope="col" { "lock" } th.words scope="col" { "bug" }
                 @for strategy in &strategies { th scope="col" { (strategy) } }
             } }
-            tbody { @for tooth in &teeth.defects { tr {
-                th scope="row" { (tooth.lock) }
-                td.words data-label="bug" { (tooth.defect) @if let Some(place) = &tooth.place { br; code { (place) } } }
-                @for strategy in &strategies { td data-label=(strategy) { (cell(tooth, strategy)) } }
+            tbody { @for bug in &results.defects { tr {
+                th scope="row" { (bug.lock) }
+                td.words data-label="bug" { (bug.defect) @if let Some(place) = &bug.place { br; code { (place) } } }
+                @for strategy in &strategies { td data-label=(strategy) { (cell(bug, strategy)) } }
             } } }
         } }
-        @let missed = missed(teeth);
+        @let missed = missed(results);
         @if !missed.is_empty() { p { strong.bad { "Not found: " } (list(&missed)) "." } }
         p.note {
             "Runs and times are medians. " em { "As written" } " runs a scenario as it is, " em { "random" } " chooses among "
@@ -42,8 +42,8 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     })
 }
 
-fn alarms(teeth: &DetectionResults) -> String {
-    let columns = teeth.defects.iter().flat_map(|tooth| &tooth.strategies);
+fn alarms(results: &DetectionResults) -> String {
+    let columns = results.defects.iter().flat_map(|bug| &bug.strategies);
     let alarms: usize = columns.map(|column| column.false_alarms.len()).sum();
     match alarms {
         0 => "no false alarm".to_owned(),
@@ -51,8 +51,8 @@ fn alarms(teeth: &DetectionResults) -> String {
     }
 }
 
-fn cell(tooth: &Tooth, strategy: &str) -> Markup {
-    let Some(column) = tooth.strategies.iter().find(|column| column.strategy == strategy) else {
+fn cell(bug: &StoredDefect, strategy: &str) -> Markup {
+    let Some(column) = bug.strategies.iter().find(|column| column.strategy == strategy) else {
         return html! { "–" };
     };
     html! {
@@ -63,7 +63,7 @@ fn cell(tooth: &Tooth, strategy: &str) -> Markup {
     }
 }
 
-fn caught(column: &ToothColumn) -> Markup {
+fn caught(column: &StoredStrategy) -> Markup {
     html! {
         @match (column.median_runs, column.median_millis, &column.property) {
             (Some(runs), Some(millis), Some(property)) => {
@@ -82,12 +82,12 @@ fn caught(column: &ToothColumn) -> Markup {
 }
 
 /// Lists the defects that no strategy caught, each with the reason.
-fn missed(teeth: &DetectionResults) -> Vec<String> {
-    let missed = teeth.defects.iter().filter(|tooth| !tooth.caught);
+fn missed(results: &DetectionResults) -> Vec<String> {
+    let missed = results.defects.iter().filter(|bug| !bug.caught);
     missed
-        .map(|tooth| {
-            let why = if tooth.place.is_some() { "within the budget" } else { "no scenario has it alone" };
-            format!("{} {} ({why})", tooth.lock, tooth.defect)
+        .map(|bug| {
+            let why = if bug.place.is_some() { "within the budget" } else { "no scenario has it alone" };
+            format!("{} {} ({why})", bug.lock, bug.defect)
         })
         .collect()
 }

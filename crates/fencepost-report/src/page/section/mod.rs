@@ -36,7 +36,7 @@ pub const SECTIONS: &[Section] = &[
     Section { anchor: "patterns", title: "Patterns and workloads", tell: patterns::render },
     Section { anchor: "unclear", title: "Open questions", tell: unclear::render },
     Section { anchor: "exercised", title: "Which faults were tried", tell: exercised::render },
-    Section { anchor: "teeth", title: "Does the search find known bugs?", tell: detection::render },
+    Section { anchor: "detection", title: "Does the search find known bugs?", tell: detection::render },
     Section { anchor: "comparison", title: "Costs without faults", tell: comparison::render },
     Section { anchor: "latency", title: "How long clients wait for the lock", tell: latency::render },
     Section { anchor: "deaths", title: "After a crash", tell: deaths::render },

@@ -12,7 +12,7 @@ lock = "redis"
 settings = { ttl = "2s", fencing = true }
 gate = "token"
 obeys-deadline = false
-room = "5s"
+headroom = "5s"
 
 [environment]
 pause = { p50 = "8ms", p99 = "210ms", max = "4.1s", over = "30d", count = 12000 }

@@ -9,6 +9,11 @@ const fn millis(millis: u64) -> Span {
 }
 
 #[test]
+fn the_old_name_of_headroom_is_still_read() {
+    assert_eq!(advice(&WHOLE.replace("headroom", "room")).headroom, Some(Span::from_secs(5)));
+}
+
+#[test]
 fn a_file_that_says_everything() {
     let advice = advice(WHOLE);
     assert_eq!(advice.title.as_deref(), Some("The lock on orders"));

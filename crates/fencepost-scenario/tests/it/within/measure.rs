@@ -62,7 +62,7 @@ pub fn longest_flight(plan: &Plan) -> u64 {
             Fault::Delay { by, hold, .. } | Fault::Reorder { by, hold, .. } => (by.0, hold.0),
             Fault::Partition { hold, .. } => (2 * (hold.0 + latency) + plan.network.retransmit.0, hold.0),
             Fault::Stall { slower, hold, .. } => (hold.0 + slower.map_or(0, |slower| slower.0), hold.0),
-            Fault::Message { upset: PacketFault::Delay(by), .. } => (by.0, 0),
+            Fault::Message { effect: PacketFault::Delay(by), .. } => (by.0, 0),
             Fault::Pause { who, hold } | Fault::Suspend { who, hold }
                 if is_server(who) || *who == Target::Named("resource".to_owned()) =>
             {

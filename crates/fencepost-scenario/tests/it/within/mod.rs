@@ -292,7 +292,7 @@ fn monotonic_clock_counts_suspension() {
 fn renewals_get_through() {
     let worst = |plan: &Plan| {
         let sure = count(plan, |fault| {
-            restarts(fault) || matches!(fault, Fault::Message { upset: PacketFault::Lose, .. })
+            restarts(fault) || matches!(fault, Fault::Message { effect: PacketFault::Lose, .. })
         });
         if sure > 0 {
             u64::MAX
@@ -338,12 +338,12 @@ fn no_eviction() {
 
 #[test]
 fn no_loss_or_duplicate() {
-    let upsets = |fault: &Fault| match fault {
+    let packet_faults = |fault: &Fault| match fault {
         Fault::Loss { .. } | Fault::Duplicate { .. } => true,
-        Fault::Message { upset, .. } => !matches!(upset, PacketFault::Delay(_)),
+        Fault::Message { effect, .. } => !matches!(effect, PacketFault::Delay(_)),
         _ => false,
     };
-    stays("doubled", |plan| count(plan, upsets), 0);
+    stays("doubled", |plan| count(plan, packet_faults), 0);
 }
 
 #[test]

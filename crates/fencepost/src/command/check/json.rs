@@ -38,7 +38,7 @@ pub(super) fn line(checked: &Checked) -> String {
 fn property(checked: &Checked, row: &PropertyVerdict) -> Value {
     let example = row.opinion.example();
     let events: Vec<Value> =
-        example.iter().flat_map(|example| &example.events).map(|event| witness(checked, event)).collect();
+        example.iter().flat_map(|example| &example.events).map(|event| cited(checked, event)).collect();
     json!({
         "property": row.property,
         "verdict": story::word(&row.opinion).to_lowercase(),
@@ -48,7 +48,7 @@ fn property(checked: &Checked, row: &PropertyVerdict) -> Value {
     })
 }
 
-fn witness(checked: &Checked, event: &CitedEvent) -> Value {
+fn cited(checked: &Checked, event: &CitedEvent) -> Value {
     json!({
         "line": event.stamp.line,
         "event": event.stamp.n,

@@ -22,7 +22,7 @@ mod tests {
     fn advice(text: &str) -> Advice {
         let no_logs = |name: &str| -> Result<Vec<u8>, String> { Err(format!("no log is called {name}")) };
         let vocabulary = crate::catalogue().vocabulary();
-        parse_advice(FILE, text, &vocabulary, &no_logs).unwrap_or_else(|mistakes| panic!("{mistakes}"))
+        parse_advice(FILE, text, &vocabulary, &no_logs).unwrap_or_else(|diagnostics| panic!("{diagnostics}"))
     }
 
     #[test]

@@ -92,7 +92,7 @@ fn write(
     let changed = accept(&text, changes);
     let changed = changed.map_err(|error| bad(format!("`{path}`: {error}"), "edit `[expect]` by hand"))?;
     let parsed = parse(id, path, &changed, &vocabulary);
-    let expect = parsed.map_err(|mistakes| Refused::Mistakes(vec![mistakes]))?.expect;
+    let expect = parsed.map_err(|diagnostics| Refused::Diagnostics(vec![diagnostics]))?.expect;
     let is_in = |change: &ExpectationChange| {
         let property = change.property.as_str();
         expect.may_violate(&change.variant, property) == (change.expected != NewExpectation::Held)

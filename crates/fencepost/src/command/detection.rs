@@ -1,4 +1,4 @@
-//! `fencepost teeth`: checks that the searches find all known defects.
+//! `fencepost detection`: checks that the searches find all known defects.
 
 use super::{Outcome, index};
 use crate::args::{Common, Format};
@@ -13,13 +13,13 @@ use fencepost_explore::search::SearchTarget;
 use fencepost_explore::threads;
 use fencepost_explore::{Catalogue, Exit, ReplayError, StopFlag};
 use fencepost_model::Span;
-use fencepost_report::detection::{DefectResult, DetectionHead, StrategyResult, Tooth, summary};
+use fencepost_report::detection::{DefectResult, DetectionHead, StoredDefect, StrategyResult, summary};
 use fencepost_sim::Runtime;
 use std::num::NonZero;
 use std::time::Duration;
 
 #[derive(Debug, Args)]
-pub(crate) struct TeethArgs {
+pub(crate) struct DetectionArgs {
     /// Test only this lock
     #[arg(long)]
     pub lock: Option<String>,
@@ -46,7 +46,7 @@ pub(crate) struct TeethArgs {
 }
 
 /// Returns [`Exit::Unexpected`] if a defect is not found, or if a variant without it fails.
-pub(crate) fn teeth(catalogue: &Catalogue, args: &TeethArgs, supervision: &Supervision) -> Outcome {
+pub(crate) fn detection(catalogue: &Catalogue, args: &DetectionArgs, supervision: &Supervision) -> Outcome {
     let (runtime, index) = (args.common.runtime()?, index(catalogue)?);
     let (stop, mut output, watch) = (supervision.stop_on_ctrl_c(), Output::stdout(), Stopwatch::start());
     let wanted = |name: &str, asked: &Option<String>| asked.as_deref().is_none_or(|asked| asked == name);
@@ -61,7 +61,7 @@ pub(crate) fn teeth(catalogue: &Catalogue, args: &TeethArgs, supervision: &Super
         let row = DefectTest { catalogue, args, planted: &planted, runtime, stop: &stop }.bite()?;
         match args.common.format {
             Format::Pretty => output.print(&row.describe()),
-            Format::Json => output.print_data(&Tooth::from(&row).line()),
+            Format::Json => output.print_data(&StoredDefect::from(&row).line()),
         }
         rows.push(row);
     }
@@ -78,7 +78,7 @@ pub(crate) fn teeth(catalogue: &Catalogue, args: &TeethArgs, supervision: &Super
 }
 
 /// The limits of the test, printed before its results.
-fn head(args: &TeethArgs) -> DetectionHead {
+fn head(args: &DetectionArgs) -> DetectionHead {
     DetectionHead {
         version: env!("CARGO_PKG_VERSION").to_owned(),
         most_millis: args.budget.0 / 1_000_000,
@@ -91,7 +91,7 @@ fn head(args: &TeethArgs) -> DetectionHead {
 
 struct DefectTest<'a> {
     catalogue: &'a Catalogue,
-    args: &'a TeethArgs,
+    args: &'a DetectionArgs,
     planted: &'a PlantedDefect,
     runtime: Runtime,
     stop: &'a StopFlag,
