@@ -506,7 +506,7 @@ fn the_worst_hazard_has_a_story() {
 fn what_would_help_is_confirmed() {
     let catalogue = fencepost::catalogue();
     let text = format!(
-        "lock = {{ preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }}\nroom = \"1s\"\n{ORDINARY}"
+        "lock = {{ preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }}\nheadroom = \"1s\"\n{ORDINARY}"
     );
     let advised = advised(&catalogue, &parse_file(&catalogue, &text));
     let pause = row(&advised, Hazard::Pause);

@@ -63,7 +63,8 @@ pub use event::{
     RowChange, StoreEvent, StoreValue, TenureEvent, TraceEvent, WorldEvent,
 };
 pub use fault::{
-    Direction, Fault, PacketFault, Placement, PlannedFault, Point, PointKind, Split, Target, Trigger,
+    Direction, DrawParameters, Fault, FaultEnd, FaultFacts, FaultImpact, FaultKind, FaultParameter,
+    FaultScope, PacketFault, Placement, PlannedFault, Point, PointKind, ShownAs, Split, Target, Trigger,
     TriggerEvent,
 };
 pub use finding::Finding;

@@ -93,16 +93,10 @@ struct Reader<'a> {
 impl Reader<'_> {
     /// Reads the name of a property and records its line.
     fn property(&mut self, variant: &str, word: &Word<'_>) -> Option<&'static str> {
-        let known = self.vocabulary.properties.iter().copied().find(|name| *name == word.text);
-        match known {
-            Some(_) => self.note(variant, word),
-            None => {
-                let valid = &self.vocabulary.properties;
-                let span = word.span.clone();
-                self.errors.add_unknown("unknown-property", span, word.text, valid, "the properties are");
-            }
-        }
-        known
+        let known =
+            word.among(&self.vocabulary.properties, "unknown-property", "the properties are", self.errors)?;
+        self.note(variant, word);
+        Some(known)
     }
 
     fn note(&mut self, variant: &str, word: &Word<'_>) {

@@ -1,179 +1,103 @@
 //! Reads the table of each kind of fault, such as `pause = { … }`.
 
 use crate::draft::FaultAction;
-use crate::keys::{self, KeyType, TableSpec};
-use crate::read;
+use crate::keys::{self, KeySpec};
+use crate::read::Word;
 use crate::section::Section;
 use crate::target::{TargetSpec, Targets};
-use crate::words::DIRECTIONS;
+use crate::times::SignedDistribution;
 use crate::{Diagnostics, MESSAGE_KINDS, target_rules};
-use fencepost_model::{Direction, Distribution, Fault, PacketFault, Split};
+use fencepost_model::{
+    Direction, Distribution, Fault, FaultKind, FaultParameter, FaultScope, PacketFault, Split,
+};
 use toml::de::DeValue;
-
-fn table(kind: &str) -> &'static TableSpec {
-    match keys::FAULT.key(kind).map(|key| key.takes) {
-        Some(KeyType::Table(table)) => table,
-        _ => unreachable!("`{kind}` is no kind of fault"),
-    }
-}
 
 pub(crate) fn what(
     fault: &Section<'_>,
-    kind: &'static str,
+    word: &'static str,
     targets: &Targets,
     datagrams: bool,
     errors: &mut Diagnostics,
 ) -> Option<FaultAction> {
     let before = errors.len();
-    let of_datagrams = matches!(kind, "loss" | "duplicate" | "reorder");
-    if of_datagrams && !targets.server_datagrams {
-        target_rules::check_transport(kind, fault.key_span(kind), datagrams, errors);
-    }
-    let section = fault.section(kind, table(kind), errors)?;
-    let mut reader = Reader { section, kind, targets, datagrams, errors };
-    let what = match kind {
-        "message" => reader.message(),
-        // Read every key, so that all errors are found. An invalid value has already been reported, so any
-        // placeholder will do.
-        _ => {
-            let who = reader.who();
-            // This fault only affects datagrams. The servers use them, but the target is not a server, so
-            // check that the workload uses them too.
-            if of_datagrams && targets.server_datagrams && !matches!(who, Some(TargetSpec::Part(_)) | None) {
-                target_rules::check_transport(kind, fault.key_span(kind), datagrams, reader.errors);
-            }
-            let what = reader.aimed(who.clone().unwrap_or(TargetSpec::AnyClient));
-            who.and(what)
+    let known = FaultKind::of(word).zip(keys::FAULT.key(word).and_then(KeySpec::table));
+    let (kind, table) = known.unwrap_or_else(|| unreachable!("`{word}` is no kind of fault"));
+    let mut reader =
+        Reader { section: fault.section(word, table, errors)?, kind, who: None, targets, errors };
+    let mut what = kind.blank();
+    for (key, parameter) in what.parameters_mut() {
+        if !table.key(key).is_some_and(KeySpec::is_required)
+            || reader.section.require(key, reader.errors).is_some()
+        {
+            reader.read(key, parameter);
         }
-    };
-    what.filter(|_| errors.len() == before)
+    }
+    let Reader { section, who, .. } = reader;
+    // Servers may use datagrams among themselves even if the workload does not.
+    let hits_datagram_server = targets.server_datagrams && matches!(who, Some(TargetSpec::Part(_)) | None);
+    if kind.facts().hits == FaultScope::DatagramUser && !hits_datagram_server {
+        target_rules::check_transport(word, fault.key_span(word), datagrams, errors);
+    }
+    if let Fault::Message { kind, effect: PacketFault::Duplicate, .. } = &what
+        && !kind.is_empty()
+    {
+        target_rules::check_doubled(kind, section.key_span("duplicate"), datagrams, errors);
+    }
+    (errors.len() == before).then_some(what)
 }
 
 struct Reader<'a, 'm> {
     section: Section<'a>,
-    kind: &'static str,
+    kind: FaultKind,
+    /// The fault's target, once it has been read and found valid.
+    who: Option<TargetSpec>,
     targets: &'m Targets,
-    datagrams: bool,
     errors: &'m mut Diagnostics,
 }
 
 impl Reader<'_, '_> {
-    fn aimed(&mut self, who: TargetSpec) -> Option<FaultAction> {
-        Some(match self.kind {
-            "kill" => Fault::Kill { who, restart_after: self.may("restart-after") },
-            "restart" => Fault::Restart { who },
-            "power-cut" => Fault::PowerCut { who, restart_after: self.may("restart-after") },
-            "pause" => Fault::Pause { who, hold: self.distribution("hold")? },
-            "suspend" => Fault::Suspend { who, hold: self.distribution("hold")? },
-            "hang" => {
-                let background = self.section.flag("background", self.errors).unwrap_or(false);
-                Fault::Hang { who, hold: self.distribution("hold")?, background }
+    /// Fills in one parameter. Leaves it blank if its key is absent, or if an error was reported.
+    fn read(
+        &mut self,
+        key: &str,
+        parameter: FaultParameter<'_, TargetSpec, Distribution, SignedDistribution>,
+    ) -> Option<()> {
+        let (section, errors) = (&self.section, &mut *self.errors);
+        match parameter {
+            FaultParameter::Who(who) => {
+                self.who = target_rules::aim(self.kind, &section.word(key, errors)?, self.targets, errors);
+                *who = self.who.clone()?;
             }
-            "partition" => {
-                let split = self.from(&who).map_or(Split::Isolate, Split::Between);
-                let direction = self.direction();
-                Fault::Partition { who, split, direction, hold: self.distribution("hold")? }
+            FaultParameter::Time(time) => *time = section.distribution(key, errors)?,
+            FaultParameter::OptionalTime(time) => *time = section.distribution(key, errors),
+            FaultParameter::Offset(by) => *by = section.signed(key, errors)?,
+            FaultParameter::Ppm(ppm) => *ppm = section.ppm(key, errors)? as i32,
+            FaultParameter::Rate(rate) => *rate = section.rate(key, errors)?,
+            FaultParameter::Flag(flag) => *flag = section.flag(key, errors)?,
+            FaultParameter::Nth(nth) => *nth = section.count(key, errors).unwrap_or(1) as u32,
+            FaultParameter::Direction(direction) => {
+                let word = section.word(key, errors)?;
+                *direction = word.one_of(Direction::ALL, "unknown-direction", "directions are", errors)?;
             }
-            "delay" | "reorder" => self.late(who)?,
-            "loss" | "duplicate" => self.share(who)?,
-            "skew" => Fault::Skew { who, by: self.section.need_signed("by", self.errors)? },
-            "jump" => Fault::Jump { who, by: self.section.need_signed("by", self.errors)? },
-            "drift" => {
-                let (ppm, hold) = (self.ppm(), self.may("hold"));
-                Fault::Drift { who, ppm: ppm?, hold }
+            FaultParameter::MessageKind(kind) => *kind = message_kind(&section.word(key, errors)?, errors)?,
+            FaultParameter::ClientName(name) => {
+                *name = self.targets.client(&section.word(key, errors)?, errors)
             }
-            "stall" => Fault::Stall { who, slower: self.may("slower"), hold: self.distribution("hold")? },
-            "evict" => Fault::Evict { who },
-            "cancel" => Fault::Cancel { who },
-            kind => unreachable!("the kind `{kind}` is listed and not read"),
-        })
+            FaultParameter::Split(split) => *split = Split::Between(self.peer(key)?),
+            FaultParameter::PacketFault(effect) => *effect = self.effect()?,
+        }
+        Some(())
     }
 
-    fn late(&mut self, who: TargetSpec) -> Option<FaultAction> {
-        let (by, direction, hold) = (self.distribution("by"), self.direction(), self.distribution("hold"));
-        let (by, hold) = (by?, hold?);
-        Some(match self.kind {
-            "reorder" => Fault::Reorder { who, by, direction, hold },
-            _ => Fault::Delay { who, by, direction, hold },
-        })
-    }
-
-    fn share(&mut self, who: TargetSpec) -> Option<FaultAction> {
-        let (rate, direction, hold) = (self.rate(), self.direction(), self.distribution("hold"));
-        let (rate, hold) = (rate?, hold?);
-        Some(match self.kind {
-            "loss" => Fault::Loss { who, rate, direction, hold },
-            _ => Fault::Duplicate { who, rate, direction, hold },
-        })
-    }
-
-    fn distribution(&mut self, key: &str) -> Option<Distribution> {
-        self.section.need_distribution(key, self.errors)
-    }
-
-    fn may(&mut self, key: &str) -> Option<Distribution> {
-        self.section.distribution(key, self.errors)
-    }
-
-    fn ppm(&mut self) -> Option<i32> {
-        self.section.require("ppm", self.errors)?;
-        i32::try_from(self.section.ppm("ppm", self.errors)?).ok()
-    }
-
-    fn rate(&mut self) -> Option<u32> {
-        self.section.require("rate", self.errors)?;
-        self.section.rate("rate", self.errors)
-    }
-
-    fn who(&mut self) -> Option<TargetSpec> {
-        let value = self.section.require("who", self.errors)?;
-        let word = read::word("who", value, self.errors)?;
-        target_rules::aim(self.kind, &word, self.targets, self.errors)
-    }
-
-    fn from(&mut self, who: &TargetSpec) -> Option<TargetSpec> {
-        let word = self.section.word("from", self.errors)?;
+    fn peer(&mut self, key: &str) -> Option<TargetSpec> {
+        let word = self.section.word(key, self.errors)?;
         let from = self.targets.who(&word, self.errors)?;
-        if from == *who && !matches!(who, TargetSpec::AnyClient | TargetSpec::Part(_)) {
+        if self.who.as_ref() == Some(&from) && !matches!(from, TargetSpec::AnyClient | TargetSpec::Part(_)) {
             let help = "name another target, or leave `from` out to cut it off from everybody";
-            let message = format!("`{}` cannot be cut off from itself", who.word());
+            let message = format!("`{}` cannot be cut off from itself", from.word());
             self.errors.add("self-partition", word.span, message, "the same as `who`", help);
         }
         Some(from)
-    }
-
-    fn direction(&mut self) -> Direction {
-        let Some(word) = self.section.word("direction", self.errors) else { return Direction::Both };
-        if let Some((_, direction)) = DIRECTIONS.iter().find(|(name, _)| *name == word.text) {
-            return *direction;
-        }
-        let valid = DIRECTIONS.map(|(name, _)| name);
-        self.errors.add_unknown("unknown-direction", word.span, word.text, &valid, "directions are");
-        Direction::Both
-    }
-
-    fn message(&mut self) -> Option<FaultAction> {
-        let kind = self.message_kind();
-        let nth = self.section.count("nth", self.errors).unwrap_or(1) as u32;
-        let client = self.section.word("client", self.errors);
-        let client = client.and_then(|word| self.targets.client(&word, self.errors));
-        let effect = self.effect();
-        if let (Some(kind), Some(PacketFault::Duplicate)) = (&kind, &effect) {
-            let span = self.section.key_span("duplicate");
-            target_rules::check_doubled(kind, span, self.datagrams, self.errors);
-        }
-        Some(Fault::Message { kind: kind?, nth, client, effect: effect? })
-    }
-
-    fn message_kind(&mut self) -> Option<String> {
-        let value = self.section.require("kind", self.errors)?;
-        let word = read::word("kind", value, self.errors)?;
-        if MESSAGE_KINDS.contains(&word.text) {
-            return Some(word.text.to_owned());
-        }
-        let whole = "the kinds of messages are";
-        self.errors.add_unknown("unknown-message-kind", word.span, word.text, MESSAGE_KINDS, whole);
-        None
     }
 
     fn effect(&mut self) -> Option<PacketFault<Distribution>> {
@@ -181,7 +105,7 @@ impl Reader<'_, '_> {
         let is_meant = |value: &DeValue<'_>| !matches!(value, DeValue::Boolean(false));
         let given = WAYS.map(|way| self.section.get(way).filter(|value| is_meant(value.get_ref())));
         match given {
-            [Some(_), None, None] => self.may("delay").map(PacketFault::Delay),
+            [Some(_), None, None] => self.section.distribution("delay", self.errors).map(PacketFault::Delay),
             [None, Some(_), None] => self.section.flag("lose", self.errors).map(|_| PacketFault::Lose),
             [None, None, Some(_)] => {
                 self.section.flag("duplicate", self.errors).map(|_| PacketFault::Duplicate)
@@ -195,4 +119,8 @@ impl Reader<'_, '_> {
             }
         }
     }
+}
+
+pub(crate) fn message_kind(word: &Word<'_>, errors: &mut Diagnostics) -> Option<String> {
+    word.among(MESSAGE_KINDS, "unknown-message-kind", "the kinds of messages are", errors).map(str::to_owned)
 }

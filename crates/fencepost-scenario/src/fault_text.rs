@@ -1,11 +1,8 @@
 //! Writes a planned fault back as text of a scenario file.
 
-use crate::draw_fault::LEADER;
 use crate::times::signed;
-use crate::words::DIRECTIONS;
-use fencepost_model::{
-    Direction, Fault, PacketFault, Placement, PlannedFault, PointKind, Span, Split, Target,
-};
+
+use fencepost_model::{Direction, Fault, FaultParameter, PacketFault, Placement, PlannedFault, Span, Split};
 use std::fmt::Write;
 
 /// Formats a planned fault as the body of a `[[fault]]` table, with its drawn values as constants. A target
@@ -39,8 +36,7 @@ fn placing(place: &Placement) -> Option<(&'static str, String)> {
         }
         Placement::AtPoint(point) => {
             let mut table = Inline::default();
-            let word = PointKind::ALL.iter().find(|(kind, ..)| *kind == point.kind);
-            table.text("kind", word.map_or("?", |(_, word, _)| word));
+            table.text("kind", point.kind.word());
             if let Some(message) = &point.message {
                 table.text("message", message);
             }
@@ -56,69 +52,31 @@ fn placing(place: &Placement) -> Option<(&'static str, String)> {
 
 fn what(what: &Fault) -> String {
     let mut table = Inline::default();
-    if let Some(who) = what.target() {
-        table.text("who", target(who));
-    }
-    match what {
-        Fault::Kill { restart_after, .. } | Fault::PowerCut { restart_after, .. } => {
-            table.time_if("restart-after", *restart_after);
-        }
-        Fault::Restart { .. } | Fault::Evict { .. } | Fault::Cancel { .. } => {}
-        Fault::Pause { hold, .. } | Fault::Suspend { hold, .. } => table.raw("hold", time(*hold)),
-        Fault::Hang { hold, background, .. } => {
-            table.raw("hold", time(*hold));
-            if *background {
-                table.raw("background", "true".to_owned());
+    for (key, parameter) in what.clone().parameters_mut() {
+        use FaultParameter as P;
+        match parameter {
+            // Defaults are left out.
+            P::OptionalTime(None)
+            | P::Flag(false)
+            | P::Direction(Direction::Both)
+            | P::Split(Split::Isolate)
+            | P::ClientName(None) => {}
+            P::Who(who) | P::Split(Split::Between(who)) => table.text(key, who.word()),
+            P::Time(span) | P::OptionalTime(Some(span)) | P::PacketFault(PacketFault::Delay(span)) => {
+                table.raw(key, time(*span))
             }
-        }
-        Fault::Partition { split, direction, hold, .. } => {
-            if let Split::Between(other) = split {
-                table.text("from", target(other));
-            }
-            table.direction(*direction);
-            table.raw("hold", time(*hold));
-        }
-        Fault::Delay { by, direction, hold, .. } | Fault::Reorder { by, direction, hold, .. } => {
-            table.raw("by", time(*by));
-            table.direction(*direction);
-            table.raw("hold", time(*hold));
-        }
-        Fault::Loss { rate, direction, hold, .. } | Fault::Duplicate { rate, direction, hold, .. } => {
-            table.text("rate", &format!("{rate}ppm"));
-            table.direction(*direction);
-            table.raw("hold", time(*hold));
-        }
-        Fault::Skew { by, .. } | Fault::Jump { by, .. } => table.text("by", &signed(*by)),
-        Fault::Drift { ppm, hold, .. } => {
-            table.raw("ppm", ppm);
-            table.time_if("hold", *hold);
-        }
-        Fault::Stall { slower, hold, .. } => {
-            table.time_if("slower", *slower);
-            table.raw("hold", time(*hold));
-        }
-        Fault::Message { kind, nth, client, effect } => {
-            table.text("kind", kind);
-            table.raw("nth", nth);
-            if let Some(client) = client {
-                table.text("client", client);
-            }
-            match effect {
-                PacketFault::Delay(by) => table.raw("delay", time(*by)),
-                PacketFault::Lose => table.raw("lose", true),
-                PacketFault::Duplicate => table.raw("duplicate", true),
-            }
+            P::Offset(by) => table.text(key, &signed(*by)),
+            P::Ppm(ppm) => table.raw(key, ppm),
+            P::Rate(rate) => table.text(key, &format!("{rate}ppm")),
+            P::Flag(true) => table.raw(key, true),
+            P::Direction(direction) => table.text(key, direction.word()),
+            P::MessageKind(name) | P::ClientName(Some(name)) => table.text(key, name),
+            P::Nth(nth) => table.raw(key, nth),
+            P::PacketFault(PacketFault::Lose) => table.raw("lose", true),
+            P::PacketFault(PacketFault::Duplicate) => table.raw("duplicate", true),
         }
     }
     table.end()
-}
-
-fn target(target: &Target) -> &str {
-    match target {
-        Target::Named(word) | Target::Lacking(word) => word,
-        Target::Holder => "holder",
-        Target::Leader => LEADER,
-    }
 }
 
 fn time(span: Span) -> String {
@@ -137,19 +95,6 @@ impl Inline {
     /// Adds a name or a word. These contain nothing that has to be escaped.
     fn text(&mut self, key: &str, value: &str) {
         self.raw(key, format_args!("\"{value}\""));
-    }
-
-    fn time_if(&mut self, key: &str, span: Option<Span>) {
-        if let Some(span) = span {
-            self.raw(key, time(span));
-        }
-    }
-
-    fn direction(&mut self, direction: Direction) {
-        if direction != Direction::default() {
-            let word = DIRECTIONS.iter().find(|(_, known)| *known == direction);
-            self.text("direction", word.map_or("?", |(word, _)| word));
-        }
     }
 
     fn end(self) -> String {

@@ -1,12 +1,13 @@
 //! Reads when a fault fires: `at`, `every`, `on` or `at-point`.
 
 use crate::draft::Placing;
+use crate::fault_kind::message_kind;
 use crate::keys::{self, PLACINGS};
 use crate::read::Word;
 use crate::section::Section;
 use crate::target::{TargetSpec, Targets};
-use crate::{Diagnostics, MESSAGE_KINDS, words};
-use fencepost_model::{Distribution, PointKind, Span, TriggerEvent};
+use crate::{Diagnostics, words};
+use fencepost_model::{PointKind, Span, TriggerEvent};
 
 /// The maximum number of faults in one plan.
 pub(crate) const MOST_FAULTS: u64 = 10_000;
@@ -86,13 +87,12 @@ fn not_after(
 
 fn on(section: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Option<Placing> {
     let on = section.section("on", &keys::ON, errors)?;
-    let event = on.require("event", errors);
-    let event = event.and_then(|value| crate::read::word("event", value, errors));
+    let event = on.required_word("event", errors);
     let event =
         event.and_then(|word| word.one_of(TriggerEvent::ALL, "unknown-event", "the events are", errors));
     let owner = on.word("owner", errors).map(|word| targets.owner(&word, errors));
     let nth = on.count("nth", errors).unwrap_or(1) as u32;
-    let after = on.distribution("after", errors).unwrap_or(Distribution::constant(Span::ZERO));
+    let after = on.distribution("after", errors).unwrap_or_default();
     let owner = match owner {
         Some(known) => Some(known?),
         None => None,
@@ -103,8 +103,7 @@ fn on(section: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Opt
 fn at_point(section: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Option<Placing> {
     let before = errors.len();
     let point = section.section("at-point", &keys::AT_POINT, errors)?;
-    let kind = point.require("kind", errors);
-    let kind = kind.and_then(|value| crate::read::word("kind", value, errors));
+    let kind = point.required_word("kind", errors);
     let kind = kind.and_then(|word| {
         let whole = "the kinds of decision points are";
         word.one_of(PointKind::ALL, "unknown-decision-point", whole, errors)
@@ -118,15 +117,13 @@ fn at_point(section: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) 
 }
 
 fn point_message(kind: Option<PointKind>, word: &Word<'_>, errors: &mut Diagnostics) -> Option<String> {
-    if !MESSAGE_KINDS.contains(&word.text) {
-        let whole = "the kinds of messages are";
-        errors.add_unknown("unknown-message-kind", word.span.clone(), word.text, MESSAGE_KINDS, whole);
-    } else if !matches!(kind, None | Some(PointKind::Send | PointKind::Deliver)) {
+    let known = message_kind(word, errors)?;
+    if !matches!(kind, None | Some(PointKind::Send | PointKind::Deliver)) {
         let message = "this decision point has no message";
         let help = "remove `message`, or take `send` or `deliver`";
         errors.add("no-message", word.span.clone(), message, "of which message?", help);
     }
-    Some(word.text.to_owned())
+    Some(known)
 }
 
 /// Reads the process or owner that an `at-point` fault targets, and checks that this kind of point can occur

@@ -15,6 +15,21 @@ pub(crate) struct Word<'a> {
 }
 
 impl Word<'_> {
+    /// Finds this word among the valid ones. Reports an error that lists them after `whole` if it is missing.
+    pub(crate) fn among<'v>(
+        &self,
+        valid: &[&'v str],
+        code: &'static str,
+        whole: &str,
+        errors: &mut Diagnostics,
+    ) -> Option<&'v str> {
+        let known = valid.iter().copied().find(|name| *name == self.text);
+        if known.is_none() {
+            errors.add_unknown(code, self.span.clone(), self.text, valid, whole);
+        }
+        known
+    }
+
     /// Finds the variant of an enum with this name. Reports an error with all names if there is none.
     pub(crate) fn one_of<T: Copy>(
         &self,
@@ -167,6 +182,11 @@ impl<'a> Section<'a> {
     /// value is invalid.
     pub(crate) fn word(&self, key: &str, errors: &mut Diagnostics) -> Option<Word<'a>> {
         word(key, self.get(key)?, errors)
+    }
+
+    /// Like [`word`](Section::word), but reports an error if the key is missing.
+    pub(crate) fn required_word(&self, key: &str, errors: &mut Diagnostics) -> Option<Word<'a>> {
+        word(key, self.require(key, errors)?, errors)
     }
 
     pub(crate) fn flag(&self, key: &str, errors: &mut Diagnostics) -> Option<bool> {

@@ -6,8 +6,8 @@
 
 use crate::Vocabulary;
 use crate::keys::{
-    ADVICE, ADVICE_TABLES, DISTRIBUTION, HazardUnit, KeySpec, KeyType, MOST_PPM, QUANTILES, TABLES, TOP,
-    TableSpec, WordKind, fault_kinds,
+    ADVICE, ADVICE_TABLES, DISTRIBUTION, HazardUnit, KeySpec, KeyType, MOST_PPM, QUANTILES, TOP, TableSpec,
+    WordKind, fault_kinds, tables,
 };
 use crate::preset::PRESET;
 use fencepost_model::{PresetOption, SettingKind, SettingSpec, VERSION};
@@ -20,7 +20,7 @@ const UNITS: &str = "nsec|nanos|ns|usec|micros|us|µs|msec|millis|ms|seconds|sec
 
 /// Returns the JSON schema of scenario files that use this vocabulary, as a draft-07 document.
 pub fn schema(vocabulary: &Vocabulary) -> Value {
-    document("A fencepost scenario", TABLES, &TOP, vocabulary)
+    document("A fencepost scenario", &tables(), &TOP, vocabulary)
 }
 
 pub fn advice_schema(vocabulary: &Vocabulary) -> Value {

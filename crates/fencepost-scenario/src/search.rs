@@ -1,9 +1,8 @@
 //! Lists the kinds of faults in a scenario, and keeps edited plans inside the claims.
 
-use crate::keys::fault_kinds;
 use crate::limits::Limits;
 use crate::{Scenario, Variant, reduce};
-use fencepost_model::{Descriptor, Plan, WorkloadPlan};
+use fencepost_model::{Descriptor, FaultKind, Plan, WorkloadPlan};
 
 /// The limits that the claims of one variant set for faults.
 pub struct ClaimLimits {
@@ -27,9 +26,8 @@ impl ClaimLimits {
 }
 
 impl Scenario {
-    /// The kinds of faults that the file contains, each once, in the order of [`fault_kinds`].
-    pub fn fault_kinds(&self) -> Vec<&'static str> {
-        let named = |kind: &str| self.draft.faults.iter().any(|fault| fault.what.word() == kind);
-        fault_kinds().into_iter().filter(|kind| named(kind)).collect()
+    /// The kind of each fault in the file.
+    pub fn fault_kinds(&self) -> Vec<FaultKind> {
+        self.draft.faults.iter().map(|fault| fault.what.kind()).collect()
     }
 }

@@ -28,14 +28,9 @@ pub(crate) fn setting_value(
         }
         SettingKind::Word(valid) => {
             let word = read::word(spec.name, value, errors)?;
-            let checked = SettingValue::Word(word.text.to_owned());
-            if spec.kind.check(&checked).is_ok() {
-                return Some(checked);
-            }
             let valid: Vec<&str> = valid.iter().map(|(word, _)| *word).collect();
             let whole = format!("`{}` is one of", spec.name);
-            errors.add_unknown("unknown-value", word.span, word.text, &valid, &whole);
-            None
+            Some(SettingValue::Word(word.among(&valid, "unknown-value", &whole, errors)?.to_owned()))
         }
     }
 }

@@ -13,11 +13,12 @@ pub(crate) const SERVER: &str = "server";
 const MOST_CLIENTS: u32 = 100_000;
 
 /// A target as the file names it, before it is resolved for a variant.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) enum TargetSpec {
     /// The newest owner that thinks it holds the lock when the fault fires.
     Holder,
     /// A client that is drawn at random.
+    #[default]
     AnyClient,
     /// The external provider, which only some variants have.
     Provider,

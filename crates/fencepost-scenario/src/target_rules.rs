@@ -3,48 +3,47 @@
 use crate::read::Word;
 use crate::target::{TargetSpec, Targets};
 use crate::{Diagnostics, words};
+use fencepost_model::{FaultKind, FaultScope};
 use std::ops::Range;
 
 /// Reads the target of a fault. Reports an error if this kind of fault cannot hit it.
 pub(crate) fn aim(
-    kind: &str,
+    kind: FaultKind,
     word: &Word<'_>,
     targets: &Targets,
     errors: &mut Diagnostics,
 ) -> Option<TargetSpec> {
-    if kind == "cancel" {
+    let scope = kind.facts().hits;
+    if scope == FaultScope::Caller {
         return targets.asker(word, errors);
     }
     let who = targets.who(word, errors)?;
     let is_behind = who.is_behind();
     let is_server = matches!(&who, TargetSpec::Part(_));
-    let (code, label, help) = match kind {
-        "hang" if is_server || is_behind || word.text == "leader" => (
+    let (code, label, help) = match scope {
+        FaultScope::Client if is_server || is_behind || word.text == "leader" => (
             "client-fault",
             "only clients have tasks",
             "aim it at `holder` or at a client; to stop a server, use `pause`",
         ),
-        "stall" | "evict" if !is_server => (
+        FaultScope::Server if !is_server => (
             "server-fault",
             "only servers have a disk and a store",
             "aim it at a role such as `store`, or at a server by name",
         ),
-        "loss" | "duplicate" | "reorder" if is_server && !targets.server_datagrams => (
+        FaultScope::DatagramUser if is_server && !targets.server_datagrams => (
             "datagram-target",
             "servers speak by streams",
             "aim it at `resource` or at a client: between those there are datagrams",
         ),
-        "pause" | "partition" | "delay" | "loss" | "duplicate" | "reorder" | "stall" | "evict" => {
-            return Some(who);
-        }
-        _ if is_behind => (
+        FaultScope::ClientOrServer if is_behind => (
             "resource-fault",
             "its state is durable and it reads no clock",
             "it takes `pause` and faults of links: `partition`, `delay`, `loss`, `duplicate`, `reorder`",
         ),
         _ => return Some(who),
     };
-    let message = format!("`{kind}` cannot hit {}", shown(word, is_behind));
+    let message = format!("`{}` cannot hit {}", kind.word(), shown(word, is_behind));
     errors.add(code, word.span.clone(), message, label, help);
     None
 }

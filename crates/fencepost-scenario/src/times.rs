@@ -11,7 +11,7 @@ use toml::de::DeValue;
 const ADVICE: &str = "write a number with a unit, such as \"150ms\", \"2s\" or \"1m 30s\"";
 
 /// A distribution of times that may be negative, stored as its minimum plus a non-negative distribution.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct SignedDistribution {
     low: i64,
     above: Distribution,
@@ -110,7 +110,7 @@ fn shape(
     let Some((mean, span)) = mean else { return Some(Shape::Ends { min, mean: None, max }) };
     let mean = mean?;
     if !(min..=max).contains(&mean) {
-        let message = format!("the mean of `{name}` is outside its law");
+        let message = format!("the mean of `{name}` is not between `min` and `max`");
         let help = format!("write a time from \"{}\" to \"{}\"", signed(min), signed(max));
         errors.add("mean-outside", span, message, "outside", help);
         return None;
@@ -161,17 +161,6 @@ impl Shape {
     }
 }
 
-/// Reads a distribution of times that are not negative.
-pub(crate) fn distribution(
-    name: &str,
-    value: &Value<'_>,
-    bounds: RangeInclusive<i64>,
-    errors: &mut Diagnostics,
-) -> Option<Distribution> {
-    let shape = shape(name, value, &bounds, errors)?;
-    Some(shape.distribution(shape.min().unsigned_abs()))
-}
-
 pub(crate) fn span(
     name: &str,
     value: &Value<'_>,
@@ -183,16 +172,12 @@ pub(crate) fn span(
 
 impl Section<'_> {
     pub(crate) fn distribution(&self, key: &str, errors: &mut Diagnostics) -> Option<Distribution> {
-        distribution(key, self.get(key)?, self.takes(key).times(), errors)
+        let shape = shape(key, self.get(key)?, &self.takes(key).times(), errors)?;
+        Some(shape.distribution(shape.min().unsigned_abs()))
     }
 
-    /// Like [`distribution`](Section::law), but reports an error if the key is missing.
-    pub(crate) fn need_distribution(&self, key: &str, errors: &mut Diagnostics) -> Option<Distribution> {
-        distribution(key, self.require(key, errors)?, self.takes(key).times(), errors)
-    }
-
-    pub(crate) fn need_signed(&self, key: &str, errors: &mut Diagnostics) -> Option<SignedDistribution> {
-        let shape = shape(key, self.require(key, errors)?, &self.takes(key).times(), errors)?;
+    pub(crate) fn signed(&self, key: &str, errors: &mut Diagnostics) -> Option<SignedDistribution> {
+        let shape = shape(key, self.get(key)?, &self.takes(key).times(), errors)?;
         Some(SignedDistribution { low: shape.min(), above: shape.distribution(0) })
     }
 

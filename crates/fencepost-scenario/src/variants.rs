@@ -213,12 +213,8 @@ fn setting(variant: &mut Variant, key: &Spanned<DeString<'_>>, value: &Value<'_>
 
 fn defect(variant: &mut Variant, word: &Word<'_>, errors: &mut Diagnostics) {
     let valid: Vec<&str> = variant.descriptor.defects.iter().map(|defect| defect.name).collect();
-    if valid.contains(&word.text) {
-        variant.defects.push(word.text.to_owned());
-    } else {
-        let whole = format!("the defects of `{}` are", variant.descriptor.name);
-        errors.add_unknown("unknown-defect", word.span.clone(), word.text, &valid, &whole);
-    }
+    let whole = format!("the defects of `{}` are", variant.descriptor.name);
+    variant.defects.extend(word.among(&valid, "unknown-defect", &whole, errors).map(str::to_owned));
 }
 
 /// Reads a variant's `gate`, `provider` and `commit`. `settled` says whether its settings are valid.

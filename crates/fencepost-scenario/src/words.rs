@@ -1,7 +1,5 @@
 //! The fixed words of scenario files, and functions that quote, list and correct words in messages.
 
-use fencepost_model::Direction;
-
 /// The kinds of messages that a fault can select.
 pub const MESSAGE_KINDS: &[&str] = &[
     "acquire",
@@ -48,10 +46,6 @@ pub const TRANSPORTS: &[(&str, &str)] = &[
     ("stream", "in order and exactly once, until the connection breaks"),
     ("datagram", "each by itself: it can get lost, arrive twice, and be overtaken"),
 ];
-
-/// The directions of a network fault, relative to its target.
-pub(crate) const DIRECTIONS: [(&str, Direction); 3] =
-    [("both", Direction::Both), ("to", Direction::To), ("from", Direction::From)];
 
 pub(crate) const NAMES: &str = "names have 1 to 64 letters, digits, `-`, `_` and `.`";
 

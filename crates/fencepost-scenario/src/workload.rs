@@ -80,20 +80,13 @@ pub(crate) fn workload_name(
 ) -> Option<String> {
     let word = section.word(key, errors)?;
     let valid: Vec<&str> = vocabulary.workloads.iter().map(|spec| spec.name).collect();
-    if valid.contains(&word.text) {
-        return Some(word.text.to_owned());
-    }
-    errors.add_unknown("unknown-workload", word.span, word.text, &valid, "the workloads are");
-    None
+    word.among(&valid, "unknown-workload", "the workloads are", errors).map(str::to_owned)
 }
 
 fn datagrams(section: &Section<'_>, errors: &mut Diagnostics) -> bool {
     let Some(word) = section.word("transport", errors) else { return false };
     let valid: Vec<&str> = TRANSPORTS.iter().map(|(name, _)| *name).collect();
-    if !valid.contains(&word.text) {
-        errors.add_unknown("unknown-transport", word.span, word.text, &valid, "the transports are");
-    }
-    word.text == "datagram"
+    word.among(&valid, "unknown-transport", "the transports are", errors) == Some("datagram")
 }
 
 /// Reads the names of the locks, if the file gives any, and how many of them an owner holds at once.

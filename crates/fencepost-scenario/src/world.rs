@@ -65,8 +65,7 @@ pub(crate) struct DrawnAs {
 }
 
 pub(crate) fn top(section: &Section<'_>, errors: &mut Diagnostics) -> Top {
-    let title = section.require("title", errors);
-    let title = title.and_then(|value| crate::read::word("title", value, errors));
+    let title = section.required_word("title", errors);
     if let Some(title) = title.as_ref().filter(|title| title.text.trim().is_empty()) {
         errors.add("empty-title", title.span.clone(), "the title is empty", "nothing", "say what happens");
     }
@@ -100,12 +99,7 @@ fn seeds(section: &Section<'_>, most: Option<u64>, errors: &mut Diagnostics) -> 
 
 fn within(section: &Section<'_>, errors: &mut Diagnostics) -> Option<Range<usize>> {
     let word = section.word("within", errors)?;
-    if word.text == "claims" {
-        return Some(word.span);
-    }
-    let whole = "drawn faults can stay within";
-    errors.add_unknown("unknown-bounds", word.span, word.text, &["claims"], whole);
-    None
+    word.among(&["claims"], "unknown-bounds", "drawn faults can stay within", errors).and(Some(word.span))
 }
 
 fn drawn_as(section: &Section<'_>, errors: &mut Diagnostics) -> Option<DrawnAs> {

@@ -3,7 +3,9 @@
 use super::Window;
 use super::recoveries::RecoveryTracker;
 use crate::LockState;
-use fencepost_model::{Event, EventKind, FaultId, Instant, ProcessId, ProcessRole, WorldEvent};
+use fencepost_model::{
+    Event, EventKind, FaultEnd, FaultId, FaultKind, Instant, ProcessId, ProcessRole, WorldEvent,
+};
 
 /// Tracks when each fault is active. Most faults report their own end. A server crash ends at the restart. A
 /// client crash ends when somebody has the lock again, or immediately if the client held nothing. An
@@ -29,11 +31,6 @@ enum Ends {
     Started(ProcessId),
     Recovered(ProcessId),
 }
-
-/// The kinds of fault whose end is reported by an event.
-const LASTING: [&str; 9] =
-    ["pause", "suspend", "partition", "delay", "loss", "duplicate", "reorder", "drift", "stall"];
-const DEADLY: [&str; 3] = ["kill", "power-cut", "restart"];
 
 impl FaultWindows {
     /// Processes an event after it was applied to `state` and `recoveries`.
@@ -67,16 +64,14 @@ impl FaultWindows {
             from_us: at_us,
             until_us: at_us,
         });
-        let ends = if LASTING.contains(&word) {
-            Some(Ends::Healed(fault))
-        } else if DEADLY.contains(&word) {
-            process_named(target, state).map(|(process, role)| match role {
+        let ends = FaultKind::of(word).and_then(|kind| match kind.facts().ends {
+            FaultEnd::AtOnce => None,
+            FaultEnd::Healed => Some(Ends::Healed(fault)),
+            FaultEnd::Restarted => process_named(target, state).map(|(process, role)| match role {
                 ProcessRole::Client => Ends::Recovered(process),
                 _ => Ends::Started(process),
-            })
-        } else {
-            None
-        };
+            }),
+        });
         match ends {
             Some(ends) => self.open.push(Open { place, ends }),
             None => self.last = Some(state.now()),

@@ -6,16 +6,15 @@
 //! assumption, nothing has shown that it is needed.
 
 mod matrix;
-mod size;
 
 pub use matrix::{AssumptionResult, Matrix, matrix, matrix_with_progress};
 
 use crate::search::SearchTarget;
 use crate::shrink::what_to_keep;
 use crate::{Catalogue, Refused, ReplayError, ScenarioIndex, ViolationSignature, plan_of};
-use fencepost_model::{Plan, PlannedFault};
+use fencepost_model::{FaultParameter, Plan, PlannedFault, Span};
 use fencepost_sim::{FaultOutcome, RunResult, Runtime};
-use size::{describe, resized, size_of};
+
 use std::sync::Arc;
 
 /// The smallest sufficient size of a fault is found to within `1 / PART` of its original size.
@@ -129,17 +128,22 @@ impl Trial<'_> {
         if self.stays(without)? {
             return Ok(Necessity::No);
         }
-        let Some(size) = size_of(&fault.what) else { return Ok(Necessity::Yes(None)) };
+        let mut what = fault.what.clone();
+        let is_ppm = matches!(what.size_mut(), Some(FaultParameter::Ppm(_) | FaultParameter::Rate(_)));
+        let describe = |size| if is_ppm { format!("{size} ppm") } else { Span(size).to_string() };
+        let Some(size) = what.size_mut().and_then(FaultParameter::amount) else {
+            return Ok(Necessity::Yes(None));
+        };
         let (mut gone, mut stays) = (0, size);
         while stays - gone > (size / PART).max(1) {
             let middle = gone + (stays - gone) / 2;
             let mut faults = self.plan.faults.clone();
-            faults[place].what = resized(&fault.what, middle);
+            faults[place].what.size_mut().expect("the fault has a size").set_amount(middle);
             match self.stays(faults)? {
                 true => stays = middle,
                 false => gone = middle,
             }
         }
-        Ok(Necessity::Yes(Some((describe(&fault.what, stays), describe(&fault.what, size)))))
+        Ok(Necessity::Yes(Some((describe(stays), describe(size)))))
     }
 }

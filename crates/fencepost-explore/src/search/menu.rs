@@ -2,65 +2,65 @@
 
 use super::SearchTarget;
 use super::named_places::Named;
-use fencepost_model::{Fault, PacketFault, Placement, PlannedFault, PointKind, ProcessRole, Span, Target};
+use fencepost_model::{
+    Fault, FaultKind, PacketFault, Placement, PlannedFault, PointKind, ProcessRole, Span, Target,
+};
 use fencepost_sim::FaultPlaceKind;
 use std::fmt;
 
-/// A kind of fault that a search can inject.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Deviation {
-    Lateness,
-    /// A message arrives just after the one that would have followed it.
-    Order,
-    /// A message is lost. On a stream, its connection breaks.
-    Loss,
-    Doubling,
-    Pause,
-    /// A machine is suspended, and its monotonic clock stops.
-    Suspension,
-    Kill,
-    PowerCut,
-    Jump,
-    /// A store runs out of memory and evicts a key.
-    Eviction,
-    Cancel,
-    /// A clock runs fast or slow, starting with the first action of its process.
-    Drift,
-    /// The work of a holder stops, while its process goes on.
-    Hang,
+fencepost_model::named! {
+    /// A kind of fault that a search can inject. The meaning of each lists the choices that are tried.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+    pub enum Deviation {
+        /// past the receiver's next timer, past the lease, to the end
+        Lateness = "lateness",
+        /// just after its neighbour
+        Order = "order",
+        /// of one message
+        Loss = "loss",
+        /// of one datagram
+        Doubling = "doubling",
+        /// past a renewal, past the lease
+        Pause = "pause",
+        /// past the lease
+        Suspension = "suspension",
+        /// back after 10 ms, not back
+        Kill = "kill",
+        /// back after 10 ms, not back
+        PowerCut = "power-cut",
+        /// ahead past the lease, back past the lease
+        Jump = "jump",
+        /// once
+        Eviction = "eviction",
+        /// of the acquire that is open
+        Cancel = "cancel",
+        /// a tenth fast, a tenth slow, from the first place of a process on
+        Drift = "drift",
+        /// of a holder's work, to the end
+        Hang = "hang",
+    }
 }
 
-impl Deviation {
-    /// Every kind of fault with its name, a description of what is tried, and the faults in a scenario file
-    /// that enable it.
-    pub const ALL: &'static [(Deviation, &'static str, &'static str, &'static [&'static str])] = &[
-        (
-            Deviation::Lateness,
-            "lateness",
-            "past the receiver's next timer, past the lease, to the end",
-            &["delay", "partition", "stall", "message"],
-        ),
-        (Deviation::Order, "order", "just after its neighbour", &["reorder", "delay", "message"]),
-        (Deviation::Loss, "loss", "of one message", &["loss", "partition", "message"]),
-        (Deviation::Doubling, "doubling", "of one datagram", &["duplicate", "message"]),
-        (Deviation::Pause, "pause", "past a renewal, past the lease", &["pause"]),
-        (Deviation::Suspension, "suspension", "past the lease", &["suspend"]),
-        (Deviation::Kill, "kill", "back after 10 ms, not back", &["kill", "restart"]),
-        (Deviation::PowerCut, "power-cut", "back after 10 ms, not back", &["power-cut"]),
-        (Deviation::Jump, "jump", "ahead past the lease, back past the lease", &["jump", "skew"]),
-        (Deviation::Eviction, "eviction", "once", &["evict"]),
-        (Deviation::Cancel, "cancel", "of the acquire that is open", &["cancel"]),
-        (
-            Deviation::Drift,
-            "drift",
-            "a tenth fast, a tenth slow, from the first place of a process on",
-            &["drift"],
-        ),
-        (Deviation::Hang, "hang", "of a holder's work, to the end", &["hang"]),
-    ];
-
-    pub fn word(self) -> &'static str {
-        Deviation::ALL.iter().find(|(deviation, ..)| *deviation == self).map_or("?", |(_, word, ..)| word)
+/// The deviations that a search tries if the scenario file has this kind of fault.
+const fn deviations_for(kind: FaultKind) -> &'static [Deviation] {
+    use Deviation::*;
+    match kind {
+        FaultKind::Kill | FaultKind::Restart => &[Kill],
+        FaultKind::PowerCut => &[PowerCut],
+        FaultKind::Pause => &[Pause],
+        FaultKind::Suspend => &[Suspension],
+        FaultKind::Partition => &[Lateness, Loss],
+        FaultKind::Delay => &[Lateness, Order],
+        FaultKind::Skew | FaultKind::Jump => &[Jump],
+        FaultKind::Drift => &[Drift],
+        FaultKind::Stall => &[Lateness],
+        FaultKind::Evict => &[Eviction],
+        FaultKind::Cancel => &[Cancel],
+        FaultKind::Loss => &[Loss],
+        FaultKind::Duplicate => &[Doubling],
+        FaultKind::Reorder => &[Order],
+        FaultKind::Message => &[Lateness, Order, Loss, Doubling],
+        FaultKind::Hang => &[Hang],
     }
 }
 
@@ -89,10 +89,10 @@ impl Menu {
     /// all but `hang` if the scenario has no faults.
     pub fn of(field: &SearchTarget<'_>, kinds: &[Deviation]) -> Menu {
         let named = field.scenario.fault_kinds();
-        let asked = Deviation::ALL.iter().filter(|(deviation, _, _, faults)| match kinds {
+        let asked = Deviation::ALL.iter().filter(|(deviation, ..)| match kinds {
             [] => {
                 (named.is_empty() && *deviation != Deviation::Hang)
-                    || faults.iter().any(|fault| named.contains(fault))
+                    || named.iter().any(|kind| deviations_for(*kind).contains(deviation))
             }
             kinds => kinds.contains(deviation),
         });
@@ -110,8 +110,7 @@ impl Menu {
 
     pub fn lines(&self) -> Vec<String> {
         let on = Deviation::ALL.iter().filter(|(deviation, ..)| self.kinds.contains(deviation));
-        let mut lines: Vec<String> =
-            on.map(|(_, word, choices, _)| format!("{word} {{{choices}}}")).collect();
+        let mut lines: Vec<String> = on.map(|(_, word, choices)| format!("{word} {{{choices}}}")).collect();
         let (renewal, lease, end) = (self.past_renewal, self.past_lease, self.to_end);
         lines.push(format!("past a renewal: {renewal}; past the lease: {lease}; to the end: {end}"));
         lines

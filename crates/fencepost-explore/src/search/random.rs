@@ -6,7 +6,7 @@
 
 use super::{SearchFindings, SearchTarget, Strategy};
 use crate::StopFlag;
-use fencepost_model::{Cause, Digest, DrawPurpose, Origin, Placement, Plan, Span, Target};
+use fencepost_model::{Cause, Digest, DrawPurpose, Origin, Placement, Plan, Span};
 use std::hash::Hasher;
 use std::sync::Arc;
 
@@ -88,30 +88,19 @@ fn draw_configuration(plan: &mut Plan) {
 
 /// Whether a fault is aimed at one of these clients or an owner in it, or waits for one of them.
 fn names_any(fault: &fencepost_model::PlannedFault, clients: &[String]) -> bool {
-    use fencepost_model::{Fault, Split};
     let is_one = |name: &String| {
         clients.iter().any(|client| {
             name.strip_prefix(client.as_str()).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
         })
     };
-    let named = |target: &Target| matches!(target, Target::Named(name) if is_one(name));
-    let other = match &fault.what {
-        Fault::Partition { split: Split::Between(other), .. } => named(other),
-        Fault::Message { client: Some(client), .. } => is_one(client),
-        _ => false,
-    };
-    let waits = match &fault.place {
-        Placement::On(trigger) => trigger.owner.as_ref().is_some_and(is_one),
-        Placement::AtPoint(point) => point.who.as_ref().is_some_and(is_one),
-        Placement::At(_) | Placement::WithMessage => false,
-    };
-    other || waits || fault.what.target().is_some_and(named)
+    fault.clone().names_mut().into_iter().any(|name| is_one(name))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::testing::{plan, plan_of};
+    use fencepost_model::Target;
     use std::collections::BTreeSet;
 
     const SEEDS: u64 = 600;

@@ -1,6 +1,6 @@
 //! Finds shorter and rounder values for the times of a fault.
 
-use fencepost_model::{Fault, Placement, PlannedFault, Span};
+use fencepost_model::{FaultParameter, Placement, PlannedFault, Span};
 
 const MILLISECOND: u64 = 1_000_000;
 const SECOND: u64 = 1_000 * MILLISECOND;
@@ -13,14 +13,14 @@ pub(super) fn times_of(fault: &mut PlannedFault) -> Vec<&mut Span> {
         Placement::On(trigger) => times.push(&mut trigger.after),
         Placement::AtPoint(_) | Placement::WithMessage => {}
     }
-    times.extend(fault.what.parts_mut().1);
+    times.extend(fault.what.parameters_mut().into_iter().filter_map(|(_, parameter)| parameter.time()));
     times
 }
 
 /// A mutable reference to the size of a clock step; `None` for other faults.
 pub(super) fn step_of(fault: &mut PlannedFault) -> Option<&mut i64> {
-    match &mut fault.what {
-        Fault::Skew { by, .. } | Fault::Jump { by, .. } => Some(by),
+    match fault.what.size_mut()? {
+        FaultParameter::Offset(by) => Some(by),
         _ => None,
     }
 }

@@ -3,7 +3,7 @@
 use super::attempts::Attempts;
 use super::numbers::{rounder, step_of, times_of};
 use super::scenario_draft::ScenarioDraft;
-use fencepost_model::{Fault, Instant, Placement, Plan, PlannedFault, SettingValue, Span, Split, Target};
+use fencepost_model::{FaultParameter, Instant, Placement, Plan, PlannedFault, SettingValue, Span, Target};
 use fencepost_sim::{FaultOutcome, RunResult};
 use toml::Value;
 
@@ -140,7 +140,8 @@ fn by_name(story: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     for (place, fate) in seen.fates.iter().enumerate() {
         let FaultOutcome::Fired { target, .. } = fate else { continue };
         let mut faults = story.faults.clone();
-        if let Some(who) = faults.get_mut(place).and_then(|fault| fault.what.parts_mut().0)
+        if let Some(FaultParameter::Who(who)) =
+            faults.get_mut(place).and_then(|fault| fault.what.parameter_mut("who"))
             && matches!(who, Target::Holder | Target::Leader)
         {
             *who = Target::Named(target.to_string());
@@ -158,9 +159,7 @@ fn fewer_clients(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> 
         let gone: Vec<&String> = story.clients.iter().filter(gone).collect();
         let stays = |fault: &&PlannedFault| {
             let mut fault = (*fault).clone();
-            !names_in(&mut fault)
-                .iter()
-                .any(|name| gone.iter().any(|client| owner_of(client, name).is_some()))
+            !fault.names_mut().iter().any(|name| gone.iter().any(|client| owner_of(client, name).is_some()))
         };
         let faults = story.faults.iter().filter(stays).cloned().collect();
         ScenarioDraft { clients, faults, ..story.clone() }
@@ -299,38 +298,10 @@ fn counted_from_one(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraf
 }
 
 fn rename(fault: &mut PlannedFault, old: &str, new: &str) {
-    for name in names_in(fault) {
+    for name in fault.names_mut() {
         if let Some(owner) = owner_of(old, name) {
             *name = format!("{new}{owner}");
         }
-    }
-}
-
-/// Mutable references to all names in a fault.
-fn names_in(fault: &mut PlannedFault) -> Vec<&mut String> {
-    let mut names = Vec::new();
-    match &mut fault.place {
-        Placement::On(trigger) => names.extend(trigger.owner.as_mut()),
-        Placement::AtPoint(point) => names.extend(point.who.as_mut()),
-        Placement::At(_) | Placement::WithMessage => {}
-    }
-    match &mut fault.what {
-        Fault::Message { client, .. } => names.extend(client.as_mut()),
-        Fault::Partition { who, split, .. } => {
-            names.extend(named(who));
-            if let Split::Between(other) = split {
-                names.extend(named(other));
-            }
-        }
-        what => names.extend(what.parts_mut().0.and_then(named)),
-    }
-    names
-}
-
-fn named(target: &mut Target) -> Option<&mut String> {
-    match target {
-        Target::Named(name) => Some(name),
-        Target::Holder | Target::Leader | Target::Lacking(_) => None,
     }
 }
 

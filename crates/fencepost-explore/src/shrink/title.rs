@@ -22,16 +22,6 @@ fn noun(fault: &Fault) -> String {
         Fault::Message { kind, effect: PacketFault::Delay(_), .. } => format!("late {kind}"),
         Fault::Message { kind, effect: PacketFault::Lose, .. } => format!("lost {kind}"),
         Fault::Message { kind, effect: PacketFault::Duplicate, .. } => format!("duplicated {kind}"),
-        Fault::Skew { .. } | Fault::Jump { .. } | Fault::Drift { .. } => format!("clock {}", fault.word()),
-        Fault::Kill { .. } => "crash".to_owned(),
-        Fault::Suspend { .. } => "suspended machine".to_owned(),
-        Fault::Hang { .. } => "hung task".to_owned(),
-        Fault::Stall { .. } => "slow disk".to_owned(),
-        Fault::Evict { .. } => "key eviction".to_owned(),
-        Fault::Cancel { .. } => "cancelled acquire".to_owned(),
-        Fault::Loss { .. } => "loss of messages".to_owned(),
-        Fault::Duplicate { .. } => "duplication of messages".to_owned(),
-        Fault::Reorder { .. } => "reordering of messages".to_owned(),
-        _ => fault.word().replace('-', " "),
+        _ => fault.facts().noun.to_owned(),
     }
 }

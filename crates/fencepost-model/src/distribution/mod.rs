@@ -33,6 +33,12 @@ enum Stored {
     Points { points: Vec<(u32, u64)> },
 }
 
+impl Default for Distribution {
+    fn default() -> Distribution {
+        Distribution::constant(Span::ZERO)
+    }
+}
+
 impl Distribution {
     pub fn constant(span: Span) -> Distribution {
         Distribution::even(vec![span.0])

@@ -2,8 +2,8 @@
 
 use crate::paint::{MUTED, paint};
 use fencepost_model::{
-    Direction, Fault, MachinePlan, PacketFault, Placement, Plan, PlannedFault, Point, PointKind, Span, Split,
-    Target,
+    Direction, Fault, FaultParameter, MachinePlan, PacketFault, Placement, Plan, PlannedFault, Point, Span,
+    Split,
 };
 use fencepost_sim::FaultOutcome;
 
@@ -64,52 +64,48 @@ pub(crate) fn described(fault: &PlannedFault) -> String {
 
 /// Describes a fault in a few words, such as `pause holder for 3s`.
 pub(crate) fn what(fault: &Fault) -> String {
-    let word = fault.word();
-    let at = fault.target().map(|target| format!(" {}", aim(target))).unwrap_or_default();
-    let rest = match fault {
-        Fault::Kill { restart_after, .. } | Fault::PowerCut { restart_after, .. } => {
-            restart_after.map(|span| format!(", starts again after {}", seconds(span)))
-        }
-        Fault::Restart { .. } | Fault::Evict { .. } | Fault::Cancel { .. } => None,
-        Fault::Pause { hold, .. } | Fault::Suspend { hold, .. } => Some(lasting(*hold)),
-        Fault::Hang { hold, background, .. } => {
-            Some(format!("{}{}", if *background { " in the background" } else { "" }, lasting(*hold)))
-        }
-        Fault::Partition { split, direction, hold, .. } => {
-            let from = match split {
-                Split::Isolate => " from everybody".to_owned(),
-                Split::Between(other) => format!(" from {}", aim(other)),
-            };
-            Some(format!("{from}{}{}", way(*direction), lasting(*hold)))
-        }
-        Fault::Delay { by, direction, hold, .. } => {
-            Some(format!(" by {}{}{}", seconds(*by), way(*direction), lasting(*hold)))
-        }
-        Fault::Stall { slower, hold, .. } => {
-            let how = slower.map_or(", stuck".to_owned(), |slower| format!(" by {}", seconds(slower)));
-            Some(how + &lasting(*hold))
-        }
-        Fault::Loss { rate, direction, hold, .. } | Fault::Duplicate { rate, direction, hold, .. } => {
-            Some(format!(" of {}{}{}", share(*rate), way(*direction), lasting(*hold)))
-        }
-        Fault::Reorder { by, direction, hold, .. } => {
-            Some(format!(" by at most {}{}{}", seconds(*by), way(*direction), lasting(*hold)))
-        }
-        Fault::Skew { by, .. } | Fault::Jump { by, .. } => Some(format!(" by {}", signed(*by))),
-        Fault::Drift { ppm, hold, .. } => {
-            Some(format!(" at {ppm:+} ppm{}", hold.map(lasting).unwrap_or_default()))
-        }
-        Fault::Message { kind, nth, client, effect } => {
-            let whose = client.as_deref().map(|client| format!(" of {client}")).unwrap_or_default();
-            let effect = match effect {
-                PacketFault::Delay(by) => format!("delayed by {}", seconds(*by)),
-                PacketFault::Lose => "lost".to_owned(),
-                PacketFault::Duplicate => "duplicated".to_owned(),
-            };
-            Some(format!(" {kind} number {nth}{whose} {effect}"))
-        }
+    use FaultParameter as P;
+    let (mut text, mut duration) = (fault.word().to_owned(), String::new());
+    for (key, parameter) in fault.clone().parameters_mut() {
+        let part = if key == "hold" { &mut duration } else { &mut text };
+        *part += &match parameter {
+            P::OptionalTime(None) if key == "slower" => ", stuck".to_owned(),
+            P::OptionalTime(None) | P::Flag(false) | P::Direction(Direction::Both) | P::ClientName(None) => {
+                continue;
+            }
+            P::Who(who) => format!(" {}", who.word()),
+            P::Time(time) | P::OptionalTime(Some(time)) => {
+                format!("{} {}", phrase(fault, key), seconds(*time))
+            }
+            P::Offset(by) => format!("{} {}", phrase(fault, key), signed(*by)),
+            P::Flag(true) => phrase(fault, key),
+            P::Ppm(ppm) => format!(" at {ppm:+} ppm"),
+            P::Rate(rate) => format!(" of {}", share(*rate)),
+            P::Direction(direction) => format!(", {}", direction.meaning()),
+            P::Split(Split::Isolate) => " from everybody".to_owned(),
+            P::Split(Split::Between(peer)) => format!(" from {}", peer.word()),
+            P::MessageKind(kind) => format!(" {kind}"),
+            P::Nth(nth) => format!(" number {nth}"),
+            P::ClientName(Some(client)) => format!(" of {client}"),
+            P::PacketFault(PacketFault::Delay(by)) => format!(" delayed by {}", seconds(*by)),
+            P::PacketFault(PacketFault::Lose) => " lost".to_owned(),
+            P::PacketFault(PacketFault::Duplicate) => " duplicated".to_owned(),
+        };
+    }
+    text + &duration
+}
+
+/// The words for a parameter in a sentence. Most keys of scenario files can be used as they are.
+fn phrase(fault: &Fault, key: &str) -> String {
+    let words = match key {
+        "hold" => " for",
+        "slower" => " by",
+        "restart-after" => ", starts again after",
+        "background" => " in the background",
+        "by" if matches!(fault, Fault::Reorder { .. }) => " by at most",
+        key => return format!(" {key}"),
     };
-    format!("{word}{at}{}", rest.unwrap_or_default())
+    words.to_owned()
 }
 
 /// Converts parts per million to a percentage.
@@ -124,31 +120,10 @@ fn share(rate: u32) -> String {
 
 /// Describes the point at which a fault is injected, such as `send of acquire by c1 number 2`.
 fn spot(point: &Point) -> String {
-    let word =
-        PointKind::ALL.iter().find(|(kind, ..)| *kind == point.kind).map_or("a point", |(_, word, _)| word);
+    let word = point.kind.word();
     let message = point.message.as_deref().map(|message| format!(" of {message}")).unwrap_or_default();
     let who = point.who.as_deref().map(|who| format!(" by {who}")).unwrap_or_default();
     format!("{word}{message}{who} number {}", point.nth)
-}
-
-fn aim(target: &Target) -> &str {
-    match target {
-        Target::Named(name) | Target::Lacking(name) => name,
-        Target::Holder => "holder",
-        Target::Leader => "leader",
-    }
-}
-
-fn lasting(hold: Span) -> String {
-    format!(" for {}", seconds(hold))
-}
-
-fn way(direction: Direction) -> &'static str {
-    match direction {
-        Direction::Both => "",
-        Direction::To => ", only what is sent to it",
-        Direction::From => ", only what it sends",
-    }
 }
 
 /// Formats nanoseconds as a duration with a sign: `+3.000s`.
@@ -165,6 +140,7 @@ fn seconds(span: Span) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use fencepost_model::Target;
 
     #[test]
     fn faults_read_as_sentences() {

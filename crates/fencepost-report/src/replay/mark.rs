@@ -9,16 +9,12 @@ use crate::replay::fault_text;
 use crate::sentence;
 use fencepost_model::{
     Access, Call, ClientEvent, Event, EventKind, LogChange, MachineId, OpTag, Outcome, OwnerId, ProcessId,
-    ProcessRole, ResourceEvent, Span, StoreEvent, TenureEvent, TenureId, Token, TraceEvent, WorldEvent,
+    ProcessRole, ResourceEvent, ShownAs, Span, StoreEvent, TenureEvent, TenureId, Token, TraceEvent,
+    WorldEvent,
 };
 
 /// If a message takes longer than this, the time at which it was sent is shown as well.
 pub(super) const LONG_FLIGHT: Span = Span::from_millis(100);
-
-/// The kinds of faults whose injection is not drawn, because a more specific event follows, such as a process
-/// being paused.
-pub(super) const HAS_EVENTS: [&str; 8] =
-    ["kill", "restart", "power-cut", "pause", "suspend", "skew", "jump", "drift"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Lane {
@@ -251,13 +247,13 @@ impl<'a> Marker<'a> {
             WorldEvent::Fired { fault, target, .. } => {
                 let fault = &self.run.faults[fault.index()].what;
                 // Skip faults that a more specific event describes, such as pauses and kills.
-                (!HAS_EVENTS.contains(&fault.word())).then_some(())?;
+                (fault.facts().shown_as != ShownAs::Events).then_some(())?;
                 let process = self.run.cast.processes.iter().position(|process| process.name == *target)?;
                 (ProcessId(process as u32), fault_text::what(fault))
             }
             WorldEvent::Healed { fault } => {
                 let fault = &self.run.faults[fault.index()].what;
-                (!HAS_EVENTS.contains(&fault.word())).then_some(())?;
+                (fault.facts().shown_as != ShownAs::Events).then_some(())?;
                 return Some(across(&format!("{} is over", fault.word())));
             }
         };

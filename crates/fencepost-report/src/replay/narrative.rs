@@ -3,12 +3,13 @@
 use super::event_words::end_word;
 use super::fault_text;
 use super::focus::{Focus, tenure_of};
-use super::mark::{HAS_EVENTS, LONG_FLIGHT};
+use super::mark::LONG_FLIGHT;
 use super::recorded_run::{RecordedRun, flags};
 use crate::formatting::thousands;
 use fencepost_model::{
     Access, BeliefEnd, ClientEvent, EndReason, Event, EventKind, Instant, MachineId, Mode, OwnerId,
-    ProcessId, ProcessRole, ResourceEvent, Site, Span, StoreEvent, TenureEvent, TenureId, Token, WorldEvent,
+    ProcessId, ProcessRole, ResourceEvent, ShownAs, Site, Span, StoreEvent, TenureEvent, TenureId, Token,
+    WorldEvent,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -238,7 +239,7 @@ impl<'a> Narrator<'a> {
             }
             WorldEvent::Fired { fault, .. } => {
                 let fault = &self.run.faults[fault.index()].what;
-                let has_events = HAS_EVENTS.contains(&fault.word());
+                let has_events = fault.facts().shown_as == ShownAs::Events;
                 let what = fault_text::what(fault);
                 (!has_events).then(|| clause(FAULT.to_owned(), format!("began at {when}: {what}")))
             }

@@ -2,8 +2,8 @@
 
 use super::{LONGEST, TableSpec};
 use crate::Vocabulary;
-use crate::words::{DIRECTIONS, MESSAGE_KINDS, SOMETIMES_EVENTS, TRANSPORTS};
-use fencepost_model::{Commit, Gate, PointKind, Span, TriggerEvent};
+use crate::words::{MESSAGE_KINDS, SOMETIMES_EVENTS, TRANSPORTS};
+use fencepost_model::{Commit, Direction, Gate, PointKind, Span, TriggerEvent};
 use std::fmt;
 
 /// The kind of value that a key takes, with its bounds.
@@ -156,7 +156,7 @@ impl WordKind {
             WordKind::Event => TriggerEvent::ALL.iter().map(|(_, word, _)| *word).collect(),
             WordKind::Point => PointKind::ALL.iter().map(|(_, word, _)| *word).collect(),
             WordKind::MessageKind => MESSAGE_KINDS.to_vec(),
-            WordKind::Direction => DIRECTIONS.iter().map(|(word, _)| *word).collect(),
+            WordKind::Direction => Direction::ALL.iter().map(|(_, word, _)| *word).collect(),
             WordKind::Transport => firsts(TRANSPORTS).collect(),
             WordKind::SometimesEvent => firsts(SOMETIMES_EVENTS).collect(),
             WordKind::DrawLimit => vec!["claims"],

@@ -44,6 +44,14 @@ impl TableSpec {
 }
 
 impl KeySpec {
+    /// The definition of the table or tables that the key takes, if any.
+    pub fn table(&self) -> Option<&'static TableSpec> {
+        match self.takes {
+            KeyType::Table(table) | KeyType::Tables(table) | KeyType::TableByName(table) => Some(table),
+            _ => None,
+        }
+    }
+
     pub fn is_required(&self) -> bool {
         self.default == REQUIRED
     }
@@ -71,43 +79,29 @@ const RANDOM_TIME: KeyType = KeyType::Distribution { min: Span::ZERO };
 const NTH: KeyType = KeyType::Count { min: 1, max: 1_000_000 };
 
 /// All tables of scenario files, in the order in which the documentation explains them.
-pub const TABLES: &[TableSpec] = &[
-    TOP,
-    CLIENTS,
-    NETWORK,
-    DISK,
-    CLOCK,
-    WORKLOAD,
-    BUDGET,
-    VARIANT,
-    FAULT,
-    ON,
-    AT_POINT,
-    KILL,
-    RESTART,
-    POWER_CUT,
-    PAUSE,
-    SUSPEND,
-    HANG,
-    PARTITION,
-    DELAY,
-    LOSS,
-    DUPLICATE,
-    REORDER,
-    SKEW,
-    JUMP,
-    DRIFT,
-    STALL,
-    EVICT,
-    CANCEL,
-    MESSAGE,
-    EXPECT,
-    DISTRIBUTION,
-];
+pub fn tables() -> Vec<TableSpec> {
+    let first = [TOP, CLIENTS, NETWORK, DISK, CLOCK, WORKLOAD, BUDGET, VARIANT, FAULT];
+    let of_faults = FAULT.keys.iter().filter_map(KeySpec::table).copied();
+    first.into_iter().chain(of_faults).chain([EXPECT, DISTRIBUTION]).collect()
+}
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use fencepost_model::FaultKind;
+
+    #[test]
+    fn every_kind_of_fault_has_a_table_with_its_parameters() {
+        assert_eq!(fault_kinds().len(), FaultKind::ALL.len());
+        for (kind, word, _) in FaultKind::ALL {
+            let mut keys = FAULT.key(word).and_then(KeySpec::table).expect(word).names();
+            // The one parameter `delay` of a message fault also stands for these two keys.
+            keys.retain(|key| !matches!(*key, "lose" | "duplicate"));
+            let mut fault = kind.blank::<(), (), ()>();
+            assert!(fault.parameters_mut().iter().map(|(key, _)| key).eq(&keys), "{word}");
+            assert!(kind.facts().size.is_none_or(|size| keys.contains(&size)), "{word}");
+        }
+    }
 
     #[test]
     fn a_floor_has_every_hazard() {
@@ -117,15 +111,10 @@ mod tests {
 
     #[test]
     fn every_table_that_a_key_takes_is_listed() {
-        for tables in [TABLES, ADVICE_TABLES] {
+        for tables in [&tables(), ADVICE_TABLES] {
             let listed = |table: &TableSpec| tables.iter().any(|known| known.name == table.name);
-            for key in tables.iter().flat_map(|table| table.keys) {
-                match key.takes {
-                    KeyType::Table(table) | KeyType::Tables(table) | KeyType::TableByName(table) => {
-                        assert!(listed(table), "{} is not among all tables", table.name);
-                    }
-                    _ => {}
-                }
+            for table in tables.iter().flat_map(|table| table.keys).filter_map(KeySpec::table) {
+                assert!(listed(table), "{} is not among all tables", table.name);
             }
         }
     }

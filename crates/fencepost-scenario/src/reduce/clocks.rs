@@ -1,9 +1,10 @@
 //! Limits clock rates and wall clocks to what the claims allow.
 
-use super::occurrences::retain;
-use super::{is_server, server};
+use super::is_server;
+use super::occurrences::{hits_server, keep_first, retain};
 use crate::limits::Limits;
-use fencepost_model::{Assumption, Descriptor, Fault, Plan, Span, Target};
+use fencepost_model::FaultImpact::{ClockOffset, ClockRate, ClockStep};
+use fencepost_model::{Assumption, Descriptor, FaultParameter, Plan, Span, Target};
 use std::collections::BTreeMap;
 
 pub(super) fn clip(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
@@ -11,12 +12,7 @@ pub(super) fn clip(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
         clip_rates(plan, limit / 2, |_| true);
     }
     if let Some(limit) = limits.times(Assumption::NoWallStep) {
-        let mut seen = 0;
-        retain(plan, |plan, fault| {
-            let steps = matches!(&fault.what, Fault::Jump { who, .. } if server(plan, who).is_some());
-            seen += u64::from(steps);
-            !steps || seen <= limit
-        });
+        keep_first(plan, limit, |plan, fault| fault.facts().impact == ClockStep && hits_server(plan, fault));
     }
     if let Some(limit) = limits.span(Assumption::BoundedSkew) {
         keep_together(plan, limit, descriptor, is_server);
@@ -24,7 +20,9 @@ pub(super) fn clip(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
     if let Some(limit) = limits.span(Assumption::ClientClocksAgree) {
         // Remove clock jumps aimed at the lock holder: they cannot be capped, because the holder is not known
         // in advance.
-        retain(plan, |_, fault| !matches!(fault.what, Fault::Jump { who: Target::Holder, .. }));
+        retain(plan, |_, fault| {
+            fault.what.facts().impact != ClockStep || fault.what.target() != Some(&Target::Holder)
+        });
         keep_together(plan, limit, descriptor, |role| role == "client");
     }
 }
@@ -36,14 +34,14 @@ fn clip_rates(plan: &mut Plan, most: u64, of: fn(&str) -> bool) {
         .iter_mut()
         .filter(|machine| of(&machine.role))
         .for_each(|machine| machine.ppm = machine.ppm.clamp(-most, most));
-    plan.faults.iter_mut().for_each(|fault| {
-        if let Fault::Drift { ppm, .. } = &mut fault.what {
-            *ppm = (*ppm).clamp(-most, most);
+    plan.faults.retain_mut(|fault| {
+        if fault.what.facts().impact != ClockRate {
+            return true;
         }
+        let Some(FaultParameter::Ppm(ppm)) = fault.what.size_mut() else { return false };
+        *ppm = (*ppm).clamp(-most, most);
+        most > 0
     });
-    if most == 0 {
-        retain(plan, |_, fault| !matches!(fault.what, Fault::Drift { .. }));
-    }
 }
 
 /// Keeps the wall clocks of the roles selected by `of` within `limit / 2` of true time for the whole run.
@@ -59,15 +57,19 @@ fn keep_together(plan: &mut Plan, limit: Span, descriptor: &Descriptor, of: fn(&
         machine.wall_offset = machine.wall_offset.clamp(-most, most);
         reaches.insert(machine.name.clone(), (machine.wall_offset, machine.wall_offset));
     }
-    for fault in &mut plan.faults {
-        let (Fault::Skew { who, by } | Fault::Jump { who, by }) = &mut fault.what else { continue };
-        let Target::Named(name) = who else { continue };
-        let Some((behind, ahead)) = reaches.get_mut(name) else { continue };
-        *by = (*by).clamp(-most - *behind, most - *ahead);
-        *behind += (*by).min(0);
-        *ahead += (*by).max(0);
-    }
-    retain(plan, |_, fault| !matches!(fault.what, Fault::Skew { by: 0, .. } | Fault::Jump { by: 0, .. }));
+    plan.faults.retain_mut(|fault| {
+        if !matches!(fault.what.facts().impact, ClockOffset | ClockStep) {
+            return true;
+        }
+        let reach = fault.what.target().and_then(|who| reaches.get_mut(who.word()));
+        let Some(FaultParameter::Offset(by)) = fault.what.size_mut() else { return false };
+        if let Some((behind, ahead)) = reach {
+            *by = (*by).clamp(-most - *behind, most - *ahead);
+            *behind += (*by).min(0);
+            *ahead += (*by).max(0);
+        }
+        *by != 0
+    });
 }
 
 /// An upper bound for the duration of a run, including the final fault-free period.

@@ -28,7 +28,8 @@ mod reserve;
 pub(crate) mod work;
 
 use crate::limits::Limits;
-use fencepost_model::{Assumption, Descriptor, Fault, Plan, PlannedFault, Span, Target};
+use fencepost_model::FaultImpact::{Lateness, Silence, Sleep, Stop};
+use fencepost_model::{Assumption, Descriptor, Plan, PlannedFault, Span, Target};
 use reserve::Pool;
 
 pub(crate) fn keep(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
@@ -40,7 +41,7 @@ pub(crate) fn keep(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
         // Suspensions add up however far apart they are, because an owner may hold the lock across all of
         // them.
         let suspends_client = |plan: &Plan, fault: &PlannedFault| {
-            matches!(fault.what, Fault::Suspend { .. }) && stops_client(plan, fault)
+            fault.what.facts().impact == Sleep && stops_client(plan, fault)
         };
         let budget = Span(limit.0 / kinds_of_stops(plan));
         Pool { budget, reach: None, of: &suspends_client }.share(plan);
@@ -51,7 +52,7 @@ pub(crate) fn keep(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
 /// margin, no matter how far apart they are.
 fn kinds_of_stops(plan: &Plan) -> u64 {
     let occurs = |suspension: bool| {
-        let of_kind = |fault: &&PlannedFault| matches!(fault.what, Fault::Suspend { .. }) == suspension;
+        let of_kind = |fault: &&PlannedFault| (fault.what.facts().impact == Sleep) == suspension;
         plan.faults.iter().filter(of_kind).any(|fault| stops_client(plan, fault))
     };
     (u64::from(occurs(true)) + u64::from(occurs(false))).max(1)
@@ -79,21 +80,13 @@ fn share_reserve(plan: &mut Plan, limits: &Limits) {
 }
 
 fn stops_client(plan: &Plan, fault: &PlannedFault) -> bool {
-    match &fault.what {
-        Fault::Pause { who, .. } | Fault::Suspend { who, .. } => is_client(plan, who),
-        _ => false,
-    }
+    matches!(fault.what.facts().impact, Stop | Sleep)
+        && fault.what.target().is_some_and(|who| is_client(plan, who))
 }
 
 /// Whether a fault delays the delivery or processing of messages.
 fn delays(plan: &Plan, fault: &PlannedFault) -> bool {
-    use fencepost_model::PacketFault;
-    match &fault.what {
-        Fault::Pause { who, .. } | Fault::Suspend { who, .. } => !is_client(plan, who),
-        Fault::Partition { .. } | Fault::Delay { .. } | Fault::Reorder { .. } | Fault::Stall { .. } => true,
-        Fault::Message { effect: PacketFault::Delay(_), .. } => true,
-        _ => false,
-    }
+    matches!(fault.what.facts().impact, Stop | Sleep | Lateness | Silence) && !stops_client(plan, fault)
 }
 
 /// Whether the target is a client, or will be one when the fault fires.

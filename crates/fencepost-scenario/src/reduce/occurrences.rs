@@ -2,7 +2,10 @@
 
 use super::{is_server, role, server};
 use crate::limits::Limits;
-use fencepost_model::{Assumption, Fault, PacketFault, Plan, PlannedFault, Target};
+use fencepost_model::FaultImpact::{
+    Crash, Eviction, RandomLoss, Silence, SingleLoss, Sleep, Stop, Unclaimed,
+};
+use fencepost_model::{Assumption, Fault, Plan, PlannedFault, Target};
 use std::collections::BTreeSet;
 
 pub(super) fn leave_out(plan: &mut Plan, limits: &Limits) {
@@ -14,13 +17,12 @@ pub(super) fn leave_out(plan: &mut Plan, limits: &Limits) {
     keep_first(Assumption::DurableNodes, |plan, fault| restarts(fault) && hits_server(plan, fault));
     keep_first(Assumption::SynchronousReplication, silences_primary);
     keep_first(Assumption::SessionSurvives, |_, fault| restarts(fault) || loses_or_duplicates(fault));
-    keep_first(Assumption::NoEviction, |_, fault| matches!(fault, Fault::Evict { .. }));
+    keep_first(Assumption::NoEviction, |_, fault| fault.facts().impact == Eviction);
     keep_first(Assumption::NoLossOrDuplicate, |_, fault| loses_or_duplicates(fault));
-    // Remove all `hang` faults, because no lock states how long a hang it tolerates.
-    retain(plan, |_, fault| !matches!(fault.what, Fault::Hang { .. }));
+    retain(plan, |_, fault| fault.what.facts().impact != Unclaimed);
     if limits.has(Assumption::NoLossOrDuplicate) {
         // Remove random loss and duplication, because the number of affected datagrams cannot be bounded.
-        retain(plan, |_, fault| !matches!(fault.what, Fault::Loss { .. } | Fault::Duplicate { .. }));
+        retain(plan, |_, fault| fault.what.facts().impact != RandomLoss);
     }
     if limits.has(Assumption::RenewalsGetThrough) {
         // Remove server restarts and lost or duplicated messages, because the time that a client needs to
@@ -42,7 +44,7 @@ pub(super) fn retain(plan: &mut Plan, mut keep: impl FnMut(&Plan, &PlannedFault)
     plan.faults = faults;
 }
 
-fn keep_first(plan: &mut Plan, limit: u64, what: fn(&Plan, &Fault) -> bool) {
+pub(super) fn keep_first(plan: &mut Plan, limit: u64, what: fn(&Plan, &Fault) -> bool) {
     let mut seen = 0;
     retain(plan, |plan, fault| {
         let counts = what(plan, &fault.what);
@@ -53,10 +55,10 @@ fn keep_first(plan: &mut Plan, limit: u64, what: fn(&Plan, &Fault) -> bool) {
 
 /// Whether the fault makes a process or machine start again without its memory.
 fn restarts(fault: &Fault) -> bool {
-    matches!(fault, Fault::Kill { .. } | Fault::Restart { .. } | Fault::PowerCut { .. })
+    fault.facts().impact == Crash
 }
 
-fn hits_server(plan: &Plan, fault: &Fault) -> bool {
+pub(super) fn hits_server(plan: &Plan, fault: &Fault) -> bool {
     fault.target().is_some_and(|target| server(plan, target).is_some())
 }
 
@@ -72,24 +74,13 @@ fn silences_primary(plan: &Plan, fault: &Fault) -> bool {
 
 /// Whether a server may look dead to the others.
 fn silences_server(plan: &Plan, fault: &Fault) -> bool {
-    let silences = matches!(
-        fault,
-        Fault::Kill { .. }
-            | Fault::Restart { .. }
-            | Fault::PowerCut { .. }
-            | Fault::Pause { .. }
-            | Fault::Suspend { .. }
-            | Fault::Partition { .. }
-            | Fault::Delay { .. }
-            | Fault::Stall { .. }
-    );
-    silences && hits_server(plan, fault)
+    matches!(fault.facts().impact, Crash | Stop | Sleep | Silence) && hits_server(plan, fault)
 }
 
 /// Whether the fault loses or duplicates one message. If it was part of a stream, the connection
 /// breaks, and the client may repeat an operation that was already applied.
 fn loses_or_duplicates(fault: &Fault) -> bool {
-    matches!(fault, Fault::Message { effect: PacketFault::Lose | PacketFault::Duplicate, .. })
+    fault.facts().impact == SingleLoss
 }
 
 /// Removes faults so that only a minority of the servers can become unreachable. Faults earlier in the plan

@@ -1,6 +1,6 @@
 //! Divides a time budget, such as a lease's safety margin, among the faults that consume it.
 
-use fencepost_model::{Fault, PacketFault, Placement, Plan, PlannedFault, Span, Target};
+use fencepost_model::{Fault, FaultParameter, Placement, Plan, PlannedFault, Span, Target};
 
 /// A time budget that several faults share.
 pub(super) struct Pool<'a> {
@@ -77,14 +77,8 @@ fn windows(plan: &Plan, drawing: &[bool], reach: Span) -> Vec<Window> {
 
 /// The duration of a fault. Faults that will be shortened to fit the budget count as at most `reach`.
 fn lasts(fault: &Fault, reach: Span) -> u64 {
-    match fault {
-        Fault::Delay { hold, .. } | Fault::Reorder { hold, .. } => hold.0,
-        Fault::Pause { hold, .. }
-        | Fault::Suspend { hold, .. }
-        | Fault::Partition { hold, .. }
-        | Fault::Stall { hold, .. } => hold.0.min(reach.0),
-        _ => 0,
-    }
+    let hold = fault.clone().parameter_mut("hold").and_then(FaultParameter::amount).unwrap_or(0);
+    if fault.facts().size == Some("hold") { hold.min(reach.0) } else { hold }
 }
 
 /// For each window, counts the windows at most `reach` away from it, including itself.
@@ -106,22 +100,18 @@ fn crowds(windows: &[Window], reach: Span) -> Vec<u64> {
 /// Reduces a fault until it uses no more than `part`. Returns whether anything is left of it.
 fn clip(fault: &mut Fault, part: Span, latency: Span, retransmit: Span) -> bool {
     match fault {
-        Fault::Pause { hold, .. } | Fault::Suspend { hold, .. } => lower(hold, part),
-        Fault::Delay { by, .. } | Fault::Reorder { by, .. } => lower(by, part),
-        Fault::Message { effect: PacketFault::Delay(by), .. } => lower(by, part),
         // A message that was cut off arrives with the sender's next retransmission, and the gap
         // between retransmissions doubles. So it can be late by twice the length of the partition.
         Fault::Partition { hold, .. } => {
             let tries = Span(part.saturating_sub(retransmit).0 / 2);
             lower(hold, tries.saturating_sub(latency))
         }
-        Fault::Stall { slower: None, hold, .. } => lower(hold, part),
         // Budget for the fault's duration plus one slow disk sync, which may start just before the fault
         // ends.
         Fault::Stall { slower: Some(slower), hold, .. } => {
             lower(slower, Span(part.0 / 2)) && lower(hold, part.saturating_sub(*slower))
         }
-        _ => true,
+        _ => fault.size_mut().and_then(FaultParameter::time).is_some_and(|size| lower(size, part)),
     }
 }
 

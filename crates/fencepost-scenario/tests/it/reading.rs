@@ -95,11 +95,27 @@ fn a_broken_setting_makes_no_second_mistake_of_the_gate() {
 #[test]
 fn the_page_about_scenarios_names_every_key() {
     let page = include_str!("../../../../scenarios/README.md");
-    for table in keys::TABLES {
-        let rows: Vec<String> = table.keys.iter().map(row).collect();
-        let whole = format!("| key | takes | default | meaning |\n|---|---|---|---|\n{}", rows.concat());
-        assert!(page.contains(&whole), "scenarios/README.md lacks this of {}:\n{whole}", table.name);
+    for table in keys::tables() {
+        assert!(page.contains(&rows(&table)), "scenarios/README.md lacks this:\n{}", rows(&table));
     }
+}
+
+/// `SNAPSHOTS=overwrite` writes the sections about faults.
+#[test]
+fn the_sections_about_faults_are_up_to_date() {
+    let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scenarios/README.md");
+    let mut page = std::fs::read_to_string(&path).expect("the page exists");
+    let heading = |table: &keys::TableSpec| format!("### `{}`\n", table.name);
+    let [from, to] = [keys::FAULT, keys::EXPECT].map(|table| page.find(&heading(&table)).expect("a heading"));
+    let tables = [&keys::FAULT].into_iter().chain(keys::FAULT.keys.iter().filter_map(keys::KeySpec::table));
+    let sections = tables.map(|table| format!("{}\n{}\n\n{}\n", heading(table), table.about, rows(table)));
+    page.replace_range(from..to, &sections.collect::<String>());
+    snapbox::assert_data_eq!(page, snapbox::Data::read_from(&path, None).raw());
+}
+
+fn rows(table: &keys::TableSpec) -> String {
+    let rows: String = table.keys.iter().map(row).collect();
+    format!("| key | takes | default | meaning |\n|---|---|---|---|\n{rows}")
 }
 
 fn row(key: &keys::KeySpec) -> String {
@@ -116,9 +132,7 @@ fn row(key: &keys::KeySpec) -> String {
 fn the_page_about_advice_names_every_key() {
     let page = include_str!("../../../../scenarios/advice.md");
     for table in keys::ADVICE_TABLES {
-        let rows: Vec<String> = table.keys.iter().map(row).collect();
-        let head = "| key | takes | default | meaning |\n|---|---|---|---|\n";
-        let whole = format!("{}\n\n{head}{}", table.about, rows.concat());
+        let whole = format!("{}\n\n{}", table.about, rows(table));
         assert!(page.contains(&whole), "scenarios/advice.md lacks this of {}:\n{whole}", table.name);
     }
 }

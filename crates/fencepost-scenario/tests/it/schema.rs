@@ -3,7 +3,7 @@
 use crate::never_panics;
 use crate::shipped::{File, shipped};
 use crate::vocabulary::vocabulary;
-use fencepost_scenario::keys::{KeyType, TABLES, fault_kinds};
+use fencepost_scenario::keys::{FAULT, KeyType, fault_kinds};
 use fencepost_scenario::{advice_schema, schema};
 use jsonschema::Validator;
 use serde_json::Value;
@@ -104,8 +104,7 @@ fn whatever_can_be_read_as_a_time_fits() {
 fn every_key_has_an_example_that_fits() {
     let validator = of_vocabulary();
     for kind in fault_kinds().iter().filter(|kind| **kind != "message") {
-        let fault = TABLES.iter().find(|table| table.name == "[[fault]]").expect("faults");
-        let key = fault.key(kind).expect("a kind");
+        let key = FAULT.key(kind).expect("a kind");
         assert!(matches!(key.takes, KeyType::Table(_)));
         let example = key.example(&vocabulary());
         let text = format!("title = \"t\"\nlocks = [\"redis\"]\n[[fault]]\nat = \"5s\"\n{example}\n");

@@ -1,14 +1,72 @@
-//! Applies each kind of fault to the simulated world, and ends it.
+//! For each kind of fault: when it can begin, what it does to the simulated world, and how it ends.
 
 use crate::machine::{machine_of, process_on};
 use crate::network::{DatagramEffect, DatagramFault, LinkDelay, Partition};
 use crate::world::{Notification, ScheduledStep, WorldState};
 use fencepost_model::{
-    Call, Direction, EventKind, Fault, MachineId, OwnerId, ProcessId, ProcessRole, Span, Split, Target,
-    WorldEvent,
+    Call, Direction, Disturbance, EventKind, Fault, MachineId, OwnerId, PacketFault, ProcessId, ProcessRole,
+    Span, Split, Target, WorldEvent,
 };
 
+/// The time after its start for which a fault may keep a correct lock from working.
+pub(super) fn disturbance(what: &Fault) -> Disturbance {
+    Disturbance(match *what {
+        Fault::Pause { hold, .. }
+        | Fault::Suspend { hold, .. }
+        | Fault::Partition { hold, .. }
+        | Fault::Loss { hold, .. }
+        | Fault::Duplicate { hold, .. }
+        | Fault::Hang { hold, background: true, .. } => hold,
+        Fault::Delay { hold, by, .. } | Fault::Reorder { hold, by, .. } => hold + by,
+        Fault::Stall { hold, slower, .. } => hold + slower.unwrap_or_default(),
+        Fault::Message { effect: PacketFault::Delay(by), .. } => by,
+        // A backward clock jump delays expiries, so it counts as active until the clock has caught up.
+        Fault::Jump { by, .. } => Span(by.min(0).unsigned_abs()),
+        Fault::Kill { .. }
+        | Fault::PowerCut { .. }
+        | Fault::Restart { .. }
+        | Fault::Skew { .. }
+        | Fault::Drift { .. }
+        | Fault::Evict { .. }
+        | Fault::Cancel { .. }
+        | Fault::Message { .. }
+        | Fault::Hang { .. } => Span::ZERO,
+    })
+}
+
 impl WorldState {
+    /// Whether a fault that is due can begin on this process now. If not, it is dropped or waits here.
+    pub(super) fn can_begin(&mut self, fault: u32, what: &Fault, process: ProcessId) -> bool {
+        match what {
+            Fault::Kill { .. }
+            | Fault::Restart { .. }
+            | Fault::Pause { .. }
+            | Fault::Suspend { .. }
+            | Fault::PowerCut { .. }
+            | Fault::Evict { .. } => self.machines[process].alive,
+            // A cancellation hits a call instead of the process, so nothing is left to begin afterwards.
+            Fault::Cancel { .. } => {
+                self.cancel(fault, what, process);
+                false
+            }
+            Fault::Hang { background, .. } if self.owner_to_hang(process, *background).is_none() => {
+                self.faults.awaiting_holder.push(fault);
+                false
+            }
+            Fault::Hang { .. }
+            | Fault::Partition { .. }
+            | Fault::Delay { .. }
+            | Fault::Skew { .. }
+            | Fault::Jump { .. }
+            | Fault::Drift { .. }
+            | Fault::Stall { .. }
+            | Fault::Loss { .. }
+            | Fault::Duplicate { .. }
+            | Fault::Reorder { .. }
+            | Fault::Message { .. } => true,
+        }
+    }
+
     /// Applies a fault to the target process and its machine. Returns how long the fault lasts; `None` if it
     /// is instantaneous or lasts until all faults end.
     pub(super) fn begin_effect(&mut self, fault: u32, what: &Fault, process: ProcessId) -> Option<Span> {
@@ -137,7 +195,7 @@ impl WorldState {
     }
 
     /// Cancels the target's pending acquire. If there is none, the fault waits for one.
-    pub(super) fn cancel(&mut self, fault: u32, what: &Fault, process: ProcessId) {
+    fn cancel(&mut self, fault: u32, what: &Fault, process: ProcessId) {
         let wanted = match what.target() {
             Some(Target::Named(name)) if self.cast.process(process) != name => Some(name.clone()),
             _ => None,

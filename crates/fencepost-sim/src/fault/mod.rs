@@ -6,7 +6,7 @@
 //! | `trigger.rs` | faults that wait for an event |
 //! | `point.rs` | faults that wait for a decision point, a place between two actions of the code |
 //! | `message.rs` | faults that choose a message |
-//! | `effect.rs` | what each kind of fault does, and how that ends |
+//! | `effect.rs` | when each kind of fault can begin, what it does, and how it ends |
 //! | `hang.rs` | the fault that stops a single task |
 //! | `place.rs` | lists the places in a run where a fault could be injected |
 

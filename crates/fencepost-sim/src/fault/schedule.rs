@@ -1,13 +1,14 @@
 //! Fires the faults of a plan when they are due, and ends them.
 
+use super::effect::disturbance;
 use super::message::MessageFault;
 use super::{FaultState, Faults};
 use crate::machine::{machine_of, process_on};
 use crate::observer::Triggered;
 use crate::world::{ScheduledStep, WorldState};
 use fencepost_model::{
-    Disturbance, EventKind, Fault, FaultId, Instant, PacketFault, Placement, Plan, PlannedFault, ProcessId,
-    ProcessRole, Span, Split, Target, TriggerEvent, WorldEvent,
+    EventKind, Fault, FaultId, Instant, PacketFault, Placement, Plan, PlannedFault, ProcessId, ProcessRole,
+    Span, Target, TriggerEvent, WorldEvent,
 };
 use serde::Serialize;
 use std::sync::Arc;
@@ -28,43 +29,8 @@ pub enum FaultOutcome {
     NotOffered,
 }
 
-/// All targets of a fault. Only a partition can have two.
 fn targets_of(what: &Fault) -> impl Iterator<Item = &Target> {
-    let other = match what {
-        Fault::Partition { split: Split::Between(other), .. } => Some(other),
-        _ => None,
-    };
-    what.target().into_iter().chain(other)
-}
-
-/// Whether a fault can only hit a process that is alive.
-fn needs_life(what: &Fault) -> bool {
-    matches!(
-        what,
-        Fault::Kill { .. }
-            | Fault::Restart { .. }
-            | Fault::Pause { .. }
-            | Fault::Suspend { .. }
-            | Fault::PowerCut { .. }
-            | Fault::Evict { .. }
-    )
-}
-
-fn disturbance(what: &Fault) -> Disturbance {
-    Disturbance(match *what {
-        Fault::Pause { hold, .. }
-        | Fault::Suspend { hold, .. }
-        | Fault::Partition { hold, .. }
-        | Fault::Loss { hold, .. }
-        | Fault::Duplicate { hold, .. }
-        | Fault::Hang { hold, background: true, .. } => hold,
-        Fault::Delay { hold, by, .. } | Fault::Reorder { hold, by, .. } => hold + by,
-        Fault::Stall { hold, slower, .. } => hold + slower.unwrap_or_default(),
-        Fault::Message { effect: PacketFault::Delay(by), .. } => by,
-        // A backward clock jump delays expiries, so it counts as active until the clock has caught up.
-        Fault::Jump { by, .. } => Span(by.min(0).unsigned_abs()),
-        _ => Span::ZERO,
-    })
+    what.target().into_iter().chain(what.peer())
 }
 
 /// Whether an owner's code causes this event. If so, a fault without a delay fires before that code
@@ -226,15 +192,7 @@ impl WorldState {
             self.faults.awaiting_holder.push(fault);
             return;
         };
-        if matches!(what, Fault::Cancel { .. }) {
-            return self.cancel(fault, what, process);
-        }
-        if let Fault::Hang { background, .. } = what
-            && self.owner_to_hang(process, *background).is_none()
-        {
-            return self.faults.awaiting_holder.push(fault);
-        }
-        if needs_life(what) && !self.machines[process].alive {
+        if !self.can_begin(fault, what, process) {
             return;
         }
         self.fault_fired(fault, self.cast.processes[process.index()].name.clone());

@@ -5,8 +5,8 @@ use crate::replay::focus::Focus;
 use crate::replay::mark::Lane;
 use crate::replay::recorded_run::RecordedRun;
 use fencepost_model::{
-    BeliefEnd, ClientEvent, EndReason, EventKind, MachineId, NodeId, OwnerId, ProcessId, ProcessRole, Split,
-    Target, TenureEvent, TenureId, Token, WorldEvent,
+    BeliefEnd, ClientEvent, EndReason, EventKind, MachineId, NodeId, OwnerId, ProcessId, ProcessRole,
+    ShownAs, Target, TenureEvent, TenureId, Token, WorldEvent,
 };
 
 /// The period for which one server granted the lock. `usize` fields are indexes into the history.
@@ -257,19 +257,12 @@ impl Intervals {
 
     /// Adds a fault on links or a disk to the lanes at both ends.
     fn cut(&mut self, index: usize, fault: usize, target: &str, run: &RecordedRun<'_>, choice: &Focus) {
-        use fencepost_model::Fault;
         let cause = Cause::Fault(fault);
         let fault = &run.faults[fault].what;
-        let other = match fault {
-            Fault::Partition { split: Split::Between(Target::Named(other)), .. } => Some(other.as_str()),
-            Fault::Partition { .. }
-            | Fault::Delay { .. }
-            | Fault::Loss { .. }
-            | Fault::Duplicate { .. }
-            | Fault::Reorder { .. }
-            | Fault::Stall { .. } => None,
-            _ => return,
-        };
+        if fault.facts().shown_as != ShownAs::Band {
+            return;
+        }
+        let other = fault.peer().map(Target::word);
         let named = |name: &str| run.cast.processes.iter().position(|process| &*process.name == name);
         for end in [Some(target), other].into_iter().flatten().filter_map(named) {
             for lane in lanes_of(ProcessId(end as u32), run, choice) {

@@ -4,7 +4,7 @@ use super::page::{Family, Page};
 use super::{concepts, presets, sql, systems, terms};
 use fencepost_explore::{Catalogue, Exit, ScenarioIndex};
 use fencepost_model::{Assumption, Commit, Gate, PointKind, TriggerEvent, property_name};
-use fencepost_scenario::keys::{ADVICE_TABLES, FAULT, KeySpec, KeyType, TABLES, TableSpec, fault_kinds};
+use fencepost_scenario::keys::{ADVICE_TABLES, FAULT, KeySpec, KeyType, TableSpec, fault_kinds, tables};
 use fencepost_scenario::{MESSAGE_KINDS, SOMETIMES_EVENTS, Vocabulary};
 
 /// Returns all pages, grouped by category.
@@ -145,7 +145,8 @@ fn places() -> Vec<Page> {
 /// TOML tables. Faults have their own pages.
 fn keys(vocabulary: &Vocabulary) -> Vec<Page> {
     let mut seen: Vec<(&KeySpec, Vec<&TableSpec>)> = Vec::new();
-    for table in TABLES.iter().chain(ADVICE_TABLES) {
+    let of_scenarios = tables();
+    for table in of_scenarios.iter().chain(ADVICE_TABLES) {
         let is_fault = |key: &KeySpec| table.name == FAULT.name && fault_kinds().contains(&key.name);
         for key in table.keys.iter().filter(|key| !is_fault(key)) {
             let same = |other: &KeySpec| {

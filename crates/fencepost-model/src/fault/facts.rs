@@ -1,0 +1,83 @@
+//! The facts that every kind of fault declares, so that other code needs no list of kinds.
+
+/// Everything that parsers, searches and reports have to know about a kind of fault.
+#[derive(Clone, Copy)]
+pub struct FaultFacts {
+    /// The name in a sentence, after "a".
+    pub noun: &'static str,
+    pub hits: FaultScope,
+    pub ends: FaultEnd,
+    pub impact: FaultImpact,
+    /// The key of the parameter that makes the fault worse as it grows; `None` if there is none.
+    pub size: Option<&'static str>,
+    pub shown_as: ShownAs,
+}
+
+/// The targets that a scenario file may give to a kind of fault.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum FaultScope {
+    /// Clients, servers, the resource and the provider.
+    Anybody,
+    ClientOrServer,
+    Server,
+    /// A client, by name or as the holder.
+    Client,
+    /// A client or a single owner that asks for a lock.
+    Caller,
+    /// Any process that communicates by datagrams.
+    DatagramUser,
+    /// One message, instead of a process.
+    OneMessage,
+}
+
+/// The event that ends a fault.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum FaultEnd {
+    /// The fault has no duration.
+    AtOnce,
+    Healed,
+    /// The target dies, so the fault lasts until it is restarted or replaced.
+    Restarted,
+}
+
+/// The way in which a fault can exceed a lock's assumptions. It decides how `within = "claims"` limits
+/// the fault.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum FaultImpact {
+    /// The target starts again without its memory.
+    Crash,
+    /// The target does not run for as long as the fault's size.
+    Stop,
+    /// Like `Stop`, and the target's monotonic clock stands still.
+    Sleep,
+    /// Some messages are late by up to the fault's size.
+    Lateness,
+    /// Like `Lateness`, but for all messages, so that a server may look dead.
+    Silence,
+    /// One message is lost or duplicated. On a stream, the connection breaks.
+    SingleLoss,
+    /// An unknown number of datagrams is lost or duplicated.
+    RandomLoss,
+    Eviction,
+    /// A wall clock is wrong by the fault's size from the beginning.
+    ClockOffset,
+    /// A wall clock is changed by the fault's size.
+    ClockStep,
+    /// A clock's rate is wrong by the fault's size.
+    ClockRate,
+    /// No lock states how much of this fault it tolerates, so it is always removed.
+    Unclaimed,
+    /// Every lock has to tolerate this fault, so it is never removed.
+    Ordinary,
+}
+
+/// The way in which a replay shows a fault.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum ShownAs {
+    /// Only the events that it causes are shown, such as the death of a process.
+    Events,
+    /// A line of text.
+    Text,
+    /// A line of text and, in pictures, a hatched band for disturbed links or disks.
+    Band,
+}

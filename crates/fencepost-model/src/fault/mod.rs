@@ -1,0 +1,179 @@
+//! Faults as data: what goes wrong, where and when.
+
+#[macro_use]
+mod declare;
+mod facts;
+mod kinds;
+mod parameter;
+
+pub use facts::{FaultEnd, FaultFacts, FaultImpact, FaultScope, ShownAs};
+pub use kinds::{Fault, FaultKind};
+pub use parameter::{DrawParameters, FaultParameter};
+
+use crate::Span;
+use serde::{Deserialize, Serialize};
+
+/// A fault of a plan, with all random values already drawn.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct PlannedFault {
+    /// The fault's number in the scenario, such as `1`, or `2.3` for the third occurrence of recurring fault
+    /// 2.
+    pub name: String,
+    pub place: Placement,
+    pub what: Fault,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Placement {
+    /// At this true time after the start of the run.
+    At(Span),
+    On(Trigger),
+    AtPoint(Point),
+    /// When the message selected by the fault is sent (see [`Fault::Message`]).
+    WithMessage,
+}
+
+impl PlannedFault {
+    /// The names of all processes and owners that the fault hits or waits for.
+    pub fn names_mut(&mut self) -> Vec<&mut String> {
+        let awaited = match &mut self.place {
+            Placement::On(trigger) => trigger.owner.as_mut(),
+            Placement::AtPoint(point) => point.who.as_mut(),
+            Placement::At(_) | Placement::WithMessage => None,
+        };
+        let hit = self.what.parameters_mut().into_iter().filter_map(|(_, parameter)| parameter.name());
+        awaited.into_iter().chain(hit).collect()
+    }
+}
+
+/// An event after which a fault fires.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Trigger {
+    pub event: TriggerEvent,
+    /// The name of the owner concerned, or of its client; `None` for any.
+    pub owner: Option<String>,
+    /// The occurrence of the event that triggers the fault, counting from 1.
+    pub nth: u32,
+    /// The time between the event and the fault.
+    pub after: Span,
+}
+
+/// A decision point: a place between two actions of the code where a fault can be injected.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Point {
+    pub kind: PointKind,
+    /// The kind of message, for points that concern messages; `None` for any.
+    pub message: Option<String>,
+    /// The name of the process or owner; `None` for any.
+    pub who: Option<String>,
+    /// The matching decision point that triggers the fault, counting from 1.
+    pub nth: u32,
+}
+
+named! {
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+    #[serde(rename_all = "kebab-case")]
+    pub enum PointKind {
+        /// a client's code has decided to send a message, and has not sent it yet
+        Send = "send",
+        /// a message is about to be handed to a process
+        Deliver = "deliver",
+        /// a client's code is about to read a clock
+        ClockRead = "clock-read",
+        /// a client's sleep is over, and its code has not gone on yet
+        Wake = "wake",
+        /// a server is about to sync its disk
+        Sync = "sync",
+    }
+}
+
+named! {
+    /// An event that a fault can wait for.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+    #[serde(rename_all = "kebab-case")]
+    pub enum TriggerEvent {
+        /// the service promised the lock; the owner does not know yet
+        Granted = "granted",
+        /// acquire returned, and the owner has done nothing yet
+        Acquired = "acquired",
+        /// the owner called release, and nothing has been sent yet
+        Released = "released",
+        /// a write to the resource left the machine
+        WriteSent = "write-sent",
+        /// the first request of an acquire left the machine
+        AcquireSent = "acquire-sent",
+        /// a promise ran out
+        Expired = "expired",
+        /// a replica took over
+        Failover = "failover",
+    }
+}
+
+/// The process or machine that a fault hits.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Target {
+    /// A machine or process by name, such as `c1`, `redis` or `resource`. Each machine runs one
+    /// process of the same name.
+    Named(String),
+    /// The newest owner that thinks it holds the lock. The fault waits until there is one.
+    Holder,
+    /// The server that was elected or promoted last. The fault waits until there is one.
+    Leader,
+    /// A role that this system does not have. The fault never fires, and is reported as *not
+    /// offered*.
+    Lacking(String),
+}
+
+impl Target {
+    /// The name in scenario files.
+    pub fn word(&self) -> &str {
+        match self {
+            Target::Named(name) | Target::Lacking(name) => name,
+            Target::Holder => "holder",
+            Target::Leader => "leader",
+        }
+    }
+}
+
+named! {
+    /// The direction of the affected messages, as seen from the target.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+    #[serde(rename_all = "kebab-case")]
+    pub enum Direction, default Both {
+        /// all messages of the target
+        Both = "both",
+        /// only what is sent to it
+        To = "to",
+        /// only what it sends
+        From = "from",
+    }
+}
+
+/// The links that a partition cuts.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Split<Who = Target> {
+    /// All links of the target.
+    #[default]
+    Isolate,
+    /// Only the link between the target and this machine.
+    Between(Who),
+}
+
+/// The effect of a fault on one chosen message.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum PacketFault<Time = Span> {
+    Delay(Time),
+    /// It never arrives. A datagram is just lost; on a stream, the connection breaks at this
+    /// message.
+    #[default]
+    Lose,
+    /// It arrives twice. Only possible for datagrams.
+    Duplicate,
+}
