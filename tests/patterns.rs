@@ -5,7 +5,7 @@ use crate::support::advice::{ORDINARY, advised, parse_file};
 use crate::support::{run_plan, shipped_scenarios};
 use fencepost::report::{advice, sentence, shrunk};
 use fencepost::{ScenarioIndex, StopFlag, catalogue, shrink};
-use fencepost_model::{ClientEvent, EventKind, UseCase, property_name};
+use fencepost_model::{UseCase, property_name};
 use fencepost_scenario::parse;
 use fencepost_sim::{RunOptions, Runtime};
 use std::path::Path;
@@ -34,16 +34,7 @@ fn as_many_owners_hold_a_lock_as_it_allows() {
         let scenario =
             parse("t", "t.toml", &text, &vocabulary).unwrap_or_else(|it| panic!("{}", it.render(false)));
         let run = run_plan(&scenario.plan(lock, 0), RunOptions { record: true, ..RunOptions::default() });
-        let (mut holders, mut most) = (0, 0);
-        for event in &run.history {
-            match event.kind {
-                EventKind::Client(ClientEvent::BeliefStarted { .. }) => holders += 1,
-                EventKind::Client(ClientEvent::BeliefEnded { .. }) => holders -= 1,
-                _ => {}
-            }
-            most = most.max(holders);
-        }
-        assert_eq!(most, allowed, "{lock}");
+        assert_eq!(fencepost_check::Timeline::of(&run.cast, &run.history).most_holders, allowed, "{lock}");
     }
 }
 

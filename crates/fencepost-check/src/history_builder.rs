@@ -13,9 +13,9 @@ pub use judged::JudgedHistory;
 use crate::{Judge, Property, Rules};
 use fencepost_model::{
     Access, Assumption, BeliefEnd, Bound, Cast, Claim, ClientEvent, EndOfRun, EndReason, Event, EventKind,
-    Finding, Instant, LockEntry, LockId, MachineEntry, MachineId, Mode, Mono, NodeId, OpTag, OwnerEntry,
-    OwnerId, ProcessEntry, ProcessId, ProcessRole, Quantity, ResourceEvent, RowChange, Slot, Span,
-    StoreEvent, StoreValue, TenureEvent, TenureId, Token, WorldEvent,
+    Finding, Instant, LockEntry, LockId, MachineId, Mode, Mono, NodeId, OpTag, OwnerId, ProcessId,
+    ProcessRole, Quantity, ResourceEvent, RowChange, Slot, Span, StoreEvent, StoreValue, TenureEvent,
+    TenureId, Token, WorldEvent,
 };
 
 const NAMES: [&str; 7] = ["a", "b", "c", "n1", "n2", "n3", "resource"];
@@ -45,21 +45,7 @@ impl HistoryBuilder {
             name if name.starts_with('n') => ProcessRole::Server,
             _ => ProcessRole::Client,
         };
-        let machine = |name: &&str| MachineEntry { name: (*name).into(), ppm: 0, wall_offset: 0 };
-        let process = |(name, machine): (&&str, u32)| ProcessEntry {
-            name: (*name).into(),
-            machine: MachineId(machine),
-            role: role(name),
-        };
-        let owner =
-            |process: usize| OwnerEntry { name: NAMES[process].into(), process: ProcessId(process as u32) };
-        let cast = Cast {
-            machines: NAMES.iter().map(machine).collect(),
-            processes: NAMES.iter().zip(0..).map(process).collect(),
-            owners: (0..3).map(owner).collect(),
-            locks: vec![LockEntry { name: "lock".into() }],
-            use_case: None,
-        };
+        let cast = Cast::of_processes(&NAMES.map(|name| (name, role(name))), &["lock"]);
         HistoryBuilder {
             cast,
             rules: Rules::default(),
@@ -82,6 +68,10 @@ impl HistoryBuilder {
             process.role = ProcessRole::Client;
         }
         story
+    }
+
+    pub fn timeline(self) -> crate::Timeline {
+        crate::Timeline::of(&self.cast, &self.events)
     }
 
     pub fn rules(mut self, change: impl FnOnce(&mut Rules)) -> HistoryBuilder {

@@ -71,6 +71,11 @@ impl Judge {
         self
     }
 
+    /// The state of all locks after the last event.
+    pub const fn state(&self) -> &LockState {
+        &self.state
+    }
+
     /// Processes the next event. Events must be passed in order.
     pub fn observe(&mut self, event: &Event) {
         match &event.kind {

@@ -36,4 +36,7 @@ pub use findings::Findings;
 pub use judge::Judge;
 pub use property::{EventSource, Property, RunEnd, built_in_properties};
 pub use rules::Rules;
-pub use state::{Belief, LockState, NodePromise, Promises, Tenure};
+pub use state::{
+    Belief, BeliefPeriod, LockState, NodeIncidents, NodePromise, NodeRoles, PromisePeriod, Promises, Tenure,
+    TenurePeriod, Timeline,
+};

@@ -62,6 +62,20 @@ pub struct LockEntry {
 }
 
 impl Cast {
+    /// A cast in which each process has its own machine with exact clocks, and each client is one owner.
+    pub fn of_processes(processes: &[(&str, ProcessRole)], locks: &[&str]) -> Cast {
+        let locks = locks.iter().map(|&name| LockEntry { name: name.into() }).collect();
+        let mut cast = Cast { locks, ..Cast::default() };
+        for (index, &(name, role)) in (0..).zip(processes) {
+            cast.machines.push(MachineEntry { name: name.into(), ppm: 0, wall_offset: 0 });
+            cast.processes.push(ProcessEntry { name: name.into(), machine: MachineId(index), role });
+            if role == ProcessRole::Client {
+                cast.owners.push(OwnerEntry { name: name.into(), process: ProcessId(index) });
+            }
+        }
+        cast
+    }
+
     pub fn owner(&self, owner: OwnerId) -> &str {
         &self.owners[owner.index()].name
     }

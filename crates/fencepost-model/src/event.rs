@@ -53,6 +53,23 @@ pub enum EventKind {
     Trace(TraceEvent),
 }
 
+impl EventKind {
+    /// The tenure that the event belongs to; `None` if it names none.
+    pub fn tenure(&self) -> Option<TenureId> {
+        match self {
+            EventKind::Tenure(event) => event.promise().map(|(tenure, _)| tenure),
+            EventKind::Client(
+                ClientEvent::BeliefStarted { tenure, .. }
+                | ClientEvent::BeliefExtended { tenure, .. }
+                | ClientEvent::DeadlineReached { tenure }
+                | ClientEvent::BeliefEnded { tenure, .. },
+            )
+            | EventKind::Resource(ResourceEvent::Decided { tenure, .. }) => Some(*tenure),
+            _ => None,
+        }
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Call {
@@ -350,6 +367,20 @@ pub enum TenureEvent {
     Waits { tag: OpTag, lock: LockId, node: NodeId },
     /// An acquire left the queue without a grant, because its owner withdrew it or stopped responding.
     WaitsNoMore { tag: OpTag, lock: LockId, node: NodeId },
+}
+
+impl TenureEvent {
+    /// The tenure and the node whose promise has changed; `None` for a change in the queue of waiters.
+    #[inline]
+    pub const fn promise(&self) -> Option<(TenureId, NodeId)> {
+        match *self {
+            TenureEvent::Granted { tenure, node, .. }
+            | TenureEvent::Extended { tenure, node, .. }
+            | TenureEvent::Gone { tenure, node, .. }
+            | TenureEvent::PromiseEnded { tenure, node } => Some((tenure, node)),
+            TenureEvent::Waits { .. } | TenureEvent::WaitsNoMore { .. } => None,
+        }
+    }
 }
 
 /// Operations accepted or refused by the protected resource or the external provider, in processing order.

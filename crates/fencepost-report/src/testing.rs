@@ -3,12 +3,11 @@
 use crate::replay::recorded_run::RecordedRun;
 use fencepost_model::{
     Access, BeliefEnd, Budget, CaseId, Cast, ClientEvent, DiskPlan, Distribution, DrawKey, EndReason, Event,
-    EventKind, Evidence, GENERATOR, Gate, Instant, Judgement, LockEntry, LockId, MachineEntry, MachineId,
-    Mode, NetworkPlan, OpTag, OwnerEntry, OwnerId, PLAN_FORMAT, Plan, ProcessEntry, ProcessId, ProcessRole,
-    PropertyReport, ResourceEvent, Settings, Site, Slot, Span, Standing, TenureEvent, TenureId, Token,
-    VariantPlan, Verdict, Violation, WorkloadPlan, WorldEvent, property_name,
+    EventKind, Evidence, GENERATOR, Gate, Instant, Judgement, LockId, Mode, NetworkPlan, OpTag, OwnerId,
+    PLAN_FORMAT, Plan, ProcessId, ProcessRole, PropertyReport, ResourceEvent, Settings, Site, Slot, Span,
+    Standing, TenureEvent, TenureId, Token, VariantPlan, Verdict, Violation, WorkloadPlan, WorldEvent,
+    property_name,
 };
-use std::sync::Arc;
 
 const STORE: ProcessId = ProcessId(0);
 const C1: OwnerId = OwnerId(0);
@@ -38,28 +37,12 @@ impl TestRun {
 
 /// One server, the resource, and three clients, of which the third does nothing.
 pub(crate) fn cast() -> Cast {
-    let names = ["store", "c1", "c2", "c3", "resource"];
-    let role = |index| match index {
-        0 => ProcessRole::Server,
-        4 => ProcessRole::Resource,
-        _ => ProcessRole::Client,
-    };
-    let process = |(index, name): (usize, &&str)| ProcessEntry {
-        name: Arc::from(*name),
-        machine: MachineId(index as u32),
-        role: role(index),
-    };
-    let owner = |index: u32| OwnerEntry { name: format!("c{index}.1").into(), process: ProcessId(index) };
-    Cast {
-        machines: names
-            .iter()
-            .map(|name| MachineEntry { name: Arc::from(*name), ppm: 0, wall_offset: 0 })
-            .collect(),
-        processes: names.iter().enumerate().map(process).collect(),
-        owners: (1..=3).map(owner).collect(),
-        locks: vec![LockEntry { name: Arc::from("orders") }],
-        use_case: None,
-    }
+    use ProcessRole::{Client, Resource, Server};
+    let processes =
+        [("store", Server), ("c1", Client), ("c2", Client), ("c3", Client), ("resource", Resource)];
+    let mut cast = Cast::of_processes(&processes, &["orders"]);
+    cast.owners.iter_mut().for_each(|owner| owner.name = format!("{}.1", owner.name).into());
+    cast
 }
 
 pub(crate) fn plan() -> Plan {

@@ -39,7 +39,7 @@ pub struct RunOptions {
     /// Whether to take measurements. This changes neither the digest nor a verdict.
     pub measure: bool,
     /// Whether to calculate [`RunResult::fingerprint`] and [`RunResult::smallest_gap`], which a search
-    /// needs. This changes neither the digest nor a verdict.
+    /// needs. Only judged runs have them. This changes neither the digest nor a verdict.
     pub compare: bool,
     /// Whether the final fault-free period begins as soon as all clients have finished. This skips time in
     /// which servers would only talk to each other.

@@ -16,7 +16,7 @@ use fencepost_check::measure::ContentionMetrics;
 use fencepost_check::{Judge, Rules};
 use fencepost_model::{
     Bounds, Call, ClientEvent, EndOfRun, Event, EventKind, Instant, LockId, OpTag, Outcome, OwnerId, Refusal,
-    ServiceLevel, Span, TenureId,
+    ServiceLevel, Span,
 };
 use fencepost_report::monitoring::MonitoredLock;
 use std::collections::{BTreeMap, BTreeSet};
@@ -51,8 +51,7 @@ pub fn monitored(program: &str, calm: &FaultFreeRun, with_faults: &ContentionMet
 /// Computes the wait times, hold times and other contention metrics of one run.
 pub fn measure(outcome: &RunOutcome, history: &History, locks: &Locks) -> ContentionMetrics {
     let judge = Judge::with(history.cast.clone(), Rules::default(), Vec::new()).with_measures();
-    let mut calls =
-        Calls { judge, open: BTreeMap::new(), holders: Vec::new(), started: BTreeSet::new(), count: 0 };
+    let mut calls = Calls { judge, open: BTreeMap::new(), started: BTreeSet::new(), count: 0 };
     let (words, mut events) = (commands(&outcome.log), history.events.iter().peekable());
     for entry in &outcome.log {
         while let Some(event) = events.next_if(|event| event.at < entry.at) {
@@ -72,7 +71,6 @@ pub fn measure(outcome: &RunOutcome, history: &History, locks: &Locks) -> Conten
 struct Calls {
     judge: Judge,
     open: BTreeMap<(OwnerId, LockId), OpTag>,
-    holders: Vec<(TenureId, OwnerId, LockId)>,
     /// The copies that have sent a request to the lock's server.
     started: BTreeSet<usize>,
     count: u32,
@@ -107,23 +105,14 @@ impl Calls {
     }
 
     fn take_event(&mut self, event: &Event) {
-        match event.kind {
-            EventKind::Client(ClientEvent::BeliefStarted { tenure, tag, lock, .. }) => {
-                self.end(tag.owner, lock, Outcome::Granted { deadline: None, token: None }, event.at);
-                self.holders.push((tenure, tag.owner, lock));
-            }
-            EventKind::Client(ClientEvent::BeliefEnded { tenure, .. }) => {
-                self.holders.retain(|it| it.0 != tenure)
-            }
-            _ => {}
+        if let EventKind::Client(ClientEvent::BeliefStarted { tag, lock, .. }) = event.kind {
+            self.end(tag.owner, lock, Outcome::Granted { deadline: None, token: None }, event.at);
         }
         self.judge.observe(event);
     }
 
     fn begin(&mut self, owner: OwnerId, lock: LockId, at: Instant) {
-        if self.open.contains_key(&(owner, lock))
-            || self.holders.iter().any(|it| (it.1, it.2) == (owner, lock))
-        {
+        if self.open.contains_key(&(owner, lock)) || self.judge.state().holders(lock).any(|it| it == owner) {
             return;
         }
         self.count += 1;

@@ -12,10 +12,11 @@ use crate::log::{LogEntry, LoggedValue, Observation, StoreKey};
 use crate::run::{RunOutcome, StopReason};
 use fencepost_check::{Judge, Rules};
 use fencepost_model::{
-    ClientEvent, EndOfRun, EndReason, Event, EventKind, Evidence, Instant, Judgement, OwnerId, Span,
-    TenureEvent, Verdict, Violation, property_name,
+    EndOfRun, EndReason, Event, EventKind, Evidence, Instant, Judgement, OwnerId, Span, TenureEvent, Verdict,
+    Violation, property_name,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
 /// Something that went wrong in a run, sorted by severity. Harmful findings come first.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -103,34 +104,23 @@ impl JudgedRun {
     /// When the first program copy's lease expired during its work, provided that nobody else took the lock
     /// before it finished. Otherwise `None`.
     pub fn unprotected_since(&self) -> Option<Instant> {
-        let (mut held, mut free) = (BTreeSet::new(), None);
-        for event in &self.history.events {
-            match &event.kind {
-                EventKind::Client(ClientEvent::BeliefStarted { tenure, tag, .. })
-                    if tag.owner == OwnerId(0) =>
-                {
-                    held.insert(*tenure);
-                }
-                EventKind::Client(ClientEvent::BeliefEnded { tenure, .. })
-                    if held.remove(tenure) && free.is_some() =>
-                {
-                    return free;
-                }
-                EventKind::Tenure(TenureEvent::PromiseEnded { tenure, .. }) if held.contains(tenure) => {
-                    free = Some(event.at);
-                }
-                EventKind::Tenure(TenureEvent::Granted { .. }) => free = None,
-                _ => {}
-            }
-        }
-        free
+        let History { events, timeline, .. } = &self.history;
+        let expired =
+            timeline.beliefs.iter().filter(|belief| belief.owner == OwnerId(0)).filter_map(|belief| {
+                let ended =
+                    timeline.promises_of(belief.tenure).next()?.ended.filter(|it| belief.includes(*it))?;
+                let is_taken =
+                    timeline.promises.iter().any(|next| next.from > ended && belief.includes(next.from));
+                let finished = belief.until.map_or(Instant::NEVER, |until| events[until].at);
+                (!is_taken).then_some((finished, Reverse(events[ended].at)))
+            });
+        // If the work needed several locks, it is unprotected once the last of them has expired.
+        expired.min().map(|(_, Reverse(at))| at)
     }
 
     /// Whether the program renewed the lease of a lock that it held.
     pub fn has_renewals(&self) -> bool {
-        let is_renewal =
-            |event: &Event| matches!(event.kind, EventKind::Tenure(TenureEvent::Extended { .. }));
-        self.history.events.iter().any(is_renewal)
+        self.history.timeline.promises.iter().any(|promise| !promise.extended.is_empty())
     }
 }
 

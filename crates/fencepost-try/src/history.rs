@@ -11,22 +11,26 @@ use crate::fault::InjectedFault;
 use crate::locks::{Locks, is_changed};
 use crate::log::{CommandId, LogEntry, LoggedKeyChange, Observation, StoreKey};
 use crate::output_lines::LineMeaning;
+use crate::story::name;
 
+use fencepost_check::Timeline;
 use fencepost_model::{
-    BeliefEnd, Cast, ClientEvent, EndReason, Event, EventKind, Instant, LockEntry, LockId, MachineEntry,
-    MachineId, Mode, OpTag, OwnerEntry, OwnerId, ProcessEntry, ProcessId, ProcessRole, Slot, TenureEvent,
-    TenureId, WorldEvent,
+    BeliefEnd, Cast, ClientEvent, EndReason, Event, EventKind, Instant, LockId, MachineId, Mode, OpTag,
+    OwnerId, ProcessId, ProcessRole, Slot, TenureEvent, TenureId, WorldEvent,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 const STORE: ProcessId = ProcessId(0);
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct History {
     /// The store, the program copies and their locks.
     pub cast: Arc<Cast>,
     pub events: Vec<Event>,
+    pub timeline: Timeline,
+    /// The commands that named a lock whose latest grant went to their sender, each with the lock's key.
+    pub by_holder: BTreeSet<(CommandId, StoreKey)>,
     pub writes: BTreeMap<u64, ObservedWrite>,
     /// Statements that changed a database.
     pub statements: BTreeMap<u64, String>,
@@ -79,10 +83,7 @@ struct Writer<'a> {
     tenures: Vec<Tenure>,
     data: BTreeMap<StoreKey, Datum>,
     sent: BTreeMap<CommandId, Sending>,
-    events: Vec<Event>,
-    writes: BTreeMap<u64, ObservedWrite>,
-    statements: BTreeMap<u64, String>,
-    lines: BTreeMap<u64, String>,
+    history: History,
     ended: BTreeSet<usize>,
 }
 
@@ -94,44 +95,24 @@ impl History {
             tenures: Vec::new(),
             data: BTreeMap::new(),
             sent: BTreeMap::new(),
-            events: Vec::new(),
-            writes: BTreeMap::new(),
-            statements: BTreeMap::new(),
-            lines: BTreeMap::new(),
+            history: History::default(),
             ended: BTreeSet::new(),
         };
         for entry in log {
             writer.let_promises_end(entry.at);
             writer.take(entry);
         }
-        History {
-            cast: Arc::new(cast(locks, copies)),
-            events: writer.events,
-            writes: writer.writes,
-            statements: writer.statements,
-            lines: writer.lines,
-        }
+        let cast = Arc::new(cast(locks, copies));
+        History { timeline: Timeline::of(&cast, &writer.history.events), cast, ..writer.history }
     }
 }
 
 fn cast(locks: &Locks, copies: usize) -> Cast {
-    let names: Vec<Arc<str>> = std::iter::once(locks.store.name().to_lowercase().into())
-        .chain((1..=copies).map(|copy| format!("w{copy}").into()))
-        .collect();
-    let machine = |name: &Arc<str>| MachineEntry { name: name.clone(), ppm: 0, wall_offset: 0 };
-    let process = |(index, name): (usize, &Arc<str>)| ProcessEntry {
-        name: name.clone(),
-        machine: MachineId(index as u32),
-        role: if index == 0 { ProcessRole::Server } else { ProcessRole::Client },
-    };
-    let owner = |copy: usize| OwnerEntry { name: names[copy].clone(), process: ProcessId(copy as u32) };
-    Cast {
-        machines: names.iter().map(machine).collect(),
-        processes: names.iter().enumerate().map(process).collect(),
-        owners: (1..=copies).map(owner).collect(),
-        locks: locks.leases.keys().map(|key| LockEntry { name: key.text().into() }).collect(),
-        use_case: None,
-    }
+    let (store, copies) = (locks.store.name().to_lowercase(), Vec::from_iter((0..copies).map(name)));
+    let mut processes = vec![(store.as_str(), ProcessRole::Server)];
+    processes.extend(copies.iter().map(|name| (name.as_str(), ProcessRole::Client)));
+    let keys: Vec<String> = locks.leases.keys().map(StoreKey::text).collect();
+    Cast::of_processes(&processes, &Vec::from_iter(keys.iter().map(String::as_str)))
 }
 
 fn process_of(copy: usize) -> ProcessId {
@@ -140,7 +121,7 @@ fn process_of(copy: usize) -> ProcessId {
 
 impl Writer<'_> {
     fn tell(&mut self, at: Instant, kind: EventKind) {
-        self.events.push(Event { n: self.events.len() as u64, at, kind });
+        self.history.events.push(Event { n: self.history.events.len() as u64, at, kind });
     }
 
     fn tag(copy: usize, attempt: CommandId, command: CommandId) -> OpTag {
@@ -159,7 +140,7 @@ impl Writer<'_> {
             let tenure = &mut self.tenures[index];
             tenure.is_promised = false;
             let (id, at) = (tenure.id, tenure.expires.expect("it has run out"));
-            let at = at.max(self.events.last().map_or(Instant::START, |event| event.at));
+            let at = at.max(self.history.events.last().map_or(Instant::START, |event| event.at));
             self.tell(at, EventKind::Tenure(TenureEvent::PromiseEnded { tenure: id, node: STORE }));
         }
     }
@@ -182,8 +163,8 @@ impl Writer<'_> {
                 }
             }
             Observation::Vanished { key, .. } => self.vanishes(key, at),
-            Observation::Queried { copy, command, statement, changed: 1.. } => {
-                self.database_changes(*copy, *command, statement, at);
+            Observation::Queried { command, statement, changed: 1.., .. } => {
+                self.database_changes(*command, statement, at);
             }
             Observation::Answered { copy, command: Some(command), .. } if !self.locks.is_by_lines() => {
                 self.sees_grant(*copy, *command, at);
@@ -262,6 +243,9 @@ impl Writer<'_> {
         change: &LoggedKeyChange,
         at: Instant,
     ) {
+        if self.tenures.iter().rfind(|tenure| tenure.lock == lock).is_some_and(|tenure| tenure.copy == copy) {
+            self.history.by_holder.insert((command, change.key.clone()));
+        }
         let node = STORE;
         let holder = self.standing(lock).map(|tenure| (tenure.id, tenure.copy));
         let gone = |tenure, reason| EventKind::Tenure(TenureEvent::Gone { tenure, node, reason });
@@ -360,15 +344,11 @@ impl Writer<'_> {
 
     /// Emits `BeliefStarted` for every lock that this instance of the program holds.
     fn believe(&mut self, copy: usize, at: Instant) {
-        let held = self.tenures.iter_mut();
-        let held = held.filter(|tenure| tenure.copy == copy && tenure.is_held && !tenure.is_believed);
-        let held: Vec<_> = held
-            .map(|tenure| {
-                tenure.is_believed = true;
-                (tenure.id, tenure.lock, tenure.by)
-            })
-            .collect();
-        for (tenure, lock, command) in held {
+        while let Some(held) =
+            self.tenures.iter_mut().find(|it| it.copy == copy && it.is_held && !it.is_believed)
+        {
+            held.is_believed = true;
+            let (tenure, lock, command) = (held.id, held.lock, held.by);
             let (tag, slot, mode) = (Self::tag(copy, command, command), Slot(0), Mode::Exclusive);
             let started =
                 ClientEvent::BeliefStarted { tenure, tag, lock, slot, mode, deadline: None, token: None };
@@ -377,20 +357,14 @@ impl Writer<'_> {
     }
 
     fn stop_believing(&mut self, copy: usize, at: Instant, why: BeliefEnd) {
-        let held = self.tenures.iter_mut().filter(|tenure| tenure.copy == copy && tenure.is_held);
-        let held: Vec<_> = held
-            .map(|tenure| {
-                tenure.is_held = false;
-                std::mem::take(&mut tenure.is_believed).then_some(tenure.id)
-            })
-            .collect();
-        if !held.is_empty() {
-            self.data.values_mut().for_each(|datum| {
+        while let Some(held) = self.tenures.iter_mut().find(|it| it.copy == copy && it.is_held) {
+            held.is_held = false;
+            for datum in self.data.values_mut() {
                 datum.known.remove(&copy);
-            });
-        }
-        for tenure in held.into_iter().flatten() {
-            self.tell(at, EventKind::Client(ClientEvent::BeliefEnded { tenure, why }));
+            }
+            if let Some(tenure) = std::mem::take(&mut held.is_believed).then_some(held.id) {
+                self.tell(at, EventKind::Client(ClientEvent::BeliefEnded { tenure, why }));
+            }
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::fault::PlacedFault;
 use crate::finding::{JudgedRun, gave_up, judge, took};
+use crate::history::History;
 use crate::host::Host;
 use crate::locks::Locks;
 use crate::log::Observation;
@@ -12,7 +13,7 @@ use crate::run::{RunOutcome, StopReason, run};
 use crate::setup::{Setup, USUAL_LIMIT};
 use crate::store::Replication;
 use fencepost_explore::StopFlag;
-use fencepost_model::{ClientEvent, EventKind, Span, TenureId};
+use fencepost_model::Span;
 use std::collections::BTreeMap;
 use std::io;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
@@ -236,17 +237,8 @@ fn in_virtual_time(_: usize) -> io::Result<Box<dyn Host>> {
 impl FaultFreeRun {
     /// The longest time for which a copy of the program believed that it had a lock.
     pub fn longest_hold(&self) -> Option<Span> {
-        let events = &self.judged.history.events;
-        let ends = events.iter().filter_map(|event| match &event.kind {
-            EventKind::Client(ClientEvent::BeliefEnded { tenure, .. }) => Some((*tenure, event.at)),
-            _ => None,
-        });
-        let began = |of: TenureId| {
-            events.iter().find(|event| {
-                matches!(event.kind, EventKind::Client(ClientEvent::BeliefStarted { tenure, .. }) if tenure == of)
-            })
-        };
-        ends.filter_map(|(tenure, at)| Some(at.since(began(tenure)?.at))).max()
+        let History { events, timeline, .. } = &self.judged.history;
+        timeline.beliefs.iter().filter_map(|it| Some(events[it.until?].at.since(events[it.from].at))).max()
     }
 }
 

@@ -33,7 +33,7 @@ pub fn story(outcome: &RunOutcome, locks: &Locks, judged: &JudgedRun) -> Vec<Sto
         late: late_lines(judged),
         done: BTreeSet::new(),
         last_printed: BTreeMap::new(),
-        holders: BTreeMap::new(),
+        by_holder: &judged.history.by_holder,
         now: Instant::START,
         lines: Vec::new(),
     };
@@ -55,7 +55,7 @@ struct Story<'a> {
     /// For each program instance, the printed line that best explains its failure, unless the story already
     /// shows it.
     last_printed: BTreeMap<usize, &'a String>,
-    holders: BTreeMap<&'a StoreKey, usize>,
+    by_holder: &'a BTreeSet<(CommandId, StoreKey)>,
     now: Instant,
     lines: Vec<StoryEvent>,
 }
@@ -72,7 +72,7 @@ impl<'a> Story<'a> {
             Observation::Executed { copy, command, keys, .. } => {
                 for change in keys {
                     if self.locks.leases.contains_key(&change.key) {
-                        self.lock_changes(*copy, change);
+                        self.lock_changes(*copy, *command, change);
                     } else if self.data.contains(&change.key) {
                         let is_wrong = change.is_written && self.harmful.contains(command);
                         self.tell(
@@ -130,15 +130,14 @@ impl<'a> Story<'a> {
         self.tell(name(copy), format!("prints: {}", shorten(line, 120)), wrong);
     }
 
-    fn lock_changes(&mut self, copy: usize, change: &'a LoggedKeyChange) {
-        let (key, is_holder) = (change.key.text(), self.holders.get(&change.key) == Some(&copy));
+    fn lock_changes(&mut self, copy: usize, command: CommandId, change: &LoggedKeyChange) {
+        let (key, is_holder) = (change.key.text(), self.by_holder.contains(&(command, change.key.clone())));
         match &change.after {
             _ if !change.is_written => {}
             Some(_) if is_holder && change.before.is_some() => {
                 self.tell(name(copy), format!("renews {key}"), None)
             }
             Some(taken) => {
-                self.holders.insert(&change.key, copy);
                 let lease =
                     taken.expires.map(|expires| format!(" for {}", time(round(expires.since(self.now)))));
                 self.tell(

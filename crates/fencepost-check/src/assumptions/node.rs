@@ -1,7 +1,7 @@
 //! Measures how often servers lost or changed the data of locks that they had granted.
 
 use super::{ExcessCause, Measure, Scope};
-use crate::NodePromise;
+use crate::NodeIncidents;
 use fencepost_model::{NodeId, Quantity, TenureId};
 
 pub(super) fn restarts_with_loss(scope: &Scope<'_>) -> Measure {
@@ -27,25 +27,25 @@ pub(super) fn restarts_with_loss(scope: &Scope<'_>) -> Measure {
 }
 
 pub(super) fn unreplicated(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCause)> {
-    count(scope, id, |promise| promise.unreplicated)
+    count(scope, id, |node| node.unreplicated)
 }
 
 pub(super) fn evicted(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCause)> {
-    count(scope, id, |promise| promise.evicted)
+    count(scope, id, |node| node.evicted)
 }
 
 pub(super) fn session_ended(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCause)> {
-    count(scope, id, |promise| promise.session_ended.into())
+    count(scope, id, |node| node.session_ended.into())
 }
 
 pub(super) fn forced(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCause)> {
-    count(scope, id, |promise| promise.forced)
+    count(scope, id, |node| node.forced)
 }
 
 /// Sums `of` over the nodes that granted the tenure. The last node with a non-zero count is reported as the
 /// cause.
-fn count(scope: &Scope<'_>, id: TenureId, of: fn(&NodePromise) -> u32) -> Option<(u64, ExcessCause)> {
+fn count(scope: &Scope<'_>, id: TenureId, of: fn(&NodeIncidents) -> u32) -> Option<(u64, ExcessCause)> {
     let promises = || scope.state.tenure(id).into_iter().flat_map(|tenure| tenure.promises.iter());
-    let by = promises().filter(|promise| of(promise) > 0).last()?;
-    Some((promises().map(|promise| u64::from(of(promise))).sum(), ExcessCause::Process(by.node)))
+    let by = promises().filter(|promise| of(&promise.details) > 0).last()?;
+    Some((promises().map(|promise| u64::from(of(&promise.details))).sum(), ExcessCause::Process(by.node)))
 }

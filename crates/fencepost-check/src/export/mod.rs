@@ -143,19 +143,12 @@ fn ended(call: Call, outcome: &Outcome) -> LineContent {
 
 /// Facts about tenures that are known only at the end of a run.
 struct TenureFacts {
-    tenures: BTreeMap<TenureId, Tenure>,
+    state: LockState,
     /// The tenure that each acquire created.
     of: BTreeMap<OpTag, TenureId>,
     tokens: BTreeMap<OpTag, u64>,
-}
-
-#[derive(Clone, Copy)]
-struct Tenure {
-    who: OwnerIncarnation,
-    lock: LockId,
-    mode: Mode,
-    rank: Option<u32>,
-    minted: Option<u64>,
+    /// The token that the service issued for each tenure.
+    minted: BTreeMap<TenureId, u64>,
 }
 
 impl TenureFacts {
@@ -185,17 +178,12 @@ impl TenureFacts {
         }
         // Leave out tokens that nobody received, because they may be issued again.
         minted.retain(|tenure, _| !promised_to_nobody.contains(tenure));
-        let tenures = state.tenures().map(|(id, tenure)| {
-            let minted = minted.get(&id).copied();
-            let (lock, mode, rank) = (tenure.lock, tenure.mode, tenure.rank);
-            (id, Tenure { who: who(tenure.attempt), lock, mode, rank, minted })
-        });
-        TenureFacts { tenures: tenures.collect(), of, tokens }
+        TenureFacts { state, of, tokens, minted }
     }
 
     fn call(&self, event: &Event, tag: OpTag, lock: LockId, what: LineContent) -> Line {
         let id = self.of.get(&tag.of_attempt());
-        let tenure = id.and_then(|id| self.tenures.get(id));
+        let tenure = id.and_then(|id| self.state.tenure(*id));
         let is_grant = what == LineContent::Done(Call::Acquire);
         Line {
             at: event.at,
@@ -211,24 +199,16 @@ impl TenureFacts {
     /// Exports an event that is not a call. Grants of semaphore permits are skipped, because the history
     /// format cannot say which permit was granted.
     fn tell(&self, event: &Event, id: TenureId, what: LineContent, write: &mut dyn FnMut(Line)) {
-        let Some(tenure) = self.tenures.get(&id) else { return };
+        let Some(tenure) = self.state.tenure(id) else { return };
         if tenure.mode == Mode::Permit && matches!(what, LineContent::Granted | LineContent::Ended) {
             return;
         }
-        let Tenure { who, lock, mode, rank, minted } = *tenure;
-        let carried = match &event.kind {
+        let token = match &event.kind {
             EventKind::Resource(ResourceEvent::Decided { token, .. }) => token.map(|token| token.0),
-            _ => minted.filter(|_| what == LineContent::Granted),
+            _ => self.minted.get(&id).copied().filter(|_| what == LineContent::Granted),
         };
-        write(Line {
-            at: event.at,
-            who,
-            lock,
-            what,
-            shared: mode == Mode::Shared,
-            token: carried,
-            tenure: rank,
-        });
+        let (who, shared) = (who(tenure.attempt), tenure.mode == Mode::Shared);
+        write(Line { at: event.at, who, lock: tenure.lock, what, shared, token, tenure: tenure.rank });
     }
 }
 

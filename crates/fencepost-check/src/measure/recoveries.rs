@@ -92,9 +92,5 @@ impl RecoveryTracker {
 
 fn believed_in(process: ProcessId, state: &LockState) -> Vec<LockId> {
     let theirs = |owner: OwnerId| state.process_of(owner) == Some(process);
-    let believes = |lock: &LockId| {
-        let owners = state.believed(*lock).iter().filter_map(|tenure| state.tenure(*tenure));
-        owners.map(|tenure| tenure.owner()).any(theirs)
-    };
-    state.locks().filter(believes).collect()
+    state.locks().filter(|lock| state.holders(*lock).any(theirs)).collect()
 }

@@ -10,10 +10,12 @@ mod presence;
 mod process;
 mod promise;
 mod tenure;
+mod timeline;
 mod update;
 
-pub use promise::{NodePromise, Promises};
+pub use promise::{NodeIncidents, NodePromise, NodeRoles, Promises};
 pub use tenure::{Belief, Tenure};
+pub use timeline::{BeliefPeriod, PromisePeriod, TenurePeriod, Timeline};
 
 use crate::Rules;
 use fencepost_model::{Cast, Instant, LockId, MachineId, NodeId, OpTag, OwnerId, ProcessId, Span, TenureId};
@@ -46,7 +48,7 @@ pub struct LockState {
     machines: Vec<MachineClocks>,
     tail: Option<Instant>,
     health: Health,
-    promoted: Option<NodeId>,
+    roles: NodeRoles,
 }
 
 /// The changes made by the current event.
@@ -100,7 +102,7 @@ impl LockState {
             machines: cast.machines.iter().map(MachineClocks::of).collect(),
             tail: None,
             health: Health::new(&cast),
-            promoted: None,
+            roles: NodeRoles::new(rules.quorum),
             cast,
             rules,
         }
@@ -144,6 +146,11 @@ impl LockState {
     /// The tenures of a lock whose owners think they hold it.
     pub fn believed(&self, lock: LockId) -> &[TenureId] {
         self.locks.get(lock.index()).map_or(&[], |lock| &lock.believed)
+    }
+
+    /// The owners that think they hold a lock.
+    pub fn holders(&self, lock: LockId) -> impl Iterator<Item = OwnerId> {
+        self.believed(lock).iter().filter_map(|tenure| self.tenure(*tenure)).map(Tenure::owner)
     }
 
     /// The tenures of a lock that are stored on at least one node, even if their lease is over.

@@ -9,31 +9,55 @@
 
 use fencepost_model::{EndReason, NodeId};
 
+/// Decides whether a node's report concerns only its own promise, or those of all nodes.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct NodeRoles {
+    /// Whether one node is enough for a grant. If so, all nodes share one logical copy of each lock.
+    pub is_one_enough: bool,
+    /// The server that was promoted last; `None` before the first failover.
+    pub promoted: Option<NodeId>,
+}
+
+impl NodeRoles {
+    /// The roles at the start of a run in which a grant needs `quorum` nodes.
+    pub const fn new(quorum: usize) -> NodeRoles {
+        NodeRoles { is_one_enough: quorum <= 1, promoted: None }
+    }
+
+    /// Whether another server was promoted in place of this one, which may not know it yet.
+    #[inline]
+    pub(crate) fn is_replaced(self, node: NodeId) -> bool {
+        self.promoted.is_some_and(|promoted| promoted != node)
+    }
+}
+
+/// One node's part of a grant.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct NodePromise {
+pub struct NodePromise<T = NodeIncidents> {
     pub node: NodeId,
     /// Whether this node's grant is still valid, even if the node has lost the data.
     pub stands: bool,
     /// Whether the node still stores the lock.
     pub kept: bool,
-    pub(crate) session_ended: bool,
-    pub(crate) evicted: u32,
-    pub(crate) forced: u32,
-    /// The number of unreplicated changes to this lock: lost in a failover, rolled back, or made by a deposed
-    /// primary.
-    pub(crate) unreplicated: u32,
+    /// Extra data: the checker counts incidents here, and the simulator keeps the lease's timer.
+    pub details: T,
 }
 
 /// The per-node grants of one tenure. Most tenures have only one, which needs no allocation.
 #[derive(Clone, Debug, Default)]
-pub struct Promises {
-    first: Option<NodePromise>,
-    more: Vec<NodePromise>,
+pub struct Promises<T = NodeIncidents> {
+    first: Option<NodePromise<T>>,
+    more: Vec<NodePromise<T>>,
 }
 
-impl Promises {
-    pub fn iter(&self) -> impl Iterator<Item = &NodePromise> {
+impl<T: Default> Promises<T> {
+    pub fn iter(&self) -> impl Iterator<Item = &NodePromise<T>> {
         self.first.iter().chain(&self.more)
+    }
+
+    /// `None` if the node has never granted this tenure.
+    pub fn get(&self, node: NodeId) -> Option<&NodePromise<T>> {
+        self.iter().find(|promise| promise.node == node)
     }
 
     pub fn nodes_promising(&self) -> usize {
@@ -44,79 +68,89 @@ impl Promises {
         self.iter().filter(|promise| promise.kept).count()
     }
 
-    pub(crate) fn granted(&mut self, node: NodeId) {
+    /// Starts or restarts a node's promise, and returns its details.
+    pub fn granted(&mut self, node: NodeId) -> &mut T {
         let promise = self.of(node);
         promise.stands = true;
         promise.kept = true;
+        &mut promise.details
     }
 
     /// Renews a node's promise if it still stores the lock. Creates one for a promoted replica that extends a
     /// tenure which it never granted.
     pub(crate) fn extended(&mut self, node: NodeId) {
-        if let Some(promise) = self.iter_mut().find(|promise| promise.node == node) {
-            promise.stands |= promise.kept;
-        } else {
+        if self.get(node).is_none_or(|promise| promise.kept) {
             self.granted(node);
         }
     }
 
-    /// If `so` is true, records a change made by an old primary after a failover. The new primary does not
-    /// have this change.
-    pub(crate) fn note_replaced_primary(&mut self, node: NodeId, so: bool) {
-        if so {
-            self.of(node).unreplicated += 1;
-        }
-    }
-
-    pub(crate) fn ran_out(&mut self, node: NodeId) {
+    /// Ends a node's promise because its lease is over. The node may still store the lock.
+    pub fn ran_out(&mut self, node: NodeId) {
         if let Some(promise) = self.iter_mut().find(|promise| promise.node == node) {
             promise.stands = false;
         }
     }
 
-    /// Records that a node no longer stores the lock, which ends its promise if `rightful`. With
-    /// `everywhere`, this applies to all nodes, as when the current primary reports it.
-    pub(crate) fn gone(&mut self, node: NodeId, reason: EndReason, rightful: bool, everywhere: bool) {
-        let told_by = self.of(node);
-        match reason {
-            EndReason::SessionEnded => told_by.session_ended = true,
-            EndReason::Evicted => told_by.evicted += 1,
-            EndReason::Forced => told_by.forced += 1,
-            EndReason::LostInFailover => told_by.unreplicated += 1,
-            // Do not count a rolled-back change twice: a deposed primary's change was already counted as
-            // unreplicated when it was made.
-            EndReason::RolledBack => told_by.unreplicated = told_by.unreplicated.max(1),
-            _ => {}
-        }
-        for promise in self.iter_mut().filter(|promise| everywhere || promise.node == node) {
+    /// Records that a node no longer stores the lock, which ends its promise if `rightful`. The current
+    /// primary reports for all nodes. A deposed primary or a member of a quorum reports only for itself.
+    pub fn gone(&mut self, node: NodeId, rightful: bool, roles: NodeRoles) {
+        let everywhere = roles.is_one_enough && !roles.is_replaced(node);
+        self.iter_mut().filter(|promise| everywhere || promise.node == node).for_each(|promise| {
             promise.kept = false;
             promise.stands &= !rightful;
-        }
+        });
     }
 
-    fn iter_mut(&mut self) -> impl Iterator<Item = &mut NodePromise> {
+    fn iter_mut(&mut self) -> impl Iterator<Item = &mut NodePromise<T>> {
         self.first.iter_mut().chain(&mut self.more)
     }
 
-    fn of(&mut self, node: NodeId) -> &mut NodePromise {
-        let first = self.first.get_or_insert(NodePromise::new(node));
+    #[inline]
+    fn of(&mut self, node: NodeId) -> &mut NodePromise<T> {
+        let new = || NodePromise { node, ..NodePromise::default() };
+        let first = self.first.get_or_insert_with(new);
         if first.node == node {
             return first;
         }
-        let index = match self.more.iter().position(|promise| promise.node == node) {
-            Some(index) => index,
-            None => {
-                self.more.push(NodePromise::new(node));
-                self.more.len() - 1
-            }
-        };
+        let index = self.more.iter().position(|promise| promise.node == node).unwrap_or_else(|| {
+            self.more.push(new());
+            self.more.len() - 1
+        });
         &mut self.more[index]
     }
 }
 
-impl NodePromise {
-    fn new(node: NodeId) -> NodePromise {
-        NodePromise { node, ..NodePromise::default() }
+/// The things that happened to a node's copy of a lock and that may excuse a violation.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct NodeIncidents {
+    pub(crate) session_ended: bool,
+    pub(crate) evicted: u32,
+    pub(crate) forced: u32,
+    /// The number of unreplicated changes to this lock: lost in a failover, rolled back, or made by a deposed
+    /// primary.
+    pub(crate) unreplicated: u32,
+}
+
+impl Promises {
+    /// Counts a change as unreplicated if an old primary made it after a failover.
+    pub(crate) fn note_change(&mut self, node: NodeId, roles: NodeRoles) {
+        if roles.is_replaced(node) {
+            self.of(node).details.unreplicated += 1;
+        }
+    }
+
+    pub(crate) fn note_removal(&mut self, node: NodeId, reason: EndReason) {
+        let incidents = &mut self.of(node).details;
+        match reason {
+            EndReason::SessionEnded => incidents.session_ended = true,
+            EndReason::Evicted => incidents.evicted += 1,
+            EndReason::Forced => incidents.forced += 1,
+            EndReason::LostInFailover => incidents.unreplicated += 1,
+            // Do not count a rolled-back change twice: a deposed primary's change was already counted as
+            // unreplicated when it was made.
+            EndReason::RolledBack => incidents.unreplicated = incidents.unreplicated.max(1),
+            _ => {}
+        }
     }
 }
 
@@ -129,8 +163,11 @@ mod tests {
     fn a_change_that_is_rolled_back_counts_once() {
         let (node, mut promises) = (NodeId::default(), Promises::default());
         promises.granted(node);
-        promises.note_replaced_primary(node, true);
-        promises.gone(node, EndReason::RolledBack, false, false);
-        assert_eq!(promises.iter().map(|promise| promise.unreplicated).collect::<Vec<_>>(), [1]);
+        promises.note_change(
+            node,
+            NodeRoles { promoted: Some(fencepost_model::ProcessId(1)), ..NodeRoles::new(1) },
+        );
+        promises.note_removal(node, EndReason::RolledBack);
+        assert_eq!(promises.iter().map(|promise| promise.details.unreplicated).collect::<Vec<_>>(), [1]);
     }
 }

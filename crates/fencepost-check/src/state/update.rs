@@ -94,7 +94,7 @@ impl LockState {
                 }
             }
             StoreEvent::Promoted { node } => {
-                self.promoted = Some(*node);
+                self.roles.promoted = Some(*node);
                 // Count the time after a failover as faulty, up to the lock's hand-over limit, because
                 // clients must find the new primary.
                 self.health.disturb(at, self.rules.bounds_in_force().hand_over);
@@ -109,33 +109,31 @@ impl LockState {
     }
 
     fn take_tenure(&mut self, event: &TenureEvent) {
+        let roles = self.roles;
         match *event {
             TenureEvent::Granted { tenure, node, tag, lock, slot, mode, token, .. } => {
-                let (at, is_replaced) = (self.now, self.is_replaced(node));
+                let at = self.now;
                 let known = self.known(tenure, tag, lock, slot, mode, token);
                 known.promises.granted(node);
-                known.promises.note_replaced_primary(node, is_replaced);
+                known.promises.note_change(node, roles);
                 known.promised.get_or_insert(at);
                 self.locks[lock.index()].has_store = true;
                 self.update_grant(tenure);
             }
             TenureEvent::Extended { tenure, node, .. } => {
-                let is_replaced = self.is_replaced(node);
                 if let Some(known) = self.tenure_mut(tenure) {
                     known.promises.extended(node);
-                    known.promises.note_replaced_primary(node, is_replaced);
+                    known.promises.note_change(node, roles);
                     self.update_grant(tenure);
                 }
             }
             TenureEvent::Gone { tenure, node, reason } => {
                 let rightful = self.rules.is_rightful(reason);
-                let is_replaced = self.is_replaced(node);
-                // When a deposed primary drops a lock, the grants of other nodes stay valid.
-                let everywhere = self.rules.quorum <= 1 && !is_replaced;
                 if let Some(known) = self.tenure_mut(tenure) {
-                    known.promises.note_replaced_primary(node, is_replaced);
+                    known.promises.note_change(node, roles);
                     known.was_removed |= !matches!(reason, EndReason::Expired | EndReason::SessionEnded);
-                    known.promises.gone(node, reason, rightful, everywhere);
+                    known.promises.note_removal(node, reason);
+                    known.promises.gone(node, rightful, roles);
                     self.update_grant(tenure);
                 }
             }
@@ -147,11 +145,6 @@ impl LockState {
                 }
             }
         }
-    }
-
-    /// Whether another server was promoted in place of this one, which may not know it yet.
-    fn is_replaced(&self, node: NodeId) -> bool {
-        self.promoted.is_some_and(|promoted| promoted != node)
     }
 
     fn take_resource(&mut self, event: &ResourceEvent) {
@@ -240,16 +233,7 @@ impl LockState {
         let at = self.now;
         let Some(tenure) = self.tenure_mut(id).filter(|tenure| !tenure.belief.is_open()) else { return };
         let stopped_before = tenure.belief.stopped_before;
-        let since = Some(at);
-        tenure.belief = super::Belief {
-            since,
-            ended: None,
-            extended: None,
-            end_reason: None,
-            has_deadline,
-            deadline_passed_at: None,
-            stopped_before,
-        };
+        tenure.belief = super::Belief { since: Some(at), has_deadline, stopped_before, ..Default::default() };
         let lock = tenure.lock;
         set(&mut self.lock_mut(lock).believed, id, true);
         self.changes.belief = Some((id, Boundary::Start));

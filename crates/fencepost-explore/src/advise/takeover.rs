@@ -6,9 +6,10 @@ use crate::StopFlag;
 use crate::margin::FailingRun;
 use crate::search::{NamedPlaces, SearchTarget};
 use crate::threads::in_parts;
+use fencepost_check::Timeline;
 use fencepost_model::{
-    ClientEvent, EventKind, Fault, Instant, OwnerId, Placement, Plan, PlannedFault, ProcessRole, Span,
-    Target, WorldEvent, property_name,
+    ClientEvent, Event, EventKind, Fault, OwnerId, Placement, Plan, PlannedFault, ProcessRole, Span, Target,
+    WorldEvent, property_name,
 };
 use fencepost_sim::RunResult;
 use std::collections::BTreeMap;
@@ -116,31 +117,17 @@ enum Waited {
 
 fn waited(run: &RunResult, client: &str) -> Waited {
     let of_client = |owner: OwnerId| run.cast.process(run.cast.process_of(owner)) == client;
-    let (mut holds, mut died): (bool, Option<Instant>) = (false, None);
-    let mut asked: BTreeMap<OwnerId, Instant> = BTreeMap::new();
-    for event in &run.history {
-        match &event.kind {
-            EventKind::Client(ClientEvent::Invoked { tag, .. }) => {
-                asked.insert(tag.owner, event.at);
-            }
-            EventKind::Client(ClientEvent::BeliefStarted { tag, .. }) if of_client(tag.owner) => holds = true,
-            EventKind::Client(ClientEvent::BeliefStarted { tag, .. }) => {
-                let Some(died) = died else { return Waited::NotLeftBehind };
-                // Measure the wait from the old holder's death or the next holder's request, whichever came
-                // later.
-                let since = asked.get(&tag.owner).map_or(died, |asked| died.max(*asked));
-                return Waited::For(event.at.since(since));
-            }
-            EventKind::World(WorldEvent::Killed { process }) if run.cast.process(*process) == client => {
-                if !holds {
-                    return Waited::NotLeftBehind;
-                }
-                died = Some(event.at);
-            }
-            _ => {}
-        }
+    let is_death = |event: &Event| matches!(event.kind, EventKind::World(WorldEvent::Killed { process }) if run.cast.process(process) == client);
+    let Some(death) = run.history.iter().position(is_death) else { return Waited::NotLeftBehind };
+    let beliefs = Timeline::of(&run.cast, &run.history).beliefs;
+    let (before, after) = beliefs.split_at(beliefs.partition_point(|belief| belief.from < death));
+    if before.is_empty() || !before.iter().all(|belief| of_client(belief.owner)) {
+        return Waited::NotLeftBehind;
     }
-    if died.is_some() { Waited::InVain } else { Waited::NotLeftBehind }
+    let Some(next) = after.iter().find(|belief| !of_client(belief.owner)) else { return Waited::InVain };
+    // Measure the wait from the old holder's death or the next holder's request, whichever came later.
+    let request = run.history[death..next.from].iter().rfind(|event| matches!(event.kind, EventKind::Client(ClientEvent::Invoked { tag, .. }) if tag.owner == next.owner));
+    Waited::For(run.history[next.from].at.since(request.unwrap_or(&run.history[death]).at))
 }
 
 #[cfg(test)]

@@ -271,23 +271,14 @@ fn down(who: &str, hold: u64, power: bool) -> Fault {
 
 /// The times just before each holder's deadline, where a pause does most harm, with the holder's process.
 fn before_deadlines(run: &RunResult) -> Vec<(Span, String)> {
-    let owner_of = |tenure| {
-        run.history.iter().find_map(|event| match &event.kind {
-            EventKind::Client(ClientEvent::BeliefStarted { tenure: started, tag, .. })
-                if *started == tenure =>
-            {
-                Some(tag.owner)
-            }
-            _ => None,
-        })
-    };
+    let tenures = fencepost_check::Timeline::of(&run.cast, &run.history).tenures;
     let deadlines = run.history.iter().filter_map(|event| match &event.kind {
         EventKind::Client(ClientEvent::DeadlineReached { tenure }) => Some((event.at, *tenure)),
         _ => None,
     });
     let before = |at: Instant| Span(at.since(Instant::START).0.saturating_sub(1_000));
     deadlines
-        .filter_map(|(at, tenure)| Some((before(at), owner_of(tenure)?)))
+        .filter_map(|(at, tenure)| Some((before(at), tenures.get(&tenure)?.owner)))
         .map(|(at, owner)| (at, run.cast.process(run.cast.process_of(owner)).to_owned()))
         .collect()
 }

@@ -1,6 +1,6 @@
 //! Short names of events, for narrow lanes.
 
-use fencepost_model::{BeliefEnd, Call, EndReason, Refusal};
+use fencepost_model::{BeliefEnd, Call, EndReason, Refusal, Token};
 
 pub(super) fn call_word(call: Call) -> &'static str {
     match call {
@@ -50,4 +50,8 @@ pub(super) fn end_word(reason: EndReason) -> &'static str {
         EndReason::NeverPromised => "lost before reply",
         EndReason::ReleasedElsewhere => "released elsewhere",
     }
+}
+
+pub(super) fn with_token(token: Option<Token>) -> String {
+    token.map(|token| format!(", token {token}")).unwrap_or_default()
 }

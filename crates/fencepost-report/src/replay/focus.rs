@@ -1,13 +1,14 @@
 //! Selects which owners and tenures (single holdings of a lock) a replay shows. Those involved in violations
 //! come first.
 
+use super::mark::Lane;
 use super::recorded_run::RecordedRun;
 use crate::sentence;
+use fencepost_check::{TenurePeriod, Timeline};
 use fencepost_model::{
-    BeliefEnd, ClientEvent, Event, EventKind, Evidence, Instant, LockId, OpTag, OwnerId, ResourceEvent,
-    TenureEvent, TenureId, Violation,
+    BeliefEnd, Cast, Event, Evidence, Instant, OwnerId, ProcessId, ProcessRole, TenureId, Violation,
 };
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The maximum number of tenures (single holdings of a lock) that a replay shows.
 const FOLLOWED: usize = 6;
@@ -23,32 +24,24 @@ pub(super) struct Focus {
     pub left_out: Vec<OwnerId>,
     /// Faults and messages are shown only between these two instants.
     pub window: (Instant, Instant),
-    /// The tenure that each acquire led to.
-    pub attempts: BTreeMap<OpTag, TenureId>,
-}
-
-struct Life {
-    owner: OwnerId,
-    lock: LockId,
-    first: Instant,
-    last: Instant,
-    ended_badly: bool,
+    pub timeline: Timeline,
 }
 
 impl Focus {
     /// Selects what to show of a run, with lanes for at most `room` owners.
     pub fn of(run: &RecordedRun<'_>, room: usize) -> Focus {
-        let lives = lives(run.history);
+        let timeline = Timeline::of(run.cast, run.history);
+        let lives = &timeline.tenures;
         let firsts = run.judgement.properties.iter().filter_map(|report| report.verdict.violations().first());
         let firsts: Vec<&Violation> = firsts.collect();
         let mut tenures: Vec<TenureId> = Vec::new();
         let mut owners: Vec<OwnerId> = Vec::new();
         for violation in &firsts {
             owners.extend(sentence::owners(&violation.evidence));
-            tenures.extend(followed(violation, &lives));
+            tenures.extend(followed(violation, lives));
         }
         if tenures.is_empty() {
-            tenures = sample(&lives);
+            tenures = sample(lives);
         }
         dedup(&mut tenures);
         tenures.truncate(FOLLOWED);
@@ -60,25 +53,56 @@ impl Focus {
         let violated = || firsts.iter().map(|violation| violation.at);
         let from = followed().map(|life| life.first).min().or(violated().min()).unwrap_or(Instant::START);
         let to = followed().map(|life| life.last).chain(violated()).max().unwrap_or(Instant::NEVER);
-        Focus { tenures, owners, left_out, window: (from, to), attempts: attempts(run.history) }
+        Focus { tenures, owners, left_out, window: (from, to), timeline }
     }
-}
 
-impl Focus {
     pub fn owner_of(&self, tenure: TenureId) -> Option<OwnerId> {
-        self.attempts.iter().find(|(_, known)| **known == tenure).map(|(tag, _)| tag.owner)
+        self.timeline.tenures.get(&tenure).map(|period| period.owner)
+    }
+
+    /// Whether an event belongs to a tenure that is shown, or to no tenure.
+    pub fn follows(&self, event: &Event) -> bool {
+        event.kind.tenure().is_none_or(|tenure| self.tenures.contains(&tenure))
+    }
+
+    pub fn is_in_window(&self, event: &Event) -> bool {
+        (self.window.0..=self.window.1).contains(&event.at)
+    }
+
+    /// The position of an owner among the lanes; `None` if it has no lane.
+    pub fn position(&self, owner: OwnerId) -> Option<usize> {
+        self.owners.iter().position(|known| *known == owner)
+    }
+
+    pub fn lane(&self, owner: OwnerId) -> Option<Lane> {
+        self.position(owner).map(Lane::Owner)
+    }
+
+    /// The lanes of a process. A client's process has one for each of its owners that are shown.
+    pub fn lanes_of(&self, process: ProcessId, cast: &Cast) -> Vec<Lane> {
+        match cast.processes[process.index()].role {
+            ProcessRole::Server => vec![Lane::Service],
+            ProcessRole::Resource => vec![Lane::Resource],
+            ProcessRole::Client | ProcessRole::Probe => {
+                let theirs = self.owners.iter().filter(|owner| cast.process_of(**owner) == process);
+                theirs.filter_map(|owner| self.lane(*owner)).collect()
+            }
+        }
+    }
+
+    /// The names of the owners that have no part in what is shown.
+    pub fn bystanders<'a>(&self, cast: &'a Cast) -> Vec<&'a str> {
+        let all = (0..cast.owners.len() as u32).map(OwnerId);
+        let others = all.filter(|owner| !self.owners.contains(owner) && !self.left_out.contains(owner));
+        others.map(|owner| cast.owner(owner)).collect()
     }
 }
 
 /// The tenures that a violation refers to, or else the latest related ones before it.
-fn followed(violation: &Violation, lives: &BTreeMap<TenureId, Life>) -> Vec<TenureId> {
-    let before = |fits: &dyn Fn(&Life) -> bool, count: usize| {
+fn followed(violation: &Violation, lives: &BTreeMap<TenureId, TenurePeriod>) -> Vec<TenureId> {
+    let before = |fits: &dyn Fn(&TenurePeriod) -> bool, count: usize| {
         let earlier = lives.iter().rev().filter(|(_, life)| life.first <= violation.at && fits(life));
         earlier.take(count).map(|(tenure, _)| *tenure).collect()
-    };
-    let foreign = match &violation.evidence {
-        Evidence::Foreign { by, .. } => Some(by.owner),
-        _ => None,
     };
     match &violation.evidence {
         Evidence::Overlap { first, second, .. } => vec![*first, *second],
@@ -94,8 +118,8 @@ fn followed(violation: &Violation, lives: &BTreeMap<TenureId, Life>) -> Vec<Tenu
         | Evidence::Orphan { tenure, .. }
         | Evidence::Overtaken { tenure, .. }
         | Evidence::Unbalanced { tenure, .. } => vec![*tenure],
-        Evidence::Foreign { tenure, .. } => {
-            [vec![*tenure], before(&|life| Some(life.owner) == foreign, 1)].concat()
+        Evidence::Foreign { tenure, by, .. } => {
+            [vec![*tenure], before(&|life| life.owner == by.owner, 1)].concat()
         }
         Evidence::FalseReply { tag, .. } => before(&|life| life.owner == tag.owner, 1),
         Evidence::Circle { owners, .. } => before(&|life| owners.contains(&life.owner), owners.len()),
@@ -109,71 +133,13 @@ fn followed(violation: &Violation, lives: &BTreeMap<TenureId, Life>) -> Vec<Tenu
 
 /// Selects tenures of a run without violations: the first one that ended other than by a release,
 /// and those after it. If there is none, the first tenures.
-fn sample(lives: &BTreeMap<TenureId, Life>) -> Vec<TenureId> {
-    let unusual: Vec<TenureId> =
-        lives.iter().filter(|(_, life)| life.ended_badly).map(|(tenure, _)| *tenure).collect();
-    let Some(first) = unusual.first() else {
-        return lives.keys().take(SAMPLED).copied().collect();
-    };
-    lives.range(first..).take(SAMPLED).map(|(tenure, _)| *tenure).collect()
+fn sample(lives: &BTreeMap<TenureId, TenurePeriod>) -> Vec<TenureId> {
+    let unusual =
+        lives.values().position(|life| life.belief_end.is_some_and(|end| end != BeliefEnd::Released));
+    lives.keys().skip(unusual.unwrap_or(0)).take(SAMPLED).copied().collect()
 }
 
-fn dedup<T: PartialEq + Copy>(all: &mut Vec<T>) {
-    let mut kept: Vec<T> = Vec::new();
-    all.retain(|one| {
-        let is_new = !kept.contains(one);
-        if is_new {
-            kept.push(*one);
-        }
-        is_new
-    });
-}
-
-pub(super) fn tenure_of(kind: &EventKind) -> Option<TenureId> {
-    match kind {
-        EventKind::Tenure(
-            TenureEvent::Granted { tenure, .. }
-            | TenureEvent::Extended { tenure, .. }
-            | TenureEvent::Gone { tenure, .. }
-            | TenureEvent::PromiseEnded { tenure, .. },
-        )
-        | EventKind::Client(
-            ClientEvent::BeliefStarted { tenure, .. }
-            | ClientEvent::BeliefExtended { tenure, .. }
-            | ClientEvent::DeadlineReached { tenure }
-            | ClientEvent::BeliefEnded { tenure, .. },
-        )
-        | EventKind::Resource(ResourceEvent::Decided { tenure, .. }) => Some(*tenure),
-        _ => None,
-    }
-}
-
-fn lives(history: &[Event]) -> BTreeMap<TenureId, Life> {
-    let mut lives: BTreeMap<TenureId, Life> = BTreeMap::new();
-    for event in history {
-        if let EventKind::Tenure(TenureEvent::Granted { tenure, tag, lock, .. })
-        | EventKind::Client(ClientEvent::BeliefStarted { tenure, tag, lock, .. }) = &event.kind
-        {
-            let new =
-                Life { owner: tag.owner, lock: *lock, first: event.at, last: event.at, ended_badly: false };
-            lives.entry(*tenure).or_insert(new);
-        }
-        if let Some(life) = tenure_of(&event.kind).and_then(|tenure| lives.get_mut(&tenure)) {
-            life.last = event.at;
-            let by_release = BeliefEnd::Released;
-            life.ended_badly |= matches!(&event.kind, EventKind::Client(ClientEvent::BeliefEnded { why, .. }) if *why != by_release);
-        }
-    }
-    lives
-}
-
-fn attempts(history: &[Event]) -> BTreeMap<OpTag, TenureId> {
-    let of = |event: &Event| match &event.kind {
-        EventKind::Tenure(TenureEvent::Granted { tenure, tag, .. })
-        | EventKind::Client(ClientEvent::BeliefStarted { tenure, tag, .. }) => {
-            Some((tag.of_attempt(), *tenure))
-        }
-        _ => None,
-    };
-    history.iter().filter_map(of).collect()
+fn dedup<T: Ord + Copy>(all: &mut Vec<T>) {
+    let mut seen = BTreeSet::new();
+    all.retain(|one| seen.insert(*one));
 }

@@ -1,8 +1,8 @@
 //! Tracks whether each owner believes that it holds a lock, is stopped, or is dead.
 
-use super::focus::{Focus, tenure_of};
+use super::focus::Focus;
 use super::recorded_run::RecordedRun;
-use fencepost_model::{ClientEvent, Event, EventKind, MachineId, OwnerId, ProcessId, WorldEvent};
+use fencepost_model::{Event, EventKind, MachineId, OwnerId, ProcessId, WorldEvent};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct LaneState {
@@ -48,16 +48,15 @@ impl<'a> LaneStates<'a> {
     }
 
     /// Updates the owners' states with an event. Ignores holdings of the lock that the diagram does not show.
-    pub fn step(&mut self, event: &Event) {
-        let is_drawn =
-            tenure_of(&event.kind).is_none_or(|t| self.every_event || self.choice.tenures.contains(&t));
+    pub fn step(&mut self, index: usize, event: &Event) {
+        let Focus { timeline, tenures, owners, .. } = self.choice;
+        let is_drawn = |tenure| self.every_event || tenures.contains(&tenure);
         match &event.kind {
-            EventKind::Client(ClientEvent::BeliefStarted { tag, .. }) if is_drawn => {
-                self.each(|owner| owner == tag.owner, |stand| stand.believes = true);
-            }
-            EventKind::Client(ClientEvent::BeliefEnded { tenure, .. }) if is_drawn => {
-                let whose = self.choice.owner_of(*tenure);
-                self.each(|owner| Some(owner) == whose, |stand| stand.believes = false);
+            EventKind::Client(_) if event.kind.tenure().is_some_and(is_drawn) => {
+                for (owner, state) in owners.iter().zip(&mut self.states) {
+                    state.believes =
+                        timeline.believed_at(index).any(|it| it.owner == *owner && is_drawn(it.tenure));
+                }
             }
             EventKind::World(world) => self.step_world(world),
             _ => {}
@@ -69,22 +68,22 @@ impl<'a> LaneStates<'a> {
         let of = |process: ProcessId| move |owner: OwnerId| cast.process_of(owner) == process;
         let on =
             |machine: MachineId| move |owner: OwnerId| cast.machine_of(cast.process_of(owner)) == machine;
-        let stop = |stand: &mut LaneState| stand.stops += 1;
-        let go_on = |stand: &mut LaneState| stand.stops = stand.stops.saturating_sub(1);
+        let stop = |state: &mut LaneState| state.stops += 1;
+        let go_on = |state: &mut LaneState| state.stops = state.stops.saturating_sub(1);
         match event {
             WorldEvent::Paused { process } => self.each(of(*process), stop),
             WorldEvent::Resumed { process } => self.each(of(*process), go_on),
             WorldEvent::Suspended { machine } => self.each(on(*machine), stop),
             WorldEvent::Woken { machine } => self.each(on(*machine), go_on),
-            WorldEvent::PowerLost { machine } => self.each(on(*machine), |stand| *stand = DEAD),
-            WorldEvent::Killed { process } => self.each(of(*process), |stand| *stand = DEAD),
-            WorldEvent::Started { process, .. } => self.each(of(*process), |stand| stand.dead = false),
+            WorldEvent::PowerLost { machine } => self.each(on(*machine), |state| *state = DEAD),
+            WorldEvent::Killed { process } => self.each(of(*process), |state| *state = DEAD),
+            WorldEvent::Started { process, .. } => self.each(of(*process), |state| state.dead = false),
             _ => {}
         }
     }
 
     fn each(&mut self, whose: impl Fn(OwnerId) -> bool, change: impl Fn(&mut LaneState)) {
         let theirs = self.choice.owners.iter().zip(&mut self.states).filter(|(owner, _)| whose(**owner));
-        theirs.for_each(|(_, stand)| change(stand));
+        theirs.for_each(|(_, state)| change(state));
     }
 }

@@ -1,16 +1,15 @@
 //! Converts events to entries of the diagram.
 
 use super::ReplayOptions;
-use super::event_words::{belief_end, call_word, end_word, refusal};
-use super::focus::{Focus, tenure_of};
+use super::event_words::{belief_end, call_word, end_word, refusal, with_token};
+use super::focus::Focus;
 use super::lane_state::LaneState;
 use super::recorded_run::RecordedRun;
 use crate::replay::fault_text;
 use crate::sentence;
 use fencepost_model::{
-    Access, Call, ClientEvent, Event, EventKind, LogChange, MachineId, OpTag, Outcome, OwnerId, ProcessId,
-    ProcessRole, ResourceEvent, ShownAs, Span, StoreEvent, TenureEvent, TenureId, Token, TraceEvent,
-    WorldEvent,
+    Access, Call, ClientEvent, Event, EventKind, LogChange, OpTag, Outcome, ProcessId, ResourceEvent,
+    ShownAs, Span, StoreEvent, TenureEvent, TenureId, TraceEvent, WorldEvent,
 };
 
 /// If a message takes longer than this, the time at which it was sent is shown as well.
@@ -50,12 +49,10 @@ impl<'a> Marker<'a> {
 
     /// Returns the entry for an event, if it is shown. `states` are the owners' states before it.
     pub fn mark(&self, index: usize, event: &Event, states: &[LaneState]) -> Option<Mark> {
-        if let Some(tenure) = tenure_of(&event.kind)
-            && !self.follows(tenure)
-        {
+        if !self.every_event && !self.choice.follows(event) {
             return None;
         }
-        let in_window = (self.choice.window.0..=self.choice.window.1).contains(&event.at) || self.every_event;
+        let in_window = self.choice.is_in_window(event) || self.every_event;
         match &event.kind {
             EventKind::Client(client) => self.client(client, states),
             // Hide the events for joining and leaving the wait queue, unless every event is requested.
@@ -73,37 +70,24 @@ impl<'a> Marker<'a> {
         }
     }
 
-    fn follows(&self, tenure: TenureId) -> bool {
-        self.every_event || self.choice.tenures.contains(&tenure)
-    }
-
-    fn lane(&self, owner: OwnerId) -> Option<Lane> {
-        self.choice.owners.iter().position(|known| *known == owner).map(Lane::Owner)
-    }
-
     /// The lane of a process. A client's process uses the lane of its first owner that has one.
     fn lane_of(&self, process: ProcessId) -> Option<Lane> {
-        match self.run.cast.processes[process.index()].role {
-            ProcessRole::Server => Some(Lane::Service),
-            ProcessRole::Resource => Some(Lane::Resource),
-            ProcessRole::Client | ProcessRole::Probe => {
-                let theirs =
-                    self.choice.owners.iter().find(|owner| self.run.cast.process_of(**owner) == process);
-                theirs.and_then(|owner| self.lane(*owner))
-            }
-        }
+        self.choice.lanes_of(process, self.run.cast).first().copied()
     }
 
     fn node(&self, node: ProcessId, text: String) -> String {
-        let servers = self.run.cast.processes.iter().filter(|process| process.role == ProcessRole::Server);
-        if servers.count() > 1 { format!("{}: {text}", self.run.cast.process(node)) } else { text }
+        if self.run.has_several_servers() { format!("{}: {text}", self.run.cast.process(node)) } else { text }
     }
 
     fn tenure(&self, event: &TenureEvent) -> String {
         match event {
             TenureEvent::Granted { tenure, node, tag, token, .. } => {
-                let text =
-                    format!("grants #{} to {}{}", tenure.0, self.run.cast.owner(tag.owner), with(*token));
+                let text = format!(
+                    "grants #{} to {}{}",
+                    tenure.0,
+                    self.run.cast.owner(tag.owner),
+                    with_token(*token)
+                );
                 self.node(*node, text)
             }
             TenureEvent::Extended { tenure, node, .. } => self.node(*node, format!("extends #{}", tenure.0)),
@@ -125,11 +109,11 @@ impl<'a> Marker<'a> {
     fn client(&self, event: &ClientEvent, states: &[LaneState]) -> Option<Mark> {
         match event {
             ClientEvent::BeliefStarted { tenure, tag, .. } => {
-                Some(owner(self.lane(tag.owner)?, Some('┐'), format!("holds #{}", tenure.0)))
+                Some(owner(self.choice.lane(tag.owner)?, Some('┐'), format!("holds #{}", tenure.0)))
             }
             ClientEvent::BeliefExtended { tenure, .. } => self.of_tenure(*tenure, Some('├'), "extended"),
             ClientEvent::DeadlineReached { tenure } => {
-                let lane = self.lane(self.choice.owner_of(*tenure)?)?;
+                let lane = self.choice.lane(self.choice.owner_of(*tenure)?)?;
                 // Show a missed deadline only for a stopped owner. A running owner notices it at once, which
                 // is a separate event.
                 let Lane::Owner(index) = lane else { return None };
@@ -139,20 +123,20 @@ impl<'a> Marker<'a> {
             ClientEvent::Invoked { tag, call, .. } => {
                 let is_told = self.every_event && !(*call == Call::Release);
                 is_told.then_some(())?;
-                Some(owner(self.lane(tag.owner)?, None, call_word(*call).to_owned()))
+                Some(owner(self.choice.lane(tag.owner)?, None, call_word(*call).to_owned()))
             }
             ClientEvent::Returned { tag, outcome, .. } => self.returned(tag, outcome),
             ClientEvent::HeldBack { tag } => {
                 self.is_of_followed(tag).then_some(())?;
-                Some(owner(self.lane(tag.owner)?, None, "skips a write".to_owned()))
+                Some(owner(self.choice.lane(tag.owner)?, None, "skips a write".to_owned()))
             }
             ClientEvent::Finished { owner: id, .. } => {
                 self.every_event.then_some(())?;
-                Some(owner(self.lane(*id)?, None, "is done".to_owned()))
+                Some(owner(self.choice.lane(*id)?, None, "is done".to_owned()))
             }
             ClientEvent::Misbehaved { owner: id, finding } => {
                 let text = format!("the lock's code {}", sentence::finding(finding));
-                let lane = id.and_then(|id| self.lane(id)).map_or(Lane::Service, |_| Lane::Across);
+                let lane = id.and_then(|id| self.choice.lane(id)).map_or(Lane::Service, |_| Lane::Across);
                 let who = id.map(|id| format!("{}: ", self.run.cast.owner(id))).unwrap_or_default();
                 Some(Mark { lane, glyph: None, text: who + &text, answer: None })
             }
@@ -175,15 +159,16 @@ impl<'a> Marker<'a> {
             Outcome::Unknown => "answer unknown",
         };
         let matters = self.is_of_followed(tag) || self.every_event;
-        matters.then(|| self.lane(tag.owner)).flatten().map(|lane| owner(lane, None, text.to_owned()))
+        matters.then(|| self.choice.lane(tag.owner)).flatten().map(|lane| owner(lane, None, text.to_owned()))
     }
 
     fn is_of_followed(&self, tag: &OpTag) -> bool {
-        self.choice.attempts.get(&tag.of_attempt()).is_some_and(|tenure| self.follows(*tenure))
+        let tenure = self.choice.timeline.attempts.get(&tag.of_attempt());
+        tenure.is_some_and(|tenure| self.every_event || self.choice.tenures.contains(tenure))
     }
 
     fn of_tenure(&self, tenure: TenureId, glyph: Option<char>, text: &str) -> Option<Mark> {
-        Some(owner(self.lane(self.choice.owner_of(tenure)?)?, glyph, text.to_owned()))
+        Some(owner(self.choice.lane(self.choice.owner_of(tenure)?)?, glyph, text.to_owned()))
     }
 
     fn resource(&self, event: &ResourceEvent, at: &Event) -> Mark {
@@ -206,7 +191,7 @@ impl<'a> Marker<'a> {
             answer = format!("{refused}sent {}", sent.in_seconds());
         }
         let text = format!("{} #{}", access.word(), tenure.0);
-        match self.lane(tag.owner) {
+        match self.choice.lane(tag.owner) {
             Some(lane) => Mark { lane, glyph: Some('├'), text, answer: Some(answer) },
             None => {
                 let text = format!("{} {text}: {answer}", self.run.cast.owner(tag.owner));
@@ -225,21 +210,24 @@ impl<'a> Marker<'a> {
             {
                 return None;
             }
-            WorldEvent::Paused { process } => (*process, format!("paused {}", self.until_over(index, event))),
+            &WorldEvent::Paused { process } => {
+                (process, format!("paused {}", self.time_until(index, WorldEvent::Resumed { process })))
+            }
             WorldEvent::Resumed { process } => (*process, "wakes".to_owned()),
             WorldEvent::Suspended { machine } => {
-                (self.process_on(*machine)?, format!("suspended {}", self.until_over(index, event)))
+                let length = self.time_until(index, WorldEvent::Woken { machine: *machine });
+                (self.run.process_on(*machine)?, format!("suspended {length}"))
             }
-            WorldEvent::Woken { machine } => (self.process_on(*machine)?, "wakes".to_owned()),
+            WorldEvent::Woken { machine } => (self.run.process_on(*machine)?, "wakes".to_owned()),
             WorldEvent::Killed { process } => (*process, "killed".to_owned()),
-            WorldEvent::PowerLost { machine } => (self.process_on(*machine)?, "power lost".to_owned()),
+            WorldEvent::PowerLost { machine } => (self.run.process_on(*machine)?, "power lost".to_owned()),
             WorldEvent::Started { incarnation: 0, .. } => return None,
             WorldEvent::Started { process, .. } => (*process, "starts again".to_owned()),
             WorldEvent::Stepped { machine, by } => {
-                (self.process_on(*machine)?, format!("clock set by {}", fault_text::signed(*by)))
+                (self.run.process_on(*machine)?, format!("clock set by {}", fault_text::signed(*by)))
             }
             WorldEvent::RateChanged { machine, ppm } => {
-                (self.process_on(*machine)?, format!("clock at {ppm:+} ppm"))
+                (self.run.process_on(*machine)?, format!("clock at {ppm:+} ppm"))
             }
             WorldEvent::Probing { .. } | WorldEvent::Hung { .. } | WorldEvent::Continued { .. } => {
                 return None;
@@ -267,36 +255,15 @@ impl<'a> Marker<'a> {
     /// Whether the process stops or wakes only because its machine is suspended or resumed, which is shown
     /// separately.
     fn sleeps(&self, index: usize, process: ProcessId) -> bool {
-        let (at, of) = (self.run.history[index].at, self.run.cast.machine_of(process));
-        let is_now = |event: &&Event| event.at == at;
-        let before = self.run.history[..index].iter().rev().take_while(is_now);
-        let after = self.run.history[index..].iter().take_while(is_now);
-        before.chain(after).any(|event| match &event.kind {
-            EventKind::World(WorldEvent::Suspended { machine } | WorldEvent::Woken { machine }) => {
-                *machine == of
-            }
-            _ => false,
-        })
+        let machine = self.run.cast.machine_of(process);
+        self.run.coincides(index, WorldEvent::Suspended { machine })
+            || self.run.coincides(index, WorldEvent::Woken { machine })
     }
 
-    fn process_on(&self, machine: MachineId) -> Option<ProcessId> {
-        let on = self.run.cast.processes.iter().position(|process| process.machine == machine);
-        on.map(|index| ProcessId(index as u32))
-    }
-
-    /// The duration of the pause or suspension that begins at this event. Empty if it never ends.
-    fn until_over(&self, index: usize, begin: &WorldEvent) -> String {
-        let ends = |event: &&Event| match (&event.kind, begin) {
-            (EventKind::World(WorldEvent::Resumed { process }), WorldEvent::Paused { process: of }) => {
-                process == of
-            }
-            (EventKind::World(WorldEvent::Woken { machine }), WorldEvent::Suspended { machine: of }) => {
-                machine == of
-            }
-            _ => false,
-        };
-        let (began, later) = (self.run.history[index].at, &self.run.history[index..]);
-        later.iter().find(ends).map_or(String::new(), |end| end.at.since(began).in_seconds())
+    /// The time from the event with this index to `end`. Empty if that never comes.
+    fn time_until(&self, index: usize, end: WorldEvent) -> String {
+        let end = self.run.next_time_of(index, &[end]);
+        end.map_or(String::new(), |end| end.since(self.run.history[index].at).in_seconds())
     }
 
     fn trace(&self, event: &TraceEvent) -> Option<Mark> {
@@ -353,8 +320,4 @@ fn service(text: String) -> Mark {
 
 fn across(text: &str) -> Mark {
     Mark { lane: Lane::Across, glyph: None, text: text.to_owned(), answer: None }
-}
-
-fn with(token: Option<Token>) -> String {
-    token.map(|token| format!(", token {token}")).unwrap_or_default()
 }

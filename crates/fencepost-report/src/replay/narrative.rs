@@ -1,17 +1,16 @@
 //! Describes in prose what happened to the relevant lock holders of a run.
 
-use super::event_words::end_word;
+use super::event_words::{end_word, with_token};
 use super::fault_text;
-use super::focus::{Focus, tenure_of};
+use super::focus::Focus;
 use super::mark::LONG_FLIGHT;
 use super::recorded_run::{RecordedRun, flags};
 use crate::formatting::thousands;
 use fencepost_model::{
-    Access, BeliefEnd, ClientEvent, EndReason, Event, EventKind, Instant, MachineId, Mode, OwnerId,
-    ProcessId, ProcessRole, ResourceEvent, ShownAs, Site, Span, StoreEvent, TenureEvent, TenureId, Token,
-    WorldEvent,
+    Access, BeliefEnd, ClientEvent, EndReason, Event, EventKind, Instant, Mode, OwnerId, ProcessId,
+    ProcessRole, ResourceEvent, ShownAs, Site, Span, StoreEvent, TenureEvent, TenureId, WorldEvent,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// The maximum number of sentences in the description of a run. The diagram shows the rest.
 const SENTENCES: usize = 16;
@@ -60,11 +59,8 @@ struct Narrator<'a> {
     choice: &'a Focus,
     /// The sequence numbers of the events that violate a property.
     flagged: BTreeSet<u64>,
-    /// The time of the first grant of each tenure that is described.
-    granted: BTreeMap<TenureId, Instant>,
+    /// Tenures whose lease has been seen to end, so that this is mentioned only once.
     promise_over: BTreeSet<TenureId>,
-    /// Tenures whose owners believe that they hold the lock.
-    believed: BTreeSet<TenureId>,
     /// Tenures whose first write has been mentioned.
     wrote: BTreeSet<(TenureId, Site)>,
     sentences: Vec<Sentence>,
@@ -76,9 +72,9 @@ impl<'a> Narrator<'a> {
             flagged: flags(&run).into_keys().collect(),
             run,
             choice,
-            granted: BTreeMap::new(),
+
             promise_over: BTreeSet::new(),
-            believed: BTreeSet::new(),
+
             wrote: BTreeSet::new(),
             sentences: Vec::new(),
         }
@@ -100,12 +96,12 @@ impl<'a> Narrator<'a> {
     }
 
     fn clause(&mut self, index: usize, event: &Event) -> Option<Clause> {
-        if tenure_of(&event.kind).is_some_and(|tenure| !self.choice.tenures.contains(&tenure)) {
+        if !self.choice.follows(event) {
             return None;
         }
-        let in_window = (self.choice.window.0..=self.choice.window.1).contains(&event.at);
+        let in_window = self.choice.is_in_window(event);
         match &event.kind {
-            EventKind::Tenure(tenure) => self.tenure(tenure, event.at),
+            EventKind::Tenure(tenure) => self.tenure(tenure, index),
             EventKind::Client(client) => self.client(client, event.at),
             EventKind::Resource(decided) => self.resource(decided, event),
             EventKind::World(world) if in_window => self.world(world, index),
@@ -116,17 +112,13 @@ impl<'a> Narrator<'a> {
         }
     }
 
-    fn tenure(&mut self, event: &TenureEvent, at: Instant) -> Option<Clause> {
-        let when = at.in_seconds();
+    fn tenure(&mut self, event: &TenureEvent, index: usize) -> Option<Clause> {
+        let when = self.run.history[index].at.in_seconds();
         match event {
-            TenureEvent::Granted { tenure, .. } => {
-                self.granted.entry(*tenure).or_insert(at);
-                None
-            }
             TenureEvent::PromiseEnded { tenure, .. } => {
                 let is_first = self.promise_over.insert(*tenure);
-                let owner = self.choice.owner_of(*tenure)?;
-                (is_first && self.believed.contains(tenure)).then(|| {
+                let owner = self.believer(*tenure, index)?;
+                is_first.then(|| {
                     let predicate = format!(
                         "ended at {when}, but {} still thought that it held the lock",
                         self.owner(owner)
@@ -153,15 +145,21 @@ impl<'a> Narrator<'a> {
         }
     }
 
-    fn client(&mut self, event: &ClientEvent, at: Instant) -> Option<Clause> {
+    /// The owner of a tenure that is described, if it thinks that it holds the lock at this event.
+    fn believer(&self, tenure: TenureId, index: usize) -> Option<OwnerId> {
+        let belief = self.choice.timeline.believed_at(index).find(|belief| belief.tenure == tenure)?;
+        self.choice.tenures.contains(&tenure).then_some(belief.owner)
+    }
+
+    fn client(&self, event: &ClientEvent, at: Instant) -> Option<Clause> {
         let when = at.in_seconds();
         match event {
             ClientEvent::BeliefStarted { tenure, tag, lock, token, mode, .. } => {
-                self.believed.insert(*tenure);
-                let late = self.granted.get(tenure).filter(|granted| at.since(**granted) > LONG_FLIGHT);
-                let late = late.map(|granted| format!(", granted at {}", granted.in_seconds()));
+                let granted = self.choice.timeline.tenures[tenure].first;
+                let late = (at.since(granted) > LONG_FLIGHT)
+                    .then(|| format!(", granted at {}", granted.in_seconds()));
                 let (lock, late) = (self.run.cast.lock(*lock), late.unwrap_or_default());
-                let token = with(*token);
+                let token = with_token(*token);
                 let what = match mode {
                     Mode::Exclusive => "the lock",
                     Mode::Shared => "the read lock",
@@ -171,7 +169,6 @@ impl<'a> Narrator<'a> {
                 Some(clause(self.owner(tag.owner), predicate))
             }
             ClientEvent::BeliefEnded { tenure, why } => {
-                self.believed.remove(tenure);
                 let owner = self.owner(self.choice.owner_of(*tenure)?);
                 let what = match why {
                     BeliefEnd::Released => "released the lock",
@@ -222,19 +219,19 @@ impl<'a> Narrator<'a> {
                 self.stop(*process, "was paused", index)
             }
             WorldEvent::Suspended { machine } => {
-                self.stop(self.process_on(*machine)?, "was suspended", index)
+                self.stop(self.run.process_on(*machine)?, "was suspended", index)
             }
             WorldEvent::Killed { process } if !self.lost_power(index, *process) => {
                 Some(clause(self.shown(*process)?, format!("was killed at {when}")))
             }
             WorldEvent::PowerLost { machine } => {
-                Some(clause(self.shown(self.process_on(*machine)?)?, format!("lost power at {when}")))
+                Some(clause(self.shown(self.run.process_on(*machine)?)?, format!("lost power at {when}")))
             }
             WorldEvent::Started { process, incarnation } if *incarnation > 0 => {
                 Some(clause(self.shown(*process)?, format!("started again at {when}")))
             }
             WorldEvent::Stepped { machine, by } => {
-                let who = self.shown(self.process_on(*machine)?)?;
+                let who = self.shown(self.run.process_on(*machine)?)?;
                 Some(clause(who, format!("had its clock changed by {} at {when}", fault_text::signed(*by))))
             }
             WorldEvent::Fired { fault, .. } => {
@@ -251,20 +248,15 @@ impl<'a> Narrator<'a> {
     /// process.
     fn stop(&self, process: ProcessId, verb: &str, index: usize) -> Option<Clause> {
         let (who, from) = (self.shown(process)?, self.run.history[index].at);
-        let is_end = |event: &&Event| match &event.kind {
-            EventKind::World(WorldEvent::Resumed { process: other }) => *other == process,
-            EventKind::World(WorldEvent::Woken { machine }) => *machine == self.run.cast.machine_of(process),
-            _ => false,
-        };
-        let later = &self.run.history[index..];
-        let Some(end) = later.iter().find(is_end).map(|event| event.at) else {
+        let machine = self.run.cast.machine_of(process);
+        let ends = [WorldEvent::Resumed { process }, WorldEvent::Woken { machine }];
+        let Some(end) = self.run.next_time_of(index, &ends) else {
             return Some(clause(who, format!("{verb} at {} and never resumed", from.in_seconds())));
         };
         let theirs = |tenure: &TenureId| {
-            self.believed.contains(tenure)
-                && self.choice.owner_of(*tenure).is_some_and(|it| self.run.cast.process_of(it) == process)
+            self.believer(*tenure, index).is_some_and(|it| self.run.cast.process_of(it) == process)
         };
-        let during = later.iter().take_while(|event| event.at <= end);
+        let during = self.run.history[index..].iter().take_while(|event| event.at <= end);
         let passed = during.filter_map(|event| match &event.kind {
             EventKind::Client(ClientEvent::DeadlineReached { tenure }) if theirs(tenure) => {
                 Some((event.at, "deadline"))
@@ -280,31 +272,11 @@ impl<'a> Narrator<'a> {
     }
 
     fn is_suspended(&self, index: usize, process: ProcessId) -> bool {
-        let machine = self.run.cast.machine_of(process);
-        self.at_the_same_time(
-            index,
-            |world| matches!(world, WorldEvent::Suspended { machine: it } if *it == machine),
-        )
+        self.run.coincides(index, WorldEvent::Suspended { machine: self.run.cast.machine_of(process) })
     }
 
     fn lost_power(&self, index: usize, process: ProcessId) -> bool {
-        let machine = self.run.cast.machine_of(process);
-        self.at_the_same_time(
-            index,
-            |world| matches!(world, WorldEvent::PowerLost { machine: it } if *it == machine),
-        )
-    }
-
-    fn at_the_same_time(&self, index: usize, fits: impl Fn(&WorldEvent) -> bool) -> bool {
-        let at = self.run.history[index].at;
-        let before = self.run.history[..index].iter().rev().take_while(|event| event.at == at);
-        let after = self.run.history[index..].iter().take_while(|event| event.at == at);
-        before.chain(after).any(|event| matches!(&event.kind, EventKind::World(world) if fits(world)))
-    }
-
-    fn process_on(&self, machine: MachineId) -> Option<ProcessId> {
-        let on = self.run.cast.processes.iter().position(|process| process.machine == machine);
-        on.map(|index| ProcessId(index as u32))
+        self.run.coincides(index, WorldEvent::PowerLost { machine: self.run.cast.machine_of(process) })
     }
 
     /// The name to show for a process: the server's name, or that of a described owner in it. `None` for
@@ -327,8 +299,11 @@ impl<'a> Narrator<'a> {
 
     /// Names the server if there are several, and is empty otherwise.
     fn at_node(&self, node: ProcessId) -> String {
-        let servers = self.run.cast.processes.iter().filter(|process| process.role == ProcessRole::Server);
-        if servers.count() > 1 { format!(" on {}", self.run.cast.process(node)) } else { String::new() }
+        if self.run.has_several_servers() {
+            format!(" on {}", self.run.cast.process(node))
+        } else {
+            String::new()
+        }
     }
 }
 
@@ -338,10 +313,6 @@ fn clause(subject: String, predicate: String) -> Clause {
 
 fn past(by: Span, what: &str) -> String {
     format!(", {} past its {what}", by.in_seconds())
-}
-
-fn with(token: Option<Token>) -> String {
-    token.map(|token| format!(", token {token}")).unwrap_or_default()
 }
 
 #[cfg(test)]

@@ -2,7 +2,10 @@
 
 use crate::formatting::short;
 use fencepost_explore::Replayed;
-use fencepost_model::{Cast, Event, Judgement, PlannedFault, ProcessRole, Site};
+use fencepost_model::{
+    Cast, Event, EventKind, Instant, Judgement, MachineId, PlannedFault, ProcessId, ProcessRole, Site,
+    Violation, WorldEvent,
+};
 use std::collections::BTreeMap;
 
 /// A run, or part of a history that was recorded elsewhere.
@@ -37,9 +40,36 @@ impl<'a> RecordedRun<'a> {
             elsewhere: None,
         }
     }
-}
 
-impl RecordedRun<'_> {
+    /// All violations, each with the name of its property.
+    pub fn violations(self) -> impl Iterator<Item = (&'static str, &'a Violation)> {
+        let reports = self.judgement.properties.iter();
+        reports.flat_map(|report| report.verdict.violations().iter().map(|it| (report.property, it)))
+    }
+
+    /// Whether `wanted` happened at the same instant as the event with this index.
+    pub fn coincides(&self, index: usize, wanted: WorldEvent) -> bool {
+        let (at, wanted) = (self.history[index].at, EventKind::World(wanted));
+        let before = self.history[..index].iter().rev().take_while(|event| event.at == at);
+        let after = self.history[index..].iter().take_while(|event| event.at == at);
+        before.chain(after).any(|event| event.kind == wanted)
+    }
+
+    /// The time of the first of the `wanted` events from this index on.
+    pub fn next_time_of(&self, index: usize, wanted: &[WorldEvent]) -> Option<Instant> {
+        let is_wanted = |event: &&Event| matches!(&event.kind, EventKind::World(it) if wanted.contains(it));
+        self.history[index..].iter().find(is_wanted).map(|event| event.at)
+    }
+
+    pub fn process_on(&self, machine: MachineId) -> Option<ProcessId> {
+        let on = self.cast.processes.iter().position(|process| process.machine == machine);
+        on.map(|index| ProcessId(index as u32))
+    }
+
+    pub fn has_several_servers(&self) -> bool {
+        self.cast.processes.iter().filter(|process| process.role == ProcessRole::Server).count() > 1
+    }
+
     /// The text for the time column of an event.
     pub fn stamp(&self, index: usize) -> String {
         match self.elsewhere {
@@ -66,12 +96,10 @@ pub(crate) fn behind(cast: &Cast) -> &'static str {
 /// The violated properties by event number.
 pub(crate) fn flags(run: &RecordedRun<'_>) -> BTreeMap<u64, Vec<&'static str>> {
     let mut flags: BTreeMap<u64, Vec<&'static str>> = BTreeMap::new();
-    for report in &run.judgement.properties {
-        for violation in report.verdict.violations() {
-            let names = flags.entry(violation.event).or_default();
-            if !names.contains(&short(report.property)) {
-                names.push(short(report.property));
-            }
+    for (property, violation) in run.violations() {
+        let names = flags.entry(violation.event).or_default();
+        if !names.contains(&short(property)) {
+            names.push(short(property));
         }
     }
     flags

@@ -1,9 +1,10 @@
 //! A summary of a run without its times. It shows a search whether a run did something new, and how
 //! close the run came to a violation.
 
+use fencepost_check::LockState;
 use fencepost_model::{
     Access, ClientEvent, Digest, EventKind, Instant, LockId, Outcome, ResourceEvent, Span, TenureEvent,
-    TenureId, WorldEvent,
+    WorldEvent,
 };
 use std::hash::Hash;
 use std::mem::discriminant;
@@ -13,18 +14,17 @@ use std::mem::discriminant;
 #[derive(Default)]
 pub(crate) struct Behaviour {
     fingerprint: Digest,
-    /// The tenures whose owners currently think that they hold the lock.
-    standing: Vec<(TenureId, LockId)>,
     /// For each lock, when an owner last stopped thinking that it held it.
     ended: Vec<(LockId, Instant)>,
     nearest: Option<Span>,
 }
 
 impl Behaviour {
+    /// Adds an event. `state` is the state of the locks after it.
     #[inline]
-    pub fn observe(&mut self, at: Instant, kind: &EventKind) {
+    pub fn observe(&mut self, kind: &EventKind, state: &LockState) {
         match kind {
-            EventKind::Client(event) => self.client(at, event),
+            EventKind::Client(event) => self.client(event, state),
             EventKind::Tenure(event) => self.tenure(event),
             EventKind::Resource(ResourceEvent::Decided { tenure, access: Access::Commit { .. }, .. }) => {
                 self.fold(6, u64::from(tenure.0));
@@ -53,7 +53,7 @@ impl Behaviour {
         self.fingerprint.fold(what << 56 ^ word);
     }
 
-    fn client(&mut self, at: Instant, event: &ClientEvent) {
+    fn client(&mut self, event: &ClientEvent, state: &LockState) {
         match event {
             ClientEvent::Returned { tag, call, outcome, .. } => {
                 self.fold(1, u64::from(tag.owner.0));
@@ -62,23 +62,19 @@ impl Behaviour {
                     discriminant(reason).hash(&mut self.fingerprint);
                 }
             }
-            ClientEvent::BeliefStarted { tenure, lock, .. } => {
-                let others = self.standing.iter().any(|(_, other)| other == lock);
-                let before = self.ended.iter().find(|(other, _)| other == lock);
-                if let (false, Some((_, ended))) = (others, before) {
-                    let gap = at.since(*ended);
+            ClientEvent::BeliefStarted { lock, .. } if state.believed(*lock).len() == 1 => {
+                if let Some((_, ended)) = self.ended.iter().find(|(other, _)| other == lock) {
+                    let gap = state.now().since(*ended);
                     self.nearest = Some(self.nearest.map_or(gap, |nearest| nearest.min(gap)));
                 }
-                self.standing.push((*tenure, *lock));
             }
             ClientEvent::BeliefEnded { tenure, why } => {
                 self.fold(2, u64::from(tenure.0));
                 discriminant(why).hash(&mut self.fingerprint);
-                let Some(place) = self.standing.iter().position(|(other, _)| other == tenure) else { return };
-                let (_, lock) = self.standing.swap_remove(place);
+                let Some(lock) = state.tenure(*tenure).map(|tenure| tenure.lock) else { return };
                 match self.ended.iter_mut().find(|(other, _)| *other == lock) {
-                    Some((_, ended)) => *ended = at,
-                    None => self.ended.push((lock, at)),
+                    Some((_, ended)) => *ended = state.now(),
+                    None => self.ended.push((lock, state.now())),
                 }
             }
             ClientEvent::Misbehaved { .. } => self.fold(4, 0),
@@ -87,14 +83,10 @@ impl Behaviour {
     }
 
     fn tenure(&mut self, event: &TenureEvent) {
-        let tenure = match event {
-            TenureEvent::Granted { tenure, node, .. }
-            | TenureEvent::Extended { tenure, node, .. }
-            | TenureEvent::Gone { tenure, node, .. }
-            | TenureEvent::PromiseEnded { tenure, node } => u64::from(tenure.0) << 16 | u64::from(node.0),
-            TenureEvent::Waits { .. } | TenureEvent::WaitsNoMore { .. } => 0,
-        };
-        self.fold(5, tenure);
+        self.fold(
+            5,
+            event.promise().map_or(0, |(tenure, node)| u64::from(tenure.0) << 16 | u64::from(node.0)),
+        );
         discriminant(event).hash(&mut self.fingerprint);
         if let TenureEvent::Gone { reason, .. } = event {
             discriminant(reason).hash(&mut self.fingerprint);

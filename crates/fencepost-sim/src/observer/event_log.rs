@@ -76,8 +76,8 @@ impl EventLog {
 
     #[cold]
     fn keep_details(&mut self, event: &Event) {
-        if let Some(behaviour) = &mut self.behaviour {
-            behaviour.observe(event.at, &event.kind);
+        if let (Some(behaviour), Some(judge)) = (&mut self.behaviour, &self.judge) {
+            behaviour.observe(&event.kind, judge.state());
         }
         if self.digests_states() {
             let names_fault =

@@ -1,6 +1,6 @@
-//! The observer has a global view that no simulated process has. It numbers all events, and tracks who was
-//! granted each lock and who thinks they hold it. It also emits an event when a lease runs out or an owner's
-//! deadline passes.
+//! The observer has a global view that no simulated process has. It numbers all events, and turns
+//! changes of rows and returns of calls into the events of grants and beliefs. It also emits an event when a
+//! lease runs out or an owner's deadline passes.
 //!
 //! The observer's timers consume no random values, steps or sequence numbers, so observing does not change
 //! the run.
@@ -14,7 +14,7 @@ pub(crate) use event_log::EventLog;
 pub(crate) use tenures::Tenures;
 
 use crate::fault::trigger_of;
-use crate::machine::{Machines, machine_of};
+use crate::machine::Machines;
 use crate::server::Requester;
 use crate::system::{Projection, TenureChange};
 use fencepost_check::Rules;
@@ -75,8 +75,7 @@ impl Observer {
         cast: &Cast,
         plan: &Plan,
     ) -> Observer {
-        // With a quorum of one, all nodes share a single logical copy of each lock.
-        tenures.begin(cast.owners.len(), rules.quorum <= 1);
+        tenures.begin(cast.owners.len(), rules.quorum);
         Observer {
             log,
             tenures,
@@ -131,7 +130,7 @@ impl Observer {
     pub fn emit_store(&mut self, moment: Moment<'_>, event: StoreEvent) {
         match event {
             StoreEvent::Promoted { node } => {
-                self.tenures.promoted(node);
+                self.tenures.roles.promoted = Some(node);
                 self.leader = Some(node);
             }
             StoreEvent::Log { node, change: LogChange::Elected { .. } } => self.leader = Some(node),
@@ -189,9 +188,10 @@ impl Observer {
             }
             TenureChange::Gone { node, created_by, reason } => {
                 let tenure = self.tenures.tenure_kept(created_by, node);
-                self.tenures.state_gone(tenure, node);
-                let ended = self.rightful_ends.contains(&reason) && self.tenures.promise_ended(tenure, node);
-                if ended && reason == EndReason::Expired && self.collects_triggers {
+                let may_trigger = self.collects_triggers && reason == EndReason::Expired;
+                let leases = may_trigger.then(|| self.tenures.running_leases(tenure));
+                self.tenures.gone(tenure, node, self.rightful_ends.contains(&reason));
+                if leases.is_some_and(|before| self.tenures.running_leases(tenure) < before) {
                     self.triggers.push((TriggerEvent::Expired, Some(self.tenures.owner_of(tenure))));
                 }
                 TenureEvent::Gone { tenure, node, reason }
@@ -203,7 +203,7 @@ impl Observer {
     fn promise(&mut self, moment: Moment<'_>, tenure: TenureId, node: ProcessId, promised: Option<Span>) {
         let oscillator = moment.machines.clock_of(node).oscillator(moment.now);
         let until = promised.map(|span| oscillator.saturating_add(span.0));
-        if let Some(timer) = self.tenures.promised(tenure, node, machine_of(node), until) {
+        if let Some(timer) = self.tenures.promised(tenure, node, until) {
             self.schedule(moment, timer);
         }
     }
@@ -268,7 +268,7 @@ impl Observer {
         deadline: Option<Mono>,
         started: ClientEvent,
     ) {
-        let timer = self.tenures.believes(tenure, process, machine_of(process), deadline);
+        let timer = self.tenures.believes(tenure, process, deadline);
         self.emit(moment, EventKind::Client(started));
         if let Some(timer) = timer {
             self.schedule(moment, timer);

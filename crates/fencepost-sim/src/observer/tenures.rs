@@ -1,8 +1,9 @@
-//! Tracks tenures (one holding of a lock by one owner): which nodes granted each, and whether its owner
-//! thinks it holds the lock.
+//! Numbers the tenures of a run (one holding of a lock by one owner), and keeps the timers that end their
+//! leases and deadlines. The rules for when a promise ends are the checker's: see [`Promises`].
 
+use crate::machine::machine_of;
+use fencepost_check::{NodePromise, NodeRoles, Promises};
 use fencepost_model::{BeliefEnd, Instant, MachineId, Mono, NodeId, OpTag, OwnerId, ProcessId, TenureId};
-use smallvec::SmallVec;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
@@ -26,27 +27,16 @@ pub(crate) enum Reading {
     Mono(Mono),
 }
 
-struct Promise {
-    node: NodeId,
-    machine: MachineId,
-    /// When the grant expires on the node's hardware clock. `None` if it has ended, or lasts until the lock
-    /// is released.
+#[derive(Default)]
+struct LeaseTimer {
+    /// When the grant expires on the node's hardware clock. `None` if it lasts until the lock is released.
     until: Option<u64>,
-    /// Whether the node no longer stores the lock, for whatever reason.
-    gone: bool,
+    /// The number of times that the timer was set. Only the latest one may fire.
     armed: u32,
-}
-
-impl Promise {
-    fn end(&mut self) {
-        self.until = None;
-        self.armed += 1;
-    }
 }
 
 pub(crate) struct Belief {
     pub process: ProcessId,
-    machine: MachineId,
     pub deadline: Option<Mono>,
     /// Set if the owner will stop thinking that it holds the lock as soon as its paused process resumes.
     /// Holds the reason.
@@ -58,7 +48,7 @@ struct Tenure {
     owner: OwnerId,
     /// The id from `Projection::state`, which distinguishes the tries of one acquire.
     state: u64,
-    promises: SmallVec<[Promise; 1]>,
+    promises: Promises<LeaseTimer>,
     belief: Option<Belief>,
 }
 
@@ -105,11 +95,7 @@ impl Attempts {
 /// The tenures of a run.
 #[derive(Default)]
 pub(crate) struct Tenures {
-    /// Whether one node is enough for a grant. If so, all nodes share one logical copy of each lock, and any
-    /// of them may report a change. Otherwise each node has its own copy.
-    has_one_state: bool,
-    /// The server that was promoted last, if any.
-    primary: Option<NodeId>,
+    pub roles: NodeRoles,
     tenures: Vec<Tenure>,
     /// Indexed by owner.
     attempts: Vec<Attempts>,
@@ -120,22 +106,18 @@ pub(crate) struct Tenures {
 }
 
 impl Tenures {
-    pub fn begin(&mut self, owners: usize, has_one_state: bool) {
+    pub fn begin(&mut self, owners: usize, quorum: usize) {
         self.attempts.resize_with(owners, Attempts::default);
-        self.has_one_state = has_one_state;
+        self.roles = NodeRoles::new(quorum);
     }
 
     pub fn clear(&mut self) {
-        let Tenures { has_one_state, primary, tenures, attempts, believed, timers, sequence } = self;
-        (*has_one_state, *primary, *sequence) = (false, None, 0);
+        let Tenures { roles, tenures, attempts, believed, timers, sequence } = self;
+        (*roles, *sequence) = (NodeRoles::default(), 0);
         tenures.clear();
         attempts.iter_mut().for_each(Attempts::clear);
         believed.clear();
         timers.clear();
-    }
-
-    pub fn promoted(&mut self, node: NodeId) {
-        self.primary = Some(node);
     }
 
     /// The recent tenures that this operation's acquire created, newest first.
@@ -152,10 +134,7 @@ impl Tenures {
     /// The tenure that a successful acquire obtained. If retries created several, picks the one stored on the
     /// most nodes, then the newest. The newest alone could stem from a delayed message of an earlier try.
     pub fn tenure_won(&mut self, tag: OpTag) -> TenureId {
-        let keepers = |tenure: &TenureId| {
-            let promises = &self.tenures[tenure.index()].promises;
-            promises.iter().filter(|promise| !promise.gone).count()
-        };
+        let keepers = |tenure: &TenureId| self.tenures[tenure.index()].promises.nodes_with_state();
         let won = self
             .tenures_of(tag)
             .reduce(|newer, older| if keepers(&older) > keepers(&newer) { older } else { newer });
@@ -171,10 +150,10 @@ impl Tenures {
         let newest = self.tenures_of(created_by).find(|tenure| self.tenures[tenure.index()].state == state);
         let was_there = |tenure: TenureId| {
             let promises = &self.tenures[tenure.index()].promises;
-            if self.has_one_state {
-                !promises.is_empty() && promises.iter().all(|promise| promise.gone)
+            if self.roles.is_one_enough {
+                promises.iter().next().is_some() && promises.nodes_with_state() == 0
             } else {
-                promises.iter().any(|promise| promise.node == node && promise.gone)
+                promises.get(node).is_some_and(|promise| !promise.kept)
             }
         };
         match newest {
@@ -186,12 +165,12 @@ impl Tenures {
     /// Returns the tenure of the operation's lock entry on a node. Prefers the one that the node currently
     /// grants, then one that it took over from another server, then the last one that it had.
     pub fn tenure_kept(&mut self, created_by: OpTag, node: NodeId) -> TenureId {
-        let newest = |wanted: &dyn Fn(&Promise) -> bool| {
+        let newest = |wanted: &dyn Fn(&NodePromise<LeaseTimer>) -> bool| {
             let has = |tenure: &TenureId| self.tenures[tenure.index()].promises.iter().any(wanted);
             self.tenures_of(created_by).find(has)
         };
-        let kept = newest(&|promise| promise.node == node && !promise.gone);
-        let taken_over = || newest(&|promise| self.has_one_state && !promise.gone);
+        let kept = newest(&|promise| promise.node == node && promise.kept);
+        let taken_over = || newest(&|promise| self.roles.is_one_enough && promise.kept);
         let had = || newest(&|promise| promise.node == node);
         kept.or_else(taken_over).or_else(had).unwrap_or_else(|| self.tenure_of(created_by))
     }
@@ -204,7 +183,8 @@ impl Tenures {
 
     fn new_tenure(&mut self, created_by: OpTag, state: u64) -> TenureId {
         let tenure = TenureId(u32::try_from(self.tenures.len()).expect("fewer than 2^32 tenures"));
-        self.tenures.push(Tenure { owner: created_by.owner, state, promises: SmallVec::new(), belief: None });
+        let promises = Promises::default();
+        self.tenures.push(Tenure { owner: created_by.owner, state, promises, belief: None });
         self.attempts[created_by.owner.index()].add(created_by, tenure);
         tenure
     }
@@ -214,26 +194,10 @@ impl Tenures {
     }
 
     /// Notes that a node granted a lock or extended its grant. Returns the timer to schedule.
-    pub fn promised(
-        &mut self,
-        tenure: TenureId,
-        node: NodeId,
-        machine: MachineId,
-        until: Option<u64>,
-    ) -> Option<ObserverTimer> {
-        let promises = &mut self.tenures[tenure.index()].promises;
-        let index = match promises.iter().position(|promise| promise.node == node) {
-            Some(index) => index,
-            None => {
-                promises.push(Promise { node, machine, until: None, gone: false, armed: 0 });
-                promises.len() - 1
-            }
-        };
-        let promise = &mut promises[index];
-        promise.until = until;
-        promise.gone = false;
-        promise.armed += 1;
-        until.map(|_| ObserverTimer::Promise { tenure, node, armed: promise.armed })
+    pub fn promised(&mut self, tenure: TenureId, node: NodeId, until: Option<u64>) -> Option<ObserverTimer> {
+        let timer = self.tenures[tenure.index()].promises.granted(node);
+        *timer = LeaseTimer { until, armed: timer.armed + 1 };
+        until.map(|_| ObserverTimer::Promise { tenure, node, armed: timer.armed })
     }
 
     /// Starts an owner's belief that it holds the lock. Returns the timer to schedule.
@@ -241,11 +205,10 @@ impl Tenures {
         &mut self,
         tenure: TenureId,
         process: ProcessId,
-        machine: MachineId,
         deadline: Option<Mono>,
     ) -> Option<ObserverTimer> {
         self.tenures[tenure.index()].belief =
-            Some(Belief { process, machine, deadline, ends_on_resume: None, armed: 1 });
+            Some(Belief { process, deadline, ends_on_resume: None, armed: 1 });
         self.believed.push(tenure);
         deadline.map(|_| ObserverTimer::Deadline { tenure, armed: 1 })
     }
@@ -264,10 +227,10 @@ impl Tenures {
         Some(deadline.map(|_| ObserverTimer::Deadline { tenure, armed: belief.armed }))
     }
 
-    /// Records that the owner no longer thinks it holds the lock. Returns `false` if that was already so.
-    pub fn end_belief(&mut self, tenure: TenureId) -> bool {
+    /// Records that the owner no longer thinks it holds the lock.
+    pub fn end_belief(&mut self, tenure: TenureId) {
         self.believed.retain(|believed| *believed != tenure);
-        self.tenures[tenure.index()].belief.take().is_some()
+        self.tenures[tenure.index()].belief = None;
     }
 
     pub fn holder(&self) -> Option<&Belief> {
@@ -307,45 +270,32 @@ impl Tenures {
     pub fn reading(&self, timer: ObserverTimer) -> Option<(MachineId, Reading)> {
         match timer {
             ObserverTimer::Promise { tenure, node, armed } => {
-                let promises = &self.tenures[tenure.index()].promises;
-                let promise =
-                    promises.iter().find(|promise| promise.node == node && promise.armed == armed)?;
-                promise.until.map(|until| (promise.machine, Reading::Oscillator(until)))
+                let promise = self.tenures[tenure.index()].promises.get(node)?;
+                let until =
+                    promise.details.until.filter(|_| promise.stands && promise.details.armed == armed);
+                until.map(|until| (machine_of(node), Reading::Oscillator(until)))
             }
             ObserverTimer::Deadline { tenure, armed } => {
                 let belief = self.belief(tenure).filter(|belief| belief.armed == armed)?;
-                belief.deadline.map(|deadline| (belief.machine, Reading::Mono(deadline)))
+                belief.deadline.map(|deadline| (machine_of(belief.process), Reading::Mono(deadline)))
             }
         }
     }
 
     /// Marks a node's grant as expired, so that the expiry is reported only once.
     pub fn promise_ran_out(&mut self, tenure: TenureId, node: NodeId) {
-        let promises = self.tenures[tenure.index()].promises.iter_mut();
-        promises.filter(|promise| promise.node == node).for_each(Promise::end);
+        self.tenures[tenure.index()].promises.ran_out(node);
     }
 
-    /// Ends a grant for a legitimate reason such as a release, so that no expiry is reported later. Returns
-    /// whether it still had time left.
-    pub fn promise_ended(&mut self, tenure: TenureId, node: NodeId) -> bool {
-        let mut was_timed = false;
-        self.on(tenure, node).for_each(|promise| {
-            was_timed |= promise.until.is_some();
-            promise.end();
-        });
-        was_timed
+    /// Notes that a node no longer stores the lock. After a `rightful` end, no expiry is reported.
+    pub fn gone(&mut self, tenure: TenureId, node: NodeId, rightful: bool) {
+        self.tenures[tenure.index()].promises.gone(node, rightful, self.roles);
     }
 
-    pub fn state_gone(&mut self, tenure: TenureId, node: NodeId) {
-        self.on(tenure, node).for_each(|promise| promise.gone = true);
-    }
-
-    /// The tenure's grants that a report from `node` affects: all of them if it is the primary and the quorum
-    /// is one, otherwise only its own.
-    fn on(&mut self, tenure: TenureId, node: NodeId) -> impl Iterator<Item = &mut Promise> {
-        let everywhere = self.has_one_state && self.primary.is_none_or(|primary| primary == node);
-        let promises = self.tenures[tenure.index()].promises.iter_mut();
-        promises.filter(move |promise| everywhere || promise.node == node)
+    /// The number of nodes on which the tenure's lease still has time left.
+    pub fn running_leases(&self, tenure: TenureId) -> usize {
+        let promises = self.tenures[tenure.index()].promises.iter();
+        promises.filter(|promise| promise.stands && promise.details.until.is_some()).count()
     }
 
     /// Invalidates the timer for the owner's deadline.
@@ -380,13 +330,13 @@ mod tests {
 
     fn tenures() -> Tenures {
         let mut tenures = Tenures::default();
-        tenures.begin(1, false);
+        tenures.begin(1, 2);
         tenures
     }
 
     fn created(tenures: &mut Tenures, node: u32, state: u64) -> TenureId {
         let tenure = tenures.tenure_created(OpTag::default(), ProcessId(node), state);
-        tenures.promised(tenure, ProcessId(node), MachineId(node), None);
+        tenures.promised(tenure, ProcessId(node), None);
         tenure
     }
 
@@ -395,7 +345,7 @@ mod tests {
         let mut tenures = tenures();
         let first = created(&mut tenures, 1, 0);
         assert_eq!(created(&mut tenures, 2, 0), first, "another node joins it");
-        tenures.state_gone(first, ProcessId(1));
+        tenures.gone(first, ProcessId(1), false);
         assert_ne!(created(&mut tenures, 1, 0), first);
     }
 
@@ -425,7 +375,7 @@ mod tests {
     fn a_number_decides_by_itself() {
         let mut tenures = tenures();
         let first = created(&mut tenures, 1, 7);
-        tenures.state_gone(first, ProcessId(1));
+        tenures.gone(first, ProcessId(1), false);
         assert_eq!(created(&mut tenures, 1, 7), first);
         assert_eq!(tenures.tenure_kept(OpTag::default(), ProcessId(1)), first, "and it is there again");
     }

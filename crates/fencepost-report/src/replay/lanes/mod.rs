@@ -21,7 +21,7 @@ use crate::formatting::counted;
 use crate::paint::{BAD, HEAD, MUTED, paint};
 use crate::width::wrapped;
 use canvas::Sheet;
-use fencepost_model::{EventKind, OwnerId};
+use fencepost_model::EventKind;
 
 /// At most this many rows are drawn, unless every event or messages are requested.
 const ROWS: usize = 80;
@@ -67,7 +67,7 @@ fn rows(run: &RecordedRun<'_>, choice: &Focus, detail: &ReplayOptions) -> (Vec<D
     let mut rows = Vec::new();
     for (index, event) in run.history.iter().enumerate() {
         let mark = marker.mark(index, event, states.all());
-        states.step(event);
+        states.step(index, event);
         let Some(mark) = mark else { continue };
         let flag = flags.get(&event.n).filter(|_| !matches!(event.kind, EventKind::Trace(_)));
         let flag = flag.map(|names| format!("✗ {}", names.join(", "))).unwrap_or_default();
@@ -92,10 +92,7 @@ fn notes(run: &RecordedRun<'_>, choice: &Focus, drawn: usize, more: usize) -> Ve
         let names = choice.left_out.iter().map(|owner| run.cast.owner(*owner)).collect::<Vec<_>>().join(", ");
         notes.push(format!("also involved: {names} (for more columns, set `COLUMNS=120`)"));
     }
-    let is_shown = |owner: OwnerId| choice.owners.contains(&owner) || choice.left_out.contains(&owner);
-    let others =
-        (0..run.cast.owners.len()).map(|index| OwnerId(index as u32)).filter(|owner| !is_shown(*owner));
-    let others: Vec<&str> = others.map(|owner| run.cast.owner(owner)).collect();
+    let others = choice.bystanders(run.cast);
     if !others.is_empty() {
         notes.push(format!("not shown: {}", others.join(", ")));
     }

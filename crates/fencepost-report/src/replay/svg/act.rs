@@ -8,7 +8,7 @@ use super::svg_writer::{Anchor, Letters, SvgWriter};
 use super::text::{SMALL, width};
 use crate::formatting::counted;
 use crate::replay::mark::Lane;
-use fencepost_model::{EventKind, StoreEvent, TenureEvent, WorldEvent};
+use fencepost_model::{EventKind, StoreEvent, WorldEvent};
 
 const WORDS: Letters = Letters::new("mark", SMALL);
 const TIME: Letters = Letters::new("time", SMALL);
@@ -106,17 +106,9 @@ fn sign_at(layout: &DiagramLayout<'_>, row: &Row) -> (i64, i64) {
 }
 
 fn promise_column(layout: &DiagramLayout<'_>, row: &Row) -> Option<i64> {
-    let EventKind::Tenure(
-        TenureEvent::Granted { tenure, node, .. }
-        | TenureEvent::Extended { tenure, node, .. }
-        | TenureEvent::Gone { tenure, node, .. }
-        | TenureEvent::PromiseEnded { tenure, node },
-    ) = &layout.run.history[row.event?].kind
-    else {
-        return None;
-    };
-    let of = |promise: &&super::intervals::Promise| (promise.tenure, promise.node) == (*tenure, *node);
-    layout.held.promises.iter().find(of).map(|promise| promise.column)
+    let EventKind::Tenure(event) = &layout.run.history[row.event?].kind else { return None };
+    let of = event.promise()?;
+    layout.held.promises.iter().find(|(_, it)| (it.tenure, it.node) == of).map(|(column, _)| *column)
 }
 
 fn sign(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, row: &Row, y: i64) {

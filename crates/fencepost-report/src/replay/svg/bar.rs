@@ -3,10 +3,11 @@
 
 use super::columns::BAR;
 use super::diagram_layout::DiagramLayout;
-use super::intervals::{Belief, Disruption, DisruptionKind, Promise};
+use super::intervals::{Disruption, DisruptionKind, is_owed};
 use super::svg_writer::SvgWriter;
+use crate::replay::event_words::with_token;
 use crate::replay::mark::Lane;
-use fencepost_model::Token;
+use fencepost_check::{BeliefPeriod, PromisePeriod};
 
 /// Draws the vertical line of each lane.
 pub(super) fn guides(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
@@ -22,31 +23,34 @@ pub(super) fn guides(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
 }
 
 pub(super) fn bars(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
-    for promise in &layout.held.promises {
-        promised(svg, layout, promise);
+    for (column, promise) in &layout.held.promises {
+        promised(svg, layout, layout.sheet.promise(*column), promise);
     }
-    for belief in &layout.held.beliefs {
-        believed(svg, layout, belief);
+    for (lane, belief) in &layout.held.beliefs {
+        believed(svg, layout, layout.sheet.owner(*lane), belief);
     }
     for stop in &layout.held.stops {
         stopped(svg, layout, stop);
     }
-    for promise in &layout.held.promises {
-        promise_ticks(svg, layout, promise);
+    for (column, promise) in &layout.held.promises {
+        let title = format!("the promised time of #{} is over", promise.tenure.0);
+        ticks(svg, layout, layout.sheet.promise(*column), &promise.extended, (promise.ended, 3, &title));
     }
-    for belief in &layout.held.beliefs {
-        belief_ticks(svg, layout, belief);
+    for (lane, belief) in &layout.held.beliefs {
+        let (number, owner) = (belief.tenure.0, layout.run.cast.owner(belief.owner));
+        let title = format!("the deadline of #{number} passes on the clock of {owner}");
+        ticks(svg, layout, layout.sheet.owner(*lane), &belief.extended, (belief.deadline, 5, &title));
     }
 }
 
 /// Draws a grant. The bar is hollow while the grant is still valid but the server has lost its data.
-fn promised(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, promise: &Promise) {
-    let (cast, x) = (layout.run.cast, layout.sheet.promise(promise.column));
+fn promised(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, x: i64, promise: &PromisePeriod) {
+    let cast = layout.run.cast;
     let (top, bottom) = layout.reach(promise.from, promise.gone.map(|(gone, _)| gone));
     let (number, node, owner) = (promise.tenure.0, cast.process(promise.node), cast.owner(promise.owner));
-    let title = format!("{node} promises #{number} to {owner}{}", token(promise.token));
+    let title = format!("{node} promises #{number} to {owner}{}", with_token(promise.token));
     let times = layout.times(promise.from, promise.gone.map(|(gone, _)| gone));
-    if promise.is_owed() {
+    if is_owed(promise) {
         let end = promise.ended.map_or(layout.scale.bottom, |ended| layout.event(ended));
         let says = format!("the state of #{number} is gone, and its promise to {owner} still stands");
         svg.rect((x, bottom, BAR, (end - bottom).max(4)), "class=\"owed\"", &says);
@@ -54,39 +58,29 @@ fn promised(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, promise: &Promise) 
     svg.rect((x, top, BAR, (bottom - top).max(4)), "class=\"promise\"", &format!("{title}: {times}"));
 }
 
-fn believed(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, belief: &Belief) {
-    let owner = layout.run.cast.owner(layout.choice.owners[belief.lane]);
-    let (x, until) = (layout.sheet.owner(belief.lane), belief.until.map(|(until, _)| until));
+fn believed(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, x: i64, belief: &BeliefPeriod) {
+    let (owner, until) = (layout.run.cast.owner(belief.owner), belief.until);
     let (top, bottom) = layout.reach(belief.from, until);
     let (number, times) = (belief.tenure.0, layout.times(belief.from, until));
-    let title = format!("{owner} believes that it holds #{number}{}: {times}", token(belief.token));
+    let title = format!("{owner} believes that it holds #{number}{}: {times}", with_token(belief.token));
     svg.rect((x, top, BAR, (bottom - top).max(4)), "class=\"belief\"", &title);
 }
 
-fn promise_ticks(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, promise: &Promise) {
-    let (number, x) = (promise.tenure.0, layout.sheet.promise(promise.column));
-    for extended in promise.extended.iter().filter(|extended| layout.scale.row_of(**extended).is_some()) {
-        let y = layout.event(*extended);
-        svg.path(&format!("M{} {y}h{}", x - 2, BAR + 4), "class=\"tick\"", "extended");
+/// Draws lines across the bar at `x`: one for each extension, and a wider one where its time runs out.
+fn ticks(
+    svg: &mut SvgWriter,
+    layout: &DiagramLayout<'_>,
+    x: i64,
+    extended: &[usize],
+    (end, overhang, title): (Option<usize>, i64, &str),
+) {
+    let line =
+        |event, overhang: i64| format!("M{} {}h{}", x - overhang, layout.event(event), BAR + 2 * overhang);
+    for extended in extended.iter().filter(|extended| layout.scale.row_of(**extended).is_some()) {
+        svg.path(&line(*extended, 2), "class=\"tick\"", "extended");
     }
-    if let Some(ended) = promise.ended {
-        let y = layout.event(ended);
-        let says = format!("the promised time of #{number} is over");
-        svg.path(&format!("M{} {y}h{}", x - 3, BAR + 6), "class=\"deadline\"", &says);
-    }
-}
-
-fn belief_ticks(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, belief: &Belief) {
-    let owner = layout.run.cast.owner(layout.choice.owners[belief.lane]);
-    let (number, x) = (belief.tenure.0, layout.sheet.owner(belief.lane));
-    for extended in belief.extended.iter().filter(|extended| layout.scale.row_of(**extended).is_some()) {
-        let y = layout.event(*extended);
-        svg.path(&format!("M{} {y}h{}", x - 2, BAR + 4), "class=\"tick\"", "extended");
-    }
-    if let Some(deadline) = belief.deadline {
-        let y = layout.event(deadline);
-        let says = format!("the deadline of #{number} passes on the clock of {owner}");
-        svg.path(&format!("M{} {y}h{}", x - 5, BAR + 10), "class=\"deadline\"", &says);
+    if let Some(end) = end {
+        svg.path(&line(end, overhang), "class=\"deadline\"", title);
     }
 }
 
@@ -109,8 +103,4 @@ fn stopped(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, stop: &Disruption) {
     let look = format!("fill=\"url(#@-{})\" class=\"stop\"", stop.kind.words().0);
     let title = format!("{}: {}", stop.what, layout.times(stop.from, stop.until));
     svg.rect((left, from, wide, until - from), &look, &title);
-}
-
-fn token(token: Option<Token>) -> String {
-    token.map(|token| format!(", token {token}")).unwrap_or_default()
 }

@@ -1,10 +1,9 @@
 //! Reconstructs the clocks of machines that differ from true time.
 
-use super::intervals::process_on;
 use crate::replay::focus::Focus;
 use crate::replay::mark::Lane;
 use crate::replay::recorded_run::RecordedRun;
-use fencepost_model::{EventKind, Instant, MachineId, ProcessRole, Span, WorldEvent};
+use fencepost_model::{EventKind, Instant, MachineId, Span, WorldEvent};
 use fencepost_sim::{EPOCH, MachineClock};
 
 /// Nanoseconds that a clock may differ from true time and still count as correct.
@@ -61,8 +60,8 @@ pub(super) fn clocks(
     let mut all: Vec<LocalClock> = Vec::new();
     for (index, _) in run.cast.machines.iter().enumerate() {
         let machine = MachineId(index as u32);
-        let lanes = lanes_of(machine, run, choice);
-        if !lanes.is_empty() {
+        let lanes = run.process_on(machine).map_or(Vec::new(), |process| choice.lanes_of(process, run.cast));
+        if lanes.iter().any(|lane| *lane != Lane::Resource) {
             all.extend(read(run, machine, &lanes, rows));
         }
     }
@@ -72,19 +71,6 @@ pub(super) fn clocks(
     let farthest = others.first().map(|clock| Span(clock.farthest()));
     all.sort_by_key(|clock| (clock.lanes.first() != Some(&Lane::Service), clock.machine));
     (all, farthest)
-}
-
-fn lanes_of(machine: MachineId, run: &RecordedRun<'_>, choice: &Focus) -> Vec<Lane> {
-    let Some(process) = process_on(machine, run) else { return Vec::new() };
-    match run.cast.processes[process.index()].role {
-        ProcessRole::Server => vec![Lane::Service],
-        ProcessRole::Resource => Vec::new(),
-        ProcessRole::Client | ProcessRole::Probe => {
-            let on = |owner: &fencepost_model::OwnerId| run.cast.process_of(*owner) == process;
-            let theirs = choice.owners.iter().enumerate().filter(|(_, owner)| on(owner));
-            theirs.map(|(lane, _)| Lane::Owner(lane)).collect()
-        }
-    }
 }
 
 /// Returns the readings of the wall clock and the monotonic clock of a machine.

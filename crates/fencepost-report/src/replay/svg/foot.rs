@@ -9,7 +9,7 @@ use super::text::{SMALL, wrap};
 use crate::formatting::counted;
 use crate::sentence;
 use fencepost_model::{
-    Access, EventKind, Evidence, OwnerId, ResourceEvent, Verdict, Violation, WorldEvent, property_name,
+    Access, EventKind, Evidence, ResourceEvent, Verdict, Violation, WorldEvent, property_name,
 };
 
 const SAY: Letters = Letters::new("say", 12);
@@ -105,12 +105,12 @@ fn keys(layout: &DiagramLayout<'_>) -> Vec<Key> {
     let has_bars = !held.promises.is_empty() || !held.beliefs.is_empty();
     key(has_bars, bar, "holds the lock");
     key(
-        held.promises.iter().any(|promise| promise.is_owed()),
+        held.promises.iter().any(|(_, promise)| super::intervals::is_owed(promise)),
         |svg, x, y| svg.rect((x + 6, y - 6, BAR, 12), "class=\"owed\"", ""),
         "promised, but lost by the store",
     );
-    let has_deadline = held.beliefs.iter().any(|belief| belief.deadline.is_some())
-        || held.promises.iter().any(|promise| promise.ended.is_some());
+    let has_deadline = held.beliefs.iter().any(|(_, belief)| belief.deadline.is_some())
+        || held.promises.iter().any(|(_, promise)| promise.ended.is_some());
     key(
         has_deadline,
         |svg, x, y| svg.path(&format!("M{x} {y}h20"), "class=\"deadline\"", ""),
@@ -220,16 +220,14 @@ fn notes(layout: &DiagramLayout<'_>) -> Vec<String> {
             _ => format!("{which} shown here are less than {}ms off", off.as_millis() + 1),
         });
     }
-    let names = |owners: &[OwnerId]| owners.iter().map(|o| cast.owner(*o)).collect::<Vec<_>>().join(", ");
     if !choice.left_out.is_empty() {
-        notes.push(format!("also involved, but not shown: {}", names(&choice.left_out)));
+        let names: Vec<&str> = choice.left_out.iter().map(|owner| cast.owner(*owner)).collect();
+        notes.push(format!("also involved, but not shown: {}", names.join(", ")));
     }
-    let others = (0..cast.owners.len()).map(|index| OwnerId(index as u32));
-    let others: Vec<OwnerId> =
-        others.filter(|owner| !choice.owners.contains(owner) && !choice.left_out.contains(owner)).collect();
+    let others = choice.bystanders(cast);
     match others.len() {
         0 => {}
-        1..=12 => notes.push(format!("not shown: {}", names(&others))),
+        1..=12 => notes.push(format!("not shown: {}", others.join(", "))),
         more => notes.push(format!("not shown: {}", counted(more as u64, "other owner"))),
     }
     notes

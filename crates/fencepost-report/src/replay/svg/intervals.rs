@@ -4,55 +4,22 @@ use crate::replay::fault_text;
 use crate::replay::focus::Focus;
 use crate::replay::mark::Lane;
 use crate::replay::recorded_run::RecordedRun;
-use fencepost_model::{
-    BeliefEnd, ClientEvent, EndReason, EventKind, MachineId, NodeId, OwnerId, ProcessId, ProcessRole,
-    ShownAs, Target, TenureEvent, TenureId, Token, WorldEvent,
-};
+use fencepost_check::{BeliefPeriod, PromisePeriod};
+use fencepost_model::{EndReason, EventKind, MachineId, ProcessId, ShownAs, Target, TenureId, WorldEvent};
 
-/// The period for which one server granted the lock. `usize` fields are indexes into the history.
-#[derive(Clone, Debug)]
-pub(super) struct Promise {
-    pub tenure: TenureId,
-    pub node: NodeId,
-    pub owner: OwnerId,
-    pub token: Option<Token>,
-    pub from: usize,
-    /// When and why the grant's data disappeared from the store.
-    pub gone: Option<(usize, EndReason)>,
-    /// The index of the event at which the lease ended.
-    pub ended: Option<usize>,
-    pub extended: Vec<usize>,
-    /// The column of the grant's bar, chosen so that simultaneous grants do not overlap.
-    pub column: i64,
-}
-
-impl Promise {
-    /// Whether the server lost the lock's data while the lease was still valid.
-    pub fn is_owed(&self) -> bool {
-        let Some((gone, reason)) = self.gone else { return false };
-        let lost = matches!(
-            reason,
-            EndReason::Evicted
-                | EndReason::LostInRestart
-                | EndReason::LostInFailover
-                | EndReason::RolledBack
-                | EndReason::RemovedByOther
-                | EndReason::Overwritten
-        );
-        self.ended.map_or(lost, |ended| ended > gone)
-    }
-}
-
-/// An interval in which a displayed owner believes that it holds the lock.
-#[derive(Clone, Debug)]
-pub(super) struct Belief {
-    pub tenure: TenureId,
-    pub lane: usize,
-    pub token: Option<Token>,
-    pub from: usize,
-    pub until: Option<(usize, BeliefEnd)>,
-    pub deadline: Option<usize>,
-    pub extended: Vec<usize>,
+/// Whether the server lost the lock's data while the lease was still valid.
+pub(super) fn is_owed(promise: &PromisePeriod) -> bool {
+    let Some((gone, reason)) = promise.gone else { return false };
+    let lost = matches!(
+        reason,
+        EndReason::Evicted
+            | EndReason::LostInRestart
+            | EndReason::LostInFailover
+            | EndReason::RolledBack
+            | EndReason::RemovedByOther
+            | EndReason::Overwritten
+    );
+    promise.ended.map_or(lost, |ended| ended > gone)
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -99,8 +66,10 @@ pub(super) struct Disruption {
 /// All grants, beliefs and outages to draw.
 #[derive(Default)]
 pub(super) struct Intervals {
-    pub promises: Vec<Promise>,
-    pub beliefs: Vec<Belief>,
+    /// Each grant with its column, chosen so that simultaneous grants do not overlap.
+    pub promises: Vec<(i64, PromisePeriod)>,
+    /// Each belief with the lane of its owner.
+    pub beliefs: Vec<(usize, BeliefPeriod)>,
     pub stops: Vec<Disruption>,
     /// The largest number of simultaneous grants.
     pub columns: i64,
@@ -110,17 +79,14 @@ impl Intervals {
     pub fn of(run: &RecordedRun<'_>, choice: &Focus, every_event: bool) -> Intervals {
         let mut held = Intervals::default();
         for (index, event) in run.history.iter().enumerate() {
-            match &event.kind {
-                EventKind::Tenure(tenure) => held.tenure(index, tenure),
-                EventKind::Client(client) => held.client(index, client, choice),
-                EventKind::World(world) => held.world(index, world, run, choice),
-                _ => {}
+            if let EventKind::World(world) = &event.kind {
+                held.world(index, world, run, choice);
             }
         }
         let is_drawn = |tenure: &TenureId| every_event || choice.tenures.contains(tenure);
-        held.promises.retain(|promise| is_drawn(&promise.tenure));
-        held.beliefs.retain(|belief| is_drawn(&belief.tenure));
-        held.columns = columns(&mut held.promises);
+        held.place_promises(choice.timeline.promises.iter().filter(|promise| is_drawn(&promise.tenure)));
+        let beliefs = choice.timeline.beliefs.iter().filter(|belief| is_drawn(&belief.tenure));
+        held.beliefs = beliefs.filter_map(|it| Some((choice.position(it.owner)?, it.clone()))).collect();
         held.one_stop_each(run);
         held
     }
@@ -136,83 +102,27 @@ impl Intervals {
         });
     }
 
-    fn tenure(&mut self, index: usize, event: &TenureEvent) {
-        let at = |tenure: &TenureId, node: &NodeId| (*tenure, *node);
-        match event {
-            TenureEvent::Granted { tenure, node, tag, token, .. } => self.promises.push(Promise {
-                tenure: *tenure,
-                node: *node,
-                owner: tag.owner,
-                token: *token,
-                from: index,
-                gone: None,
-                ended: None,
-                extended: Vec::new(),
-                column: 0,
-            }),
-            TenureEvent::Extended { tenure, node, .. } => {
-                self.promise(at(tenure, node), |promise| promise.extended.push(index));
-            }
-            TenureEvent::Gone { tenure, node, reason } => {
-                self.promise(at(tenure, node), |promise| {
-                    promise.gone.get_or_insert((index, *reason));
-                });
-            }
-            TenureEvent::Waits { .. } | TenureEvent::WaitsNoMore { .. } => {}
-            TenureEvent::PromiseEnded { tenure, node } => {
-                self.promise(at(tenure, node), |promise| promise.ended = Some(index));
-            }
+    /// Assigns each grant to the first free column.
+    fn place_promises<'a>(&mut self, promises: impl Iterator<Item = &'a PromisePeriod>) {
+        let mut free_from: Vec<usize> = Vec::new();
+        for promise in promises {
+            let end = if is_owed(promise) { promise.ended } else { promise.gone.map(|(gone, _)| gone) };
+            let column = free_from.iter().position(|from| *from < promise.from).unwrap_or(free_from.len());
+            free_from.resize(free_from.len().max(column + 1), 0);
+            free_from[column] = end.unwrap_or(usize::MAX);
+            self.promises.push((column as i64, promise.clone()));
         }
-    }
-
-    fn promise(&mut self, of: (TenureId, NodeId), change: impl FnMut(&mut Promise)) {
-        let newest = self.promises.iter_mut().rev().find(|promise| (promise.tenure, promise.node) == of);
-        newest.into_iter().for_each(change);
-    }
-
-    fn client(&mut self, index: usize, event: &ClientEvent, choice: &Focus) {
-        let of = |belief: &&mut Belief, tenure: &TenureId| belief.tenure == *tenure;
-        let mut newest = self.beliefs.iter_mut().rev();
-        match event {
-            ClientEvent::BeliefStarted { tenure, tag, token, .. } => {
-                let Some(lane) = choice.owners.iter().position(|owner| *owner == tag.owner) else { return };
-                self.beliefs.push(Belief {
-                    tenure: *tenure,
-                    lane,
-                    token: *token,
-                    from: index,
-                    until: None,
-                    deadline: None,
-                    extended: Vec::new(),
-                });
-            }
-            ClientEvent::BeliefExtended { tenure, .. } => {
-                newest.find(|belief| of(belief, tenure)).into_iter().for_each(|b| b.extended.push(index));
-            }
-            ClientEvent::DeadlineReached { tenure } => {
-                newest
-                    .find(|belief| of(belief, tenure))
-                    .into_iter()
-                    .for_each(|belief| belief.deadline = Some(index));
-            }
-            ClientEvent::BeliefEnded { tenure, why } => {
-                newest
-                    .find(|belief| of(belief, tenure))
-                    .into_iter()
-                    .for_each(|belief| belief.until = Some((index, *why)));
-            }
-            _ => {}
-        }
+        self.columns = free_from.len() as i64;
     }
 
     fn world(&mut self, index: usize, event: &WorldEvent, run: &RecordedRun<'_>, choice: &Focus) {
         let begin = |held: &mut Intervals, process: ProcessId, kind: DisruptionKind, what: String| {
-            for lane in lanes_of(process, run, choice) {
+            for lane in choice.lanes_of(process, run.cast) {
                 let (cause, what) = (Cause::Process(process), what.clone());
                 held.stops.push(Disruption { lane, kind, cause, from: index, until: None, what });
             }
         };
-        let on = |machine: &MachineId| process_on(*machine, run);
+        let on = |machine: &MachineId| run.process_on(*machine);
         let name = |process: ProcessId| run.cast.process(process);
         match event {
             WorldEvent::Paused { process } => {
@@ -265,7 +175,7 @@ impl Intervals {
         let other = fault.peer().map(Target::word);
         let named = |name: &str| run.cast.processes.iter().position(|process| &*process.name == name);
         for end in [Some(target), other].into_iter().flatten().filter_map(named) {
-            for lane in lanes_of(ProcessId(end as u32), run, choice) {
+            for lane in choice.lanes_of(ProcessId(end as u32), run.cast) {
                 let what = fault_text::what(fault);
                 self.stops.push(Disruption {
                     lane,
@@ -278,39 +188,4 @@ impl Intervals {
             }
         }
     }
-}
-
-/// The lanes of a process. A client's process has one for each of its owners that are shown.
-fn lanes_of(process: ProcessId, run: &RecordedRun<'_>, choice: &Focus) -> Vec<Lane> {
-    match run.cast.processes[process.index()].role {
-        ProcessRole::Server => vec![Lane::Service],
-        ProcessRole::Resource => vec![Lane::Resource],
-        ProcessRole::Client | ProcessRole::Probe => {
-            let theirs =
-                (0..).zip(&choice.owners).filter(|(_, owner)| run.cast.process_of(**owner) == process);
-            theirs.map(|(lane, _)| Lane::Owner(lane)).collect()
-        }
-    }
-}
-
-pub(super) fn process_on(machine: MachineId, run: &RecordedRun<'_>) -> Option<ProcessId> {
-    let on = run.cast.processes.iter().position(|process| process.machine == machine);
-    on.map(|index| ProcessId(index as u32))
-}
-
-/// Assigns each grant to the first free column and returns the number of columns.
-fn columns(promises: &mut [Promise]) -> i64 {
-    let mut free_from: Vec<usize> = Vec::new();
-    for promise in promises {
-        let gone = promise.gone.map_or(usize::MAX, |(gone, _)| gone);
-        let end = if promise.is_owed() { promise.ended.unwrap_or(usize::MAX) } else { gone };
-        let free = free_from.iter().position(|from| *from < promise.from);
-        let column = free.unwrap_or_else(|| {
-            free_from.push(0);
-            free_from.len() - 1
-        });
-        free_from[column] = end;
-        promise.column = column as i64;
-    }
-    free_from.len() as i64
 }

@@ -8,8 +8,8 @@ use crate::replay::lane_state::LaneStates;
 use crate::replay::mark::{Lane, Mark, Marker};
 use crate::replay::recorded_run::{RecordedRun, flags};
 use fencepost_model::{
-    Cast, ClientEvent, Event, EventKind, Evidence, Instant, NodeId, OwnerId, ResourceEvent, Span,
-    TenureEvent, TenureId, TraceEvent, Violation, WorldEvent,
+    Cast, ClientEvent, Event, EventKind, Evidence, Instant, OwnerId, ResourceEvent, Span, TenureEvent,
+    TraceEvent, Violation, WorldEvent,
 };
 
 /// Operations that take longer than this to arrive are drawn from the time at which they were sent.
@@ -108,7 +108,7 @@ fn of_events(run: &RecordedRun<'_>, choice: &Focus, every_event: bool) -> Vec<Ro
     for (index, event) in run.history.iter().enumerate() {
         let mark =
             marker.mark(index, event, states.all()).or_else(|| deadline(run, choice, index, every_event));
-        states.step(event);
+        states.step(index, event);
         let Some(mark) = mark else { continue };
         let is_trace = matches!(event.kind, EventKind::Trace(TraceEvent::Sent { .. }));
         let flags = flags.get(&event.n).filter(|_| !is_trace).cloned().unwrap_or_default();
@@ -144,11 +144,9 @@ fn deadline(run: &RecordedRun<'_>, choice: &Focus, index: usize, every_event: bo
     };
     (every_event || choice.tenures.contains(tenure)).then_some(())?;
     let now = run.history[index].at;
-    let ends_now = run.history[index..].iter().take_while(|event| event.at == now).any(|event| {
-        matches!(&event.kind, EventKind::Client(ClientEvent::BeliefEnded { tenure: of, .. }) if of == tenure)
-    });
-    let owner = choice.owner_of(*tenure)?;
-    let lane = choice.owners.iter().position(|known| *known == owner).map(Lane::Owner)?;
+    let belief = choice.timeline.believed_at(index).find(|belief| belief.tenure == *tenure)?;
+    let ends_now = belief.until.is_some_and(|until| run.history[until].at == now);
+    let lane = choice.lane(belief.owner)?;
     let text = "deadline passes".to_owned();
     (!ends_now).then_some(Mark { lane, glyph: None, text, answer: None })
 }
@@ -157,22 +155,11 @@ fn deadline(run: &RecordedRun<'_>, choice: &Focus, index: usize, every_event: bo
 fn worded(run: &RecordedRun<'_>, index: usize, text: String) -> String {
     let event = &run.history[index];
     let EventKind::Tenure(TenureEvent::Gone { tenure, node, .. }) = &event.kind else { return text };
-    match promise_end(&run.history[index + 1..], *tenure, *node) {
+    let end = EventKind::Tenure(TenureEvent::PromiseEnded { tenure: *tenure, node: *node });
+    match run.history[index..].iter().find(|later| later.kind == end).map(|end| end.at) {
         Some(end) if end > event.at => format!("{text}, {} too early", end.since(event.at).in_seconds()),
         _ => text,
     }
-}
-
-/// The time at which the lease that `node` granted for `tenure` ended.
-fn promise_end(later: &[Event], tenure: TenureId, node: NodeId) -> Option<Instant> {
-    later.iter().find_map(|event| match &event.kind {
-        EventKind::Tenure(TenureEvent::PromiseEnded { tenure: of, node: at })
-            if (*of, *at) == (tenure, node) =>
-        {
-            Some(event.at)
-        }
-        _ => None,
-    })
 }
 
 fn with_token(event: &Event, answer: String) -> String {
@@ -193,7 +180,7 @@ fn departures(run: &RecordedRun<'_>, choice: &Focus, rows: &[Row]) -> Vec<Row> {
             return None;
         };
         (event.at.since(*sent) > LONG_FLIGHT).then_some(())?;
-        let lane = choice.owners.iter().position(|known| *known == tag.owner).map(Lane::Owner)?;
+        let lane = choice.lane(tag.owner)?;
         let text = format!("sends {} #{}", access.word(), tenure.0);
         let flags = Vec::new();
         Some(Row { at: *sent, event: None, lane, text, answer: None, departs: true, flags, left_out: 0 })

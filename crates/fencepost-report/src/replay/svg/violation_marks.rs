@@ -19,18 +19,13 @@ pub(super) fn lines(run: &RecordedRun<'_>, row: &Row) -> Vec<String> {
     let mut lines = Vec::new();
     for name in &row.flags {
         lines.push(format!("✗ {name}"));
-        let lasted = violations(run)
+        let lasted = run
+            .violations()
             .filter(|(property, violation)| short(property) == *name && is_at(violation, run, row))
             .find_map(|(_, violation)| lasted(violation));
         lines.extend(lasted);
     }
     lines
-}
-
-fn violations<'t>(run: &RecordedRun<'t>) -> impl Iterator<Item = (&'static str, &'t Violation)> + use<'t> {
-    let reports = run.judgement.properties.iter();
-    reports
-        .flat_map(|report| report.verdict.violations().iter().map(|violation| (report.property, violation)))
 }
 
 fn is_of(violation: &Violation, run: &RecordedRun<'_>, row: &Row) -> bool {
@@ -70,7 +65,7 @@ fn bands(layout: &DiagramLayout<'_>) -> Vec<Band> {
         let says = format!("{property}: {}", sentence::violation(property, violation, layout.run.cast));
         Some(Band { top, bottom: bottom.max(top + 6), left, right, says })
     };
-    violations(&layout.run).filter_map(band).collect()
+    layout.run.violations().filter_map(band).collect()
 }
 
 /// The start of a violation that has a duration, and its end if that came before the end of the run.
@@ -88,7 +83,7 @@ fn stretch(violation: &Violation) -> Option<(Instant, Option<Instant>)> {
 
 /// The left and right edge of the lanes that the violation involves.
 fn across(layout: &DiagramLayout<'_>, property: &str, violation: &Violation) -> Option<(i64, i64)> {
-    let lane = |owner: OwnerId| layout.choice.owners.iter().position(|known| *known == owner);
+    let lane = |owner: OwnerId| layout.choice.position(owner);
     let owners = match &violation.evidence {
         Evidence::Overlap { first_owner, second_owner, .. } if property != property_name::EXCLUSIVE_GRANT => {
             vec![lane(*first_owner)?, lane(*second_owner)?]

@@ -5,12 +5,11 @@ use fencepost_history::{
     Action, CitedEvent, CounterExample, HistoryOwnerId, HistoryVerdict, Phase, PropertyVerdict, ViolationKind,
 };
 use fencepost_model::{
-    Access, BeliefEnd, Cast, ClientEvent, Event, EventKind, Evidence, Instant, Judgement, LockEntry, LockId,
-    MachineEntry, MachineId, Mode, NodeId, OpTag, OwnerEntry, OwnerId, ProcessEntry, ProcessId, ProcessRole,
-    PropertyReport, ResourceEvent, Site, Slot, Standing, TenureEvent, TenureId, Token, Verdict, Violation,
+    Access, BeliefEnd, Cast, ClientEvent, Event, EventKind, Evidence, Instant, Judgement, LockId, Mode,
+    NodeId, OpTag, OwnerId, ProcessId, ProcessRole, PropertyReport, ResourceEvent, Site, Slot, Standing,
+    TenureEvent, TenureId, Token, Verdict, Violation,
 };
 use fencepost_report::HistoryDiagram;
-use std::sync::Arc;
 
 const LOCK: LockId = LockId(0);
 const SERVICE: NodeId = ProcessId(0);
@@ -210,30 +209,11 @@ fn violation(example: &CounterExample, tenures: &[TenureId], owners: &[HistoryOw
 }
 
 fn cast(checked: &Checked, example: &CounterExample, owners: &[HistoryOwnerId]) -> Cast {
-    let name = |who: &HistoryOwnerId| -> Arc<str> { checked.owners.name(who.0).into() };
-    let clients = owners.iter().map(|who| (name(who), ProcessRole::Client));
+    let clients = owners.iter().map(|who| (checked.owners.name(who.0), ProcessRole::Client));
     let has_provider = example.events.iter().any(|event| event.action == Action::Charge);
     let sites = [Site::Resource, Site::Provider].into_iter();
     let sites = sites.filter(|site| site.is_resource() || has_provider);
-    let all: Vec<(Arc<str>, ProcessRole)> = std::iter::once(("service".into(), ProcessRole::Server))
-        .chain(clients)
-        .chain(sites.map(|site| (site.name().into(), ProcessRole::Resource)))
-        .collect();
-    let machine =
-        |(name, _): &(Arc<str>, ProcessRole)| MachineEntry { name: name.clone(), ppm: 0, wall_offset: 0 };
-    let process = |(number, (name, role)): (u32, &(Arc<str>, ProcessRole))| ProcessEntry {
-        name: name.clone(),
-        machine: MachineId(number),
-        role: *role,
-    };
-    Cast {
-        machines: all.iter().map(machine).collect(),
-        processes: (0..).zip(&all).map(process).collect(),
-        owners: (1..)
-            .zip(owners)
-            .map(|(process, who)| OwnerEntry { name: name(who), process: ProcessId(process) })
-            .collect(),
-        locks: vec![LockEntry { name: checked.keys.name(example.key.0).into() }],
-        use_case: None,
-    }
+    let sites = sites.map(|site| (site.name(), ProcessRole::Resource));
+    let all: Vec<_> = [("service", ProcessRole::Server)].into_iter().chain(clients).chain(sites).collect();
+    Cast::of_processes(&all, &[checked.keys.name(example.key.0)])
 }

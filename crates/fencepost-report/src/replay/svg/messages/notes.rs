@@ -3,10 +3,10 @@
 
 use crate::replay::event_words::{belief_end, end_word};
 use crate::replay::fault_text;
-use crate::replay::focus::{Focus, tenure_of};
+use crate::replay::focus::Focus;
 use crate::replay::recorded_run::{RecordedRun, flags};
 use fencepost_model::{
-    Access, ClientEvent, EventKind, Instant, MachineId, ProcessId, ResourceEvent, TenureEvent, WorldEvent,
+    Access, ClientEvent, Event, EventKind, Instant, ProcessId, ResourceEvent, TenureEvent, WorldEvent,
 };
 
 /// A label on the line of a process.
@@ -29,17 +29,13 @@ pub(super) struct Stretch {
 
 pub(super) fn notes(run: &RecordedRun<'_>, choice: &Focus) -> Vec<Note> {
     let flags = flags(run);
-    let told_of = |index: usize| {
-        let event = &run.history[index];
-        if tenure_of(&event.kind).is_some_and(|tenure| !choice.tenures.contains(&tenure)) {
-            return None;
-        }
-        let is_in = (choice.window.0..=choice.window.1).contains(&event.at);
-        let (process, text) = is_in.then(|| words(run, choice, &event.kind)).flatten()?;
+    let note = |event: &Event| {
+        let (process, text) = words(run, choice, &event.kind)?;
         let flags = flags.get(&event.n).cloned().unwrap_or_default();
         Some(Note { at: event.at, process, text, flags })
     };
-    (0..run.history.len()).filter_map(told_of).collect()
+    let shown = run.history.iter().filter(|event| choice.follows(event) && choice.is_in_window(event));
+    shown.filter_map(note).collect()
 }
 
 fn words(run: &RecordedRun<'_>, choice: &Focus, kind: &EventKind) -> Option<(ProcessId, String)> {
@@ -77,49 +73,38 @@ fn words(run: &RecordedRun<'_>, choice: &Focus, kind: &EventKind) -> Option<(Pro
             Some((*process, "starts again".to_owned()))
         }
         EventKind::World(WorldEvent::Stepped { machine, by }) => {
-            Some((process_on(run, *machine)?, format!("clock {}", fault_text::signed(*by))))
+            Some((run.process_on(*machine)?, format!("clock {}", fault_text::signed(*by))))
         }
         _ => None,
     }
 }
 
-fn process_on(run: &RecordedRun<'_>, machine: MachineId) -> Option<ProcessId> {
-    let on = run.cast.processes.iter().position(|process| process.machine == machine);
-    on.map(|index| ProcessId(index as u32))
-}
-
 /// Returns the bars for beliefs, pauses and dead processes.
 pub(super) fn stretches(run: &RecordedRun<'_>, choice: &Focus) -> Vec<Stretch> {
-    let mut all: Vec<(Stretch, Option<fencepost_model::TenureId>)> = Vec::new();
-    let mut begin = |process, from, tenure: Option<_>| {
-        all.push((Stretch { process, from, until: None, is_belief: tenure.is_some() }, tenure));
-    };
-    let mut ends: Vec<(Instant, Option<ProcessId>, Option<fencepost_model::TenureId>)> = Vec::new();
-    for event in run.history {
-        match &event.kind {
-            EventKind::Client(ClientEvent::BeliefStarted { tenure, tag, .. })
-                if choice.tenures.contains(tenure) =>
-            {
-                begin(run.cast.process_of(tag.owner), event.at, Some(*tenure));
-            }
-            EventKind::Client(ClientEvent::BeliefEnded { tenure, .. }) => {
-                ends.push((event.at, None, Some(*tenure)));
-            }
-            EventKind::World(WorldEvent::Paused { process } | WorldEvent::Killed { process }) => {
-                begin(*process, event.at, None);
-            }
-            EventKind::World(WorldEvent::Resumed { process } | WorldEvent::Started { process, .. }) => {
-                ends.push((event.at, Some(*process), None));
-            }
-            _ => {}
+    let beliefs = choice.timeline.beliefs.iter().filter(|belief| choice.tenures.contains(&belief.tenure));
+    let beliefs: Vec<_> = beliefs.collect();
+    let stretch = |(index, event): (usize, &Event)| {
+        if let EventKind::World(WorldEvent::Paused { process } | WorldEvent::Killed { process }) = event.kind
+        {
+            return Some(Stretch {
+                process,
+                from: event.at,
+                until: runs_again(run, process, event.at),
+                is_belief: false,
+            });
         }
-    }
-    for (stretch, tenure) in &mut all {
-        let fits = |(at, process, ended): &&(Instant, Option<ProcessId>, Option<_>)| {
-            *at >= stretch.from
-                && if stretch.is_belief { ended == tenure } else { *process == Some(stretch.process) }
-        };
-        stretch.until = ends.iter().find(fits).map(|(at, ..)| *at);
-    }
-    all.into_iter().map(|(stretch, _)| stretch).collect()
+        let belief = beliefs.iter().find(|belief| belief.from == index)?;
+        let until = belief.until.map(|until| run.history[until].at);
+        Some(Stretch { process: run.cast.process_of(belief.owner), from: event.at, until, is_belief: true })
+    };
+    run.history.iter().enumerate().filter_map(stretch).collect()
+}
+
+fn runs_again(run: &RecordedRun<'_>, stopped: ProcessId, since: Instant) -> Option<Instant> {
+    run.history.iter().find_map(|event| match event.kind {
+        EventKind::World(WorldEvent::Resumed { process } | WorldEvent::Started { process, .. }) => {
+            (process == stopped && event.at >= since).then_some(event.at)
+        }
+        _ => None,
+    })
 }
