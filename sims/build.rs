@@ -1,32 +1,39 @@
-//! Lists the built-in scenarios, so that they are embedded in the binary.
+//! Lists the suites of scenarios and the folders of locks, so that nobody has to keep such lists by hand.
 
-use std::fmt::Write;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::{env, fs, io};
 
 /// Scenario folders that are not embedded in the binary: example programs and locally saved regressions.
 const LEFT_OUT: [&str; 2] = ["programs", "regressions"];
 
 fn main() -> io::Result<()> {
-    let root = Path::new(&env::var("CARGO_MANIFEST_DIR").expect("cargo runs this")).join("../scenarios");
-    let mut list = "&[\n".to_owned();
-    for folder in sorted(&root)? {
-        let name = folder.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        if !folder.is_dir() || LEFT_OUT.contains(&name.as_str()) {
-            continue;
-        }
-        println!("cargo::rerun-if-changed={}", folder.display());
-        for file in sorted(&folder)?.iter().filter(|file| file.extension().is_some_and(|it| it == "toml")) {
-            let path = format!("{name}/{}", file.file_name().unwrap_or_default().to_string_lossy());
-            writeln!(list, "({path:?}, include_str!({:?})),", file.display().to_string()).expect("a string");
+    let mut suites = Vec::new();
+    for entry in fs::read_dir("../scenarios")? {
+        let entry = entry?;
+        let name = entry.file_name().to_string_lossy().into_owned();
+        if entry.path().is_dir() && !LEFT_OUT.contains(&name.as_str()) {
+            // `include_dir!` alone would not notice a new file.
+            println!("cargo::rerun-if-changed=../scenarios/{name}");
+            suites.push(name);
         }
     }
-    let out = PathBuf::from(env::var("OUT_DIR").expect("cargo runs this"));
-    fs::write(out.join("scenarios.rs"), list + "]\n")
+    suites.sort();
+    write_list("suites.rs", &suites, r#"("{}", include_dir!("$CARGO_MANIFEST_DIR/../scenarios/{}"))"#)?;
+
+    // A macro could declare and list the modules at once, but rustfmt would no longer find their files.
+    println!("cargo::rerun-if-changed=lib.rs");
+    let root = fs::read_to_string("lib.rs")?;
+    let (_, modules) = root.split_once("`build.rs` adds them").expect("a comment in lib.rs marks the locks");
+    let module = |line: &str| Some(line.strip_prefix("pub mod ")?.split_once(';')?.0.to_owned());
+    let locks: Vec<String> = modules.lines().filter_map(module).collect();
+    write_list("systems.rs", &locks, "{}::SYSTEMS")?;
+    let explanation = r#"include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/{}/explain.txt"))"#;
+    write_list("explanations.rs", &locks, explanation)
 }
 
-fn sorted(folder: &Path) -> io::Result<Vec<PathBuf>> {
-    let mut paths = fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect::<io::Result<Vec<_>>>()?;
-    paths.sort();
-    Ok(paths)
+/// Writes a slice with one `item` for each name, which takes the place of `{}`.
+fn write_list(file: &str, names: &[String], item: &str) -> io::Result<()> {
+    let items: Vec<String> = names.iter().map(|name| item.replace("{}", name)).collect();
+    let out = env::var("OUT_DIR").expect("cargo runs this");
+    fs::write(Path::new(&out).join(file), format!("&[{}]", items.join(",\n")))
 }

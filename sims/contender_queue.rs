@@ -1,8 +1,8 @@
 //! Derives tenures for queue locks, in which each contender creates a key and the oldest key holds the lock.
 
-use crate::stores::classify_end;
 use crate::stores::log::{FirstReports, ReportedRow};
-use fencepost_model::{Cast, LockId, Mode, NodeId, OpTag, RowChange, Slot, StoreEvent, StoreValue, Token};
+use crate::stores::{granted, removed};
+use fencepost_model::{Cast, LockId, Mode, NodeId, OpTag, RowChange, StoreEvent, StoreValue, Token};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
 
@@ -107,8 +107,7 @@ impl Watched {
                 let created_by = self.keys.remove(place).created_by;
                 if place < self.holders {
                     self.holders -= 1;
-                    let reason = classify_end(reason, by, created_by);
-                    changes.push(TenureChange::Gone { node, created_by, reason });
+                    changes.push(removed(node, created_by, reason, by));
                 } else {
                     changes.push(TenureChange::WaitsNoMore { node, created_by, lock });
                 }
@@ -138,14 +137,7 @@ impl Watched {
     }
 
     fn granted(&self, node: NodeId, to: &Contender) -> TenureChange {
-        TenureChange::Granted {
-            node,
-            created_by: to.created_by,
-            lock: self.lock,
-            slot: Slot(0),
-            mode: to.mode,
-            promised: None,
-            token: matches!(self.admission, Admission::First).then_some(to.token),
-        }
+        let token = matches!(self.admission, Admission::First).then_some(to.token);
+        granted(node, to.created_by, self.lock, to.mode, None, token)
     }
 }

@@ -182,13 +182,13 @@ macro_rules! settings {
     };
 }
 
-/// Joins the settings of two `settings!` structs, omitting the named ones. Use [`completed`] to fill in the
-/// omitted values before reading them.
-macro_rules! specs_without {
-    ($First:ty, $Second:ty; $($name:literal),+) => {
+/// Joins the settings of two `settings!` structs, omitting the named ones.
+macro_rules! joined_specs {
+    ($First:ty, $Second:ty $(; $($name:literal),+)?) => {
         &const {
-            const COUNT: usize = <$First>::SPECS.len() + <$Second>::SPECS.len() - [$($name),+].len();
-            crate::declare::joined_without::<COUNT>(<$First>::SPECS, <$Second>::SPECS, &[$($name),+])
+            const NAMES: &[&str] = &[$($($name),+)?];
+            const COUNT: usize = <$First>::SPECS.len() + <$Second>::SPECS.len() - NAMES.len();
+            crate::declare::joined_without::<COUNT>(<$First>::SPECS, <$Second>::SPECS, NAMES)
         }
     };
 }
@@ -217,13 +217,6 @@ pub(crate) const fn joined_without<const N: usize>(
         index += 1;
     }
     kept
-}
-
-/// Returns `settings`, plus the default of each setting in `specs` that it lacks.
-pub(crate) fn completed(settings: &Settings, specs: &[SettingSpec]) -> Settings {
-    let mut all = Settings::defaults(specs);
-    settings.iter().for_each(|(name, value)| all.set(name, value.clone()));
-    all
 }
 
 /// Declares an enum for a setting with named values. Each variant's doc comment is shown to users.

@@ -1,6 +1,12 @@
-//! Data sheets for users' own locks that run on the built-in servers.
+//! Users' own locks that run on the built-in servers.
 
-use fencepost_model::{Descriptor, SettingSpec};
+use crate::SystemParts;
+use crate::redis::{Keys, RedisSettings};
+use fencepost_check::Property;
+use fencepost_lock::AnyLock;
+use fencepost_model::{Cast, Descriptor, Plan, SettingSpec};
+use fencepost_sim::{ClientContext, Projection, Server, SimSystem};
+use std::rc::Rc;
 
 /// The settings that every user-written Redis lock has: those of the server, and the basic client settings.
 const BASIC: [&str; 9] = [
@@ -15,46 +21,107 @@ const BASIC: [&str; 9] = [
     "eviction",
 ];
 
-/// Adapts the data sheet of a shipped lock to a user's own lock on the same servers. The user's
-/// lock is held to the same claims until its author states others. It has no defects to switch on,
-/// because those are part of our algorithm.
-pub(crate) const fn descriptor(shipped: Descriptor, about: &'static str) -> Descriptor {
-    Descriptor { about, defects: &[], ..shipped }
+type KeyProjection = fn(&Plan, &Cast, Keys) -> Box<dyn Projection>;
+
+/// A user's own lock on the servers of a built-in lock.
+pub struct ExternalSystem {
+    shipped: SystemParts,
+    descriptor: Descriptor,
+    lock: Box<dyn Fn(ClientContext) -> Rc<dyn AnyLock> + Send + Sync>,
+    keys: Keys,
+    /// Reads grants from `keys`; `None` if the store is not Redis.
+    key_projection: Option<KeyProjection>,
 }
 
-/// Like `descriptor`, for a lock on Redis. Keeps only the basic `client_settings`, because few locks support
-/// all features of the built-in one.
-pub(crate) fn redis_descriptor(
-    shipped: Descriptor,
-    about: &'static str,
-    client_settings: &[SettingSpec],
-) -> Descriptor {
-    let is_optional =
-        |name: &str| !BASIC.contains(&name) && client_settings.iter().any(|spec| spec.name == name);
-    let kept = shipped.settings.iter().filter(|spec| !is_optional(spec.name));
-    Descriptor { settings: leaked(kept.copied().collect()), ..descriptor(shipped, about) }
-}
-
-/// Adds settings of the shipped lock to the data sheet of a user's own lock. Panics if the shipped
-/// lock has no setting of such a name.
-#[track_caller]
-pub(crate) fn add_settings(own: Descriptor, shipped: &Descriptor, names: &[&str]) -> Descriptor {
-    let has = |specs: &[SettingSpec], name: &str| specs.iter().any(|spec| spec.name == name);
-    if let Some(unknown) = names.iter().find(|name| !has(shipped.settings, name)) {
-        let known: Vec<&str> = shipped.settings.iter().map(|spec| spec.name).collect();
-        panic!("`{}` has no setting `{unknown}`; its settings are: {}", shipped.name, known.join(", "));
+impl SystemParts {
+    /// Replaces the client code by a user's. It is held to the same claims until its author states others. It
+    /// has no defects to switch on, because those are part of our algorithm.
+    pub(crate) fn with_own_lock(
+        self,
+        about: &'static str,
+        lock: impl Fn(ClientContext) -> Rc<dyn AnyLock> + Send + Sync + 'static,
+    ) -> ExternalSystem {
+        let (descriptor, lock) = (Descriptor { about, defects: &[], ..self.descriptor }, Box::new(lock));
+        ExternalSystem { shipped: self, descriptor, lock, keys: Keys::SHIPPED, key_projection: None }
     }
-    let is_kept = |spec: &&SettingSpec| has(own.settings, spec.name) || names.contains(&spec.name);
-    Descriptor { settings: leaked(shipped.settings.iter().filter(is_kept).copied().collect()), ..own }
 }
 
-/// Leaks the list to make it `'static`. This is harmless, because a process builds only one small catalogue.
-pub(crate) fn leaked(specs: Vec<SettingSpec>) -> &'static [SettingSpec] {
-    Box::leak(specs.into_boxed_slice())
+impl ExternalSystem {
+    pub(crate) fn on_redis(self, projection: KeyProjection) -> ExternalSystem {
+        ExternalSystem { key_projection: Some(projection), ..self }
+    }
+
+    /// Drops the optional settings of the Redis client, because few locks support all its features.
+    pub(crate) fn with_basic_settings(self) -> ExternalSystem {
+        self.keeping(|name| BASIC.contains(&name) || !has(RedisSettings::SPECS, name))
+    }
+
+    fn keeping(mut self, is_kept: impl Fn(&str) -> bool) -> ExternalSystem {
+        let all = self.shipped.descriptor.settings.iter().copied();
+        // The leak is harmless, because a process builds only one small catalogue.
+        self.descriptor.settings = Vec::from_iter(all.filter(|spec| is_kept(spec.name))).leak();
+        self
+    }
+
+    /// Sets the names of the lock's keys, if they differ from those of the built-in lock.
+    ///
+    /// A key that exists is a promise to the client that set it, for as long as the key lives. A
+    /// new value in the key is a promise to the client that wrote it. A lock that keeps its state
+    /// in another way (several keys, a list of waiters, a counter of permits) needs its own
+    /// projection: see [`SimSystem::with_projection`].
+    #[must_use]
+    pub fn keyed(self, keys: Keys) -> ExternalSystem {
+        ExternalSystem { keys, ..self }
+    }
+
+    /// Declares which further settings of the built-in lock your lock supports. Without this, it has only the
+    /// lease, its reserve and drift allowance, the time-out of commands, the pauses between attempts, and
+    /// `max-hold`, which limits any renewal.
+    ///
+    /// A lock with the setting `fencing` issues tokens if that is on, one with `renew` renews in the
+    /// background, and so on: `fencepost explain redis` lists them.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the built-in lock has no such setting.
+    #[must_use]
+    #[track_caller]
+    pub fn with_settings(self, names: &[&str]) -> ExternalSystem {
+        let (own, shipped) = (self.descriptor, self.shipped.descriptor);
+        if let Some(unknown) = names.iter().find(|name| !has(shipped.settings, name)) {
+            let known: Vec<&str> = shipped.settings.iter().map(|spec| spec.name).collect();
+            panic!("`{}` has no setting `{unknown}`; its settings are: {}", shipped.name, known.join(", "));
+        }
+        self.keeping(|name| has(own.settings, name) || names.contains(&name))
+    }
 }
 
-/// Whether `descriptor` describes the built-in lock rather than a user's lock on the same servers. A user's lock
-/// may keep state outside the run, or use Lua scripts.
-pub(crate) fn is_shipped(descriptor: &Descriptor, shipped: &Descriptor) -> bool {
-    descriptor.about == shipped.about
+fn has(specs: &[SettingSpec], name: &str) -> bool {
+    specs.iter().any(|spec| spec.name == name)
+}
+
+/// A user's lock never counts as self-contained: it may keep state outside the run, or use Lua scripts.
+impl SimSystem for ExternalSystem {
+    fn descriptor(&self) -> Descriptor {
+        self.descriptor
+    }
+
+    fn server(&self, plan: &Plan, index: usize) -> Box<dyn Server> {
+        self.shipped.server(plan, index)
+    }
+
+    fn lock(&self, client: ClientContext) -> Rc<dyn AnyLock> {
+        (self.lock)(client)
+    }
+
+    fn properties(&self) -> Vec<Box<dyn Property>> {
+        self.shipped.properties()
+    }
+
+    fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection> {
+        match self.key_projection {
+            Some(of_keys) => of_keys(plan, cast, self.keys),
+            None => self.shipped.projection(plan, cast),
+        }
+    }
 }

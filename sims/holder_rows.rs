@@ -1,10 +1,8 @@
 //! Derives tenures (who held which lock, and when) for stores that keep one row per lock holder.
 
-use crate::stores::classify_end;
 use crate::stores::log::{FirstReports, ReportedRow};
-use fencepost_model::{
-    Cast, EndReason, LockId, Mode, OpTag, RowChange, Slot, Span, StoreEvent, StoreValue, Token,
-};
+use crate::stores::{granted, removed};
+use fencepost_model::{Cast, EndReason, LockId, Mode, OpTag, RowChange, Span, StoreEvent, StoreValue, Token};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
 
@@ -62,15 +60,13 @@ impl HolderRows {
         // counts as a double grant.
         self.end(row, self.observed_lease.map_or(EndReason::Overwritten, |_| EndReason::Expired), changes);
         self.holders.push((row.key.to_owned(), created_by));
-        let (slot, mode) = (Slot(0), mode_of_row(row.key));
-        changes.push(TenureChange::Granted { node, created_by, lock, slot, mode, promised, token });
+        changes.push(granted(node, created_by, lock, mode_of_row(row.key), promised, token));
     }
 
     fn end(&mut self, row: &ReportedRow<'_>, reason: EndReason, changes: &mut Vec<TenureChange>) {
         if let Some(place) = self.holders.iter().position(|(key, _)| key == row.key) {
             let (_, created_by) = self.holders.swap_remove(place);
-            let reason = classify_end(reason, row.by, created_by);
-            changes.push(TenureChange::Gone { node: row.node, created_by, reason });
+            changes.push(removed(row.node, created_by, reason, row.by));
         }
     }
 }

@@ -1,8 +1,9 @@
-//! Claims that owners never overlap or write late, for locks whose store never loses data.
+//! The parts from which locks build their claims, above all that owners never overlap or write late.
 
-use crate::redis::claims::{at_most, never};
 use crate::stores::log::properties;
-use fencepost_model::{Alternative, Assumption, Bound, Claim, Gate, Quantity, Span, property_name};
+use fencepost_model::{
+    Alternative, Assumption, Bound, Claim, ClaimContext, Gate, Quantity, Span, property_name,
+};
 
 /// A set of assumptions under which an owner stops working before somebody else gets the lock.
 pub(crate) struct StopsInTime {
@@ -15,7 +16,7 @@ impl StopsInTime {
     /// The owner stops at a deadline, which comes `reserve` before the end of the lease. The lease
     /// allows for clock rates that differ by `drift_allowance` parts per million.
     pub fn by_deadline(reserve: Span, drift_allowance: u64) -> StopsInTime {
-        let rates = Bound { assumption: Assumption::BoundedDrift, limit: Quantity::Ppm(drift_allowance) };
+        let rates = drift_within(drift_allowance);
         let assumptions = vec![
             at_most(Assumption::BoundedPause, reserve),
             at_most(Assumption::MonotonicCountsSuspension, reserve),
@@ -31,13 +32,29 @@ impl StopsInTime {
     pub fn by_silence(ttl: Span, silence: Span, drift_allowance: u64) -> Option<StopsInTime> {
         let lease = ttl.saturating_sub(ttl.millionths(drift_allowance));
         let rest = Span(lease.saturating_sub(silence).0 / 2);
-        let rates = Bound { assumption: Assumption::BoundedDrift, limit: Quantity::Ppm(drift_allowance) };
+        let rates = drift_within(drift_allowance);
         let assumptions = vec![
             at_most(Assumption::BoundedPause, rest),
             at_most(Assumption::MonotonicCountsSuspension, rest),
             rates,
         ];
         (rest > Span::ZERO).then_some(StopsInTime { assumptions, delay: rest })
+    }
+
+    /// The assumptions under which the owner's last writes arrive before somebody else gets the lock.
+    ///
+    /// An owner whose write takes longer than `timeout` releases the lock, although the write may still arrive.
+    /// So `timeout` caps the delay, even if the lease's safety margin is longer. Pauses and suspensions use up
+    /// the same margin, so their limits are capped too.
+    fn writes_arrive(&self, timeout: Span) -> Alternative {
+        use Assumption::{BoundedDelay, BoundedPause, MonotonicCountsSuspension};
+        let mut bounds = [&self.assumptions[..], &[at_most(BoundedDelay, self.delay)]].concat();
+        for bound in &mut bounds {
+            if matches!(bound.assumption, BoundedPause | BoundedDelay | MonotonicCountsSuspension) {
+                bound.limit = bound.limit.min(Quantity::Span(timeout));
+            }
+        }
+        bounds
     }
 }
 
@@ -56,44 +73,71 @@ pub(crate) fn of_service() -> Vec<Claim> {
 
 /// The claim that a property holds without any assumption.
 pub(crate) fn always(property: &'static str) -> Claim {
-    Claim { property, alternatives: vec![vec![]] }
+    claim(property, vec![])
+}
+
+/// The claim that a property holds if all these assumptions do.
+pub(crate) fn claim(property: &'static str, assumptions: Alternative) -> Claim {
+    Claim { property, alternatives: vec![assumptions] }
+}
+
+pub(crate) const fn never(assumption: Assumption) -> Bound {
+    Bound { assumption, limit: Quantity::Times(0) }
+}
+
+pub(crate) const fn at_most(assumption: Assumption, span: Span) -> Bound {
+    Bound { assumption, limit: Quantity::Span(span) }
+}
+
+/// The assumption that clock rates differ by at most this many parts per million.
+pub(crate) const fn drift_within(ppm: u64) -> Bound {
+    Bound { limit: Quantity::Ppm(ppm), assumption: Assumption::BoundedDrift }
+}
+
+/// The conditions under which a lock's fencing tokens increase.
+#[derive(Clone, Copy)]
+pub(crate) enum Tokens<'a> {
+    /// The lock has no tokens.
+    None,
+    Always,
+    Assuming(&'a Alternative),
+}
+
+/// Like [`of_owners_with`], for a store that never loses data.
+pub(crate) fn of_owners(ways: &[StopsInTime], context: &ClaimContext<'_>) -> Vec<Claim> {
+    of_owners_with(Tokens::Always, ways, context)
 }
 
 /// Returns the claims about owners' beliefs and their operations at the resource. If `ways` is empty, returns
 /// only what the resource's gate ensures by itself.
-pub(crate) fn of_owners(ways: &[StopsInTime], gate: Gate) -> Vec<Claim> {
-    let believes = ways.iter().map(|way| way.assumptions.clone()).collect();
+pub(crate) fn of_owners_with(
+    tokens: Tokens<'_>,
+    ways: &[StopsInTime],
+    context: &ClaimContext<'_>,
+) -> Vec<Claim> {
+    let gate = context.gate;
+    let in_time = ways.iter().map(|way| way.writes_arrive(context.workload.resource_timeout));
+    // `TokenStrict` is not enough: it ignores reads, so a stale write may follow a newer owner's read.
+    let is_fenced = gate.needs_tokens() && gate != Gate::TokenStrict;
+    let effects: Vec<Alternative> = match tokens {
+        Tokens::Always if is_fenced => vec![vec![]],
+        Tokens::Assuming(increasing) if is_fenced => {
+            [increasing.clone()].into_iter().chain(in_time).collect()
+        }
+        _ => in_time.collect(),
+    };
+    // A duplicated write counts as two updates, unless the gate detects it.
+    let once = |bounds: &Alternative| [&bounds[..], &[never(Assumption::NoLossOrDuplicate)]].concat();
+    let updates = match gate {
+        Gate::IfVersion | Gate::OncePerKey => vec![vec![]],
+        Gate::TokenSeq => effects.clone(),
+        _ => effects.iter().map(once).collect(),
+    };
     let claims = [
-        (property_name::EXCLUSIVE_BELIEF, believes),
-        (property_name::EXCLUSIVE_EFFECT, effect_kept(ways, gate)),
-        (property_name::NO_LOST_UPDATE, updates_kept(ways, gate)),
+        (property_name::EXCLUSIVE_BELIEF, ways.iter().map(|way| way.assumptions.clone()).collect()),
+        (property_name::EXCLUSIVE_EFFECT, effects),
+        (property_name::NO_LOST_UPDATE, updates),
     ];
     let claims = claims.into_iter().map(|(property, alternatives)| Claim { property, alternatives });
     claims.filter(|claim| !claim.alternatives.is_empty()).collect()
-}
-
-/// Assumptions under which an owner's last writes arrive before somebody else gets the lock.
-fn writes_in_time(ways: &[StopsInTime]) -> Vec<Alternative> {
-    let arrives =
-        |way: &StopsInTime| [&way.assumptions[..], &[at_most(Assumption::BoundedDelay, way.delay)]].concat();
-    ways.iter().map(arrives).collect()
-}
-
-fn effect_kept(ways: &[StopsInTime], gate: Gate) -> Vec<Alternative> {
-    // `TokenStrict` is not enough: it ignores reads, so a stale write may follow a newer owner's read.
-    match gate.needs_tokens() && gate != Gate::TokenStrict {
-        true => vec![vec![]],
-        false => writes_in_time(ways),
-    }
-}
-
-/// Assumptions under which no update is lost. A duplicated write counts as two updates, unless the gate
-/// detects it.
-fn updates_kept(ways: &[StopsInTime], gate: Gate) -> Vec<Alternative> {
-    let once = never(Assumption::NoLossOrDuplicate);
-    match gate {
-        Gate::IfVersion | Gate::OncePerKey | Gate::TokenSeq => vec![vec![]],
-        Gate::Token | Gate::TokenWritesOnly | Gate::TokenTwoStep => vec![vec![once]],
-        _ => writes_in_time(ways).into_iter().map(|bounds| [bounds, vec![once]].concat()).collect(),
-    }
 }

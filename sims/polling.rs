@@ -1,12 +1,11 @@
-//! Helpers for locks that poll a single server.
+//! The pause between two attempts of an acquire, and the clean-up after an attempt.
 
-use fencepost_lock::{Env, LocalBoxFuture};
+use fencepost_lock::Env;
 use fencepost_model::{Mono, Span};
-use fencepost_sim::SimEnv;
 
 /// Sleeps for a random time before a retry. Returns `false` immediately if the retry would miss the deadline
 /// `until`.
-pub(crate) async fn pause_before_retry(env: &SimEnv, (least, most): (Span, Span), until: Mono) -> bool {
+pub(crate) async fn pause_before_retry(env: &impl Env, (least, most): (Span, Span), until: Mono) -> bool {
     let next = env.mono() + env.random_span(least, most);
     if next < until {
         env.sleep_until(next).await;
@@ -14,24 +13,31 @@ pub(crate) async fn pause_before_retry(env: &SimEnv, (least, most): (Span, Span)
     next < until
 }
 
-/// Spawns a clean-up task when dropped, unless [settled](UndoOnDrop::settled) was called. This covers unknown
+/// Starts a clean-up when dropped, unless [settled](UndoOnDrop::settled) was called. This covers unknown
 /// outcomes and cancelled calls.
-pub(crate) struct UndoOnDrop<'a>(&'a SimEnv, Option<LocalBoxFuture<()>>);
+pub(crate) struct UndoOnDrop(Option<Box<dyn FnOnce()>>);
 
-impl<'a> UndoOnDrop<'a> {
-    pub fn new(env: &'a SimEnv, undo: LocalBoxFuture<()>) -> UndoOnDrop<'a> {
-        UndoOnDrop(env, Some(undo))
+impl UndoOnDrop {
+    pub fn new(undo: impl FnOnce() + 'static) -> UndoOnDrop {
+        UndoOnDrop(Some(Box::new(undo)))
     }
 
+    /// A guard that runs `undo` as a background task.
+    pub fn spawning(env: &impl Env, undo: impl Future<Output = ()> + 'static) -> UndoOnDrop {
+        let env = env.clone();
+        UndoOnDrop::new(move || drop(env.spawn(undo)))
+    }
+
+    /// Cancels the clean-up, because the outcome is known.
     pub fn settled(mut self) {
-        self.1 = None;
+        self.0 = None;
     }
 }
 
-impl Drop for UndoOnDrop<'_> {
+impl Drop for UndoOnDrop {
     fn drop(&mut self) {
-        if let Some(undo) = self.1.take() {
-            self.0.spawn(undo);
+        if let Some(undo) = self.0.take() {
+            undo();
         }
     }
 }

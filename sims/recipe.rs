@@ -25,7 +25,7 @@ pub(crate) fn settings_with(
     left_out: &[&str],
 ) -> &'static [SettingSpec] {
     let kept = mutex.settings.iter().filter(|spec| !left_out.contains(&spec.name));
-    crate::external::leaked(own.iter().chain(kept).copied().collect())
+    Vec::from_iter(own.iter().chain(kept).copied()).leak()
 }
 
 pub(crate) fn semaphore_features(mutex: &Descriptor, settings: &Settings) -> Features {

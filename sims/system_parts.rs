@@ -1,19 +1,44 @@
 //! The shortest way to connect a lock to the simulator.
 
+use crate::contender_queue::ContenderQueue;
+use crate::stores::log::properties;
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
 use fencepost_model::{Cast, Descriptor, Plan};
 use fencepost_sim::{ClientContext, Projection, Server, SimSystem};
 use std::rc::Rc;
 
+/// The locks of one folder. Each folder has a constant `SYSTEMS` of this type, from which the catalogue is built.
+pub(crate) type Systems = &'static [fn() -> SystemParts];
+
 /// A system that is put together from plain functions, one for each method of [`SimSystem`].
-pub(crate) struct SystemParts {
+pub struct SystemParts {
     pub descriptor: Descriptor,
     pub server: fn(&Plan, usize) -> Box<dyn Server>,
     pub lock: fn(ClientContext) -> Rc<dyn AnyLock>,
     pub projection: fn(&Plan, &Cast) -> Box<dyn Projection>,
     pub properties: fn() -> Vec<Box<dyn Property>>,
     pub is_self_contained: bool,
+}
+
+impl SystemParts {
+    /// The parts of a lock on a replicated log, for which the properties of the log are checked too. By default,
+    /// its oldest contender counts as the holder.
+    pub(crate) fn on_a_log(
+        descriptor: Descriptor,
+        server: fn(&Plan, usize) -> Box<dyn Server>,
+        lock: fn(ClientContext) -> Rc<dyn AnyLock>,
+    ) -> SystemParts {
+        let projection = |_: &Plan, cast: &Cast| Box::new(ContenderQueue::new(cast)) as _;
+        SystemParts {
+            descriptor,
+            server,
+            lock,
+            projection,
+            properties: properties::all,
+            is_self_contained: false,
+        }
+    }
 }
 
 impl SimSystem for SystemParts {

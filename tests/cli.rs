@@ -114,10 +114,10 @@ bounded-pause (assumption)
   the lease the owner has to stop. If owners have no deadline, the whole pause
   counts.
 
-  assumed     by redis, redlock, paxos, raft, etcd, zookeeper, consul, dynamodb,
-              coordinator, redis-failover, redis-semaphore, redis-rwlock,
-              zookeeper-semaphore, zookeeper-rwlock, etcd-rwlock, sql-lease,
-              with default settings
+  assumed     by redis, redis-semaphore, redis-rwlock, redis-failover, redlock,
+              paxos, raft, consul, etcd, etcd-rwlock, zookeeper,
+              zookeeper-semaphore, zookeeper-rwlock, coordinator, dynamodb,
+              sql-lease, with default settings
   broken      by garbage collection, a frozen container, the migration of a
               virtual machine, or a debugger
   what helps  a larger `reserve` against short pauses; a token that the resource

@@ -1,18 +1,18 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::ConsulSettings;
-use crate::late_writes::cap_write_delay;
 use crate::owner_claims::{StopsInTime, of_owners, of_service};
-use fencepost_model::{Claim, ClaimContext, Gate, property_name};
+use fencepost_model::property_name::*;
+use fencepost_model::{Claim, ClaimContext, Gate};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = ConsulSettings::of(context.settings);
     let mut claims = of_service();
     // Deleting a key resets its fencing tokens, so a gate that compares tokens gives no protection.
     let gate = if settings.deletes() && context.gate.needs_tokens() { Gate::None } else { context.gate };
-    claims.retain(|claim| !settings.deletes() || claim.property != property_name::FENCING);
-    claims.extend(of_owners(&ways_to_stop_in_time(&settings), gate));
-    cap_write_delay(claims, context.workload)
+    claims.retain(|claim| !settings.deletes() || claim.property != FENCING);
+    claims.extend(of_owners(&ways_to_stop_in_time(&settings), &ClaimContext { gate, ..*context }));
+    claims
 }
 
 /// The assumptions under which an owner stops before the next one gets the lock. It must notice within the

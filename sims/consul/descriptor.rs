@@ -17,7 +17,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     settings: ConsulSettings::SPECS,
     defects: ConsulDefect::SPECS,
     roles: &[("store", "a Consul server"), ("leader", "the server that leads when the fault fires")],
-    machines,
+    machines: |settings| MachineSpec::numbered("consul", "store", ConsulSettings::of(settings).members),
     quorum: |_| 1,
     rightful_ends: &[EndReason::Released, EndReason::SessionEnded],
     claims,
@@ -36,11 +36,6 @@ fn features(settings: &Settings) -> Features {
         datagrams: true,
         ..Features::default()
     }
-}
-
-fn machines(settings: &Settings) -> Vec<MachineSpec> {
-    let members = 1..=ConsulSettings::of(settings).members;
-    members.map(|number| MachineSpec { name: format!("consul-{number}"), role: "store" }).collect()
 }
 
 fn bounds(settings: &Settings) -> Option<Bounds> {

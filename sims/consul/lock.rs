@@ -2,7 +2,8 @@
 
 use super::monitor::{Monitor, show_life};
 use super::{ConsulDefect, ConsulSettings};
-use crate::session::{CleanUp, Session, SessionRules, repeat_attempts};
+use crate::polling::UndoOnDrop;
+use crate::session::{Session, SessionRules, repeat_attempts};
 use crate::stores::Purpose;
 use crate::stores::consul::{
     ConsulAnswer, ConsulCommand, ConsulKey, ConsulQuery, ConsulState, ConsulView, KeyChange,
@@ -11,7 +12,7 @@ use crate::stores::log::{LogClient, Members};
 use fencepost_lock::{
     AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Reply, Status, TaskHandle,
 };
-use fencepost_model::{Refusal, Slot, Token};
+use fencepost_model::{Refusal, Token};
 use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -83,7 +84,7 @@ impl<E: Env, P: Members<ConsulState>> ConsulLock<E, P> {
             Reply::Refused => return Ok(Acquired::Refused(Refusal::Unreachable)),
             Reply::Unknown => return Err(Refusal::Unreachable),
         };
-        let clean_up = (!self.shares_session()).then(|| CleanUp::of(&self.env, &session));
+        let clean_up = (!self.shares_session()).then(|| session.close_on_drop());
         let key = loop {
             self.wait_until_free(ask, &session).await?;
             let acquire = ConsulCommand::Acquire { key: ask.name.clone(), session: session.id };
@@ -102,11 +103,11 @@ impl<E: Env, P: Members<ConsulState>> ConsulLock<E, P> {
                 return Err(Refusal::TimedOut);
             }
         };
-        clean_up.into_iter().for_each(CleanUp::settled);
+        clean_up.into_iter().for_each(UndoOnDrop::settled);
         let (lease, name) = (Lease::until(None), ask.name.clone());
         let monitor = self.monitor(&name, key, &lease);
         let proof = ConsulProof { session, name, key, monitor };
-        Ok(Acquired::Granted(Grant { proof, lease, token: Some(Token(key.lock_index)), slot: Slot(0) }))
+        Ok(Acquired::Granted(Grant::new(proof, lease, Some(Token(key.lock_index)))))
     }
 
     /// Waits until no other session has the key.
@@ -149,15 +150,13 @@ impl<E: Env, P: Members<ConsulState>> Lock for ConsulLock<E, P> {
     async fn release(&self, proof: &ConsulProof<E, P>) -> Released {
         proof.monitor.cancel();
         // Close the session afterwards, whether or not the release succeeds.
-        let _clean_up = (!self.shares_session()).then(|| CleanUp::of(&self.env, &proof.session));
+        let _clean_up = (!self.shares_session()).then(|| proof.session.close_on_drop());
         let until = self.env.mono() + self.settings.call_timeout;
         let release = ConsulCommand::Release { key: proof.name.clone(), session: proof.session.id };
-        match self.log.send(Purpose::Release, release, until).await {
-            Reply::Done(ConsulAnswer::Released) => Released::Released,
-            Reply::Done(_) => Released::NotHeld,
-            Reply::Refused => Released::Unreachable,
-            Reply::Unknown => Released::Unknown,
-        }
+        self.log
+            .send(Purpose::Release, release, until)
+            .await
+            .released_if(|answer| answer == ConsulAnswer::Released)
     }
 
     async fn status(&self, name: Arc<str>, proof: Option<&ConsulProof<E, P>>) -> Status {

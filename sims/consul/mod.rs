@@ -6,7 +6,7 @@ mod defects;
 mod descriptor;
 mod lock;
 mod monitor;
-pub(crate) mod semaphore;
+mod semaphore;
 mod settings;
 mod tolerance;
 
@@ -15,39 +15,33 @@ pub use descriptor::DESCRIPTOR;
 pub use lock::{ConsulLock, ConsulProof};
 pub use settings::ConsulSettings;
 
-use crate::external;
-use crate::session::{SessionSettings, SessionSystem};
 use crate::stores::consul::ConsulState;
-use crate::stores::log::{LogSettings, SimMembers};
+use crate::stores::log::{LogServer, SimMembers, connect};
+use crate::system_parts::{SystemParts, Systems};
 use fencepost_lock::Lock;
-use fencepost_model::Plan;
 use fencepost_sim::{SimEnv, SimSystem};
+
+pub(crate) const SYSTEMS: Systems = &[shipped, semaphore::system];
 
 /// Sets up your own lock to run on a simulated Consul. `make` builds the lock's code for one client process,
 /// written against [`Members`](crate::stores::log::Members) of [`ConsulState`].
 ///
 /// Your lock has the settings of the built-in lock and is held to its claims, unless you state others with
 /// [`SimSystem::with_descriptor`]. Its grants are read from the session that has locked the key `NAME`.
-pub fn system<L, F>(make: F) -> impl SimSystem
-where
-    L: Lock,
-    F: Fn(SimEnv, SimMembers, ConsulSettings) -> L + Send + Sync,
-{
-    let descriptor = external::descriptor(DESCRIPTOR, "your own lock on Consul");
-    SessionSystem::<ConsulState, ConsulSettings, F>::new(make, descriptor)
+pub fn system<L: Lock>(
+    make: impl Fn(SimEnv, SimMembers, ConsulSettings) -> L + Send + Sync + 'static,
+) -> impl SimSystem {
+    let lock = move |client| connect(client, ConsulSettings::of_plan, &make);
+    shipped().with_own_lock("your own lock on Consul", lock)
 }
 
 /// The built-in lock, whose defects scenarios can switch on.
-pub fn shipped() -> impl SimSystem {
-    SessionSystem::<ConsulState, ConsulSettings, _>::new(ConsulLock::new, DESCRIPTOR)
-}
-
-impl SessionSettings for ConsulSettings {
-    fn of_plan(plan: &Plan) -> ConsulSettings {
-        ConsulSettings::of_plan(plan)
-    }
-
-    fn log(&self) -> LogSettings {
-        ConsulSettings::log(self)
-    }
+pub fn shipped() -> SystemParts {
+    SystemParts::on_a_log(
+        DESCRIPTOR,
+        |plan, index| {
+            LogServer::boxed(ConsulSettings::of_plan(plan).log(), plan, index, ConsulState::default())
+        },
+        |client| connect(client, ConsulSettings::of_plan, ConsulLock::new),
+    )
 }

@@ -1,9 +1,8 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::CoordinatorSettings;
-use crate::late_writes::cap_write_delay;
 use crate::owner_claims::{StopsInTime, always, of_owners};
-use fencepost_model::property_name::{EXCLUSIVE_GRANT, FENCING, OWNERSHIP, PROGRESS, TRUTHFUL, WELL_BEHAVED};
+use fencepost_model::property_name::*;
 use fencepost_model::{Claim, ClaimContext};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
@@ -11,6 +10,6 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let mut claims =
         [EXCLUSIVE_GRANT, FENCING, OWNERSHIP, TRUTHFUL, PROGRESS, WELL_BEHAVED].map(always).to_vec();
     let stops = StopsInTime::by_deadline(settings.reserve, settings.drift_allowance);
-    claims.extend(of_owners(&[stops], context.gate));
-    cap_write_delay(claims, context.workload)
+    claims.extend(of_owners(&[stops], context));
+    claims
 }

@@ -49,12 +49,12 @@ impl CoordinatorLock {
 
     /// Returns a guard that, when dropped, tries once to delete the lock's item. If that fails, the item is
     /// left to expire.
-    fn undo(&self, key: &Arc<str>, value: u64) -> UndoOnDrop<'_> {
+    fn undo(&self, key: &Arc<str>, value: u64) -> UndoOnDrop {
         let (items, key) = (self.items.clone(), key.clone());
         let delete = async move {
             items.swap(Purpose::Release, &key, deletion(value)).await;
         };
-        UndoOnDrop::new(&self.env, Box::pin(delete))
+        UndoOnDrop::spawning(&self.env, delete)
     }
 }
 
@@ -97,12 +97,10 @@ impl Lock for CoordinatorLock {
     }
 
     async fn release(&self, (key, value): &Self::Proof) -> Released {
-        match self.items.swap(Purpose::Release, key, deletion(*value)).await {
-            Reply::Done(Some(_)) => Released::Released,
-            Reply::Done(None) => Released::NotHeld,
-            Reply::Refused => Released::Unreachable,
-            Reply::Unknown => Released::Unknown,
-        }
+        self.items
+            .swap(Purpose::Release, key, deletion(*value))
+            .await
+            .released_if(|revision| revision.is_some())
     }
 
     async fn status(&self, name: Arc<str>, proof: Option<&Self::Proof>) -> Status {

@@ -14,13 +14,14 @@ pub use settings::CoordinatorSettings;
 use crate::background_renewal::renewed;
 use crate::holder_rows::HolderRows;
 use crate::stores::items::ItemServer;
-use crate::system_parts::SystemParts;
+use crate::system_parts::{SystemParts, Systems};
 use fencepost_lock::ErasedLock;
-use fencepost_sim::SimSystem;
 use lock::CoordinatorLock;
 
+pub(crate) const SYSTEMS: Systems = &[shipped];
+
 /// The lock on a simulated coordinator.
-pub fn shipped() -> impl SimSystem {
+pub fn shipped() -> SystemParts {
     SystemParts {
         descriptor: DESCRIPTOR,
         server: |_, _| Box::new(ItemServer::default()),

@@ -119,12 +119,7 @@ impl Lock for DynamoDbLock {
     async fn release(&self, proof: &DynamoDbProof) -> Released {
         let turn = proof.item.turn().await;
         proof.tasks.iter().for_each(|task| task.0.cancel());
-        match proof.item.replace(turn, Purpose::Release, None).await {
-            Reply::Done(true) => Released::Released,
-            Reply::Done(false) => Released::NotHeld,
-            Reply::Refused => Released::Unreachable,
-            Reply::Unknown => Released::Unknown,
-        }
+        proof.item.replace(turn, Purpose::Release, None).await.released_if(|was_held| was_held)
     }
 
     async fn status(&self, name: Arc<str>, proof: Option<&DynamoDbProof>) -> Status {

@@ -15,13 +15,14 @@ pub use settings::DynamoDbSettings;
 
 use crate::holder_rows::HolderRows;
 use crate::stores::items::ItemServer;
-use crate::system_parts::SystemParts;
+use crate::system_parts::{SystemParts, Systems};
 use fencepost_lock::ErasedLock;
-use fencepost_sim::SimSystem;
 use lock::DynamoDbLock;
 
+pub(crate) const SYSTEMS: Systems = &[shipped];
+
 /// The lock client on a simulated table.
-pub fn shipped() -> impl SimSystem {
+pub fn shipped() -> SystemParts {
     SystemParts {
         descriptor: DESCRIPTOR,
         server: |_, _| Box::new(ItemServer::default()),

@@ -1,22 +1,22 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::EtcdSettings;
-use crate::late_writes::cap_write_delay;
 use crate::owner_claims::{StopsInTime, always, of_owners, of_service};
-use fencepost_model::{Claim, ClaimContext, property_name};
+use fencepost_model::property_name::*;
+use fencepost_model::{Claim, ClaimContext};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = EtcdSettings::of(context.settings);
     let mut claims = of_service();
-    claims.push(always(property_name::FAIR));
-    claims.extend(of_owners(&ways_to_stop_in_time(&settings), context.gate));
+    claims.push(always(FAIR));
+    claims.extend(of_owners(&ways_to_stop_in_time(&settings), context));
     if settings.campaign && !settings.deadline {
         // Drop the claims that `Campaign` breaks: it reports success, with a stale token, even if the session
         // expired during the wait.
-        let spoilt = [property_name::TRUTHFUL, property_name::FENCING, property_name::EXCLUSIVE_EFFECT];
+        let spoilt = [TRUTHFUL, FENCING, EXCLUSIVE_EFFECT];
         claims.retain(|claim| !spoilt.contains(&claim.property));
     }
-    cap_write_delay(claims, context.workload)
+    claims
 }
 
 /// The assumptions under which an owner stops before its lease ends. This needs a deadline: the Go client

@@ -15,7 +15,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     settings: EtcdSettings::SPECS,
     defects: EtcdDefect::SPECS,
     roles: &[("store", "an etcd server"), ("leader", "the leader at the time of the fault")],
-    machines,
+    machines: |settings| MachineSpec::numbered("etcd", "store", EtcdSettings::of(settings).members),
     quorum: |_| 1,
     rightful_ends: &[EndReason::Released, EndReason::SessionEnded],
     claims,
@@ -38,11 +38,6 @@ fn features(settings: &Settings) -> Features {
         datagrams: true,
         ..Features::default()
     }
-}
-
-fn machines(settings: &Settings) -> Vec<MachineSpec> {
-    let members = 1..=EtcdSettings::of(settings).members;
-    members.map(|number| MachineSpec { name: format!("etcd-{number}"), role: "store" }).collect()
 }
 
 fn bounds(settings: &Settings) -> Option<Bounds> {

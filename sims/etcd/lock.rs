@@ -2,14 +2,14 @@
 
 use super::commands::{self, Place};
 use super::{EtcdDefect, EtcdSettings, read_write};
-use crate::session::{CleanUp, Session, SessionRules, repeat_attempts};
+use crate::session::{Session, SessionRules, repeat_attempts};
 use crate::stores::Purpose;
 use crate::stores::etcd::{
     EtcdCommand, EtcdKeyspace, EtcdQuery, EtcdView, KeyDeletion, KeySelection, Revision,
 };
 use crate::stores::log::{LogClient, Members};
 use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Reply, Status};
-use fencepost_model::{Refusal, Slot, Token};
+use fencepost_model::{Refusal, Token};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -21,6 +21,7 @@ type IdleSessions<E, P> = Rc<RefCell<Vec<Rc<EtcdSession<E, P>>>>>;
 ///
 /// Each contender creates a key under the lease of its session. The key with the smallest create
 /// revision has the lock, and each of the others waits until the key before its own is deleted.
+#[derive(Clone)]
 pub struct EtcdLock<E: Env, P> {
     pub(super) env: E,
     pub(super) log: LogClient<E, P, EtcdKeyspace>,
@@ -30,20 +31,6 @@ pub struct EtcdLock<E: Env, P> {
     pub(super) idle: IdleSessions<E, P>,
     /// Whether this is `RWMutex`, whose readers share the lock.
     pub(super) has_readers: bool,
-}
-
-impl<E: Env, P: Clone> Clone for EtcdLock<E, P> {
-    fn clone(&self) -> Self {
-        let (env, log, settings) = (self.env.clone(), self.log.clone(), self.settings.clone());
-        EtcdLock {
-            env,
-            log,
-            settings,
-            rules: self.rules.clone(),
-            idle: self.idle.clone(),
-            has_readers: self.has_readers,
-        }
-    }
 }
 
 /// The holder's etcd key, and the session that keeps it alive.
@@ -107,7 +94,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
             Reply::Refused => return Ok(Acquired::Refused(Refusal::Unreachable)),
             Reply::Unknown => return Err(Refusal::Unreachable),
         };
-        let clean_up = CleanUp::of(&self.env, &session);
+        let clean_up = session.close_on_drop();
         let prefix = commands::prefix_of(&ask.name);
         let (own, rivals) = match self.has_readers {
             true => read_write::prefixes(&prefix, ask.mode),
@@ -133,7 +120,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         session.protect(created, &lease);
         let proof = EtcdProof { session, key, created, is_held: Cell::new(true) };
         let token = (!self.has_readers).then_some(Token(created));
-        Ok(Acquired::Granted(Grant { proof, lease, token, slot: Slot(0) }))
+        Ok(Acquired::Granted(Grant::new(proof, lease, token)))
     }
 
     /// Waits until no key is left that was created before `created`.
@@ -191,7 +178,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> Lock for EtcdLock<E, P> {
         if self.settings.has(EtcdDefect::UnlockByName) {
             return self.unlock_by_name(proof).await;
         }
-        let clean_up = CleanUp::of(&self.env, &proof.session);
+        let clean_up = proof.session.close_on_drop();
         let until = self.env.mono() + self.settings.call_timeout;
         let delete = commands::delete(&proof.key, proof.created);
         match self.log.send(Purpose::Release, delete, until).await {

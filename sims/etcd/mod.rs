@@ -7,7 +7,7 @@ mod defective;
 mod defects;
 mod descriptor;
 mod lock;
-pub(crate) mod read_write;
+mod read_write;
 mod settings;
 mod tolerance;
 
@@ -16,13 +16,13 @@ pub use descriptor::DESCRIPTOR;
 pub use lock::{EtcdLock, EtcdProof};
 pub use settings::EtcdSettings;
 
-use crate::external;
-use crate::session::{SessionSettings, SessionSystem};
 use crate::stores::etcd::EtcdKeyspace;
-use crate::stores::log::{LogSettings, SimMembers};
+use crate::stores::log::{LogServer, SimMembers, connect};
+use crate::system_parts::{SystemParts, Systems};
 use fencepost_lock::Lock;
-use fencepost_model::Plan;
 use fencepost_sim::{SimEnv, SimSystem};
+
+pub(crate) const SYSTEMS: Systems = &[shipped, read_write::system];
 
 /// Sets up your own lock to run on a simulated etcd. `make` builds the lock's code for one client process,
 /// written against [`Members`](crate::stores::log::Members) of a [`EtcdKeyspace`].
@@ -30,26 +30,20 @@ use fencepost_sim::{SimEnv, SimSystem};
 /// Your lock has the settings of the built-in lock and is held to its claims, unless you state others with
 /// [`SimSystem::with_descriptor`]. Its grants are read from the keys below `NAME/`: the one with the smallest
 /// create revision holds the lock `NAME`.
-pub fn system<L, F>(make: F) -> impl SimSystem
-where
-    L: Lock,
-    F: Fn(SimEnv, SimMembers, EtcdSettings) -> L + Send + Sync,
-{
-    let descriptor = external::descriptor(DESCRIPTOR, "your own lock on etcd");
-    SessionSystem::<EtcdKeyspace, EtcdSettings, F>::new(make, descriptor)
+pub fn system<L: Lock>(
+    make: impl Fn(SimEnv, SimMembers, EtcdSettings) -> L + Send + Sync + 'static,
+) -> impl SimSystem {
+    let lock = move |client| connect(client, EtcdSettings::of_plan, &make);
+    shipped().with_own_lock("your own lock on etcd", lock)
 }
 
 /// The built-in lock, whose defects scenarios can switch on.
-pub fn shipped() -> impl SimSystem {
-    SessionSystem::<EtcdKeyspace, EtcdSettings, _>::new(EtcdLock::new, DESCRIPTOR)
-}
-
-impl SessionSettings for EtcdSettings {
-    fn of_plan(plan: &Plan) -> EtcdSettings {
-        EtcdSettings::of_plan(plan)
-    }
-
-    fn log(&self) -> LogSettings {
-        EtcdSettings::log(self)
-    }
+pub fn shipped() -> SystemParts {
+    SystemParts::on_a_log(
+        DESCRIPTOR,
+        |plan, index| {
+            LogServer::boxed(EtcdSettings::of_plan(plan).log(), plan, index, EtcdKeyspace::default())
+        },
+        |client| connect(client, EtcdSettings::of_plan, EtcdLock::new),
+    )
 }

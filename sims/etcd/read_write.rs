@@ -4,8 +4,7 @@
 use super::{DESCRIPTOR, EtcdLock, EtcdSettings};
 use crate::contender_queue::{Admission, ContenderQueue};
 use crate::recipe::{read_write_features, settings_with, without_fencing};
-use crate::stores::etcd::EtcdKeyspace;
-use crate::stores::log::{LogServer, SimMembers, members_of, properties};
+use crate::stores::log::SimMembers;
 use crate::system_parts::SystemParts;
 use fencepost_lock::ErasedLock;
 use fencepost_model::{ClaimContext, Descriptor, Mode, SettingValue};
@@ -28,10 +27,6 @@ pub(crate) fn system() -> SystemParts {
     };
     SystemParts {
         descriptor,
-        server: |plan, index| {
-            let log = EtcdSettings::of_plan(plan).log();
-            Box::new(LogServer::new(log, members_of(plan), index, EtcdKeyspace::default()))
-        },
         lock: |client| {
             let members = SimMembers::new(client.env.clone(), client.servers);
             let mut settings = EtcdSettings::of_plan(&client.plan);
@@ -44,8 +39,7 @@ pub(crate) fn system() -> SystemParts {
                 |key: &str| (if key.contains("/read/") { Mode::Shared } else { Mode::Exclusive }, false);
             Box::new(ContenderQueue::admitting(cast, Admission::ReadWrite(mode)))
         },
-        properties: properties::all,
-        is_self_contained: false,
+        ..super::shipped()
     }
 }
 

@@ -2,11 +2,9 @@
 
 use super::FileSettings;
 use super::settings::FileMethod;
-use crate::late_writes::cap_write_delay;
-use crate::owner_claims::{StopsInTime, always, of_owners};
-use crate::redis::claims::at_most;
-use fencepost_model::property_name::{EXCLUSIVE_GRANT, OWNERSHIP, PROGRESS, TRUTHFUL, WELL_BEHAVED};
-use fencepost_model::{Assumption, Bound, Claim, ClaimContext, Quantity, Span};
+use crate::owner_claims::{StopsInTime, always, at_most, drift_within, of_owners};
+use fencepost_model::property_name::*;
+use fencepost_model::{Assumption, Claim, ClaimContext, Span};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = FileSettings::of(context.settings);
@@ -18,8 +16,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     if excludes {
         claims.extend([EXCLUSIVE_GRANT, OWNERSHIP, TRUTHFUL].map(always));
     }
-    claims.extend(of_owners(excludes.then(|| keeps_lock(&settings)).as_slice(), context.gate));
-    cap_write_delay(claims, context.workload)
+    claims.extend(of_owners(excludes.then(|| keeps_lock(&settings)).as_slice(), context));
+    claims
 }
 
 /// The assumptions under which a lock file is safe. A live holder must never lose the lock, because it would
@@ -28,7 +26,7 @@ fn keeps_lock(settings: &FileSettings) -> StopsInTime {
     if settings.has_lease() {
         let tenth = Span(settings.ttl.0 / 10);
         let renewed = at_most(Assumption::RenewalsGetThrough, tenth.saturating_mul(7));
-        let rates = Bound { assumption: Assumption::BoundedDrift, limit: Quantity::Ppm(10_000) };
+        let rates = drift_within(10_000);
         return StopsInTime { assumptions: vec![renewed, rates], delay: settings.close_after.min(tenth) };
     }
     let delay = if settings.method == FileMethod::Flock { settings.close_after } else { Span::LONGEST };

@@ -5,11 +5,10 @@ use super::{FileDefect, FileSettings};
 use crate::polling::{UndoOnDrop, pause_before_retry};
 use crate::stores::Purpose::{Acquire, Release};
 use crate::stores::files::{CallResult, FileCall, FileHandle};
-use fencepost_lock::{AcquireRequest, Acquired, Extended, Grant, Lease, Lock, Released, Status};
-use fencepost_model::{Mode, ProcessId, Refusal, Slot};
+use fencepost_lock::{AcquireRequest, Acquired, Extended, Grant, Lease, Lock, Released};
+use fencepost_model::{Mode, ProcessId, Refusal};
 use fencepost_sim::SimEnv;
 use std::rc::Rc;
-use std::sync::Arc;
 
 /// A lock implemented with file system calls. A process can be paused or killed between any two calls.
 pub(super) struct FileLock {
@@ -50,8 +49,8 @@ async fn clean_up(file: Rc<FileHandle>, method: FileMethod) {
 }
 
 impl FileLock {
-    fn undo(&self, file: &Rc<FileHandle>) -> UndoOnDrop<'_> {
-        UndoOnDrop::new(&self.env, Box::pin(clean_up(file.clone(), self.settings.method)))
+    fn undo(&self, file: &Rc<FileHandle>) -> UndoOnDrop {
+        UndoOnDrop::spawning(&self.env, clean_up(file.clone(), self.settings.method))
     }
 }
 
@@ -63,12 +62,7 @@ impl Lock for FileLock {
         let undo = self.undo(&file);
         let acquired = loop {
             if try_lock(&file, self.settings.method, ask.mode).await {
-                break Acquired::Granted(Grant {
-                    proof: file,
-                    lease: Lease::until(None),
-                    token: None,
-                    slot: Slot(0),
-                });
+                break Acquired::Granted(Grant::new(file, Lease::until(None), None));
             }
             if !pause_before_retry(&self.env, self.settings.poll(), ask.wait_until).await {
                 break Acquired::Refused(Refusal::TimedOut);
@@ -91,9 +85,5 @@ impl Lock for FileLock {
             file.succeeds(Release, if is_flock { FileCall::Close } else { FileCall::Unlink }).await;
         undo.settled();
         if was_held { Released::Released } else { Released::NotHeld }
-    }
-
-    async fn status(&self, _name: Arc<str>, _file: Option<&Rc<FileHandle>>) -> Status {
-        Status::Unknown
     }
 }

@@ -13,13 +13,14 @@ pub use settings::FileSettings;
 
 use crate::holder_rows::HolderRows;
 use crate::stores::files::FileServer;
-use crate::system_parts::SystemParts;
+use crate::system_parts::{SystemParts, Systems};
 use fencepost_lock::ErasedLock;
-use fencepost_sim::SimSystem;
 use lock::FileLock;
 
+pub(crate) const SYSTEMS: Systems = &[shipped];
+
 /// The lock on a simulated file system.
-pub fn shipped() -> impl SimSystem {
+pub fn shipped() -> SystemParts {
     SystemParts {
         descriptor: DESCRIPTOR,
         server: |plan, _| {

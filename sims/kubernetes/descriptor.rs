@@ -23,7 +23,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     settings: KubernetesSettings::SPECS,
     defects: KubernetesDefect::SPECS,
     roles: &[("store", "an etcd server"), ("leader", "the leader of etcd at the time of the fault")],
-    machines,
+    machines: |settings| MachineSpec::numbered("etcd", "store", KubernetesSettings::of(settings).members),
     quorum: |_| 1,
     // `Expired` is omitted on purpose: a takeover before the promised time has passed must count as a double
     // grant.
@@ -32,11 +32,6 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     bounds,
     tolerances,
 };
-
-fn machines(settings: &Settings) -> Vec<MachineSpec> {
-    let members = 1..=KubernetesSettings::of(settings).members;
-    members.map(|number| MachineSpec { name: format!("etcd-{number}"), role: "store" }).collect()
-}
 
 fn bounds(settings: &Settings) -> Option<Bounds> {
     let settings = KubernetesSettings::of(settings);

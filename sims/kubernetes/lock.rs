@@ -2,13 +2,14 @@
 
 use super::KubernetesSettings;
 use super::candidate::{Candidate, Observed};
+use crate::polling::pause_before_retry;
 use crate::stores::Purpose;
 use crate::stores::kubernetes::{LeaseObjects, LeaseQuery};
 use crate::stores::log::{LogClient, Members};
 use fencepost_lock::{
     AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Reply, Status, TaskHandle,
 };
-use fencepost_model::{Refusal, Slot, Span};
+use fencepost_model::{Refusal, Span};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -50,19 +51,16 @@ impl<E: Env, P: Members<LeaseObjects>> Lock for KubernetesLock<E, P> {
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<LeaderProof<E, P>> {
         let candidate = Rc::new(Candidate::new(self, ask.name));
         while !candidate.acquire_or_renew(Purpose::Acquire, ask.wait_until).await {
-            let (least, most) = self.settings.poll();
-            let next = self.env.mono() + self.env.random_span(least, most);
-            if next >= ask.wait_until {
+            if !pause_before_retry(&self.env, self.settings.poll(), ask.wait_until).await {
                 // An unanswered update may still take effect. Nobody renews that lease, so it expires.
                 return Acquired::Refused(Refusal::TimedOut);
             }
-            self.env.sleep_until(next).await;
         }
         let (lease, leader) = (Lease::until(None), candidate.clone());
         let guard = lease.clone();
         let renewal = self.env.spawn(async move { leader.keep_leading(guard).await });
         let proof = LeaderProof { candidate, renewal };
-        Acquired::Granted(Grant { proof, lease, token: None, slot: Slot(0) })
+        Acquired::Granted(Grant::new(proof, lease, None))
     }
 
     async fn extend(&self, proof: &LeaderProof<E, P>) -> Extended {

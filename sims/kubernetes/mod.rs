@@ -16,27 +16,20 @@ pub use settings::KubernetesSettings;
 
 use crate::holder_rows::HolderRows;
 use crate::stores::kubernetes::LeaseObjects;
-use crate::stores::log::{LogServer, SimMembers, members_of, properties};
-use crate::system_parts::SystemParts;
-use fencepost_lock::ErasedLock;
-use fencepost_sim::SimSystem;
+use crate::stores::log::{LogServer, connect, properties};
+use crate::system_parts::{SystemParts, Systems};
+
+pub(crate) const SYSTEMS: Systems = &[shipped];
 
 /// The leader election on a simulated cluster.
-pub fn shipped() -> impl SimSystem {
+pub fn shipped() -> SystemParts {
     SystemParts {
         descriptor: DESCRIPTOR,
         server: |plan, index| {
             let log = KubernetesSettings::of_plan(plan).log();
-            Box::new(LogServer::new(log, members_of(plan), index, LeaseObjects::default()))
+            LogServer::boxed(log, plan, index, LeaseObjects::default())
         },
-        lock: |client| {
-            let members = SimMembers::new(client.env.clone(), client.servers.clone());
-            ErasedLock::boxed(KubernetesLock::new(
-                client.env,
-                members,
-                KubernetesSettings::of_plan(&client.plan),
-            ))
-        },
+        lock: |client| connect(client, KubernetesSettings::of_plan, KubernetesLock::new),
         projection: |plan, cast| {
             Box::new(HolderRows::on_a_log(cast, KubernetesSettings::of_plan(plan).renew_deadline))
         },

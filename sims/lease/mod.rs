@@ -87,19 +87,19 @@ impl LeaseTiming {
     /// Calculates the tolerance of every hazard except a failover of the store.
     pub fn tolerances(&self) -> Vec<Tolerance> {
         let Some(ttl) = self.ttl else { return self.without_expiry() };
-        let stand = |hazard, (limit, arithmetic)| Tolerance {
+        let tolerance = |hazard, (limit, arithmetic)| Tolerance {
             hazard,
             limit,
             arithmetic,
             uncounted: self.uncounted(hazard),
         };
         vec![
-            stand(Hazard::Pause, self.shift_tolerance(ttl)),
-            stand(Hazard::Unreachable, self.unreachable(ttl)),
-            stand(Hazard::ClockStep, self.step_tolerance(ttl)),
-            stand(Hazard::Drift, self.drift(ttl)),
-            stand(Hazard::LostReply, self.lost_reply_tolerance(ttl)),
-            stand(Hazard::Death, self.death(ttl)),
+            tolerance(Hazard::Pause, self.shift_tolerance(ttl)),
+            tolerance(Hazard::Unreachable, self.unreachable(ttl)),
+            tolerance(Hazard::ClockStep, self.step_tolerance(ttl)),
+            tolerance(Hazard::Drift, self.drift(ttl)),
+            tolerance(Hazard::LostReply, self.lost_reply_tolerance(ttl)),
+            tolerance(Hazard::Death, self.death(ttl)),
         ]
     }
 
@@ -243,13 +243,8 @@ impl LeaseTiming {
         let renewals = self.ttl.and_then(|ttl| Some((ttl, self.needed_renewals(ttl).ok()?)));
         let hazard = Hazard::Failover;
         let Some((ttl, renewals)) = renewals else {
-            let arithmetic = "the key is there again before anybody is answered".to_owned();
-            return Tolerance {
-                hazard,
-                limit: ToleratedAmount::Everything,
-                arithmetic,
-                uncounted: Span::ZERO,
-            };
+            let why = "the key is there again before anybody is answered";
+            return Tolerance::exact(hazard, ToleratedAmount::Everything, why);
         };
         let (limit, arithmetic) = self.last_renewal(renewals, ttl);
         Tolerance { hazard, limit: span(limit), arithmetic, uncounted: self.uncounted(Hazard::Unreachable) }
@@ -318,12 +313,12 @@ impl LeaseTiming {
             ),
             _ => (ToleratedAmount::Everything, "the key has no expiry: only its owner deletes it"),
         };
-        let stand = |hazard| {
+        let tolerance = |hazard| {
             let (limit, why) = limit(hazard);
-            Tolerance { hazard, limit, arithmetic: why.to_owned(), uncounted: Span::ZERO }
+            Tolerance::exact(hazard, limit, why)
         };
         let all = Hazard::ALL.iter().map(|(hazard, ..)| *hazard);
-        all.filter(|hazard| *hazard != Hazard::Failover).map(stand).collect()
+        all.filter(|hazard| *hazard != Hazard::Failover).map(tolerance).collect()
     }
 
     /// Time from the death of a holder until another client has the lock.

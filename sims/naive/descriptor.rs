@@ -2,7 +2,7 @@
 
 use super::NaiveSettings;
 use super::claims::claims;
-use fencepost_model::{Descriptor, EndReason, Features, MachineSpec, Settings};
+use fencepost_model::{Descriptor, EndReason, Features, MachineSpec};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "naive-quorum",
@@ -11,7 +11,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     features: |_| Features { status: true, ..Features::default() },
     settings: NaiveSettings::SPECS,
     roles: &[("node", "one of the servers")],
-    machines,
+    machines: |settings| MachineSpec::numbered("node", "node", NaiveSettings::of(settings).nodes as u64),
     quorum: |settings| NaiveSettings::of(settings).majority(),
     rightful_ends: &[EndReason::Released],
     claims,
@@ -19,8 +19,3 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     bounds: |_| None,
     ..Descriptor::EMPTY
 };
-
-fn machines(settings: &Settings) -> Vec<MachineSpec> {
-    let nodes = NaiveSettings::of(settings).nodes;
-    (1..=nodes).map(|index| MachineSpec { name: format!("node-{index}"), role: "node" }).collect()
-}

@@ -1,11 +1,12 @@
 //! Acquire, release and status of the naive majority lock.
 
-use super::vote::{Answers, Name, Votes};
+use super::vote::Answers;
 use super::{NaiveSettings, VoteMethod};
+use crate::polling::{UndoOnDrop, pause_before_retry};
 use crate::stores::Purpose;
-use crate::stores::kv::{Answer, KeyValue};
+use crate::stores::kv::{Answer, Command, Entry, KeyValue, Script};
 use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Status};
-use fencepost_model::{Refusal, Slot, Span, StoreValue};
+use fencepost_model::{Refusal, StoreValue};
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -14,22 +15,11 @@ use std::sync::Arc;
 /// This is the lock that follows from one rule alone: two majorities have a node in common. A
 /// client puts its name on the nodes. If more than half of them have it, the client has the
 /// lock. A release removes the name.
+#[derive(Clone)]
 pub struct NaiveLock<E, P> {
     pub(super) env: E,
     pub(super) nodes: Rc<[P]>,
     pub(super) settings: Rc<NaiveSettings>,
-}
-
-impl<E: Clone, P> Clone for NaiveLock<E, P> {
-    fn clone(&self) -> Self {
-        let (nodes, settings) = (self.nodes.clone(), self.settings.clone());
-        NaiveLock { env: self.env.clone(), nodes, settings }
-    }
-}
-
-/// The data that a client needs to release a tenure.
-pub struct NaiveProof {
-    name: Name,
 }
 
 impl<E: Env, P: KeyValue> NaiveLock<E, P> {
@@ -38,37 +28,35 @@ impl<E: Env, P: KeyValue> NaiveLock<E, P> {
     }
 
     /// Writes the client's name to every node that stores none. Fails unless a majority then stores it.
-    async fn set_where_absent(&self, name: &Name) -> Result<(), Refusal> {
-        let answers = self.ask_all(Purpose::Acquire, name.set_if_absent()).await;
+    async fn set_where_absent(&self, name: &Entry) -> Result<(), Refusal> {
+        let Entry { key, value } = name.clone();
+        let set = Script::SetIfAbsentOrEqual { key, value, lives: None, counter: None };
+        let answers = self.ask_all(Purpose::Acquire, Command::Eval(set)).await;
         if answers.count(Answer::Ok) >= self.settings.majority() { Ok(()) } else { Err(too_few(&answers)) }
     }
 
     /// Checks whether any client has a majority. If not, writes this client's name to all nodes and reads it
     /// back. The flaw is that other clients can act between these steps.
-    async fn write_and_read_back(&self, name: &Name) -> Result<(), Refusal> {
+    async fn write_and_read_back(&self, name: &Entry) -> Result<(), Refusal> {
         let majority = self.settings.majority();
-        let before = self.ask_all(Purpose::Acquire, name.read()).await;
+        let before = self.ask_all(Purpose::Acquire, Command::Get { key: name.key.clone() }).await;
         if before.heard() < majority {
             return Err(Refusal::NoMajority);
         }
         if before.elected(majority).is_some_and(|elected| elected != name.value) {
             return Err(Refusal::Held);
         }
-        self.ask_all(Purpose::Acquire, name.write_over()).await;
-        let after = self.ask_all(Purpose::Acquire, name.read()).await;
+        let overwrite = Command::Set { key: name.key.clone(), value: name.value, lives: None };
+        self.ask_all(Purpose::Acquire, overwrite).await;
+        let after = self.ask_all(Purpose::Acquire, Command::Get { key: name.key.clone() }).await;
         if after.elected(majority) == Some(name.value) { Ok(()) } else { Err(too_few(&after)) }
     }
 
-    async fn vote(&self, name: &Name) -> Result<(), Refusal> {
+    async fn vote(&self, name: &Entry) -> Result<(), Refusal> {
         match self.settings.write {
             VoteMethod::IfAbsent => self.set_where_absent(name).await,
             VoteMethod::ReadBack => self.write_and_read_back(name).await,
         }
-    }
-
-    /// Draws a random pause between two attempts, so that contenders do not retry in lockstep.
-    fn pause(&self) -> Span {
-        self.env.random_span(self.settings.retry_min, self.settings.retry_max)
     }
 }
 
@@ -79,48 +67,42 @@ fn too_few(answers: &Answers) -> Refusal {
 }
 
 impl<E: Env, P: KeyValue> Lock for NaiveLock<E, P> {
-    type Proof = NaiveProof;
+    type Proof = Entry;
 
-    async fn acquire(&self, ask: AcquireRequest) -> Acquired<NaiveProof> {
-        let fresh = || Name { key: ask.name.clone(), value: StoreValue::Opaque(self.env.random()) };
+    async fn acquire(&self, ask: AcquireRequest) -> Acquired<Entry> {
+        let fresh = || Entry { key: ask.name.clone(), value: StoreValue::Opaque(self.env.random()) };
         let mut name = fresh();
         loop {
-            let votes = Votes::of(self, &name);
+            let votes = self.remove_on_drop(&name);
             let refusal = match self.vote(&name).await {
                 Ok(()) => {
-                    votes.settled();
+                    votes.into_iter().for_each(UndoOnDrop::settled);
                     let lease = Lease::until(None);
-                    return Acquired::Granted(Grant {
-                        proof: NaiveProof { name },
-                        lease,
-                        token: None,
-                        slot: Slot(0),
-                    });
+                    return Acquired::Granted(Grant::new(name, lease, None));
                 }
                 Err(refusal) => refusal,
             };
             if self.settings.undo {
                 self.remove(&name).await;
             }
-            votes.settled();
-            let next = self.env.mono() + self.pause();
-            if next >= ask.wait_until {
+            votes.into_iter().for_each(UndoOnDrop::settled);
+            let pause = (self.settings.retry_min, self.settings.retry_max);
+            if !pause_before_retry(&self.env, pause, ask.wait_until).await {
                 return Acquired::Refused(refusal);
             }
-            self.env.sleep_until(next).await;
             if self.settings.fresh_name {
                 name = fresh();
             }
         }
     }
 
-    async fn extend(&self, _proof: &NaiveProof) -> Extended {
+    async fn extend(&self, _proof: &Entry) -> Extended {
         Extended::Until(None)
     }
 
-    async fn release(&self, proof: &NaiveProof) -> Released {
+    async fn release(&self, proof: &Entry) -> Released {
         let majority = self.settings.majority();
-        let answers = self.remove(&proof.name).await;
+        let answers = self.remove(proof).await;
         match (answers.count(Answer::Integer(1)), answers.count(Answer::Integer(0))) {
             (removed, _) if removed >= majority => Released::Released,
             (_, absent) if absent >= majority => Released::NotHeld,
@@ -129,12 +111,11 @@ impl<E: Env, P: KeyValue> Lock for NaiveLock<E, P> {
         }
     }
 
-    async fn status(&self, name: Arc<str>, proof: Option<&NaiveProof>) -> Status {
+    async fn status(&self, name: Arc<str>, proof: Option<&Entry>) -> Status {
         let majority = self.settings.majority();
-        let asked = Name { key: name, value: StoreValue::Opaque(0) };
-        let answers = self.ask_all(Purpose::Status, asked.read()).await;
+        let answers = self.ask_all(Purpose::Status, Command::Get { key: name }).await;
         match answers.elected(majority) {
-            Some(elected) => Status::Held { by_me: proof.is_some_and(|proof| proof.name.value == elected) },
+            Some(elected) => Status::Held { by_me: proof.is_some_and(|proof| proof.value == elected) },
             None if answers.count(Answer::Nil) >= majority => Status::Free,
             None => Status::Unknown,
         }

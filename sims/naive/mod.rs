@@ -9,17 +9,18 @@ mod settings;
 mod vote;
 
 pub use descriptor::DESCRIPTOR;
-pub use lock::{NaiveLock, NaiveProof};
+pub use lock::NaiveLock;
 pub use settings::{NaiveSettings, VoteMethod};
 
 use crate::stores::kv::{Eviction, KvServer, SimKeyValue};
-use crate::system_parts::SystemParts;
+use crate::system_parts::{SystemParts, Systems};
 use fencepost_lock::ErasedLock;
-use fencepost_sim::SimSystem;
 use projection::NaiveProjection;
 
+pub(crate) const SYSTEMS: Systems = &[shipped];
+
 /// The naive majority lock on simulated key-value stores.
-pub fn shipped() -> impl SimSystem {
+pub fn shipped() -> SystemParts {
     SystemParts {
         descriptor: DESCRIPTOR,
         server: |plan, _| {

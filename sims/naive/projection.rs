@@ -1,8 +1,7 @@
 //! Derives tenures from the client names that the nodes store.
 
-use fencepost_model::{
-    Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, Slot, Span, StoreEvent, StoreValue,
-};
+use crate::stores::{granted, removed};
+use fencepost_model::{Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, StoreEvent, StoreValue};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -95,12 +94,7 @@ impl Watched {
             RowChange::Removed { reason } => {
                 let Some(index) = before else { return };
                 let created_by = self.present.swap_remove(index).maker;
-                let reason = match reason {
-                    EndReason::Deleted if by == Some(created_by) => EndReason::Released,
-                    EndReason::Deleted => EndReason::RemovedByOther,
-                    reason => reason,
-                };
-                changes.push(TenureChange::Gone { node, created_by, reason });
+                changes.push(removed(node, created_by, reason, by));
             }
             RowChange::Attempted => {}
         }
@@ -120,9 +114,8 @@ impl Watched {
         if self.makers.len() > REMEMBERED {
             self.makers.pop_front();
         }
-        let promised: Option<Span> = None;
-        let (lock, slot, mode) = (self.lock, Slot(0), Mode::Exclusive);
-        TenureChange::Granted { node, created_by, lock, slot, mode, promised, token: None }
+
+        granted(node, created_by, self.lock, Mode::Exclusive, None, None)
     }
 
     fn maker_of(&self, value: StoreValue) -> Option<OpTag> {

@@ -1,39 +1,11 @@
 //! Sends commands to all nodes, and deletes the keys that failed attempts leave behind.
 
 use super::NaiveLock;
+use crate::polling::UndoOnDrop;
 use crate::stores::Purpose;
-use crate::stores::kv::{Answer, Command, KeyValue, Script};
+use crate::stores::kv::{Answer, Command, Entry, KeyValue};
 use fencepost_lock::{Env, Reply, join_all};
 use fencepost_model::StoreValue;
-use std::sync::Arc;
-
-/// A lock's key, and the value that identifies a client.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Name {
-    pub key: Arc<str>,
-    pub value: StoreValue,
-}
-
-impl Name {
-    /// Writes the client's name if the key is absent. Also succeeds if the key already has this name.
-    pub fn set_if_absent(&self) -> Command {
-        let (key, value) = (self.key.clone(), self.value);
-        Command::Eval(Script::SetIfAbsentOrEqual { key, value, lives: None, counter: None })
-    }
-
-    pub fn write_over(&self) -> Command {
-        Command::Set { key: self.key.clone(), value: self.value, lives: None }
-    }
-
-    pub fn read(&self) -> Command {
-        Command::Get { key: self.key.clone() }
-    }
-
-    /// Deletes the key if it still has this client's name.
-    pub fn remove(&self) -> Command {
-        Command::Eval(Script::DeleteIfEqual { key: self.key.clone(), value: self.value })
-    }
-}
 
 /// The answers of the nodes, in the order of the nodes.
 pub(super) struct Answers(Vec<Reply<Answer>>);
@@ -74,19 +46,24 @@ impl<E: Env, P: KeyValue> NaiveLock<E, P> {
 
     /// Deletes this client's key on every node, and returns the answers that arrive before the time-out.
     /// Background tasks retry on the other nodes.
-    pub(super) async fn remove(&self, name: &Name) -> Answers {
-        let until = self.env.mono() + self.settings.command_timeout;
-        let asked = self.nodes.iter().map(|node| node.run(Purpose::Release, name.remove(), until));
-        let answers = Answers(join_all(asked).await);
+    pub(super) async fn remove(&self, name: &Entry) -> Answers {
+        let answers = self.ask_all(Purpose::Release, name.remove()).await;
         for (node, reply) in self.nodes.iter().zip(&answers.0) {
             if !matches!(reply, Reply::Done(_)) {
-                self.remove_at_last(node.clone(), name.clone());
+                self.remove_in_background(node.clone(), name.clone());
             }
         }
         answers
     }
 
-    fn remove_at_last(&self, node: P, name: Name) {
+    /// Returns a guard that deletes an abandoned attempt's keys in the background; `None` if `undo` is off.
+    pub(super) fn remove_on_drop(&self, name: &Entry) -> Option<UndoOnDrop> {
+        let (lock, name) = (self.clone(), name.clone());
+        let remove = async move { drop(lock.remove(&name).await) };
+        self.settings.undo.then(|| UndoOnDrop::spawning(&self.env, remove))
+    }
+
+    fn remove_in_background(&self, node: P, name: Entry) {
         let lock = self.clone();
         self.env.spawn(async move {
             loop {
@@ -97,35 +74,5 @@ impl<E: Env, P: KeyValue> NaiveLock<E, P> {
                 lock.env.sleep_until(until).await;
             }
         });
-    }
-}
-
-/// Deletes an abandoned attempt's keys in the background when dropped, unless [settled](Votes::settled) was
-/// called or the setting `undo` is off.
-pub(super) struct Votes<E: Env, P: KeyValue> {
-    lock: NaiveLock<E, P>,
-    name: Name,
-    settled: bool,
-}
-
-impl<E: Env, P: KeyValue> Votes<E, P> {
-    pub fn of(lock: &NaiveLock<E, P>, name: &Name) -> Self {
-        Votes { lock: lock.clone(), name: name.clone(), settled: !lock.settings.undo }
-    }
-
-    /// Disarms this guard, leaving the attempt's keys on the nodes.
-    pub fn settled(mut self) {
-        self.settled = true;
-    }
-}
-
-impl<E: Env, P: KeyValue> Drop for Votes<E, P> {
-    fn drop(&mut self) {
-        if !self.settled {
-            let (lock, name) = (self.lock.clone(), self.name.clone());
-            self.lock.env.spawn(async move {
-                lock.remove(&name).await;
-            });
-        }
     }
 }

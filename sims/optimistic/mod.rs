@@ -1,10 +1,12 @@
 //! Optimistic concurrency: no lock, and a resource that refuses updates of an old version.
 
 use crate::owner_claims::{always, of_owners};
-use crate::trivial::NoLock;
+use crate::system_parts::{SystemParts, Systems};
+use crate::trivial::none;
 use fencepost_model::property_name::{PROGRESS, WELL_BEHAVED};
 use fencepost_model::{Bounds, Claim, ClaimContext, Descriptor, Features, Span};
-use fencepost_sim::SimSystem;
+
+pub(crate) const SYSTEMS: Systems = &[shipped];
 
 /// The time limit for progress. Its value is arbitrary, because without a lock nobody waits.
 const AT_ONCE: Span = Span::from_secs(1);
@@ -20,10 +22,10 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
 };
 
 /// The built-in optimistic concurrency system. It reuses the no-op lock `none`, with different claims.
-pub fn shipped() -> impl SimSystem {
-    NoLock.with_descriptor(|_| DESCRIPTOR)
+pub fn shipped() -> SystemParts {
+    SystemParts { descriptor: DESCRIPTOR, ..none() }
 }
 
 fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
-    [of_owners(&[], context.gate), vec![always(PROGRESS), always(WELL_BEHAVED)]].concat()
+    [of_owners(&[], context), vec![always(PROGRESS), always(WELL_BEHAVED)]].concat()
 }

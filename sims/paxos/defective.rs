@@ -1,10 +1,10 @@
 //! Replacements for parts of the algorithm, used when certain defects are switched on.
 
 use super::PaxosLock;
-use super::clean_up::CleanUp;
 use super::lock::{AttemptResult, PaxosProof, ReadResult};
 use super::proposal::ProposalHistory;
 use super::round::Failure;
+use crate::polling::UndoOnDrop;
 use crate::stores::Purpose;
 use crate::stores::register::{RegisterAnswer, RegisterRequest, Registers};
 use fencepost_lock::{Env, Reply, Status};
@@ -17,17 +17,17 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
     /// prepare replies.
     pub(super) async fn try_without_adopting(
         &self,
-        claim: &Rc<ProposalHistory>,
-        clean_up: &mut Option<CleanUp<E, P>>,
+        proposals: &Rc<ProposalHistory>,
+        clean_up: &mut Option<UndoOnDrop>,
     ) -> AttemptResult<PaxosProof> {
-        let (look, newest) = self.look(claim).await;
+        let (look, newest) = self.look(proposals).await;
         match look {
             ReadResult::Held { certain } => return AttemptResult::Held { certain },
             ReadResult::Silent => return AttemptResult::Failed(Failure::Silent),
             ReadResult::Try => {}
         }
-        match self.prepare(Purpose::Acquire, &claim.key, |_| true).await {
-            Ok(promised) => self.take(claim, clean_up, &promised, newest).await,
+        match self.prepare(Purpose::Acquire, &proposals.key, |_| true).await {
+            Ok(promised) => self.take(proposals, clean_up, &promised, newest).await,
             Err(failure) => AttemptResult::Failed(failure),
         }
     }

@@ -14,7 +14,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     settings: PaxosSettings::SPECS,
     defects: PaxosDefect::SPECS,
     roles: &[("node", "one of the servers")],
-    machines,
+    machines: |settings| MachineSpec::numbered("node", "node", PaxosSettings::of(settings).nodes as u64),
     quorum: |settings| PaxosSettings::of(settings).majority(),
     // `Expired` is omitted on purpose: a grant lasts for its promised time, even if a contender considers it
     // expired earlier.
@@ -23,11 +23,6 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     bounds,
     tolerances: |_| Vec::new(),
 };
-
-fn machines(settings: &Settings) -> Vec<MachineSpec> {
-    let nodes = PaxosSettings::of(settings).nodes;
-    (1..=nodes).map(|index| MachineSpec { name: format!("node-{index}"), role: "node" }).collect()
-}
 
 fn features(settings: &Settings) -> Features {
     let service_level = service_level(settings);

@@ -1,14 +1,14 @@
 //! Acquire, extend, release and status of the Paxos lock.
 
-use super::clean_up::CleanUp;
 use super::observed_versions::{LeaseJudgement, ObservedVersions};
 use super::proposal::{GiveUpResult, Promised, ProposalHistory};
 use super::round::{Failure, NOTHING, RetryMode, Seen};
 use super::{PaxosDefect, PaxosSettings};
+use crate::polling::UndoOnDrop;
 use crate::stores::Purpose;
 use crate::stores::register::{RegisterRequest, Registers, Version};
 use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Status};
-use fencepost_model::{Mono, Refusal, Slot, Span, StoreValue, Token};
+use fencepost_model::{Mono, Refusal, Span, StoreValue, Token};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -18,30 +18,19 @@ use std::sync::Arc;
 /// Source of the two phases: CASPaxos (D. Rystsov, 2018, arXiv 1802.07000). Each change of
 /// the register is a proposal of its own, and clients are the proposers. The version's number
 /// is the fencing token.
+#[derive(Clone)]
 pub struct PaxosLock<E, P> {
     pub(super) env: E,
     pub(super) nodes: Rc<[P]>,
     pub(super) settings: Rc<PaxosSettings>,
     /// The largest ballot number that this process has heard of.
     pub(super) largest_number: Rc<Cell<u64>>,
-    pub(super) sights: Rc<RefCell<ObservedVersions>>,
-}
-
-impl<E: Clone, P> Clone for PaxosLock<E, P> {
-    fn clone(&self) -> Self {
-        PaxosLock {
-            env: self.env.clone(),
-            nodes: self.nodes.clone(),
-            settings: self.settings.clone(),
-            largest_number: self.largest_number.clone(),
-            sights: self.sights.clone(),
-        }
-    }
+    pub(super) observed: Rc<RefCell<ObservedVersions>>,
 }
 
 /// The data that a client needs to extend and release a tenure.
 pub struct PaxosProof {
-    claim: Rc<ProposalHistory>,
+    proposals: Rc<ProposalHistory>,
     content: StoreValue,
 }
 
@@ -89,7 +78,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
             nodes: nodes.into(),
             settings: Rc::new(settings),
             largest_number: Rc::default(),
-            sights: Rc::default(),
+            observed: Rc::default(),
         }
     }
 
@@ -97,72 +86,72 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
     /// or expired.
     async fn try_acquire(
         &self,
-        claim: &Rc<ProposalHistory>,
-        clean_up: &mut Option<CleanUp<E, P>>,
+        proposals: &Rc<ProposalHistory>,
+        clean_up: &mut Option<UndoOnDrop>,
     ) -> AttemptResult<PaxosProof> {
-        let promised = match self.prepare(Purpose::Acquire, &claim.key, |_| true).await {
+        let promised = match self.prepare(Purpose::Acquire, &proposals.key, |_| true).await {
             Ok(promised) => promised,
             Err(failure) => return AttemptResult::Failed(failure),
         };
         let newest = promised.seen.version();
-        if newest.content.is_some() && !claim.is_mine(newest.content) {
+        if newest.content.is_some() && !proposals.is_mine(newest.content) {
             // A majority now rejects older ballots, so it is safe to start timing this version's lease.
             let now = self.env.mono();
-            let verdict = self.sights.borrow_mut().settled(&claim.key, newest, now, &self.settings);
+            let verdict = self.observed.borrow_mut().settled(&proposals.key, newest, now, &self.settings);
             if verdict != LeaseJudgement::Over {
                 return AttemptResult::Held {
                     certain: promised.seen.showing(newest) >= self.settings.majority(),
                 };
             }
         }
-        self.take(claim, clean_up, &promised, newest).await
+        self.take(proposals, clean_up, &promised, newest).await
     }
 
     /// Tries to take the lock by proposing the register's next version with our value.
     pub(super) async fn take(
         &self,
-        claim: &Rc<ProposalHistory>,
-        clean_up: &mut Option<CleanUp<E, P>>,
+        proposals: &Rc<ProposalHistory>,
+        clean_up: &mut Option<UndoOnDrop>,
         promised: &Promised,
         newest: Version,
     ) -> AttemptResult<PaxosProof> {
         let content = match newest.content {
-            Some(content) if claim.is_mine(newest.content) => content,
-            _ => self.fresh_content(claim),
+            Some(content) if proposals.is_mine(newest.content) => content,
+            _ => self.fresh_content(proposals),
         };
-        let version = claim.next_version(newest, Some(content));
-        clean_up.get_or_insert_with(|| CleanUp::of(self, claim));
+        let version = proposals.next_version(newest, Some(content));
+        clean_up.get_or_insert_with(|| self.give_up_on_drop(proposals));
         let until = self.env.mono() + self.settings.validity();
         let (ballot, once) = (promised.ballot, RetryMode::Once);
-        if let Err(failure) = self.propose(Purpose::Acquire, &claim.key, ballot, version, once).await {
+        if let Err(failure) = self.propose(Purpose::Acquire, &proposals.key, ballot, version, once).await {
             return AttemptResult::Failed(failure);
         }
         if self.env.mono() >= until {
             return AttemptResult::Late;
         }
-        let proof = PaxosProof { claim: claim.clone(), content };
+        let proof = PaxosProof { proposals: proposals.clone(), content };
         let token = Some(Token(version.number));
-        AttemptResult::Granted(Grant { proof, lease: Lease::until(Some(until)), token, slot: Slot(0) })
+        AttemptResult::Granted(Grant::new(proof, Lease::until(Some(until)), token))
     }
 
     /// Reads what nodes have accepted, without asking for promises. That disturbs nobody's proposal
     /// and costs no sync.
-    pub(super) async fn look(&self, claim: &ProposalHistory) -> (ReadResult, Version) {
+    pub(super) async fn look(&self, proposals: &ProposalHistory) -> (ReadResult, Version) {
         let majority = self.settings.majority();
         let agree = |seen: &Seen| seen.showing(seen.version()) >= majority;
-        let read = RegisterRequest::Read { key: claim.key.clone() };
+        let read = RegisterRequest::Read { key: proposals.key.clone() };
         let seen = self.read_state(Purpose::Acquire, read, agree).await;
         let Ok(seen) = seen else { return (ReadResult::Silent, NOTHING) };
         let newest = seen.version();
-        if newest.content.is_none() || claim.is_mine(newest.content) {
+        if newest.content.is_none() || proposals.is_mine(newest.content) {
             return (ReadResult::Try, newest);
         }
-        let (now, mut sights) = (self.env.mono(), self.sights.borrow_mut());
+        let (now, mut observed) = (self.env.mono(), self.observed.borrow_mut());
         let certain = agree(&seen);
         let verdict = if certain {
-            sights.settled(&claim.key, newest, now, &self.settings)
+            observed.settled(&proposals.key, newest, now, &self.settings)
         } else {
-            sights.glimpsed(&claim.key, newest, now, &self.settings)
+            observed.seen_on_minority(&proposals.key, newest, now, &self.settings)
         };
         (if verdict == LeaseJudgement::Wait { ReadResult::Held { certain } } else { ReadResult::Try }, newest)
     }
@@ -177,7 +166,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
     /// an error if the caller's deadline would pass first.
     async fn wait(
         &self,
-        claim: &ProposalHistory,
+        proposals: &ProposalHistory,
         until: Mono,
         mut failures: u32,
         refusal: &mut Refusal,
@@ -188,7 +177,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
                 return Err(());
             }
             self.env.sleep_until(next).await;
-            match self.look(claim).await.0 {
+            match self.look(proposals).await.0 {
                 ReadResult::Try => return Ok(()),
                 ReadResult::Held { certain } => (*refusal, failures) = (held(certain), 0),
                 ReadResult::Silent => *refusal = Refusal::NoMajority,
@@ -198,7 +187,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
 
     /// Extends the lease by proposing another version with the same content.
     async fn renew(&self, proof: &PaxosProof) -> Result<Extended, Failure> {
-        let key = &proof.claim.key;
+        let key = &proof.proposals.key;
         let Promised { ballot, seen } = self.prepare(Purpose::Extend, key, |_| true).await?;
         let newest = seen.version();
         if !proof.is_of(newest.content) {
@@ -206,7 +195,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
             self.propose(Purpose::Extend, key, ballot, newest, RetryMode::Once).await?;
             return Ok(Extended::NotHeld);
         }
-        let version = proof.claim.next_version(newest, Some(proof.content));
+        let version = proof.proposals.next_version(newest, Some(proof.content));
         let until = self.env.mono() + self.settings.validity();
         self.propose(Purpose::Extend, key, ballot, version, RetryMode::Once).await?;
         Ok(if self.env.mono() < until { Extended::Until(Some(until)) } else { Extended::Unknown })
@@ -217,25 +206,25 @@ impl<E: Env, P: Registers> Lock for PaxosLock<E, P> {
     type Proof = PaxosProof;
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<PaxosProof> {
-        let claim = ProposalHistory::of(ask.name.clone());
+        let proposals = ProposalHistory::of(ask.name.clone());
         let (mut clean_up, mut failures) = (None, 0);
         loop {
             let tried = if self.settings.has(PaxosDefect::AdoptsNothing) {
-                self.try_without_adopting(&claim, &mut clean_up).await
+                self.try_without_adopting(&proposals, &mut clean_up).await
             } else {
-                self.try_acquire(&claim, &mut clean_up).await
+                self.try_acquire(&proposals, &mut clean_up).await
             };
             failures = if matches!(tried, AttemptResult::Failed(Failure::Outbid)) { failures + 1 } else { 0 };
             let mut refusal = match tried {
                 AttemptResult::Granted(grant) => {
-                    clean_up.into_iter().for_each(CleanUp::settled);
+                    clean_up.into_iter().for_each(UndoOnDrop::settled);
                     return Acquired::Granted(grant);
                 }
                 AttemptResult::Held { certain } => held(certain),
                 AttemptResult::Late | AttemptResult::Failed(Failure::Outbid) => Refusal::TimedOut,
                 AttemptResult::Failed(Failure::Silent) => Refusal::NoMajority,
             };
-            if self.wait(&claim, ask.wait_until, failures, &mut refusal).await.is_err() {
+            if self.wait(&proposals, ask.wait_until, failures, &mut refusal).await.is_err() {
                 // A proposal of ours may have been accepted, or may still arrive.
                 return if clean_up.is_some() { Acquired::Unknown } else { Acquired::Refused(refusal) };
             }
@@ -256,11 +245,11 @@ impl<E: Env, P: Registers> Lock for PaxosLock<E, P> {
     }
 
     async fn release(&self, proof: &PaxosProof) -> Released {
-        let clean_up = CleanUp::of(self, &proof.claim);
+        let clean_up = self.give_up_on_drop(&proof.proposals);
         let give_up = self.env.mono() + self.settings.command_timeout;
         for failures in 1.. {
             let outdated = Rc::new(Cell::new(false));
-            match self.give_up(&proof.claim, &outdated).await {
+            match self.give_up(&proof.proposals, &outdated).await {
                 Ok(given_up) => {
                     clean_up.settled();
                     let released = given_up == GiveUpResult::Released;

@@ -28,7 +28,7 @@ struct ObservedVersion {
     /// version.
     since: Option<Mono>,
     /// The number of times the version was seen on only a minority of nodes.
-    glimpses: u32,
+    minority_reads: u32,
 }
 
 /// Whether another holder's lease has expired.
@@ -52,45 +52,45 @@ impl ObservedVersions {
         now: Mono,
         lease: &PaxosSettings,
     ) -> LeaseJudgement {
-        let sight = self.sight(key, version, lease);
-        let since = *sight.since.get_or_insert(now);
+        let entry = self.entry(key, version, lease);
+        let since = *entry.since.get_or_insert(now);
         if now >= since + lease.lease_expiry_wait() { LeaseJudgement::Over } else { LeaseJudgement::Wait }
     }
 
     /// Records that only a minority of nodes reported a version, and returns whether its lease has expired.
-    pub fn glimpsed(
+    pub fn seen_on_minority(
         &mut self,
         key: &Arc<str>,
         version: Version,
         now: Mono,
         lease: &PaxosSettings,
     ) -> LeaseJudgement {
-        let sight = self.sight(key, version, lease);
-        if sight.since.is_some() {
+        let entry = self.entry(key, version, lease);
+        if entry.since.is_some() {
             return self.settled(key, version, now, lease);
         }
-        sight.glimpses += 1;
-        if sight.glimpses > 1 { LeaseJudgement::Unsettled } else { LeaseJudgement::Wait }
+        entry.minority_reads += 1;
+        if entry.minority_reads > 1 { LeaseJudgement::Unsettled } else { LeaseJudgement::Wait }
     }
 
-    fn sight(&mut self, key: &Arc<str>, version: Version, settings: &PaxosSettings) -> &mut ObservedVersion {
-        let sights = self.of.entry(key.clone()).or_default();
-        let same = |sight: &ObservedVersion| {
+    fn entry(&mut self, key: &Arc<str>, version: Version, settings: &PaxosSettings) -> &mut ObservedVersion {
+        let observed = self.of.entry(key.clone()).or_default();
+        let same = |entry: &ObservedVersion| {
             let holder: fn(Version) -> Option<StoreValue> = |version| version.content;
-            sight.version == version
-                || settings.has(PaxosDefect::RenewalNotNoticed) && holder(sight.version) == holder(version)
+            entry.version == version
+                || settings.has(PaxosDefect::RenewalNotNoticed) && holder(entry.version) == holder(version)
         };
-        let index = match sights.iter().position(same) {
+        let index = match observed.iter().position(same) {
             Some(index) => index,
             None => {
-                if sights.len() == REMEMBERED {
-                    sights.remove(0);
+                if observed.len() == REMEMBERED {
+                    observed.remove(0);
                 }
-                sights.push(ObservedVersion { version, since: None, glimpses: 0 });
-                sights.len() - 1
+                observed.push(ObservedVersion { version, since: None, minority_reads: 0 });
+                observed.len() - 1
             }
         };
-        &mut sights[index]
+        &mut observed[index]
     }
 }
 
@@ -116,8 +116,8 @@ mod tests {
 
     #[test]
     fn a_lease_is_over_when_its_version_was_in_sight_for_all_of_it() {
-        let (mut sights, key) = (ObservedVersions::default(), Arc::from("orders"));
-        let mut see = |number, millis| sights.settled(&key, version(number), at(millis), &settings());
+        let (mut observed, key) = (ObservedVersions::default(), Arc::from("orders"));
+        let mut see = |number, millis| observed.settled(&key, version(number), at(millis), &settings());
         assert_eq!(see(1, 10_000), LeaseJudgement::Wait);
         assert_eq!(see(1, 12_003), LeaseJudgement::Wait, "the allowance counts twice");
         assert_eq!(see(1, 12_004), LeaseJudgement::Over);
@@ -126,20 +126,20 @@ mod tests {
 
     #[test]
     fn a_version_on_too_few_nodes_counts_for_nothing() {
-        let (mut sights, key) = (ObservedVersions::default(), Arc::from("orders"));
+        let (mut observed, key) = (ObservedVersions::default(), Arc::from("orders"));
         let lease = settings();
-        assert_eq!(sights.glimpsed(&key, version(1), at(0), &lease), LeaseJudgement::Wait);
-        assert_eq!(sights.glimpsed(&key, version(1), at(5_000), &lease), LeaseJudgement::Unsettled);
-        assert_eq!(sights.settled(&key, version(1), at(5_001), &lease), LeaseJudgement::Wait);
-        assert_eq!(sights.glimpsed(&key, version(1), at(8_000), &lease), LeaseJudgement::Over);
+        assert_eq!(observed.seen_on_minority(&key, version(1), at(0), &lease), LeaseJudgement::Wait);
+        assert_eq!(observed.seen_on_minority(&key, version(1), at(5_000), &lease), LeaseJudgement::Unsettled);
+        assert_eq!(observed.settled(&key, version(1), at(5_001), &lease), LeaseJudgement::Wait);
+        assert_eq!(observed.seen_on_minority(&key, version(1), at(8_000), &lease), LeaseJudgement::Over);
     }
 
     /// With the defect `renewal-not-noticed`, a contender considers a renewed lease expired.
     #[test]
     fn a_contender_that_looks_at_the_holder_does_not_notice_renewals() {
-        let (mut sights, key) = (ObservedVersions::default(), Arc::from("orders"));
+        let (mut observed, key) = (ObservedVersions::default(), Arc::from("orders"));
         let lease = settings().with(PaxosDefect::switches(&["renewal-not-noticed".to_owned()]));
-        assert_eq!(sights.settled(&key, version(1), at(0), &lease), LeaseJudgement::Wait);
-        assert_eq!(sights.settled(&key, version(2), at(3_000), &lease), LeaseJudgement::Over);
+        assert_eq!(observed.settled(&key, version(1), at(0), &lease), LeaseJudgement::Wait);
+        assert_eq!(observed.settled(&key, version(2), at(3_000), &lease), LeaseJudgement::Over);
     }
 }

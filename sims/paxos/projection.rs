@@ -1,8 +1,9 @@
 //! Derives tenures from the versions that nodes accepted.
 
 use super::PaxosSettings;
+use crate::stores::granted;
 use fencepost_model::{
-    Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, Slot, Span, StoreEvent, StoreValue,
+    Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, Span, StoreEvent, StoreValue,
 };
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::VecDeque;
@@ -168,15 +169,7 @@ impl Watched {
         match stays {
             true if adds => changes.push(TenureChange::Extended { node, created_by: maker, promised }),
             true => {}
-            false => changes.push(TenureChange::Granted {
-                node,
-                created_by: maker,
-                lock: self.lock,
-                slot: Slot(0),
-                mode: Mode::Exclusive,
-                promised,
-                token: None,
-            }),
+            false => changes.push(granted(node, maker, self.lock, Mode::Exclusive, promised, None)),
         }
     }
 

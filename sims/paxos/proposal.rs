@@ -2,6 +2,7 @@
 
 use super::PaxosLock;
 use super::round::{Failure, RetryMode, Seen};
+use crate::polling::UndoOnDrop;
 use crate::stores::Purpose;
 use crate::stores::register::{Ballot, RegisterRequest, Registers, Version};
 use fencepost_lock::Env;
@@ -58,10 +59,10 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         self.largest_number.set(self.largest_number.get().max(ballot.number));
     }
 
-    /// Draws a unique register value, and records it in `claim`.
-    pub(super) fn fresh_content(&self, claim: &ProposalHistory) -> StoreValue {
+    /// Draws a unique register value, and records it in `proposals`.
+    pub(super) fn fresh_content(&self, proposals: &ProposalHistory) -> StoreValue {
         let content = StoreValue::Opaque(self.env.random());
-        claim.contents.borrow_mut().push(content);
+        proposals.contents.borrow_mut().push(content);
         content
     }
 
@@ -93,27 +94,43 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         self.send_accept(purpose, request, persistence).await
     }
 
+    /// Returns a guard that withdraws the proposals in the background until that succeeds. The higher ballot
+    /// makes nodes reject any of them that are still in flight.
+    pub(super) fn give_up_on_drop(&self, proposals: &Rc<ProposalHistory>) -> UndoOnDrop {
+        let (lock, proposals) = (self.clone(), proposals.clone());
+        UndoOnDrop::spawning(&self.env, async move {
+            for failures in 1.. {
+                let outdated = Rc::new(Cell::new(false));
+                if lock.give_up(&proposals, &outdated).await.is_ok() {
+                    return;
+                }
+                outdated.set(true);
+                lock.env.sleep(lock.pause(failures)).await;
+            }
+        })
+    }
+
     /// Withdraws an acquire's proposals by writing an empty version. If the newest version is another
     /// client's, proposes that one again instead, so that no node keeps ours. Retries in the background until
     /// each node has answered or `outdated` is set.
     pub(super) async fn give_up(
         &self,
-        claim: &ProposalHistory,
+        proposals: &ProposalHistory,
         outdated: &Rc<Cell<bool>>,
     ) -> Result<GiveUpResult, Failure> {
         let majority = self.settings.majority();
         let agree = |seen: &Seen| seen.count(|content| content == seen.version().content) >= majority;
-        let none_mine = |seen: &Seen| seen.count(|content| claim.is_mine(content)) == 0;
+        let none_mine = |seen: &Seen| seen.count(|content| proposals.is_mine(content)) == 0;
         let clear = |seen: &Seen| none_mine(seen) || agree(seen);
-        let Promised { ballot, seen } = self.prepare(Purpose::Release, &claim.key, clear).await?;
+        let Promised { ballot, seen } = self.prepare(Purpose::Release, &proposals.key, clear).await?;
         let newest = seen.version();
-        let is_mine = claim.is_mine(newest.content);
+        let is_mine = proposals.is_mine(newest.content);
         let version = match newest.content {
             Some(_) if !is_mine => newest,
-            _ => claim.next_version(newest, None),
+            _ => proposals.next_version(newest, None),
         };
         let persistence = RetryMode::UntilAnswered(outdated.clone());
-        self.propose(Purpose::Release, &claim.key, ballot, version, persistence).await?;
+        self.propose(Purpose::Release, &proposals.key, ballot, version, persistence).await?;
         let was_held = is_mine && agree(&seen);
         Ok(if was_held { GiveUpResult::Released } else { GiveUpResult::NotHeld })
     }

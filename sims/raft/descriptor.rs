@@ -17,7 +17,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     settings: RaftSettings::SPECS,
     defects: RaftDefect::SPECS,
     roles: &[("store", "one of the servers"), ("leader", "the leader at the time of the fault")],
-    machines,
+    machines: |settings| MachineSpec::numbered("raft", "store", RaftSettings::of(settings).members),
     quorum: |_| 1,
     // `Expired` is omitted on purpose: a grant lasts for its promised time, even if the leader expires it
     // earlier. A lease counted in log entries has no end that the owner could foresee.
@@ -42,11 +42,6 @@ fn features(settings: &Settings) -> Features {
         datagrams: true,
         ..Features::default()
     }
-}
-
-fn machines(settings: &Settings) -> Vec<MachineSpec> {
-    let members = 1..=RaftSettings::of(settings).members;
-    members.map(|number| MachineSpec { name: format!("raft-{number}"), role: "store" }).collect()
 }
 
 fn bounds(settings: &Settings) -> Option<Bounds> {

@@ -1,15 +1,15 @@
 //! The client's side of the lock on a replicated log.
 
-use super::clean_up::CleanUp;
 use super::commands::{HolderQuery, LockView, RaftCommand, RaftOutcome, TurnWatch};
 use super::settings::{RaftSettings, Waiting};
 use super::table::LockTable;
+use crate::polling::{UndoOnDrop, pause_before_retry};
 use crate::stores::Purpose;
 use crate::stores::log::{CommandOutcome, LogClient, Members, PendingCommand};
 use fencepost_lock::{
     AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, ReentryResult, Released, Reply, Status,
 };
-use fencepost_model::{Mono, Refusal, Slot, Span, Token};
+use fencepost_model::{Mono, Refusal, Token};
 use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -19,16 +19,11 @@ use std::sync::Arc;
 /// Every operation is a log entry, so all members agree on who holds the lock and who is next. The owner
 /// times its lease from before it sent the command, and leaders only from the resulting entry. So the owner's
 /// deadline comes first.
+#[derive(Clone)]
 pub struct RaftLock<E, P> {
     pub(super) env: E,
     pub(super) log: LogClient<E, P, LockTable>,
     pub(super) settings: Rc<RaftSettings>,
-}
-
-impl<E: Clone, P: Clone> Clone for RaftLock<E, P> {
-    fn clone(&self) -> Self {
-        RaftLock { env: self.env.clone(), log: self.log.clone(), settings: self.settings.clone() }
-    }
 }
 
 /// Placeholder for an unknown hold count. It is mid-range, so that it can still be incremented and
@@ -64,9 +59,27 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
         }
     }
 
+    /// Returns a guard that releases the lock or leaves its queue in the background. The release also cancels the
+    /// acquire, in case a delayed request arrives later.
+    fn release_on_drop(&self, name: &Arc<str>, tenure: &Rc<PendingCommand>) -> UndoOnDrop {
+        let (RaftLock { env, log, settings }, tenure) = (self.clone(), tenure.clone());
+        let release = RaftCommand::Release { lock: name.clone(), tenure: tenure.name(), holds: u32::MAX };
+        UndoOnDrop::spawning(&self.env, async move {
+            loop {
+                let (until, void) = (env.mono() + settings.call_timeout, Some(tenure.name()));
+                if let Reply::Done(calls) = log.begin_command(Purpose::Release, until).await
+                    && let Reply::Done(_) =
+                        log.call(Purpose::Release, &calls, void, release.clone(), until).await
+                {
+                    return;
+                }
+            }
+        })
+    }
+
     fn granted(&self, proof: RaftProof, token: u64, until: Option<Mono>) -> Acquired<RaftProof> {
         let lease = Lease::until(until);
-        Acquired::Granted(Grant { proof, lease, token: Some(Token(token)), slot: Slot(0) })
+        Acquired::Granted(Grant::new(proof, lease, Some(Token(token))))
     }
 
     fn is_past(&self, deadline: Option<Mono>) -> bool {
@@ -79,7 +92,7 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
             Reply::Done(calls) => Rc::new(calls),
             Reply::Refused | Reply::Unknown => return Ok(Acquired::Refused(Refusal::Unreachable)),
         };
-        let clean_up = CleanUp::of(self, &ask.name, &tenure);
+        let clean_up = self.release_on_drop(&ask.name, &tenure);
         let sent_at = self.env.mono();
         let command =
             RaftCommand::Acquire { lock: ask.name.clone(), wait: self.settings.waiting == Waiting::Queue };
@@ -118,7 +131,7 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
         &self,
         ask: &AcquireRequest,
         proof: RaftProof,
-        clean_up: CleanUp<E, P>,
+        clean_up: UndoOnDrop,
     ) -> Result<Acquired<RaftProof>, Refusal> {
         let (sent_at, token) = loop {
             let watch = TurnWatch { lock: ask.name.clone(), tenure: proof.tenure.name() };
@@ -161,11 +174,6 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
             }
         }
     }
-
-    /// Draws a random pause between two polls, so that contenders do not retry in lockstep.
-    fn pause(&self) -> Span {
-        self.env.random_span(self.settings.retry_min, self.settings.retry_max)
-    }
 }
 
 impl<E: Env, P: Members<LockTable>> Lock for RaftLock<E, P> {
@@ -177,11 +185,10 @@ impl<E: Env, P: Members<LockTable>> Lock for RaftLock<E, P> {
                 Ok(acquired) => return acquired,
                 Err(refusal) => refusal,
             };
-            let next = self.env.mono() + self.pause();
-            if next >= ask.wait_until {
+            let pause = (self.settings.retry_min, self.settings.retry_max);
+            if !pause_before_retry(&self.env, pause, ask.wait_until).await {
                 return Acquired::Refused(refusal);
             }
-            self.env.sleep_until(next).await;
         }
     }
 
@@ -209,7 +216,7 @@ impl<E: Env, P: Members<LockTable>> Lock for RaftLock<E, P> {
     }
 
     async fn release(&self, proof: &RaftProof) -> Released {
-        let clean_up = CleanUp::of(self, &proof.lock, &proof.tenure);
+        let clean_up = self.release_on_drop(&proof.lock, &proof.tenure);
         let holds = proof.holds.get();
         let command = RaftCommand::Release { lock: proof.lock.clone(), tenure: proof.tenure.name(), holds };
         let until = self.env.mono() + self.settings.call_timeout;

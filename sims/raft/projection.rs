@@ -1,10 +1,10 @@
 //! Derives tenures from the changes that the servers make to their lock tables.
 
 use super::table::{place_row, token_row};
-use crate::stores::classify_end;
 use crate::stores::log::{FirstReports, ReportedRow};
+use crate::stores::{granted, removed};
 use fencepost_model::{
-    Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, Slot, Span, StoreEvent, StoreValue, Token,
+    Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, StoreEvent, StoreValue, Token,
 };
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
@@ -67,7 +67,7 @@ impl Watched {
         match (change, by) {
             (RowChange::Created { lives, .. }, Some(by)) => {
                 self.present.push(by);
-                changes.push(self.granted(node, by, lives));
+                changes.push(granted(node, by, self.lock, Mode::Exclusive, lives, self.token));
             }
             (RowChange::Changed { lives, .. }, Some(by)) if self.present.contains(&by) => {
                 changes.push(TenureChange::Extended { node, created_by: by, promised: lives });
@@ -77,8 +77,7 @@ impl Watched {
                 let theirs = |it: &OpTag| !released || Some(*it) == by;
                 let place = self.present.iter().position(theirs).or(self.present.len().checked_sub(1));
                 let Some(created_by) = place.map(|place| self.present.remove(place)) else { return };
-                let reason = classify_end(reason, by, created_by);
-                changes.push(TenureChange::Gone { node, created_by, reason });
+                changes.push(removed(node, created_by, reason, by));
             }
             _ => {}
         }
@@ -90,18 +89,6 @@ impl Watched {
             RowChange::Created { .. } => Some(TenureChange::Waits { node, created_by, lock }),
             RowChange::Removed { .. } => Some(TenureChange::WaitsNoMore { node, created_by, lock }),
             _ => None,
-        }
-    }
-
-    fn granted(&self, node: NodeId, created_by: OpTag, lives: Option<Span>) -> TenureChange {
-        TenureChange::Granted {
-            node,
-            created_by,
-            lock: self.lock,
-            slot: Slot(0),
-            mode: Mode::Exclusive,
-            promised: lives,
-            token: self.token,
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::commands::{Deadline, HolderQuery, LockView, RaftCommand, RaftOutcome, TurnWatch};
 use super::{RaftDefect, RaftSettings};
-use crate::stores::log::{AppliedEntry, Name, RowChanges, StateMachine};
+use crate::stores::log::{AppliedEntry, Name, RowChanges, StateMachine, from_snapshot, to_bytes};
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
 use serde::{Deserialize, Serialize};
 use std::cell::OnceCell;
@@ -283,14 +283,11 @@ impl StateMachine for LockTable {
     }
 
     fn snapshot(&self) -> Vec<u8> {
-        postcard::to_allocvec(&self.locks).expect("a table has no unknown length")
+        to_bytes(&self.locks)
     }
 
     fn restore(&mut self, snapshot: &[u8]) {
         self.waiters.take();
-        self.locks = match snapshot {
-            [] => Locks::new(),
-            bytes => postcard::from_bytes(bytes).expect("a snapshot is read as it was written"),
-        };
+        self.locks = from_snapshot(snapshot);
     }
 }

@@ -1,23 +1,19 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::{FailedRenewal, RedisSettings};
-use crate::late_writes::cap_write_delay;
+use crate::owner_claims::{StopsInTime, Tokens, always, at_most, claim, drift_within, never, of_owners_with};
 use crate::stores::kv::{Eviction, Persistence};
-use fencepost_model::{
-    Alternative, Assumption, Bound, Claim, ClaimContext, Gate, Quantity, Span, property_name,
-};
+use fencepost_model::property_name::*;
+use fencepost_model::{Alternative, Assumption, Claim, ClaimContext, Span};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = RedisSettings::of(context.settings);
     let store = StoreAssumptions { forgets_nothing: durable(&settings), expires_on_time: vec![], settings };
-    let mut claims = store.claims(context.gate);
+    let mut claims = store.claims(context);
     if store.settings.expiry {
-        claims.push(Claim {
-            property: property_name::PROGRESS,
-            alternatives: vec![comes_free(&store.settings)],
-        });
+        claims.push(claim(PROGRESS, comes_free(&store.settings)));
     }
-    cap_write_delay(claims, context.workload)
+    claims
 }
 
 /// The settings of a lock, and the assumptions about its store.
@@ -31,23 +27,21 @@ pub(crate) struct StoreAssumptions {
 
 impl StoreAssumptions {
     /// Returns all claims except progress.
-    pub fn claims(&self, gate: Gate) -> Vec<Claim> {
-        let claim = |property, alternatives| Claim { property, alternatives };
-        let mut claims = vec![
-            claim(property_name::EXCLUSIVE_GRANT, vec![self.promise_kept()]),
-            claim(property_name::EXCLUSIVE_BELIEF, self.belief_kept()),
-            claim(property_name::EXCLUSIVE_EFFECT, self.effect_kept(gate)),
-            claim(property_name::NO_LOST_UPDATE, self.updates_kept(gate)),
-            claim(property_name::OWNERSHIP, vec![vec![]]),
-            claim(property_name::TRUTHFUL, vec![vec![]]),
-            claim(property_name::WELL_BEHAVED, vec![vec![]]),
-        ];
+    pub fn claims(&self, context: &ClaimContext<'_>) -> Vec<Claim> {
+        let tokens =
+            if self.settings.fencing { Tokens::Assuming(&self.forgets_nothing) } else { Tokens::None };
+        let with_store =
+            |(way, delay)| StopsInTime { assumptions: [self.promise_kept(), way].concat(), delay };
+        let ways: Vec<_> = ways_to_stop_in_time(&self.settings).into_iter().map(with_store).collect();
+        let mut claims = vec![claim(EXCLUSIVE_GRANT, self.promise_kept())];
+        claims.extend(of_owners_with(tokens, &ways, context));
+        claims.extend([OWNERSHIP, TRUTHFUL, WELL_BEHAVED].map(always));
         if self.settings.reentrant {
             // Re-entrancy assumes no data loss: a server that loses the hold count frees the lock too early.
-            claims.push(claim(property_name::REENTRANT, vec![self.forgets_nothing.clone()]));
+            claims.push(claim(REENTRANT, self.forgets_nothing.clone()));
         }
         if self.settings.fencing {
-            claims.push(claim(property_name::FENCING, vec![self.forgets_nothing.clone()]));
+            claims.push(claim(FENCING, self.forgets_nothing.clone()));
         }
         claims
     }
@@ -63,61 +57,6 @@ impl StoreAssumptions {
         }
         bounds
     }
-
-    fn belief_kept(&self) -> Vec<Alternative> {
-        if !self.settings.expiry {
-            return vec![self.promise_kept()];
-        }
-        let ways = ways_to_stop_in_time(&self.settings).into_iter();
-        ways.map(|(way, _)| [self.promise_kept(), way].concat()).collect()
-    }
-
-    /// Assumptions under which an owner's last writes arrive before its lease expires.
-    fn writes_in_time(&self) -> Vec<Alternative> {
-        let delayed = |delay| vec![at_most(Assumption::BoundedDelay, delay)];
-        if !self.settings.expiry {
-            return vec![[self.promise_kept(), delayed(self.settings.reserve)].concat()];
-        }
-        let ways = ways_to_stop_in_time(&self.settings).into_iter();
-        ways.map(|(way, delay)| [self.promise_kept(), way, delayed(delay)].concat()).collect()
-    }
-
-    fn effect_kept(&self, gate: Gate) -> Vec<Alternative> {
-        let mut alternatives = self.writes_in_time();
-        // `TokenStrict` is not enough: it ignores reads, so a stale write may follow a newer owner's read.
-        if self.settings.fencing && gate.needs_tokens() && gate != Gate::TokenStrict {
-            alternatives.insert(0, self.forgets_nothing.clone());
-        }
-        alternatives
-    }
-
-    /// Assumptions under which no update is lost. A duplicated write counts as two updates, unless the gate
-    /// detects it.
-    fn updates_kept(&self, gate: Gate) -> Vec<Alternative> {
-        let once = never(Assumption::NoLossOrDuplicate);
-        let mut alternatives = self.writes_in_time();
-        match gate {
-            Gate::IfVersion | Gate::OncePerKey => return vec![vec![]],
-            Gate::TokenSeq => {}
-            _ => alternatives.iter_mut().for_each(|bounds| bounds.push(once)),
-        }
-        match gate {
-            Gate::Token | Gate::TokenWritesOnly | Gate::TokenTwoStep if self.settings.fencing => {
-                alternatives.insert(0, [self.forgets_nothing.clone(), vec![once]].concat());
-            }
-            Gate::TokenSeq if self.settings.fencing => alternatives.insert(0, self.forgets_nothing.clone()),
-            _ => {}
-        }
-        alternatives
-    }
-}
-
-pub(crate) const fn never(assumption: Assumption) -> Bound {
-    Bound { assumption, limit: Quantity::Times(0) }
-}
-
-pub(crate) const fn at_most(assumption: Assumption, span: Span) -> Bound {
-    Bound { assumption, limit: Quantity::Span(span) }
 }
 
 /// Assumptions under which a single server forgets nothing. If it forgets a key, it grants the lock
@@ -141,8 +80,10 @@ fn comes_free(settings: &RedisSettings) -> Alternative {
 /// The sets of assumptions under which an owner stops before its lease expires. Each comes with the longest
 /// safe delay for the owner's last message.
 fn ways_to_stop_in_time(settings: &RedisSettings) -> Vec<(Alternative, Span)> {
-    let rates =
-        Bound { assumption: Assumption::BoundedDrift, limit: Quantity::Ppm(settings.drift_allowance) };
+    if !settings.expiry {
+        return vec![(vec![], settings.reserve)];
+    }
+    let rates = drift_within(settings.drift_allowance);
     let stops = |limit| {
         let suspensions = at_most(Assumption::MonotonicCountsSuspension, limit);
         [at_most(Assumption::BoundedPause, limit), suspensions, rates]

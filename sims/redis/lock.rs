@@ -9,7 +9,7 @@ use crate::stores::kv::{Answer, CleanUp, Command, Entry, KeyValue, Pace, PubSub}
 use fencepost_lock::{
     AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, ReentryResult, Released, Reply, Status,
 };
-use fencepost_model::{Mono, Refusal, Slot, Span, StoreValue};
+use fencepost_model::{Mono, Refusal, Span, StoreValue};
 use std::cell::Cell;
 use std::future::Future;
 use std::rc::Rc;
@@ -141,7 +141,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
         let entry = Entry { key: key.clone(), value: self.fresh_value() };
         let sent_at = self.env.mono();
         let mut clean_up = Unsettled { lock: self, entry: &entry, sent_at };
-        let (reply, stray) = if self.settings.has(RedisDefect::SetnxThenExpire) {
+        let (reply, last_unanswered) = if self.settings.has(RedisDefect::SetnxThenExpire) {
             (Box::pin(self.set_then_expire(&entry)).await, None)
         } else if self.settings.has(RedisDefect::WallClockExpiry) {
             (Box::pin(self.set_by_wall_clock(&entry)).await, None)
@@ -156,7 +156,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
             (outcome.reply, outcome.last_unanswered)
         };
         match reply {
-            Reply::Done(Answer::Nil | Answer::TimeToLive(_)) if stray.is_some() => {
+            Reply::Done(Answer::Nil | Answer::TimeToLive(_)) if last_unanswered.is_some() => {
                 Err(Refusal::TimedOut.into())
             }
             Reply::Done(Answer::Nil) => {
@@ -179,7 +179,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
                     return Err(Refusal::TimedOut.into());
                 }
                 clean_up.settled();
-                Ok(Acquired::Granted(self.grant(entry, &answer, until, stray)))
+                Ok(Acquired::Granted(self.grant(entry, &answer, until, last_unanswered)))
             }
             Reply::Refused => {
                 clean_up.settled();
@@ -195,13 +195,19 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
         }
     }
 
-    fn grant(&self, entry: Entry, answer: &Answer, until: Mono, stray: Option<Mono>) -> Grant<RedisProof<E>> {
+    fn grant(
+        &self,
+        entry: Entry,
+        answer: &Answer,
+        until: Mono,
+        last_unanswered: Option<Mono>,
+    ) -> Grant<RedisProof<E>> {
         let held = Rc::new(TenureState { entry, until: Cell::new(until), holds: Cell::new(1) });
         let lease = Lease::until(self.deadline(until));
         let renews = self.settings.expiry && self.settings.renew.is_some();
         let watchdog = renews.then(|| Watchdog::start(self, &held, &lease));
         let token = commands::token(answer, &self.settings);
-        Grant { proof: RedisProof { held, last_unanswered: stray, watchdog }, lease, token, slot: Slot(0) }
+        Grant::new(RedisProof { held, last_unanswered, watchdog }, lease, token)
     }
 
     /// Extends the lease to a full `ttl` from now.
@@ -254,7 +260,7 @@ impl<E: Env, P: PubSub> Lock for RedisLock<E, P> {
         let entry = &proof.held.entry;
         let sent_at = proof.last_unanswered.unwrap_or(self.env.mono());
         let clean_up = Unsettled { lock: self, entry, sent_at };
-        let (reply, stray) = if self.settings.has(RedisDefect::GetThenDelRelease) {
+        let (reply, last_unanswered) = if self.settings.has(RedisDefect::GetThenDelRelease) {
             (Box::pin(self.get_then_delete(entry)).await, None)
         } else {
             let (holds, retries) = (proof.held.holds.get(), self.settings.command_retries);
@@ -270,7 +276,7 @@ impl<E: Env, P: PubSub> Lock for RedisLock<E, P> {
                 match commands::was_released(&answer, &self.settings) {
                     true => Released::Released,
                     // The key is gone, but it is unknown whether our earlier, unanswered request deleted it.
-                    false if stray.is_some() => Released::Unknown,
+                    false if last_unanswered.is_some() => Released::Unknown,
                     false => Released::NotHeld,
                 }
             }

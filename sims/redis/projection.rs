@@ -1,9 +1,9 @@
 //! Derives tenures (who held which lock, and when) from changes to Redis keys.
 
 use super::Keys;
-use crate::stores::classify_end;
+use crate::stores::{granted, removed};
 use fencepost_model::{
-    Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, Slot, Span, StoreEvent, StoreValue, Token,
+    Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, Span, StoreEvent, StoreValue, Token,
 };
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::VecDeque;
@@ -170,11 +170,7 @@ impl Watched {
             },
             RowChange::Removed { reason } => {
                 if let Some((created_by, _)) = self.present.take() {
-                    changes.push(TenureChange::Gone {
-                        node,
-                        created_by,
-                        reason: classify_end(reason, by, created_by),
-                    });
+                    changes.push(removed(node, created_by, reason, by));
                 }
             }
             RowChange::Attempted => {}
@@ -190,15 +186,8 @@ impl Watched {
     ) -> TenureChange {
         self.present = Some((created_by, value));
         remember(&mut self.makers, (value, created_by));
-        TenureChange::Granted {
-            node,
-            created_by,
-            lock: self.lock,
-            slot: Slot(0),
-            mode: Mode::Exclusive,
-            promised: lives.or(self.agreed),
-            token: self.counted.and_then(|(by, token)| (by == created_by).then_some(token)),
-        }
+        let token = self.counted.and_then(|(by, token)| (by == created_by).then_some(token));
+        granted(node, created_by, self.lock, Mode::Exclusive, lives.or(self.agreed), token)
     }
 
     fn maker_of(&self, value: StoreValue) -> Option<OpTag> {

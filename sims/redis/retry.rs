@@ -29,7 +29,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
         command: impl Fn(bool) -> Command,
         mut again: impl FnMut(),
     ) -> RetryOutcome {
-        let mut stray = None;
+        let mut last_unanswered = None;
         let mut sent_at = self.env.mono();
         for copy in 0..retries.saturating_add(1) {
             if copy > 0 {
@@ -40,15 +40,15 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
                 again();
                 sent_at = self.env.mono();
             }
-            match self.send(purpose, command(stray.is_some())).await {
-                reply @ Reply::Done(_) => return RetryOutcome { reply, sent_at, last_unanswered: stray },
-                Reply::Unknown => stray = Some(sent_at),
+            match self.send(purpose, command(last_unanswered.is_some())).await {
+                reply @ Reply::Done(_) => return RetryOutcome { reply, sent_at, last_unanswered },
+                Reply::Unknown => last_unanswered = Some(sent_at),
                 // This try was not sent. The outcome of earlier ones remains unknown.
                 Reply::Refused if !self.settings.refused_again => break,
                 Reply::Refused => {}
             }
         }
-        let reply = if stray.is_some() { Reply::Unknown } else { Reply::Refused };
-        RetryOutcome { reply, sent_at, last_unanswered: stray }
+        let reply = if last_unanswered.is_some() { Reply::Unknown } else { Reply::Refused };
+        RetryOutcome { reply, sent_at, last_unanswered }
     }
 }

@@ -3,7 +3,7 @@
 use super::{FailedRenewal, RedisSettings};
 use crate::lease::{LeaseTiming, Renewals};
 use crate::stores::kv::Persistence;
-use fencepost_model::{Hazard, Span, Tolerance, ToleranceContext, ToleratedAmount};
+use fencepost_model::{Hazard, Tolerance, ToleranceContext, ToleratedAmount};
 
 pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let settings = RedisSettings::of(around.context.settings);
@@ -53,5 +53,5 @@ fn restart(persistence: Persistence, lease: &LeaseTiming) -> Tolerance {
         Persistence::AofAlways => return lease.downtime(),
     };
     let (hazard, limit) = (Hazard::Failover, ToleratedAmount::Nothing);
-    Tolerance { hazard, limit, arithmetic: why.to_owned(), uncounted: Span::ZERO }
+    Tolerance::exact(hazard, limit, why)
 }

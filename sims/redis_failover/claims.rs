@@ -2,25 +2,23 @@
 //! loses nothing. `WAIT` adds no claim, because a replica without the key may still be promoted.
 
 use super::settings::FailoverSettings;
-use crate::late_writes::cap_write_delay;
-use crate::redis::claims::{StoreAssumptions, durable, never};
-use fencepost_model::{Assumption, Bound, Claim, ClaimContext, Quantity, Span, property_name};
+use crate::owner_claims::{at_most, drift_within, never};
+use crate::redis::claims::{StoreAssumptions, durable};
+use fencepost_model::property_name::*;
+use fencepost_model::{Assumption, Claim, ClaimContext, Span};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = FailoverSettings::of(context.settings).redis;
     let remembers = [vec![never(Assumption::SynchronousReplication)], durable(&settings)].concat();
     // Assume that the servers' clocks agree, because after a failover the promoted replica's clock expires
     // the key.
-    let one_clock = vec![
-        Bound { assumption: Assumption::BoundedSkew, limit: Quantity::Span(Span::ZERO) },
-        Bound { assumption: Assumption::BoundedDrift, limit: Quantity::Ppm(0) },
-    ];
+    let one_clock = vec![at_most(Assumption::BoundedSkew, Span::ZERO), drift_within(0)];
     let store = StoreAssumptions { settings, forgets_nothing: remembers, expires_on_time: one_clock };
-    let mut claims = store.claims(context.gate);
-    for claim in claims.iter_mut().filter(|claim| claim.property == property_name::TRUTHFUL) {
+    let mut claims = store.claims(context);
+    for claim in claims.iter_mut().filter(|claim| claim.property == TRUTHFUL) {
         // Replies are truthful only if a failover loses nothing, because a deposed primary may still answer
         // from stale data.
         claim.alternatives = vec![store.forgets_nothing.clone()];
     }
-    cap_write_delay(claims, context.workload)
+    claims
 }

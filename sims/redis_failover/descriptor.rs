@@ -4,7 +4,7 @@ use super::claims::claims;
 use super::settings::{FailoverSettings, Promotion};
 use super::tolerance::tolerances;
 use crate::redis;
-use fencepost_model::{Descriptor, EndReason, Features, MachineSpec, Settings};
+use fencepost_model::{Descriptor, EndReason, MachineSpec, Settings};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "redis-failover",
@@ -17,7 +17,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
         settings if settings.replicas.fence_epoch => &[],
         settings => redis::libraries(&settings.redis),
     },
-    features,
+    features: redis::DESCRIPTOR.features,
     settings: FailoverSettings::SPECS,
     defects: &[],
     roles: &[
@@ -38,19 +38,13 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     tolerances,
 };
 
-fn features(settings: &Settings) -> Features {
-    (redis::DESCRIPTOR.features)(settings)
-}
-
 fn machines(settings: &Settings) -> Vec<MachineSpec> {
     let settings = FailoverSettings::of(settings);
     let machine = |name: String, role| MachineSpec { name, role };
     let servers = (1..=settings.replicas.servers())
         .map(|number| machine(format!("redis-{number}"), if number == 1 { "store" } else { "replica" }));
     let guides = match settings.replicas.promotion() {
-        Promotion::Sentinel(_) => {
-            (1..=3).map(|number| machine(format!("sentinel-{number}"), "sentinel")).collect()
-        }
+        Promotion::Sentinel(_) => MachineSpec::numbered("sentinel", "sentinel", 3),
         Promotion::Managed(_) => vec![machine("manager".to_owned(), "manager")],
     };
     servers.chain(guides).collect()

@@ -7,10 +7,10 @@
 
 use super::{FailoverSettings, processes_of};
 use crate::redis::Keys;
-use crate::stores::classify_end;
+use crate::stores::{granted, removed};
 use fencepost_model::{
-    Cast, EndReason, Instant, LockId, Mode, NodeId, OpTag, Plan, RowChange, Slot, Span, StoreEvent,
-    StoreValue, Token,
+    Cast, EndReason, Instant, LockId, Mode, NodeId, OpTag, Plan, RowChange, Span, StoreEvent, StoreValue,
+    Token,
 };
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::{BTreeMap, VecDeque};
@@ -213,12 +213,12 @@ impl Watched {
             // A restart restored the key from the log. It belongs to its original acquire, and gets no new
             // token.
             let maker = self.maker_of(value).map(|maker| maker.attempt).filter(|_| counts);
-            changes.extend(maker.map(|attempt| self.granted(node, attempt, lives, None)));
+            changes.extend(maker.map(|attempt| granted(node, attempt, self.lock, self.mode, lives, None)));
             return;
         };
         let attempt = message.0.of_attempt();
         let token = self.counted.get(&node).filter(|(by, _)| *by == attempt).map(|(_, token)| *token);
-        let granted = self.granted(node, attempt, lives, token);
+        let granted = granted(node, attempt, self.lock, self.mode, lives, token);
         self.makers.push_back(Maker { value, attempt, message, promised: false, granted });
         if self.makers.len() > REMEMBERED {
             self.makers.pop_front();
@@ -246,7 +246,7 @@ impl Watched {
         if !counts {
             changes.extend([extended(node), gone(node, created_by, EndReason::RolledBack)]);
         } else if by.is_none() && std::mem::take(&mut self.comes_back) {
-            changes.push(self.granted(node, created_by, lives, None));
+            changes.push(granted(node, created_by, self.lock, self.mode, lives, None));
         } else {
             // The primary extended the key, or the promoted server has taken it over.
             changes.push(extended(node));
@@ -282,7 +282,7 @@ impl Watched {
         }
         if awaited.is_none() {
             let by = by.map(|(tag, _)| tag.of_attempt());
-            changes.push(gone(node, created_by, classify_end(reason, by, created_by)));
+            changes.push(removed(node, created_by, reason, by));
         }
     }
 
@@ -345,17 +345,6 @@ impl Watched {
             let reason = if maker.promised { reason } else { EndReason::NeverPromised };
             changes.push(gone(node, maker.attempt, reason));
         }
-    }
-
-    fn granted(
-        &self,
-        node: NodeId,
-        created_by: OpTag,
-        promised: Option<Span>,
-        token: Option<Token>,
-    ) -> TenureChange {
-        let (lock, slot, mode) = (self.lock, Slot(0), self.mode);
-        TenureChange::Granted { node, created_by, lock, slot, mode, promised, token }
     }
 
     fn maker_of(&self, value: StoreValue) -> Option<&Maker> {

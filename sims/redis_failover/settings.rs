@@ -63,29 +63,12 @@ pub enum Promotion {
     Managed(FailoverTimes),
 }
 
-const OWN: &[SettingSpec] = ReplicaSettings::SPECS;
-
-const ALL: [SettingSpec; RedisSettings::SPECS.len() + OWN.len()] = {
-    let mut all = [OWN[0]; RedisSettings::SPECS.len() + OWN.len()];
-    let mut index = 0;
-    while index < all.len() {
-        all[index] = if index < RedisSettings::SPECS.len() {
-            RedisSettings::SPECS[index]
-        } else {
-            OWN[index - RedisSettings::SPECS.len()]
-        };
-        index += 1;
-    }
-    all
-};
-
 impl FailoverSettings {
     /// The settings for scenario files: those of the single-Redis lock, followed by those for replication and
     /// failover.
-    pub const SPECS: &'static [SettingSpec] = &ALL;
+    pub const SPECS: &'static [SettingSpec] = joined_specs!(RedisSettings, ReplicaSettings);
 
     pub fn of(settings: &Settings) -> FailoverSettings {
-        let settings = &*settings.with_defaults_of(FailoverSettings::SPECS);
         FailoverSettings { redis: RedisSettings::of(settings), replicas: ReplicaSettings::of(settings) }
     }
 

@@ -3,7 +3,7 @@
 use super::settings::FailoverSettings;
 use crate::lease::LeaseTiming;
 use crate::redis::tolerance::lease;
-use fencepost_model::{Hazard, Span, Tolerance, ToleranceContext, ToleratedAmount};
+use fencepost_model::{Hazard, Tolerance, ToleranceContext, ToleratedAmount};
 
 /// Returns the same tolerances as for a single Redis, except that any failover can break the lock.
 pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
@@ -18,12 +18,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let trips = if settings.replicas.required_copies().is_some() { 2 } else { 1 };
     let lease = lease(&settings.redis, around);
     let lease = LeaseTiming { acquire_round_trips: trips, renewal_round_trips: trips, ..lease };
-    let mut stands = lease.tolerances();
-    stands.push(Tolerance {
-        hazard: Hazard::Failover,
-        limit: ToleratedAmount::Nothing,
-        arithmetic: why.to_owned(),
-        uncounted: Span::ZERO,
-    });
-    stands
+    let mut tolerances = lease.tolerances();
+    tolerances.push(Tolerance::exact(Hazard::Failover, ToleratedAmount::Nothing, why));
+    tolerances
 }

@@ -1,29 +1,26 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::{NodePersistence, RedlockSettings};
-use crate::late_writes::cap_write_delay;
-use crate::redis::claims::{at_most, never};
-use fencepost_model::{Alternative, Assumption, Bound, Claim, ClaimContext, Gate, Quantity, property_name};
+use crate::owner_claims::{StopsInTime, Tokens, always, at_most, claim, drift_within, never, of_owners_with};
+use fencepost_model::property_name::*;
+use fencepost_model::{Alternative, Assumption, Bound, Claim, ClaimContext};
 
 /// Returns Redlock's claims. It issues no fencing tokens, so a gate that checks them does not help.
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = RedlockSettings::of(context.settings);
-    let claim = |property, alternative| Claim { property, alternatives: vec![alternative] };
-    let mut claims = vec![
-        claim(property_name::EXCLUSIVE_GRANT, promise_kept(&settings)),
-        claim(property_name::EXCLUSIVE_BELIEF, belief_kept(&settings)),
-        claim(property_name::EXCLUSIVE_EFFECT, effect_kept(&settings)),
-        claim(property_name::NO_LOST_UPDATE, updates_kept(&settings, context.gate)),
-        claim(property_name::OWNERSHIP, vec![]),
-        claim(property_name::TRUTHFUL, answers_in_time(&settings)),
-        claim(property_name::WELL_BEHAVED, vec![]),
-        claim(property_name::PROGRESS, comes_free(&settings)),
-    ];
-    if !settings.has_deadline() {
-        // The owner may learn of a loss at any time after it, so nothing is claimed that needs it to stop.
-        claims.retain(|claim| !claim.alternatives[0].contains(&never(Assumption::OwnerObeysDeadline)));
-    }
-    cap_write_delay(claims, context.workload)
+    // Without a deadline, the owner may learn of a loss at any time after it.
+    let way = settings
+        .has_deadline()
+        .then(|| StopsInTime { assumptions: belief_kept(&settings), delay: settings.reserve });
+    let mut claims = vec![claim(EXCLUSIVE_GRANT, promise_kept(&settings))];
+    claims.extend(of_owners_with(Tokens::None, way.as_slice(), context));
+    claims.extend([
+        always(OWNERSHIP),
+        claim(TRUTHFUL, answers_in_time(&settings)),
+        always(WELL_BEHAVED),
+        claim(PROGRESS, comes_free(&settings)),
+    ]);
+    claims
 }
 
 /// Assumptions under which no lock is granted twice. Two majorities have a node in common. That
@@ -40,10 +37,7 @@ fn promise_kept(settings: &RedlockSettings) -> Alternative {
 
 /// Assumptions under which a lease that the owner measures ends before the nodes' leases do.
 fn counts_right(settings: &RedlockSettings) -> [Bound; 2] {
-    [
-        at_most(Assumption::MonotonicCountsSuspension, settings.reserve),
-        Bound { assumption: Assumption::BoundedDrift, limit: Quantity::Ppm(settings.drift_allowance) },
-    ]
+    [at_most(Assumption::MonotonicCountsSuspension, settings.reserve), drift_within(settings.drift_allowance)]
 }
 
 /// Assumptions under which the lock's replies are true. If the owner underestimates how long the acquire
@@ -55,20 +49,6 @@ fn answers_in_time(settings: &RedlockSettings) -> Alternative {
 fn belief_kept(settings: &RedlockSettings) -> Alternative {
     let stops = [at_most(Assumption::BoundedPause, settings.reserve), never(Assumption::OwnerObeysDeadline)];
     [promise_kept(settings), stops.to_vec(), counts_right(settings).to_vec()].concat()
-}
-
-/// Assumptions under which an owner's last writes arrive before its lease expires.
-fn effect_kept(settings: &RedlockSettings) -> Alternative {
-    [belief_kept(settings), vec![at_most(Assumption::BoundedDelay, settings.reserve)]].concat()
-}
-
-/// Assumptions under which no update is lost. A duplicated write counts as two updates, unless the gate
-/// detects it.
-fn updates_kept(settings: &RedlockSettings, gate: Gate) -> Alternative {
-    match gate {
-        Gate::IfVersion | Gate::OncePerKey => vec![],
-        _ => [effect_kept(settings), vec![never(Assumption::NoLossOrDuplicate)]].concat(),
-    }
 }
 
 /// Assumptions under which the lock of a dead holder becomes free. A key outlives its lease if the node's

@@ -14,7 +14,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     settings: RedlockSettings::SPECS,
     defects: RedlockDefect::SPECS,
     roles: &[("node", "one of the independent Redis processes that vote")],
-    machines,
+    machines: |settings| MachineSpec::numbered("node", "node", RedlockSettings::of(settings).nodes),
     quorum: |settings| RedlockSettings::of(settings).quorum() as usize,
     // `Expired` is omitted on purpose: a grant lasts for its promised time, even if a wrong wall clock makes
     // a node expire the key earlier.
@@ -35,11 +35,6 @@ fn features(settings: &Settings) -> Features {
         loss_notice,
         ..Features::default()
     }
-}
-
-fn machines(settings: &Settings) -> Vec<MachineSpec> {
-    let nodes = 1..=RedlockSettings::of(settings).nodes;
-    nodes.map(|number| MachineSpec { name: format!("node-{number}"), role: "node" }).collect()
 }
 
 /// The number of consecutive attempts that may fail because contenders split the votes.

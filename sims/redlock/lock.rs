@@ -6,7 +6,7 @@ use super::{RedlockDefect, RedlockSettings};
 use crate::stores::Purpose;
 use crate::stores::kv::{CleanUp, Command, Entry, KeyValue};
 use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Notify, Released, Status};
-use fencepost_model::{Mono, Refusal, Slot, Span, StoreValue};
+use fencepost_model::{Mono, Refusal, Span, StoreValue};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -28,7 +28,7 @@ pub struct RedlockLock<E, P> {
 pub struct RedlockProof {
     entry: Entry,
     /// State of the tenure on each node, as far as this client knows.
-    kept: Vec<NodeState>,
+    states: Vec<NodeState>,
     /// Number of extensions so far.
     extended: Cell<u64>,
 }
@@ -126,16 +126,16 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
 
     /// Deletes the key on one node. If a delayed acquire may still arrive there, the reply proves nothing and
     /// counts as `Vote::Silent`.
-    async fn give_back(&self, node: &P, entry: &Entry, kept: NodeState) -> Vote {
-        let sent_at = if let NodeState::Unanswered(sent_at) = kept { sent_at } else { self.env.mono() };
+    async fn give_back(&self, node: &P, entry: &Entry, state: NodeState) -> Vote {
+        let sent_at = if let NodeState::Unanswered(sent_at) = state { sent_at } else { self.env.mono() };
         let mut clean_up = self.clean_up(node, entry, sent_at);
-        match kept {
+        match state {
             NodeState::Key => clean_up.answered(),
             NodeState::Nothing => clean_up.forget(),
             NodeState::Unanswered(_) => {}
         }
         let vote = self.vote(node, Purpose::Release, entry.remove()).await;
-        match (kept, vote) {
+        match (state, vote) {
             (NodeState::Unanswered(_), _) => Vote::Silent,
             (_, Vote::Yes | Vote::No) => {
                 clean_up.settled();
@@ -186,9 +186,9 @@ fn grant<E: Env, P: KeyValue>(
             Vote::Silent => NodeState::Unanswered(ballot.sent_at),
         }
     };
-    let kept = ballots.into_iter().map(settle).collect();
-    let proof = RedlockProof { entry, kept, extended: Cell::new(0) };
-    Grant { proof, lease: Lease::until(Some(until)), token: None, slot: Slot(0) }
+    let states = ballots.into_iter().map(settle).collect();
+    let proof = RedlockProof { entry, states, extended: Cell::new(0) };
+    Grant::new(proof, Lease::until(Some(until)), None)
 }
 
 impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
@@ -238,7 +238,7 @@ impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
             return Extended::Until(Some(until));
         }
         // A node that did not answer the acquire may still get the key, so its "no" proves nothing.
-        let reported = votes.iter().zip(&proof.kept).map(|(vote, kept)| match (vote, kept) {
+        let reported = votes.iter().zip(&proof.states).map(|(vote, state)| match (vote, state) {
             (Vote::No, NodeState::Unanswered(_)) => Vote::Silent,
             _ => *vote,
         });
@@ -250,8 +250,8 @@ impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
     }
 
     async fn release(&self, proof: &RedlockProof) -> Released {
-        let nodes = self.nodes.iter().zip(&proof.kept);
-        let questions = nodes.map(|(node, kept)| self.give_back(node, &proof.entry, *kept));
+        let nodes = self.nodes.iter().zip(&proof.states);
+        let questions = nodes.map(|(node, state)| self.give_back(node, &proof.entry, *state));
         match Count::of(ask_all(self.settings.asks, questions).await) {
             count if count.is_majority(&self.settings) => Released::Released,
             count if count.is_denied(&self.settings) => Released::NotHeld,

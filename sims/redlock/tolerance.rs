@@ -69,5 +69,5 @@ fn restart(durability: NodePersistence) -> Tolerance {
             (ToleratedAmount::Everything, "a node that starts again is silent until its votes are over")
         }
     };
-    Tolerance { hazard: Hazard::Failover, limit, arithmetic: why.to_owned(), uncounted: Span::ZERO }
+    Tolerance::exact(Hazard::Failover, limit, why)
 }

@@ -3,20 +3,17 @@
 
 mod attempts;
 mod bounds;
-mod clean_up;
 mod rules;
 mod store;
-mod system;
 mod tolerance;
 
 pub(crate) use attempts::repeat_attempts;
 pub(crate) use bounds::progress_bounds;
-pub(crate) use clean_up::CleanUp;
 pub(crate) use rules::{SessionRules, SilenceLimit};
 pub(crate) use store::{SessionId, SessionStore};
-pub(crate) use system::{SessionSettings, SessionSystem};
 pub(crate) use tolerance::{delay_takeover, session_tolerances};
 
+use crate::polling::UndoOnDrop;
 use crate::stores::Purpose;
 use crate::stores::log::{LogClient, Members};
 use fencepost_lock::{Env, Extended, Lease, Reply, TaskHandle};
@@ -210,6 +207,15 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
     /// The deadline for a renewal: the time to warn the owners or, after that, to give up the session.
     fn waits_until(&self) -> Mono {
         self.silent_at().filter(|at| self.env.mono() < *at).unwrap_or_else(|| self.gives_up_at())
+    }
+
+    /// Returns a guard that closes the session in the background, which removes whatever a call left behind.
+    pub fn close_on_drop(self: &Rc<Self>) -> UndoOnDrop {
+        let session = self.clone();
+        UndoOnDrop::new(move || {
+            session.rest();
+            session.env.clone().spawn(async move { session.close().await });
+        })
     }
 
     /// Closes the session, which deletes its keys. A request of this session that arrives later has no

@@ -39,12 +39,8 @@ pub(crate) fn session_tolerances(
             _ => tolerance.uncounted += ending + early,
         }
     }
-    tolerances.push(Tolerance {
-        hazard: Hazard::Failover,
-        limit: ToleratedAmount::Everything,
-        arithmetic: "a majority has every key, and a new leader counts every lease anew".to_owned(),
-        uncounted: Span::ZERO,
-    });
+    let why = "a majority has every key, and a new leader counts every lease anew";
+    tolerances.push(Tolerance::exact(Hazard::Failover, ToleratedAmount::Everything, why));
     tolerances
 }
 

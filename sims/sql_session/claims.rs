@@ -1,16 +1,15 @@
 //! The properties that the locks claim, and under which assumptions.
 
 use super::settings::Setup;
-use crate::late_writes::cap_write_delay;
-use crate::owner_claims::{StopsInTime, always, of_owners};
-use crate::redis::claims::never;
-use fencepost_model::{Assumption, Claim, ClaimContext, property_name};
+use crate::owner_claims::{StopsInTime, always, claim, never, of_owners};
+use fencepost_model::property_name::*;
+use fencepost_model::{Assumption, Claim, ClaimContext};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let setup = Setup::of(context.settings);
-    let mut claims = vec![always(property_name::WELL_BEHAVED)];
+    let mut claims = vec![always(WELL_BEHAVED)];
     if setup.shares_sessions() {
-        claims.extend(of_owners(&[], context.gate));
+        claims.extend(of_owners(&[], context));
         return claims;
     }
     // With a standby, assume that no failover loses a lock. Session locks live in memory, so even a
@@ -22,9 +21,9 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         delay: context.workload.resource_timeout,
     });
     way.assumptions.extend(&one_primary);
-    claims.push(Claim { property: property_name::EXCLUSIVE_GRANT, alternatives: vec![one_primary] });
-    claims.extend([property_name::OWNERSHIP, property_name::TRUTHFUL, property_name::PROGRESS].map(always));
-    claims.extend(setup.client.uses_one_connection().then(|| always(property_name::REENTRANT)));
-    claims.extend(of_owners(&[way], context.gate));
-    cap_write_delay(claims, context.workload)
+    claims.push(claim(EXCLUSIVE_GRANT, one_primary));
+    claims.extend([OWNERSHIP, TRUTHFUL, PROGRESS].map(always));
+    claims.extend(setup.client.uses_one_connection().then(|| always(REENTRANT)));
+    claims.extend(of_owners(&[way], context));
+    claims
 }

@@ -24,7 +24,7 @@ pub(super) const ADVISORY: Descriptor = Descriptor {
         service_level: bounds(settings).map(|_| ServiceLevel::WITHOUT_LEASE),
         ..Features::default()
     },
-    settings: specs_without!(SqlSessionSettings, SqlSettings; "dialect", "isolation", "one-lock-per-session"),
+    settings: joined_specs!(SqlSessionSettings, SqlSettings; "dialect", "isolation", "one-lock-per-session"),
     defects: DEFECTS.0,
     rightful_ends: &[EndReason::Released, EndReason::SessionEnded],
     claims,
@@ -37,7 +37,7 @@ pub(super) const GET_LOCK: Descriptor = Descriptor {
     name: "mysql-get-lock",
     about: "a named lock of MySQL or MariaDB, held from `GET_LOCK` until `RELEASE_LOCK` or the end of the session",
     libraries: |_| &["PyMySQLLock", "`with_advisory_lock` for Ruby"],
-    settings: specs_without!(SqlSessionSettings, SqlSettings; "scope", "dialect", "isolation", "pooler"),
+    settings: joined_specs!(SqlSessionSettings, SqlSettings; "scope", "dialect", "isolation", "pooler"),
     defects: DEFECTS.1,
     ..ADVISORY
 };
@@ -46,7 +46,7 @@ pub(super) const FOR_UPDATE: Descriptor = Descriptor {
     name: "sql-for-update",
     about: "the lock on a row, held from `SELECT … FOR UPDATE` or `FOR SHARE` until the transaction ends",
     libraries: |_| &["`StdRowLockSemaphore` of Quartz"],
-    settings: specs_without!(SqlSessionSettings, SqlSettings; "scope", "one-connection", "one-lock-per-session"),
+    settings: joined_specs!(SqlSessionSettings, SqlSettings; "scope", "one-connection", "one-lock-per-session"),
     defects: &[],
     ..ADVISORY
 };

@@ -9,13 +9,12 @@ use crate::stores::sql::{
     LockScope, NamedLock, RowStatement, RowValues, SqlAnswer, SqlConnection, SqlDriver, Statement,
 };
 use fencepost_lock::{
-    AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, ReentryResult, Released, Reply, Status,
+    AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, ReentryResult, Released, Reply,
 };
-use fencepost_model::{Digest, Mode, Mono, Refusal, Slot, Span};
+use fencepost_model::{Digest, Mode, Mono, Refusal, Span};
 use std::cell::Cell;
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
-use std::sync::Arc;
 
 const DONE: Reply<SqlAnswer> = Reply::Done(SqlAnswer::Done);
 
@@ -185,7 +184,7 @@ impl Lock for SessionLock {
                     is_released: Rc::default(),
                 };
                 proof.monitor = self.monitor(&proof, lease.clone(), confirmed);
-                return Acquired::Granted(Grant { proof, lease, token: None, slot: Slot(0) });
+                return Acquired::Granted(Grant::new(proof, lease, None));
             }
             drop(connection);
             // Give up if time has run out, or if the connection holds other locks: after a deadlock, the
@@ -232,9 +231,5 @@ impl Lock for SessionLock {
             self.driver.put_back(proof.connection.clone());
         }
         if answer == SqlAnswer::Done { Released::Released } else { Released::NotHeld }
-    }
-
-    async fn status(&self, _: Arc<str>, _: Option<&SessionProof>) -> Status {
-        Status::Unknown
     }
 }

@@ -10,46 +10,43 @@ mod settings;
 mod tolerance;
 
 use crate::stores::sql::{SqlDriver, SqlServer};
+use crate::system_parts::{SystemParts, Systems};
 use fencepost_lock::{AnyLock, ErasedLock};
-use fencepost_model::{Cast, Descriptor, Plan};
-use fencepost_sim::{ClientContext, Projection, Server, SimSystem};
+use fencepost_model::Descriptor;
+use fencepost_sim::ClientContext;
+pub(crate) use projection::SessionProjection;
 use settings::Setup;
 use std::rc::Rc;
+
+pub(crate) const SYSTEMS: Systems = &[
+    || system(descriptor::ADVISORY, |client| lock(SqlSessionLock::Advisory, client)),
+    || system(descriptor::GET_LOCK, |client| lock(SqlSessionLock::GetLock, client)),
+    || system(descriptor::FOR_UPDATE, |client| lock(SqlSessionLock::ForUpdate, client)),
+];
 
 /// A kind of session-bound SQL lock on a simulated database. The kinds differ in the statement that takes the
 /// lock.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum SqlSessionLock {
+enum SqlSessionLock {
     Advisory,
     GetLock,
     ForUpdate,
 }
 
-impl SimSystem for SqlSessionLock {
-    fn descriptor(&self) -> Descriptor {
-        match self {
-            SqlSessionLock::Advisory => descriptor::ADVISORY,
-            SqlSessionLock::GetLock => descriptor::GET_LOCK,
-            SqlSessionLock::ForUpdate => descriptor::FOR_UPDATE,
-        }
+fn system(descriptor: Descriptor, lock: fn(ClientContext) -> Rc<dyn AnyLock>) -> SystemParts {
+    SystemParts {
+        descriptor,
+        server: |plan, index| SqlServer::boxed(Setup::of(&plan.variant.settings).server, plan, index),
+        lock,
+        projection: |_, cast| Box::new(SessionProjection::new(cast)),
+        properties: Vec::new,
+        is_self_contained: true,
     }
+}
 
-    fn server(&self, plan: &Plan, index: usize) -> Box<dyn Server> {
-        SqlServer::boxed(Setup::of(&plan.variant.settings).server, plan, index)
-    }
-
-    fn lock(&self, client: ClientContext) -> Rc<dyn AnyLock> {
-        let variant = &client.plan.variant;
-        let defects = defects::SqlSessionDefect::switches(&variant.defects);
-        let settings = Setup::of(&variant.settings).client.with(defects);
-        ErasedLock::boxed(lock::SessionLock::new(*self, SqlDriver::new(client), settings))
-    }
-
-    fn projection(&self, _: &Plan, cast: &Cast) -> Box<dyn Projection> {
-        Box::new(projection::SessionProjection::new(cast))
-    }
-
-    fn is_self_contained(&self) -> bool {
-        true
-    }
+fn lock(kind: SqlSessionLock, client: ClientContext) -> Rc<dyn AnyLock> {
+    let variant = &client.plan.variant;
+    let defects = defects::SqlSessionDefect::switches(&variant.defects);
+    let settings = Setup::of(&variant.settings).client.with(defects);
+    ErasedLock::boxed(lock::SessionLock::new(kind, SqlDriver::new(client), settings))
 }

@@ -1,14 +1,14 @@
 //! Derives tenures (who held which lock, and when) from the locks that database sessions acquire and release.
 
 use crate::holder_rows::mode_of_row;
-use crate::stores::classify_end;
-use fencepost_model::{Cast, LockEntry, LockId, NodeId, OpTag, RowChange, Slot, StoreEvent};
+use crate::stores::{granted, removed};
+use fencepost_model::{Cast, LockEntry, LockId, NodeId, OpTag, RowChange, StoreEvent};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
 
 /// Treats every lock acquisition by a database session as a separate tenure. Sessions are re-entrant, so two
 /// owners that share one can both hold the lock.
-pub(super) struct SessionProjection {
+pub(crate) struct SessionProjection {
     locks: Vec<LockEntry>,
     holds: Vec<(NodeId, Arc<str>, OpTag)>,
 }
@@ -36,26 +36,13 @@ impl Projection for SessionProjection {
         match (*change, by) {
             (RowChange::Created { .. }, Some(created_by)) => {
                 self.holds.push((node, key.clone(), created_by));
-                let (slot, mode) = (Slot(0), mode_of_row(key));
-                changes.push(TenureChange::Granted {
-                    node,
-                    created_by,
-                    lock,
-                    slot,
-                    mode,
-                    promised: None,
-                    token: None,
-                });
+                changes.push(granted(node, created_by, lock, mode_of_row(key), None, None));
             }
             (RowChange::Removed { reason }, _) => {
                 let here = self.holds.iter().enumerate().filter(|(_, hold)| (hold.0, &hold.1) == (node, key));
                 let Some((place, _)) = here.min_by_key(|(_, hold)| Some(hold.2) != by) else { return };
                 let (.., created_by) = self.holds.remove(place);
-                changes.push(TenureChange::Gone {
-                    node,
-                    created_by,
-                    reason: classify_end(reason, by, created_by),
-                });
+                changes.push(removed(node, created_by, reason, by));
             }
             _ => {}
         }

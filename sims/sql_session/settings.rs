@@ -1,7 +1,7 @@
 //! The settings of the locks that belong to a session.
 
 use super::defects::SqlSessionDefect;
-use crate::declare::{DRIFT, PART_OF_LEASE, PAUSE, TIMEOUT, completed};
+use crate::declare::{DRIFT, PART_OF_LEASE, PAUSE, TIMEOUT};
 use crate::owner_claims::StopsInTime;
 use crate::stores::sql::{Dialect, LockScope, PoolMode, SqlSettings};
 use fencepost_model::{Settings, Span};
@@ -46,8 +46,8 @@ pub(super) struct Setup {
 impl Setup {
     pub fn of(settings: &Settings) -> Setup {
         settings.parse_cached(|settings| {
-            let mut client = SqlSessionSettings::of(&completed(settings, SqlSessionSettings::SPECS));
-            let mut server = SqlSettings::of(&completed(settings, SqlSettings::SPECS));
+            let mut client = SqlSessionSettings::of(settings);
+            let mut server = SqlSettings::of(settings);
             // Infer the kind of lock: only `GET_LOCK` has `one-lock-per-session`, and only `FOR UPDATE` has
             // `dialect`.
             if settings.get("one-lock-per-session").is_some() {

@@ -2,10 +2,11 @@
 //! the assumptions about clocks.
 
 use super::settings::{ExpiryClock, Setup};
-use crate::late_writes::cap_write_delay;
-use crate::redis::claims::{StoreAssumptions, at_most, never};
+use crate::owner_claims::{at_most, claim, drift_within, never};
+use crate::redis::claims::StoreAssumptions;
 use crate::stores::sql::StandbyMode;
-use fencepost_model::{Assumption, Bound, Claim, ClaimContext, Quantity, Span, property_name};
+use fencepost_model::property_name::*;
+use fencepost_model::{Assumption, Claim, ClaimContext, Span};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let Setup { client, server, mut lease } = Setup::of(context.settings);
@@ -15,36 +16,39 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         lease.reserve = context.workload.resource_timeout;
     }
     let may_lag = server.replication == StandbyMode::Async;
-    let rates = |ppm| Bound { assumption: Assumption::BoundedDrift, limit: Quantity::Ppm(ppm) };
+
     let expires_on_time = match client.clock {
         ExpiryClock::Client => {
-            vec![at_most(Assumption::ClientClocksAgree, client.skew_allowance), rates(client.drift_allowance)]
+            vec![
+                at_most(Assumption::ClientClocksAgree, client.skew_allowance),
+                drift_within(client.drift_allowance),
+            ]
         }
         // Assume that the servers' clocks agree, because after a failover the standby's clock decides when
         // the row expires.
         ExpiryClock::Server if server.has_standby() => {
-            vec![at_most(Assumption::BoundedSkew, Span::ZERO), rates(0)]
+            vec![at_most(Assumption::BoundedSkew, Span::ZERO), drift_within(0)]
         }
         ExpiryClock::Server => vec![],
     };
     let forgets_nothing = Vec::from_iter(may_lag.then_some(never(Assumption::SynchronousReplication)));
     let store = StoreAssumptions { settings: lease, forgets_nothing, expires_on_time };
-    let mut claims = store.claims(context.gate);
+    let mut claims = store.claims(context);
     if store.settings.expiry && !may_lag {
         // Progress assumes delays of at most `ttl`. A later acquire could take the row after its clean-up has
         // ended.
         let mut bounds = vec![never(Assumption::NoWallStep), at_most(Assumption::BoundedDelay, client.ttl)];
         bounds.extend(&store.expires_on_time);
-        claims.push(Claim { property: property_name::PROGRESS, alternatives: vec![bounds] });
+        claims.push(claim(PROGRESS, bounds));
     }
     if server.has_standby() {
         // Do not claim truthful replies, because a deposed primary may still answer from stale data.
-        claims.retain(|claim| claim.property != property_name::TRUTHFUL);
+        claims.retain(|claim| claim.property != TRUTHFUL);
     }
     if client.clock == ExpiryClock::Client {
         for bounds in claims.iter_mut().flat_map(|claim| &mut claim.alternatives) {
             bounds.retain(|bound| bound.assumption != Assumption::NoWallStep);
         }
     }
-    cap_write_delay(claims, context.workload)
+    claims
 }

@@ -16,7 +16,7 @@ pub(super) const LEASE: Descriptor = Descriptor {
         false => &["ShedLock", "`JdbcLockRegistry` of Spring Integration"],
     },
     features,
-    settings: specs_without!(
+    settings: joined_specs!(
         SqlTableSettings, SqlSettings;
         "idle-timeout", "keepalive-idle", "keepalive-interval", "keepalive-count", "one-lock-per-session"
     ),
@@ -35,7 +35,7 @@ pub(super) const ROW: Descriptor = Descriptor {
     about: "a row whose primary key is the lock: `INSERT` takes it, `DELETE` releases it, and it never expires",
     not_modelled: "commits that are not synced, gap locks, a second failover",
     libraries: |_| &["yoyo-migrations for Python"],
-    settings: specs_without!(
+    settings: joined_specs!(
         SqlTableSettings, SqlSettings;
         "ttl", "clock", "skew-allowance", "deadline", "reserve", "drift-allowance", "fencing", "delete-row",
         "renew", "renew-after-error", "loss-notice",

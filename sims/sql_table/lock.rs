@@ -8,7 +8,7 @@ use crate::stores::sql::{RowCondition, RowStatement, SqlAnswer};
 use fencepost_lock::{
     AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Reply, Status, TaskHandle, race,
 };
-use fencepost_model::{Mono, Refusal, Slot, Span, Token};
+use fencepost_model::{Mono, Refusal, Span, Token};
 use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -115,7 +115,7 @@ impl OwnRow {
         let (lease, token) = (Lease::until(self.deadline()), client.fencing.then_some(Token(version)));
         let renewal =
             client.renew.map(|every| OwnedTask(env.spawn(self.clone().keep_renewing(every, lease.clone()))));
-        Grant { proof: TableProof { row: self, renewal }, lease, token, slot: Slot(0) }
+        Grant::new(TableProof { row: self, renewal }, lease, token)
     }
 }
 

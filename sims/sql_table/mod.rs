@@ -11,43 +11,25 @@ mod settings;
 mod tolerance;
 
 use crate::stores::sql::{SqlDriver, SqlServer};
-use fencepost_lock::{AnyLock, ErasedLock};
-use fencepost_model::{Cast, Descriptor, Plan};
-use fencepost_sim::{ClientContext, Projection, Server, SimSystem};
+use crate::system_parts::{SystemParts, Systems};
+use fencepost_lock::ErasedLock;
+use fencepost_model::Descriptor;
 use settings::Setup;
 use std::rc::Rc;
 
-/// A kind of table-based lock on a simulated SQL server.
-#[derive(Clone, Copy)]
-pub enum SqlTableLock {
-    /// The row stays until its owner deletes it.
-    Row,
-    /// Others may take over the row once its lease has expired.
-    Lease,
-}
+pub(crate) const SYSTEMS: Systems = &[|| system(descriptor::ROW), || system(descriptor::LEASE)];
 
-impl SimSystem for SqlTableLock {
-    fn descriptor(&self) -> Descriptor {
-        match self {
-            SqlTableLock::Row => descriptor::ROW,
-            SqlTableLock::Lease => descriptor::LEASE,
-        }
-    }
-
-    fn server(&self, plan: &Plan, index: usize) -> Box<dyn Server> {
-        SqlServer::boxed(Setup::of(&plan.variant.settings).server, plan, index)
-    }
-
-    fn lock(&self, client: ClientContext) -> Rc<dyn AnyLock> {
-        let setup = Setup::of_plan(&client.plan);
-        ErasedLock::boxed(lock::TableLock(Rc::new(commands::LockRows::new(SqlDriver::new(client), setup))))
-    }
-
-    fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection> {
-        Box::new(projection::TableProjection::new(cast, Setup::of_plan(plan)))
-    }
-
-    fn is_self_contained(&self) -> bool {
-        true
+fn system(descriptor: Descriptor) -> SystemParts {
+    SystemParts {
+        descriptor,
+        server: |plan, index| SqlServer::boxed(Setup::of(&plan.variant.settings).server, plan, index),
+        lock: |client| {
+            let setup = Setup::of_plan(&client.plan);
+            let rows = commands::LockRows::new(SqlDriver::new(client), setup);
+            ErasedLock::boxed(lock::TableLock(Rc::new(rows)))
+        },
+        projection: |plan, cast| Box::new(projection::TableProjection::new(cast, Setup::of_plan(plan))),
+        properties: Vec::new,
+        is_self_contained: true,
     }
 }

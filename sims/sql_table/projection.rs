@@ -1,11 +1,10 @@
 //! Derives tenures (who held which lock, and when) from the committed rows of the lock table.
 
 use super::settings::{ExpiryClock, Setup};
-use crate::stores::classify_end;
 use crate::stores::sql::VERSION_SUFFIX;
+use crate::stores::{granted, removed};
 use fencepost_model::{
-    Cast, EndReason, LockId, Mode, NodeId, OpTag, ProcessId, RowChange, Slot, Span, StoreEvent, StoreValue,
-    Token,
+    Cast, EndReason, LockId, Mode, NodeId, OpTag, ProcessId, RowChange, Span, StoreEvent, StoreValue, Token,
 };
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
@@ -130,15 +129,10 @@ impl Watched {
         if let Some(created_by) = before {
             // Report a takeover as `Expired`, so that a premature one counts as a double grant.
             let reason = if until.is_some() { EndReason::Expired } else { EndReason::Deleted };
-            changes.push(TenureChange::Gone {
-                node,
-                created_by,
-                reason: classify_end(reason, Some(by), created_by),
-            });
+            changes.push(removed(node, created_by, reason, Some(by)));
         }
         if until.is_some() {
-            let (lock, slot, mode) = (self.lock, Slot(0), Mode::Exclusive);
-            changes.push(TenureChange::Granted { node, created_by: by, lock, slot, mode, promised, token });
+            changes.push(granted(node, by, self.lock, Mode::Exclusive, promised, token));
         }
     }
 

@@ -1,7 +1,7 @@
 //! The settings of the locks that are rows of a table.
 
 use super::defects::SqlTableDefect;
-use crate::declare::{DRIFT, LEASE, PART_OF_LEASE, TIMEOUT, completed};
+use crate::declare::{DRIFT, LEASE, PART_OF_LEASE, TIMEOUT};
 use crate::redis::{FailedRenewal, RedisSettings};
 use crate::stores::sql::SqlSettings;
 use fencepost_model::{Plan, Settings, Span};
@@ -64,8 +64,8 @@ pub(super) struct Setup {
 impl Setup {
     pub fn of(settings: &Settings) -> Setup {
         settings.parse_cached(|settings| {
-            let mut client = SqlTableSettings::of(&completed(settings, SqlTableSettings::SPECS));
-            let mut lease = RedisSettings::of(&completed(settings, RedisSettings::SPECS));
+            let mut client = SqlTableSettings::of(settings);
+            let mut lease = RedisSettings::of(settings);
             lease.expiry = settings.get("ttl").is_some();
             lease.deadline &= lease.expiry;
             lease.loss_notice &= client.renew_after_error && client.renew.is_some();
@@ -76,7 +76,7 @@ impl Setup {
                 lease.ttl = client.ttl.saturating_sub(client.skew_allowance);
             }
             client.delete_row = !lease.expiry || client.delete_row && !client.fencing;
-            Setup { client, lease, server: SqlSettings::of(&completed(settings, SqlSettings::SPECS)) }
+            Setup { client, lease, server: SqlSettings::of(settings) }
         })
     }
 

@@ -2,17 +2,18 @@
 //! against, and a simulated server that models a real one.
 
 pub mod consul;
-mod end_reason;
 pub mod etcd;
 pub mod files;
 pub(crate) mod items;
 pub mod kubernetes;
 pub mod kv;
 pub mod log;
+mod log_file;
 mod purpose;
 pub mod register;
 pub mod sql;
+mod tenure_change;
 pub mod zookeeper;
 
-pub(crate) use end_reason::classify_end;
 pub use purpose::Purpose;
+pub(crate) use tenure_change::{granted, removed};

@@ -1,36 +1,21 @@
 //! The locks `always` and `never`: a server that grants every acquire, or refuses every one.
 
+use crate::SystemParts;
+use crate::sql_session::SessionProjection;
+use crate::stores::Purpose;
 use fencepost_lock::{
-    AcquireRequest, Acquired, AnyLock, Env, ErasedLock, Extended, Grant, Lease, Lock, Released, Reply, Status,
+    AcquireRequest, Acquired, Env, ErasedLock, Extended, Grant, Lease, Lock, Released, Reply,
 };
 use fencepost_model::{
-    Cast, Descriptor, EndReason, Features, LockId, MachineSpec, Mode, OpTag, Plan, ProcessId, Refusal,
-    RowChange, Slot, Span, StoreEvent, StoreValue,
+    Descriptor, EndReason, Features, MachineSpec, ProcessId, Refusal, RowChange, Span, StoreValue,
 };
-use fencepost_sim::{
-    ClientContext, DeathCause, MessageLabel, Projection, ReplyTo, Server, ServerContext, SimEnv, SimSystem,
-    StartKind, TenureChange, WallClocks,
-};
+use fencepost_sim::{DeathCause, ReplyTo, Server, ServerContext, SimEnv, StartKind};
 use std::any::Any;
 use std::collections::BTreeMap;
-use std::rc::Rc;
 use std::sync::Arc;
 
 const TIMEOUT: Span = Span::from_millis(500);
 const PAUSE: Span = Span::from_millis(40);
-
-/// A lock whose server either grants every acquire or refuses every acquire.
-#[derive(Clone, Copy, Debug)]
-pub struct FixedAnswer {
-    generous: bool,
-}
-
-impl FixedAnswer {
-    /// The lock `always`, which grants every acquire.
-    pub const ALWAYS: FixedAnswer = FixedAnswer { generous: true };
-    /// The lock `never`, which refuses every acquire.
-    pub const NEVER: FixedAnswer = FixedAnswer { generous: false };
-}
 
 const DESCRIPTOR: Descriptor = Descriptor {
     name: "always",
@@ -43,27 +28,21 @@ const DESCRIPTOR: Descriptor = Descriptor {
     ..Descriptor::EMPTY
 };
 
-impl SimSystem for FixedAnswer {
-    fn descriptor(&self) -> Descriptor {
-        if self.generous {
-            DESCRIPTOR
-        } else {
-            Descriptor { name: "never", about: "a service that gives the lock to nobody", ..DESCRIPTOR }
-        }
+pub(super) fn always() -> SystemParts {
+    SystemParts {
+        descriptor: DESCRIPTOR,
+        server: |_, _| Box::new(FixedAnswerServer { grants: true, ..Default::default() }),
+        lock: |client| ErasedLock::boxed(FixedAnswerLock { env: client.env, server: client.servers[0] }),
+        projection: |_, cast| Box::new(SessionProjection::new(cast)),
+        properties: Vec::new,
+        is_self_contained: false,
     }
+}
 
-    fn server(&self, _plan: &Plan, _index: usize) -> Box<dyn Server> {
-        Box::new(FixedAnswerServer { generous: self.generous, tickets: 0, out: BTreeMap::new() })
-    }
-
-    fn lock(&self, client: ClientContext) -> Rc<dyn AnyLock> {
-        ErasedLock::boxed(FixedAnswerLock { env: client.env, desk: client.servers[0] })
-    }
-
-    fn projection(&self, _plan: &Plan, cast: &Cast) -> Box<dyn Projection> {
-        let locks = cast.locks.iter().map(|lock| lock.name.clone()).collect();
-        Box::new(FixedAnswerProjection { locks, tickets: BTreeMap::new() })
-    }
+pub(super) fn never() -> SystemParts {
+    let descriptor =
+        Descriptor { name: "never", about: "a service that gives the lock to nobody", ..DESCRIPTOR };
+    SystemParts { descriptor, server: |_, _| Box::new(FixedAnswerServer::default()), ..always() }
 }
 
 #[derive(Clone)]
@@ -72,8 +51,9 @@ enum Request {
     Return(u64),
 }
 
+#[derive(Default)]
 struct FixedAnswerServer {
-    generous: bool,
+    grants: bool,
     tickets: u64,
     out: BTreeMap<u64, Arc<str>>,
 }
@@ -86,7 +66,7 @@ impl Server for FixedAnswerServer {
     fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>) {
         let request: Request = *body.downcast().expect("the desk is asked in its own type");
         let answer: Option<u64> = match request {
-            Request::Ticket(name) if self.generous => {
+            Request::Ticket(name) if self.grants => {
                 self.tickets += 1;
                 let key: Arc<str> = Arc::from(format!("{name}#{}", self.tickets));
                 world.report_row(
@@ -114,12 +94,12 @@ impl Server for FixedAnswerServer {
 
 struct FixedAnswerLock {
     env: SimEnv,
-    desk: ProcessId,
+    server: ProcessId,
 }
 
 impl FixedAnswerLock {
-    async fn ask(&self, label: MessageLabel, request: Request) -> Reply<Option<u64>> {
-        self.env.request(self.desk, label, request, self.env.mono() + TIMEOUT).await
+    async fn ask(&self, purpose: Purpose, request: Request) -> Reply<Option<u64>> {
+        self.env.request(self.server, purpose.label(), request, self.env.mono() + TIMEOUT).await
     }
 }
 
@@ -127,16 +107,10 @@ impl Lock for FixedAnswerLock {
     type Proof = u64;
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<u64> {
-        let label = MessageLabel { ask: "acquire", answer: "acquire-reply" };
         loop {
-            match self.ask(label, Request::Ticket(ask.name.clone())).await {
+            match self.ask(Purpose::Acquire, Request::Ticket(ask.name.clone())).await {
                 Reply::Done(Some(proof)) => {
-                    return Acquired::Granted(Grant {
-                        proof,
-                        lease: Lease::default(),
-                        token: None,
-                        slot: Slot(0),
-                    });
+                    return Acquired::Granted(Grant::new(proof, Lease::default(), None));
                 }
                 Reply::Done(None) | Reply::Refused if self.env.mono() + PAUSE < ask.wait_until => {
                     self.env.sleep(PAUSE).await;
@@ -153,50 +127,6 @@ impl Lock for FixedAnswerLock {
     }
 
     async fn release(&self, proof: &u64) -> Released {
-        let label = MessageLabel { ask: "release", answer: "release-reply" };
-        match self.ask(label, Request::Return(*proof)).await {
-            Reply::Done(Some(_)) => Released::Released,
-            Reply::Done(None) => Released::NotHeld,
-            Reply::Refused => Released::Unreachable,
-            Reply::Unknown => Released::Unknown,
-        }
-    }
-
-    async fn status(&self, _name: Arc<str>, _proof: Option<&u64>) -> Status {
-        Status::Unknown
-    }
-}
-
-/// Treats every grant that has not been released as a tenure.
-struct FixedAnswerProjection {
-    locks: Vec<Arc<str>>,
-    tickets: BTreeMap<Arc<str>, OpTag>,
-}
-
-impl Projection for FixedAnswerProjection {
-    fn project(&mut self, event: &StoreEvent, _wall: &WallClocks<'_>, changes: &mut Vec<TenureChange>) {
-        let StoreEvent::Row { node, key, change, tag, .. } = event else { return };
-        match (change, tag) {
-            (RowChange::Created { .. }, Some(tag)) => {
-                let name = key.rsplit_once('#').map_or(&**key, |(name, _)| name);
-                let Some(lock) = self.locks.iter().position(|lock| **lock == *name) else { return };
-                self.tickets.insert(key.clone(), *tag);
-                changes.push(TenureChange::Granted {
-                    node: *node,
-                    created_by: *tag,
-                    lock: LockId(lock as u16),
-                    slot: Slot(0),
-                    mode: Mode::Exclusive,
-                    promised: None,
-                    token: None,
-                });
-            }
-            (RowChange::Removed { reason }, _) => {
-                if let Some(created_by) = self.tickets.remove(key) {
-                    changes.push(TenureChange::Gone { node: *node, created_by, reason: *reason });
-                }
-            }
-            _ => {}
-        }
+        self.ask(Purpose::Release, Request::Return(*proof)).await.released_if(|ticket| ticket.is_some())
     }
 }

@@ -5,10 +5,12 @@
 mod fixed_answer;
 mod none;
 
-pub use fixed_answer::FixedAnswer;
-pub use none::NoLock;
+pub use none::none;
 
+use crate::system_parts::Systems;
 use fencepost_model::{Claim, ClaimContext, property_name};
+
+pub(crate) const SYSTEMS: Systems = &[none, fixed_answer::always, fixed_answer::never];
 
 /// The trivial locks claim only `well-behaved`: their code does not panic, hang or spin.
 fn claims(_context: &ClaimContext<'_>) -> Vec<Claim> {

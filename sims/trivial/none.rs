@@ -1,16 +1,13 @@
 //! The lock `none`, which is no lock at all.
 
-use fencepost_lock::{
-    AcquireRequest, Acquired, AnyLock, ErasedLock, Extended, Grant, Lease, Lock, Released, Status,
-};
-use fencepost_model::{Cast, Descriptor, Features, Plan, Slot};
-use fencepost_sim::{ClientContext, NoProjection, Projection, Server, SimSystem};
-use std::rc::Rc;
+use crate::SystemParts;
+use fencepost_lock::{AcquireRequest, Acquired, ErasedLock, Extended, Grant, Lease, Lock, Released, Status};
+use fencepost_model::{Descriptor, Features};
+use fencepost_sim::NoProjection;
 use std::sync::Arc;
 
 /// Every acquire succeeds locally, without a server.
-#[derive(Clone, Copy, Debug)]
-pub struct NoLock;
+struct NoLock;
 
 const DESCRIPTOR: Descriptor = Descriptor {
     name: "none",
@@ -20,21 +17,15 @@ const DESCRIPTOR: Descriptor = Descriptor {
     ..Descriptor::EMPTY
 };
 
-impl SimSystem for NoLock {
-    fn descriptor(&self) -> Descriptor {
-        DESCRIPTOR
-    }
-
-    fn server(&self, plan: &Plan, index: usize) -> Box<dyn Server> {
-        unreachable!("case {}: `none` has no server {index}", plan.case)
-    }
-
-    fn lock(&self, _client: ClientContext) -> Rc<dyn AnyLock> {
-        ErasedLock::boxed(NoLock)
-    }
-
-    fn projection(&self, _plan: &Plan, _cast: &Cast) -> Box<dyn Projection> {
-        Box::new(NoProjection)
+/// The lock `none`.
+pub fn none() -> SystemParts {
+    SystemParts {
+        descriptor: DESCRIPTOR,
+        server: |plan, index| unreachable!("case {}: `none` has no server {index}", plan.case),
+        lock: |_| ErasedLock::boxed(NoLock),
+        projection: |_, _| Box::new(NoProjection),
+        properties: Vec::new,
+        is_self_contained: false,
     }
 }
 
@@ -42,11 +33,11 @@ impl Lock for NoLock {
     type Proof = ();
 
     async fn acquire(&self, _ask: AcquireRequest) -> Acquired<()> {
-        Acquired::Granted(Grant { proof: (), lease: Lease::default(), token: Option::None, slot: Slot(0) })
+        Acquired::Granted(Grant::new((), Lease::default(), None))
     }
 
     async fn extend(&self, _proof: &()) -> Extended {
-        Extended::Until(Option::None)
+        Extended::Until(None)
     }
 
     async fn release(&self, _proof: &()) -> Released {

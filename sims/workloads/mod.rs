@@ -1,12 +1,8 @@
 //! Workloads: what owners do with a lock.
 
+mod basic;
 mod common;
-mod counter;
-mod nested;
-mod register;
 mod use_case;
 
-pub use counter::CounterWorkload;
-pub use nested::NestedWorkload;
-pub use register::RegisterWorkload;
+pub use basic::{BASIC, BasicWorkload};
 pub use use_case::UseCaseWorkload;

@@ -2,22 +2,22 @@
 
 use super::ZooKeeperSettings;
 use super::settings::StopAt;
-use crate::late_writes::cap_write_delay;
 use crate::owner_claims::{StopsInTime, always, of_owners, of_service};
-use fencepost_model::{Claim, ClaimContext, property_name};
+use fencepost_model::property_name::*;
+use fencepost_model::{Claim, ClaimContext};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = ZooKeeperSettings::of(context.settings);
     let mut claims = of_service();
-    claims.push(always(property_name::FAIR));
+    claims.push(always(FAIR));
     if settings.reentrant {
         // Do not claim truthful replies: re-entry contacts no server, so it succeeds even if the lock is
         // lost.
-        claims.retain(|claim| claim.property != property_name::TRUTHFUL);
-        claims.push(always(property_name::REENTRANT));
+        claims.retain(|claim| claim.property != TRUTHFUL);
+        claims.push(always(REENTRANT));
     }
-    claims.extend(of_owners(&ways_to_stop_in_time(&settings), context.gate));
-    cap_write_delay(claims, context.workload)
+    claims.extend(of_owners(&ways_to_stop_in_time(&settings), context));
+    claims
 }
 
 /// The assumptions under which an owner stops before its session expires. It must stop at Curator's

@@ -1,6 +1,7 @@
 //! Deletes a node in the background after the call that used it has ended.
 
 use super::client::{Client, ZooKeeperSession};
+use crate::polling::UndoOnDrop;
 use crate::stores::Purpose;
 use crate::stores::log::Members;
 use crate::stores::zookeeper::{Tree, ZooKeeperAnswer, ZooKeeperCommand};
@@ -18,37 +19,13 @@ pub(super) struct UnusedNode<E: Env, P: Members<Tree>> {
     pub id: u64,
 }
 
-/// Deletes the znode in the background when dropped, unless [settled](CleanUp::settled) was called. This
-/// covers unknown outcomes and cancelled calls.
-pub(super) struct CleanUp<E: Env, P: Members<Tree>>(Option<UnusedNode<E, P>>);
-
-impl<E: Env, P: Members<Tree>> CleanUp<E, P> {
-    pub fn of(node: UnusedNode<E, P>) -> Self {
-        CleanUp(Some(node))
-    }
-
-    pub fn is_for(&self, session: &ZooKeeperSession<E, P>) -> bool {
-        self.0.as_ref().is_some_and(|node| node.session.id == session.id)
-    }
-
-    /// Cancels the clean-up, leaving the znode in place.
-    pub fn settled(mut self) {
-        self.0 = None;
-    }
-}
-
-impl<E: Env, P: Members<Tree>> Drop for CleanUp<E, P> {
-    fn drop(&mut self) {
-        if let Some(node) = self.0.take() {
-            let env = node.client.env.clone();
-            env.spawn(async move { node.delete().await });
-        }
-    }
-}
-
 impl<E: Env, P: Members<Tree>> UnusedNode<E, P> {
+    pub fn delete_on_drop(self) -> UndoOnDrop {
+        UndoOnDrop::spawning(&self.client.env.clone(), self.delete())
+    }
+
     /// Deletes the node, or makes sure that it does not exist and never will.
-    async fn delete(&self) {
+    async fn delete(self) {
         let (client, retry) = (&self.client, self.client.settings.retry);
         loop {
             let until = client.env.mono() + client.settings.call_timeout;

@@ -1,8 +1,9 @@
 //! Joins a lock's queue by creating a znode exactly once, even if connections break.
 
 use super::ZooKeeperDefect;
-use super::clean_up::{CleanUp, UnusedNode};
+use super::clean_up::UnusedNode;
 use super::client::{Client, ZooKeeperSession};
+use crate::polling::UndoOnDrop;
 use crate::stores::Purpose;
 use crate::stores::log::Members;
 use crate::stores::zookeeper::{Tree, Znode, ZooKeeperAnswer, ZooKeeperCommand};
@@ -21,7 +22,8 @@ pub(super) struct Contender<E: Env, P: Members<Tree>> {
     pub only_in: Option<u64>,
     /// Whether an earlier request may have created the node.
     may_exist: bool,
-    clean_up: Option<CleanUp<E, P>>,
+    /// The session in which the node was last created, and the guard that deletes it.
+    clean_up: Option<(u64, UndoOnDrop)>,
 }
 
 /// The node of a contender, and the session that the contender relies on.
@@ -44,7 +46,7 @@ impl<E: Env, P: Members<Tree>> Contender<E, P> {
 
     /// Cancels the clean-up, so that the contender's znode stays in the lock's queue.
     pub fn settled(mut self) {
-        self.clean_up.take().into_iter().for_each(CleanUp::settled);
+        self.clean_up.take().into_iter().for_each(|(_, undo)| undo.settled());
     }
 
     /// Creates the node. If an answer is lost, looks for the node before it is created again.
@@ -100,9 +102,10 @@ impl<E: Env, P: Members<Tree>> Contender<E, P> {
             UnusedNode { client: self.client.clone(), session: session.clone(), parent: parent.clone(), id };
         // Cancel the earlier clean-up if it is for this session, because the new one covers its znode.
         // Otherwise let it run.
-        let earlier = self.clean_up.take().filter(|earlier| earlier.is_for(session));
-        earlier.into_iter().for_each(CleanUp::settled);
-        self.clean_up = (!self.has(ZooKeeperDefect::GhostAfterInterrupt)).then(|| CleanUp::of(unused));
+        let earlier = self.clean_up.take().filter(|(id, _)| *id == session.id);
+        earlier.into_iter().for_each(|(_, undo)| undo.settled());
+        self.clean_up =
+            (!self.has(ZooKeeperDefect::GhostAfterInterrupt)).then(|| (session.id, unused.delete_on_drop()));
         let create = |request| ZooKeeperCommand::Create { request, parent: parent.clone(), id };
         match self.client.send(Purpose::Acquire, session, until, create).await {
             Reply::Done(ZooKeeperAnswer::Created(node)) => Reply::Done(Some(node)),

@@ -16,7 +16,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     settings: ZooKeeperSettings::SPECS,
     defects: ZooKeeperDefect::SPECS,
     roles: &[("store", "a ZooKeeper server"), ("leader", "the server that leads when the fault fires")],
-    machines,
+    machines: |settings| MachineSpec::numbered("zookeeper", "store", ZooKeeperSettings::of(settings).members),
     quorum: |_| 1,
     rightful_ends: &[EndReason::Released, EndReason::SessionEnded],
     claims,
@@ -37,11 +37,6 @@ fn features(settings: &Settings) -> Features {
         datagrams: true,
         ..Features::default()
     }
-}
-
-fn machines(settings: &Settings) -> Vec<MachineSpec> {
-    let members = 1..=ZooKeeperSettings::of(settings).members;
-    members.map(|number| MachineSpec { name: format!("zookeeper-{number}"), role: "store" }).collect()
 }
 
 fn bounds(settings: &Settings) -> Option<Bounds> {

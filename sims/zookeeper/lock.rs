@@ -1,6 +1,6 @@
 //! Acquire, extend, release and status of the mutex.
 
-use super::clean_up::{CleanUp, UnusedNode};
+use super::clean_up::UnusedNode;
 use super::client::{Client, ZooKeeperSession};
 use super::contender::{Contender, Queued};
 use super::{ZooKeeperDefect, ZooKeeperSettings};
@@ -13,7 +13,7 @@ use crate::stores::zookeeper::{
 use fencepost_lock::{
     AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, ReentryResult, Released, Reply, Status,
 };
-use fencepost_model::{Refusal, Slot, Token};
+use fencepost_model::{Refusal, Token};
 use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -59,7 +59,7 @@ impl<E: Env, P: Members<Tree>> ZooKeeperLock<E, P> {
         let lease = Lease::until(None);
         session.protect(node.created, &lease);
         let token = Some(Token(node.created));
-        Grant { proof: ZooKeeperProof { session, node, holds: Cell::new(1) }, lease, token, slot: Slot(0) }
+        Grant::new(ZooKeeperProof { session, node, holds: Cell::new(1) }, lease, token)
     }
 
     fn count(&self, proof: &ZooKeeperProof<E, P>, by: i32) -> ReentryResult {
@@ -133,12 +133,8 @@ impl<E: Env, P: Members<Tree>> Lock for ZooKeeperLock<E, P> {
     async fn release(&self, proof: &ZooKeeperProof<E, P>) -> Released {
         let ZooKeeperProof { session, node, .. } = proof;
         session.forget(node.created);
-        let clean_up = CleanUp::of(UnusedNode {
-            client: self.client.clone(),
-            session: session.clone(),
-            parent: node.path.parent.clone(),
-            id: node.id,
-        });
+        let (client, parent) = (self.client.clone(), node.path.parent.clone());
+        let clean_up = UnusedNode { client, session: session.clone(), parent, id: node.id }.delete_on_drop();
         let until = self.client.env.mono() + self.client.settings.call_timeout;
         let delete = |request| ZooKeeperCommand::Delete { request, path: node.path.clone() };
         let mut reply = self.client.send(Purpose::Release, session, until, delete).await;

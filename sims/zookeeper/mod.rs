@@ -8,7 +8,7 @@ mod contender;
 mod defects;
 mod descriptor;
 mod lock;
-pub(crate) mod recipes;
+mod recipes;
 mod settings;
 mod tolerance;
 
@@ -18,13 +18,13 @@ pub use lock::{ZooKeeperLock, ZooKeeperProof};
 pub use settings::ZooKeeperSettings;
 pub(crate) use settings::ping_interval;
 
-use crate::external;
-use crate::session::{SessionSettings, SessionSystem};
-use crate::stores::log::{LogSettings, SimMembers};
+use crate::stores::log::{LogServer, SimMembers, connect};
 use crate::stores::zookeeper::Tree;
+use crate::system_parts::{SystemParts, Systems};
 use fencepost_lock::Lock;
-use fencepost_model::Plan;
 use fencepost_sim::{SimEnv, SimSystem};
+
+pub(crate) const SYSTEMS: Systems = &[shipped, recipes::semaphore, recipes::read_write];
 
 /// Sets up your own lock to run on a simulated ZooKeeper. `make` builds the lock's code for one client
 /// process, written against [`Members`](crate::stores::log::Members) of a [`Tree`].
@@ -32,26 +32,18 @@ use fencepost_sim::{SimEnv, SimSystem};
 /// Your lock has the settings of the built-in lock and is held to its claims, unless you state others with
 /// [`SimSystem::with_descriptor`]. Its grants are read from the nodes below `NAME/`: the one that was created
 /// first holds the lock `NAME`.
-pub fn system<L, F>(make: F) -> impl SimSystem
-where
-    L: Lock,
-    F: Fn(SimEnv, SimMembers, ZooKeeperSettings) -> L + Send + Sync,
-{
-    let descriptor = external::descriptor(DESCRIPTOR, "your own lock on ZooKeeper");
-    SessionSystem::<Tree, ZooKeeperSettings, F>::new(make, descriptor)
+pub fn system<L: Lock>(
+    make: impl Fn(SimEnv, SimMembers, ZooKeeperSettings) -> L + Send + Sync + 'static,
+) -> impl SimSystem {
+    let lock = move |client| connect(client, ZooKeeperSettings::of_plan, &make);
+    shipped().with_own_lock("your own lock on ZooKeeper", lock)
 }
 
 /// The built-in lock, whose defects scenarios can switch on.
-pub fn shipped() -> impl SimSystem {
-    SessionSystem::<Tree, ZooKeeperSettings, _>::new(ZooKeeperLock::new, DESCRIPTOR)
-}
-
-impl SessionSettings for ZooKeeperSettings {
-    fn of_plan(plan: &Plan) -> ZooKeeperSettings {
-        ZooKeeperSettings::of_plan(plan)
-    }
-
-    fn log(&self) -> LogSettings {
-        ZooKeeperSettings::log(self)
-    }
+pub fn shipped() -> SystemParts {
+    SystemParts::on_a_log(
+        DESCRIPTOR,
+        |plan, index| LogServer::boxed(ZooKeeperSettings::of_plan(plan).log(), plan, index, Tree::default()),
+        |client| connect(client, ZooKeeperSettings::of_plan, ZooKeeperLock::new),
+    )
 }

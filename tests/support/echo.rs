@@ -27,7 +27,7 @@ impl SimSystem for Echo {
             name: "echo",
             roles: &[("store", "the server that answers")],
             machines: |_| vec![MachineSpec { name: "store".to_owned(), role: "store" }],
-            ..trivial::NoLock.descriptor()
+            ..trivial::none().descriptor()
         }
     }
 
@@ -37,7 +37,7 @@ impl SimSystem for Echo {
     }
 
     fn lock(&self, client: ClientContext) -> Rc<dyn AnyLock> {
-        trivial::NoLock.lock(client)
+        trivial::none().lock(client)
     }
 
     fn projection(&self, _plan: &Plan, _cast: &Cast) -> Box<dyn Projection> {

@@ -50,7 +50,7 @@ impl SimSystem for MisbehavingSystem {
         if machine.is_some_and(|machine| machine.name == "c1") {
             ErasedLock::boxed(MisbehavingLock { how: self.0, env: client.env, server: client.servers[0] })
         } else {
-            trivial::NoLock.lock(client)
+            trivial::none().lock(client)
         }
     }
 

@@ -27,7 +27,7 @@ impl SimSystem for ServerPair {
             machines: |_| {
                 ["a", "b"].map(|name| MachineSpec { name: name.to_owned(), role: "store" }).to_vec()
             },
-            ..trivial::NoLock.descriptor()
+            ..trivial::none().descriptor()
         }
     }
 
@@ -37,7 +37,7 @@ impl SimSystem for ServerPair {
     }
 
     fn lock(&self, client: ClientContext) -> Rc<dyn AnyLock> {
-        trivial::NoLock.lock(client)
+        trivial::none().lock(client)
     }
 
     fn projection(&self, _plan: &Plan, _cast: &Cast) -> Box<dyn Projection> {

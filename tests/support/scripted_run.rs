@@ -191,7 +191,7 @@ impl ScriptedRun {
             self.faults,
         );
         let vocabulary = Vocabulary {
-            systems: vec![descriptor, trivial::NoLock.descriptor()],
+            systems: vec![descriptor, trivial::none().descriptor()],
             lock_lists: Vec::new(),
             workloads: vec![ScriptWorkload::SPEC],
             presets: Vec::new(),

@@ -7,7 +7,7 @@ use fencepost_model::{Access, Commit, EventKind, Gate, ResourceEvent, Site, prop
 
 /// One client that reads, charges, writes and commits, and reports each result.
 fn one_client(provider: Gate) -> ScriptedRun {
-    ScriptedRun::with(trivial::NoLock).provider(provider).clients(1).client("c1", |me| async move {
+    ScriptedRun::with(trivial::none()).provider(provider).clients(1).client("c1", |me| async move {
         let guard = me.acquire().await.expect("everybody is granted");
         me.say(format!("read {:?}", guard.read().await));
         me.say(format!("charged {:?}", guard.charge(0).await));
@@ -71,7 +71,7 @@ fn a_provider_that_stands_still_holds_nobody_up_at_the_resource() {
 fn a_charge_that_comes_late_is_one_at_the_provider() {
     let late = "message = { kind = 'charge', nth = 1, delay = '3s' }";
     let play = |provider| {
-        let play = ScriptedRun::with(trivial::NoLock)
+        let play = ScriptedRun::with(trivial::none())
             .provider(provider)
             .clients(2)
             .workload("resource-timeout = '9s'");

@@ -9,7 +9,7 @@ use fencepost_sim::RunOptions;
 /// Builds a run with two clients. The first writes at once and commits after two seconds. The second starts
 /// after half a second, and reads, writes and commits.
 fn two_writers() -> ScriptedRun {
-    let play = ScriptedRun::with(trivial::NoLock).commit(Commit::BeforeRelease).clients(2);
+    let play = ScriptedRun::with(trivial::none()).commit(Commit::BeforeRelease).clients(2);
     play.workload("resource-timeout = '4s'")
         .client("c1", |me| async move {
             if me.life > 0 {

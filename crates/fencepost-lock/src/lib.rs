@@ -8,9 +8,7 @@
 //! The smallest possible lock grants every request, so it protects nothing:
 //!
 //! ```
-//! use fencepost_lock::{Acquired, AcquireRequest, ErasedLock, Extended, Grant, Lease, Lock, Released, Status};
-//! use fencepost_model::Slot;
-//! use std::sync::Arc;
+//! use fencepost_lock::{Acquired, AcquireRequest, ErasedLock, Extended, Grant, Lease, Lock, Released};
 //!
 //! struct Free;
 //!
@@ -18,7 +16,7 @@
 //!     type Proof = ();
 //!
 //!     async fn acquire(&self, _ask: AcquireRequest) -> Acquired<()> {
-//!         Acquired::Granted(Grant { proof: (), lease: Lease::default(), token: None, slot: Slot(0) })
+//!         Acquired::Granted(Grant::new((), Lease::default(), None))
 //!     }
 //!
 //!     async fn extend(&self, _proof: &()) -> Extended {
@@ -27,10 +25,6 @@
 //!
 //!     async fn release(&self, _proof: &()) -> Released {
 //!         Released::Released
-//!     }
-//!
-//!     async fn status(&self, _name: Arc<str>, _proof: Option<&()>) -> Status {
-//!         Status::Free
 //!     }
 //! }
 //!

@@ -47,7 +47,10 @@ pub trait Lock: 'static {
     fn release(&self, proof: &Self::Proof) -> impl Future<Output = Released>;
 
     /// Asks who holds the lock. Given a proof, also reports whether the proof belongs to the holder.
-    fn status(&self, name: Arc<str>, proof: Option<&Self::Proof>) -> impl Future<Output = Status>;
+    /// By default, a lock cannot tell.
+    fn status(&self, _name: Arc<str>, _proof: Option<&Self::Proof>) -> impl Future<Output = Status> {
+        async { Status::Unknown }
+    }
 }
 
 /// The result of a successful acquire.
@@ -63,9 +66,14 @@ pub struct Grant<P> {
 }
 
 impl<P> Grant<P> {
+    /// A grant with this lease and fencing token.
+    pub fn new(proof: P, lease: Lease, token: Option<Token>) -> Grant<P> {
+        Grant { proof, lease, token, slot: Slot(0) }
+    }
+
     /// A grant by a lock without tokens. `deadline` is on the owner's monotonic clock.
     pub fn until(deadline: Mono, proof: P) -> Grant<P> {
-        Grant { proof, lease: Lease::until(Some(deadline)), token: None, slot: Slot(0) }
+        Grant::new(proof, Lease::until(Some(deadline)), None)
     }
 }
 

@@ -1,5 +1,7 @@
 //! The outcome of a request that crosses a network.
 
+use crate::Released;
+
 /// The outcome of an operation that crosses a network. After a time-out or a broken connection it
 /// is *unknown*: the operation may have happened, may still happen, or may never happen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,9 +20,17 @@ impl<T> Reply<T> {
             Reply::Unknown => Reply::Unknown,
         }
     }
-}
 
-impl<T> Reply<T> {
+    /// The result of a release. `was_held` tells from the answer whether the caller still had the lock.
+    pub fn released_if(self, was_held: impl FnOnce(T) -> bool) -> Released {
+        match self.map(was_held) {
+            Reply::Done(true) => Released::Released,
+            Reply::Done(false) => Released::NotHeld,
+            Reply::Refused => Released::Unreachable,
+            Reply::Unknown => Released::Unknown,
+        }
+    }
+
     /// The answer; `None` if there was none.
     pub fn done(self) -> Option<T> {
         match self {

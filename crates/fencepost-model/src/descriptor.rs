@@ -126,6 +126,13 @@ pub struct MachineSpec {
     pub role: &'static str,
 }
 
+impl MachineSpec {
+    /// The machines `prefix-1` to `prefix-count`.
+    pub fn numbered(prefix: &str, role: &'static str, count: u64) -> Vec<MachineSpec> {
+        (1..=count).map(|number| MachineSpec { name: format!("{prefix}-{number}"), role }).collect()
+    }
+}
+
 /// The time limits within which a lock promises to make progress once all faults are over.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bounds {

@@ -54,6 +54,13 @@ pub struct Tolerance {
     pub uncounted: Span,
 }
 
+impl Tolerance {
+    /// A tolerance without an uncounted margin.
+    pub fn exact(hazard: Hazard, limit: ToleratedAmount, why: &str) -> Tolerance {
+        Tolerance { hazard, limit, arithmetic: why.to_owned(), uncounted: Span::ZERO }
+    }
+}
+
 /// The tolerated amount of a hazard. For the death of a holder, this is how soon somebody else gets
 /// the lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]

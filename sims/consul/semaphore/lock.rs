@@ -5,15 +5,14 @@ use super::HOLDERS;
 use crate::consul::{ConsulLock, ConsulProof, ConsulSettings};
 use crate::contender_queue::prefix_of;
 use crate::recipe::permits;
-use crate::session::{CleanUp, SessionId, repeat_attempts};
+use crate::session::{SessionId, repeat_attempts};
 use crate::stores::Purpose;
 use crate::stores::consul::{ConsulAnswer, ConsulCommand, ConsulFolder, ConsulQuery, ConsulView, KeyChange};
 use crate::stores::log::SimMembers;
 use fencepost_lock::{
-    AcquireRequest, Acquired, AnyLock, Env, ErasedLock, Extended, Grant, Lease, Lock, Released, Status,
-    TaskHandle,
+    AcquireRequest, Acquired, AnyLock, Env, ErasedLock, Extended, Grant, Lease, Lock, Released, TaskHandle,
 };
-use fencepost_model::{Mono, Refusal, Slot};
+use fencepost_model::{Mono, Refusal};
 use fencepost_sim::{ClientContext, SimEnv};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -37,7 +36,7 @@ impl Semaphore {
     async fn try_acquire(&self, ask: &AcquireRequest) -> Option<Acquired<Proof>> {
         let (log, name, until) = (&self.mutex.log, prefix_of(&ask.name), ask.wait_until);
         let session = self.mutex.session(ask).await.done()?;
-        let clean_up = CleanUp::of(&self.mutex.env, &session);
+        let clean_up = session.close_on_drop();
         let own: Arc<str> = format!("{name}{:x}", session.id).into();
         let contend = ConsulCommand::Acquire { key: own.clone(), session: session.id };
         let ConsulAnswer::Acquired(key) = log.send(Purpose::Acquire, contend, until).await.done()? else {
@@ -62,7 +61,7 @@ impl Semaphore {
         let lease = Lease::until(None);
         let monitor = self.mutex.monitor(&own, key, &lease);
         let proof = ConsulProof { session, name, key, monitor };
-        Some(Acquired::Granted(Grant { proof, lease, token: None, slot: Slot(0) }))
+        Some(Acquired::Granted(Grant::new(proof, lease, None)))
     }
 
     /// Removes the session from the list of permit holders. `None` if the outcome is unknown.
@@ -110,11 +109,7 @@ impl Lock for Semaphore {
 
     async fn release(&self, proof: &Proof) -> Released {
         proof.monitor.cancel();
-        let _closes_session = CleanUp::of(&self.mutex.env, &proof.session);
+        let _closes_session = proof.session.close_on_drop();
         self.give_back(&proof.name, proof.session.id).await.unwrap_or(Released::Unknown)
-    }
-
-    async fn status(&self, _: Arc<str>, _: Option<&Proof>) -> Status {
-        Status::Unknown
     }
 }

@@ -3,11 +3,9 @@
 mod lock;
 mod projection;
 
-use super::{ConsulSettings, DESCRIPTOR};
+use super::DESCRIPTOR;
 use crate::owner_claims::of_service;
 use crate::recipe::{SemaphoreSettings, semaphore_claims, semaphore_features, settings_with};
-use crate::stores::consul::ConsulState;
-use crate::stores::log::{LogServer, members_of, properties};
 use crate::system_parts::SystemParts;
 use fencepost_model::{ClaimContext, Descriptor, SettingValue, Span, ToleranceContext};
 
@@ -35,17 +33,8 @@ pub(crate) fn system() -> SystemParts {
     };
     SystemParts {
         descriptor,
-        server: |plan, index| {
-            Box::new(LogServer::new(
-                ConsulSettings::of_plan(plan).log(),
-                members_of(plan),
-                index,
-                ConsulState::default(),
-            ))
-        },
         lock: lock::Semaphore::boxed,
         projection: |_, cast| Box::new(projection::ListedSessions::new(cast)),
-        properties: properties::all,
-        is_self_contained: false,
+        ..super::shipped()
     }
 }

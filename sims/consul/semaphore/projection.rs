@@ -2,9 +2,9 @@
 //! contender key locked.
 
 use super::HOLDERS;
-use crate::stores::classify_end;
 use crate::stores::log::FirstReports;
-use fencepost_model::{Cast, EndReason, LockEntry, LockId, Mode, OpTag, RowChange, Slot, StoreEvent};
+use crate::stores::{granted, removed};
+use fencepost_model::{Cast, EndReason, LockEntry, LockId, Mode, OpTag, RowChange, StoreEvent};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 
 pub(super) struct ListedSessions {
@@ -27,16 +27,8 @@ impl ListedSessions {
         let place = self.contenders.iter().position(|(known, _)| known == session);
         match row.change {
             RowChange::Created { .. } if key == HOLDERS => {
-                let (created_by, slot, mode) = (row.by?, Slot(0), Mode::Permit);
-                changes.push(TenureChange::Granted {
-                    node,
-                    created_by,
-                    lock,
-                    slot,
-                    mode,
-                    promised: None,
-                    token: None,
-                });
+                let created_by = row.by?;
+                changes.push(granted(node, created_by, lock, Mode::Permit, None, None));
                 match place {
                     Some(place) => self.contenders[place].1 = row.by,
                     // The session ended before it was listed as a holder, which Consul allows. End its grant
@@ -54,8 +46,7 @@ impl ListedSessions {
             }),
             RowChange::Removed { reason } => {
                 let created_by = self.contenders.remove(place?).1?;
-                let reason = classify_end(reason, row.by, created_by);
-                changes.push(TenureChange::Gone { node, created_by, reason });
+                changes.push(removed(node, created_by, reason, row.by));
             }
             RowChange::Attempted => {}
         }

@@ -5,7 +5,7 @@ use super::{ReadWriteSettings, defects, has_replicas};
 use crate::redis::{RedisLock, RedisProof, RedisSettings};
 use crate::redis_failover;
 use crate::stores::kv::{Command, KeyLimit, PubSub, Script, SimKeyValue};
-use fencepost_lock::{AcquireRequest, Acquired, AnyLock, Env, ErasedLock, Extended, Lock, Released, Status};
+use fencepost_lock::{AcquireRequest, Acquired, AnyLock, Env, ErasedLock, Extended, Lock, Released};
 use fencepost_model::{Mode, Refusal};
 use fencepost_sim::{ClientContext, SimEnv};
 use std::rc::Rc;
@@ -114,9 +114,5 @@ impl<P: PubSub> Lock for SharedLock<P> {
 
     async fn release(&self, proof: &Self::Proof) -> Released {
         self.mutex.release(proof).await
-    }
-
-    async fn status(&self, _: Arc<str>, _: Option<&Self::Proof>) -> Status {
-        Status::Unknown
     }
 }

@@ -2,8 +2,8 @@
 
 use super::lock::{PERMIT, READ, WAITS};
 use crate::redis_failover::FailoverProjection;
-use crate::stores::classify_end;
-use fencepost_model::{Cast, LockEntry, LockId, Mode, OpTag, RowChange, Slot, StoreEvent};
+use crate::stores::{granted, removed};
+use fencepost_model::{Cast, LockEntry, LockId, Mode, OpTag, RowChange, StoreEvent};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -46,14 +46,12 @@ impl HolderKeys {
             (WAITS, RowChange::Removed { .. }) => TenureChange::WaitsNoMore { node, created_by, lock },
             (WAITS, _) | (_, RowChange::Attempted) => return None,
             (_, RowChange::Created { lives: promised, .. }) => {
-                TenureChange::Granted { node, created_by, lock, slot: Slot(0), mode, promised, token: None }
+                granted(node, created_by, lock, mode, promised, None)
             }
             (_, RowChange::Changed { lives: promised, .. }) => {
                 TenureChange::Extended { node, created_by, promised }
             }
-            (_, RowChange::Removed { reason }) => {
-                TenureChange::Gone { node, created_by, reason: classify_end(reason, by, created_by) }
-            }
+            (_, RowChange::Removed { reason }) => removed(node, created_by, reason, by),
         })
     }
 }

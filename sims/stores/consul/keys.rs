@@ -4,7 +4,7 @@ use super::command::{
     ConsulAnswer, ConsulCommand, ConsulDeadline, ConsulFolder, ConsulKey, ConsulQuery, ConsulSessionId,
     ConsulView, KeyChange, SessionOptions,
 };
-use crate::stores::log::{AppliedEntry, RowChanges, StateMachine};
+use crate::stores::log::{AppliedEntry, RowChanges, StateMachine, from_snapshot, to_bytes};
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -201,10 +201,6 @@ impl StateMachine for ConsulState {
         (key.modified > watch.after).then_some(ConsulView::Key(key))
     }
 
-    fn deadline_restarted_by(&self, _watch: &KeyChange) -> Option<ConsulDeadline> {
-        None
-    }
-
     fn deadlines(&self) -> Vec<(ConsulDeadline, Span)> {
         let of_session = |(id, options): (&ConsulSessionId, &SessionOptions)| {
             // Consul guarantees only `ttl`, but expires the session after twice that.
@@ -238,14 +234,11 @@ impl StateMachine for ConsulState {
     }
 
     fn snapshot(&self) -> Vec<u8> {
-        postcard::to_allocvec(self).expect("the keys have no unknown length")
+        to_bytes(self)
     }
 
     fn restore(&mut self, snapshot: &[u8]) {
-        *self = match snapshot {
-            [] => ConsulState::default(),
-            bytes => postcard::from_bytes(bytes).expect("a snapshot is read as it was written"),
-        };
+        *self = from_snapshot(snapshot);
     }
 }
 

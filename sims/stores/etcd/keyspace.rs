@@ -4,7 +4,7 @@ use super::command::{
     EtcdAnswer, EtcdCommand, EtcdKey, EtcdQuery, EtcdTransaction, EtcdView, KeyCondition, KeyDeletion,
     KeyOperation, KeySelection, LeaseId, Revision,
 };
-use crate::stores::log::{AppliedEntry, RowChanges, StateMachine};
+use crate::stores::log::{AppliedEntry, RowChanges, StateMachine, from_snapshot, to_bytes};
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -145,10 +145,6 @@ impl StateMachine for EtcdKeyspace {
         (is_known && !exists).then_some(EtcdView::Deleted)
     }
 
-    fn deadline_restarted_by(&self, _watch: &KeyDeletion) -> Option<LeaseId> {
-        None
-    }
-
     fn deadlines(&self) -> Vec<(LeaseId, Span)> {
         self.leases.iter().map(|(lease, ttl)| (*lease, *ttl)).collect()
     }
@@ -176,14 +172,11 @@ impl StateMachine for EtcdKeyspace {
     }
 
     fn snapshot(&self) -> Vec<u8> {
-        postcard::to_allocvec(self).expect("a keyspace has no unknown length")
+        to_bytes(self)
     }
 
     fn restore(&mut self, snapshot: &[u8]) {
-        *self = match snapshot {
-            [] => EtcdKeyspace::default(),
-            bytes => postcard::from_bytes(bytes).expect("a snapshot is read as it was written"),
-        };
+        *self = from_snapshot(snapshot);
     }
 }
 

@@ -1,6 +1,6 @@
 //! The state machine: objects that are updated only if nobody has changed them since they were read.
 
-use crate::stores::log::{AppliedEntry, RowChanges, StateMachine};
+use crate::stores::log::{AppliedEntry, RowChanges, StateMachine, from_snapshot, to_bytes};
 use fencepost_model::{RowChange, Span, StoreValue, Wall};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -92,10 +92,6 @@ impl StateMachine for LeaseObjects {
         match *watch {}
     }
 
-    fn deadline_restarted_by(&self, watch: &Infallible) -> Option<Infallible> {
-        match *watch {}
-    }
-
     fn deadlines(&self) -> Vec<(Infallible, Span)> {
         Vec::new()
     }
@@ -105,14 +101,11 @@ impl StateMachine for LeaseObjects {
     }
 
     fn snapshot(&self) -> Vec<u8> {
-        postcard::to_allocvec(self).expect("the objects have no unknown length")
+        to_bytes(self)
     }
 
     fn restore(&mut self, snapshot: &[u8]) {
-        *self = match snapshot {
-            [] => LeaseObjects::default(),
-            bytes => postcard::from_bytes(bytes).expect("a snapshot is read as it was written"),
-        };
+        *self = from_snapshot(snapshot);
     }
 }
 

@@ -6,6 +6,7 @@
 //! dropped (`aof-load-truncated yes`).
 
 use super::keyspace::KeyState;
+use crate::stores::log_file::{complete_length, framed, frames, number};
 use fencepost_model::StoreValue;
 use fencepost_resp::Value;
 use std::collections::BTreeMap;
@@ -33,15 +34,6 @@ pub(super) fn append<'a>(log: &mut Vec<u8>, rows: impl Iterator<Item = (&'a str,
     if log.len() == start + 4 {
         log.truncate(start);
     }
-}
-
-/// Appends the output of `write` with a length prefix.
-fn framed(log: &mut Vec<u8>, write: impl FnOnce(&mut Vec<u8>)) {
-    let start = log.len();
-    log.extend_from_slice(&[0; 4]);
-    write(log);
-    let length = (log.len() - start - 4) as u32;
-    log[start..start + 4].copy_from_slice(&length.to_le_bytes());
 }
 
 fn record(log: &mut Vec<u8>, key: &str, row: Option<&KeyState>) {
@@ -85,24 +77,12 @@ pub(super) fn load(log: &[u8]) -> (Rows, usize) {
             None => rows.remove(key),
         };
     }
-    let whole = frames(log).map(|transaction| 4 + transaction.len()).sum();
-    (rows, whole)
+    (rows, complete_length(log))
 }
 
 /// The records of all complete transactions: each key with its new state, or `None` if it was deleted.
 pub(super) fn records(log: &[u8]) -> impl Iterator<Item = (&str, Option<KeyState>)> {
     frames(log).flat_map(|transaction| frames(transaction).map_while(read))
-}
-
-/// Iterates over length-prefixed frames, stopping at the first incomplete one.
-fn frames(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
-    let mut at = 0;
-    std::iter::from_fn(move || {
-        let length = u32::from_le_bytes(number(bytes, at)?) as usize;
-        let framed = bytes.get(at + 4..at + 4 + length)?;
-        at += 4 + length;
-        Some(framed)
-    })
 }
 
 /// Parses one record whose length prefix has been removed.
@@ -128,10 +108,6 @@ fn read(record: &[u8]) -> Option<(&str, Option<KeyState>)> {
         }
     };
     Some((std::str::from_utf8(key).ok()?, row))
-}
-
-fn number<const N: usize>(bytes: &[u8], at: usize) -> Option<[u8; N]> {
-    bytes.get(at..at + N)?.try_into().ok()
 }
 
 #[cfg(test)]

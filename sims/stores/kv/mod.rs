@@ -26,5 +26,6 @@ pub use entry::Entry;
 pub use keyspace::{KeyState, Keyspace};
 pub use port::{KeyValue, PubSub, SimKeyValue, SimSubscription, SubscriptionConnection};
 pub use replication::RequiredCopies;
+pub(super) use server::arm;
 pub use server::{Eviction, KvServer, Persistence};
 pub use subscriptions::SubscriptionRequest;

@@ -6,6 +6,7 @@ use super::redis_commands::RedisCommands;
 use super::replication::{CommandWithWait, Replication, RequiredCopies};
 use super::subscriptions::{SubscriptionRequest, Subscriptions};
 use super::{Answer, Command, log};
+use crate::stores::log_file::drop_torn_tail;
 use crate::stores::purpose::Purpose;
 use fencepost_model::{EndReason, Mono, ProcessId, RowChange, Span};
 use fencepost_sim::{ConnectionId, DeathCause, LinkId, ReplyTo, Server, ServerContext, StartKind};
@@ -338,19 +339,15 @@ fn reply(world: &mut ServerContext<'_>, to: &ReplyTo, answer: Answer) {
     }
 }
 
-/// Sets a timer to the next multiple of `every`.
-pub(super) fn arm(world: &mut ServerContext<'_>, every: Span, timer: u32) {
+/// Sets a timer to the next multiple of `every`. Missed ticks are not made up for.
+pub(crate) fn arm(world: &mut ServerContext<'_>, every: Span, timer: u32) {
     let beat = world.mono().0 / every.0 + 1;
     world.timer(Mono(beat * every.0), timer);
 }
 
 impl Server for KvServer {
     fn start(&mut self, world: &mut ServerContext<'_>, boot: StartKind) {
-        let whole = log::load(world.disk().read(FILE)).1;
-        if whole < world.disk().read(FILE).len() {
-            let kept = world.disk().read(FILE)[..whole].to_vec();
-            world.disk().replace(FILE, kept);
-        }
+        let whole = drop_torn_tail(world, FILE);
         self.log_length = whole;
         self.log_length_rewritten = whole;
         world.report_up(boot == StartKind::Again && self.lost_rows);
@@ -475,13 +472,8 @@ impl Server for KvServer {
             true => EndReason::LostInRestart,
             false => EndReason::NeverPromised,
         });
-        let is_replica = self.is_replica();
-        for (key, change) in self.keys.take_changes() {
-            if is_replica {
-                world.report_replica_row(&key, change);
-            } else {
-                world.report_row(&key, change);
-            }
+        for (key, change) in Vec::from_iter(self.keys.take_changes()) {
+            self.tell_row(world, &key, change);
         }
         if let Some(replication) = &mut self.replication {
             replication.forget();

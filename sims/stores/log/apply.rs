@@ -6,7 +6,7 @@ use super::machine::ChangedBy;
 use super::record::Taken;
 use super::server::digest_of;
 use super::sessions::CommandDecision;
-use super::{AppliedEntry, LogServer, RowChanges, StateMachine};
+use super::{AppliedEntry, LogServer, RowChanges, StateMachine, from_snapshot, to_bytes};
 use fencepost_model::LogChange;
 use fencepost_sim::ServerContext;
 use raft::Ready;
@@ -90,8 +90,7 @@ impl<M: StateMachine> LogServer<M> {
         if applied < self.core().storage().taken().index + every {
             return;
         }
-        let state = (&self.sessions, self.machine.snapshot());
-        let data = postcard::to_allocvec(&state).expect("a state has no unknown length");
+        let data = to_bytes(&(&self.sessions, self.machine.snapshot()));
         self.core().storage().compact(applied, data, every / 4);
         journal::rewrite(world, self.core().storage());
     }
@@ -110,12 +109,7 @@ impl<M: StateMachine> LogServer<M> {
 
     /// Restores the state machine and its sessions. An empty snapshot gives the initial state.
     pub(super) fn restore(&mut self, snapshot: &[u8]) {
-        if snapshot.is_empty() {
-            self.sessions = Default::default();
-            return self.machine.restore(&[]);
-        }
-        let (sessions, state): (_, Vec<u8>) =
-            postcard::from_bytes(snapshot).expect("a snapshot is read as it was written");
+        let (sessions, state): (_, Vec<u8>) = from_snapshot(snapshot);
         self.sessions = sessions;
         self.machine.restore(&state);
     }

@@ -2,6 +2,7 @@
 
 use super::record::{self, Record, Recovered, State};
 use super::storage::{LogStorage, stored};
+use crate::stores::log_file::drop_torn_tail;
 use fencepost_sim::ServerContext;
 use raft::eraftpb::{Entry, HardState};
 
@@ -11,12 +12,8 @@ const FILE: &str = "raft.log";
 
 /// Reads the file, and removes a torn record from its end.
 pub(super) fn open(world: &mut ServerContext<'_>) -> Recovered {
-    let (recovered, whole) = record::load(world.disk().read(FILE));
-    if whole < world.disk().read(FILE).len() {
-        let kept = world.disk().read(FILE)[..whole].to_vec();
-        world.disk().replace(FILE, kept);
-    }
-    recovered
+    drop_torn_tail(world, FILE);
+    record::load(world.disk().read(FILE)).0
 }
 
 /// Appends the entries first and the commit index after them. In the other order, a file that is

@@ -56,7 +56,9 @@ pub trait StateMachine: 'static {
     fn watch(&self, watch: &Self::Watch) -> Option<Self::View>;
 
     /// The deadline to restart when a client sends this watch, which shows that the client is alive.
-    fn deadline_restarted_by(&self, watch: &Self::Watch) -> Option<Self::Deadline>;
+    fn deadline_restarted_by(&self, _watch: &Self::Watch) -> Option<Self::Deadline> {
+        None
+    }
 
     /// All current deadlines, each with its duration. Each leader starts a timer when it first sees a
     /// deadline. To restart the timer, return a different `Deadline` value.
@@ -95,6 +97,18 @@ pub trait StateMachine: 'static {
 
     /// Plants [`reuses_numbers`](super::LogDefects::reuses_numbers), until the next restore.
     fn reuse_numbers(&mut self) {}
+}
+
+pub(crate) fn to_bytes(value: &impl Serialize) -> Vec<u8> {
+    postcard::to_allocvec(value).expect("every sequence has a known length")
+}
+
+/// The inverse of [`to_bytes`]. An empty snapshot gives the initial state.
+pub(crate) fn from_snapshot<T: DeserializeOwned + Default>(snapshot: &[u8]) -> T {
+    match snapshot {
+        [] => T::default(),
+        bytes => postcard::from_bytes(bytes).expect("a snapshot is read as it was written"),
+    }
 }
 
 /// The changes that a command made to keys, to be reported as store events.

@@ -3,9 +3,9 @@
 use super::StateMachine;
 use super::ask::{LogAnswerOf, LogRequestOf};
 use crate::stores::Purpose;
-use fencepost_lock::Reply;
+use fencepost_lock::{AnyLock, ErasedLock, Lock, Reply};
 use fencepost_model::{Mono, Plan, ProcessId};
-use fencepost_sim::SimEnv;
+use fencepost_sim::{ClientContext, SimEnv};
 use std::future::Future;
 use std::rc::Rc;
 
@@ -24,9 +24,19 @@ pub trait Members<M: StateMachine>: Clone + 'static {
 }
 
 /// Returns the members' processes. Each server machine runs one, with the same id as the machine.
-pub(crate) fn members_of(plan: &Plan) -> Vec<ProcessId> {
+pub(super) fn members_of(plan: &Plan) -> Vec<ProcessId> {
     let theirs = plan.machines.iter().enumerate().filter(|(_, machine)| machine.role == "store");
     theirs.map(|(index, _)| ProcessId(index as u32)).collect()
+}
+
+/// Builds a lock's code for one client process, with connections to all members.
+pub(crate) fn connect<S, L: Lock>(
+    client: ClientContext,
+    settings: fn(&Plan) -> S,
+    make: impl Fn(SimEnv, SimMembers, S) -> L,
+) -> Rc<dyn AnyLock> {
+    let members = SimMembers::new(client.env.clone(), client.servers);
+    ErasedLock::boxed(make(client.env, members, settings(&client.plan)))
 }
 
 /// Simulated connections to all members of a replicated log.

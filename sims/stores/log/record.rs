@@ -1,6 +1,7 @@
 //! The records of a member's log file. They are length-prefixed, so a torn record at the end is detected. It
 //! is dropped, because no reply depended on it.
 
+use crate::stores::log_file::{complete_length, framed, frames};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,24 +49,16 @@ pub(super) struct Recovered {
 }
 
 pub(super) fn append(file: &mut Vec<u8>, record: &Record) {
-    let bytes = postcard::to_allocvec(record).expect("a record has no unknown length");
-    file.extend_from_slice(&(bytes.len() as u32).to_le_bytes());
-    file.extend_from_slice(&bytes);
+    framed(file, |file| file.extend(super::to_bytes(record)));
 }
 
 /// Reads a file. Also returns the length of its complete records, in bytes.
 pub(super) fn load(file: &[u8]) -> (Recovered, usize) {
-    let (mut recovered, mut whole) = (Recovered::default(), 0);
-    while let Some(length) = file.get(whole..whole + 4) {
-        let length = u32::from_le_bytes(length.try_into().expect("four bytes")) as usize;
-        let (start, end) = (whole + 4, whole + 4 + length);
-        let Some(record) = file.get(start..end).and_then(|bytes| postcard::from_bytes(bytes).ok()) else {
-            break;
-        };
-        recovered.take(record);
-        whole = end;
-    }
-    (recovered, whole)
+    let mut recovered = Recovered::default();
+    frames(file)
+        .map_while(|bytes| postcard::from_bytes(bytes).ok())
+        .for_each(|record| recovered.take(record));
+    (recovered, complete_length(file))
 }
 
 impl Recovered {

@@ -12,8 +12,9 @@ use super::journal;
 use super::leading::{Clocks, LeaderState};
 use super::sessions::Sessions;
 use super::storage::LogStorage;
-use super::{LogSettings, ReadMode, StateMachine};
-use fencepost_model::{Digest, LogChange, Mono, ProcessId, Span};
+use super::{LogSettings, ReadMode, StateMachine, to_bytes};
+use crate::stores::kv::arm;
+use fencepost_model::{Digest, LogChange, Mono, Plan, ProcessId};
 use fencepost_sim::{DeathCause, ReplyTo, Server, ServerContext, StartKind};
 use raft::Ready;
 use raft::eraftpb::{Entry, Message, MessageType};
@@ -56,11 +57,11 @@ pub struct LogServer<M: StateMachine> {
 }
 
 impl<M: StateMachine> LogServer<M> {
-    /// Creates the member with the index `place` in `members`.
-    pub fn new(settings: LogSettings, members: Vec<ProcessId>, place: usize, machine: M) -> LogServer<M> {
-        LogServer {
+    /// Creates the member with the index `place` among the servers of the plan.
+    pub fn boxed(settings: LogSettings, plan: &Plan, place: usize, machine: M) -> Box<dyn Server> {
+        Box::new(LogServer {
             settings,
-            members,
+            members: super::port::members_of(plan),
             place,
             machine,
             sessions: Sessions::default(),
@@ -73,7 +74,7 @@ impl<M: StateMachine> LogServer<M> {
             elected: 0,
             snapshots_sent: BTreeMap::new(),
             no_vote_until: None,
-        }
+        })
     }
 
     pub(super) fn core(&mut self) -> &mut Consensus {
@@ -135,7 +136,7 @@ impl<M: StateMachine> LogServer<M> {
             }
             world.name_request((name.session, name.sequence), &from);
         }
-        match self.core().propose(bytes_of(&proposal)) {
+        match self.core().propose(to_bytes(&proposal)) {
             Some(place) => self.leading.proposed(place, from),
             None => self.redirect(world, &from),
         }
@@ -200,7 +201,7 @@ impl<M: StateMachine> LogServer<M> {
         if serves || self.settings.defects.deposed_goes_on {
             for deadline in self.leading.deadlines.take_expired(now, self.settings.election_timeout) {
                 let proposal = Proposal::Own(self.machine.command_at_deadline(deadline));
-                self.core().propose_own(bytes_of(&proposal));
+                self.core().propose_own(to_bytes(&proposal));
             }
         }
         if serves
@@ -359,10 +360,6 @@ fn label(kind: MessageType) -> &'static str {
     }
 }
 
-fn bytes_of<C: serde::Serialize>(proposal: &Proposal<C>) -> Vec<u8> {
-    postcard::to_allocvec(proposal).expect("a proposal has no unknown length")
-}
-
 pub(super) fn digest_of(bytes: &[u8]) -> u64 {
     let mut digest = Digest::default();
     for chunk in bytes.chunks(8) {
@@ -388,7 +385,7 @@ impl<M: StateMachine> Server for LogServer<M> {
             self.no_vote_until = promised.then(|| world.mono() + self.settings.election_timeout);
         }
         world.report_up(false);
-        arm(world, self.settings.tick());
+        arm(world, self.settings.tick(), TICK);
         self.go_on(world);
     }
 
@@ -407,7 +404,7 @@ impl<M: StateMachine> Server for LogServer<M> {
     }
 
     fn timer(&mut self, world: &mut ServerContext<'_>, _timer: u32) {
-        arm(world, self.settings.tick());
+        arm(world, self.settings.tick(), TICK);
         self.take(world, Input::Tick);
     }
 
@@ -434,10 +431,4 @@ impl<M: StateMachine> Server for LogServer<M> {
         self.applied = 0;
         self.restore(&[]);
     }
-}
-
-/// Sets the timer for the next tick, a multiple of `tick`. Missed ticks are not made up for.
-fn arm(world: &mut ServerContext<'_>, tick: Span) {
-    let beat = world.mono().0 / tick.0 + 1;
-    world.timer(Mono(beat * tick.0), TICK);
 }

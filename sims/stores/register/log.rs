@@ -2,6 +2,7 @@
 //! torn record at the end is detected and dropped.
 
 use super::{AcceptedVersion, Acceptor, Ballot, RegisterState, Version};
+use crate::stores::log_file::{complete_length, frames, number};
 use fencepost_model::StoreValue;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -42,19 +43,13 @@ pub(super) fn rewritten(acceptor: &Acceptor) -> Vec<u8> {
 
 /// Loads a log. Also returns the length of its complete records, in bytes.
 pub(super) fn load(log: &[u8]) -> (BTreeMap<Arc<str>, RegisterState>, usize) {
-    let (mut registers, mut whole) = (BTreeMap::new(), 0);
-    while let Some(length) = bytes::<4>(log, whole).map(u32::from_le_bytes) {
-        let (start, end) = (whole + 4, whole + 4 + length as usize);
-        let Some((key, register)) = log.get(start..end).and_then(read) else { break };
-        registers.insert(Arc::from(key), register);
-        whole = end;
-    }
-    (registers, whole)
+    let records = frames(log).map_while(read).map(|(key, register)| (Arc::from(key), register));
+    (records.collect(), complete_length(log))
 }
 
 /// Parses one record whose length prefix has been removed.
 fn read(record: &[u8]) -> Option<(&str, RegisterState)> {
-    let field = |index: usize| bytes(record, 1 + index * 8).map(u64::from_le_bytes);
+    let field = |index: usize| number(record, 1 + index * 8).map(u64::from_le_bytes);
     let ballot = |index| Some(Ballot { number: field(index)?, tie_breaker: field(index + 1)? });
     let bits = field(5)?;
     let content = match *record.first()? {
@@ -67,10 +62,6 @@ fn read(record: &[u8]) -> Option<(&str, RegisterState)> {
     let accepted = (*record.first()? != NOTHING).then_some(accepted);
     let key = std::str::from_utf8(record.get(HEAD..)?).ok()?;
     Some((key, RegisterState { promised: ballot(0)?, accepted }))
-}
-
-fn bytes<const N: usize>(log: &[u8], at: usize) -> Option<[u8; N]> {
-    log.get(at..at + N)?.try_into().ok()
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! The simulated server of registers.
 
 use super::{AcceptedVersion, Acceptor, BallotCheck, RegisterAnswer, RegisterRequest, RegisterState, log};
+use crate::stores::log_file::drop_torn_tail;
 use fencepost_model::{EndReason, RowChange, StoreValue};
 use fencepost_sim::{DeathCause, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
@@ -171,10 +172,7 @@ fn version_row(key: &str) -> Arc<str> {
 impl Server for RegisterServer {
     fn start(&mut self, world: &mut ServerContext<'_>, boot: StartKind) {
         let (registers, whole) = log::load(world.disk().read(FILE));
-        if whole < world.disk().read(FILE).len() {
-            let kept = world.disk().read(FILE)[..whole].to_vec();
-            world.disk().replace(FILE, kept);
-        }
+        drop_torn_tail(world, FILE);
         (self.log_length, self.log_length_rewritten) = (whole, whole);
         world.report_up(boot == StartKind::Again && std::mem::take(&mut self.lost));
         self.acceptor = Acceptor::new(self.ballots);

@@ -4,7 +4,7 @@ use super::command::{
     NodePath, RequestId, Znode, ZooKeeperAnswer, ZooKeeperCommand, ZooKeeperQuery, ZooKeeperSessionId,
     ZooKeeperView, Zxid,
 };
-use crate::stores::log::{AppliedEntry, RowChanges, StateMachine};
+use crate::stores::log::{AppliedEntry, RowChanges, StateMachine, from_snapshot, to_bytes};
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -188,10 +188,6 @@ impl StateMachine for Tree {
         (!parent.children.contains_key(&path.sequence)).then_some(ZooKeeperView::Deleted)
     }
 
-    fn deadline_restarted_by(&self, _watch: &NodePath) -> Option<ZooKeeperSessionId> {
-        None
-    }
-
     fn deadlines(&self) -> Vec<(ZooKeeperSessionId, Span)> {
         self.sessions.iter().map(|(id, session)| (*id, session.timeout)).collect()
     }
@@ -231,14 +227,11 @@ impl StateMachine for Tree {
     }
 
     fn snapshot(&self) -> Vec<u8> {
-        postcard::to_allocvec(self).expect("a tree has no unknown length")
+        to_bytes(self)
     }
 
     fn restore(&mut self, snapshot: &[u8]) {
-        *self = match snapshot {
-            [] => Tree::default(),
-            bytes => postcard::from_bytes(bytes).expect("a snapshot is read as it was written"),
-        };
+        *self = from_snapshot(snapshot);
     }
 }
 

@@ -8,14 +8,11 @@ use crate::stores::log::SimMembers;
 use crate::stores::zookeeper::{Znode, ZooKeeperQuery, ZooKeeperView};
 use crate::zookeeper::contender::{Contender, Queued};
 use crate::zookeeper::{ZooKeeperLock, ZooKeeperProof, ZooKeeperSettings};
-use fencepost_lock::{
-    AcquireRequest, Acquired, AnyLock, Env, ErasedLock, Extended, Grant, Lock, Released, Status,
-};
+use fencepost_lock::{AcquireRequest, Acquired, AnyLock, Env, ErasedLock, Extended, Grant, Lock, Released};
 use fencepost_model::{Mode, Refusal};
 use fencepost_sim::{ClientContext, SimEnv};
 use std::future::poll_fn;
 use std::rc::Rc;
-use std::sync::Arc;
 use std::task::Poll;
 
 type Proof = ZooKeeperProof<SimEnv, SimMembers>;
@@ -138,9 +135,5 @@ impl Lock for SharedLock {
 
     async fn release(&self, proof: &Proof) -> Released {
         self.mutex.release(proof).await
-    }
-
-    async fn status(&self, _: Arc<str>, _: Option<&Proof>) -> Status {
-        Status::Unknown
     }
 }

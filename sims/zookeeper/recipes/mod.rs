@@ -9,7 +9,7 @@ use crate::recipe::{
     SemaphoreSettings, permits, read_write_features, semaphore_claims, semaphore_features, settings_with,
     without_fencing,
 };
-use crate::stores::log::{LogServer, members_of, properties};
+use crate::stores::log::LogServer;
 use crate::stores::zookeeper::Tree;
 use crate::system_parts::SystemParts;
 use fencepost_model::{Bounds, Descriptor, Plan};
@@ -42,14 +42,12 @@ pub(crate) fn semaphore() -> SystemParts {
         ..DESCRIPTOR
     };
     SystemParts {
-        descriptor,
-        server,
-        lock: |client| SharedLock::boxed(Some(permits(&client.plan.variant.settings)), client),
         projection: |plan, cast| {
             Box::new(ContenderQueue::admitting(cast, Admission::Permits(permits(&plan.variant.settings))))
         },
-        properties: properties::all,
-        is_self_contained: false,
+        ..SystemParts::on_a_log(descriptor, server, |client| {
+            SharedLock::boxed(Some(permits(&client.plan.variant.settings)), client)
+        })
     }
 }
 
@@ -66,18 +64,14 @@ pub(crate) fn read_write() -> SystemParts {
         ..DESCRIPTOR
     };
     SystemParts {
-        descriptor,
-        server,
-        lock: |client| SharedLock::boxed(None, client),
         projection: |_, cast| {
             Box::new(ContenderQueue::admitting(cast, Admission::ReadWrite(node_name::of_row)))
         },
-        properties: properties::all,
-        is_self_contained: false,
+        ..SystemParts::on_a_log(descriptor, server, |client| SharedLock::boxed(None, client))
     }
 }
 
 fn server(plan: &Plan, index: usize) -> Box<dyn Server> {
     let settings = plan.variant.settings.parse_cached(ZooKeeperSettings::of);
-    Box::new(LogServer::new(settings.log(), members_of(plan), index, Tree::default()))
+    LogServer::boxed(settings.log(), plan, index, Tree::default())
 }

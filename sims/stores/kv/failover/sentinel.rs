@@ -54,7 +54,7 @@ pub struct SentinelSettings {
 pub struct Sentinel {
     times: SentinelSettings,
     nodes: Nodes,
-    first: ProcessId,
+
     others: Vec<Other>,
     ballot: ElectionState,
     failover: Option<Failover>,
@@ -104,7 +104,7 @@ impl Sentinel {
         Sentinel {
             times,
             nodes: Nodes::new(servers),
-            first: servers[0],
+
             others: others.iter().map(other).collect(),
             ballot: ElectionState::new(servers[0]),
             failover: None,
@@ -378,7 +378,6 @@ impl Server for Sentinel {
 
     fn died(&mut self, _world: &mut ServerContext<'_>, _death: DeathCause) {
         let others: Vec<_> = self.others.iter().map(|other| other.id).collect();
-        let ballot = ElectionState::new(self.first);
-        *self = Sentinel { ballot, ..Sentinel::new(self.times, &self.nodes.ids(), &others) };
+        *self = Sentinel::new(self.times, &self.nodes.ids(), &others);
     }
 }

@@ -23,8 +23,8 @@ pub(in crate::stores::kv) struct ReplicationStream {
 }
 
 impl ReplicationStream {
-    pub fn new(id: u64, room: usize) -> ReplicationStream {
-        ReplicationStream { id, offset: 0, second: None, backlog: VecDeque::new(), backlog_size: room }
+    pub fn new(id: u64, backlog_size: usize) -> ReplicationStream {
+        ReplicationStream { id, offset: 0, second: None, backlog: VecDeque::new(), backlog_size }
     }
 
     pub fn append(&mut self, bytes: &[u8]) {

@@ -1,4 +1,4 @@
-//! Reads the explanations in `terms.txt`.
+//! Reads the explanations in `terms.txt`, and in `explain.txt` of each lock's folder.
 
 use super::page::{Family, Page};
 use std::sync::LazyLock;
@@ -19,7 +19,8 @@ static ALL: LazyLock<Vec<Term>> = LazyLock::new(|| {
         let family = Family::named(family);
         terms.split("\n\n").map(move |term| Term::read(family, term))
     });
-    terms.collect()
+    let of_locks = fencepost_catalogue::EXPLANATIONS.iter().flat_map(|file| file.split("\n\n"));
+    terms.chain(of_locks.map(|term| Term::read(Family::Lock, term))).collect()
 });
 
 impl Term {

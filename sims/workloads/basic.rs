@@ -1,0 +1,84 @@
+//! The workloads that model no particular application. If the plan says that owners obey their deadline, they
+//! check it before each operation. If there is a provider, it does the job before each write.
+
+use super::common::{run_owner, update, work};
+use fencepost_lock::{Guard, LocalBoxFuture, LockLost, Owner, Workload};
+use fencepost_model::{Span, WorkloadSpec};
+use fencepost_sim::SimEnv;
+
+/// A workload that does the same under each lock that an owner takes.
+pub struct BasicWorkload {
+    name: &'static str,
+    about: &'static str,
+    owner: fn(Owner<SimEnv>) -> LocalBoxFuture<()>,
+}
+
+/// The first of these workloads is the default.
+pub const BASIC: [BasicWorkload; 3] = [
+    BasicWorkload {
+        name: "register",
+        about: "read-modify-write of a register under the lock",
+        owner: |owner| Box::pin(run_owner(owner, update_once)),
+    },
+    BasicWorkload {
+        name: "counter",
+        about: "three increments of a counter under the lock",
+        owner: |owner| Box::pin(run_owner(owner, count_up)),
+    },
+    BasicWorkload {
+        name: "nested",
+        about: "two updates under the lock, each of which takes it once more",
+        owner: |owner| Box::pin(run_owner(owner, update_twice)),
+    },
+];
+
+impl Workload<SimEnv> for BasicWorkload {
+    fn spec(&self) -> WorkloadSpec {
+        WorkloadSpec { name: self.name, about: self.about }
+    }
+
+    fn is_self_contained(&self) -> bool {
+        true
+    }
+
+    fn owner(&self, owner: Owner<SimEnv>) -> LocalBoxFuture<()> {
+        (self.owner)(owner)
+    }
+}
+
+/// Reads a register, works, and writes a new version made from the one that it read.
+async fn update_once(owner: &Owner<SimEnv>, guard: &mut Guard<'_, SimEnv>) -> Result<(), LockLost> {
+    let parent = guard.read().await?;
+    work(owner, guard, owner.draw_hold()).await?;
+    update(guard, parent).await
+}
+
+const INCREMENTS: u32 = 3;
+
+/// Increments a counter, whose value is its version, several times. So a tenure can be lost between two of its
+/// updates. A gate that accepts one write for each token refuses all but the first.
+async fn count_up(owner: &Owner<SimEnv>, guard: &mut Guard<'_, SimEnv>) -> Result<(), LockLost> {
+    let share = Span(owner.draw_hold().0 / u64::from(INCREMENTS));
+    for _ in 0..INCREMENTS {
+        let value = guard.read().await?;
+        work(owner, guard, share).await?;
+        update(guard, value).await?;
+    }
+    Ok(())
+}
+
+/// Takes the lock once more for each of two updates, like code that does not know whether its caller has the
+/// lock. If the lock is not reentrant, the updates are done all the same.
+async fn update_twice(owner: &Owner<SimEnv>, guard: &mut Guard<'_, SimEnv>) -> Result<(), LockLost> {
+    let half = Span(owner.draw_hold().0 / 2);
+    for _ in 0..2 {
+        let entered = guard.enter().await.is_ok();
+        let value = guard.read().await?;
+        work(owner, guard, half).await?;
+        update(guard, value).await?;
+        if entered {
+            guard.leave().await?;
+        }
+    }
+    Ok(())
+}
