@@ -130,6 +130,13 @@ fn who_is_back_at_once_was_restarted() {
     );
 }
 
+#[test]
+fn a_hang_lasts_until_it_is_healed() {
+    let story = fires(one_holds_and_one_waits().at("3s"), "hang", "a");
+    let story = story.at("5s").world(WorldEvent::Healed { fault: FaultId(0) });
+    assert_eq!(story.at("6s").calm_tail().measured().windows[0].until_us, 5_000_000);
+}
+
 /// A clock jump has no duration, and neither does killing a client that holds no lock.
 #[test]
 fn what_is_over_at_once_is_in_force_for_an_instant() {
