@@ -71,14 +71,15 @@ fn compare_on_one_server(
     let link = wire::log_in(&mut real, dialect);
     pair::prepare(&mut real, dialect, link, text::TABLE);
     let mut database = Database { real, dialect, used: vec![link] };
-    let (mut differences, mut other_victims) = (0, 0);
+    let (mut differences, mut other_victims, mut races) = (0, 0, 0);
     let mut seen: Vec<(&str, usize)> = situations.iter().chain(&IN_BOTH).map(|text| (*text, 0)).collect();
-    for number in numbers.clone() {
+    for number in numbers.clone().chain(RACES.into_iter().filter(|race| !numbers.contains(race))) {
         let (end, transcript) = database.run(number, dialect);
         seen.iter_mut().for_each(|(text, times)| *times += transcript.matches(*text).count());
         match end {
             Ok(()) => {}
             Err(Stop::OtherVictim) => other_victims += 1,
+            Err(Stop::Race) => races += 1,
             Err(Stop::Differs(how)) => {
                 differences += 1;
                 println!("{transcript}\n{how}\n");
@@ -87,13 +88,16 @@ fn compare_on_one_server(
         }
     }
     println!(
-        "{dialect:?}, sequences {numbers:?}, {other_victims} ended at another deadlock victim: {seen:?}"
+        "{dialect:?}, sequences {numbers:?}, {other_victims} ended at another deadlock victim, {races} at a race: {seen:?}"
     );
     assert_eq!(differences, 0, "sequences differ");
     assert!(seen.iter().all(|(_, times)| *times > 0), "{seen:?}");
     let differs = |number| matches!(database.run(number, other).0, Err(Stop::Differs(_)));
     assert!((numbers.end..numbers.end + 50).any(differs), "the model of the other product passes, too");
 }
+
+/// Sequences that always run, because they contain a race in PostgreSQL, which is rare.
+const RACES: [u64; 2] = [4891, 5924];
 
 /// Strings that must appear in the transcripts of both PostgreSQL and MariaDB, to show that the random
 /// statements cover these situations.

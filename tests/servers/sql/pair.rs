@@ -19,6 +19,9 @@ pub enum Stop {
     Differs(String),
     /// The model and the real server both detected a deadlock, but InnoDB aborted a different transaction.
     OtherVictim,
+    /// Two serializable transactions were woken at once, and only the model or only PostgreSQL failed one of them.
+    /// The real server's answer depends on which of its processes runs first.
+    Race,
 }
 
 /// A session of the model, paired with the corresponding connection to the real server.
@@ -30,6 +33,8 @@ pub struct Twin {
     /// The model's answer to the running statement, kept until it is compared with the real server's.
     answer: Option<SqlAnswer>,
     pub last: Option<(Statement, SqlAnswer)>,
+    /// Whether the running statement was still blocked at the end of an earlier step.
+    is_blocked: bool,
     has_ended: bool,
 }
 
@@ -164,6 +169,10 @@ impl Pair<'_> {
     /// being a deadlock victim.
     fn compare(&mut self, unseen: Option<SqlSessionId>) -> Result<(), Stop> {
         let (mut differences, mut victims) = (Vec::new(), (None, None));
+        let woken = self.twins.iter().filter(|twin| twin.is_blocked && twin.answer.is_some()).count();
+        let can_race = woken > 1
+            && (self.rules.dialect, self.rules.isolation) == (Dialect::Postgres, Isolation::Serializable);
+        let mut has_raced = false;
         for session in 0..self.twins.len() {
             let twin = &mut self.twins[session];
             let Some(link) = twin.link else { continue };
@@ -178,11 +187,16 @@ impl Pair<'_> {
                 continue;
             }
             let (model, real) = (twin.answer.take(), take_reply(self.rules.dialect, self.real.unread(link)));
-            victims.0 =
-                victims.0.or((model == Some(SqlAnswer::Failed(SqlError::Deadlock))).then_some(session));
-            victims.1 = victims
-                .1
-                .or((real.as_ref().and_then(text::error_of) == Some(SqlError::Deadlock)).then_some(session));
+            let fails_with = |error| {
+                [
+                    model == Some(SqlAnswer::Failed(error)),
+                    real.as_ref().and_then(text::error_of) == Some(error),
+                ]
+            };
+            let [ours, theirs] = fails_with(SqlError::Deadlock).map(|fails| fails.then_some(session));
+            victims = (victims.0.or(ours), victims.1.or(theirs));
+            let is_race = can_race && twin.is_blocked && fails_with(SqlError::Serialization).contains(&true);
+            twin.is_blocked = twin.running.is_some() && model.is_none();
             match (&twin.running, model, real) {
                 (_, None, None) => {}
                 (Some(statement), Some(model), Some(real)) if text::agrees(statement, model, &real) => {
@@ -192,10 +206,12 @@ impl Pair<'_> {
                         self.note("there was no serial order");
                     }
                 }
+                (_, Some(_), Some(_)) if is_race => has_raced = true,
                 (_, model, real) => differences.push(format!("{session}: model {model:?}, server {real:?}")),
             }
         }
         match (victims.0, victims.1.or(unseen)) {
+            _ if differences.is_empty() && has_raced => Err(Stop::Race),
             _ if differences.is_empty() => Ok(()),
             (Some(ours), Some(theirs)) if ours != theirs && self.rules.dialect == Dialect::Mysql => {
                 Err(Stop::OtherVictim)
