@@ -1,7 +1,7 @@
 //! `leaderelection` of Kubernetes' `client-go`.
 
-use super::option::{flag, millis, misfit, no, span_value, time, yes};
-use fencepost_model::{MappedSettings, OptionConflict, Preset, SettingValue, Settings, Span};
+use super::option::{FLAG, TIME, conflict, millis};
+use fencepost_model::{MappedSettings, OptionConflict, Preset, Settings, Span};
 
 pub(super) const PRESET: Preset = Preset {
     name: "client-go",
@@ -11,38 +11,19 @@ pub(super) const PRESET: Preset = Preset {
               (github.com/kubernetes/client-go). Its maintainers say in the package comment that it does not \
               guarantee a single leader, and in kubernetes/kubernetes#71490 that `ReleaseOnCancel` \
               can give the lease up while work goes on. Two leaders were reported in #67651",
-    options: &[
-        time(
-            "LeaseDuration",
-            || span_value(Span::from_secs(15)),
-            "time without an update after which somebody else takes over",
-            "ttl = LeaseDuration",
-        ),
-        time(
-            "RenewDeadline",
-            || span_value(Span::from_secs(10)),
-            "how long the leader tries to renew the lease before it stops working",
-            "renew-deadline = RenewDeadline; command-timeout = RenewDeadline / 2, at least 1s",
-        ),
-        time(
-            "RetryPeriod",
-            || span_value(Span::from_secs(2)),
-            "interval between two attempts to renew or to take the lease",
-            "renew = RetryPeriod",
-        ),
-        flag(
-            "ReleaseOnCancel",
-            no,
-            "whether a leader that stops releases the lease",
-            "release = release-first = ReleaseOnCancel",
-        ),
-        flag(
-            "stops-leading",
-            yes,
-            "not an option of the library: whether `OnStoppedLeading` stops your work, instead of only logging",
-            "loss-notice",
-        ),
-    ],
+    options: options! {
+        /// time without an update after which somebody else takes over
+        "LeaseDuration" = Span::from_secs(15), TIME => "ttl = LeaseDuration";
+        /// how long the leader tries to renew the lease before it stops working
+        "RenewDeadline" = Span::from_secs(10), TIME
+            => "renew-deadline = RenewDeadline; command-timeout = RenewDeadline / 2, at least 1s";
+        /// interval between two attempts to renew or to take the lease
+        "RetryPeriod" = Span::from_secs(2), TIME => "renew = RetryPeriod";
+        /// whether a leader that stops releases the lease
+        "ReleaseOnCancel" = false, FLAG => "release = release-first = ReleaseOnCancel";
+        /// not an option of the library: whether `OnStoppedLeading` stops your work, instead of only logging
+        "stops-leading" = true, FLAG => "loss-notice";
+    },
     older_defaults: &[],
     convert,
     code,
@@ -69,25 +50,25 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let [lease, deadline, retry] =
         ["LeaseDuration", "RenewDeadline", "RetryPeriod"].map(|option| options.span(option));
     if retry < Span::from_millis(1) {
-        return Err(misfit("RetryPeriod", "it must be greater than zero", "write a time such as \"2s\""));
+        return Err(conflict("RetryPeriod", "it must be greater than zero", "write a time such as \"2s\""));
     }
     if deadline <= retry + Span(retry.0 / 5) {
         let why = "it must be greater than 1.2 times `RetryPeriod`, as the library demands";
-        return Err(misfit("RenewDeadline", why, "raise it, or lower `RetryPeriod`"));
+        return Err(conflict("RenewDeadline", why, "raise it, or lower `RetryPeriod`"));
     }
     if lease <= deadline {
         let why = "it must be greater than `RenewDeadline`, as the library demands";
-        return Err(misfit("LeaseDuration", why, "raise it, or lower `RenewDeadline`"));
+        return Err(conflict("LeaseDuration", why, "raise it, or lower `RenewDeadline`"));
     }
     let timeout = Span(deadline.0 / 2).clamp(Span::from_secs(1), Span::from_secs(3600));
     let settings = vec![
-        ("ttl", span_value(lease)),
-        ("renew-deadline", span_value(deadline)),
-        ("renew", span_value(retry)),
-        ("command-timeout", span_value(timeout)),
-        ("loss-notice", SettingValue::Flag(options.flag("stops-leading"))),
-        ("release-first", SettingValue::Flag(options.flag("ReleaseOnCancel"))),
-        ("release", SettingValue::Flag(options.flag("ReleaseOnCancel"))),
+        ("ttl", lease.into()),
+        ("renew-deadline", deadline.into()),
+        ("renew", retry.into()),
+        ("command-timeout", timeout.into()),
+        ("loss-notice", options.flag("stops-leading").into()),
+        ("release-first", options.flag("ReleaseOnCancel").into()),
+        ("release", options.flag("ReleaseOnCancel").into()),
     ];
     Ok(MappedSettings { lock: "kubernetes", settings })
 }

@@ -1,11 +1,9 @@
 //! `api.Lock` of Consul's Go client.
 
 use super::etcd_mutex::MEMBERS;
-use super::option::{count, flag, millis, misfit, no, span_value, time, word, yes};
-use fencepost_model::{
-    MappedSettings, OptionConflict, Preset, PresetOption, SettingKind, SettingSpec, SettingValue, Settings,
-    Span,
-};
+use super::option::{FLAG, TIME, conflict, millis};
+use crate::declare::number;
+use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, SettingKind, Settings, Span};
 
 /// How long an agent that is cut off from the servers lets its clients wait for an error. Measured with
 /// Consul 1.7.3: 32 s and 33 s.
@@ -16,49 +14,27 @@ pub(super) const PRESET: Preset = Preset {
     about: "settings like those of `api.Lock` of Consul's Go client with its defaults: a session of 15 s, and 15 s \
             before somebody else gets its lock",
     follows: "github.com/hashicorp/consul/api 1.34 (lock.go, session.go); Consul's documentation of sessions",
-    options: &[
-        time(
-            "SessionTTL",
-            || span_value(Span::from_secs(15)),
-            "how long the session lasts at least after its last renewal",
-            "ttl = SessionTTL",
-        ),
-        time(
-            "LockDelay",
-            || span_value(Span::from_secs(15)),
-            "how long nobody gets the lock if its session ends without a release",
-            "lock-delay = LockDelay",
-        ),
-        BEHAVIOR,
-        flag(
-            "agent-fails-too",
-            yes,
-            "of your deployment: whether the agent stops and is cut off together with your program, as on the same \
-             machine. Otherwise, or with empty `NodeChecks`, only the `SessionTTL` ends a session",
-            "node-check = 6s, or else 6 × SessionTTL, so that it never comes first",
-        ),
-        count(
-            "MonitorRetries",
-            (0, 1_000),
-            || SettingValue::Number(0),
-            "how many errors in a row do not count as a loss of the lock",
-            "monitor-retries = MonitorRetries; monitor-timeout = 30s, because an agent that is cut off answers so late",
-        ),
-        time(
-            "MonitorRetryTime",
-            || span_value(Span::from_secs(2)),
-            "the pause after such an error",
-            "monitor-retry-time = MonitorRetryTime",
-        ),
-        flag(
-            "watches-channel",
-            no,
-            "of your program, and no option of the library: whether it stops its work when the channel closes that \
-             `Lock` returns",
-            "loss-notice",
-        ),
-        MEMBERS,
-    ],
+    options: options! {
+        /// how long the session lasts at least after its last renewal
+        "SessionTTL" = Span::from_secs(15), TIME => "ttl = SessionTTL";
+        /// how long nobody gets the lock if its session ends without a release
+        "LockDelay" = Span::from_secs(15), TIME => "lock-delay = LockDelay";
+        BEHAVIOR;
+        /// of your deployment: whether the agent stops and is cut off together with your program, as on the
+        /// same machine. Otherwise, or with empty `NodeChecks`, only the `SessionTTL` ends a session
+        "agent-fails-too" = true, FLAG
+            => "node-check = 6s, or else 6 × SessionTTL, so that it never comes first";
+        /// how many errors in a row do not count as a loss of the lock
+        "MonitorRetries" = 0, number(0, 1_000)
+            => "monitor-retries = MonitorRetries; monitor-timeout = 30s, because an agent that is cut off \
+                answers so late";
+        /// the pause after such an error
+        "MonitorRetryTime" = Span::from_secs(2), TIME => "monitor-retry-time = MonitorRetryTime";
+        /// of your program, and no option of the library: whether it stops its work when the channel closes
+        /// that `Lock` returns
+        "watches-channel" = false, FLAG => "loss-notice";
+        MEMBERS;
+    },
     older_defaults: &[],
     convert,
     code,
@@ -70,14 +46,10 @@ pub(super) const PRESET: Preset = Preset {
     ],
 };
 
-const BEHAVIOR: PresetOption = PresetOption {
-    spec: SettingSpec {
-        name: "Behavior",
-        kind: SettingKind::Word(&[("release", "the key stays"), ("delete", "the key is deleted")]),
-        default: || word("release"),
-        about: "of `SessionOpts`: what happens to the key if its session ends without a release",
-    },
-    mapped_to: "behavior = Behavior",
+const BEHAVIOR: PresetOption = option! {
+    /// of `SessionOpts`: what happens to the key if its session ends without a release
+    "Behavior" = "release", SettingKind::Word(&[("release", "the key stays"), ("delete", "the key is deleted")])
+        => "behavior = Behavior"
 };
 
 fn code(options: &Settings, option: &str) -> Option<String> {
@@ -95,10 +67,10 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let (ttl, delay) = (options.span("SessionTTL"), options.span("LockDelay"));
     if !(Span::from_secs(10)..=Span::from_secs(86_400)).contains(&ttl) {
         let why = "Consul accepts 10s to 24h";
-        return Err(misfit("SessionTTL", why, "write a time in between, such as \"15s\""));
+        return Err(conflict("SessionTTL", why, "write a time in between, such as \"15s\""));
     }
     if delay > Span::from_secs(60) {
-        return Err(misfit(
+        return Err(conflict(
             "LockDelay",
             "Consul accepts at most 60s",
             "write a shorter time, such as \"15s\"",
@@ -107,20 +79,20 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let pause = options.span("MonitorRetryTime");
     if pause > Span::from_secs(3600) || pause < Span::from_millis(1) {
         let why = "it has to be from 1ms to 1h here";
-        return Err(misfit("MonitorRetryTime", why, "write a time in between, such as \"2s\""));
+        return Err(conflict("MonitorRetryTime", why, "write a time in between, such as \"2s\""));
     }
     let mut settings = vec![
-        ("ttl", span_value(ttl)),
-        ("lock-delay", span_value(delay)),
-        ("behavior", word(options.word("Behavior"))),
-        ("monitor-timeout", span_value(AGENT_SILENCE)),
-        ("monitor-retries", SettingValue::Number(options.number("MonitorRetries"))),
-        ("monitor-retry-time", span_value(pause)),
-        ("loss-notice", SettingValue::Flag(options.flag("watches-channel"))),
-        ("members", SettingValue::Number(options.number("members"))),
+        ("ttl", ttl.into()),
+        ("lock-delay", delay.into()),
+        ("behavior", options.word("Behavior").into()),
+        ("monitor-timeout", AGENT_SILENCE.into()),
+        ("monitor-retries", options.number("MonitorRetries").into()),
+        ("monitor-retry-time", pause.into()),
+        ("loss-notice", options.flag("watches-channel").into()),
+        ("members", options.number("members").into()),
     ];
     if !options.flag("agent-fails-too") {
-        settings.push(("node-check", span_value(ttl.saturating_mul(6))));
+        settings.push(("node-check", ttl.saturating_mul(6).into()));
     }
     Ok(MappedSettings { lock: "consul", settings })
 }

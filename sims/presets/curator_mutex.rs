@@ -1,11 +1,9 @@
 //! `InterProcessMutex` and `LeaderLatch` of Apache Curator.
 
 use super::etcd_mutex::MEMBERS;
-use super::option::{count, millis, misfit, span_value, time, word};
-use fencepost_model::{
-    MappedSettings, OptionConflict, Preset, PresetOption, SettingKind, SettingSpec, SettingValue, Settings,
-    Span,
-};
+use super::option::{TIME, as_timeout, conflict, millis};
+use crate::declare::number;
+use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, SettingKind, Settings, Span};
 
 pub(super) const PRESET: Preset = Preset {
     name: "curator-mutex",
@@ -15,37 +13,22 @@ pub(super) const PRESET: Preset = Preset {
               ZooKeeper 3.8 and 3.9 (ClientCnxn, ZooKeeperServer; conf/zoo_sample.cfg; github.com/apache/zookeeper). \
               Its author confirms in apache/curator#243 that a program has to stop by itself at SUSPENDED, and that a \
               long pause can give two holders even then. Two holders after an outage were reported in #727",
-    options: &[
-        time(
-            "sessionTimeoutMs",
-            || span_value(Span::from_secs(60)),
-            "of `CuratorFrameworkFactory`: how long the servers keep the session without a sign of life, in \
-             milliseconds there",
-            "ttl = sessionTimeoutMs, but at least 2 and at most 20 times tickTime, as the servers want it; \
-             command-timeout = 2/3 of ttl, less the time between two pings",
-        ),
-        time(
-            "connectionTimeoutMs",
-            || span_value(Span::from_secs(15)),
-            "of `CuratorFrameworkFactory`: how long an operation waits for a connection, in milliseconds there",
-            "call-timeout",
-        ),
-        STOPS_AT,
-        MEMBERS,
-        time(
-            "tickTime",
-            || span_value(Span::from_secs(2)),
-            "of the servers, and no option of the library: the unit of their times, in milliseconds there",
-            "heartbeat = tickTime / 2",
-        ),
-        count(
-            "syncLimit",
-            (1, 1000),
-            || SettingValue::Number(5),
-            "of the servers, and no option of the library: after how many ticks a server notices that it is cut off",
-            "election-timeout = syncLimit * tickTime",
-        ),
-    ],
+    options: options! {
+        /// of `CuratorFrameworkFactory`: how long the servers keep the session without a sign of life, in
+        /// milliseconds there
+        "sessionTimeoutMs" = Span::from_secs(60), TIME
+            => "ttl = sessionTimeoutMs, but at least 2 and at most 20 times tickTime, as the servers want \
+                it; command-timeout = 2/3 of ttl, less the time between two pings";
+        /// of `CuratorFrameworkFactory`: how long an operation waits for a connection, in milliseconds there
+        "connectionTimeoutMs" = Span::from_secs(15), TIME => "call-timeout";
+        STOPS_AT;
+        MEMBERS;
+        /// of the servers, and no option of the library: the unit of their times, in milliseconds there
+        "tickTime" = Span::from_secs(2), TIME => "heartbeat = tickTime / 2";
+        /// of the servers, and no option of the library: after how many ticks a server notices that it is cut
+        /// off
+        "syncLimit" = 5, number(1, 1000) => "election-timeout = syncLimit * tickTime";
+    },
     older_defaults: &[],
     convert,
     code,
@@ -75,18 +58,13 @@ pub(super) const LEADER_LATCH: Preset = Preset {
     ..PRESET
 };
 
-const STOPS_AT: PresetOption = PresetOption {
-    spec: SettingSpec {
-        name: "stops-at",
-        kind: SettingKind::Word(&[
-            ("never", "it has no `ConnectionStateListener`, or ignores it"),
-            ("LOST", "it stops its work at the state LOST"),
-            ("SUSPENDED", "it stops its work at the state SUSPENDED"),
-        ]),
-        default: || word("never"),
-        about: "of your program, and no option of the library: the state of the connection at which it stops its work",
-    },
-    mapped_to: "stop-at",
+const STOPS_AT: PresetOption = option! {
+    /// of your program, and no option of the library: the state of the connection at which it stops its work
+    "stops-at" = "never", SettingKind::Word(&[
+        ("never", "it has no `ConnectionStateListener`, or ignores it"),
+        ("LOST", "it stops its work at the state LOST"),
+        ("SUSPENDED", "it stops its work at the state SUSPENDED"),
+    ]) => "stop-at"
 };
 
 fn code(options: &Settings, option: &str) -> Option<String> {
@@ -120,10 +98,14 @@ fn sync_time(options: &Settings) -> Span {
 fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let tick = options.span("tickTime");
     if !(Span::from_millis(4)..=Span::from_secs(100)).contains(&tick) {
-        return Err(misfit("tickTime", "it has to be from 4ms to 100s here", "write a time such as \"2s\""));
+        return Err(conflict(
+            "tickTime",
+            "it has to be from 4ms to 100s here",
+            "write a time such as \"2s\"",
+        ));
     }
     if sync_time(options) > Span::from_secs(3600) {
-        return Err(misfit(
+        return Err(conflict(
             "syncLimit",
             "the servers would need more than an hour",
             "lower it, or `tickTime`",
@@ -133,18 +115,13 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     // The read time-out runs from the last reply, so subtract the time until the next ping is sent.
     let silent_for = Span(ttl.0 / 3 * 2).saturating_sub(crate::zookeeper::ping_interval(ttl));
     let settings = vec![
-        ("ttl", span_value(ttl)),
-        ("stop-at", word(&options.word("stops-at").to_lowercase())),
-        ("command-timeout", span_value(silent_for.max(Span::from_millis(1)))),
-        (
-            "call-timeout",
-            span_value(
-                options.span("connectionTimeoutMs").clamp(Span::from_millis(1), Span::from_secs(3600)),
-            ),
-        ),
-        ("members", SettingValue::Number(options.number("members"))),
-        ("heartbeat", span_value(Span(tick.0 / 2))),
-        ("election-timeout", span_value(sync_time(options))),
+        ("ttl", ttl.into()),
+        ("stop-at", options.word("stops-at").to_lowercase().as_str().into()),
+        ("command-timeout", silent_for.max(Span::from_millis(1)).into()),
+        ("call-timeout", as_timeout(options.span("connectionTimeoutMs"))),
+        ("members", options.number("members").into()),
+        ("heartbeat", Span(tick.0 / 2).into()),
+        ("election-timeout", sync_time(options).into()),
     ];
     Ok(MappedSettings { lock: "zookeeper", settings })
 }

@@ -1,15 +1,15 @@
 //! Libraries whose lock belongs to a session or a transaction of the database.
 
 use super::database::{POOLER, REPLICATION, on_database};
-use super::option::{flag, millis, no, seconds, span_value, time, unset, word};
+use super::option::{FLAG, TIME, millis, seconds};
 use fencepost_model::{Preset, PresetOption, Settings, Span};
 
-const IDLE_IN_TRANSACTION: PresetOption = time(
-    "idle_in_transaction_session_timeout",
-    unset,
-    "setting of PostgreSQL: time after which it ends a session that is idle in a transaction; `0s` for never",
-    "idle-timeout, if the lock belongs to a transaction",
-);
+const IDLE_IN_TRANSACTION: PresetOption = option! {
+    /// setting of PostgreSQL: time after which it ends a session that is idle in a transaction; `0s` for
+    /// never
+    "idle_in_transaction_session_timeout" = Span::ZERO, TIME
+        => "idle-timeout, if the lock belongs to a transaction"
+};
 
 pub(super) const ADVISORY: Preset = Preset {
     name: "pg-advisory-lock",
@@ -17,30 +17,22 @@ pub(super) const ADVISORY: Preset = Preset {
     follows: "PostgreSQL 15, chapter 13.3.5; PALs 0.4: pals/core.py (github.com/level12/pals). A maintainer of PgBouncer \
               agrees that locks of the session do not work in transaction mode (pgbouncer/pgbouncer#617). The \
               maintainer of Wolverine confirms two leaders after a session had ended (JasperFx/wolverine#2607)",
-    options: &[
-        POOLER,
-        flag(
-            "xact",
-            no,
-            "whether the lock is taken with `pg_advisory_xact_lock`",
-            "scope = transaction, or else session",
-        ),
-        time(
-            "idle_session_timeout",
-            unset,
-            "setting of PostgreSQL: time after which it ends an idle session; `0s` for never",
-            "idle-timeout, if the lock belongs to the session",
-        ),
-        IDLE_IN_TRANSACTION,
-        REPLICATION,
-    ],
+    options: options! {
+        POOLER;
+        /// whether the lock is taken with `pg_advisory_xact_lock`
+        "xact" = false, FLAG => "scope = transaction, or else session";
+        /// setting of PostgreSQL: time after which it ends an idle session; `0s` for never
+        "idle_session_timeout" = Span::ZERO, TIME => "idle-timeout, if the lock belongs to the session";
+        IDLE_IN_TRANSACTION;
+        REPLICATION;
+    },
     older_defaults: &[],
     convert: |options| {
         let (scope, timeout) = match options.flag("xact") {
             true => ("transaction", IDLE_IN_TRANSACTION.spec.name),
             false => ("session", "idle_session_timeout"),
         };
-        let settings = vec![("scope", word(scope)), ("idle-timeout", span_value(options.span(timeout)))];
+        let settings = vec![("scope", scope.into()), ("idle-timeout", options.span(timeout).into())];
         Ok(on_database("postgres-advisory", options, settings))
     },
     code,
@@ -64,26 +56,18 @@ pub(super) const PYMYSQLLOCK: Preset = Preset {
     name: "pymysqllock",
     about: "MySQL's `GET_LOCK` as PyMySQLLock calls it; by default with a ping every 10 s",
     follows: "PyMySQLLock 0.2: lock.py (github.com/sanketplus/PyMySQLLock); the defaults of MariaDB 10.11",
-    options: &[
-        time(
-            "refresh_interval_secs",
-            || span_value(Span::from_secs(10)),
-            "interval between pings on the lock's connection; `0s` for code that sends none",
-            "renew = refresh_interval_secs",
-        ),
-        time(
-            "wait_timeout",
-            || span_value(Span::from_secs(8 * 3600)),
-            "setting of MySQL: time after which it ends an idle session",
-            "idle-timeout = wait_timeout",
-        ),
-        REPLICATION,
-    ],
+    options: options! {
+        /// interval between pings on the lock's connection; `0s` for code that sends none
+        "refresh_interval_secs" = Span::from_secs(10), TIME => "renew = refresh_interval_secs";
+        /// setting of MySQL: time after which it ends an idle session
+        "wait_timeout" = Span::from_secs(8 * 3600), TIME => "idle-timeout = wait_timeout";
+        REPLICATION;
+    },
     older_defaults: &[],
     convert: |options| {
         let settings = vec![
-            ("renew", span_value(options.span("refresh_interval_secs"))),
-            ("idle-timeout", span_value(options.span("wait_timeout"))),
+            ("renew", options.span("refresh_interval_secs").into()),
+            ("idle-timeout", options.span("wait_timeout").into()),
         ];
         Ok(on_database("mysql-get-lock", options, settings))
     },
@@ -104,7 +88,7 @@ pub(super) const QUARTZ: Preset = Preset {
     older_defaults: &[],
     convert: |options| {
         let timeout = options.span(IDLE_IN_TRANSACTION.spec.name);
-        Ok(on_database("sql-for-update", options, vec![("idle-timeout", span_value(timeout))]))
+        Ok(on_database("sql-for-update", options, vec![("idle-timeout", timeout.into())]))
     },
     code,
     for_long_work: NO_LEASE,

@@ -1,7 +1,7 @@
 //! `AmazonDynamoDBLockClient` of AWS Labs.
 
-use super::option::{NO_TIMEOUT, flag, millis, misfit, span_value, time, time_if_set, unset, yes};
-use fencepost_model::{MappedSettings, OptionConflict, Preset, SettingValue, Settings, Span};
+use super::option::{FLAG, NO_TIMEOUT, TIME, conflict, millis, time_if_set};
+use fencepost_model::{MappedSettings, OptionConflict, Preset, Settings, Span};
 
 const BACKGROUND: &str = "createHeartbeatBackgroundThread";
 const SAFE_TIME: &str = "safeTimeWithoutHeartbeat";
@@ -11,39 +11,21 @@ pub(super) const PRESET: Preset = Preset {
     about: "the DynamoDB lock client of AWS Labs; by default a lease of 20 s with a heartbeat every 5 s",
     follows: "amazon-dynamodb-lock-client at 601eab1, after 1.4.0: AmazonDynamoDBLockClient.java and its options \
               (github.com/awslabs/amazon-dynamodb-lock-client)",
-    options: &[
-        time(
-            "leaseDuration",
-            || span_value(Span::from_secs(20)),
-            "time without a heartbeat after which somebody else takes over",
-            "ttl = leaseDuration; drift-allowance = 0",
-        ),
-        time(
-            "heartbeatPeriod",
-            || span_value(Span::from_secs(5)),
-            "interval between two heartbeats",
-            "renew = heartbeatPeriod",
-        ),
-        flag(BACKGROUND, yes, "whether a thread sends the heartbeats", "false: renew = 0s"),
-        time(
-            "refreshPeriod",
-            || span_value(Span::from_secs(1)),
-            "pause between two attempts to get the lock",
-            "retry-min = retry-max = refreshPeriod",
-        ),
-        time(
-            SAFE_TIME,
-            unset,
-            "of `withSessionMonitor`, whose callback has to stop your work; `0s`, the default, for no monitor",
-            "loss-notice = true; reserve = leaseDuration − safeTimeWithoutHeartbeat",
-        ),
-        time(
-            "socketTimeout",
-            || span_value(Span::from_secs(30)),
-            "how long the HTTP client of the AWS SDK waits for an answer",
-            "command-timeout = socketTimeout; 0s: an hour",
-        ),
-    ],
+    options: options! {
+        /// time without a heartbeat after which somebody else takes over
+        "leaseDuration" = Span::from_secs(20), TIME => "ttl = leaseDuration; drift-allowance = 0";
+        /// interval between two heartbeats
+        "heartbeatPeriod" = Span::from_secs(5), TIME => "renew = heartbeatPeriod";
+        /// whether a thread sends the heartbeats
+        "createHeartbeatBackgroundThread" = true, FLAG => "false: renew = 0s";
+        /// pause between two attempts to get the lock
+        "refreshPeriod" = Span::from_secs(1), TIME => "retry-min = retry-max = refreshPeriod";
+        /// of `withSessionMonitor`, whose callback has to stop your work; `0s`, the default, for no monitor
+        "safeTimeWithoutHeartbeat" = Span::ZERO, TIME
+            => "loss-notice = true; reserve = leaseDuration − safeTimeWithoutHeartbeat";
+        /// how long the HTTP client of the AWS SDK waits for an answer
+        "socketTimeout" = Span::from_secs(30), TIME => "command-timeout = socketTimeout; 0s: an hour";
+    },
     older_defaults: &[],
     convert,
     code,
@@ -85,23 +67,23 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let [lease, period, poll] = ["leaseDuration", "heartbeatPeriod", "refreshPeriod"].map(at_least_1ms);
     if options.flag(BACKGROUND) && lease < period.saturating_mul(2) {
         let why = "it must be at least twice `heartbeatPeriod`, as the library demands";
-        return Err(misfit("leaseDuration", why, "raise it, or lower `heartbeatPeriod`"));
+        return Err(conflict("leaseDuration", why, "raise it, or lower `heartbeatPeriod`"));
     }
     let safe = time_if_set(options, SAFE_TIME);
     if safe.is_some_and(|safe| safe <= period || safe >= lease) {
         let why = "it must lie between `heartbeatPeriod` and `leaseDuration`, as the library demands";
-        return Err(misfit(SAFE_TIME, why, format!("write a time between {period} and {lease}")));
+        return Err(conflict(SAFE_TIME, why, format!("write a time between {period} and {lease}")));
     }
     let timeout = time_if_set(options, "socketTimeout").map_or(NO_TIMEOUT, |_| at_least_1ms("socketTimeout"));
     let settings = vec![
-        ("ttl", span_value(lease)),
-        ("renew", if options.flag(BACKGROUND) { span_value(period) } else { unset() }),
-        ("loss-notice", SettingValue::Flag(safe.is_some())),
-        ("reserve", span_value(lease.saturating_sub(safe.unwrap_or(lease)))),
-        ("drift-allowance", SettingValue::Number(0)),
-        ("command-timeout", span_value(timeout.min(NO_TIMEOUT))),
-        ("retry-min", span_value(poll.min(NO_TIMEOUT))),
-        ("retry-max", span_value(poll.min(NO_TIMEOUT))),
+        ("ttl", lease.into()),
+        ("renew", if options.flag(BACKGROUND) { period.into() } else { Span::ZERO.into() }),
+        ("loss-notice", safe.is_some().into()),
+        ("reserve", lease.saturating_sub(safe.unwrap_or(lease)).into()),
+        ("drift-allowance", 0.into()),
+        ("command-timeout", timeout.min(NO_TIMEOUT).into()),
+        ("retry-min", poll.min(NO_TIMEOUT).into()),
+        ("retry-max", poll.min(NO_TIMEOUT).into()),
     ];
     Ok(MappedSettings { lock: "dynamodb", settings })
 }

@@ -1,9 +1,8 @@
 //! `concurrency.Mutex` and `concurrency.Election` of etcd's Go client.
 
-use super::option::{
-    NO_TIMEOUT, count, flag, millis, misfit, no, span_value, time, time_if_set, unset, word,
-};
-use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, SettingValue, Settings, Span};
+use super::option::{FLAG, NO_TIMEOUT, TIME, conflict, millis, time_if_set};
+use crate::declare::number;
+use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, Settings, Span};
 
 pub(super) const PRESET: Preset = Preset {
     name: "etcd-mutex",
@@ -11,40 +10,24 @@ pub(super) const PRESET: Preset = Preset {
     follows: "etcd 3.5 and 3.6: client/v3/concurrency/mutex.go and session.go, client/v3/lease.go, \
               server/lease/lessor.go (github.com/etcd-io/etcd). After etcd-io/etcd#11457, its maintainers \
               documented in #11490 that a lease alone gives no mutual exclusion, for example during a long pause",
-    options: &[
-        time(
-            "WithTTL",
-            || span_value(Span::from_secs(60)),
-            "how long the session lasts without a keep-alive, in whole seconds (option of `NewSession`)",
-            "ttl = WithTTL, at least one and a half election time-outs, in whole seconds; deadline = false, \
-             timing = \"go-client\"",
-        ),
-        flag(
-            "watches-done",
-            no,
-            "not an option of the library: whether your program stops working when `session.Done()` closes",
-            "loss-notice",
-        ),
-        time(
-            "DialKeepAliveTime",
-            unset,
-            "time without traffic after which the client checks its connection (`clientv3.Config`); `0s`, the default, for never",
-            "command-timeout = DialKeepAliveTime + DialKeepAliveTimeout; 0s: command-timeout = 1h",
-        ),
-        time(
-            "DialKeepAliveTimeout",
-            || span_value(Span::from_secs(20)),
-            "how long it waits for the answer to this check before it connects to another server (`clientv3.Config`)",
-            "command-timeout, see DialKeepAliveTime",
-        ),
-        MEMBERS,
-        time(
-            "election-timeout",
-            || span_value(Span::from_secs(1)),
-            "the servers' flag `--election-timeout`, in milliseconds",
-            "election-timeout",
-        ),
-    ],
+    options: options! {
+        /// how long the session lasts without a keep-alive, in whole seconds (option of `NewSession`)
+        "WithTTL" = Span::from_secs(60), TIME
+            => "ttl = WithTTL, at least one and a half election time-outs, in whole seconds; deadline = \
+                false, timing = \"go-client\"";
+        /// not an option of the library: whether your program stops working when `session.Done()` closes
+        "watches-done" = false, FLAG => "loss-notice";
+        /// time without traffic after which the client checks its connection (`clientv3.Config`); `0s`, the
+        /// default, for never
+        "DialKeepAliveTime" = Span::ZERO, TIME
+            => "command-timeout = DialKeepAliveTime + DialKeepAliveTimeout; 0s: command-timeout = 1h";
+        /// how long it waits for the answer to this check before it connects to another server
+        /// (`clientv3.Config`)
+        "DialKeepAliveTimeout" = Span::from_secs(20), TIME => "command-timeout, see DialKeepAliveTime";
+        MEMBERS;
+        /// the servers' flag `--election-timeout`, in milliseconds
+        "election-timeout" = Span::from_secs(1), TIME => "election-timeout";
+    },
     older_defaults: &[],
     convert,
     code,
@@ -66,7 +49,7 @@ pub(super) const ELECTION: Preset = Preset {
     follows: "etcd 3.6.4: client/v3/concurrency/election.go, key.go and session.go (github.com/etcd-io/etcd)",
     convert: |options| {
         let mut mapped = convert(options)?;
-        mapped.settings.push(("campaign", SettingValue::Flag(true)));
+        mapped.settings.push(("campaign", true.into()));
         Ok(mapped)
     },
     warnings: |options| {
@@ -78,13 +61,10 @@ pub(super) const ELECTION: Preset = Preset {
     ..PRESET
 };
 
-pub(super) const MEMBERS: PresetOption = count(
-    "members",
-    (1, 9),
-    || SettingValue::Number(3),
-    "not an option of the library: number of etcd servers",
-    "members",
-);
+pub(super) const MEMBERS: PresetOption = option! {
+    /// not an option of the library: number of etcd servers
+    "members" = 3, number(1, 9) => "members"
+};
 
 fn code(options: &Settings, option: &str) -> Option<String> {
     let time = |option: &str| millis(options.span(option));
@@ -102,7 +82,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     const SECOND: u64 = Span::from_secs(1).0;
     let (ttl, election) = (options.span("WithTTL"), options.span("election-timeout"));
     if ttl.0 % SECOND != 0 || ttl.0 == 0 {
-        return Err(misfit(
+        return Err(conflict(
             "WithTTL",
             "it has to be in whole seconds",
             "write whole seconds, such as \"10s\"",
@@ -110,7 +90,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     }
     if !(Span::from_millis(10)..=Span::from_secs(50)).contains(&election) {
         let why = "etcd accepts 10ms to 50s";
-        return Err(misfit("election-timeout", why, "write a time in between, such as \"1s\""));
+        return Err(conflict("election-timeout", why, "write a time in between, such as \"1s\""));
     }
     let shortest = Span((election.0 + election.0 / 2).div_ceil(SECOND) * SECOND);
     let silence = match time_if_set(options, "DialKeepAliveTime") {
@@ -118,14 +98,14 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         None => NO_TIMEOUT,
     };
     let settings = vec![
-        ("ttl", span_value(ttl.max(shortest))),
-        ("deadline", SettingValue::Flag(false)),
-        ("loss-notice", SettingValue::Flag(options.flag("watches-done"))),
-        ("timing", word("go-client")),
-        ("command-timeout", span_value(silence)),
-        ("members", SettingValue::Number(options.number("members"))),
-        ("election-timeout", span_value(election)),
-        ("heartbeat", span_value(Span(election.0 / 10))),
+        ("ttl", ttl.max(shortest).into()),
+        ("deadline", false.into()),
+        ("loss-notice", options.flag("watches-done").into()),
+        ("timing", "go-client".into()),
+        ("command-timeout", silence.into()),
+        ("members", options.number("members").into()),
+        ("election-timeout", election.into()),
+        ("heartbeat", Span(election.0 / 10).into()),
     ];
     Ok(MappedSettings { lock: "etcd", settings })
 }

@@ -1,7 +1,7 @@
 //! The lock tables of ShedLock and of Spring Integration.
 
 use super::database::{REPLICATION, on_database};
-use super::option::{NO_TIMEOUT, flag, millis, misfit, no, span_value, time, unset, word, yes};
+use super::option::{FLAG, TIME, as_timeout, conflict, millis};
 use fencepost_model::{MappedSettings, OptionConflict, Preset, SettingValue, Settings, Span};
 
 const MILLISECOND: Span = Span::from_millis(1);
@@ -14,33 +14,18 @@ pub(super) const SHEDLOCK: Preset = Preset {
               lock, and its maintainer recommends `KeepAliveLockProvider` for that (lukas-krecan/ShedLock#1596). \
               The maintainer confirms that a client whose clock is ahead takes a held lock (#231), and that \
               `usingDbTime` prevents it (#263)",
-    options: &[
-        time(
-            "lockAtMostFor",
-            || span_value(Span::from_secs(600)),
-            "length of the lease; the library has no default, and this is the example in its README",
-            "ttl = lockAtMostFor",
-        ),
-        time(
-            "lockAtLeastFor",
-            unset,
-            "shortest time for which the lock is kept",
-            "nothing, because it only delays the next holder",
-        ),
-        flag(
-            "usingDbTime",
-            no,
-            "whether the database's clock decides the expiry",
-            "clock = server, or else client",
-        ),
-        flag(
-            "KeepAliveLockProvider",
-            no,
-            "whether this wrapper renews the lease",
-            "renew = lockAtMostFor / 2; the first error ends the renewal",
-        ),
-        REPLICATION,
-    ],
+    options: options! {
+        /// length of the lease; the library has no default, and this is the example in its README
+        "lockAtMostFor" = Span::from_secs(600), TIME => "ttl = lockAtMostFor";
+        /// shortest time for which the lock is kept
+        "lockAtLeastFor" = Span::ZERO, TIME => "nothing, because it only delays the next holder";
+        /// whether the database's clock decides the expiry
+        "usingDbTime" = false, FLAG => "clock = server, or else client";
+        /// whether this wrapper renews the lease
+        "KeepAliveLockProvider" = false, FLAG
+            => "renew = lockAtMostFor / 2; the first error ends the renewal";
+        REPLICATION;
+    },
     older_defaults: &[],
     convert: shedlock,
     code: |options, option| match option {
@@ -71,28 +56,21 @@ pub(super) const SPRING: Preset = Preset {
             the clients",
     follows: "Spring Integration 7: JdbcLockRegistry.java and DefaultLockRepository.java \
               (github.com/spring-projects/spring-integration)",
-    options: &[
-        time("timeToLive", || span_value(Span::from_secs(10)), "length of the lease", "ttl = timeToLive"),
-        time(
-            "idleBetweenTries",
-            || span_value(Span::from_millis(100)),
-            "pause between two attempts to get the lock",
-            "retry-min and retry-max",
-        ),
-        time(
-            "renewLock",
-            unset,
-            "interval at which your own code calls this method; `0s` if it does not",
-            "renew = renewLock; the first error ends the renewal",
-        ),
-        REPLICATION,
-    ],
+    options: options! {
+        /// length of the lease
+        "timeToLive" = Span::from_secs(10), TIME => "ttl = timeToLive";
+        /// pause between two attempts to get the lock
+        "idleBetweenTries" = Span::from_millis(100), TIME => "retry-min and retry-max";
+        /// interval at which your own code calls this method; `0s` if it does not
+        "renewLock" = Span::ZERO, TIME => "renew = renewLock; the first error ends the renewal";
+        REPLICATION;
+    },
     older_defaults: &[],
     convert: |options| {
         let settings = vec![
-            ("clock", word("client")),
-            ("delete-row", yes()),
-            ("renew", span_value(options.span("renewLock"))),
+            ("clock", "client".into()),
+            ("delete-row", true.into()),
+            ("renew", options.span("renewLock").into()),
         ];
         lease(options, "timeToLive", options.span("idleBetweenTries"), settings)
     },
@@ -117,18 +95,18 @@ const CLIENT_CLOCKS: &str = "each client compares the expiry with its own clock,
 fn shedlock(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let (ttl, renews) = (options.span("lockAtMostFor"), options.flag("KeepAliveLockProvider"));
     if options.span("lockAtLeastFor") > ttl {
-        return Err(misfit(
+        return Err(conflict(
             "lockAtLeastFor",
             "it is longer than `lockAtMostFor`",
             "lower it, or raise `lockAtMostFor`",
         ));
     }
     if renews && ttl < Span::from_secs(30) {
-        return Err(misfit("lockAtMostFor", "`KeepAliveLockProvider` demands at least 30 s", "raise it"));
+        return Err(conflict("lockAtMostFor", "`KeepAliveLockProvider` demands at least 30 s", "raise it"));
     }
     let settings = vec![
-        ("clock", word(if options.flag("usingDbTime") { "server" } else { "client" })),
-        ("renew", span_value(if renews { Span(ttl.0 / 2) } else { Span::ZERO })),
+        ("clock", if options.flag("usingDbTime") { "server" } else { "client" }.into()),
+        ("renew", if renews { Span(ttl.0 / 2) } else { Span::ZERO }.into()),
     ];
     lease(options, "lockAtMostFor", Span(ttl.0 / 100), settings)
 }
@@ -142,14 +120,14 @@ fn lease(
     mut settings: Vec<(&'static str, SettingValue)>,
 ) -> Result<MappedSettings, OptionConflict> {
     if options.span(ttl) < MILLISECOND {
-        return Err(misfit(ttl, "it must be greater than zero", "write a time such as \"30s\""));
+        return Err(conflict(ttl, "it must be greater than zero", "write a time such as \"30s\""));
     }
-    settings.push(("ttl", span_value(options.span(ttl))));
+    settings.push(("ttl", options.span(ttl).into()));
     for name in ["retry-min", "retry-max"] {
-        settings.push((name, span_value(retry.clamp(MILLISECOND, NO_TIMEOUT))));
+        settings.push((name, as_timeout(retry)));
     }
     for name in ["deadline", "clean-up", "renew-after-error"] {
-        settings.push((name, no()));
+        settings.push((name, false.into()));
     }
     Ok(on_database("sql-lease", options, settings))
 }

@@ -1,38 +1,29 @@
 //! Lock files: `FileLock` of Python's filelock, and `Lockfile` of nightlyone/lockfile for Go.
 
-use super::option::{NO_TIMEOUT, seconds, span_value, time, word};
+use super::option::{NO_TIMEOUT, TIME, seconds};
 use crate::declare::SettingType;
 use crate::stores::files::Mount;
-use fencepost_model::{MappedSettings, Preset, PresetOption, SettingSpec, Settings, Span};
+use fencepost_model::{MappedSettings, Preset, PresetOption, Settings, Span};
 
-const MOUNT: PresetOption = PresetOption {
-    spec: SettingSpec {
-        name: "mount",
-        kind: Mount::KIND,
-        default: || word("local"),
-        about: "not an option of the library: where the file is",
-    },
-    mapped_to: "mount",
+const MOUNT: PresetOption = option! {
+    /// not an option of the library: where the file is
+    "mount" = "local", Mount::KIND => "mount"
 };
 
 pub(super) const FILELOCK: Preset = Preset {
     name: "filelock",
     about: "`FileLock` of Python's filelock on Unix: `flock` on a file that is never deleted",
     follows: "filelock 4.7: `UnixFileLock` (github.com/tox-dev/filelock)",
-    options: &[
-        MOUNT,
-        time(
-            "poll_interval",
-            || span_value(Span::from_millis(50)),
-            "pause between two attempts to get the lock, in seconds",
-            "retry-min = retry-max = poll_interval",
-        ),
-    ],
+    options: options! {
+        MOUNT;
+        /// pause between two attempts to get the lock, in seconds
+        "poll_interval" = Span::from_millis(50), TIME => "retry-min = retry-max = poll_interval";
+    },
     older_defaults: &[],
     convert: |options| {
         let mut mapped = mounted("flock", options);
         let poll = options.span("poll_interval").clamp(Span::from_millis(1), NO_TIMEOUT);
-        mapped.settings.extend(["retry-min", "retry-max"].map(|name| (name, span_value(poll))));
+        mapped.settings.extend(["retry-min", "retry-max"].map(|name| (name, poll.into())));
         Ok(mapped)
     },
     code: |options, option| {
@@ -71,6 +62,6 @@ pub(super) const GO_LOCKFILE: Preset = Preset {
 fn mounted(method: &str, options: &Settings) -> MappedSettings {
     MappedSettings {
         lock: "file",
-        settings: vec![("method", word(method)), ("mount", word(options.word("mount")))],
+        settings: vec![("method", method.into()), ("mount", options.word("mount").into())],
     }
 }

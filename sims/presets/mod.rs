@@ -4,6 +4,9 @@
 //! about the library's code: `follows` names the version that it follows, and `not_modelled`
 //! lists what the library does differently.
 
+#[macro_use]
+mod option;
+
 mod client_go;
 mod consul_lock;
 mod curator_mutex;
@@ -15,7 +18,6 @@ mod etcd_mutex;
 mod jdbc_tables;
 mod lock_files;
 mod node_redlock;
-mod option;
 mod python_redis_lock;
 mod redis_py;
 mod redisson_rlock;

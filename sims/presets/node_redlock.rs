@@ -4,78 +4,48 @@ use super::AFTER_UNKNOWN;
 use super::deployment::{
     PERSISTENCE, PROMOTION, REPLICAS, SERVERS, deployed, deployment_code, on_independent_servers,
 };
-use super::option::{
-    NO_TIMEOUT, count, factor, flag, millis, misfit, no, span_value, time, time_if_set, unset, version, word,
-};
-use fencepost_model::{MappedSettings, OptionConflict, Preset, SettingValue, Settings, Span, VERSION};
+use super::option::{FACTOR, FLAG, NO_TIMEOUT, TIME, as_timeout, conflict, millis, time_if_set, version};
+use crate::declare::number;
+use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, Settings, Span, VERSION};
 
 pub(super) const PRESET: Preset = Preset {
     name: "node-redlock",
     about: "the package `redlock` for Node",
     follows: "redlock 5.0.0-beta.2, src/index.ts, and 4.2.0, redlock.js (github.com/mike-marcacci/node-redlock)",
-    options: &[
-        time(
-            "duration",
-            || span_value(Span::from_secs(5)),
-            "length of the lease in milliseconds, an argument of `acquire`, `extend` and `using`; the library has \
-             no default, its example uses 5000",
-            "ttl = duration",
-        ),
-        flag(
-            "using",
-            no,
-            "whether the work runs in `using`, which keeps extending the lock, and aborts a signal if that fails",
-            "renew = duration − drift − 2ms − automaticExtensionThreshold, failed-renewal = \"repeat\": no timer \
-             aborts \
-             the signal, only an extension that fails; on several servers timer = false",
-        ),
-        time(
-            "automaticExtensionThreshold",
-            || span_value(Span::from_millis(500)),
-            "how long before the end of the lease `using` extends it, in milliseconds",
-            "see `using`",
-        ),
-        factor(
-            "driftFactor",
-            || SettingValue::Number(10_000),
-            "allowed clock drift as a share of the duration; the library adds 2 ms",
-            "drift-allowance = driftFactor, reserve = 2ms",
-        ),
-        count(
-            "retryCount",
-            (0, 100),
-            || SettingValue::Number(10),
-            "number of retries of an acquire, an extension or a release",
-            "on one server command-retries = retryCount, for what was not answered; how long owners wait for a lock \
-             that is held is the scenario's",
-        ),
-        time(
-            "retryDelay",
-            || span_value(Span::from_millis(200)),
-            "pause between two attempts, in milliseconds",
-            "retry-min = retryDelay − retryJitter, retry-max = retryDelay + retryJitter; on one server \
-             command-retry-interval = retryDelay",
-        ),
-        time(
-            "retryJitter",
-            || span_value(Span::from_millis(100)),
-            "largest random difference from `retryDelay`, in milliseconds",
-            "see `retryDelay`",
-        ),
-        time(
-            "commandTimeout",
-            unset,
-            "time-out of a command in the client ioredis, in milliseconds; `0s`, the default, for none",
-            "node-timeout = commandTimeout, on one server command-timeout; 0s: an hour",
-        ),
-        version(&[("5", "5"), ("4", "4: without `using`")], || word("5"), "whether there is `using`"),
-        SERVERS,
-        REPLICAS,
-        PROMOTION,
-        PERSISTENCE,
-    ],
+    options: options! {
+        /// length of the lease in milliseconds, an argument of `acquire`, `extend` and `using`; the library
+        /// has no default, its example uses 5000
+        "duration" = Span::from_secs(5), TIME => "ttl = duration";
+        /// whether the work runs in `using`, which keeps extending the lock, and aborts a signal if that
+        /// fails
+        "using" = false, FLAG
+            => "renew = duration − drift − 2ms − automaticExtensionThreshold, failed-renewal = \"repeat\": \
+                no timer aborts the signal, only an extension that fails; on several servers timer = false";
+        /// how long before the end of the lease `using` extends it, in milliseconds
+        "automaticExtensionThreshold" = Span::from_millis(500), TIME => "see `using`";
+        /// allowed clock drift as a share of the duration; the library adds 2 ms
+        "driftFactor" = 10_000, FACTOR => "drift-allowance = driftFactor, reserve = 2ms";
+        /// number of retries of an acquire, an extension or a release
+        "retryCount" = 10, number(0, 100)
+            => "on one server command-retries = retryCount, for what was not answered; how long owners wait \
+                for a lock that is held is the scenario's";
+        /// pause between two attempts, in milliseconds
+        "retryDelay" = Span::from_millis(200), TIME
+            => "retry-min = retryDelay − retryJitter, retry-max = retryDelay + retryJitter; on one server \
+                command-retry-interval = retryDelay";
+        /// largest random difference from `retryDelay`, in milliseconds
+        "retryJitter" = Span::from_millis(100), TIME => "see `retryDelay`";
+        /// time-out of a command in the client ioredis, in milliseconds; `0s`, the default, for none
+        "commandTimeout" = Span::ZERO, TIME
+            => "node-timeout = commandTimeout, on one server command-timeout; 0s: an hour";
+        LIBRARY_VERSION;
+        SERVERS;
+        REPLICAS;
+        PROMOTION;
+        PERSISTENCE;
+    },
     older_defaults: &[],
-    convert: maps,
+    convert,
     code,
     for_long_work: "do the work in `redlock.using(…)`, which keeps extending the lock",
     warnings,
@@ -91,6 +61,9 @@ pub(super) const PRESET: Preset = Preset {
         "locking several resources at once",
     ],
 };
+
+const LIBRARY_VERSION: PresetOption =
+    version(&[("5", "5"), ("4", "4: without `using`")], || "5".into(), "whether there is `using`");
 
 /// Time that the library subtracts from the duration, in addition to the drift.
 const PRECISION: Span = Span::from_millis(2);
@@ -123,26 +96,25 @@ fn code(options: &Settings, option: &str) -> Option<String> {
     })
 }
 
-fn maps(options: &Settings) -> Result<MappedSettings, OptionConflict> {
+fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let duration = options.span("duration");
     if duration <= PRECISION {
-        return Err(misfit("duration", "nothing is left of it after the drift", "write a longer time"));
+        return Err(conflict("duration", "nothing is left of it after the drift", "write a longer time"));
     }
     let least = Span::from_millis(1);
     let (delay, jitter) = (options.span("retryDelay"), options.span("retryJitter"));
     let drift = options.number("driftFactor");
     let mut settings = vec![
-        ("ttl", span_value(duration)),
-        ("reserve", span_value(PRECISION)),
-        ("drift-allowance", SettingValue::Number(drift)),
-        ("retry-min", span_value(delay.saturating_sub(jitter).clamp(least, NO_TIMEOUT))),
-        ("retry-max", span_value((delay + jitter).clamp(least, NO_TIMEOUT))),
+        ("ttl", duration.into()),
+        ("reserve", PRECISION.into()),
+        ("drift-allowance", drift.into()),
+        ("retry-min", as_timeout(delay.saturating_sub(jitter))),
+        ("retry-max", as_timeout(delay + jitter)),
     ];
-    let timeout =
-        span_value(time_if_set(options, "commandTimeout").unwrap_or(NO_TIMEOUT).clamp(least, NO_TIMEOUT));
+    let timeout = as_timeout(time_if_set(options, "commandTimeout").unwrap_or(NO_TIMEOUT));
     let using = options.flag("using");
     if using && options.word(VERSION) == "4" {
-        return Err(misfit(
+        return Err(conflict(
             "using",
             "redlock 4 has no such function",
             "leave it out, or write `version = \"5\"`",
@@ -152,17 +124,17 @@ fn maps(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         let threshold = options.span("automaticExtensionThreshold");
         if threshold + MARGIN > duration {
             let why = "it has to be 100 ms shorter than `duration`".to_owned();
-            return Err(misfit("automaticExtensionThreshold", why, "write a shorter time"));
+            return Err(conflict("automaticExtensionThreshold", why, "write a shorter time"));
         }
-        settings.push(("renew", span_value(valid(options).saturating_sub(threshold).max(least))));
+        settings.push(("renew", valid(options).saturating_sub(threshold).max(least).into()));
     }
-    let retries = SettingValue::Number(options.number("retryCount"));
+    let retries = options.number("retryCount").into();
     if options.number("servers") > 1 {
         if using {
             settings.extend([
-                ("timer", no()),
+                ("timer", false.into()),
                 ("renewal-retries", retries),
-                ("extensions", SettingValue::Number(1_000_000)),
+                ("extensions", 1_000_000.into()),
             ]);
         }
         settings.push(("node-timeout", timeout));
@@ -171,11 +143,11 @@ fn maps(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     settings.extend([
         ("command-timeout", timeout),
         ("command-retries", retries),
-        ("command-retry-interval", span_value(delay.min(NO_TIMEOUT))),
-        ("acquire-again", no()),
-        ("deadline", SettingValue::Flag(!using)),
+        ("command-retry-interval", delay.min(NO_TIMEOUT).into()),
+        ("acquire-again", false.into()),
+        ("deadline", (!using).into()),
     ]);
-    settings.extend(using.then(|| ("failed-renewal", word("repeat"))));
+    settings.extend(using.then(|| ("failed-renewal", "repeat".into())));
     Ok(deployed(options, settings))
 }
 

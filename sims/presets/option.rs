@@ -1,4 +1,4 @@
-//! Constructors for the options of libraries.
+//! Declares the options of libraries, and formats their values.
 
 use crate::lease::LONGEST_LEASE;
 use fencepost_model::{
@@ -8,36 +8,41 @@ use fencepost_model::{
 /// Stands in for "no time-out": longer than any connection survives without a reply.
 pub(super) const NO_TIMEOUT: Span = Span::from_secs(3600);
 
-pub(super) const fn time(
-    name: &'static str,
-    default: fn() -> SettingValue,
-    about: &'static str,
-    becomes: &'static str,
-) -> PresetOption {
-    let kind = SettingKind::Span { min: Span::ZERO, max: LONGEST_LEASE };
-    PresetOption { spec: SettingSpec { name, kind, default, about }, mapped_to: becomes }
+/// The values of an option that is a time. Zero stands for the library's `None`, or for "not set".
+pub(super) const TIME: SettingKind = SettingKind::Span { min: Span::ZERO, max: LONGEST_LEASE };
+pub(super) const FLAG: SettingKind = SettingKind::Flag;
+/// The values of a fraction of at most one half, in parts per million.
+pub(super) const FACTOR: SettingKind = SettingKind::Number { min: 0, max: 500_000 };
+
+/// Declares an option as `"name" = default, accepted values => "its effect on the lock's settings"`.
+/// Users read the comment above it as its description.
+macro_rules! option {
+    ($(#[doc = $line:literal])+ $name:literal = $default:expr, $kind:expr => $mapped_to:literal) => {
+        fencepost_model::PresetOption {
+            spec: fencepost_model::SettingSpec {
+                name: $name,
+                kind: $kind,
+                default: || $default.into(),
+                about: fencepost_model::comment!($($line)+),
+            },
+            mapped_to: $mapped_to,
+        }
+    };
 }
 
-/// An option that is a number from `min` to `max`.
-pub(super) const fn count(
-    name: &'static str,
-    (min, max): (u64, u64),
-    default: fn() -> SettingValue,
-    about: &'static str,
-    becomes: &'static str,
-) -> PresetOption {
-    let kind = SettingKind::Number { min, max };
-    PresetOption { spec: SettingSpec { name, kind, default, about }, mapped_to: becomes }
+/// Lists options. Each is a constant, or is declared as in `option!`.
+macro_rules! options {
+    ($(
+        $($constant:ident)?
+        $($(#[doc = $line:literal])+ $name:literal = $default:expr, $kind:expr => $mapped_to:literal)?;
+    )+) => {
+        &[$($($constant)? $(option!($(#[doc = $line])+ $name = $default, $kind => $mapped_to))?),+]
+    };
 }
 
-/// An option that is a fraction of at most one half, in parts per million.
-pub(super) const fn factor(
-    name: &'static str,
-    default: fn() -> SettingValue,
-    about: &'static str,
-    becomes: &'static str,
-) -> PresetOption {
-    count(name, (0, 500_000), default, about, becomes)
+/// Limits a time to the values that locks accept for time-outs and pauses.
+pub(super) fn as_timeout(span: Span) -> SettingValue {
+    span.clamp(Span::from_millis(1), NO_TIMEOUT).into()
 }
 
 /// The option for the version of the library. `versions` begins with the newest one.
@@ -52,41 +57,6 @@ pub(super) const fn version(
         spec: SettingSpec { name: VERSION, kind: SettingKind::Word(versions), default: newest, about },
         mapped_to: becomes,
     }
-}
-
-pub(super) const fn flag(
-    name: &'static str,
-    default: fn() -> SettingValue,
-    about: &'static str,
-    becomes: &'static str,
-) -> PresetOption {
-    PresetOption { spec: SettingSpec { name, kind: SettingKind::Flag, default, about }, mapped_to: becomes }
-}
-
-pub(super) fn yes() -> SettingValue {
-    SettingValue::Flag(true)
-}
-
-pub(super) fn no() -> SettingValue {
-    SettingValue::Flag(false)
-}
-
-/// The value of `wait-by` for locks that tell waiters about a release.
-pub(super) fn notice() -> SettingValue {
-    word("notify")
-}
-
-/// A time of zero, which stands for the library's `None` or for "not set".
-pub(super) fn unset() -> SettingValue {
-    SettingValue::Span(Span::ZERO)
-}
-
-pub(super) fn word(word: &str) -> SettingValue {
-    SettingValue::Word(word.to_owned())
-}
-
-pub(super) const fn span_value(span: Span) -> SettingValue {
-    SettingValue::Span(span)
 }
 
 /// The value of a duration option; `None` if it is zero.
@@ -108,7 +78,7 @@ pub(super) fn millis(span: Span) -> u64 {
     span.0.div_ceil(1_000_000)
 }
 
-pub(super) fn misfit(
+pub(super) fn conflict(
     option: &'static str,
     why: impl Into<String>,
     instead: impl Into<String>,

@@ -1,7 +1,7 @@
 //! `redis_lock.Lock` of python-redis-lock.
 
 use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed};
-use super::option::{flag, misfit, no, notice, seconds, span_value, time, time_if_set, unset, word, yes};
+use super::option::{FLAG, TIME, conflict, seconds, time_if_set};
 use super::redis_py::{
     BASE, CAP, CLIENT_VERSION, OLDER_CLIENTS, PAUSES_GROW, RETRIES, SOCKET_TIMEOUT, client, client_code,
     without_end, without_expiry,
@@ -14,37 +14,29 @@ pub(super) const PRESET: Preset = Preset {
     about: "`redis_lock.Lock` of python-redis-lock; by default a key that never expires",
     follows: "python-redis-lock 4.0.1: src/redis_lock/__init__.py (github.com/ionelmc/python-redis-lock); the client \
               below it as for the preset `redis-py`",
-    options: &[
-        time(
-            "expire",
-            unset,
-            "length of the lease in whole seconds; `0s` for `None`, the default: the lock never expires",
-            "ttl = expire; 0s: expiry = false",
-        ),
-        flag(
-            "auto_renewal",
-            no,
-            "whether a thread renews the lock after every two thirds of `expire`",
-            "renew = expire × 2/3, loss-notice = false, failed-renewal = \"stop\": the thread ends at its first error",
-        ),
-        flag("strict", yes, "whether the client must have a certain class", "nothing: it only checks a type"),
-        time(
-            "signal_expire",
-            || span_value(Span::from_secs(1)),
-            "how long the signal of a release is kept for a waiting client, in milliseconds",
-            "nothing: the messages of `wait-by = \"notify\"` are not kept",
-        ),
-        CLIENT_VERSION,
-        SOCKET_TIMEOUT,
-        RETRIES,
-        BASE,
-        CAP,
-        REPLICAS,
-        PROMOTION,
-        PERSISTENCE,
-    ],
+    options: options! {
+        /// length of the lease in whole seconds; `0s` for `None`, the default: the lock never expires
+        "expire" = Span::ZERO, TIME => "ttl = expire; 0s: expiry = false";
+        /// whether a thread renews the lock after every two thirds of `expire`
+        "auto_renewal" = false, FLAG
+            => "renew = expire × 2/3, loss-notice = false, failed-renewal = \"stop\": the thread ends at \
+                its first error";
+        /// whether the client must have a certain class
+        "strict" = true, FLAG => "nothing: it only checks a type";
+        /// how long the signal of a release is kept for a waiting client, in milliseconds
+        "signal_expire" = Span::from_secs(1), TIME
+            => "nothing: the messages of `wait-by = \"notify\"` are not kept";
+        CLIENT_VERSION;
+        SOCKET_TIMEOUT;
+        RETRIES;
+        BASE;
+        CAP;
+        REPLICAS;
+        PROMOTION;
+        PERSISTENCE;
+    },
     older_defaults: OLDER_CLIENTS,
-    convert: maps,
+    convert,
     code,
     for_long_work: "`auto_renewal = true` renews the lock while it is held, until the first error of the connection",
     warnings,
@@ -80,26 +72,30 @@ fn warnings(options: &Settings) -> Vec<String> {
     without_end(options, "expire", "redis_lock.Lock(client, \"orders\", expire=60, auto_renewal=True)")
 }
 
-fn maps(options: &Settings) -> Result<MappedSettings, OptionConflict> {
+fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let mut settings = client(options);
-    settings.push(("wait-by", notice()));
+    settings.push(("wait-by", "notify".into()));
     let renews = options.flag("auto_renewal");
     match time_if_set(options, "expire") {
         Some(expire) if expire.0 % Span::from_secs(1).0 != 0 => {
-            return Err(misfit("expire", "it counts whole seconds", "write whole seconds, such as \"10s\""));
+            return Err(conflict(
+                "expire",
+                "it counts whole seconds",
+                "write whole seconds, such as \"10s\"",
+            ));
         }
-        Some(expire) => settings.push(("ttl", span_value(expire))),
+        Some(expire) => settings.push(("ttl", expire.into())),
         None if renews => {
-            return Err(misfit("auto_renewal", "it needs `expire`", "add `expire`, such as \"10s\""));
+            return Err(conflict("auto_renewal", "it needs `expire`", "add `expire`, such as \"10s\""));
         }
         None => settings.extend(without_expiry()),
     }
     if renews {
         let every = Span(options.span("expire").0 / 3 * 2);
         settings.extend([
-            ("renew", span_value(every)),
-            ("loss-notice", no()),
-            ("failed-renewal", word("stop")),
+            ("renew", every.into()),
+            ("loss-notice", false.into()),
+            ("failed-renewal", "stop".into()),
         ]);
     }
     Ok(deployed(options, settings))

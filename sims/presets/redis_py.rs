@@ -1,10 +1,9 @@
 //! `redis.lock.Lock` of redis-py.
 
 use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed, deployment_code};
-use super::option::{
-    NO_TIMEOUT, count, flag, misfit, no, seconds, span_value, time, time_if_set, unset, version, word, yes,
-};
+use super::option::{FLAG, NO_TIMEOUT, TIME, conflict, seconds, time_if_set, version};
 use super::{AFTER_UNKNOWN, OWN_KEY};
+use crate::declare::number;
 use fencepost_model::{
     MakeValue, MappedSettings, OlderDefaults, OptionConflict, Preset, PresetOption, SettingValue, Settings,
     Span, VERSION,
@@ -16,48 +15,29 @@ pub(super) const PRESET: Preset = Preset {
     follows: "redis-py 5.0.8, 6.4.0, 7.1.0, 7.4.0 and 8.0.0: redis/lock.py, redis/retry.py, redis/backoff.py and \
               the defaults \
               of redis/client.py and redis/_defaults.py (github.com/redis/redis-py)",
-    options: &[
-        time(
-            "timeout",
-            unset,
-            "length of the lease in seconds; `0s` for `None`, the default: the lock never expires",
-            "ttl = timeout; 0s: expiry = false",
-        ),
-        time(
-            "sleep",
-            || span_value(Span::from_millis(100)),
-            "pause between two attempts, in seconds",
-            "retry-min = retry-max = sleep",
-        ),
-        flag(
-            "blocking",
-            yes,
-            "whether an acquire waits while somebody else holds the lock",
-            "nothing: the scenario says how long clients wait",
-        ),
-        time(
-            "blocking_timeout",
-            unset,
-            "how long an acquire waits, in seconds; `0s` for `None`, the default: for ever",
-            "nothing: the scenario says how long clients wait",
-        ),
-        flag(
-            "thread_local",
-            yes,
-            "whether only the thread that took the lock can release it",
-            "nothing: clients in the model never release each other's locks by mistake",
-        ),
-        CLIENT_VERSION,
-        SOCKET_TIMEOUT,
-        RETRIES,
-        BASE,
-        CAP,
-        REPLICAS,
-        PROMOTION,
-        PERSISTENCE,
-    ],
+    options: options! {
+        /// length of the lease in seconds; `0s` for `None`, the default: the lock never expires
+        "timeout" = Span::ZERO, TIME => "ttl = timeout; 0s: expiry = false";
+        /// pause between two attempts, in seconds
+        "sleep" = Span::from_millis(100), TIME => "retry-min = retry-max = sleep";
+        /// whether an acquire waits while somebody else holds the lock
+        "blocking" = true, FLAG => "nothing: the scenario says how long clients wait";
+        /// how long an acquire waits, in seconds; `0s` for `None`, the default: for ever
+        "blocking_timeout" = Span::ZERO, TIME => "nothing: the scenario says how long clients wait";
+        /// whether only the thread that took the lock can release it
+        "thread_local" = true, FLAG
+            => "nothing: clients in the model never release each other's locks by mistake";
+        CLIENT_VERSION;
+        SOCKET_TIMEOUT;
+        RETRIES;
+        BASE;
+        CAP;
+        REPLICAS;
+        PROMOTION;
+        PERSISTENCE;
+    },
     older_defaults: OLDER_CLIENTS,
-    convert: maps,
+    convert,
     code,
     for_long_work: "redis-py does not renew the lease: call `lock.reacquire()` from your work before `timeout` ends",
     warnings: |options| without_end(options, "timeout", "client.lock(\"orders\", timeout=60)"),
@@ -105,7 +85,7 @@ pub(super) const CLIENT_VERSION: PresetOption = version(
         ("6", "6 to 7.1: the same, but no retry if a connection is refused"),
         ("5", "5: commands have no time-out and no retries"),
     ],
-    || word("8"),
+    || "8".into(),
     "the defaults of `socket_timeout`, `retries`, `base` and `cap`",
 );
 
@@ -114,48 +94,40 @@ pub(super) const OLDER_CLIENTS: &[OlderDefaults] = &[
     OlderDefaults { version: "6", defaults: BEFORE_8 },
     OlderDefaults {
         version: "5",
-        defaults: &[("socket_timeout", unset), ("retries", || SettingValue::Number(0))],
+        defaults: &[("socket_timeout", || Span::ZERO.into()), ("retries", || 0.into())],
     },
 ];
 
 const BEFORE_8: &[(&str, MakeValue)] = &[
-    ("socket_timeout", unset),
-    ("retries", || SettingValue::Number(3)),
-    ("base", || span_value(Span::from_secs(1))),
-    ("cap", || span_value(Span::from_secs(10))),
+    ("socket_timeout", || Span::ZERO.into()),
+    ("retries", || 3.into()),
+    ("base", || Span::from_secs(1).into()),
+    ("cap", || Span::from_secs(10).into()),
 ];
 
-pub(super) const SOCKET_TIMEOUT: PresetOption = time(
-    "socket_timeout",
-    || span_value(Span::from_secs(5)),
-    "time-out of a command in the client, in seconds; `0s` for `None`: no time-out",
-    "command-timeout = socket_timeout; 0s: an hour",
-);
+pub(super) const SOCKET_TIMEOUT: PresetOption = option! {
+    /// time-out of a command in the client, in seconds; `0s` for `None`: no time-out
+    "socket_timeout" = Span::from_secs(5), TIME => "command-timeout = socket_timeout; 0s: an hour"
+};
 
 /// The number in the client's `Retry(…, retries)`.
-pub(super) const RETRIES: PresetOption = count(
-    "retries",
-    (0, 100),
-    || SettingValue::Number(10),
-    "number of retries in the client's `Retry`; redis-py 5 retries only after the errors in `retry_on_error`",
-    "command-retries = retries",
-);
+pub(super) const RETRIES: PresetOption = option! {
+    /// number of retries in the client's `Retry`; redis-py 5 retries only after the errors in
+    /// `retry_on_error`
+    "retries" = 10, number(0, 100) => "command-retries = retries"
+};
 
 /// The first argument of `ExponentialWithJitterBackoff(base, cap)` in the client's `Retry`.
-pub(super) const BASE: PresetOption = time(
-    "base",
-    || span_value(Span::from_millis(10)),
-    "backoff of the client's `Retry`: half of the longest first pause, in seconds",
-    "command-retry-first = base / 2",
-);
+pub(super) const BASE: PresetOption = option! {
+    /// backoff of the client's `Retry`: half of the longest first pause, in seconds
+    "base" = Span::from_millis(10), TIME => "command-retry-first = base / 2"
+};
 
 /// The second argument of `ExponentialWithJitterBackoff(base, cap)` in the client's `Retry`.
-pub(super) const CAP: PresetOption = time(
-    "cap",
-    || span_value(Span::from_secs(1)),
-    "backoff of the client's `Retry`: the longest pause, in seconds",
-    "command-retry-interval = cap / 4",
-);
+pub(super) const CAP: PresetOption = option! {
+    /// backoff of the client's `Retry`: the longest pause, in seconds
+    "cap" = Span::from_secs(1), TIME => "command-retry-interval = cap / 4"
+};
 
 /// A caveat shown to users, about how the model approximates redis-py's retry back-off.
 pub(super) const PAUSES_GROW: &str = "the client's pauses between retries are random, up to a limit that doubles; \
@@ -172,15 +144,15 @@ pub(super) fn client(options: &Settings) -> Vec<(&'static str, SettingValue)> {
     vec![
         (
             "command-timeout",
-            span_value(time_if_set(options, "socket_timeout").unwrap_or(NO_TIMEOUT).min(NO_TIMEOUT)),
+            time_if_set(options, "socket_timeout").unwrap_or(NO_TIMEOUT).min(NO_TIMEOUT).into(),
         ),
-        ("command-retries", SettingValue::Number(options.number("retries"))),
-        ("command-retry-first", span_value(first.min(NO_TIMEOUT))),
-        ("command-retry-interval", span_value(quarter(options.span("cap")).min(NO_TIMEOUT))),
-        ("refused-again", SettingValue::Flag(connects_again)),
-        ("acquire-again", no()),
-        ("deadline", no()),
-        ("drift-allowance", SettingValue::Number(0)),
+        ("command-retries", options.number("retries").into()),
+        ("command-retry-first", first.min(NO_TIMEOUT).into()),
+        ("command-retry-interval", quarter(options.span("cap")).min(NO_TIMEOUT).into()),
+        ("refused-again", connects_again.into()),
+        ("acquire-again", false.into()),
+        ("deadline", false.into()),
+        ("drift-allowance", 0.into()),
     ]
 }
 
@@ -196,18 +168,18 @@ pub(super) fn without_end(options: &Settings, option: &str, code: &str) -> Vec<S
 /// Settings of a lock without an expiry. Nobody deletes the key of an acquire that was not
 /// answered.
 pub(super) fn without_expiry() -> [(&'static str, SettingValue); 2] {
-    [("expiry", no()), ("clean-up", no())]
+    [("expiry", false.into()), ("clean-up", false.into())]
 }
 
-fn maps(options: &Settings) -> Result<MappedSettings, OptionConflict> {
+fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let mut settings = client(options);
     let sleep = options.span("sleep").clamp(Span::from_millis(1), NO_TIMEOUT);
-    settings.extend([("retry-min", span_value(sleep)), ("retry-max", span_value(sleep))]);
+    settings.extend([("retry-min", sleep.into()), ("retry-max", sleep.into())]);
     match time_if_set(options, "timeout") {
         Some(timeout) if timeout < Span::from_millis(1) => {
-            return Err(misfit("timeout", "it is cut to whole milliseconds", "write at least \"1ms\""));
+            return Err(conflict("timeout", "it is cut to whole milliseconds", "write at least \"1ms\""));
         }
-        Some(timeout) => settings.push(("ttl", span_value(timeout))),
+        Some(timeout) => settings.push(("ttl", timeout.into())),
         None => settings.extend(without_expiry()),
     }
     Ok(deployed(options, settings))

@@ -2,11 +2,10 @@
 
 use super::AFTER_UNKNOWN;
 use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed, deployment_code};
-use super::option::{
-    NO_TIMEOUT, count, flag, millis, no, notice, span_value, time, time_if_set, unset, version, word, yes,
-};
+use super::option::{FLAG, NO_TIMEOUT, TIME, as_timeout, millis, time_if_set, version};
+use crate::declare::number;
 use fencepost_model::{
-    MakeValue, MappedSettings, OlderDefaults, OptionConflict, Preset, SettingValue, Settings, Span, VERSION,
+    MakeValue, MappedSettings, OlderDefaults, OptionConflict, Preset, PresetOption, Settings, Span, VERSION,
 };
 
 pub(super) const PRESET: Preset = Preset {
@@ -14,81 +13,39 @@ pub(super) const PRESET: Preset = Preset {
     about: "`RLock` of Redisson; by default a lease of 30 s that a watchdog renews every 10 s",
     follows: "Redisson 3.17.7 to 3.52.0: RedissonBaseLock and, since 3.44, RenewalTask and LockTask; RedisExecutor, \
               CommandAsyncService and the defaults of BaseConfig and Config (github.com/redisson/redisson)",
-    options: &[
-        time(
-            "lockWatchdogTimeout",
-            || span_value(Span::from_secs(30)),
-            "length of the lease without `leaseTime`, in milliseconds; the watchdog renews it after a third of that",
-            "ttl = lockWatchdogTimeout, renew = lockWatchdogTimeout / 3, loss-notice = false",
-        ),
-        time(
-            "leaseTime",
-            unset,
-            "length of the lease as an argument of `lock` or `tryLock`, which turns the watchdog off; `0s` for \
-             none, the default",
-            "ttl = leaseTime, renew = 0s",
-        ),
-        time(
-            "waitTime",
-            unset,
-            "how long `tryLock` waits while somebody else holds the lock",
-            "nothing: the scenario says how long clients wait",
-        ),
-        version(
-            &[
-                ("3.48", "3.48 and later: up to 4 retries of a command"),
-                ("3.44", "3.44 to 3.47: up to 3 retries of a command, after 1.5 s each"),
-                ("3.0", "before 3.44: the same, and the watchdog stops after its first failed renewal"),
-            ],
-            || word("3.48"),
-            "the defaults of `retryAttempts` and `retryInterval`; before 3.44 failed-renewal = \"stop\"",
-        ),
-        time(
-            "timeout",
-            || span_value(Span::from_secs(3)),
-            "time-out of a command, in milliseconds",
-            "command-timeout = timeout",
-        ),
-        count(
-            "retryAttempts",
-            (0, 100),
-            || SettingValue::Number(4),
-            "number of retries of a command; the one that takes the lock is never retried",
-            "command-retries = retryAttempts, of extensions and releases",
-        ),
-        time(
-            "retryDelay",
-            || span_value(Span::from_secs(1)),
-            "pause between retries; in the library a strategy, by default `EqualJitterDelay` from 1 s to 2 s",
-            "command-retry-interval = retryDelay",
-        ),
-        time(
-            "retryInterval",
-            unset,
-            "the same in versions before 3.48, in milliseconds; `0s` for none",
-            "command-retry-interval = retryInterval, instead of `retryDelay`",
-        ),
-        flag(
-            "checkLockSyncedSlaves",
-            yes,
-            "whether an acquire or a renewal fails if no replica confirms it",
-            "wait = 1 where there are replicas; false: wait = 0",
-        ),
-        time(
-            "slavesSyncTimeout",
-            || span_value(Span::from_secs(1)),
-            "how long it waits for the replicas, in milliseconds",
-            "wait-timeout = slavesSyncTimeout",
-        ),
-        REPLICAS,
-        PROMOTION,
-        PERSISTENCE,
-    ],
+    options: options! {
+        /// length of the lease without `leaseTime`, in milliseconds; the watchdog renews it after a third of
+        /// that
+        "lockWatchdogTimeout" = Span::from_secs(30), TIME
+            => "ttl = lockWatchdogTimeout, renew = lockWatchdogTimeout / 3, loss-notice = false";
+        /// length of the lease as an argument of `lock` or `tryLock`, which turns the watchdog off; `0s` for
+        /// none, the default
+        "leaseTime" = Span::ZERO, TIME => "ttl = leaseTime, renew = 0s";
+        /// how long `tryLock` waits while somebody else holds the lock
+        "waitTime" = Span::ZERO, TIME => "nothing: the scenario says how long clients wait";
+        LIBRARY_VERSION;
+        /// time-out of a command, in milliseconds
+        "timeout" = Span::from_secs(3), TIME => "command-timeout = timeout";
+        /// number of retries of a command; the one that takes the lock is never retried
+        "retryAttempts" = 4, number(0, 100) => "command-retries = retryAttempts, of extensions and releases";
+        /// pause between retries; in the library a strategy, by default `EqualJitterDelay` from 1 s to 2 s
+        "retryDelay" = Span::from_secs(1), TIME => "command-retry-interval = retryDelay";
+        /// the same in versions before 3.48, in milliseconds; `0s` for none
+        "retryInterval" = Span::ZERO, TIME
+            => "command-retry-interval = retryInterval, instead of `retryDelay`";
+        /// whether an acquire or a renewal fails if no replica confirms it
+        "checkLockSyncedSlaves" = true, FLAG => "wait = 1 where there are replicas; false: wait = 0";
+        /// how long it waits for the replicas, in milliseconds
+        "slavesSyncTimeout" = Span::from_secs(1), TIME => "wait-timeout = slavesSyncTimeout";
+        REPLICAS;
+        PROMOTION;
+        PERSISTENCE;
+    },
     older_defaults: &[
         OlderDefaults { version: "3.44", defaults: RETRIES_BEFORE_3_48 },
         OlderDefaults { version: "3.0", defaults: RETRIES_BEFORE_3_48 },
     ],
-    convert: maps,
+    convert,
     code,
     for_long_work: "call `lock()` or `tryLock()` without a lease time: then the watchdog renews the lock during the \
                     work",
@@ -105,6 +62,16 @@ pub(super) const PRESET: Preset = Preset {
          waits for one",
     ],
 };
+
+const LIBRARY_VERSION: PresetOption = version(
+    &[
+        ("3.48", "3.48 and later: up to 4 retries of a command"),
+        ("3.44", "3.44 to 3.47: up to 3 retries of a command, after 1.5 s each"),
+        ("3.0", "before 3.44: the same, and the watchdog stops after its first failed renewal"),
+    ],
+    || "3.48".into(),
+    "the defaults of `retryAttempts` and `retryInterval`; before 3.44 failed-renewal = \"stop\"",
+);
 
 fn code(options: &Settings, option: &str) -> Option<String> {
     let time = |method: &str| format!("config.{method}({});", millis(options.span(option)));
@@ -133,12 +100,10 @@ fn warnings(options: &Settings) -> Vec<String> {
     if is_watched && options.word(VERSION) == "3.0" { vec![ends.to_owned()] } else { Vec::new() }
 }
 
-const RETRIES_BEFORE_3_48: &[(&str, MakeValue)] = &[
-    ("retryAttempts", || SettingValue::Number(3)),
-    ("retryInterval", || span_value(Span::from_millis(1_500))),
-];
+const RETRIES_BEFORE_3_48: &[(&str, MakeValue)] =
+    &[("retryAttempts", || 3.into()), ("retryInterval", || Span::from_millis(1_500).into())];
 
-fn maps(options: &Settings) -> Result<MappedSettings, OptionConflict> {
+fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let (ttl, renew) = match time_if_set(options, "leaseTime") {
         Some(lease) => (lease, Span::ZERO),
         None => {
@@ -149,23 +114,22 @@ fn maps(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let least = Span::from_millis(1);
     let again = time_if_set(options, "retryInterval").unwrap_or_else(|| options.span("retryDelay"));
     let mut settings = vec![
-        ("ttl", span_value(ttl.max(least))),
-        ("renew", span_value(renew)),
-        ("loss-notice", no()),
-        ("wait-by", notice()),
-        ("reentrant", yes()),
-        ("command-retries", SettingValue::Number(options.number("retryAttempts"))),
-        ("command-retry-interval", span_value(again.min(NO_TIMEOUT))),
-        ("failed-renewal", word(if options.word(VERSION) == "3.0" { "stop" } else { "next" })),
-        ("deadline", no()),
-        ("drift-allowance", SettingValue::Number(0)),
-        ("command-timeout", span_value(options.span("timeout").clamp(least, NO_TIMEOUT))),
+        ("ttl", ttl.max(least).into()),
+        ("renew", renew.into()),
+        ("loss-notice", false.into()),
+        ("wait-by", "notify".into()),
+        ("reentrant", true.into()),
+        ("command-retries", options.number("retryAttempts").into()),
+        ("command-retry-interval", again.min(NO_TIMEOUT).into()),
+        ("failed-renewal", if options.word(VERSION) == "3.0" { "stop" } else { "next" }.into()),
+        ("deadline", false.into()),
+        ("drift-allowance", 0.into()),
+        ("command-timeout", as_timeout(options.span("timeout"))),
     ];
     if options.number("replicas") > 0 {
         let confirmed = u64::from(options.flag("checkLockSyncedSlaves"));
-        settings.push(("wait", SettingValue::Number(confirmed)));
-        settings
-            .push(("wait-timeout", span_value(options.span("slavesSyncTimeout").clamp(least, NO_TIMEOUT))));
+        settings.push(("wait", confirmed.into()));
+        settings.push(("wait-timeout", as_timeout(options.span("slavesSyncTimeout"))));
     }
     Ok(deployed(options, settings))
 }

@@ -9,9 +9,9 @@ fn fits(preset: &Preset, options: &Settings) -> Result<(), String> {
     let catalogue = catalogue();
     let mapped = match (preset.convert)(options) {
         Ok(mapped) => mapped,
-        Err(misfit) => {
-            let known = preset.options.iter().any(|option| option.spec.name == misfit.option);
-            return if known { Ok(()) } else { Err(format!("`{}` is no option", misfit.option)) };
+        Err(conflict) => {
+            let known = preset.options.iter().any(|option| option.spec.name == conflict.option);
+            return if known { Ok(()) } else { Err(format!("`{}` is no option", conflict.option)) };
         }
     };
     let lock = catalogue.descriptors().find(|lock| lock.name == mapped.lock);

@@ -1,7 +1,6 @@
 //! The lock row of yoyo-migrations.
 
 use super::database::{REPLICATION, on_database};
-use super::option::{no, span_value};
 use fencepost_model::{Preset, Span};
 
 pub(super) const PRESET: Preset = Preset {
@@ -11,11 +10,11 @@ pub(super) const PRESET: Preset = Preset {
     options: &[REPLICATION],
     older_defaults: &[],
     convert: |options| {
-        let poll = || span_value(Span::from_millis(500));
+        let poll = || Span::from_millis(500).into();
         Ok(on_database(
             "sql-row",
             options,
-            vec![("retry-min", poll()), ("retry-max", poll()), ("clean-up", no())],
+            vec![("retry-min", poll()), ("retry-max", poll()), ("clean-up", false.into())],
         ))
     },
     code: |_, _| None,

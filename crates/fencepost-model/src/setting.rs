@@ -219,6 +219,28 @@ impl fmt::Display for SettingKind {
     }
 }
 
+impl SettingValue {
+    /// Formats the value as it is written in a file: times and words have quotes.
+    pub fn to_toml(&self) -> String {
+        match self {
+            SettingValue::Flag(_) | SettingValue::Number(_) => self.to_string(),
+            SettingValue::Span(_) | SettingValue::Word(_) => format!("\"{self}\""),
+        }
+    }
+}
+
+macro_rules! setting_value_from {
+    ($($type:ty => $variant:ident),+) => {$(
+        impl From<$type> for SettingValue {
+            fn from(value: $type) -> SettingValue {
+                SettingValue::$variant(value.into())
+            }
+        }
+    )+};
+}
+
+setting_value_from!(bool => Flag, u64 => Number, Span => Span, &str => Word);
+
 impl fmt::Display for SettingValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
