@@ -7,6 +7,7 @@
 //! the form `<engine>/<clients>`. With a name, it runs that benchmark once and prints `messages <count>`.
 //! Each is compared with the minimal event loop `heap` at the same number of clients.
 
+use crate::programs::tools::Tools;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -50,7 +51,7 @@ pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
 }
 
 fn times(root: &Path) -> TaskOutcome {
-    let command = process::cargo(root, BuildRuntime::Madsim, &["bench", "-p", PACKAGE], "");
+    let command = process::cargo(root, BuildRuntime::Madsim, &["bench", "-p", PACKAGE]);
     let mut measured = 0;
     match process::stream(command, |line| measured += u32::from(is_measurement(line))) {
         Ok(status) if !status.success() => TaskOutcome::failed(),
@@ -67,21 +68,8 @@ fn is_measurement(line: &str) -> bool {
 }
 
 fn instructions(root: &Path) -> TaskOutcome {
-    if !root.join("sims/examples").join(CELLS).with_extension("rs").exists() {
-        return TaskOutcome::NotRun(format!("the catalogue has no example `{CELLS}`"));
-    }
-    if !have_valgrind() {
-        return TaskOutcome::NotRun("needs valgrind: apt-get install valgrind".into());
-    }
-    let build = process::cargo(
-        root,
-        BuildRuntime::Madsim,
-        &["build", "--profile", "bench", "-p", PACKAGE, "--example", CELLS],
-        "",
-    );
-    match process::stream(build, |_| {}) {
-        Ok(status) if status.success() => {}
-        _ => return TaskOutcome::Failed(format!("the example `{CELLS}` does not build")),
+    if let Some(problem) = Tools::find_or_install(["valgrind"].iter()).problem(&["valgrind"]) {
+        return TaskOutcome::NotRun(problem);
     }
     match count_all(root) {
         Ok(cells) => {
@@ -90,22 +78,6 @@ fn instructions(root: &Path) -> TaskOutcome {
         }
         Err(error) => TaskOutcome::Failed(error.to_string()),
     }
-}
-
-/// Tries to install valgrind if it is missing, but only as root on Debian.
-fn have_valgrind() -> bool {
-    let there = || process::succeeds("valgrind", &["--version"]);
-    if there() {
-        return true;
-    }
-    let is_root = Command::new("id").arg("-u").output().is_ok_and(|id| id.stdout.trim_ascii() == b"0");
-    if !is_root || !Path::new("/etc/debian_version").exists() {
-        return false;
-    }
-    println!("valgrind is missing: apt-get install valgrind");
-    let mut install = Command::new("apt-get");
-    install.args(["install", "--yes", "valgrind"]);
-    process::stream(install, |_| {}).is_ok_and(|status| status.success()) && there()
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -138,11 +110,12 @@ impl Cell {
 }
 
 fn count_all(root: &Path) -> io::Result<Vec<Cell>> {
+    let build = ["build", "--profile", "bench", "-p", PACKAGE, "--example", CELLS];
+    process::run(process::cargo(root, BuildRuntime::Madsim, &build))?;
     let program = process::target(root).join("release/examples").join(CELLS);
     let profiles = process::target(root).join("callgrind");
     fs::create_dir_all(&profiles)?;
-    let listed = Command::new(&program).output()?;
-    let names = String::from_utf8_lossy(&listed.stdout).into_owned();
+    let names = process::output_of(&mut Command::new(&program))?;
     names.lines().map(|name| count(&program, &profiles, name)).collect()
 }
 

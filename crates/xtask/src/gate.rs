@@ -6,7 +6,7 @@ use std::path::Path;
 use crate::outcome::TaskOutcome;
 use crate::process::{self, BuildRuntime};
 use crate::programs;
-use crate::steps::{GateStep, Inclusion, Prerequisite, STEPS, StepAction};
+use crate::steps::{COMPONENTS, STEPS, StepAction};
 use crate::test_results::TestResults;
 use crate::tidy;
 
@@ -19,65 +19,41 @@ struct Row {
 
 /// Runs all steps of `cargo xtask test`. After a failed step the others still run, unless the workspace does
 /// not compile.
+#[expect(clippy::disallowed_types, reason = "chores report wall time and simulate nothing")]
 pub fn run(root: &Path, quick: bool) -> TaskOutcome {
     let mut rows: Vec<Row> = Vec::new();
     let mut compiled = true;
-    for (number, step) in STEPS.iter().enumerate() {
-        println!("\n[{}/{}] {}: {}", number + 1, STEPS.len(), step.name, step.title());
-        let begun = Stopwatch::start();
-        let mut tests = TestResults::default();
-        let outcome = if quick && step.included == Inclusion::NotQuick {
-            TaskOutcome::Skipped("--quick")
-        } else if let Some(missing) = missing(root, step, compiled) {
-            TaskOutcome::NotRun(missing)
-        } else {
-            work(root, step, &mut tests)
+    for (number, (name, step)) in STEPS.iter().enumerate() {
+        let label = format!("[{}/{}] {name}", number + 1, STEPS.len());
+        println!("\n{label}: {}", step.title());
+        let (begun, mut tests) = (std::time::Instant::now(), TestResults::default());
+        let outcome = match step {
+            StepAction::Cargo(BuildRuntime::Bare, _) if quick => TaskOutcome::Skipped("--quick"),
+            _ if !compiled => TaskOutcome::NotRun("the tests do not compile: mend that first".into()),
+            StepAction::Tidy => tidy::run(root),
+            StepAction::Programs => programs::run(root, programs::ProgramSelection::Tested),
+            StepAction::Cargo(runtime, args) => cargo(root, *runtime, args, &mut tests),
         };
-        if proves_that_it_compiles(step) && matches!(outcome, TaskOutcome::Failed(_)) && tests.binaries == 0 {
-            compiled = false;
+        if matches!(step, StepAction::Cargo(BuildRuntime::Madsim, ["test", ..])) {
+            compiled = tests.binaries > 0;
         }
-        let row = Row { name: step.name, outcome, seconds: begun.seconds(), tests };
-        println!(
-            "[{}/{}] {}: {} in {:.1} s",
-            number + 1,
-            STEPS.len(),
-            step.name,
-            row.outcome.word(),
-            row.seconds
-        );
-        rows.push(row);
+        let seconds = begun.elapsed().as_secs_f64();
+        println!("{label}: {} in {seconds:.1} s", outcome.word());
+        rows.push(Row { name, outcome, seconds, tests });
     }
     print!("\n{}", summary(&rows));
     verdict(&rows)
 }
 
-/// Whether this step shows that the workspace compiles, so that other steps can depend on it.
-fn proves_that_it_compiles(step: &GateStep) -> bool {
-    let rests_on_another = step.needs.iter().any(|need| matches!(need, Prerequisite::Compiled));
-    matches!(step.work, StepAction::Cargo { tests: true, .. }) && !rests_on_another
-}
-
-fn missing(root: &Path, step: &GateStep, compiled: bool) -> Option<String> {
-    step.needs.iter().find_map(|need| match need {
-        Prerequisite::Compiled => (!compiled).then(|| "the tests do not compile: mend that first".to_owned()),
-        Prerequisite::Component { subcommand, component } => {
-            let mut probe = process::cargo(root, BuildRuntime::Madsim, &[subcommand, "--version"], "");
-            let there = probe.output().is_ok_and(|output| output.status.success());
-            (!there).then(|| format!("needs {component}: rustup component add {component}"))
-        }
-    })
-}
-
-fn work(root: &Path, step: &GateStep, tests: &mut TestResults) -> TaskOutcome {
-    let (runtime, args, rustdoc_flags, runs_tests) = match &step.work {
-        StepAction::Tidy => return tidy::run(root),
-        StepAction::Programs => return programs::run(root, programs::ProgramSelection::Tested),
-        StepAction::Cargo { runtime, args, rustdoc_flags, tests } => (runtime, args, rustdoc_flags, tests),
-    };
-    let command = process::cargo(root, *runtime, args, rustdoc_flags);
-    match process::stream(command, |line| tests.read(line)) {
+fn cargo(root: &Path, runtime: BuildRuntime, args: &[&str], tests: &mut TestResults) -> TaskOutcome {
+    if let Some((subcommand, component)) = COMPONENTS.iter().find(|(subcommand, _)| *subcommand == args[0])
+        && process::output_of(&mut process::cargo(root, runtime, &[subcommand, "--version"])).is_err()
+    {
+        return TaskOutcome::NotRun(format!("needs {component}: rustup component add {component}"));
+    }
+    match process::stream(process::cargo(root, runtime, args), |line| tests.read(line)) {
         Err(error) => TaskOutcome::NotRun(format!("cargo did not start: {error}")),
-        Ok(status) if *runs_tests => tests.judge(status.success()),
+        Ok(status) if args[0] == "test" => tests.judge(status.success()),
         Ok(status) if status.success() => TaskOutcome::Passed,
         Ok(_) => TaskOutcome::failed(),
     }
@@ -125,20 +101,6 @@ fn last_line(rows: &[Row]) -> String {
     if parts.is_empty() { format!("gate: {word}") } else { format!("gate: {word} ({})", parts.join("; ")) }
 }
 
-#[expect(clippy::disallowed_types, reason = "chores report wall time and simulate nothing")]
-struct Stopwatch(std::time::Instant);
-
-#[expect(clippy::disallowed_types, reason = "chores report wall time and simulate nothing")]
-impl Stopwatch {
-    fn start() -> Stopwatch {
-        Stopwatch(std::time::Instant::now())
-    }
-
-    fn seconds(&self) -> f64 {
-        self.0.elapsed().as_secs_f64()
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -179,16 +141,9 @@ gate: failed (FAILED: lints; NOT RUN: format; left out: bare build)
     }
 
     #[test]
-    fn one_step_proves_that_it_compiles_before_any_rests_on_it() {
-        let proofs: Vec<_> =
-            STEPS.iter().filter(|step| proves_that_it_compiles(step)).map(|step| step.name).collect();
-        assert_eq!(proofs, ["tests"]);
-    }
-
-    #[test]
     fn steps_have_distinct_names_and_the_gate_ends_with_the_documentation() {
-        let names: std::collections::BTreeSet<_> = STEPS.iter().map(|step| step.name).collect();
+        let names: std::collections::BTreeSet<_> = STEPS.iter().map(|(name, _)| *name).collect();
         assert_eq!(names.len(), STEPS.len());
-        assert_eq!(STEPS.last().map(|step| step.name), Some("documentation"));
+        assert_eq!(STEPS.last().map(|(name, _)| *name), Some("documentation"));
     }
 }

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::outcome::TaskOutcome;
-use crate::process::{BuildRuntime, cargo, stream};
+use crate::process::fencepost;
 use crate::programs::{self, ProgramSelection};
 
 /// Prepares all example programs, and then runs `fencepost survey` with these further arguments.
@@ -14,11 +14,7 @@ pub fn run(root: &Path, args: &[String]) -> TaskOutcome {
     if prepared != TaskOutcome::Passed {
         return prepared;
     }
-    let mut survey = cargo(root, BuildRuntime::Madsim, &["run", "--release", "-p", "fencepost", "--"], "");
-    survey.args(["survey", "scenarios/programs", "--out", "reports/libraries"]).args(args);
-    match stream(survey, |_| {}) {
-        Ok(status) if status.success() => TaskOutcome::Passed,
-        Ok(_) => TaskOutcome::failed(),
-        Err(error) => TaskOutcome::Failed(error.to_string()),
-    }
+    let mut survey = vec!["survey", "scenarios/programs", "--out", "reports/libraries"];
+    survey.extend(args.iter().map(String::as_str));
+    fencepost(root, &survey).into()
 }

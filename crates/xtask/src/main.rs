@@ -33,10 +33,9 @@ struct Cli {
 
 #[derive(Subcommand)]
 enum Chore {
-    /// Run the whole gate: format, lints, project rules, tests (also without madsim and in release
-    /// mode), documentation
+    /// Run the whole gate: format, lints, project rules, tests, documentation
     Test {
-        /// Skip the builds and tests without madsim and in release mode
+        /// Skip the tests of `fencepost-copy`, which need a build of their own
         #[arg(long)]
         quick: bool,
     },
@@ -88,10 +87,10 @@ fn main() -> ExitCode {
         Chore::Programs { all: false } => programs::run(&root, ProgramSelection::Tested),
         Chore::Programs { all: true } => programs::run(&root, ProgramSelection::All),
         Chore::Libraries { args } => libraries::run(&root, &args),
-        Chore::Gallery => gallery::run(&root),
+        Chore::Gallery => gallery::run(&root).into(),
         Chore::Bench { only } => bench::run(&root, only),
         Chore::Slurm { runs, binary } => slurm::run(&root, runs, binary),
-        Chore::Dist { profile } => dist::run(&root, &profile),
+        Chore::Dist { profile } => dist::run(&root, &profile).into(),
     };
     if let (TaskOutcome::Failed(why), false) = (&outcome, outcome.note().is_empty()) {
         eprintln!("error: {why}");

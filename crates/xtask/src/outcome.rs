@@ -50,6 +50,12 @@ impl TaskOutcome {
     }
 }
 
+impl From<std::io::Result<()>> for TaskOutcome {
+    fn from(result: std::io::Result<()>) -> TaskOutcome {
+        result.map_or_else(|error| TaskOutcome::Failed(error.to_string()), |()| TaskOutcome::Passed)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

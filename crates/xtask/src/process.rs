@@ -28,14 +28,15 @@ impl BuildRuntime {
     }
 }
 
-/// Creates a cargo command for this runtime. `rustdoc_flags` are added to the runtime's own flags.
-pub fn cargo(root: &Path, runtime: BuildRuntime, args: &[&str], rustdoc_flags: &str) -> Command {
+/// Creates a cargo command for this runtime. Warnings of `cargo doc` are errors.
+pub fn cargo(root: &Path, runtime: BuildRuntime, args: &[&str]) -> Command {
     let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| OsString::from("cargo")));
     command.current_dir(root).args(args);
     for stronger in ["CARGO_ENCODED_RUSTFLAGS", "CARGO_ENCODED_RUSTDOCFLAGS"] {
         command.env_remove(stronger);
     }
     command.env("RUSTFLAGS", runtime.flags());
+    let rustdoc_flags = if args.starts_with(&["doc"]) { "-D warnings" } else { "" };
     command.env("RUSTDOCFLAGS", format!("{} {rustdoc_flags}", runtime.flags()).trim());
     if runtime == BuildRuntime::Bare {
         // A separate folder, so that the two runtimes do not cause rebuilds of each other's crates.
@@ -79,15 +80,34 @@ fn stream_to(
     child.wait()
 }
 
+/// Runs a command and shows its output. Fails unless it succeeds.
+pub fn run(command: Command) -> io::Result<()> {
+    let program = command.get_program().to_owned();
+    let status = stream(command, |_| {})?;
+    status
+        .success()
+        .then_some(())
+        .ok_or_else(|| io::Error::other(format!("{} failed ({status})", program.display())))
+}
+
+/// Runs a release build of fencepost with these arguments, in the root of the checkout.
+pub fn fencepost(root: &Path, args: &[&str]) -> io::Result<()> {
+    run(cargo(root, BuildRuntime::Madsim, &[&["run", "--release", "-p", "fencepost", "--"], args].concat()))
+}
+
+/// Runs a command and returns its output. If it fails, the error contains what it printed.
+pub fn output_of(command: &mut Command) -> io::Result<String> {
+    let output = command.output()?;
+    let [text, errors] = [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));
+    if !output.status.success() {
+        return Err(io::Error::other(format!("{} failed:\n{text}{errors}", command.get_program().display())));
+    }
+    Ok(text.trim().to_owned())
+}
+
 /// Whether the program starts and succeeds.
 pub fn succeeds(program: &str, args: &[&str]) -> bool {
-    Command::new(program)
-        .args(args)
-        .stdin(Stdio::null())
-        .stdout(Stdio::null())
-        .stderr(Stdio::null())
-        .status()
-        .is_ok_and(|status| status.success())
+    output_of(Command::new(program).args(args)).is_ok()
 }
 
 #[cfg(test)]
@@ -102,10 +122,10 @@ mod tests {
     #[test]
     fn each_runtime_sets_its_own_flags_and_folder() {
         let root = Path::new("checkout");
-        let default = cargo(root, BuildRuntime::Madsim, &["doc"], "-D warnings");
+        let default = cargo(root, BuildRuntime::Madsim, &["doc"]);
         assert_eq!(set_for(&default, "RUSTFLAGS").as_deref(), Some("--cfg madsim"));
         assert_eq!(set_for(&default, "RUSTDOCFLAGS").as_deref(), Some("--cfg madsim -D warnings"));
-        let bare = cargo(root, BuildRuntime::Bare, &["test"], "");
+        let bare = cargo(root, BuildRuntime::Bare, &["test"]);
         assert_eq!(set_for(&bare, "RUSTFLAGS").as_deref(), Some(""), "unset would leave madsim in");
         assert_eq!(set_for(&bare, "RUSTDOCFLAGS").as_deref(), Some(""));
         assert!(set_for(&bare, "CARGO_TARGET_DIR").is_some_and(|folder| folder.ends_with("bare")));

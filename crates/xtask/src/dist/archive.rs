@@ -44,12 +44,12 @@ mod tests {
 
     #[test]
     fn the_same_files_are_the_same_archive_whenever_they_were_written() {
-        let place = std::env::temp_dir().join(format!("fencepost-dist-{}", std::process::id()));
+        let place = tempfile::tempdir().expect("a folder");
         let mut archives = Vec::new();
         for (turn, order) in
             [["b.txt", "a/c.txt", "fencepost"], ["fencepost", "a/c.txt", "b.txt"]].iter().enumerate()
         {
-            let folder = place.join(turn.to_string());
+            let folder = place.path().join(turn.to_string());
             fs::create_dir_all(folder.join("a")).expect("a folder");
             for path in order {
                 fs::write(folder.join(path), path).expect("a file");
@@ -59,7 +59,7 @@ mod tests {
             if turn == 0 {
                 file.set_times(times).expect("it is ours");
             }
-            let archive = place.join(format!("{turn}.tar.gz"));
+            let archive = place.path().join(format!("{turn}.tar.gz"));
             write(&folder, "fencepost-1", &archive).expect("an archive");
             archives.push(fs::read(archive).expect("it was written"));
         }
@@ -78,6 +78,5 @@ mod tests {
             .collect();
         let entry = |path: &str, mode: u32| (format!("fencepost-1/{path}"), mode, path.to_owned());
         assert_eq!(entries, [entry("a/c.txt", 0o644), entry("b.txt", 0o644), entry("fencepost", 0o755)]);
-        fs::remove_dir_all(&place).expect("it was made here");
     }
 }

@@ -12,8 +12,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::outcome::TaskOutcome;
-use crate::process::{self, BuildRuntime};
+use crate::process::{self, BuildRuntime, output_of};
 
 const SHELLS: &[&str] = &["bash", "elvish", "fish", "powershell", "zsh"];
 /// Files from the root of the repository that are packed as well.
@@ -35,17 +34,7 @@ const COPIER: Program = Program {
     runtime: BuildRuntime::Bare,
 };
 
-pub fn run(root: &Path, profile: &str) -> TaskOutcome {
-    match pack(root, profile) {
-        Ok(archive) => {
-            println!("Wrote  {}", archive.display());
-            TaskOutcome::Passed
-        }
-        Err(why) => TaskOutcome::Failed(why),
-    }
-}
-
-fn pack(root: &Path, profile: &str) -> Result<PathBuf, String> {
+pub fn run(root: &Path, profile: &str) -> io::Result<()> {
     let place = process::target(root).join("dist");
     let binary = build(root, &place, &MAIN, profile)?;
     // Build `fencepost-copy` with a standard cargo profile, because `dist` is defined only in the main
@@ -59,26 +48,25 @@ fn pack(root: &Path, profile: &str) -> Result<PathBuf, String> {
     );
     let stage = place.join(&name);
     stage_all(root, [&binary, &copier].map(PathBuf::as_path), &stage)
-        .map_err(|error| format!("{}: {error}", stage.display()))?;
+        .map_err(|error| io::Error::other(format!("{}: {error}", stage.display())))?;
     smoke_test(&stage)?;
     let archive = place.join(format!("{name}.tar.gz"));
-    archive::write(&stage, &name, &archive).map_err(|error| format!("{}: {error}", archive.display()))?;
-    Ok(archive)
+    archive::write(&stage, &name, &archive)
+        .map_err(|error| io::Error::other(format!("{}: {error}", archive.display())))?;
+    println!("Wrote  {}", archive.display());
+    Ok(())
 }
 
 /// Builds a program and returns its path.
-fn build(root: &Path, place: &Path, program: &Program, profile: &str) -> Result<PathBuf, String> {
+fn build(root: &Path, place: &Path, program: &Program, profile: &str) -> io::Result<PathBuf> {
     let Program { name, manifest, runtime } = program;
     let args = ["build", "--locked", "--manifest-path", manifest, "-p", name, "--profile", profile];
-    let mut build = process::cargo(root, *runtime, &args, "");
+    let mut build = process::cargo(root, *runtime, &args);
     // This build has its own folder, because its flags differ from those of all other builds.
     let folder = place.join("build").join(name);
     build.env("CARGO_TARGET_DIR", &folder);
     build.env("CARGO_ENCODED_RUSTFLAGS", without_places(root, *runtime));
-    let built = process::stream(build, |_| {});
-    if !built.is_ok_and(|status| status.success()) {
-        return Err(format!("`{name}` does not build"));
-    }
+    process::run(build)?;
     let folder = folder.join(if profile == "dev" { "debug" } else { profile });
     Ok(folder.join(format!("{name}{}", std::env::consts::EXE_SUFFIX)))
 }
@@ -110,30 +98,20 @@ fn stage_all(root: &Path, [binary, copier]: [&Path; 2], stage: &Path) -> io::Res
     output_of(Command::new(binary).arg("man").arg("--out").arg(&pages))?;
     for shell in SHELLS {
         let script = output_of(Command::new(binary).args(["completions", shell]))?;
-        fs::write(stage.join("completions").join(format!("fencepost.{shell}")), script)?;
+        fs::write(stage.join("completions").join(format!("fencepost.{shell}")), script + "\n")?;
     }
     let licences =
         licences::collect_licences(&[&MAIN, &COPIER].map(|one| (root.join(one.manifest), one.name)))?;
     fs::write(stage.join("LICENCES-OF-OTHERS.txt"), licences)
 }
 
-fn output_of(command: &mut Command) -> io::Result<Vec<u8>> {
-    let output = command.output()?;
-    match output.status.success() {
-        true => Ok(output.stdout),
-        false => Err(io::Error::other(String::from_utf8_lossy(&output.stderr).into_owned())),
-    }
-}
-
 /// Runs the packed programs as their users will, outside the repository. A statically linked binary
 /// would fail here, because madsim looks up functions of libc at run time.
-fn smoke_test(stage: &Path) -> Result<(), String> {
-    let usage = output_of(Command::new(stage.join(COPIER.name)).arg("--help"));
-    usage.map_err(|error| format!("`{}` does not run: {error}", COPIER.name))?;
+fn smoke_test(stage: &Path) -> io::Result<()> {
+    output_of(Command::new(stage.join(COPIER.name)).arg("--help"))?;
     let mut smoke = Command::new(stage.join("fencepost"));
     smoke.args(["run", "smoke", "--seeds", "2"]).current_dir(stage.join("completions"));
-    let text = output_of(&mut smoke).map_err(|error| format!("the release does not run: {error}"))?;
-    let text = String::from_utf8_lossy(&text).into_owned();
-    let is_whole = text.contains("as expected");
-    if is_whole { Ok(()) } else { Err(format!("the release does not do what it should:\n{text}")) }
+    let text = output_of(&mut smoke)?;
+    let wrong = || io::Error::other(format!("the release does not do what it should:\n{text}"));
+    text.contains("as expected").then_some(()).ok_or_else(wrong)
 }

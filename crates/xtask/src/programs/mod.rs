@@ -5,7 +5,7 @@
 
 mod languages;
 mod project;
-mod tools;
+pub mod tools;
 
 use std::fs;
 use std::io;

@@ -69,11 +69,7 @@ impl Project {
         for variable in ["CARGO_TARGET_DIR", "RUSTFLAGS"] {
             process.env_remove(variable);
         }
-        match process::stream(process, |_| {}) {
-            Ok(status) if status.success() => Ok(()),
-            Ok(status) => Err(format!("`{shown}` failed ({status})")),
-            Err(error) => Err(format!("`{shown}` did not start: {error}")),
-        }
+        process::run(process).map_err(|error| format!("`{shown}`: {error}"))
     }
 
     /// The names and contents of the project's files, except `library.toml` and build output.

@@ -50,6 +50,7 @@ const TOOLS: &[Tool] = &[
     Tool { name: "go", probe: &["go", "version"], packages: &["golang-go"] },
     Tool { name: "javac", probe: &["javac", "-version"], packages: &["default-jdk-headless"] },
     Tool { name: "mvn", probe: &["mvn", "--version"], packages: &["maven"] },
+    Tool { name: "valgrind", probe: &["valgrind", "--version"], packages: &["valgrind"] },
     Tool { name: "cargo", probe: &["cargo", "--version"], packages: &["cargo"] },
 ];
 
@@ -116,7 +117,7 @@ fn apt() -> Option<Vec<&'static str>> {
 fn run(program: &[&str], args: &[&str]) -> io::Result<()> {
     let mut command = Command::new(program[0]);
     command.args(&program[1..]).args(args);
-    process::stream(command, |_| {}).map(drop)
+    process::run(command)
 }
 
 #[cfg(test)]

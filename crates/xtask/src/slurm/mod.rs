@@ -6,13 +6,12 @@
 mod cluster;
 
 use crate::outcome::TaskOutcome;
-use crate::process::{BuildRuntime, cargo, succeeds, target};
+use crate::process::{BuildRuntime, cargo, output_of, succeeds, target};
 use cluster::Cluster;
 use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::time::Duration;
 
 /// The part of the sweep whose worker is killed.
@@ -24,15 +23,12 @@ pub fn run(root: &Path, runs: u64, binary: Option<PathBuf>) -> TaskOutcome {
         eprintln!("{why}");
         return TaskOutcome::NotRun(why);
     }
-    match binary.map_or_else(|| build(root), fs::canonicalize).and_then(|binary| sweep(&binary, runs)) {
-        Ok(()) => TaskOutcome::Passed,
-        Err(error) => TaskOutcome::Failed(error.to_string()),
-    }
+    binary.map_or_else(|| build(root), fs::canonicalize).and_then(|binary| sweep(&binary, runs)).into()
 }
 
 fn build(root: &Path) -> io::Result<PathBuf> {
     println!("Building fencepost");
-    output_of(&mut cargo(root, BuildRuntime::Madsim, &["build", "--release", "-p", "fencepost"], ""))?;
+    output_of(&mut cargo(root, BuildRuntime::Madsim, &["build", "--release", "-p", "fencepost"]))?;
     Ok(target(root).join("release/fencepost"))
 }
 
@@ -89,16 +85,6 @@ fn content(file: &Path) -> io::Result<Vec<u8>> {
     let text = fs::read_to_string(file)?;
     let lines = text.split_inclusive('\n').filter(|line| !line.trim_start().starts_with("\"started\":"));
     Ok(lines.flat_map(str::bytes).collect())
-}
-
-/// Runs a command and returns its output. If it fails, the error contains what it printed.
-fn output_of(command: &mut Command) -> io::Result<String> {
-    let output = command.output()?;
-    let [text, errors] = [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));
-    if !output.status.success() {
-        return Err(io::Error::other(format!("{} failed:\n{text}{errors}", command.get_program().display())));
-    }
-    Ok(text.trim().to_owned())
 }
 
 /// Polls a condition, and gives up after half an hour.
