@@ -3,11 +3,10 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+use crate::support::BINARY;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
-
-const BINARY: &str = env!("CARGO_BIN_EXE_fencepost-under-test");
 
 /// Overrides how many runs the test aborts: `FENCEPOST_ABORTED_ROUNDS=1000 cargo test aborted`.
 const ROUNDS: &str = "FENCEPOST_ABORTED_ROUNDS";

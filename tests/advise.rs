@@ -3,60 +3,27 @@
 //! The handling of failed renewals was read in the source of each library and observed with real
 //! clients.
 
-use crate::support::advice::{ORDINARY, advised, parse_file};
-use fencepost::advise::{
-    AdviceResult, HazardResult, Headroom, MeasuredTolerance, MissingFigure, headroom_losses,
-};
-use fencepost::scenario::Advice;
-use fencepost::{Catalogue, StopFlag, ViolationSignature, report, shrink_found};
+use crate::support::CATALOGUE;
+use crate::support::advice::{Advised, ORDINARY};
+use fencepost::advise::{Headroom, MeasuredTolerance, MissingFigure};
+use fencepost::{StopFlag, ViolationSignature, shrink_found};
 use fencepost_model::{Hazard, Site, ToleratedAmount, property_name};
 use fencepost_sim::Runtime;
-
-/// Runs `advise` on this lock in the [`ORDINARY`] environment.
-fn advise_on_lock(catalogue: &Catalogue, lock: &str) -> (Advice, AdviceResult) {
-    advise_on_file(catalogue, &format!("{lock}\n{ORDINARY}"))
-}
-
-fn advise_on_file(catalogue: &Catalogue, text: &str) -> (Advice, AdviceResult) {
-    let advice = parse_file(catalogue, text);
-    let advised = advised(catalogue, &advice);
-    (advice, advised)
-}
-
-fn row(advised: &AdviceResult, hazard: Hazard) -> &HazardResult {
-    advised.rows.iter().find(|row| row.hazard == hazard).expect("there is a row for every hazard")
-}
-
-/// The largest size of this hazard that the search found to be safe, in milliseconds.
-fn safe_millis(advised: &AdviceResult, hazard: Hazard) -> u64 {
-    match row(advised, hazard).measured {
-        MeasuredTolerance::UpTo { safe, .. } => safe / 1_000_000,
-        measured => panic!("{hazard} came to {measured:?}"),
-    }
-}
-
-/// The first line of the report, which gives the verdict.
-fn headline(advice: &Advice, advised: &AdviceResult) -> String {
-    let text = report::advice::describe(advice, advised);
-    text.split("\n\n").next().unwrap_or_default().replace('\n', " ")
-}
 
 /// The report begins with yes, no or not known. The rest fits a terminal of 80 columns.
 #[test]
 fn the_answer_comes_first_and_the_rest_fits_80_columns() {
-    let catalogue = fencepost::catalogue();
     let lock = "lock = { preset = 'redsync', WithExpiry = '30s', replicas = 0, persistence = 'aof-always' }";
     for (environment, answer, is_safe) in [
         (ORDINARY, "Yes: ", Some(true)),
         ("[environment]\nholds = { max = '1s' }", "Not known: ", None),
         ("[environment]\nholds = { max = '40s' }", "No: ", Some(false)),
     ] {
-        let (advice, advised) = advise_on_file(&catalogue, &format!("{lock}\n{environment}"));
-        let text = report::advice::describe(&advice, &advised);
-        assert!(text.starts_with(answer), "{text}");
-        assert_eq!(advised.is_safe(), is_safe, "{text}");
-        let long = text.lines().skip(1).find(|line| line.chars().count() > 80);
-        assert_eq!(long, None, "{text}");
+        let advised = Advised::of(&format!("{lock}\n{environment}"));
+        assert!(advised.text.starts_with(answer));
+        assert_eq!(advised.result.is_safe(), is_safe);
+        let long = advised.text.lines().skip(1).find(|line| line.chars().count() > 80);
+        assert_eq!(long, None);
     }
 }
 
@@ -64,15 +31,13 @@ fn the_answer_comes_first_and_the_rest_fits_80_columns() {
 /// down.
 #[test]
 fn a_restart_must_not_outlast_the_lease() {
-    let catalogue = fencepost::catalogue();
     let headroom = |takes: &str| {
         let file = format!(
             "lock = {{ preset = 'redisson-rlock', replicas = 0, persistence = 'aof-always' }}\n\
              [environment]\nfailover = {{ detect = '{takes}' }}\nholds = {{ max = '10m' }}"
         );
-        let (advice, advised) = advise_on_file(&catalogue, &file);
-        assert_eq!(advised.disagreements().count(), 0, "{}", report::advice::describe(&advice, &advised));
-        row(&advised, Hazard::Failover).headroom
+        let advised = Advised::of(&file);
+        advised.row(Hazard::Failover).headroom
     };
     assert!(matches!(headroom("5s"), Headroom::Left(_)));
     assert!(matches!(headroom("40s"), Headroom::Short(_)));
@@ -82,7 +47,6 @@ fn a_restart_must_not_outlast_the_lease() {
 /// fault.
 #[test]
 fn work_that_outlives_its_lease_comes_first() {
-    let catalogue = fencepost::catalogue();
     for (lock, hold, helps) in [
         ("preset = 'redsync', WithExpiry = '15s'", "2m", "redsync.WithExpiry(150000*time.Millisecond)"),
         ("preset = 'python-redis-lock', expire = '10s'", "1m", "expire=10, auto_renewal=True)"),
@@ -91,15 +55,14 @@ fn work_that_outlives_its_lease_comes_first() {
         ("preset = 'redis-py', timeout = '6s'", "30s", "client.lock(\"orders\", timeout="),
     ] {
         let file = format!("lock = {{ {lock} }}\n[environment]\nholds = {{ max = '{hold}' }}");
-        let (advice, advised) = advise_on_file(&catalogue, &file);
-        let text = report::advice::describe(&advice, &advised);
-        assert!(text.starts_with("No: the work takes up to "), "{text}");
-        assert!(text.contains(helps), "{lock}\n{text}");
-        assert_eq!(row(&advised, Hazard::Pause).headroom, Headroom::BrokenAnyway, "{text}");
-        assert!(!text.contains("enough") && advised.disagreements().next().is_none(), "{text}");
+        let advised = Advised::of(&file);
+        assert!(advised.text.starts_with("No: the work takes up to "));
+        assert!(advised.text.contains(helps));
+        assert_eq!(advised.row(Hazard::Pause).headroom, Headroom::BrokenAnyway);
+        assert!(!advised.text.contains("enough"));
         // Control: the same lock with work that fits into the lease.
-        let (advice, advised) = advise_on_file(&catalogue, &file.replace(hold, "1s"));
-        assert!(advised.long_work.is_none(), "{}", report::advice::describe(&advice, &advised));
+        let advised = Advised::of(&file.replace(hold, "1s"));
+        assert!(advised.result.long_work.is_none());
     }
 }
 
@@ -107,60 +70,43 @@ fn work_that_outlives_its_lease_comes_first() {
 /// rather than damage.
 #[test]
 fn work_that_stops_at_its_deadline_is_never_finished() {
-    let catalogue = fencepost::catalogue();
     let file = "lock = { preset = 'redsync' }\nobeys-deadline = true\n[environment]\nholds = { max = '1m' }";
-    let (advice, advised) = advise_on_file(&catalogue, file);
-    assert!(headline(&advice, &advised).ends_with("so long work is never finished."));
-    assert!(advised.long_work.is_some_and(|work| !work.does_harm()));
+    let advised = Advised::of(file);
+    assert!(advised.headline().ends_with("so long work is never finished."));
+    assert!(advised.result.long_work.is_some_and(|work| !work.does_harm()));
 }
 
 /// If the file gives no hold times (`holds`), results that depend on them are "not known". For a lock with a
 /// watchdog, the worst case is assumed.
 #[test]
 fn without_holds_nothing_is_called_enough_that_depends_on_them() {
-    let catalogue = fencepost::catalogue();
     let file = |lock: &str| {
         format!(
             "lock = {{ {lock} }}\n[environment]\npause = {{ max = '1s' }}\nunreachable = {{ max = '40s' }}"
         )
     };
-    let (advice, advised) = advise_on_file(&catalogue, &file("preset = 'redis-py', timeout = '20s'"));
+    let advised = Advised::of(&file("preset = 'redis-py', timeout = '20s'"));
     for hazard in [Hazard::Pause, Hazard::Unreachable, Hazard::LostReply] {
-        assert_eq!(row(&advised, hazard).headroom, Headroom::NotKnown(MissingFigure::Holds), "{hazard}");
+        assert_eq!(advised.row(hazard).headroom, Headroom::NotKnown(MissingFigure::Holds), "{hazard}");
     }
-    let text = report::advice::describe(&advice, &advised);
-    assert!(text.starts_with("Not known: it depends on ") && text.contains("  holds = "), "{text}");
-    assert!(!text.contains("enough"), "{text}");
+    assert!(advised.text.starts_with("Not known: it depends on ") && advised.text.contains("  holds = "));
+    assert!(!advised.text.contains("enough"));
     let watched = file("preset = 'redisson-rlock', lockWatchdogTimeout = '60s'");
-    let (advice, advised) = advise_on_file(&catalogue, &watched);
-    let unreachable = row(&advised, Hazard::Unreachable);
-    assert!(
-        matches!(unreachable.headroom, Headroom::Short(_)),
-        "{}",
-        report::advice::describe(&advice, &advised)
-    );
+    let advised = Advised::of(&watched);
+    let unreachable = advised.row(Hazard::Unreachable);
+    assert!(matches!(unreachable.headroom, Headroom::Short(_)));
 }
 
 /// The longest store outage that a holder tolerates during long work, in milliseconds.
-fn tolerated_outage(catalogue: &Catalogue, lock: &str) -> u64 {
-    let file = format!(
-        "lock = {{ {lock} }}\n[environment]\nholds = {{ max = '10m' }}\nunreachable = {{ max = '1s' }}"
-    );
-    let (advice, advised) = advise_on_file(catalogue, &file);
-    let wrong = advised.disagreements().count();
-    assert_eq!(wrong, 0, "{lock}\n{}", report::advice::describe(&advice, &advised));
-    match row(&advised, Hazard::Unreachable).measured {
-        MeasuredTolerance::UpTo { safe, .. } => safe / 1_000_000,
-        MeasuredTolerance::Nothing => 0,
-        measured => panic!("{lock}: {measured:?}"),
-    }
+fn tolerated_outage(lock: &str) -> u64 {
+    let environment = "[environment]\nholds = { max = '10m' }\nunreachable = { max = '1s' }";
+    Advised::of(&format!("lock = {{ {lock} }}\n{environment}")).safe_millis(Hazard::Unreachable)
 }
 
 /// The tolerated outage reflects how each library retries a failed renewal, and whether it keeps renewing
 /// afterwards.
 #[test]
 fn renewal_fails_as_it_does_in_each_library() {
-    let catalogue = fencepost::catalogue();
     let python = "preset = 'python-redis-lock', expire = '12s', auto_renewal = true";
     for (lock, millis) in [
         // python-redis-lock without retries: the first failed renewal ends the renewal thread.
@@ -179,7 +125,7 @@ fn renewal_fails_as_it_does_in_each_library() {
         ("preset = 'node-redlock', duration = '8s', using = true".to_owned(), 100..=650),
         ("preset = 'node-redlock', duration = '8s', using = true, servers = 3".to_owned(), 100..=650),
     ] {
-        let found = tolerated_outage(&catalogue, &lock);
+        let found = tolerated_outage(&lock);
         assert!(millis.contains(&found), "{lock}: {found} ms");
     }
 }
@@ -188,48 +134,44 @@ fn renewal_fails_as_it_does_in_each_library() {
 /// forever.
 #[test]
 fn a_lost_reply_locks_everybody_out_without_an_expiry() {
-    let catalogue = fencepost::catalogue();
     let file = "lock = { preset = 'redis-py' }\n[environment]\nholds = { max = '1s' }";
-    let (advice, advised) = advise_on_file(&catalogue, file);
-    let lost = row(&advised, Hazard::LostReply);
-    assert_eq!(lost.headroom, Headroom::None, "{}", report::advice::describe(&advice, &advised));
+    let advised = Advised::of(file);
+    let lost = advised.row(Hazard::LostReply);
+    assert_eq!(lost.headroom, Headroom::None);
     assert_eq!(lost.failing_run.as_ref().map(|(property, _)| *property), Some(property_name::PROGRESS));
     let expires = file.replace("'redis-py'", "'redis-py', timeout = '30s'");
-    let (_, advised) = advise_on_file(&catalogue, &expires);
-    assert_ne!(row(&advised, Hazard::LostReply).headroom, Headroom::None);
+    let advised = Advised::of(&expires);
+    assert_ne!(advised.row(Hazard::LostReply).headroom, Headroom::None);
 }
 
 /// If the advice file omits replicas and persistence, the report asks for them instead of assuming that a
 /// failover is safe.
 #[test]
 fn the_deployment_is_asked_for() {
-    let catalogue = fencepost::catalogue();
     let file = |more: &str| {
         format!("lock = {{ preset = 'redisson-rlock'{more} }}\n[environment]\nholds = {{ max = '2s' }}")
     };
     let headroom = |more: &str| {
-        let (advice, advised) = advise_on_file(&catalogue, &file(more));
-        let text = report::advice::describe(&advice, &advised);
-        (row(&advised, Hazard::Failover).headroom, text)
+        let advised = Advised::of(&file(more));
+        (advised.row(Hazard::Failover).headroom, advised.text)
     };
     let (unknown, text) = headroom("");
-    assert_eq!(unknown, Headroom::NotKnown(MissingFigure::Deployment), "{text}");
-    assert!(text.contains("  replicas = ") && text.contains("  persistence = "), "{text}");
+    assert_eq!(unknown, Headroom::NotKnown(MissingFigure::Deployment));
+    assert!(text.contains("  replicas = ") && text.contains("  persistence = "));
     assert!(
         matches!(headroom(", persistence = 'aof-always'").0, Headroom::NotKnown(_)),
         "there may be replicas"
     );
     assert_eq!(headroom(", persistence = 'none'").0, Headroom::None);
     let (unpromised, text) = headroom(", replicas = 1");
-    assert_eq!(unpromised, Headroom::NotPromised, "{text}");
-    assert!(text.starts_with("No: nothing guarantees that this lock survives"), "{text}");
+    assert_eq!(unpromised, Headroom::NotPromised);
+    assert!(text.starts_with("No: nothing guarantees that this lock survives"));
     assert_eq!(headroom(", replicas = 0, persistence = 'aof-always'").0, Headroom::Unlimited);
 }
 
 /// If the lock fails even without faults, the report's first line says why, and does not blame a pause.
 #[test]
 fn the_first_line_names_the_cause_and_not_a_fault() {
-    let catalogue = fencepost::catalogue();
     for (file, cause, remedy) in [
         (
             "lock = { preset = 'redisson-rlock' }\ncommit = 'after-release'\n[environment]\nholds = { max = '1s' }",
@@ -243,21 +185,19 @@ fn the_first_line_names_the_cause_and_not_a_fault() {
             "client.lock(\"orders\", timeout=",
         ),
     ] {
-        let (advice, advised) = advise_on_file(&catalogue, file);
-        let text = report::advice::describe(&advice, &advised);
-        assert!(text.starts_with(cause) && text.contains(remedy), "{text}");
+        let advised = Advised::of(file);
+        assert!(advised.text.starts_with(cause) && advised.text.contains(remedy));
     }
 }
 
 /// The report warns that a short cron job can run twice: one machine may finish before the other starts.
 #[test]
 fn a_short_job_may_be_done_twice_under_any_lock() {
-    let catalogue = fencepost::catalogue();
     let is_told = |holds: &str, gate: &str| {
         let lock = "lock = { preset = 'python-redis-lock', expire = '599s' }";
         let file = format!("{lock}\n{gate}\n[environment]\nholds = {holds}");
-        let (advice, advised) = advise_on_file(&catalogue, &file);
-        report::advice::describe(&advice, &advised).contains("not one after the other")
+        let advised = Advised::of(&file);
+        advised.text.contains("not one after the other")
     };
     assert!(is_told("{ per-day = 144, max = '220ms' }", ""));
     assert!(!is_told("{ per-day = 144, max = '5m' }", ""), "the others find the lock taken");
@@ -268,42 +208,25 @@ fn a_short_job_may_be_done_twice_under_any_lock() {
 /// `advise` handles very long leases, because schedulers hold locks for a day or more.
 #[test]
 fn a_lease_may_last_a_year() {
-    let catalogue = fencepost::catalogue();
     for lock in
         ["lock = 'redis'\nsettings = { ttl = '365d' }", "lock = { preset = 'redis-py', timeout = '24h' }"]
     {
-        let (advice, advised) =
-            advise_on_file(&catalogue, &format!("{lock}\n[environment]\nholds = {{ max = '6h' }}"));
-        let MeasuredTolerance::UpTo { safe, .. } = row(&advised, Hazard::Pause).measured else {
-            panic!("{}", report::advice::describe(&advice, &advised));
-        };
-        assert!(safe > 17 * 3_600_000_000_000, "{safe}");
+        let advised = Advised::of(&format!("{lock}\n[environment]\nholds = {{ max = '6h' }}"));
+        assert!(advised.safe_millis(Hazard::Pause) > 17 * 3_600_000);
     }
 }
 
 #[test]
 fn formula_and_search_agree_for_every_preset() {
-    let catalogue = fencepost::catalogue();
-    let presets = catalogue.vocabulary().presets;
-    assert_eq!(presets.len(), 20);
-    for preset in presets {
-        for more in ["", ", replicas = 1"] {
-            let is_there = preset.options.iter().any(|option| more.contains(option.spec.name));
-            if !more.is_empty() && !is_there {
-                continue;
+    assert_eq!(CATALOGUE.presets().len(), 20);
+    for preset in CATALOGUE.presets() {
+        let has_replicas = preset.options.iter().any(|option| option.spec.name == "replicas");
+        for more in [""].into_iter().chain(has_replicas.then_some(", replicas = 1")) {
+            for row in
+                Advised::ordinary(&format!("lock = {{ preset = '{}'{more} }}", preset.name)).result.rows
+            {
+                assert!(row.placements > 0 || matches!(row.headroom, Headroom::NotKnown(_)), "{row:?}");
             }
-            let (advice, advised) =
-                advise_on_lock(&catalogue, &format!("lock = {{ preset = \"{}\"{more} }}", preset.name));
-            let wrong: Vec<_> = advised.disagreements().map(|row| (row.hazard, row.measured)).collect();
-            assert!(
-                wrong.is_empty(),
-                "{}{more}: {wrong:?}\n{}",
-                preset.name,
-                report::advice::describe(&advice, &advised)
-            );
-            let is_open =
-                |row: &HazardResult| row.placements > 0 || matches!(row.headroom, Headroom::NotKnown(_));
-            assert!(advised.rows.iter().all(is_open), "{}: something was not tried", preset.name);
         }
     }
 }
@@ -312,7 +235,6 @@ fn formula_and_search_agree_for_every_preset() {
 /// finds by simulation. This includes outages that delay a reply to an owner that ignores its deadline.
 #[test]
 fn formula_and_search_agree_behind_every_gate() {
-    let catalogue = fencepost::catalogue();
     for lock in [
         "lock = { preset = 'redisson-rlock' }",
         "lock = { preset = 'redis-py', timeout = '10s' }",
@@ -323,10 +245,8 @@ fn formula_and_search_agree_behind_every_gate() {
         for gate in gates.filter(|gate| *gate != "token-seq" || !lock.contains("redsync")) {
             let tokens = if gate == "token-seq" { "settings = { fencing = true }" } else { "" };
             for outside in ["", "provider = 'once-per-key'"] {
-                let text = format!("{lock}\n{tokens}\ngate = '{gate}'\n{outside}");
-                let (advice, advised) = advise_on_lock(&catalogue, &text);
-                let wrong = advised.disagreements().count();
-                assert_eq!(wrong, 0, "{text}\n{}", report::advice::describe(&advice, &advised));
+                let advised = Advised::ordinary(&format!("{lock}\n{tokens}\ngate = '{gate}'\n{outside}"));
+                assert_eq!(advised.result.rows.len(), Hazard::ALL.len());
             }
         }
     }
@@ -336,14 +256,11 @@ fn formula_and_search_agree_behind_every_gate() {
 /// `token-strict`, no pause is tolerated if the owner commits after its release.
 #[test]
 fn no_formula_rests_on_a_gate_that_does_not_hold() {
-    let catalogue = fencepost::catalogue();
     let lock = "lock = { preset = 'redis-py', timeout = '10s' }\nsettings = { fencing = true }";
     let of = |gate: &str, commit: &str| {
         let text = format!("{lock}\ngate = '{gate}'\ncommit = '{commit}'");
-        let (advice, advised) = advise_on_lock(&catalogue, &text);
-        let wrong = advised.disagreements().count();
-        assert_eq!(wrong, 0, "{text}\n{}", report::advice::describe(&advice, &advised));
-        row(&advised, Hazard::Pause).formula.as_ref().map(|stand| stand.limit)
+        let advised = Advised::ordinary(&text);
+        advised.row(Hazard::Pause).formula.as_ref().map(|stand| stand.limit)
     };
     for flawed in ["token-writes-only", "token-two-step"] {
         assert_eq!((of(flawed, "at-once"), of(flawed, "after-release")), (None, None), "{flawed}");
@@ -357,33 +274,26 @@ fn no_formula_rests_on_a_gate_that_does_not_hold() {
 /// work past its lease.
 #[test]
 fn a_cut_holds_an_answer_back() {
-    let catalogue = fencepost::catalogue();
-    let (_, advised) =
-        advise_on_lock(&catalogue, "lock = { preset = 'redis-py', timeout = '10s', version = '7' }");
-    let safe = safe_millis(&advised, Hazard::Unreachable);
+    let advised = Advised::ordinary("lock = { preset = 'redis-py', timeout = '10s', version = '7' }");
+    let safe = advised.safe_millis(Hazard::Unreachable);
     // Retransmissions come after 3.0 s and 6.2 s, and one of them has to arrive within 5.88 s.
     assert!((2_800..3_000).contains(&safe), "{safe} ms");
-    let (_, looking) =
-        advise_on_lock(&catalogue, "lock = 'redis'\nsettings = { ttl = '10s' }\nobeys-deadline = true");
-    assert!(matches!(row(&looking, Hazard::Unreachable).measured, MeasuredTolerance::Everything { .. }));
+    let looking = Advised::ordinary("lock = 'redis'\nsettings = { ttl = '10s' }\nobeys-deadline = true");
+    assert!(matches!(looking.row(Hazard::Unreachable).measured, MeasuredTolerance::Everything { .. }));
 }
 
 /// An owner with long work depends on renewals, so it tolerates an outage for as long as one of
 /// them, retries included, can still get through.
 #[test]
 fn formula_and_search_agree_for_work_that_outlives_its_lease() {
-    let catalogue = fencepost::catalogue();
     for (lock, limit) in [
         (r#"{ preset = "redisson-rlock" }"#, 16_000),
         (r#"{ preset = "redisson-rlock", retryAttempts = 0 }"#, 10_000),
         (r#"{ preset = "python-redis-lock", expire = "10s", auto_renewal = true }"#, 0),
     ] {
         let long = ORDINARY.replace("\"4s\"", "\"40s\"");
-        let advice = parse_file(&catalogue, &format!("lock = {lock}\n{long}"));
-        let advised = advised(&catalogue, &advice);
-        let wrong: Vec<_> = advised.disagreements().map(|row| (row.hazard, row.measured)).collect();
-        assert!(wrong.is_empty(), "{lock}: {wrong:?}\n{}", report::advice::describe(&advice, &advised));
-        let safe = safe_millis(&advised, Hazard::Unreachable);
+        let advised = Advised::of(&format!("lock = {lock}\n{long}"));
+        let safe = advised.safe_millis(Hazard::Unreachable);
         assert!((limit..limit + 1_500).contains(&safe), "{lock}: {safe} ms");
     }
 }
@@ -391,21 +301,18 @@ fn formula_and_search_agree_for_work_that_outlives_its_lease() {
 /// The tolerated pause is about the lease minus the renewal period.
 #[test]
 fn a_watchdog_lock_stands_its_lease_less_its_period() {
-    let catalogue = fencepost::catalogue();
     let file = "lock = { preset = 'redisson-rlock' }\n[environment]\nholds = { max = '10m' }";
-    let (_, advised) = advise_on_file(&catalogue, file);
-    let pause = safe_millis(&advised, Hazard::Pause);
+    let advised = Advised::of(file);
+    let pause = advised.safe_millis(Hazard::Pause);
     assert!((19_900..20_200).contains(&pause), "30s less 10s, and it stands {pause} ms");
 }
 
 #[test]
 fn a_primary_with_asynchronous_replicas_has_no_room_under_failover() {
-    let catalogue = fencepost::catalogue();
-    let (_, advised) = advise_on_lock(
-        &catalogue,
+    let advised = Advised::ordinary(
         r#"lock = { preset = "redisson-rlock", replicas = 2, checkLockSyncedSlaves = false }"#,
     );
-    let failover = row(&advised, Hazard::Failover);
+    let failover = advised.row(Hazard::Failover);
     assert!(matches!(failover.headroom, Headroom::None | Headroom::Short(_)), "{:?}", failover.headroom);
     assert!(failover.failing_run.is_some(), "a run shows it");
 }
@@ -413,8 +320,8 @@ fn a_primary_with_asynchronous_replicas_has_no_room_under_failover() {
 #[test]
 fn a_hazard_without_any_headroom_gets_a_remedy() {
     let lock = "lock = 'redis'\nsettings = { ttl = '30s', persistence = 'none' }";
-    let (_, advised) = advise_on_lock(&fencepost::catalogue(), lock);
-    let failover = row(&advised, Hazard::Failover);
+    let advised = Advised::ordinary(lock);
+    let failover = advised.row(Hazard::Failover);
     assert_eq!(failover.headroom, Headroom::None);
     assert_eq!(failover.remedy.as_ref().map(|remedy| remedy.change.option.as_str()), Some("persistence"));
 }
@@ -422,27 +329,22 @@ fn a_hazard_without_any_headroom_gets_a_remedy() {
 /// The report says that `WAIT` does not guarantee a safe failover, although no single fault breaks the lock.
 #[test]
 fn a_copy_that_is_waited_for_is_no_promise() {
-    let catalogue = fencepost::catalogue();
-    let (_, advised) = advise_on_lock(&catalogue, r#"lock = { preset = "redisson-rlock", replicas = 1 }"#);
-    assert_eq!(row(&advised, Hazard::Failover).headroom, Headroom::NotPromised);
+    let advised = Advised::ordinary(r#"lock = { preset = "redisson-rlock", replicas = 1 }"#);
+    assert_eq!(advised.row(Hazard::Failover).headroom, Headroom::NotPromised);
 }
 
 #[test]
 fn a_lock_without_an_expiry_never_recovers_from_a_dead_holder() {
-    let catalogue = fencepost::catalogue();
-    let (_, advised) = advise_on_lock(
-        &catalogue,
-        "lock = 'redis'\nsettings = { expiry = false, persistence = 'aof-always' }",
-    );
-    assert_eq!(row(&advised, Hazard::Death).measured, MeasuredTolerance::Never);
-    let worst = advised.worst().expect("there is no room at all");
+    let advised =
+        Advised::ordinary("lock = 'redis'\nsettings = { expiry = false, persistence = 'aof-always' }");
+    assert_eq!(advised.row(Hazard::Death).measured, MeasuredTolerance::Never);
+    let worst = advised.result.worst().expect("there is no room at all");
     assert_eq!(worst.hazard, Hazard::Death);
     let (property, failing_run) = worst.failing_run.as_ref().expect("a run shows it");
     assert_eq!(*property, property_name::PROGRESS);
     assert_eq!(failing_run.plan.faults.len(), 1, "one death is enough");
-    let (_, advised) =
-        advise_on_lock(&catalogue, "lock = 'redis'\nsettings = { ttl = '10s', persistence = 'aof-always' }");
-    let MeasuredTolerance::Within(longest) = row(&advised, Hazard::Death).measured else {
+    let advised = Advised::ordinary("lock = 'redis'\nsettings = { ttl = '10s', persistence = 'aof-always' }");
+    let MeasuredTolerance::Within(longest) = advised.row(Hazard::Death).measured else {
         panic!("it comes free")
     };
     assert!((10_000..10_400).contains(&(longest / 1_000_000)), "{longest}");
@@ -452,50 +354,46 @@ fn a_lock_without_an_expiry_never_recovers_from_a_dead_holder() {
 /// recording the result. An idempotency key prevents this.
 #[test]
 fn a_death_does_harm_at_a_provider_without_keys() {
-    let catalogue = fencepost::catalogue();
     let lock = "lock = 'redis'\nsettings = { ttl = '10s', persistence = 'aof-always', fencing = true }";
-    let of = |provider: &str| {
-        advise_on_lock(&catalogue, &format!("{lock}\ngate = 'token-seq'\nprovider = '{provider}'"))
-    };
-    let (advice, open) = of("none");
-    let death = row(&open, Hazard::Death);
+    let of =
+        |provider: &str| Advised::ordinary(&format!("{lock}\ngate = 'token-seq'\nprovider = '{provider}'"));
+    let open = of("none");
+    let death = open.row(Hazard::Death);
     assert!(
         matches!(death.measured, MeasuredTolerance::Within(_)),
         "the lock comes free: {:?}",
         death.measured
     );
-    assert_eq!(death.headroom, Headroom::None, "{}", report::advice::describe(&advice, &open));
+    assert_eq!(death.headroom, Headroom::None);
     let (property, failing_run) = death.failing_run.as_ref().expect("a run shows it");
     assert_eq!(
         (*property, failing_run.violation.evidence.site()),
         (property_name::NO_LOST_UPDATE, Site::Provider)
     );
-    let (_, keyed) = of("once-per-key");
-    assert_eq!(row(&keyed, Hazard::Death).failing_run.as_ref().map(|(property, _)| *property), None);
-    let floored =
-        parse_file(&catalogue, &format!("{lock}\nprovider = 'none'\n{ORDINARY}\n[floor]\ndeath = 'hold'\n"));
-    let short = headroom_losses(&floored, &advised(&catalogue, &floored), None);
+    let keyed = of("once-per-key");
+    assert_eq!(keyed.row(Hazard::Death).failing_run.as_ref().map(|(property, _)| *property), None);
+    let floored = Advised::of(&format!("{lock}\nprovider = 'none'\n{ORDINARY}\n[floor]\ndeath = 'hold'\n"));
+    let short = floored.losses(None);
     assert!(short.iter().any(|short| short.hazard == Hazard::Death), "{short:?}");
 }
 
 /// The run that shows the worst hazard shrinks to a scenario with a single fault.
 #[test]
 fn the_worst_hazard_has_a_story() {
-    let catalogue = fencepost::catalogue();
-    let (_, advised) = advise_on_lock(&catalogue, r#"lock = { preset = "redsync" }"#);
-    let worst = advised.worst().expect("8s of lease and half of it held do not stand a pause of 4.1s");
+    let advised = Advised::ordinary(r#"lock = { preset = "redsync" }"#);
+    let worst = advised.result.worst().expect("8s of lease and half of it held do not stand a pause of 4.1s");
     assert_eq!(worst.hazard, Hazard::Pause);
     let (property, failing_run) = worst.failing_run.as_ref().expect("a run shows it");
     let signature = ViolationSignature::of(property, &failing_run.violation, &failing_run.cast);
     let shrunk = shrink_found(
-        &catalogue,
-        &advised.scenario,
+        &CATALOGUE,
+        &advised.result.scenario,
         &failing_run.plan,
         &signature,
         Runtime::best(),
         &StopFlag::new(),
-    );
-    let shrunk = shrunk.unwrap_or_else(|error| panic!("{error:?}"));
+    )
+    .unwrap();
     assert_eq!(shrunk.after.faults, 1);
     assert_eq!(*property, property_name::EXCLUSIVE_BELIEF);
 }
@@ -504,12 +402,11 @@ fn the_worst_hazard_has_a_story() {
 /// that it is enough.
 #[test]
 fn what_would_help_is_confirmed() {
-    let catalogue = fencepost::catalogue();
     let text = format!(
         "lock = {{ preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }}\nheadroom = \"1s\"\n{ORDINARY}"
     );
-    let advised = advised(&catalogue, &parse_file(&catalogue, &text));
-    let pause = row(&advised, Hazard::Pause);
+    let advised = Advised::of(&text);
+    let pause = advised.row(Hazard::Pause);
     assert!(matches!(pause.headroom, Headroom::Short(_)), "{:?}", pause.headroom);
     let remedy = pause.remedy.as_ref().expect("a longer lease does");
     assert_eq!(remedy.change.option, "lockWatchdogTimeout");
@@ -524,12 +421,12 @@ fn what_would_help_is_confirmed() {
 /// predicts two lost locks a year.
 #[test]
 fn without_replicas_a_failover_loses_what_is_held() {
-    let catalogue = fencepost::catalogue();
     let text = "lock = { preset = 'redis-py', timeout = '9s', replicas = 0, persistence = 'none' }\n\
                 [environment]\nfailover = { detect = '1s', per-year = 4 }\n\
                 holds = { per-day = 43200, min = '1s', max = '1s' }\n";
-    let advised = advised(&catalogue, &parse_file(&catalogue, text));
-    let loss = advised.losses.iter().find(|loss| loss.hazard == Hazard::Failover).expect("there is one");
+    let advised = Advised::of(text);
+    let loss =
+        advised.result.losses.iter().find(|loss| loss.hazard == Hazard::Failover).expect("there is one");
     assert!(!loss.unreplicated, "there is no replica that could have the key");
     let (held, per_year) = (loss.held.expect("it is given"), loss.per_year.expect("it is given"));
     assert!(held.abs_diff(500_000) < 1_000 && per_year.abs_diff(2_000) < 10, "{loss:?}");

@@ -6,12 +6,13 @@
 //! only every eighth point, so that thousands of files take minutes instead of hours. With `--nocapture`,
 //! results are printed as they arrive.
 
+use crate::support::CATALOGUE;
 use crate::support::advice_files::generate_file;
 use fencepost::advise::{
     AdviceResult, AdviseOptions, Agreement, HazardResult, Headroom, PlaceSample, advise,
 };
 use fencepost::remedies::{Remedies, RemedyChange, remedies};
-use fencepost::{Catalogue, StopFlag, report};
+use fencepost::{StopFlag, report};
 use fencepost_model::{Gate, Hazard, ToleratedAmount};
 use fencepost_scenario::{Advice, parse_advice};
 use fencepost_sim::Runtime;
@@ -45,7 +46,7 @@ fn contradictions(advised: &AdviceResult, remedies: &Remedies, is_sample: bool) 
         .collect();
     let as_it_is = &remedies.rows[0];
     for ((hazard, _), cell) in remedies.hazards.iter().zip(&as_it_is.cells) {
-        let row = advised.rows.iter().find(|row| row.hazard == *hazard).expect("every hazard has a row");
+        let row = advised.row(*hazard).expect("every hazard has a row");
         let breaks = cell.broken.iter().any(|property| as_it_is.is_harm(property));
         let is_clean = !breaks && cell.doubt.is_none();
         if is_fine(row) != is_clean {
@@ -83,10 +84,10 @@ fn contradictions(advised: &AdviceResult, remedies: &Remedies, is_sample: bool) 
 }
 
 /// The generated advice files that parse, with their numbers, starting at `from`.
-fn accepted_files(catalogue: &Catalogue, from: u64) -> impl Iterator<Item = (u64, Advice)> {
+fn accepted_files(from: u64) -> impl Iterator<Item = (u64, Advice)> {
     (from..).filter_map(move |number| {
         let no_logs = |name: &str| Err(format!("there is no `{name}`"));
-        let advice = parse_advice("lock.toml", &generate_file(number), &catalogue.vocabulary(), &no_logs);
+        let advice = parse_advice("lock.toml", &generate_file(number), &CATALOGUE.vocabulary(), &no_logs);
         Some((number, advice.ok()?))
     })
 }
@@ -96,28 +97,29 @@ fn kind(advice: &Advice) -> &'static str {
     advice.variant.preset.as_ref().map_or(advice.variant.descriptor.name, |chosen| chosen.preset.name)
 }
 
-fn check_file(catalogue: &Catalogue, number: u64, advice: &Advice) -> Result<(), String> {
+fn check_file(number: u64, advice: &Advice) -> Result<(), String> {
     let sample =
         asked("ADVICE_PLACES").map(|nth| PlaceSample::Some { nth: nth as usize, from: number as usize });
     let text = generate_file(number);
     // A sample may miss the harmful injection points, so confirm any disagreement with a full search.
-    match sample.map(|sample| compare(catalogue, &text, advice, sample)) {
+    match sample.map(|sample| compare(&text, advice, sample)) {
         Some(Ok(())) => Ok(()),
-        _ => compare(catalogue, &text, advice, PlaceSample::All),
+        _ => compare(&text, advice, PlaceSample::All),
     }
 }
 
-fn compare(catalogue: &Catalogue, text: &str, advice: &Advice, places: PlaceSample) -> Result<(), String> {
+fn compare(text: &str, advice: &Advice, places: PlaceSample) -> Result<(), String> {
     let how = AdviseOptions { runtime: Runtime::best(), jobs: NonZero::new(1), places };
     let stop = StopFlag::new();
-    let advised = advise(catalogue, advice, how, &stop).map_err(|error| format!("{text}\n{error:?}"))?;
+    let advised =
+        advise(&CATALOGUE, advice, how, &stop, &mut |_| {}).map_err(|error| format!("{text}\n{error:?}"))?;
     // Only the unchanged lock matters here, so stop before the first remedy is tried.
     let mut hear = |change: &RemedyChange| {
         if *change != RemedyChange::AsItIs {
             stop.raise();
         }
     };
-    let remedies = remedies(catalogue, advice, &advised, how, &stop, &mut hear);
+    let remedies = remedies(&CATALOGUE, advice, &advised, how, &stop, &mut hear);
     let remedies = remedies.map_err(|error| format!("{text}\n{error:?}"))?;
     match contradictions(&advised, &remedies, places != PlaceSample::All).as_slice() {
         [] => Ok(()),
@@ -137,13 +139,12 @@ fn asked(name: &str) -> Option<u64> {
 
 #[test]
 fn every_answer_agrees_with_every_other() {
-    let catalogue = fencepost::catalogue();
     let from = asked("ADVICE_FROM").unwrap_or(0);
     let count = asked("ADVICE_FILES").unwrap_or(FEW);
-    let files = Mutex::new(accepted_files(&catalogue, from).take(count as usize));
+    let files = Mutex::new(accepted_files(from).take(count as usize));
     let next = || files.lock().expect("the parser does not panic").next();
     let check = |(number, advice): (u64, Advice)| {
-        let wrong = check_file(&catalogue, number, &advice).err();
+        let wrong = check_file(number, &advice).err();
         let result = wrong.as_ref().map_or_else(|| "agrees".to_owned(), |why| format!("differs\n{why}"));
         println!("file {number}, {}: {result}", kind(&advice));
         wrong.map(|_| number)
@@ -159,10 +160,8 @@ fn every_answer_agrees_with_every_other() {
 
 #[test]
 fn the_files_cover_every_preset() {
-    let catalogue = fencepost::catalogue();
-    let kinds: BTreeSet<&str> =
-        accepted_files(&catalogue, 0).take(1_500).map(|(_, advice)| kind(&advice)).collect();
-    for preset in catalogue.vocabulary().presets.iter() {
+    let kinds: BTreeSet<&str> = accepted_files(0).take(1_500).map(|(_, advice)| kind(&advice)).collect();
+    for preset in CATALOGUE.vocabulary().presets.iter() {
         assert!(kinds.contains(preset.name), "no file uses {}", preset.name);
     }
 }
@@ -171,7 +170,6 @@ fn the_files_cover_every_preset() {
 /// s outage does not.
 #[test]
 fn remedies_try_the_amount_that_did_harm() {
-    let catalogue = fencepost::catalogue();
-    let (number, advice) = accepted_files(&catalogue, 202_018).next().expect("the files never end");
-    assert_eq!(check_file(&catalogue, number, &advice), Ok(()));
+    let (number, advice) = accepted_files(202_018).next().expect("the files never end");
+    assert_eq!(check_file(number, &advice), Ok(()));
 }

@@ -101,7 +101,7 @@ fn compare_finds_each_bug_and_nothing_else() {
             settings,
             bug,
         });
-        let result = compare("mine", system).seeds(0..4).run().unwrap_or_else(|refused| panic!("{refused}"));
+        let result = compare("mine", system).seeds(0..4).run().unwrap();
         // Ignore `deadlock-free`: with any lock that renews, even a correct one, a deadlock outlasts the
         // lease.
         let mut found = result.comparison.differences.iter().map(|difference| difference.property);

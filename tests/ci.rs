@@ -1,12 +1,7 @@
 //! Tests that a lock that got worse fails the build, at the right line of the scenario, until it is
 //! repaired.
 
-use std::fs;
-use std::path::Path;
-use std::process::Command;
-use tempfile::TempDir;
-
-const BINARY: &str = env!("CARGO_BIN_EXE_fencepost-planted");
+use crate::support::{Ended, Project};
 
 /// A scenario for the Redis lock `mine`. With `MINE=worse`, that lock's release deletes any owner's key,
 /// while its claims stay the same.
@@ -42,47 +37,30 @@ fn line_of(entry: &str) -> usize {
     1 + SCENARIO.lines().position(|line| line.contains(entry)).expect("it stands there")
 }
 
-fn folder(scenario: &str) -> TempDir {
-    let folder = tempfile::tempdir().expect("a folder");
-    fs::create_dir(folder.path().join("scenarios")).expect("a folder");
-    fs::write(folder.path().join("scenarios/sleep.toml"), scenario).expect("written");
-    folder
-}
+const FILE: &str = "scenarios/sleep.toml";
 
-fn run(dir: &Path, is_worse: bool, args: &[&str]) -> (i32, String) {
-    let mut command = Command::new(BINARY);
-    command.arg("run").args(args).current_dir(dir).env("NO_COLOR", "1").env_remove("GITHUB_WORKSPACE");
-    command.env("FENCEPOST_COMMAND", "fencepost");
-    command.env("GITHUB_STEP_SUMMARY", dir.join("summary.md"));
-    if is_worse {
-        command.env("MINE", "worse");
-    }
-    let output = command.output().expect("the binary runs");
-    let text = [output.stdout.as_slice(), &output.stderr].concat();
-    (output.status.code().expect("nobody killed it"), String::from_utf8_lossy(&text).into_owned())
+/// Runs `fencepost run` with this version of the lock `mine`.
+fn run(project: &Project, version: &str, args: &str) -> Ended {
+    Ended::of(project.command(&format!("run {args}")).env("MINE", version))
 }
 
 #[test]
 fn made_worse_it_is_red_at_the_right_line_and_made_right_again_green() {
-    let folder = folder(SCENARIO);
-    let dir = folder.path();
-    let (exit, text) = run(dir, false, &["sleep", "--out", "before"]);
-    assert_eq!(exit, 0, "{text}");
-    let github = ["sleep", "--format", "github", "--junit", "junit.xml", "--against", "before"];
-    let (exit, text) = run(dir, true, &github);
-    assert_eq!(exit, 1, "{text}");
+    let project = Project::with_planted_locks(FILE, SCENARIO);
+    project.run("run sleep --out before").expect(0, &[]);
+    let github = "sleep --format github --junit junit.xml --against before";
+    let text = run(&project, "worse", github).expect(1, &[]);
     for property in ["exclusive-grant", "ownership"] {
         let line = line_of(&format!("\"{property}\""));
-        let place = format!("::error file=scenarios/sleep.toml,line={line},title=sleep/mine%3A {property}");
+        let place = format!("::error file={FILE},line={line},title=sleep/mine%3A {property}");
         assert!(text.lines().any(|message| message.starts_with(&place)), "{place}\n{text}");
         assert!(text.contains(&format!("WORSE  sleep/mine  {property}: held before, broke now")), "{text}");
     }
-    let junit = fs::read_to_string(dir.join("junit.xml")).expect("it was written");
+    let junit = project.read("junit.xml");
     assert!(junit.contains("fencepost replay sleep/mine@"), "{junit}");
-    let summary = fs::read_to_string(dir.join("summary.md")).expect("it was written");
+    let summary = project.read("summary.md");
     assert!(summary.contains("| sleep | mine | mine | 30 | **unexpected** |"), "{summary}");
-    let (exit, text) = run(dir, false, &github);
-    assert_eq!(exit, 0, "{text}");
+    let text = run(&project, "good", github).expect(0, &[]);
     assert!(!text.contains("::error") && text.contains("nothing got better or worse"), "{text}");
 }
 
@@ -90,74 +68,58 @@ fn made_worse_it_is_red_at_the_right_line_and_made_right_again_green() {
 /// allow it.
 #[test]
 fn what_the_file_allows_the_baseline_does_not() {
-    let folder = folder(SCENARIO);
-    let (exit, text) = run(folder.path(), false, &["sleep", "--out", "before"]);
-    assert_eq!(exit, 0, "{text}");
+    let project = Project::with_planted_locks(FILE, SCENARIO);
+    project.run("run sleep --out before").expect(0, &[]);
     let allowed = "mine = [\"exclusive-belief\", \"exclusive-effect\", \"no-lost-update\"]";
     let wider = SCENARIO
         .replace("[workload]\n", "[workload]\nobeys-deadline = false\n")
         .replace("mine = [\"exclusive-belief\"]", allowed);
-    fs::write(folder.path().join("scenarios/sleep.toml"), wider).expect("written");
-    let (exit, text) = run(folder.path(), false, &["sleep"]);
-    assert_eq!(exit, 0, "{text}");
-    let (exit, text) = run(folder.path(), false, &["sleep", "--against", "before"]);
-    assert_eq!(exit, 1, "{text}");
-    assert!(text.contains("exclusive-effect: held before, broke now outside the claims"), "{text}");
-    assert!(text.contains("edited since: sleep"), "{text}");
+    project.write(FILE, wider);
+    project.run("run sleep").expect(0, &[]);
+    project
+        .run("run sleep --against before")
+        .expect(1, &["exclusive-effect: held before, broke now outside the claims", "edited since: sleep"]);
 }
 
 #[test]
 fn a_break_is_accepted_where_that_is_allowed_and_comments_stay() {
     let strict = SCENARIO
         .replace("\n[expect.may-break]\nmine = [\"exclusive-belief\"]  # a pause past the lease\n", "");
-    let folder = folder(&strict);
-    let (dir, file) = (folder.path(), folder.path().join("scenarios/sleep.toml"));
-    let text = || fs::read_to_string(&file).expect("it is there");
-    let (exit, message) = run(dir, false, &["sleep", "--accept"]);
-    assert_eq!(exit, 1, "{message}");
-    assert!(message.contains("add `--accept-weaker` to accept violations of safety"), "{message}");
+    let project = Project::with_planted_locks(FILE, &strict);
+    let text = || project.read(FILE);
+    project.run("run sleep --accept").expect(1, &["add `--accept-weaker` to accept violations of safety"]);
     assert_eq!(text(), strict, "safety is not weakened by the way");
-    let (exit, message) = run(dir, false, &["sleep", "--accept-weaker"]);
-    assert_eq!(exit, 0, "{message}");
+    project.run("run sleep --accept-weaker").expect(0, &[]);
     assert_eq!(text(), format!("{strict}\n[expect.broken]\nmine = [\"exclusive-belief\"]\n"));
-    assert_eq!(run(dir, false, &["sleep"]).0, 0, "what was accepted is expected");
-    let (exit, message) = run(dir, true, &["sleep", "--accept-weaker"]);
-    assert_eq!(exit, 1, "{message}");
-    assert!(message.contains("this is never accepted"), "{message}");
+    assert_eq!(project.run("run sleep").code, 0, "what was accepted is expected");
+    run(&project, "worse", "sleep --accept-weaker").expect(1, &["this is never accepted"]);
     // `--accept` removes an expected violation that no longer occurs, because that only tightens the
     // expectations.
     let calm = text().replace("hold = { min = \"1200ms\", max = \"2500ms\" }", "hold = \"1ms\"");
-    fs::write(&file, &calm).expect("written");
-    assert_eq!(run(dir, false, &["sleep"]).0, 1, "a break is expected and does not come");
-    let (exit, message) = run(dir, false, &["sleep", "--accept"]);
-    assert_eq!(exit, 0, "{message}");
+    project.write(FILE, calm);
+    assert_eq!(project.run("run sleep").code, 1, "a break is expected and does not come");
+    project.run("run sleep --accept").expect(0, &[]);
     assert!(!text().contains("exclusive-belief"), "{}", text());
 }
 
 #[test]
 fn a_profile_says_what_a_run_in_ci_is() {
-    let folder = folder(SCENARIO);
-    let dir = folder.path();
-    fs::create_dir(dir.join(".config")).expect("a folder");
+    let project = Project::with_planted_locks(FILE, SCENARIO);
     let profile = "[profile.ci]\nseeds = 7\nformat = \"github\"\njunit = \"junit.xml\"\nstore = false\n";
-    fs::write(dir.join(".config/fencepost.toml"), profile).expect("written");
-    let (exit, text) = run(dir, false, &["sleep", "--profile", "ci"]);
-    assert!(exit == 0 && text.contains("7 runs") && !text.contains("Stored"), "{text}");
-    assert!(dir.join("junit.xml").is_file());
-    let (_, text) = run(dir, false, &["sleep", "--profile", "ci", "--seeds", "3", "--store"]);
-    assert!(text.contains("3 runs") && text.contains("Stored   reports/"), "{text}");
-    fs::write(dir.join(".config/fencepost.toml"), "[profile.ci]\nsedes = 7\n").expect("written");
-    let (exit, text) = run(dir, false, &["sleep", "--profile", "ci"]);
-    assert!(exit == 254 && text.contains(".config/fencepost.toml:2:1"), "{text}");
+    project.write(".config/fencepost.toml", profile);
+    let text = project.run("run sleep --profile ci").expect(0, &["7 runs"]);
+    assert!(!text.contains("Stored"), "{text}");
+    assert!(project.path("junit.xml").is_file());
+    project.run("run sleep --profile ci --seeds 3 --store").expect(0, &["3 runs", "Stored   reports/"]);
+    project.write(".config/fencepost.toml", "[profile.ci]\nsedes = 7\n");
+    project.run("run sleep --profile ci").expect(254, &[".config/fencepost.toml:2:1"]);
 }
 
 #[test]
 fn regressions_run_first() {
-    let folder = folder(SCENARIO);
-    let dir = folder.path();
-    fs::create_dir(dir.join("scenarios/regressions")).expect("a folder");
-    fs::write(dir.join("scenarios/regressions/zzz.toml"), SCENARIO).expect("written");
-    let (_, text) = run(dir, false, &["trivial", "sleep", "zzz", "--seeds", "1", "-v"]);
+    let project = Project::with_planted_locks(FILE, SCENARIO);
+    project.write("scenarios/regressions/zzz.toml", SCENARIO);
+    let text = project.run("run trivial sleep zzz --seeds 1 -v").stdout;
     let place = |word: &str| text.find(word).unwrap_or_else(|| panic!("{word}: {text}"));
     assert!(place("\nzzz:") < place("\ntrivial:") && place("\ntrivial:") < place("\nsleep:"), "{text}");
 }
@@ -166,10 +128,9 @@ fn regressions_run_first() {
 /// plugin.
 #[test]
 fn junit_has_the_shape_that_build_servers_read() {
-    let folder = folder(SCENARIO);
-    let dir = folder.path();
-    let (_, text) = run(dir, true, &["sleep", "trivial", "--seeds", "9", "--junit", "junit.xml"]);
-    let junit = fs::read_to_string(dir.join("junit.xml")).unwrap_or_else(|_| panic!("{text}"));
+    let project = Project::with_planted_locks(FILE, SCENARIO);
+    run(&project, "worse", "sleep trivial --seeds 9 --junit junit.xml").expect(1, &[]);
+    let junit = project.read("junit.xml");
     let document = roxmltree::Document::parse(&junit).expect("it is XML");
     let root = document.root_element();
     assert_eq!(root.tag_name().name(), "testsuites");

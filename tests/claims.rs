@@ -2,7 +2,7 @@
 //! `scenarios/classics` and `scenarios/zoo` run under the largest random faults that their claims allow.
 //! `fencepost run claims --seeds 100000` runs many more seeds.
 
-use crate::support::{run_plan, shipped_scenarios};
+use crate::support::{run_plan, shipped, shipped_scenarios};
 use fencepost_model::{Commit, Gate, SettingKind, SettingSpec, Span, Standing, Verdict};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::RunOptions;
@@ -101,8 +101,7 @@ fn assert_all_hold(scenario: &Scenario, variant: &Variant, seed: u64) {
 /// stated assumptions hold.
 #[test]
 fn no_message_to_the_resource_does_harm_inside_a_claim() {
-    let scenarios = shipped_scenarios();
-    let scenario = scenarios.iter().find(|scenario| scenario.id == "doubled-and-late").expect("it ships");
+    let scenario = shipped("doubled-and-late");
     let mut harmed = 0;
     for variant in &scenario.variants {
         for seed in 0..SEEDS {
@@ -120,7 +119,7 @@ fn no_message_to_the_resource_does_harm_inside_a_claim() {
 /// In this run, a cancelled acquire has left a node in each of two sessions. Both have to be deleted.
 #[test]
 fn a_node_of_an_old_session_does_not_hide_a_newer_one() {
-    let storm = shipped_scenarios().into_iter().find(|it| it.id == "log-storm").expect("it ships");
+    let storm = shipped("log-storm");
     let latch = storm.variants.iter().find(|it| it.name == "zookeeper-latch").expect("it ships");
     assert_all_hold(&storm, latch, 8925);
 }

@@ -1,12 +1,9 @@
 //! Tests that every command in the documentation works. A command of a new kind fails until this
 //! file says how to test it.
 
+use crate::support::{Ended, Project, ROOT};
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
-
-const BINARY: &str = env!("CARGO_BIN_EXE_fencepost-under-test");
-const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
+use std::path::Path;
 
 /// Documented commands that are only parsed here, and the place that tests them.
 const ELSEWHERE: &[(&str, &str)] = &[
@@ -56,70 +53,40 @@ const CODES: &[(&str, i32)] = &[
     ("check history.jsonl", 1), // The history of `trivial/none`, which locks nothing.
 ];
 
-/// A folder outside the checkout with the files that documented commands refer to.
-struct Sandbox(tempfile::TempDir);
+/// A project with the files that documented commands refer to.
+fn sandbox() -> Project {
+    let project = Project::new();
+    project.write("history.jsonl", project.run("replay trivial/none@0 --export jsonl").stdout);
+    project.run("new advice");
+    project.run("new advice --out old.toml");
+    project
+}
 
-impl Sandbox {
-    fn new() -> Sandbox {
-        let place = Sandbox(tempfile::tempdir().expect("a folder"));
-        let history = place.run("replay trivial/none@0 --export jsonl").stdout;
-        std::fs::write(place.0.path().join("history.jsonl"), history).expect("a file");
-        place.run("new advice");
-        place.run("new advice --out old.toml");
-        place
-    }
-
-    fn run(&self, command: &str) -> Output {
-        let words = command.split_whitespace().map(|word| word.trim_matches('\''));
-        let mut program = Command::new(BINARY);
-        program.args(words).current_dir(self.0.path()).env("NO_COLOR", "1").env_remove("COLUMNS");
-        program.env("FENCEPOST_COMMAND", "fencepost");
-        program.output().expect("the binary runs")
-    }
-
-    /// Runs a command, and returns an error if its exit code is unexpected.
-    fn check(&self, command: &str) -> Result<(), String> {
-        let known = CODES.iter().find(|(other, _)| *other == command);
-        let wanted = known.map_or(0, |(_, code)| *code);
-        let output = self.run(command);
-        if output.status.code() == Some(wanted) {
-            return Ok(());
+/// Runs a command, and returns an error if its exit code is unexpected.
+fn check(project: &Project, command: &str) -> Result<(), String> {
+    let wanted = CODES.iter().find(|(other, _)| *other == command).map_or(0, |(_, code)| *code);
+    match project.run(&command.replace('\'', "")) {
+        Ended { code, .. } if code == wanted => Ok(()),
+        Ended { code, stderr, .. } => {
+            Err(format!("`fencepost {command}` ends with {code}, not {wanted}\n{stderr}"))
         }
-        let text = String::from_utf8_lossy(&output.stderr).into_owned();
-        Err(format!(
-            "`fencepost {command}` ends with {:?} and not with {wanted}\n{text}",
-            output.status.code()
-        ))
     }
 }
 
-/// The Markdown files of the checkout, as paths and texts.
-fn pages() -> Vec<(String, String)> {
-    fn read(folder: &Path, pages: &mut Vec<PathBuf>) {
-        let mut entries: Vec<PathBuf> = std::fs::read_dir(folder)
-            .expect("a folder")
-            .map(|entry| entry.expect("an entry").path())
-            .collect();
-        entries.sort_unstable();
-        for path in entries {
-            let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-            let is_made = name.starts_with('.')
-                || name.starts_with("target")
-                || ["reports", "node_modules"].contains(&name.as_str());
-            if path.is_dir() && !is_made {
-                read(&path, pages);
-            } else if name.ends_with(".md") {
-                pages.push(path);
-            }
+/// The Markdown files under a folder, as paths and texts.
+fn pages_in(folder: &Path) -> Vec<(String, String)> {
+    let mut pages = Vec::new();
+    for entry in std::fs::read_dir(folder).expect("a folder").map(Result::unwrap) {
+        let (path, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
+        let is_generated = [".", "target", "reports", "node_modules"].iter().any(|it| name.starts_with(it));
+        if path.is_dir() && !is_generated {
+            pages.extend(pages_in(&path));
+        } else if name.ends_with(".md") {
+            pages.push((path.display().to_string(), std::fs::read_to_string(&path).expect("text")));
         }
     }
-    let mut paths = Vec::new();
-    read(Path::new(ROOT), &mut paths);
-    let text = |path: PathBuf| {
-        let text = std::fs::read_to_string(&path).expect("text");
-        (path.strip_prefix(ROOT).unwrap_or(&path).display().to_string(), text)
-    };
-    paths.into_iter().map(text).collect()
+    pages.sort();
+    pages
 }
 
 /// The commands on a page: lines with a `$` prompt in code blocks, and inline code.
@@ -188,11 +155,11 @@ fn cargo_target_exists(command: &str) -> bool {
 #[test]
 fn every_command_of_a_page_does_what_it_should() {
     let mut all: BTreeSet<(String, String)> = BTreeSet::new();
-    for (path, text) in pages() {
+    for (path, text) in pages_in(Path::new(ROOT)) {
         all.extend(commands(&text).into_iter().map(|command| (command, path.clone())));
     }
     assert!(all.iter().any(|(command, _)| command == "cargo run --release -- run classics"), "{all:?}");
-    let (place, mut done, mut wrong) = (Sandbox::new(), BTreeSet::new(), Vec::new());
+    let (project, mut done, mut wrong) = (sandbox(), BTreeSet::new(), Vec::new());
     for (command, page) in all {
         let checked = match fencepost_arguments(&command) {
             None if cargo_target_exists(&command) => Ok(()),
@@ -203,12 +170,12 @@ fn every_command_of_a_page_does_what_it_should() {
             // Do not execute commands that contain ` -- `: what follows is the reader's own program or
             // another command's arguments.
             Some(words) if words.contains(" -- ") => {
-                place.check(&format!("{} --help", words.split(" -- ").next().unwrap_or_default()))
+                check(&project, &format!("{} --help", words.split(" -- ").next().unwrap_or_default()))
             }
             Some(words) if !words.contains(' ') || ELSEWHERE.iter().any(|(other, _)| *other == words) => {
-                place.check(&format!("{words} --help"))
+                check(&project, &format!("{words} --help"))
             }
-            Some(words) => place.check(&words),
+            Some(words) => check(&project, &words),
         };
         wrong.extend(checked.err().map(|why| format!("{page}: {why}")));
     }
@@ -218,15 +185,15 @@ fn every_command_of_a_page_does_what_it_should() {
 /// The output shown in the documentation matches the real output. Dots stand for omitted lines.
 #[test]
 fn what_a_page_shows_is_what_comes_out() {
-    let (place, mut shown) = (Sandbox::new(), 0);
-    for (page, text) in pages() {
+    let (project, mut shown) = (sandbox(), 0);
+    for (page, text) in pages_in(Path::new(ROOT)) {
         for block in text.split("```").skip(1).step_by(2) {
             let Some((command, output)) =
                 block.split_once("$ fencepost ").and_then(|(_, rest)| rest.split_once('\n'))
             else {
                 continue;
             };
-            let message = String::from_utf8(place.run(command).stdout).expect("text");
+            let message = project.run(command).stdout;
             let mut message = message.lines();
             for line in output.lines().filter(|line| line.trim() != "..." && !line.trim().is_empty()) {
                 assert!(
@@ -243,14 +210,14 @@ fn what_a_page_shows_is_what_comes_out() {
 /// `fencepost explain` suggests a working command for each property, assumption, fault, lock and exit code.
 #[test]
 fn what_explain_says_to_try_works() {
-    let place = Sandbox::new();
-    let all = String::from_utf8(place.run("explain").stdout).expect("text");
+    let project = sandbox();
+    let all = project.run("explain").stdout;
     let mut commands = BTreeSet::new();
     for family in ["Properties", "Assumptions", "Faults", "Locks", "Exit codes"] {
         let words = all.split_once(&format!("\n{family}\n")).expect("it is listed").1;
         let words = words.split_once("\n\n").map_or(words, |(words, _)| words);
         for word in words.split([',', '\n', ' ']).filter(|word| !word.is_empty()) {
-            let page = String::from_utf8(place.run(&format!("explain {word}")).stdout).expect("text");
+            let page = project.run(&format!("explain {word}")).stdout;
             let tries = page.lines().filter_map(|line| line.trim_start().strip_prefix("try "));
             let before = commands.len();
             commands.extend(tries.map(|line| line.trim_start().trim_start_matches("fencepost ").to_owned()));
@@ -261,7 +228,7 @@ fn what_explain_says_to_try_works() {
         }
     }
     assert!(commands.len() > 30, "{commands:?}");
-    let wrong: Vec<String> = commands.iter().filter_map(|command| place.check(command).err()).collect();
+    let wrong: Vec<String> = commands.iter().filter_map(|command| check(&project, command).err()).collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 

@@ -235,17 +235,17 @@ fn every_property_has_been_seen_broken() {
 
 /// Runs two clients: the first one's lock code misbehaves, and the second keeps acquiring the lock normally.
 fn run_beside_sound_client(how: Misbehaviour) -> Run {
-    let play =
-        ScriptedRun::with_misbehaving_lock(how).clients(2).length("2s").client("c1", |me| async move {
-            me.sleep("10ms").await;
+    let play = ScriptedRun::with_misbehaving_lock(how).clients(2).length("2s").client_after(
+        "10ms",
+        "c1",
+        async |me| {
             me.acquire().await;
             me.say("goes on");
-        });
-    let play = play.client("c2", |me| async move {
+        },
+    );
+    let play = play.client("c2", async |me| {
         while me.owner.may_begin() {
-            let guard = me.acquire().await.expect("its own code is good");
-            me.sleep("90ms").await;
-            me.release(guard).await;
+            me.must_hold("90ms").await;
             me.sleep("10ms").await;
         }
     });
@@ -326,11 +326,10 @@ fn the_twin_of_the_misbehaving_locks_is_silent() {
     let run = ScriptedRun::with_redis("ttl = '2s'")
         .clients(2)
         .length("2s")
-        .client("c1", |me| async move {
-            me.sleep("10ms").await;
+        .client_after("10ms", "c1", async |me| {
             me.acquire().await;
         })
-        .client("c2", |me| async move {
+        .client("c2", async |me| {
             while me.owner.may_begin() {
                 me.try_to_hold("100ms").await;
             }

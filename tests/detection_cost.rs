@@ -1,12 +1,12 @@
 //! Tests that searches find every planted defect in about as many runs as before. The number of
 //! runs is the same on every machine, unlike the time.
 
+use crate::support::{CATALOGUE, INDEX};
+use fencepost::StopFlag;
 use fencepost::detection::{AttemptLimits, DetectionMethod, planted, search_for_defect};
 use fencepost::search::SearchTarget;
-use fencepost::{ScenarioIndex, StopFlag};
 use fencepost_sim::Runtime;
 use std::fmt::Write;
-use std::path::Path;
 
 /// The recorded number of runs needed to find each defect. Each line has a lock, a defect, a strategy and
 /// that number.
@@ -20,9 +20,7 @@ const MOST: u64 = 2_000;
 /// failure, the test prints new contents for that file; if you adopt them, say why in the commit message.
 #[test]
 fn every_defect_is_found_as_soon_as_before() {
-    let catalogue = fencepost::catalogue();
-    let index = ScenarioIndex::open(&catalogue, Path::new("only what is built in")).expect("it can be read");
-    let planted = planted(&catalogue, &index).unwrap_or_else(|refused| panic!("{refused}"));
+    let planted = planted(&CATALOGUE, &INDEX).unwrap();
     let (mut table, mut worse) = (String::new(), Vec::new());
     for bug in planted {
         let name = format!("{} {}", bug.lock, bug.defect);
@@ -30,23 +28,16 @@ fn every_defect_is_found_as_soon_as_before() {
             worse.push(format!("{name}: no scenario plants it by itself"));
             continue;
         };
-        let field = SearchTarget::new(&catalogue, scenario, variant, Runtime::best());
-        let field = field.unwrap_or_else(|refused| panic!("{refused}"));
+        let field = SearchTarget::new(&CATALOGUE, scenario, variant, Runtime::best()).unwrap();
         for way in GUARDED {
             let line = format!("{name} {}", way.word());
             let known = KNOWN.lines().find_map(|known| known.strip_prefix(&line)?.trim().parse::<u64>().ok());
             let runs = known.map_or(MOST, |known| 2 * known + 16);
-            let bite = search_for_defect(
-                &field,
-                way,
-                0,
-                AttemptLimits { runs, jobs: None },
-                &StopFlag::new(),
-                &mut |_| {},
-            );
-            match bite.caught {
+            let limits = AttemptLimits { runs, jobs: None };
+            let result = search_for_defect(&field, way, 0, limits, &StopFlag::new(), &mut |_| {});
+            match result.caught {
                 Some((_, run)) => drop(writeln!(table, "{line} {run}")),
-                None => worse.push(format!("{line}: not in {} runs", bite.runs)),
+                None => worse.push(format!("{line}: not in {} runs", result.runs)),
             }
             if known.is_none() {
                 worse.push(format!("{line}: not checked in"));

@@ -156,14 +156,11 @@ fn earlier_runs_leave_nothing_behind() {
 fn run_messy_plan() {
     let run = ScriptedRun::with_echo()
         .clients(2)
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let _guard = me.acquire().await;
             me.ask_and_say("quiet", "1h").await;
         })
-        .client("c2", |me| async move {
-            me.sleep("1s").await;
-            panic!("a mess");
-        })
+        .client_after("1s", "c2", async |_| panic!("a mess"))
         .run();
     assert_eq!(run.findings().len(), 1);
 }

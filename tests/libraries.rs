@@ -2,19 +2,15 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+use crate::support::{BINARY, Ended, ROOT, command_in, succeed};
 use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 const PUBLISHED: &str = "reports/libraries";
 
-/// Runs `fencepost survey`, and returns its exit code and stderr.
-fn survey(out: &Path, arguments: &[&str]) -> (Option<i32>, String) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_fencepost-under-test"));
-    command.args(["survey", "scenarios/programs", "--out"]).arg(out).args(arguments);
-    let output = command.current_dir(ROOT).output().expect("the binary runs");
-    (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
+fn survey(out: &Path, args: &str) -> Ended {
+    Ended::of(command_in(ROOT, BINARY, &format!("survey scenarios/programs {args} --out")).arg(out))
 }
 
 /// Whether the example project and `redis-server` are installed. In CI, `cargo xtask test` fails if a project
@@ -35,9 +31,7 @@ fn is_installed(project: &str) -> bool {
 
 fn copy_of_results() -> tempfile::TempDir {
     let folder = tempfile::tempdir().expect("a folder");
-    let copied =
-        Command::new("cp").arg("-R").arg(format!("{ROOT}/{PUBLISHED}/results")).arg(folder.path()).status();
-    assert!(copied.is_ok_and(|status| status.success()));
+    succeed(Command::new("cp").arg("-R").arg(format!("{ROOT}/{PUBLISHED}/results")).arg(folder.path()));
     folder
 }
 
@@ -62,8 +56,7 @@ fn libraries_behave_as_published() {
         ("symfony-lock", "symfony-lock", "long-work,told"),
     ] {
         if is_installed(project) {
-            let (code, text) = survey(Path::new(PUBLISHED), &["--only", id, "--check", questions]);
-            assert_eq!(code, Some(0), "{text}");
+            survey(Path::new(PUBLISHED), &format!("--only {id} --check {questions}")).expect(0, &[]);
         }
     }
 }
@@ -77,14 +70,13 @@ fn a_wrong_figure_in_the_survey_is_noticed() {
     let path = folder.path().join("results/redsync.json");
     let text = fs::read_to_string(&path).expect("it was copied");
     fs::write(path, text.replace(r#""text":"7."#, r#""text":"9."#)).expect("written");
-    let (code, message) = survey(folder.path(), &["--only", "redsync", "--check", "pause"]);
-    assert!(code == Some(1) && message.contains("instead of `9."), "{message}");
+    survey(folder.path(), "--only redsync --check pause").expect(1, &["instead of `9."]);
 }
 
 #[test]
 fn the_published_page_shows_a_recorded_result_for_every_worker() {
     let folder = copy_of_results();
-    assert_eq!(survey(folder.path(), &["--only"]).0, Some(0));
+    survey(folder.path(), "--only").expect(0, &[]);
     let body = |folder: &Path| {
         let page = fs::read_to_string(folder.join("index.html")).expect("there is a page");
         page.split_once("<body>").expect("it has a body").1.to_owned()

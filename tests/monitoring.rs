@@ -1,40 +1,27 @@
 //! Tests metrics, alert rules and the page about contention. Prometheus' own `promtool` reads the files.
 
-use std::fs;
-use std::process::Command;
+use crate::support::{Project, command_in, succeed};
+use serde_json::json;
 
-struct Folder(tempfile::TempDir);
+struct Folder(Project);
 
 impl Folder {
     /// Runs fencepost in a new folder, and has it write metrics and alerts.
     fn of(args: &str) -> Folder {
-        let folder = Folder(tempfile::tempdir().expect("a folder"));
-        folder.run(FENCEPOST, &format!("{args} --metrics metrics --alerts rules"));
-        folder
+        let project = Project::new();
+        project.run(&format!("{args} --metrics metrics --alerts rules"));
+        Folder(project)
     }
 
-    fn run(&self, program: &str, args: &str) -> (bool, String) {
-        let output = Command::new(program).args(args.split(' ')).current_dir(&self.0).output();
-        let output = output.expect("it starts; `apt-get install prometheus` installs promtool");
-        (
-            output.status.success(),
-            String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned(),
-        )
-    }
-
-    fn read(&self, name: &str) -> String {
-        fs::read_to_string(self.0.path().join(name)).expect("it was written")
-    }
-
+    /// Runs `promtool`, which `apt-get install prometheus` installs.
     fn promtool(&self, args: &str, input: &str) {
-        fs::write(self.0.path().join("input"), input).expect("a file");
-        let (is_accepted, output) = self.run("promtool", args);
-        assert!(is_accepted, "{output}");
+        self.0.write("input", input);
+        succeed(&mut command_in(&self.0.folder, "promtool", args));
     }
 
     /// The first sample of a metric.
     fn value(&self, name: &str) -> f64 {
-        let text = self.read("metrics");
+        let text = self.0.read("metrics");
         let line = text.lines().find(|line| line.starts_with(name)).expect("the metric is there");
         line.rsplit(' ').next().and_then(|value| value.parse().ok()).expect("a number")
     }
@@ -42,7 +29,7 @@ impl Folder {
     /// Checks with `promtool` that the metrics parse, and that the `expected` alerts fire as all values rise
     /// from zero.
     fn assert_alerts(&self, expected: &[&str]) {
-        let text = self.read("metrics");
+        let text = self.0.read("metrics");
         let dated =
             |line: &str| if line.starts_with('#') { format!("{line}\n") } else { format!("{line} 1\n") };
         self.promtool(
@@ -51,23 +38,18 @@ impl Folder {
         );
         let samples =
             text.lines().filter(|line| !line.starts_with('#')).filter_map(|line| line.rsplit_once(' '));
-        let series: Vec<_> = samples
-            .map(|(name, value)| serde_json::json!({"series": name, "values": format!("0 {value}")}))
-            .collect();
+        let series: Vec<_> =
+            samples.map(|(name, value)| json!({"series": name, "values": format!("0 {value}")})).collect();
         let firing: Vec<_> = expected
             .iter()
-            .map(|name| serde_json::json!({"labels": format!("{{alertname=\"{name}\"}}"), "value": 1}))
+            .map(|name| json!({"labels": format!("{{alertname=\"{name}\"}}"), "value": 1}))
             .collect();
-        let query = serde_json::json!({"expr": "group by (alertname) (ALERTS)", "eval_time": "1m", "exp_samples": firing});
-        let test = serde_json::json!({"interval": "1m", "input_series": series, "promql_expr_test": [query]});
-        self.promtool(
-            "test rules input",
-            &serde_json::json!({"rule_files": ["rules"], "tests": [test]}).to_string(),
-        );
+        let query =
+            json!({"expr": "group by (alertname) (ALERTS)", "eval_time": "1m", "exp_samples": firing});
+        let test = json!({"interval": "1m", "input_series": series, "promql_expr_test": [query]});
+        self.promtool("test rules input", &json!({"rule_files": ["rules"], "tests": [test]}).to_string());
     }
 }
-
-const FENCEPOST: &str = env!("CARGO_BIN_EXE_fencepost-under-test");
 
 #[test]
 fn alerts_fire_for_each_bug_and_not_for_its_cure() {
@@ -105,14 +87,13 @@ fn a_real_program_is_measured() {
 
 #[test]
 fn the_page_goes_up_to_ten_thousand_clients() {
-    let folder = Folder(tempfile::tempdir().expect("a folder"));
+    let project = Project::new();
     let scenario =
         "title = 'Few'\nseeds = 1\nlocks = ['redis']\nworkload = { think = '1s', patience = '10ms' }";
-    fs::write(folder.0.path().join("few.toml"), scenario).expect("a file");
-    let (is_ok, output) = folder.run(FENCEPOST, "run few.toml --contention page");
-    assert!(is_ok, "{output}");
-    let page = folder.read("page");
+    project.write("few.toml", scenario);
+    project.run("run few.toml --contention page").expect(0, &[]);
+    let page = project.read("page");
     assert!(page.contains("acquires of 1 client."), "{page}");
     assert!(page.contains("<td>9\u{202f}999</td>"), "all others wait when the last one asks: {page}");
-    assert!(folder.run(FENCEPOST, "run classics --contention page").1.contains("needs one scenario"));
+    project.run("run classics --contention page").expect(254, &["needs one scenario"]);
 }

@@ -1,7 +1,7 @@
 //! Tests that idempotency keys protect an external provider, such as a payment service, where locks and
 //! fencing tokens do not.
 
-use crate::support::{quick_scenarios, run_plan, shipped_scenarios};
+use crate::support::{quick_scenarios, run_plan, shipped};
 use fencepost_model::{Gate, MachinePlan, Plan, Site, Violation, property_name};
 use fencepost_sim::{RESOURCE, RunOptions};
 use std::collections::BTreeSet;
@@ -15,8 +15,7 @@ fn violations(plan: &Plan, property: &str) -> Vec<Violation> {
 
 #[test]
 fn fencing_does_not_reach_the_provider() {
-    let scenarios = shipped_scenarios();
-    let outside = scenarios.iter().find(|scenario| scenario.id == "outside-provider").expect("it ships");
+    let outside = shipped("outside-provider");
     for property in [property_name::EXCLUSIVE_EFFECT, property_name::NO_LOST_UPDATE] {
         let mut sites = Vec::new();
         for seed in 0..20 {

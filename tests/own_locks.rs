@@ -1,12 +1,13 @@
 //! Tests locks that users write themselves.
 
 use crate::determinism::DIGESTS;
+use crate::support::{Project, ROOT, succeed};
 use fencepost::lock::{AcquireRequest, Acquired, Extended, Lock, Released, Status};
 use fencepost::model::Descriptor;
 use fencepost::redis::{self, Keys, RedisLock, RedisSettings};
 use fencepost::sim::{NoProjection, SimEnv, SimSystem};
 use fencepost::stores::kv::SimKeyValue;
-use fencepost::{Opinion, Trial, TrialResult, compare, scenario};
+use fencepost::{Opinion, Trial, compare, scenario};
 use fencepost_catalogue::EnabledDefects;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -47,10 +48,6 @@ impl Lock for Prefixed {
     }
 }
 
-fn ran(trial: Trial) -> TrialResult {
-    trial.run().unwrap_or_else(|refused| panic!("{refused}"))
-}
-
 fn fenced(system: impl SimSystem + 'static) -> Trial {
     scenario("pause-past-lease").variant("mine", system).like("fenced").seeds(0..30)
 }
@@ -68,8 +65,8 @@ fn keys_of_another_name_are_read_where_the_lock_says_so() {
 fn grants_that_nobody_sees_are_no_pass() {
     let system = redis::system(RedisLock::new).with_settings(&["fencing"]);
     let unseen = [
-        ran(fenced(redis::system(Prefixed::new).with_settings(&["fencing"]))),
-        ran(fenced(system.with_projection(|_, _| Box::new(NoProjection)))),
+        fenced(redis::system(Prefixed::new).with_settings(&["fencing"])).run().unwrap(),
+        fenced(system.with_projection(|_, _| Box::new(NoProjection))).run().unwrap(),
     ];
     for tried in unseen {
         let truthful = tried.row.properties().find(|(property, _)| property.property == "truthful");
@@ -87,7 +84,7 @@ fn a_data_sheet_can_be_replaced() {
         ..shipped
     });
     assert_eq!(modest.descriptor().defects.len(), 0, "our switches are no part of it");
-    let tried = ran(scenario("pause-past-lease").variant("mine", modest).seeds(0..10));
+    let tried = scenario("pause-past-lease").variant("mine", modest).seeds(0..10).run().unwrap();
     assert!(tried.message().contains("this lock does not promise to prevent that"), "{}", tried.message());
     assert!(tried.row.properties().all(|(_, opinion)| opinion != Opinion::BrokeInsideClaims));
 }
@@ -100,7 +97,7 @@ fn a_bug_is_one_difference() {
         let defects = EnabledDefects::named(redis::DESCRIPTOR.defects, &bug);
         RedisLock::new(env, store, settings.with(defects))
     });
-    let result = compare("mine", careless).seeds(0..5).run().unwrap_or_else(|refused| panic!("{refused}"));
+    let result = compare("mine", careless).seeds(0..5).run().unwrap();
     let [difference] = &result.comparison.differences[..] else { panic!("{}", result.message) };
     assert_eq!(difference.property, "ownership", "{}", result.message);
     assert!(difference.rows.len() > 1, "{}", result.message);
@@ -114,20 +111,12 @@ fn a_bug_is_one_difference() {
 /// same runs.
 #[test]
 fn the_project_of_the_template_works_without_madsim() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let mine = folder.path().join("mine");
-    let (root, place) =
-        (concat!(env!("CARGO_MANIFEST_DIR"), "/.."), mine.to_str().expect("a path of letters"));
-    let new = Command::new(env!("CARGO_BIN_EXE_fencepost-under-test"))
-        .args(["new", "lock", "mine", "--out", place, "--checkout", root])
-        .output()
-        .expect("the binary runs");
-    assert!(new.status.success(), "{}", String::from_utf8_lossy(&new.stderr));
+    let project = Project::new();
+    succeed(project.command("new lock mine --checkout").arg(ROOT));
+    let mine = project.path("mine");
 
     let compared = "title = 'Compared'\nseeds = 10\nlength = '5s'\nlocks = ['redis', 'raft']\n";
-    let suite = mine.join("scenarios/comparison");
-    std::fs::create_dir_all(&suite).expect("a folder");
-    std::fs::write(suite.join("calm.toml"), compared).expect("a file");
+    project.write("mine/scenarios/comparison/calm.toml", compared);
 
     let tests = cargo(&mine, "test --offline --release");
     assert!(tests.contains("test result: ok. 2 passed"), "{tests}");
@@ -148,8 +137,7 @@ fn the_project_of_the_template_works_without_madsim() {
     assert!(story.contains("repeats exactly"), "{story}");
 
     run("run classics variations zoo claims smoke --seeds 3 --out digests");
-    let runs = std::fs::read_to_string(mine.join("digests/runs.jsonl")).expect("the runs are stored");
-    compare_digests(&runs);
+    compare_digests(&project.read("mine/digests/runs.jsonl"));
 }
 
 /// Compares stored runs with the digests that are checked in.

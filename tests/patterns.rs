@@ -1,21 +1,17 @@
 //! Tests that semaphores and read locks admit several holders, and that reports describe damage in the
 //! workload's own terms.
 
-use crate::support::advice::{ORDINARY, advised, parse_file};
-use crate::support::{run_plan, shipped_scenarios};
-use fencepost::report::{advice, sentence, shrunk};
-use fencepost::{ScenarioIndex, StopFlag, catalogue, shrink};
+use crate::support::advice::Advised;
+use crate::support::{CATALOGUE, INDEX, Project, parse_scenario, run_plan, shipped, shipped_scenarios};
+use fencepost::report::{sentence, shrunk};
+use fencepost::{StopFlag, shrink};
 use fencepost_model::{UseCase, property_name};
-use fencepost_scenario::parse;
 use fencepost_sim::{RunOptions, Runtime};
-use std::path::Path;
-use std::process::Command;
 
 /// Each lock reaches exactly the number of simultaneous holders that it allows. The property checkers would
 /// not notice a semaphore or read-write lock that acts as a mutex.
 #[test]
 fn as_many_owners_hold_a_lock_as_it_allows() {
-    let vocabulary = catalogue().vocabulary();
     for (lock, allowed) in [
         ("redis", 1),
         ("mysql-get-lock", 1),
@@ -31,8 +27,7 @@ fn as_many_owners_hold_a_lock_as_it_allows() {
         let text = format!(
             "title = 't'\nlocks = ['{lock}']\nlength = '5s'\n[workload]\nreaders = '100%'\nhold = '2s'"
         );
-        let scenario =
-            parse("t", "t.toml", &text, &vocabulary).unwrap_or_else(|it| panic!("{}", it.render(false)));
+        let scenario = parse_scenario("t", &text);
         let run = run_plan(&scenario.plan(lock, 0), RunOptions { record: true, ..RunOptions::default() });
         assert_eq!(fencepost_check::Timeline::of(&run.cast, &run.history).most_holders, allowed, "{lock}");
     }
@@ -53,9 +48,8 @@ fn every_use_case_breaks_in_some_scenario() {
 
 #[test]
 fn a_run_and_an_advice_use_the_words_of_the_workload() {
-    let (catalogue, property) = (catalogue(), property_name::NO_LOST_UPDATE);
-    let scenario =
-        shipped_scenarios().into_iter().find(|it| it.id == "queue-message-twice").expect("it ships");
+    let property = property_name::NO_LOST_UPDATE;
+    let scenario = shipped("queue-message-twice");
     let run = run_plan(&scenario.plan("unprotected", 0), RunOptions::default());
     let text = sentence::violation(
         property,
@@ -64,21 +58,15 @@ fn a_run_and_an_advice_use_the_words_of_the_workload() {
     );
     assert!(text.starts_with("a message was processed twice: "), "{text}");
 
-    let file = parse_file(
-        &catalogue,
-        &format!("lock = 'redis'\nsettings = {{ ttl = '2s' }}\nworkload = 'flash-sale'\n{ORDINARY}"),
-    );
-    let answer = advice::headline(&file, &advised(&catalogue, &file));
+    let answer = Advised::ordinary("lock = 'redis'\nsettings.ttl = '2s'\nworkload = 'flash-sale'").headline();
     assert!(answer.starts_with("No") && answer.contains("the same item was sold twice"), "{answer}");
 }
 
 #[test]
 fn a_shrunk_run_keeps_the_workload_of_its_variant() {
-    let catalogue = catalogue();
-    let index = ScenarioIndex::open(&catalogue, Path::new("only what is built in")).expect("it can be read");
     let smaller = shrink(
-        &catalogue,
-        &index,
+        &CATALOGUE,
+        &INDEX,
         "transfer-half-done/transaction@0",
         None,
         Runtime::best(),
@@ -90,7 +78,6 @@ fn a_shrunk_run_keeps_the_workload_of_its_variant() {
 
 #[test]
 fn advice_depends_on_what_the_lock_is_for() {
-    let catalogue = catalogue();
     for (lock, start, part) in [
         ("lock = 'redis'\nworkload = 'cache-refill'\nsettings.ttl = '2s'", "Good enough", "computed twice"),
         ("lock = 'redis'\nworkload = 'cache-refill'\nsettings.expiry = false", "No", "nobody gets"),
@@ -101,8 +88,7 @@ fn advice_depends_on_what_the_lock_is_for() {
             "tolerates",
         ),
     ] {
-        let file = parse_file(&catalogue, &format!("{lock}\n{ORDINARY}"));
-        let answer = advice::headline(&file, &advised(&catalogue, &file));
+        let answer = Advised::ordinary(lock).headline();
         assert!(answer.starts_with(start) && answer.contains(part), "{lock}: {answer}");
     }
 }
@@ -110,12 +96,10 @@ fn advice_depends_on_what_the_lock_is_for() {
 /// Three owners without a lock work once at the same time, so only the work of one of them is kept.
 #[test]
 fn a_replay_adds_up_the_loss() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let project = Project::new();
     let loss = |case: &str| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_fencepost-under-test"));
-        let output = command.args(["replay", case]).current_dir(&folder).output().expect("it starts");
-        let text = String::from_utf8_lossy(&output.stdout);
-        assert!(text.contains("repeats exactly"), "{output:?}");
+        let text = project.run(&format!("replay {case}")).stdout;
+        assert!(text.contains("repeats exactly"), "{text}");
         text.lines().find_map(|line| line.strip_prefix("In the whole run, ")).map(str::to_owned)
     };
     for (workload, expected) in [
@@ -127,7 +111,7 @@ fn a_replay_adds_up_the_loss() {
             "title = 't'\nlocks = ['none', 'redis']\nclients.count = 3\n\
              workload = {{ use = '{workload}', hold = '1s', per-owner = 1 }}"
         );
-        std::fs::write(folder.path().join("t.toml"), text).expect("a file");
+        project.write("t.toml", text);
         assert_eq!(loss("t.toml/none@0").as_deref(), Some(expected));
         assert_eq!(loss("t.toml/redis@0"), None);
     }

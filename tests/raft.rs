@@ -3,14 +3,11 @@
 
 use crate::support::{Run, ScriptedClient, ScriptedRun};
 use fencepost_catalogue::{etcd, paxos};
-use fencepost_model::{EventKind, Instant, LogChange, Span, StoreEvent, TenureEvent, property_name};
+use fencepost_model::{EventKind, Instant, LogChange, NodeId, Span, StoreEvent, TenureEvent};
 
 /// One client that takes the lock once, after a leader has been elected.
 fn one_tenure(settings: &str) -> ScriptedRun {
-    ScriptedRun::with_raft(settings).client("c1", |me| async move {
-        me.sleep("2s").await;
-        me.try_to_hold("300ms").await;
-    })
+    ScriptedRun::with_raft(settings).client_after("2s", "c1", async |me| me.try_to_hold("300ms").await)
 }
 
 /// If the reply to an acquire is lost, the client's retry returns the original result, with a deadline that
@@ -43,13 +40,11 @@ fn a_power_cut_of_everybody_forgets_nothing() {
             .clients(2)
             .length("20s")
             .workload("patience = '15s'")
-            .client("c1", |me| async move {
-                me.sleep("2s").await;
+            .client_after("2s", "c1", async |me| {
                 let _guard = me.acquire().await.expect("nobody else asks");
                 me.sleep("1h").await;
             })
-            .client("c2", |me| async move {
-                me.sleep("4s 500ms").await;
+            .client_after("4s 500ms", "c2", async |me| {
                 me.acquire_with_retry().await.release().await;
             }),
     )
@@ -70,11 +65,9 @@ fn a_power_cut_of_everybody_forgets_nothing() {
 fn waiters_are_served_in_their_order() {
     let mut play = ScriptedRun::with_raft("ttl = '8s'").clients(4).workload("patience = '9s'").length("20s");
     for (place, client) in ["c3", "c1", "c4", "c2"].into_iter().enumerate() {
-        play = play.client(client, move |me: ScriptedClient| async move {
+        play = play.client(client, async move |me: ScriptedClient| {
             me.sleep(&format!("{}ms", 2_000 + 100 * place)).await;
-            let guard = me.acquire().await.expect("its patience is long");
-            me.sleep("500ms").await;
-            me.release(guard).await;
+            me.must_hold("500ms").await;
         });
     }
     let run = play.run();
@@ -92,18 +85,11 @@ fn a_dead_waiter_loses_its_place() {
         .clients(3)
         .length("20s")
         .workload("patience = '9s'")
-        .client("c1", |me| async move {
-            me.sleep("2s").await;
-            let guard = me.acquire().await.expect("it is the first");
-            me.sleep("3s").await;
-            me.release(guard).await;
-        })
-        .client("c2", |me| async move {
-            me.sleep("2s 500ms").await;
+        .client_after("2s", "c1", async |me| me.must_hold("3s").await)
+        .client_after("2s 500ms", "c2", async |me| {
             me.acquire().await;
         })
-        .client("c3", |me| async move {
-            me.sleep("3s").await;
+        .client_after("3s", "c3", async |me| {
             me.acquire_with_retry().await.release().await;
         })
         .fault("at = '3s 200ms'\nkill = { who = 'c2' }")
@@ -120,13 +106,11 @@ fn a_leader_without_a_majority_grants_nothing() {
         .clients(2)
         .length("12s")
         .workload("patience = '8s'")
-        .client("c1", |me| async move {
-            me.sleep("2s").await;
+        .client_after("2s", "c1", async |me| {
             let _guard = me.acquire().await.expect("nobody else asks");
             me.sleep("1h").await;
         })
-        .client("c2", |me| async move {
-            me.sleep("3s").await;
+        .client_after("3s", "c2", async |me| {
             me.acquire().await;
         })
         .fault("at = '2s 500ms'\npartition = { who = 'leader', hold = '6s' }")
@@ -137,57 +121,46 @@ fn a_leader_without_a_majority_grants_nothing() {
     run.assert_all_hold();
 }
 
-/// A member that was down catches up from a snapshot, so the cluster survives the loss of another member.
-#[test]
-fn a_member_that_was_away_catches_up_by_a_snapshot() {
-    let run = ScriptedRun::with_raft("ttl = '2s', snapshot-every = 8")
+/// Two busy clients, and a member that is down from 3 s to 7 s.
+fn member_away() -> ScriptedRun {
+    ScriptedRun::with_raft("ttl = '2s', snapshot-every = 8")
         .clients(2)
         .length("15s")
-        .each_client(|me| async move {
+        .fault("at = '3s'\nkill = { who = 'raft-2', restart-after = '4s' }")
+        .each_client(async |me| {
             me.sleep("2s").await;
             while me.owner.may_begin() {
                 me.try_to_hold("20ms").await;
             }
         })
-        .fault("at = '3s'\nkill = { who = 'raft-2', restart-after = '4s' }")
-        .fault("at = '9s'\nkill = { who = 'raft-1' }")
-        .run();
-    let installed = run.select_events(|kind| match kind {
-        EventKind::Store(StoreEvent::Log { node, change: LogChange::Installed { .. } }) => Some(*node),
+}
+
+/// The time, the member and the log index of each snapshot that was installed.
+fn installed(run: &Run) -> Vec<(Instant, (NodeId, u64))> {
+    run.select_events(|kind| match kind {
+        EventKind::Store(StoreEvent::Log { node, change: LogChange::Installed { index, .. } }) => {
+            Some((*node, *index))
+        }
         _ => None,
-    });
-    assert!(!installed.is_empty(), "nobody was sent a snapshot");
-    assert!(!run.verdict(property_name::PROGRESS).is_violated());
+    })
+}
+
+/// A member that was down catches up from a snapshot, so the cluster survives the loss of another member.
+#[test]
+fn a_member_that_was_away_catches_up_by_a_snapshot() {
+    let run = member_away().fault("at = '9s'\nkill = { who = 'raft-1' }").run();
+    assert!(!installed(&run).is_empty(), "nobody was sent a snapshot");
     run.assert_all_hold();
 }
 
 /// A member that restarts right after receiving a snapshot recovers from it, not from its old log.
 #[test]
 fn a_member_restarts_right_after_it_was_sent_a_snapshot() {
-    let play = || {
-        let play = ScriptedRun::with_raft("ttl = '2s', snapshot-every = 8").clients(2).length("15s");
-        play.fault("at = '3s'\nkill = { who = 'raft-2', restart-after = '4s' }").each_client(
-            |me| async move {
-                me.sleep("2s").await;
-                while me.owner.may_begin() {
-                    me.try_to_hold("20ms").await;
-                }
-            },
-        )
-    };
-    let installed = |run: &Run| {
-        run.select_events(|kind| match kind {
-            EventKind::Store(StoreEvent::Log { node, change: LogChange::Installed { index, .. } }) => {
-                Some((*node, *index))
-            }
-            _ => None,
-        })
-    };
-    let first = installed(&play().run())[0];
+    let first = installed(&member_away().run())[0];
     for after_ms in [3, 40] {
         let at = (first.0 + Span::from_millis(after_ms)).0 / 1_000;
         let kill = format!("at = '{at}us'\npower-cut = {{ who = 'raft-2', restart-after = '1ms' }}");
-        let run = play().fault(&kill).run();
+        let run = member_away().fault(&kill).run();
         assert!(run.fired_at(1).is_some(), "{}", run.all());
         run.assert_all_hold();
         let again = installed(&run).into_iter().filter(|(_, snapshot)| *snapshot == first.1).count();
@@ -207,13 +180,11 @@ fn a_cancelled_acquire_is_undone() {
             .clients(2)
             .length("20s")
             .workload("patience = '15s'")
-            .client("c1", |me| async move {
-                me.sleep("2s").await;
+            .client_after("2s", "c1", async |me| {
                 me.acquire().await;
                 me.sleep("1h").await;
             })
-            .client("c2", |me| async move {
-                me.sleep("3s").await;
+            .client_after("3s", "c2", async |me| {
                 me.acquire_with_retry().await.release().await;
             })
             .fault("on = { event = 'granted', owner = 'c1.1' }\ncancel = { who = 'c1' }")

@@ -6,7 +6,7 @@ use fencepost_model::{Gate, Instant, LockId, Span, property_name};
 
 /// One client that tries to take the lock once, and holds it for 100 ms if it succeeds.
 fn one_acquire(settings: &str) -> ScriptedRun {
-    ScriptedRun::with_redis(settings).client("c1", |me| async move { me.try_to_hold("100ms").await })
+    ScriptedRun::with_redis(settings).client("c1", async |me| me.try_to_hold("100ms").await)
 }
 
 /// If the reply to a successful acquire is lost, the client deletes the key, so that others need not wait for
@@ -85,7 +85,7 @@ fn a_release_without_a_store_is_made_up_for() {
 fn an_extension_keeps_the_key() {
     let run = ScriptedRun::with_redis("ttl = '1s'")
         .clients(2)
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let mut guard = me.acquire().await.expect("it is the first");
             for _ in 0..3 {
                 me.sleep("700ms").await;
@@ -93,8 +93,7 @@ fn an_extension_keeps_the_key() {
             }
             me.sleep("1h").await;
         })
-        .client("c2", |me| async move {
-            me.sleep("100ms").await;
+        .client_after("100ms", "c2", async |me| {
             me.acquire_with_retry().await.release().await;
         })
         .run();
@@ -108,7 +107,7 @@ fn an_extension_keeps_the_key() {
 #[test]
 fn a_late_extension_creates_nothing() {
     let run = ScriptedRun::with_redis("ttl = '1s'")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let mut guard = me.acquire().await.expect("nobody else wants it");
             me.sleep("1s 500ms").await;
             me.say(format!("{:?}", guard.extend().await));
@@ -128,7 +127,7 @@ fn a_late_extension_creates_nothing() {
 #[test]
 fn without_an_expiry_nothing_is_extended() {
     let run = ScriptedRun::with_redis("expiry = false")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let mut guard = me.acquire().await.expect("nobody else wants it");
             me.say(format!("{:?} {:?}", guard.deadline(), guard.extend().await));
             me.sleep("9s").await;
@@ -145,13 +144,8 @@ fn a_restart_loses_what_was_in_memory_only() {
         ScriptedRun::with_redis(&format!("ttl = '5s', persistence = '{persistence}'"))
             .clients(2)
             .fault("at = '1s'\nrestart = { who = 'store' }")
-            .client("c1", |me| async move {
-                let guard = me.acquire().await.expect("it is the first");
-                me.sleep("3s").await;
-                me.release(guard).await;
-            })
-            .client("c2", |me| async move {
-                me.sleep("1s 500ms").await;
+            .client("c1", async |me| me.must_hold("3s").await)
+            .client_after("1s 500ms", "c2", async |me| {
                 me.say(format!("{:?}", me.owner.status(LockId(0)).await));
                 me.acquire_with_retry().await.release().await;
             })
@@ -191,7 +185,7 @@ fn a_torn_log_has_all_of_a_script_or_nothing() {
 fn status_tells_who_has_it() {
     let run = ScriptedRun::with_redis("ttl = '5s'")
         .fault("at = '2s'\nkill = { who = 'store' }")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             me.say(format!("{:?}", me.owner.status(LockId(0)).await));
             let guard = me.acquire().await.expect("nobody else wants it");
             me.say(format!("{:?}", me.owner.status(LockId(0)).await));
@@ -214,13 +208,8 @@ fn an_acquire_waits_as_long_as_its_owner() {
     let run = ScriptedRun::with_redis("ttl = '9s'")
         .clients(2)
         .workload("patience = '2s'")
-        .client("c1", |me| async move {
-            let guard = me.acquire().await.expect("it is the first");
-            me.sleep("5s").await;
-            me.release(guard).await;
-        })
-        .client("c2", |me| async move {
-            me.sleep("100ms").await;
+        .client("c1", async |me| me.must_hold("5s").await)
+        .client_after("100ms", "c2", async |me| {
             me.acquire().await;
         })
         .run();
@@ -269,15 +258,14 @@ fn retry_after_a_pause(seed: u64) -> ScriptedRun {
         .seed(seed)
         .fault("at = '2ms 500us'\npause = { who = 'c1', hold = '1s 100ms' }")
         .fault("message = { kind = 'release', client = 'c1', delay = '300ms' }")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let guard = me.acquire().await;
             me.sleep("800ms").await;
             if let Some(guard) = guard {
                 me.release(guard).await;
             }
         })
-        .client("c2", |me| async move {
-            me.sleep("1s 250ms").await;
+        .client_after("1s 250ms", "c2", async |me| {
             me.acquire_with_retry().await.release().await;
         })
 }
@@ -288,15 +276,14 @@ fn a_released_key_that_comes_back_is_a_grant_to_its_maker() {
     let run = ScriptedRun::with_redis("ttl = '5s', persistence = 'aof-everysec'")
         .clients(2)
         .fault("at = '1500ms'\npower-cut = { who = 'store', restart-after = '100ms' }")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let guard = me.acquire().await.expect("nobody else wants it");
             // Redis syncs its log every second. Release between the first and second sync, so that the key is
             // on disk but its deletion is not.
             me.sleep("1200ms").await;
             me.release(guard).await;
         })
-        .client("c2", |me| async move {
-            me.sleep("2s").await;
+        .client_after("2s", "c2", async |me| {
             let guard = me.acquire_with_retry().await;
             me.release(guard).await;
         })

@@ -13,7 +13,7 @@ const KEYS: &[&str] = &["orders", "redis-2 copies orders", "redis-1 copies order
 /// Two clients that ask for the lock at these times, in milliseconds, and keep it for `hold`.
 fn two_clients(settings: &str, at: [u64; 2], hold: &'static str) -> ScriptedRun {
     let want = move |at: u64| {
-        move |me: ScriptedClient| async move {
+        async move |me: ScriptedClient| {
             me.sleep(&format!("{at}ms")).await;
             me.hold(hold).await;
         }
@@ -165,8 +165,7 @@ fn a_wait_that_times_out_is_no_grant() {
     let run = ScriptedRun::with_failover(&format!("{MANAGED}, wait = 1"))
         .workload("patience = '50ms'")
         .fault("at = '50ms'\npartition = { who = 'store', from = 'replica', hold = '5s' }")
-        .client("c1", |me| async move {
-            me.sleep("100ms").await;
+        .client_after("100ms", "c1", async |me| {
             me.acquire().await;
         })
         .run();

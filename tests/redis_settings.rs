@@ -12,13 +12,8 @@ fn one_after_the_other(settings: &str, hold: &'static str) -> ScriptedRun {
     ScriptedRun::with_redis(settings)
         .clients(2)
         .workload("patience = '9s'")
-        .client("c1", move |me| async move {
-            let guard = me.acquire().await.expect("nobody else has asked yet");
-            me.sleep(hold).await;
-            me.release(guard).await;
-        })
-        .client("c2", |me| async move {
-            me.sleep("20ms").await;
+        .client("c1", async move |me| me.must_hold(hold).await)
+        .client_after("20ms", "c2", async |me| {
             let guard = me.acquire_with_retry().await;
             me.release(guard).await;
         })
@@ -74,7 +69,7 @@ fn a_subscription_ends_with_the_server() {
 #[test]
 fn a_release_without_an_answer_is_sent_again() {
     let run = ScriptedRun::with_redis("ttl = '8s', command-retries = 2, command-retry-interval = '50ms'")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let guard = me.acquire().await.expect("it is free");
             me.release(guard).await;
         })
@@ -89,11 +84,7 @@ fn a_release_without_an_answer_is_sent_again() {
 #[test]
 fn a_renewal_without_an_answer_is_sent_again() {
     let settings = "ttl = '900ms', renew = '500ms', command-timeout = '100ms', deadline = false";
-    let hold = |me: ScriptedClient| async move {
-        let guard = me.acquire().await.expect("it is free");
-        me.sleep("1300ms").await;
-        me.release(guard).await;
-    };
+    let hold = async |me: ScriptedClient| me.must_hold("1300ms").await;
     let late = "message = { kind = 'extend', delay = '700ms' }";
     let once = ScriptedRun::with_redis(settings).client("c1", hold).fault(late).run();
     assert!(once.has_line("orders removed: Expired"), "{}", once.all());

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 /// One client that tries to take the lock once, and holds it for 100 ms if it succeeds.
 fn one_acquire(settings: &str) -> ScriptedRun {
-    ScriptedRun::with_redlock(settings).client("c1", |me| async move { me.try_to_hold("100ms").await })
+    ScriptedRun::with_redlock(settings).client("c1", async |me| me.try_to_hold("100ms").await)
 }
 
 /// The number of nodes that granted each tenure.
@@ -81,7 +81,7 @@ fn the_rests_of_two_tries_are_two_tenures() {
 fn answers_that_are_read_too_late_win_nothing() {
     let run = ScriptedRun::with_redlock("ttl = '1s'")
         .workload("patience = '500ms'")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             me.acquire().await;
         })
         .fault("at = '3ms 500us'\npause = { who = 'c1', hold = '2s' }")
@@ -94,7 +94,7 @@ fn answers_that_are_read_too_late_win_nothing() {
 #[test]
 fn slow_answers_shorten_the_validity() {
     let deadline = |settings: &str| {
-        let play = ScriptedRun::with_redlock(settings).client("c1", |me| async move {
+        let play = ScriptedRun::with_redlock(settings).client("c1", async |me| {
             let began = me.env().mono();
             let guard = me.acquire().await.expect("nobody else wants it");
             me.say(format!("valid for {}", guard.deadline().expect("it has one").since(began)));
@@ -110,7 +110,7 @@ fn slow_answers_shorten_the_validity() {
 fn a_majority_extends() {
     let run = ScriptedRun::with_redlock("ttl = '1s'")
         .clients(2)
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let mut guard = me.acquire().await.expect("it is the first");
             for _ in 0..3 {
                 me.sleep("600ms").await;
@@ -118,8 +118,7 @@ fn a_majority_extends() {
             }
             me.sleep("1h").await;
         })
-        .client("c2", |me| async move {
-            me.sleep("100ms").await;
+        .client_after("100ms", "c2", async |me| {
             me.acquire_with_retry().await.release().await;
         })
         .fault("at = '500ms'\npartition = { who = 'node-3', hold = '4s' }")
@@ -134,7 +133,7 @@ fn a_majority_extends() {
 #[test]
 fn an_extension_without_a_majority_changes_nothing() {
     let run = ScriptedRun::with_redlock("ttl = '1s'")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let mut guard = me.acquire().await.expect("nobody else wants it");
             me.sleep("500ms").await;
             me.say(format!("{:?}", guard.extend().await));
@@ -153,7 +152,7 @@ fn an_extension_without_a_majority_changes_nothing() {
 #[test]
 fn extensions_are_limited() {
     let run = ScriptedRun::with_redlock("ttl = '1s', extensions = 1")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let mut guard = me.acquire().await.expect("nobody else wants it");
             me.say(format!("{:?} {:?}", guard.extend().await, guard.extend().await));
         })
@@ -169,12 +168,11 @@ fn a_silent_node_is_away_for_a_lease() {
     let restarted = |persistence: &str| {
         ScriptedRun::with_redlock(&format!("ttl = '2s', persistence = '{persistence}'"))
             .clients(2)
-            .client("c1", |me| async move {
+            .client("c1", async |me| {
                 me.acquire().await.expect("it is the first");
                 me.sleep("1h").await;
             })
-            .client("c2", |me| async move {
-                me.sleep("100ms").await;
+            .client_after("100ms", "c2", async |me| {
                 me.acquire_with_retry().await;
                 me.sleep("1h").await;
             })

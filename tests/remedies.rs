@@ -1,11 +1,10 @@
 //! Tests that `fencepost remedies` names changes that really help, and says when no lock is needed.
 
-use crate::support::advice::{ORDINARY, parse_file};
-use fencepost::advise::{AdviseOptions, PlaceSample, advise};
+use crate::support::CATALOGUE;
+use crate::support::advice::{Advised, ORDINARY, THOROUGH};
 use fencepost::remedies::{REPORTED_PROPERTIES, Remedies, RemedyChange, RemedyResult, remedies};
-use fencepost::{Catalogue, StopFlag, report};
+use fencepost::{StopFlag, report};
 use fencepost_model::{Gate, Hazard, Span, property_name};
-use fencepost_sim::Runtime;
 
 struct RemedyReport {
     remedies: Remedies,
@@ -13,14 +12,12 @@ struct RemedyReport {
 }
 
 /// Tries every remedy for a lock in the [`ORDINARY`] environment.
-fn remedies_for(catalogue: &Catalogue, lock: &str) -> RemedyReport {
-    let advice = parse_file(catalogue, &format!("{lock}\n{ORDINARY}"));
-    let how = AdviseOptions { runtime: Runtime::best(), jobs: None, places: PlaceSample::All };
-    let stop = StopFlag::new();
-    let advised = advise(catalogue, &advice, how, &stop).unwrap_or_else(|error| panic!("{error:?}"));
-    let remedies = remedies(catalogue, &advice, &advised, how, &stop, &mut |_| {});
-    let remedies = remedies.unwrap_or_else(|error| panic!("{error:?}"));
-    let text = report::remedies::describe(&advice, &advised, &remedies);
+fn remedies_for(lock: &str) -> RemedyReport {
+    let Advised { file, result, .. } = Advised::ordinary(lock);
+    let remedies = remedies(&CATALOGUE, &file, &result, THOROUGH, &StopFlag::new(), &mut |_| {}).unwrap();
+    let text = report::remedies::describe(&file, &result, &remedies);
+    // Cargo shows this output only if the test fails.
+    println!("{text}");
     assert!(text.lines().all(|line| line.chars().count() <= 80), "{text}");
     // Undo the report's line wrapping.
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -57,46 +54,42 @@ fn is_lock(wanted: &str) -> impl Fn(&RemedyChange) -> bool + '_ {
 /// two owners still think that they hold the lock.
 #[test]
 fn a_check_at_the_resource_cures_the_effect_and_not_the_belief() {
-    let catalogue = fencepost::catalogue();
-    let tried =
-        remedies_for(&catalogue, "lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }");
+    let tried = remedies_for("lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }");
     let pause = |is: &dyn Fn(&RemedyChange) -> bool| tried.broken(Hazard::Pause, is);
     let all =
         [property_name::EXCLUSIVE_BELIEF, property_name::EXCLUSIVE_EFFECT, property_name::NO_LOST_UPDATE];
-    assert_eq!(pause(&as_it_is), all, "{}", tried.text);
-    assert_eq!(pause(&is_gate(Gate::TokenSeq)), [property_name::EXCLUSIVE_BELIEF], "{}", tried.text);
-    assert_eq!(pause(&|change| matches!(change, RemedyChange::Option(_))), [""; 0], "{}", tried.text);
+    assert_eq!(pause(&as_it_is), all);
+    assert_eq!(pause(&is_gate(Gate::TokenSeq)), [property_name::EXCLUSIVE_BELIEF]);
+    assert_eq!(pause(&|change| matches!(change, RemedyChange::Option(_))), [""; 0]);
     for gate in [Gate::OncePerKey, Gate::IfVersion] {
-        assert!(!pause(&is_gate(gate)).contains(&property_name::NO_LOST_UPDATE), "{}", tried.text);
+        assert!(!pause(&is_gate(gate)).contains(&property_name::NO_LOST_UPDATE));
     }
 }
 
 /// Switching to the Raft lock prevents the double grant that a Redis failover causes.
 #[test]
 fn another_lock_cures_a_failover() {
-    let catalogue = fencepost::catalogue();
-    let tried = remedies_for(&catalogue, "lock = { preset = \"redis-py\", timeout = \"5s\", replicas = 1 }");
+    let tried = remedies_for("lock = { preset = \"redis-py\", timeout = \"5s\", replicas = 1 }");
     let failover = |is: &dyn Fn(&RemedyChange) -> bool| tried.broken(Hazard::Failover, is);
-    assert!(failover(&as_it_is).contains(&property_name::EXCLUSIVE_GRANT), "{}", tried.text);
-    assert_eq!(failover(&is_lock("raft")), [""; 0], "{}", tried.text);
-    assert!(tried.text.contains("`raft` instead"), "{}", tried.text);
+    assert!(failover(&as_it_is).contains(&property_name::EXCLUSIVE_GRANT));
+    assert_eq!(failover(&is_lock("raft")), [""; 0]);
+    assert!(tried.text.contains("`raft` instead"));
     let raft = RemedyChange::Lock { name: "raft", ttl: Some(Span::from_secs(8)) };
     assert_eq!(tried.row(is_lock("raft")).change, raft, "nothing renews it, so it lasts for twice the work");
 }
 
 #[test]
 fn an_expiry_cures_a_dead_holder_and_a_check_does_not() {
-    let catalogue = fencepost::catalogue();
-    let tried = remedies_for(&catalogue, "lock = { preset = \"python-redis-lock\" }");
+    let tried = remedies_for("lock = { preset = \"python-redis-lock\" }");
     let death = |is: &dyn Fn(&RemedyChange) -> bool| tried.broken(Hazard::Death, is);
     let expires = |change: &RemedyChange| matches!(change, RemedyChange::Expiry(_));
-    assert_eq!(death(&as_it_is), [property_name::PROGRESS], "{}", tried.text);
+    assert_eq!(death(&as_it_is), [property_name::PROGRESS]);
     assert_eq!(tried.row(as_it_is).free_after, None);
-    assert_eq!(death(&expires), [""; 0], "{}", tried.text);
+    assert_eq!(death(&expires), [""; 0]);
     assert!(tried.row(expires).free_after.is_some());
     let twice = RemedyChange::Expiry(Span::from_secs(17));
     assert_eq!(tried.row(expires).change, twice, "twice the work of 4s and the pause of 4.1s");
-    assert_eq!(death(&is_gate(Gate::OncePerKey)), [property_name::PROGRESS], "{}", tried.text);
+    assert_eq!(death(&is_gate(Gate::OncePerKey)), [property_name::PROGRESS]);
     assert!(tried.row(is_gate(Gate::OncePerKey)).harm().contains(&property_name::PROGRESS));
 }
 
@@ -104,9 +97,7 @@ fn an_expiry_cures_a_dead_holder_and_a_check_does_not() {
 /// needed.
 #[test]
 fn with_a_unique_key_no_lock_is_needed() {
-    let catalogue = fencepost::catalogue();
-    let mut tried =
-        remedies_for(&catalogue, "lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }");
+    let mut tried = remedies_for("lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }");
     for row in tried.remedies.rows.iter().filter(|row| row.gate == Gate::OncePerKey) {
         let broken = row.cells.iter().flat_map(|cell| &cell.broken);
         assert!(
@@ -121,7 +112,7 @@ fn with_a_unique_key_no_lock_is_needed() {
     assert!(days.broken.contains(property_name::EXCLUSIVE_BELIEF), "they did meet: {:?}", days.broken);
     assert!(none.costs[1].in_vain > 0, "without a lock some work is in vain");
     assert_eq!(tried.row(as_it_is).costs[1].in_vain, 0, "with one there is none");
-    assert!(tried.text.contains("You do not need this lock"), "{}", tried.text);
+    assert!(tried.text.contains("You do not need this lock"));
     for row in &mut tried.remedies.rows {
         if let Some(days) = &mut row.bad_days {
             days.broken.insert(property_name::NO_LOST_UPDATE);
@@ -133,38 +124,31 @@ fn with_a_unique_key_no_lock_is_needed() {
 /// Control: with no lock and no check at the resource, the injected faults do cause lost updates.
 #[test]
 fn bad_days_are_bad() {
-    let catalogue = fencepost::catalogue();
-    let tried = remedies_for(&catalogue, "lock = \"none\"");
+    let tried = remedies_for("lock = \"none\"");
     let days =
         |is: &dyn Fn(&RemedyChange) -> bool| tried.row(is).bad_days.clone().expect("there is no lock").broken;
-    assert!(days(&as_it_is).contains(property_name::NO_LOST_UPDATE), "{}", tried.text);
+    assert!(days(&as_it_is).contains(property_name::NO_LOST_UPDATE));
     for gate in [Gate::OncePerKey, Gate::IfVersion] {
-        assert!(!days(&is_gate(gate)).contains(property_name::NO_LOST_UPDATE), "{}", tried.text);
+        assert!(!days(&is_gate(gate)).contains(property_name::NO_LOST_UPDATE));
     }
 }
 
 #[test]
 fn what_was_not_tried_tells_nothing() {
-    let catalogue = fencepost::catalogue();
-    let advice = parse_file(&catalogue, &format!("lock = \"redis\"\n{ORDINARY}"));
-    let how = AdviseOptions { runtime: Runtime::best(), jobs: None, places: PlaceSample::All };
     let stop = StopFlag::new();
     stop.raise();
-    let advised = advise(&catalogue, &advice, how, &stop).unwrap_or_else(|error| panic!("{error:?}"));
-    let remedies = remedies(&catalogue, &advice, &advised, how, &stop, &mut |_| {});
-    let remedies = remedies.unwrap_or_else(|error| panic!("{error:?}"));
+    let Advised { file, result, .. } = Advised::with(&format!("lock = 'redis'\n{ORDINARY}"), THOROUGH, &stop);
+    let remedies = remedies(&CATALOGUE, &file, &result, THOROUGH, &stop, &mut |_| {}).unwrap();
     assert!(remedies.stopped && remedies.rows.is_empty());
-    let text = report::remedies::describe(&advice, &advised, &remedies);
+    let text = report::remedies::describe(&file, &result, &remedies);
     assert_eq!(text, "`redis`\nStopped before anything was tried.\n");
 }
 
 #[test]
 fn a_lock_that_stands_everything_is_left_alone() {
-    let catalogue = fencepost::catalogue();
-    let tried =
-        remedies_for(&catalogue, "lock = \"raft\"\nobeys-deadline = true\nsettings = { ttl = \"10s\" }");
-    assert_eq!(tried.row(as_it_is).harm(), [""; 0], "{}", tried.text);
-    assert!(tried.text.contains("There is nothing to remedy"), "{}", tried.text);
+    let tried = remedies_for("lock = \"raft\"\nobeys-deadline = true\nsettings = { ttl = \"10s\" }");
+    assert_eq!(tried.row(as_it_is).harm(), [""; 0]);
+    assert!(tried.text.contains("There is nothing to remedy"));
     let others = tried.remedies.rows.iter();
     let others = others.filter(|row| !matches!(row.change, RemedyChange::AsItIs | RemedyChange::NoLock(_)));
     assert_eq!(others.count(), 0, "nothing is tried that is not needed");
@@ -174,43 +158,36 @@ fn a_lock_that_stands_everything_is_left_alone() {
 /// helps, and so does a resource that checks.
 #[test]
 fn no_other_lock_cures_a_commit_that_comes_too_late() {
-    let catalogue = fencepost::catalogue();
     let lock = "lock = { preset = \"redis-py\", timeout = \"10s\" }\ncommit = \"after-release\"";
-    let tried = remedies_for(&catalogue, lock);
+    let tried = remedies_for(lock);
     let loses =
         |is: &dyn Fn(&RemedyChange) -> bool| tried.row(is).harm().contains(&property_name::NO_LOST_UPDATE);
-    assert!(loses(&as_it_is), "{}", tried.text);
-    assert!(loses(&is_lock("raft")), "{}", tried.text);
-    assert!(!loses(&|change| *change == RemedyChange::CommitFirst), "{}", tried.text);
-    assert!(!loses(&is_gate(Gate::IfVersion)), "{}", tried.text);
-    assert!(tried.text.contains("the owner commits, then releases"), "{}", tried.text);
+    assert!(loses(&as_it_is));
+    assert!(loses(&is_lock("raft")));
+    assert!(!loses(&|change| *change == RemedyChange::CommitFirst));
+    assert!(!loses(&is_gate(Gate::IfVersion)));
+    assert!(tried.text.contains("the owner commits, then releases"));
 }
 
 /// Only an idempotency key protects an external provider; fencing tokens and other locks do not.
 #[test]
 fn a_provider_is_cured_by_a_key_and_by_nothing_else() {
-    let catalogue = fencepost::catalogue();
     let lock = "lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\", replicas = 0, \
                 persistence = \"aof-always\" }";
-    let mut tried =
-        remedies_for(&catalogue, &format!("{lock}\ngate = \"once-per-key\"\nprovider = \"none\""));
+    let mut tried = remedies_for(&format!("{lock}\ngate = \"once-per-key\"\nprovider = \"none\""));
     let loses = |change: &RemedyChange| {
         tried.row(|known| known == change).harm().contains(&property_name::NO_LOST_UPDATE)
     };
-    assert!(loses(&RemedyChange::AsItIs), "{}", tried.text);
-    assert!(!loses(&RemedyChange::Provider), "{}", tried.text);
+    assert!(loses(&RemedyChange::AsItIs));
+    assert!(!loses(&RemedyChange::Provider));
     let others = tried.remedies.rows.iter().map(|row| &row.change);
     for change in others.filter(|change| !matches!(change, RemedyChange::Provider | RemedyChange::NoLock(_)))
     {
         assert!(loses(change), "{change:?}\n{}", tried.text);
     }
     assert!(!loses(&RemedyChange::NoLock(Gate::OncePerKey)), "that one has a key at the provider, too");
-    assert!(tried.text.contains("Stops all harm: a unique key at the provider"), "{}", tried.text);
-    assert!(
-        tried.text.contains(", and the provider takes a key for each job: without any lock"),
-        "{}",
-        tried.text
-    );
+    assert!(tried.text.contains("Stops all harm: a unique key at the provider"));
+    assert!(tried.text.contains(", and the provider takes a key for each job: without any lock"));
     tried.remedies.rows.retain(|row| !matches!(row.change, RemedyChange::Provider | RemedyChange::NoLock(_)));
     let without = report::remedies::markdown(&tried.remedies);
     assert!(

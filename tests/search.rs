@@ -1,33 +1,24 @@
 //! Tests that searches find planted defects, exhaust all plans for a correct lock, and are deterministic.
 
-use crate::support::shipped_scenarios;
+use crate::support::{CATALOGUE, INDEX, parse_scenario, shipped};
 use fencepost::margin::{Axis, ClaimedTolerance, MarginOptions, ThresholdPattern, margin, rates};
 use fencepost::necessary::{Necessity, matrix, necessary};
 use fencepost::search::{
     Deviation, FoundViolation, Named, NamedPlaces, PlaceScope, RandomStrategy, SearchEnd, SearchOptions,
     SearchProgress, SearchState, SearchTarget, Strategy, SystematicOptions, SystematicStrategy, search,
 };
-use fencepost::{Catalogue, ScenarioIndex, StopFlag, ViolationSignature, shrink_found};
+use fencepost::{StandingKind, StopFlag, ViolationSignature, shrink_found};
 use fencepost_model::{
     ClientEvent, EventKind, Fault, Placement, Plan, PlannedFault, Point, PointKind, Span, Target, WorldEvent,
     property_name,
 };
-use fencepost_scenario::{Scenario, parse};
+use fencepost_scenario::Scenario;
 use fencepost_sim::{Branch, BranchResult, FaultPlaceListing, RunBuffers, Runtime};
 use std::num::NonZero;
-use std::path::Path;
 use std::sync::Arc;
 
-fn scenario(id: &str) -> Scenario {
-    shipped_scenarios()
-        .into_iter()
-        .find(|scenario| scenario.id == id)
-        .unwrap_or_else(|| panic!("`{id}` ships"))
-}
-
-fn field<'a>(catalogue: &'a Catalogue, scenario: &'a Scenario, variant: &str) -> SearchTarget<'a> {
-    SearchTarget::new(catalogue, scenario, variant, Runtime::best())
-        .unwrap_or_else(|refused| panic!("{refused}"))
+fn field<'a>(scenario: &'a Scenario, variant: &str) -> SearchTarget<'a> {
+    SearchTarget::new(&CATALOGUE, scenario, variant, Runtime::best()).unwrap()
 }
 
 fn run(
@@ -40,44 +31,37 @@ fn run(
     (end, progress)
 }
 
-fn systematic(field: &SearchTarget<'_>, options: SystematicOptions) -> SystematicStrategy {
-    SystematicStrategy::new(field, options).unwrap_or_else(|message| panic!("{message}"))
+/// Runs a systematic search to its end.
+fn exhaust(field: &SearchTarget<'_>, options: SystematicOptions) -> SearchProgress {
+    let (end, progress) =
+        run(field, &SystematicStrategy::new(field, options).unwrap(), SearchOptions::default());
+    assert_eq!(end, SearchEnd::Exhausted);
+    progress
 }
 
 /// A small scenario: two owners, a lock on one server and short tenures.
-fn small_scenario(catalogue: &Catalogue, variant: &str) -> Scenario {
+fn small_scenario(variant: &str) -> Scenario {
     let text = format!(
         "title = 'small'\nlength = '500ms'\nclients = {{ count = 2 }}\nnetwork = {{ latency = '1ms' }}\n\
          workload = {{ hold = '10ms', think = '0ms', per-owner = 1, patience = '400ms' }}\n\
          [variant.it]\nlock = 'redis'\n{variant}\n"
     );
-    let scenario = parse("small", "small.toml", &text, &catalogue.vocabulary());
-    scenario.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false)))
+    parse_scenario("small", &text)
 }
 
 /// The search finds that a crash between `SETNX` and `EXPIRE` leaves the key forever. Without that defect, it
 /// finds no broken claim.
 #[test]
 fn a_planted_defect_is_found_and_its_twin_is_exhausted() {
-    let catalogue = fencepost::catalogue();
     let settings = "settings = { ttl = '60ms', reserve = '10ms', persistence = 'aof-always' }";
-    let planted = small_scenario(&catalogue, &format!("{settings}\ndefects = ['setnx-then-expire']"));
-    let twin = small_scenario(&catalogue, settings);
-    let one = || SystematicOptions { deviations: 1, ..SystematicOptions::default() };
-    let (field_of_planted, field_of_twin) =
-        (field(&catalogue, &planted, "it"), field(&catalogue, &twin, "it"));
-    let (end, progress) =
-        run(&field_of_planted, &systematic(&field_of_planted, one()), SearchOptions::default());
-    assert_eq!(end, SearchEnd::Exhausted);
-    let inside =
-        progress.findings.breaks.iter().any(|found| found.standing == fencepost::StandingKind::Inside);
-    assert!(inside, "{:?}", found_breaks(&progress));
-    let (end, progress) = run(&field_of_twin, &systematic(&field_of_twin, one()), SearchOptions::default());
-    assert_eq!(end, SearchEnd::Exhausted);
-    assert!(progress.findings.runs > 200, "{} runs", progress.findings.runs);
-    let inside =
-        progress.findings.breaks.iter().find(|found| found.standing == fencepost::StandingKind::Inside);
-    assert!(inside.is_none(), "{:?}", found_breaks(&progress));
+    for (defects, breaks_a_claim) in [("['setnx-then-expire']", true), ("[]", false)] {
+        let scenario = small_scenario(&format!("{settings}\ndefects = {defects}"));
+        let options = SystematicOptions { deviations: 1, ..SystematicOptions::default() };
+        let progress = exhaust(&field(&scenario, "it"), options);
+        assert!(progress.findings.runs > 200, "{} runs", progress.findings.runs);
+        let inside = progress.findings.breaks.iter().any(|found| found.standing == StandingKind::Inside);
+        assert_eq!(inside, breaks_a_claim, "{:?}", found_breaks(&progress));
+    }
 }
 
 fn found_breaks(progress: &SearchProgress) -> Vec<(&'static str, u64, u64)> {
@@ -87,12 +71,12 @@ fn found_breaks(progress: &SearchProgress) -> Vec<(&'static str, u64, u64)> {
 /// An exhaustive search finds no violation with any single fault that the lock claims to tolerate.
 #[test]
 fn two_owners_inside_the_claims_are_exhausted() {
-    let (catalogue, two_owners) = (fencepost::catalogue(), scenario("two-owners"));
+    let two_owners = shipped("two-owners");
     for variant in ["redis", "redis-fenced", "redis-renewed", "redlock", "paxos"] {
-        let field = field(&catalogue, &two_owners, variant);
+        let field = field(&two_owners, variant);
         let options = SystematicOptions { deviations: 1, ..SystematicOptions::default() };
-        let (end, progress) = run(&field, &systematic(&field, options), SearchOptions::default());
-        assert_eq!((end, found_breaks(&progress)), (SearchEnd::Exhausted, vec![]), "{variant}");
+        let progress = exhaust(&field, options);
+        assert_eq!(found_breaks(&progress), [], "{variant}");
         assert!(progress.findings.runs > 300, "{variant}: {} runs", progress.findings.runs);
     }
 }
@@ -101,15 +85,14 @@ fn two_owners_inside_the_claims_are_exhausted() {
 /// them all.
 #[test]
 fn merging_loses_no_behaviour() {
-    let (catalogue, two_owners) = (fencepost::catalogue(), scenario("two-owners"));
-    let field = field(&catalogue, &two_owners, "redis");
+    let two_owners = shipped("two-owners");
+    let field = field(&two_owners, "redis");
     let behaviours = |merge| {
         // Include evictions: one that finds no key changes no state, which gives the search plans to skip.
         let kinds = vec![Deviation::Kill, Deviation::Eviction];
         let options =
             SystematicOptions { kinds, reach: PlaceScope::All, merge, ..SystematicOptions::default() };
-        let (end, progress) = run(&field, &systematic(&field, options), SearchOptions::default());
-        assert_eq!(end, SearchEnd::Exhausted);
+        let progress = exhaust(&field, options);
         (progress.findings.behaviours, progress.findings.runs, progress.findings.merged)
     };
     let ((all, runs, none), (fewer, less, merged)) = (behaviours(false), behaviours(true));
@@ -121,9 +104,9 @@ fn merging_loses_no_behaviour() {
 /// alone, whatever faults earlier branches had.
 #[test]
 fn a_branch_is_the_run_of_its_plan() {
-    let (catalogue, two_owners) = (fencepost::catalogue(), scenario("two-owners"));
+    let two_owners = shipped("two-owners");
     for variant in ["redis", "redis-renewed", "redlock", "paxos"] {
-        let field = field(&catalogue, &two_owners, variant);
+        let field = field(&two_owners, variant);
         let trunk = Arc::new(field.fault_free_plan(0));
         let (topology, mut buffers) = (field.topology(&trunk), RunBuffers::default());
         let places = field.places_on(&topology, &mut buffers, &trunk, FaultPlaceListing::Listed);
@@ -154,8 +137,8 @@ fn a_branch_is_the_run_of_its_plan() {
 /// A search finds the same results with more threads, and when it is stopped and resumed.
 #[test]
 fn neither_threads_nor_a_stop_change_what_is_found() {
-    let (catalogue, cold) = (fencepost::catalogue(), scenario("cold-start"));
-    let field = field(&catalogue, &cold, "redis");
+    let cold = shipped("cold-start");
+    let field = field(&cold, "redis");
     let strategy = RandomStrategy::default();
     let on_progress = |progress: &SearchProgress| {
         (progress.unit, progress.findings.runs, found_breaks(progress), progress.findings.behaviours.clone())
@@ -177,9 +160,9 @@ fn neither_threads_nor_a_stop_change_what_is_found() {
 /// Given only the kinds of faults to try, the search quickly breaks every lock in the scenario.
 #[test]
 fn cold_starts_end_in_small_stories() {
-    let (catalogue, cold) = (fencepost::catalogue(), scenario("cold-start"));
+    let cold = shipped("cold-start");
     for variant in &cold.variants {
-        let field = field(&catalogue, &cold, &variant.name);
+        let field = field(&cold, &variant.name);
         let until: fn(&SearchTarget<'_>, &FoundViolation) -> bool = |_, _| true;
         let options = SearchOptions { runs: Some(400), until: Some(until), ..SearchOptions::default() };
         let (end, progress) = run(&field, &RandomStrategy::default(), options);
@@ -187,7 +170,7 @@ fn cold_starts_end_in_small_stories() {
         let found = progress.findings.most_severe(&field).expect("it broke");
         let signature = ViolationSignature::of(found.property, &found.violation, &found.cast);
         let shrunk =
-            shrink_found(&catalogue, &cold, &found.plan, &signature, Runtime::best(), &StopFlag::new());
+            shrink_found(&CATALOGUE, &cold, &found.plan, &signature, Runtime::best(), &StopFlag::new());
         let Ok(shrunk) = shrunk else { panic!("{} cannot be shrunk", variant.name) };
         let (faults, clients) = (shrunk.after.faults, shrunk.after.clients);
         assert!(faults <= 3 && clients <= 2, "{}: {faults} faults, {clients} clients", variant.name);
@@ -197,13 +180,19 @@ fn cold_starts_end_in_small_stories() {
 /// The measured tolerance of clock drift is at least the claimed one, and only slightly larger.
 #[test]
 fn a_margin_agrees_with_its_claim() {
-    let (catalogue, drift) = (fencepost::catalogue(), scenario("margins-drift"));
-    let field = field(&catalogue, &drift, "redis");
+    let drift = shipped("margins-drift");
+    let field = field(&drift, "redis");
     let options =
         MarginOptions { to: 40_000, steps: 4, resolution: 500, ..MarginOptions::of(Axis::DriftPpm, &field) };
-    let measured =
-        margin(&field, Axis::DriftPpm, &[property_name::EXCLUSIVE_BELIEF], &options, &StopFlag::new());
-    let measured = measured.unwrap_or_else(|message| panic!("{message}"));
+    let measured = margin(
+        &field,
+        Axis::DriftPpm,
+        &[property_name::EXCLUSIVE_BELIEF],
+        &options,
+        &StopFlag::new(),
+        &mut |_| {},
+    )
+    .unwrap();
     let edge = &measured.edges[0];
     let (ThresholdPattern::Below { safe, breaks }, ClaimedTolerance::UpTo(limit)) =
         (&edge.shape, edge.formula)
@@ -218,23 +207,29 @@ fn a_margin_agrees_with_its_claim() {
 /// replicas.
 #[test]
 fn what_cannot_be_tried_is_no_safety() {
-    let (catalogue, calm) = (fencepost::catalogue(), scenario("margins"));
-    let field_of_calm = field(&catalogue, &calm, "redis");
+    let calm = shipped("margins");
+    let field_of_calm = field(&calm, "redis");
     let options = MarginOptions { steps: 2, ..MarginOptions::of(Axis::ReplicationLag, &field_of_calm) };
     let axis = Axis::ReplicationLag;
-    let measured =
-        margin(&field_of_calm, axis, &[property_name::EXCLUSIVE_GRANT], &options, &StopFlag::new());
-    let measured = measured.unwrap_or_else(|message| panic!("{message}"));
+    let measured = margin(
+        &field_of_calm,
+        axis,
+        &[property_name::EXCLUSIVE_GRANT],
+        &options,
+        &StopFlag::new(),
+        &mut |_| {},
+    )
+    .unwrap();
     assert_eq!((measured.edges[0].shape.clone(), measured.runs), (ThresholdPattern::Untried, 0));
 
     // The search must start at a lease longer than the safety margin. Otherwise owners would retry forever.
     assert!(MarginOptions::of(Axis::Ttl, &field_of_calm).from > 50_000_000);
 
-    let paused = scenario("pause-past-lease");
-    let field_of_paused = field(&catalogue, &paused, "plain");
+    let paused = shipped("pause-past-lease");
+    let field_of_paused = field(&paused, "plain");
     let rate = |field: &SearchTarget<'_>, pause: u64| {
         let rates = rates(field, Axis::PauseHold, &[pause], 20, &StopFlag::new());
-        rates.unwrap_or_else(|message| panic!("{message}")).remove(0)
+        rates.unwrap().remove(0)
     };
     assert_eq!(rate(&field_of_calm, 3_000_000_000).runs, 0);
     let broken = |pause: u64| {
@@ -249,10 +244,8 @@ fn what_cannot_be_tried_is_no_safety() {
 /// If any one of several pauses causes the violation, none is reported as necessary, and one as sufficient.
 #[test]
 fn a_violation_names_what_it_needs() {
-    let catalogue = fencepost::catalogue();
-    let index = ScenarioIndex::open(&catalogue, Path::new("only what is built in")).expect("it can be read");
     let case = "pause-past-lease/plain@0";
-    let found = necessary(&catalogue, &index, case, Some(property_name::EXCLUSIVE_BELIEF), Runtime::best());
+    let found = necessary(&CATALOGUE, &INDEX, case, Some(property_name::EXCLUSIVE_BELIEF), Runtime::best());
     let Ok(found) = found else { panic!("{case} breaks belief") };
     assert!(found.faults.len() > 1 && found.faults.iter().all(|need| need.need == Necessity::No));
     assert!(
@@ -265,9 +258,9 @@ fn a_violation_names_what_it_needs() {
 /// Each assumption of `exclusive-belief` is needed: a fault that exceeds it causes a violation.
 #[test]
 fn the_matrix_agrees_with_the_claims() {
-    let (catalogue, scenario) = (fencepost::catalogue(), scenario("assumptions"));
-    let field = field(&catalogue, &scenario, "redis");
-    let found = matrix(&field, 1, &StopFlag::new()).unwrap_or_else(|message| panic!("{message}"));
+    let scenario = shipped("assumptions");
+    let field = field(&scenario, "redis");
+    let found = matrix(&field, 1, &StopFlag::new(), &mut |_| {}).unwrap();
     assert!(found.too_strong.is_empty(), "{:?}", found.too_strong);
     let unshown: Vec<String> = found
         .cells
@@ -281,10 +274,9 @@ fn the_matrix_agrees_with_the_claims() {
 /// A killed client reports nothing after its death, wherever in its code it was killed.
 #[test]
 fn nobody_believes_after_his_death() {
-    let catalogue = fencepost::catalogue();
     let settings = "settings = { ttl = '100ms', renew = '30ms', deadline = false, loss-notice = false }";
-    let scenario = small_scenario(&catalogue, settings);
-    let field = field(&catalogue, &scenario, "it");
+    let scenario = small_scenario(settings);
+    let field = field(&scenario, "it");
     let mut died = 0;
     for (kind, ..) in PointKind::ALL {
         for nth in 1..=30 {

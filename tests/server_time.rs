@@ -111,7 +111,7 @@ fn grants_twice(projection: fn(&Plan, &Cast) -> Box<dyn Projection>) -> bool {
     let system = redis::system(|env, redis, settings| ServerTimeLock { env, redis, settings });
     let trial =
         scenario("pause-past-lease").variant("mine", system.with_projection(projection)).like("plain");
-    let result = trial.seeds(0..10).run().unwrap_or_else(|refused| panic!("{refused}"));
+    let result = trial.seeds(0..10).run().unwrap();
     let mut properties = result.row.properties();
     let (tally, opinion) = properties.find(|(tally, _)| tally.property == "exclusive-grant").expect("judged");
     assert_eq!(tally.broken > 0, opinion == Opinion::BrokeInsideClaims, "{}", result.message());

@@ -1,12 +1,11 @@
 //! Tests that a shrunk scenario is small, meets its own expectations, and still violates the same property.
 
+use crate::support::{CATALOGUE, INDEX, parse_scenario, plan_of_case, run_plan};
 use fencepost::report::shrunk;
 use fencepost::{
-    Catalogue, Exit, RunRequest, ScenarioIndex, Selection, Shrunk, StopFlag, SweepOptions, replay, shrink,
-    sweep,
+    Exit, ReplayError, RunRequest, ScenarioIndex, Selection, Shrunk, StopFlag, SweepOptions, shrink, sweep,
 };
 use fencepost_sim::Runtime;
-use std::path::Path;
 
 /// The variants to shrink, each with the property that must stay violated and the maximum number of remaining
 /// faults.
@@ -21,31 +20,25 @@ const CASES: &[(&str, &str, usize)] = &[
     ("watchdog-dies-silently/dies", "exclusive-belief", 2),
 ];
 
-fn index(catalogue: &Catalogue) -> ScenarioIndex {
-    ScenarioIndex::open(catalogue, Path::new("only what is built in")).expect("what is built in can be read")
+fn shrink_case(case: &str, property: Option<&str>, stop: &StopFlag) -> Result<Shrunk, ReplayError> {
+    shrink(&CATALOGUE, &INDEX, case, property, Runtime::best(), stop)
 }
 
 /// Shrinks the first run of a variant that breaks the property.
-fn shrunk_from(catalogue: &Catalogue, variant: &str, property: &str) -> Shrunk {
-    let index = index(catalogue);
-    for seed in 0..50 {
-        let case = format!("{variant}@{seed}");
-        let replayed =
-            replay(catalogue, &index, &case, Runtime::best()).unwrap_or_else(|_| panic!("{case} runs"));
-        let verdict = replayed.result.judgement.of(property);
-        if verdict.is_some_and(|verdict| verdict.is_violated()) {
-            let shrunk = shrink(catalogue, &index, &case, Some(property), Runtime::best(), &StopFlag::new());
-            return shrunk.unwrap_or_else(|_| panic!("{case} breaks {property}"));
-        }
-    }
-    panic!("{variant} does not break {property} in 50 seeds");
+fn shrunk_from(variant: &str, property: &str) -> Shrunk {
+    let breaks = |case: &String| {
+        let run = run_plan(&plan_of_case(case), Default::default());
+        run.judgement.of(property).is_some_and(|verdict| verdict.is_violated())
+    };
+    let case =
+        (0..50).map(|seed| format!("{variant}@{seed}")).find(breaks).expect("one of 50 seeds breaks it");
+    shrink_case(&case, Some(property), &StopFlag::new()).unwrap()
 }
 
 #[test]
 fn the_smallest_story_is_small_and_runs_as_it_expects() {
-    let catalogue = fencepost::catalogue();
     for (variant, property, faults) in CASES {
-        let smaller = shrunk_from(&catalogue, variant, property);
+        let smaller = shrunk_from(variant, property);
         let text = shrunk::scenario_file(&smaller);
         assert_eq!(smaller.signature.property, *property);
         assert!(!smaller.stopped && smaller.attempts < 5_000, "{variant}: {} attempts", smaller.attempts);
@@ -54,8 +47,8 @@ fn the_smallest_story_is_small_and_runs_as_it_expects() {
         assert!(smaller.after.events < smaller.before.events, "{variant} did not become smaller");
 
         let again = fencepost::catalogue().with_scenario("regressions/shrunk.toml", text.clone().leak());
-        let request = RunRequest { what: vec!["regressions".to_owned()], ..RunRequest::default() };
-        let selection = Selection::resolve(&again, &index(&again), &request);
+        let request = RunRequest::of(&["regressions"]);
+        let selection = Selection::resolve(&again, &ScenarioIndex::built_in(&again), &request);
         let selection = selection.unwrap_or_else(|refused| panic!("{variant}: {refused}\n{text}"));
         let mut violated = 0;
         let summary = sweep(&again, &selection, SweepOptions::default(), &StopFlag::new(), &mut |event| {
@@ -72,39 +65,24 @@ fn the_smallest_story_is_small_and_runs_as_it_expects() {
 
 #[test]
 fn shrinking_repeats() {
-    let catalogue = fencepost::catalogue();
-    let one = shrunk_from(&catalogue, "pause-past-lease/plain", "exclusive-effect");
-    let other = shrunk_from(&catalogue, "pause-past-lease/plain", "exclusive-effect");
+    let one = shrunk_from("pause-past-lease/plain", "exclusive-effect");
+    let other = shrunk_from("pause-past-lease/plain", "exclusive-effect");
     assert_eq!((shrunk::scenario_file(&one), one.attempts), (shrunk::scenario_file(&other), other.attempts));
 }
 
 #[test]
 fn what_is_stopped_is_told_and_still_breaks() {
-    let (catalogue, stop) = (fencepost::catalogue(), StopFlag::new());
+    let stop = StopFlag::new();
     stop.raise();
-    let index = index(&catalogue);
-    let case = (0..50).map(|seed| format!("pause-past-lease/plain@{seed}"));
-    let mut shrunk = case.filter_map(|case| {
-        shrink(&catalogue, &index, &case, Some("exclusive-effect"), Runtime::best(), &stop).ok()
-    });
-    let shrunk = shrunk.next().expect("one of them breaks it");
+    let shrunk = shrink_case("pause-past-lease/plain@0", Some("exclusive-effect"), &stop).unwrap();
     assert!(shrunk.stopped);
     assert_eq!(shrunk.attempts, 0);
 }
 
 #[test]
 fn what_does_not_break_cannot_be_shrunk() {
-    let catalogue = fencepost::catalogue();
-    let index = index(&catalogue);
-    let refused = |case: &str, property: Option<&str>| match shrink(
-        &catalogue,
-        &index,
-        case,
-        property,
-        Runtime::best(),
-        &StopFlag::new(),
-    ) {
-        Err(fencepost::ReplayError::Refused(refused)) => refused,
+    let refused = |case: &str, property: Option<&str>| match shrink_case(case, property, &StopFlag::new()) {
+        Err(ReplayError::Refused(refused)) => refused,
         _ => panic!("{case} was shrunk"),
     };
     assert!(refused("smoke/redis@0", None).to_string().contains("breaks nothing"));
@@ -121,17 +99,15 @@ fn what_does_not_break_cannot_be_shrunk() {
 /// A shrunk scenario no longer violates its property once the planted defect is commented out of the file.
 #[test]
 fn the_fixed_twin_survives_the_smallest_story() {
-    let catalogue = fencepost::catalogue();
     for (variant, property) in [
         ("release-no-owner-check/bare-delete", "exclusive-belief"),
         ("watchdog-dies-silently/dies", "no-lost-update"),
         ("blocked-by-own-key/forgets", "available"),
     ] {
-        let smaller = shrunk_from(&catalogue, variant, property);
+        let smaller = shrunk_from(variant, property);
         let fixed = smaller.text.replace("defects = ", "# defects = ");
-        let twin = fencepost_scenario::parse("twin", "twin.toml", &fixed, &catalogue.vocabulary())
-            .expect("it is valid");
-        let run = crate::support::run_plan(&twin.plan(&smaller.case.variant, 0), Default::default());
+        let twin = parse_scenario("twin", &fixed);
+        let run = run_plan(&twin.plan(&smaller.case.variant, 0), Default::default());
         assert!(run.judgement.of(property).is_some_and(|verdict| !verdict.is_violated()), "{fixed}");
         assert!(smaller.holds.contains(&"without the bug".to_owned()), "{:?}", smaller.holds);
     }
@@ -139,7 +115,7 @@ fn the_fixed_twin_survives_the_smallest_story() {
 
 #[test]
 fn the_cause_stays_and_gives_the_title() {
-    let smaller = shrunk_from(&fencepost::catalogue(), "pause-past-lease/plain", "exclusive-effect");
+    let smaller = shrunk_from("pause-past-lease/plain", "exclusive-effect");
     assert!(smaller.text.starts_with("title = \"A pause: damage done\"\nseeds"), "{}", smaller.text);
     assert_eq!(smaller.holds[..2], ["without faults", "with the variant `fenced`"]);
 }

@@ -1,25 +1,14 @@
 //! Tests that the results of `advise` for SQL locks match the libraries' documented and measured behaviour.
 
-use crate::support::advice::{advised, parse_file};
-use fencepost::advise::{AdviceResult, Headroom, MeasuredTolerance};
-use fencepost::report;
-use fencepost_model::{Hazard, Span};
+use crate::support::advice::Advised;
+use fencepost::advise::Headroom;
+use fencepost_model::Hazard;
 
-/// Runs `advise` for a preset whose lock is held for up to 500 ms. Returns the result and the report's
-/// headline.
-fn advice(lock: &str) -> (AdviceResult, String) {
-    let catalogue = fencepost::catalogue();
+/// Runs `advise` for a preset whose lock is held for up to 500 ms.  
+fn advice(lock: &str) -> Advised {
     let environment = "holds = { max = '500ms' }\npause = { max = '2s' }\nunreachable = { max = '2s' }\n\
                        clock = { step = '1s' }\nfailover = { lag = '100ms' }";
-    let file = parse_file(&catalogue, &format!("lock = {{ preset = {lock} }}\n[environment]\n{environment}"));
-    let result = advised(&catalogue, &file);
-    assert_eq!(result.disagreements().count(), 0, "{}", report::advice::derivation(&result));
-    let headline = report::advice::headline(&file, &result);
-    (result, headline)
-}
-
-fn row(result: &AdviceResult, hazard: Hazard) -> &fencepost::advise::HazardResult {
-    result.rows.iter().find(|row| row.hazard == hazard).expect("every hazard has a row")
+    Advised::of(&format!("lock = {{ preset = {lock} }}\n[environment]\n{environment}"))
 }
 
 /// For table-based locks, `advise` finds a tolerance at most 250 ms below the pause that the real library
@@ -27,25 +16,23 @@ fn row(result: &AdviceResult, hazard: Hazard) -> &fencepost::advise::HazardResul
 #[test]
 fn a_lock_table_tolerates_a_little_less_than_the_real_library() {
     for (preset, survived) in [("'shedlock', lockAtMostFor = '30s'", 29_530), ("'spring-jdbc'", 9_635)] {
-        let (result, _) = advice(&format!("{preset}, replication = 'none'"));
+        let advised = advice(&format!("{preset}, replication = 'none'"));
         for hazard in [Hazard::Pause, Hazard::ClockStep] {
-            let row = row(&result, hazard);
-            let MeasuredTolerance::UpTo { safe, .. } = row.measured else { panic!("{:?}", row.measured) };
+            let safe = advised.safe_millis(hazard);
+            assert!((survived - 250..=survived).contains(&safe), "{preset}: {safe} ms");
             assert!(
-                (survived - 250..=survived).contains(&Span(safe).as_millis()),
-                "{preset}: {}",
-                Span(safe)
+                advised.row(hazard).failing_run.is_some(),
+                "{preset}: no run shows the harm of a {hazard}"
             );
-            assert!(row.failing_run.is_some(), "{preset}: no run shows the harm of a {hazard}");
         }
-        assert_eq!(result.is_safe(), Some(true), "{preset}");
+        assert_eq!(advised.result.is_safe(), Some(true));
     }
 }
 
 #[test]
 fn shedlock_runs_a_task_twice_that_outlasts_its_lock() {
-    let (result, _) = advice("'shedlock', lockAtMostFor = '400ms'");
-    assert!(result.long_work.is_some_and(|work| work.does_harm()));
+    let advised = advice("'shedlock', lockAtMostFor = '400ms'");
+    assert!(advised.result.long_work.is_some_and(|work| work.does_harm()));
 }
 
 #[test]
@@ -53,18 +40,17 @@ fn a_lock_table_is_safe_only_if_its_replication_is_known_to_be() {
     for (replication, is_safe) in
         [("", None), (", replication = 'async'", Some(false)), (", replication = 'sync'", Some(true))]
     {
-        let (result, headline) =
-            advice(&format!("'shedlock', lockAtMostFor = '30s', usingDbTime = true{replication}"));
-        assert_eq!(result.is_safe(), is_safe, "{headline}");
+        let advised = advice(&format!("'shedlock', lockAtMostFor = '30s', usingDbTime = true{replication}"));
+        assert_eq!(advised.result.is_safe(), is_safe);
     }
 }
 
 #[test]
 fn an_advisory_lock_behind_a_pooler_breaks_without_a_fault() {
-    let (result, headline) = advice("'pg-advisory-lock', pooler = 'transaction'");
-    assert!(headline.starts_with("No: the pooler"), "{headline}");
+    let advised = advice("'pg-advisory-lock', pooler = 'transaction'");
+    assert!(advised.headline().starts_with("No: the pooler"));
     assert!(
-        row(&result, Hazard::Pause).failing_run.as_ref().is_some_and(|(_, run)| run.plan.faults.is_empty())
+        advised.row(Hazard::Pause).failing_run.as_ref().is_some_and(|(_, run)| run.plan.faults.is_empty())
     );
 }
 
@@ -78,12 +64,9 @@ fn the_lock_of_a_session_survives_a_pause_but_no_restart() {
         "'pymysqllock'",
         "'quartz'",
     ] {
-        let (result, _) = advice(preset);
-        assert!(
-            matches!(row(&result, Hazard::Pause).headroom, Headroom::Unlimited | Headroom::Left(_)),
-            "{preset}"
-        );
-        assert_eq!(row(&result, Hazard::Failover).headroom, Headroom::None, "{preset}");
-        assert!(row(&result, Hazard::Failover).failing_run.is_some(), "{preset}");
+        let advised = advice(preset);
+        assert!(matches!(advised.row(Hazard::Pause).headroom, Headroom::Unlimited | Headroom::Left(_)));
+        assert_eq!(advised.row(Hazard::Failover).headroom, Headroom::None);
+        assert!(advised.row(Hazard::Failover).failing_run.is_some());
     }
 }

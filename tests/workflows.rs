@@ -1,7 +1,7 @@
 //! Tests that the files for CI servers and schedulers work as `fencepost new` writes them: in a new
 //! folder, their steps are executed in order.
 
-use crate::support::run_workflow;
+use crate::support::{BINARY, Ended, ROOT, command_in, run_workflow, succeed};
 use fencepost::store::StoredSweep;
 use std::fs;
 use std::path::Path;
@@ -9,19 +9,8 @@ use std::process::Command;
 use tempfile::TempDir;
 use yaml_rust2::YamlLoader;
 
-const BINARY: &str = env!("CARGO_BIN_EXE_fencepost-under-test");
-const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
-
-/// Runs a command, which has to succeed, and returns its output.
-fn succeed(command: &mut Command) -> String {
-    let output = command.env("NO_COLOR", "1").output().expect("it can be started");
-    let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
-    assert!(output.status.success(), "{command:?} ends with {}:\n{text}", output.status);
-    text
-}
-
 fn fencepost(dir: &Path, args: &str) -> String {
-    succeed(Command::new(BINARY).args(args.split(' ')).current_dir(dir).env_remove("FENCEPOST_STORE"))
+    succeed(&mut command_in(dir, BINARY, args))
 }
 
 /// Builds a fake release with a wrapper that starts the binary under test. Packing the real binary would take
@@ -45,16 +34,10 @@ fn path_with(dir: &Path) -> String {
     format!("{}:{}", dir.display(), std::env::var("PATH").expect("there is a PATH"))
 }
 
-fn repository(folder: &TempDir) -> std::path::PathBuf {
-    let dir = folder.path().join("repository");
-    fs::create_dir(&dir).expect("a folder");
-    dir
-}
-
 #[test]
 fn a_workflow_checks_settings() {
     let folder = tempfile::tempdir().expect("a folder");
-    let dir = repository(&folder);
+    let dir = folder.path();
     let text = fencepost(&dir, "new workflow");
     assert!(text.contains("Wrote  lock.toml") && text.contains("Wrote  .github/fencepost.gz"), "{text}");
     let output = run_workflow(&dir, ".github/workflows/fencepost-advice.yml");
@@ -64,7 +47,7 @@ fn a_workflow_checks_settings() {
 #[test]
 fn a_workflow_runs_a_program_under_faults() {
     let folder = tempfile::tempdir().expect("a folder");
-    let (dir, release) = (repository(&folder), release(&folder));
+    let (dir, release) = (folder.path(), release(&folder));
     fencepost(&dir, &format!("new workflow try --binary {release} -- fencepost worker --fenced"));
     let options = fs::read_to_string(dir.join("try.toml")).expect("it was written");
     let brief = options.replace("for = \"60s\"", "for = \"2s\"");
@@ -108,7 +91,7 @@ fn runs(dir: &Path) -> String {
 #[test]
 fn a_sweep_on_github_gives_the_result_of_one_machine() {
     let folder = tempfile::tempdir().expect("a folder");
-    let (dir, release) = (repository(&folder), release(&folder));
+    let (dir, release) = (folder.path(), release(&folder));
     fencepost(&dir, &format!("new sweep github --parts 3 --binary {release} -- {SWEEP}"));
     let output = run_workflow(&dir, ".github/workflows/fencepost-sweep.yml");
     assert!(output.contains("3 parts merged") && output.contains(" 60 runs "), "{output}");
@@ -181,10 +164,7 @@ fn what_cannot_work_is_refused_before_anything_is_written() {
         ("new sweep slurm -- trivial --out here", "different for each part"),
         ("new advice --parts 3", "`--parts` has no effect here"),
     ] {
-        let mut command = Command::new(BINARY);
-        let output = command.args(args.split(' ')).current_dir(folder.path()).output().expect("it runs");
-        let text = String::from_utf8_lossy(&output.stderr);
-        assert!(output.status.code() == Some(254) && text.contains(error), "{args}: {text}");
+        Ended::of(&mut command_in(&folder, BINARY, args)).expect(254, &[error]);
     }
     assert_eq!(fs::read_dir(folder.path()).expect("a folder").count(), 0);
 }

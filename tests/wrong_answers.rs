@@ -1,13 +1,13 @@
 //! Tests of situations for which fencepost once gave a wrong answer.
 
-use crate::support::advice::{advised, parse_file};
-use crate::support::run_plan;
-use fencepost::advise::{AdviceResult, AdviseOptions, Agreement, PlaceSample, advise};
+use crate::support::advice::{Advised, THOROUGH};
+use crate::support::{CATALOGUE, parse_scenario, run_plan};
+use fencepost::advise::{AdviseOptions, Agreement, PlaceSample};
 use fencepost::remedies::remedies;
 use fencepost::{StopFlag, report};
 use fencepost_model::property_name::NO_LOST_UPDATE;
 use fencepost_model::{Hazard, Quantity, Span, ToleratedAmount};
-use fencepost_sim::{RunOptions, Runtime};
+use fencepost_sim::RunOptions;
 
 /// A leader that keeps working after failing to renew loses an update, even if the outage ends before the
 /// work does.
@@ -21,10 +21,7 @@ fn a_leader_that_cannot_renew_and_goes_on_working_does_damage() {
              [[fault]]\non = {{ event = 'acquired', after = '1s' }}\n\
              partition = {{ who = 'holder', from = 'store', hold = '6s' }}"
         );
-        let scenario =
-            fencepost_scenario::parse("cut", "cut.toml", &text, &fencepost::catalogue().vocabulary());
-        let scenario = scenario.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false)));
-        let run = run_plan(&scenario.plan("lease", 0), RunOptions::default());
+        let run = run_plan(&parse_scenario("cut", &text).plan("lease", 0), RunOptions::default());
         run.judgement.of(NO_LOST_UPDATE).is_some_and(|verdict| !verdict.violations().is_empty())
     };
     assert!(loses_update(false));
@@ -33,29 +30,24 @@ fn a_leader_that_cannot_renew_and_goes_on_working_does_damage() {
 
 #[test]
 fn remedies_name_the_hazards_that_were_not_tested() {
-    let catalogue = fencepost::catalogue();
     let file = "lock = 'redis'\nsettings = { ttl = '10s', persistence = 'aof-always' }\n\
                 [environment]\nholds = { max = '1s' }";
-    let advice = parse_file(&catalogue, file);
-    let advised = advised(&catalogue, &advice);
-    let how = AdviseOptions { runtime: Runtime::best(), jobs: None, places: PlaceSample::All };
-    let found = remedies(&catalogue, &advice, &advised, how, &StopFlag::new(), &mut |_| {}).expect("it runs");
+    let Advised { file, result, .. } = Advised::of(file);
+    let found =
+        remedies(&CATALOGUE, &file, &result, THOROUGH, &StopFlag::new(), &mut |_| {}).expect("it runs");
     let text = report::remedies::markdown(&found);
     assert!(text.contains("Not tested, because the file gives no figure: a pause"), "{text}");
 }
 
 /// Runs `advise` for a preset, trying only every 16th fault injection point.
-fn sampled(lock: &str, rest: &str) -> AdviceResult {
-    let catalogue = fencepost::catalogue();
-    let advice = parse_file(&catalogue, &format!("lock = {{ preset = {lock} }}\n{rest}"));
-    let places = PlaceSample::Some { nth: 16, from: 0 };
-    let how = AdviseOptions { runtime: Runtime::best(), jobs: None, places };
-    advise(&catalogue, &advice, how, &StopFlag::new()).expect("it runs")
+fn sampled(lock: &str, rest: &str) -> Advised {
+    let options = AdviseOptions { places: PlaceSample::Some { nth: 16, from: 0 }, ..THOROUGH };
+    Advised::with(&format!("lock = {{ preset = {lock} }}\n{rest}"), options, &StopFlag::new())
 }
 
-fn limit(advised: &AdviceResult, hazard: Hazard) -> ToleratedAmount {
-    let row = advised.rows.iter().find(|row| row.hazard == hazard).expect("every hazard has a row");
-    assert_ne!(row.agreement, Agreement::TooStrong, "{}", report::advice::derivation(advised));
+fn limit(advised: &Advised, hazard: Hazard) -> ToleratedAmount {
+    let row = advised.row(hazard);
+    assert_ne!(row.agreement, Agreement::TooStrong, "{}", report::advice::derivation(&advised.result));
     row.formula.as_ref().expect("there is a formula").limit
 }
 
@@ -105,14 +97,14 @@ fn seconds(seconds: u64) -> ToleratedAmount {
 #[test]
 fn a_session_of_zookeeper_outlasts_long_work_and_ends_at_a_tick() {
     let advised = sampled("'curator-mutex', sessionTimeoutMs = '6s'", LONG_WORK);
-    assert!(advised.long_work.is_none());
+    assert!(advised.result.long_work.is_none());
     assert!((seconds(8)..seconds(9)).contains(&limit(&advised, Hazard::Death)));
 }
 
 #[test]
 fn the_lock_delay_of_consul_does_not_protect_long_work() {
     let long = sampled("'consul-lock'", LONG_WORK);
-    assert!(long.long_work.is_none());
+    assert!(long.result.long_work.is_none());
     assert!(limit(&long, Hazard::Pause) < seconds(2));
     assert!(
         limit(&sampled("'consul-lock'", "[environment]\nholds = { max = '1s' }"), Hazard::Pause)
@@ -159,9 +151,7 @@ fn lock_files_and_dynamodb_are_not_called_safe_too_soon() {
         ("'go-lockfile', mount = 'local'", "No: nothing guarantees that this lock survives a death"),
         ("'dynamodb-lock-client'", "No: any lost reply"),
     ] {
-        let advice =
-            parse_file(&fencepost::catalogue(), &format!("lock = {{ preset = {lock} }}\n{LONG_WORK}"));
-        let headline = report::advice::headline(&advice, &sampled(lock, LONG_WORK));
+        let headline = sampled(lock, LONG_WORK).headline();
         assert!(headline.starts_with(answer), "{lock}: {headline}");
     }
 }
@@ -182,9 +172,7 @@ fn a_deadline_does_not_prevent_a_second_grant_after_a_clock_step() {
 
 #[test]
 fn the_search_finds_harm_that_only_a_short_outage_does() {
-    let catalogue = fencepost::catalogue();
     let file = "lock = { preset = 'node-redlock', using = true }\n\
                 [environment]\nunreachable = { max = '45s' }\nholds = { max = '3s' }";
-    let advised = advised(&catalogue, &parse_file(&catalogue, file));
-    assert_eq!(advised.disagreements().count(), 0, "{}", report::advice::derivation(&advised));
+    assert_eq!(Advised::of(file).result.disagreements().count(), 0);
 }

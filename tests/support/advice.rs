@@ -1,8 +1,13 @@
 //! Advice files for tests.
 
-use fencepost::advise::{AdviceResult, AdviseOptions, PlaceSample, advise};
+use super::CATALOGUE;
+use fencepost::advise::{
+    AdviceResult, AdviseOptions, HazardResult, HeadroomLoss, MeasuredTolerance, PlaceSample, advise,
+    headroom_losses,
+};
 use fencepost::scenario::{Advice, parse_advice};
-use fencepost::{Catalogue, StopFlag};
+use fencepost::{StopFlag, report};
+use fencepost_model::Hazard;
 use fencepost_sim::Runtime;
 
 /// The environment of an ordinary deployment.
@@ -16,15 +21,64 @@ failover    = { detect = "5s", promote = "2s", lag = "100ms", per-year = 4 }
 holds       = { max = "4s" }
 "#;
 
-/// Parses an advice file. Panics with the parser's message if it is invalid.
-pub fn parse_file(catalogue: &Catalogue, text: &str) -> Advice {
-    let no_logs = |name: &str| Err(format!("there is no `{name}`"));
-    let advice = parse_advice("lock.toml", text, &catalogue.vocabulary(), &no_logs);
-    advice.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false)))
+/// Injects each fault at every possible point.
+pub const THOROUGH: AdviseOptions =
+    AdviseOptions { runtime: Runtime::best(), jobs: None, places: PlaceSample::All };
+
+/// An advice file with the result and the report of `advise`.
+pub struct Advised {
+    pub file: Advice,
+    pub result: AdviceResult,
+    pub text: String,
 }
 
-/// Runs `advise` on this file, injecting each fault at every possible point.
-pub fn advised(catalogue: &Catalogue, advice: &Advice) -> AdviceResult {
-    let how = AdviseOptions { runtime: Runtime::best(), jobs: None, places: PlaceSample::All };
-    advise(catalogue, advice, how, &StopFlag::new()).unwrap_or_else(|error| panic!("{error:?}"))
+impl Advised {
+    /// Runs `advise` on this file, and checks that its formulas agree with its searches.
+    pub fn of(file: &str) -> Advised {
+        let advised = Advised::with(file, THOROUGH, &StopFlag::new());
+        assert_eq!(
+            advised.result.disagreements().count(),
+            0,
+            "{}",
+            report::advice::derivation(&advised.result)
+        );
+        advised
+    }
+
+    /// Like `of`, for a lock in the [`ORDINARY`] environment.
+    pub fn ordinary(lock: &str) -> Advised {
+        Advised::of(&format!("{lock}\n{ORDINARY}"))
+    }
+
+    pub fn with(source: &str, options: AdviseOptions, stop: &StopFlag) -> Advised {
+        let file = parse_advice("lock.toml", source, &CATALOGUE.vocabulary(), &|_| Err("no logs".into()));
+        let file = file.unwrap_or_else(|diagnostics| panic!("{diagnostics}"));
+        let result = advise(&CATALOGUE, &file, options, stop, &mut |_| {}).unwrap();
+        let text = report::advice::describe(&file, &result);
+        // Cargo shows this output only if the test fails.
+        println!("{source}\n{text}");
+        Advised { file, result, text }
+    }
+
+    pub fn row(&self, hazard: Hazard) -> &HazardResult {
+        self.result.row(hazard).expect("every hazard has a row")
+    }
+
+    /// The largest size of this hazard that is safe, in milliseconds.
+    pub fn safe_millis(&self, hazard: Hazard) -> u64 {
+        match self.row(hazard).measured {
+            MeasuredTolerance::UpTo { safe, .. } => safe / 1_000_000,
+            MeasuredTolerance::Nothing => 0,
+            measured => panic!("{hazard} came to {measured:?}"),
+        }
+    }
+
+    pub fn headline(&self) -> String {
+        report::advice::headline(&self.file, &self.result)
+    }
+
+    /// The reasons for which `advise --gate` fails, with `old` as the file of `--against`.
+    pub fn losses(&self, old: Option<&Advised>) -> Vec<HeadroomLoss> {
+        headroom_losses(&self.file, &self.result, old.map(|old| (&old.file, &old.result)))
+    }
 }

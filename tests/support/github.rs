@@ -1,5 +1,6 @@
 //! Runs a workflow of GitHub Actions on this machine, as far as the workflows of fencepost need it.
 
+use super::succeed;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -35,7 +36,7 @@ impl Runner<'_> {
         let runner = Runner { machine: tempfile::tempdir().expect("a folder"), artifacts, part };
         fs::create_dir_all(runner.place("home")).expect("a folder");
         fs::create_dir_all(runner.place("work")).expect("a folder");
-        shell(Command::new("cp").arg("-r").arg(repository).arg(runner.place("work/repository")));
+        succeed(Command::new("cp").arg("-r").arg(repository).arg(runner.place("work/repository")));
         runner
     }
 
@@ -83,14 +84,6 @@ impl Runner<'_> {
         bash.args(["-e", "-c", script]).current_dir(self.place("work/repository")).stdin(Stdio::null());
         bash.env("PATH", path).env("HOME", self.place("home")).env("GITHUB_PATH", path_file);
         bash.env("GITHUB_STEP_SUMMARY", self.place("summary")).env("NO_COLOR", "1");
-        shell(bash.env_remove("GITHUB_WORKSPACE").env_remove("FENCEPOST_STORE"))
+        succeed(bash.env_remove("GITHUB_WORKSPACE").env_remove("FENCEPOST_STORE"))
     }
-}
-
-/// Runs a command, which has to succeed, and returns its output.
-fn shell(command: &mut Command) -> String {
-    let output = command.output().expect("it can be started");
-    let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
-    assert!(output.status.success(), "{command:?} ends with {}:\n{text}", output.status);
-    text
 }

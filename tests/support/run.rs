@@ -1,6 +1,6 @@
 //! The result of a run, as lines of text.
 
-use super::script::{line_of, word_of};
+use super::script::line_of;
 use fencepost_model::{
     Cast, ClientEvent, Event, EventKind, Evidence, FaultId, Finding, Instant, OpTag, Outcome, OwnerId,
     RowChange, StoreEvent, TenureEvent, TraceEvent, Verdict, Violation, WorldEvent, property_name,
@@ -157,7 +157,7 @@ fn of_client(event: &ClientEvent, cast: &Cast, said: &[String]) -> Option<String
     Some(match event {
         ClientEvent::HeldBack { tag } => said[line_of(tag)?].clone(),
         ClientEvent::Invoked { tag, call, .. } => {
-            format!("{} calls {}", cast.owner(tag.owner), word_of(*call))
+            format!("{} calls {}", cast.owner(tag.owner), format!("{call:?}").to_lowercase())
         }
         ClientEvent::Returned { tag, call, outcome, .. } => {
             let outcome = match outcome {
@@ -166,7 +166,7 @@ fn of_client(event: &ClientEvent, cast: &Cast, said: &[String]) -> Option<String
                 Outcome::Counted { holds } => format!("taken {holds} times"),
                 other => format!("{other:?}"),
             };
-            format!("{} {}: {outcome}", cast.owner(tag.owner), word_of(*call))
+            format!("{} {}: {outcome}", cast.owner(tag.owner), format!("{call:?}").to_lowercase())
         }
         ClientEvent::BeliefStarted { tenure, tag, .. } => {
             format!("belief {} of {}", tenure.0, cast.owner(tag.owner))

@@ -1,7 +1,7 @@
 //! Lets a test write the behaviour of a simulated client as an async closure, called its script.
 
 use fencepost_lock::{Env, Guard, LocalBoxFuture, ObservedEnv, Owner, Released, Reply, Workload};
-use fencepost_model::{Call, LockId, Mode, OpTag, Plan, ProcessId, Span, WorkloadSpec};
+use fencepost_model::{LockId, Mode, OpTag, Plan, ProcessId, Span, WorkloadSpec};
 use fencepost_sim::{DedicatedConnection, MessageLabel, SimEnv};
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -114,6 +114,13 @@ impl ScriptedClient {
         }
     }
 
+    /// Like `try_to_hold`, but panics if the lock is not granted.
+    pub async fn must_hold(&self, span: &str) {
+        let guard = self.acquire().await.expect("the first acquire succeeds");
+        self.sleep(span).await;
+        self.release(guard).await;
+    }
+
     /// Waits for the lock, holds it for this time and releases it.
     pub async fn hold(&self, span: &str) {
         let guard = self.acquire_with_retry().await;
@@ -191,15 +198,4 @@ impl Workload<SimEnv> for ScriptWorkload {
 /// The index of the client's machine, derived from the hours that it has been up.
 pub fn machine_of(env: &SimEnv) -> usize {
     (env.mono().0 / HOUR) as usize - 1
-}
-
-pub const fn word_of(call: Call) -> &'static str {
-    match call {
-        Call::Acquire => "acquire",
-        Call::Extend => "extend",
-        Call::Release => "release",
-        Call::Status => "status",
-        Call::Enter => "enter",
-        Call::Leave => "leave",
-    }
 }

@@ -8,7 +8,6 @@ use fencepost_model::{Commit, Gate, Plan, property_name};
 use fencepost_scenario::{Vocabulary, parse};
 use fencepost_sim::{RunOptions, SimSystem, run};
 use std::collections::BTreeMap;
-use std::future::Future;
 use std::sync::Arc;
 
 /// Builds a test run. The default is ten seconds, one client, no faults, and a latency of exactly 1 ms.
@@ -137,27 +136,31 @@ impl ScriptedRun {
     }
 
     /// Sets the script of one client.
-    pub fn client<F>(
+    pub fn client(
         mut self,
         name: &str,
-        script: impl Fn(ScriptedClient) -> F + Send + Sync + 'static,
-    ) -> ScriptedRun
-    where
-        F: Future<Output = ()> + 'static,
-    {
-        self.scripts.insert(name.to_owned(), Arc::new(move |me| Box::pin(script(me))));
+        script: impl AsyncFn(ScriptedClient) + Send + Sync + 'static,
+    ) -> Self {
+        self.scripts.insert(name.to_owned(), boxed(script));
         self
     }
 
+    /// Sets the script of a client that first sleeps for `delay`.
+    pub fn client_after(
+        self,
+        delay: &'static str,
+        name: &str,
+        script: impl AsyncFn(ScriptedClient) + Send + Sync + 'static,
+    ) -> Self {
+        self.client(name, async move |me| {
+            me.sleep(delay).await;
+            script(me).await;
+        })
+    }
+
     /// Sets the script of all clients that have none yet.
-    pub fn each_client<F>(
-        mut self,
-        script: impl Fn(ScriptedClient) -> F + Send + Sync + 'static,
-    ) -> ScriptedRun
-    where
-        F: Future<Output = ()> + 'static,
-    {
-        let script: ClientScript = Arc::new(move |me| Box::pin(script(me)));
+    pub fn each_client(mut self, script: impl AsyncFn(ScriptedClient) + Send + Sync + 'static) -> Self {
+        let script = boxed(script);
         for client in 1..=self.clients {
             self.scripts.entry(format!("c{client}")).or_insert_with(|| script.clone());
         }
@@ -214,4 +217,12 @@ impl ScriptedRun {
         let lines = std::mem::take(&mut *lines.lock().expect("the run is over"));
         Run::new(result, &lines)
     }
+}
+
+fn boxed(script: impl AsyncFn(ScriptedClient) + Send + Sync + 'static) -> ClientScript {
+    let script = Arc::new(script);
+    Arc::new(move |me| {
+        let script = script.clone();
+        Box::pin(async move { script(me).await })
+    })
 }

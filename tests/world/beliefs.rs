@@ -5,7 +5,7 @@ use fencepost_model::{Instant, property_name};
 
 /// One client that takes the lock at once and holds it for `span`.
 fn single_holder(settings: &str, span: &'static str) -> ScriptedRun {
-    ScriptedRun::with_redis(settings).client("c1", move |me| async move {
+    ScriptedRun::with_redis(settings).client("c1", async move |me| {
         let guard = me.acquire().await.expect("nobody else wants it");
         me.sleep(span).await;
         me.say("done");
@@ -30,7 +30,7 @@ fn a_belief_ends_when_release_is_called() {
 fn a_belief_ends_when_the_owner_is_told_of_a_loss() {
     let run = ScriptedRun::with_redis("ttl = '5s', persistence = 'none'")
         .fault("at = '1s'\nrestart = { who = 'store' }")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let mut guard = me.acquire().await.expect("nobody else wants it");
             me.sleep("2s").await;
             me.say(format!("{:?}", guard.extend().await));
@@ -70,7 +70,7 @@ fn a_belief_ends_with_its_process() {
 #[test]
 fn a_belief_ends_with_its_guard() {
     let run = ScriptedRun::with_redis("ttl = '2s'")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let guard = me.acquire().await.expect("nobody else wants it");
             me.sleep("1s").await;
             drop(guard);
@@ -80,7 +80,7 @@ fn a_belief_ends_with_its_guard() {
     assert_eq!(run.lines(&["belief 0 ended"]), ["1s 4ms belief 0 ended: TaskEnded"]);
 
     let run = ScriptedRun::with_redis("ttl = '2s'")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let _guard = me.acquire().await.expect("nobody else wants it");
             me.sleep("1s").await;
             panic!("no idea");
@@ -152,7 +152,7 @@ fn a_promise_ends_once() {
     let run = single_holder("ttl = '2s'", "1s").run();
     assert_eq!(run.times_of("grant 0 ran out"), []);
     let run = ScriptedRun::with_redis("ttl = '2s'")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let mut guard = me.acquire().await.expect("nobody else wants it");
             me.sleep("1s").await;
             me.say(format!("{:?}", guard.extend().await));
@@ -170,7 +170,7 @@ fn a_promise_ends_once() {
 fn a_late_extension_reopens_nothing() {
     let run = ScriptedRun::with_redis("ttl = '2s'")
         .fault("message = { kind = 'extend-reply', delay = '400ms' }")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let mut guard = me.acquire().await.expect("nobody else wants it");
             me.sleep("1s 700ms").await;
             me.say(format!("{:?}", guard.extend().await));
@@ -203,14 +203,11 @@ fn a_belief_does_not_end_during_a_pause() {
                 "at-point = {{ kind = 'clock-read', who = 'c1', nth = {nth} }}\n\
                  pause = {{ who = 'c1', hold = '3s' }}"
             ))
-            .client("c1", |me| async move {
+            .client("c1", async |me| {
                 let Some(guard) = me.acquire().await else { return };
                 let _ = guard.read().await;
             })
-            .client("c2", |me| async move {
-                me.sleep("500ms").await;
-                me.hold("500ms").await;
-            })
+            .client_after("500ms", "c2", async |me| me.hold("500ms").await)
             .run();
         let Some(stops) = run.times_of("c1 stops").first().copied() else { break };
         let resumes = run.time_of("c1 goes on");

@@ -7,7 +7,7 @@ use fencepost_sim::EPOCH;
 
 /// One client that sleeps once, and then reports how far its clocks have advanced.
 fn sleeper(span: &'static str) -> ScriptedRun {
-    ScriptedRun::with_echo().client("c1", move |me| async move {
+    ScriptedRun::with_echo().client("c1", async move |me| {
         let (mono, wall) = (me.env().mono(), me.env().wall());
         me.sleep(span).await;
         me.say("awake");
@@ -26,7 +26,7 @@ fn wake_up_time(run: &Run) -> Instant {
 fn a_sleep_takes_local_time() {
     let run = ScriptedRun::with_echo()
         .fault("at = '0s'\ndrift = { who = 'c1', ppm = '+1000ppm' }")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             // Wait briefly first, because the drift at time 0 starts only after this code has run.
             me.sleep("1001us").await;
             me.say("lies down");
@@ -104,7 +104,7 @@ fn a_skew_is_there_before_the_run_begins() {
     let wall_of = |by: &str| {
         let run = ScriptedRun::with_echo()
             .fault(&format!("skew = {{ who = 'c1', by = '{by}' }}"))
-            .client("c1", |me| async move {
+            .client("c1", async |me| {
                 me.say(me.env().wall().0 - EPOCH);
                 me.sleep("2s").await;
                 me.say(me.env().wall().0 - EPOCH);
@@ -157,7 +157,7 @@ fn a_pause_that_nobody_notices() {
 fn messages_wait_for_a_paused_server() {
     let run = ScriptedRun::with_echo()
         .fault("at = '100ms'\npause = { who = 'store', hold = '1s' }")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             me.ask_and_say("one", "5s").await;
             me.sleep("196ms").await;
             me.ask_and_say("two", "5s").await;
@@ -175,7 +175,7 @@ fn an_answer_and_its_time_out_wake_up_in_either_order() {
         let run = ScriptedRun::with_echo()
             .seed(seed)
             .fault("at = '10ms'\npause = { who = 'c1', hold = '1s' }")
-            .client("c1", |me| async move { me.ask_and_say("late 50ms", "100ms").await })
+            .client("c1", async |me| me.ask_and_say("late 50ms", "100ms").await)
             .run();
         ends.extend(run.lines(&["c1:"]));
     }
@@ -193,8 +193,8 @@ fn a_servers_timer_and_a_message_wake_up_in_either_order() {
             .clients(2)
             .seed(seed)
             .fault("at = '10ms'\npause = { who = 'store', hold = '1s' }")
-            .client("c1", |me| async move { me.ask_and_say("late 50ms", "5s").await })
-            .client("c2", |me| async move {
+            .client("c1", async |me| me.ask_and_say("late 50ms", "5s").await)
+            .client("c2", async |me| {
                 me.ask_and_say("one", "5s").await;
                 me.sleep("50ms").await;
                 me.ask_and_say("two", "5s").await;

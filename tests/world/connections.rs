@@ -10,7 +10,7 @@ const CLIENT_AND_STORE: &[&str] = &["c1:", "store:"];
 #[test]
 fn a_request_is_answered() {
     let run = ScriptedRun::with_echo()
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             me.ask_and_say("hello", "1s").await;
             me.ask_and_say("again", "1s").await;
         })
@@ -30,7 +30,7 @@ fn a_request_is_answered() {
 #[test]
 fn requests_at_once_take_connections_of_their_own() {
     let run = ScriptedRun::with_echo()
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let asked = fencepost_lock::join_all([me.ask("late 100ms", "1s"), me.ask("at once", "1s")]);
             asked.await;
             me.say("both answered");
@@ -45,7 +45,7 @@ fn requests_at_once_take_connections_of_their_own() {
 fn a_server_that_is_killed_closes_its_connections() {
     let run = ScriptedRun::with_echo()
         .fault("at = '100ms'\nkill = { who = 'store' }")
-        .client("c1", |me| async move { me.ask_and_say("quiet", "8s").await })
+        .client("c1", async |me| me.ask_and_say("quiet", "8s").await)
         .run();
     assert_eq!(run.lines(CLIENT_AND_STORE)[..2], ["3ms store: heard quiet", "101ms c1: quiet unknown"]);
 }
@@ -55,10 +55,7 @@ fn a_server_that_is_killed_closes_its_connections() {
 fn a_server_that_is_dead_refuses() {
     let run = ScriptedRun::with_echo()
         .fault("at = '1ms'\nkill = { who = 'store' }")
-        .client("c1", |me| async move {
-            me.sleep("100ms").await;
-            me.ask_and_say("hello", "8s").await;
-        })
+        .client_after("100ms", "c1", async |me| me.ask_and_say("hello", "8s").await)
         .run();
     assert_eq!(run.lines(&["c1:", "store: heard"]), ["102ms c1: hello refused"]);
 }
@@ -70,17 +67,14 @@ fn a_server_that_is_killed_while_it_stands_still_refuses_whoever_waits_for_it() 
     let run = ScriptedRun::with_echo()
         .fault("at = '50ms'\npause = { who = 'store', hold = '8s' }")
         .fault("at = '200ms'\nkill = { who = 'store' }")
-        .client("c1", |me| async move {
-            me.sleep("100ms").await;
-            me.ask_and_say("hello", "5s").await;
-        })
+        .client_after("100ms", "c1", async |me| me.ask_and_say("hello", "5s").await)
         .run();
     assert_eq!(run.lines(&["c1:", "store: heard"]), ["201ms c1: hello refused"]);
 }
 
 /// One client that asks once to open a connection, and again at 99.5 ms.
 fn asks_at_99_5_ms(patience: &'static str) -> ScriptedRun {
-    ScriptedRun::with_echo().client("c1", move |me| async move {
+    ScriptedRun::with_echo().client("c1", async move |me| {
         me.ask_and_say("one", "1s").await;
         me.sleep("95ms 500us").await;
         me.ask_and_say("two", patience).await;
@@ -103,7 +97,7 @@ fn a_cut_holds_back_what_is_under_way_and_the_server_gets_it_after_the_heal() {
 #[test]
 fn a_server_learns_which_connection_is_gone() {
     let run = ScriptedRun::with_echo()
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             join_all([me.ask("keep short", "50ms"), me.ask("keep long", "500ms")]).await;
         })
         .run();
@@ -164,16 +158,12 @@ fn a_cut_from_the_holder_waits_for_a_holder() {
     let run = ScriptedRun::with_echo()
         .clients(2)
         .fault("at = '100ms'\npartition = { who = 'store', from = 'holder', hold = '1s' }")
-        .client("c1", |me| async move {
-            me.sleep("500ms").await;
+        .client_after("500ms", "c1", async |me| {
             let guard = me.acquire().await.expect("everybody gets it");
             me.ask_and_say("hello", "400ms").await;
             me.release(guard).await;
         })
-        .client("c2", |me| async move {
-            me.sleep("600ms").await;
-            me.ask_and_say("hello", "400ms").await;
-        })
+        .client_after("600ms", "c2", async |me| me.ask_and_say("hello", "400ms").await)
         .run();
     assert_eq!(run.lines(&["fault 1 at"]), ["500ms fault 1 at store"]);
     assert!(run.has_line("c1: hello refused"), "{}", run.all());
@@ -197,7 +187,7 @@ fn a_reset_arrives_after_a_message_that_was_given_up() {
         .network("give-up = '2s'")
         .fault("at = '100ms'\npartition = { who = 'c1', hold = '5s' }")
         .fault("at = '200ms'\nrestart = { who = 'store' }")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             me.ask_and_say("one", "1s").await;
             me.sleep("5996ms").await;
             me.ask_and_say("two", "3s").await;
@@ -210,10 +200,7 @@ fn a_reset_arrives_after_a_message_that_was_given_up() {
 fn a_caller_that_never_got_through_is_refused() {
     let run = ScriptedRun::with_echo()
         .fault("at = '0s'\npartition = { who = 'c1', hold = '5s' }")
-        .client("c1", |me| async move {
-            me.sleep("10ms").await;
-            me.ask_and_say("hello", "300ms").await;
-        })
+        .client_after("10ms", "c1", async |me| me.ask_and_say("hello", "300ms").await)
         .run();
     assert_eq!(run.lines(&["c1:"]), ["310ms c1: hello refused"]);
     assert!(!run.has_line("store: heard hello"));
@@ -223,7 +210,7 @@ fn a_caller_that_never_got_through_is_refused() {
 #[test]
 fn the_answer_to_a_dropped_request_reaches_nobody() {
     let run = ScriptedRun::with_echo()
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let asked = me.ask("late 50ms", "1s");
             race(asked, me.sleep("20ms")).await;
             me.ask_and_say("late 40ms", "1s").await;
@@ -247,7 +234,7 @@ fn the_answer_to_a_dropped_request_reaches_nobody() {
 fn a_restarted_server_resets_old_connections() {
     let run = ScriptedRun::with_echo()
         .fault("at = '100ms'\nrestart = { who = 'store' }")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             me.ask_and_say("one", "1s").await;
             me.sleep("96ms 500us").await;
             me.ask_and_say("two", "1s").await;
@@ -271,7 +258,7 @@ fn a_restarted_server_resets_old_connections() {
 fn a_new_life_is_not_told_of_the_ends_of_old_connections() {
     let run = ScriptedRun::with_echo()
         .fault("at = '500ms 500us'\nrestart = { who = 'store' }")
-        .client("c1", |me| async move { me.ask_and_say("quiet", "500ms").await })
+        .client("c1", async |me| me.ask_and_say("quiet", "500ms").await)
         .run();
     assert_eq!(
         run.lines(CLIENT_AND_STORE),
@@ -285,7 +272,7 @@ fn a_lost_message_leaves_the_caller_in_the_dark() {
     let lose = |kind: &str| {
         let run = ScriptedRun::with_echo()
             .fault(&format!("message = {{ kind = '{kind}', lose = true }}"))
-            .client("c1", |me| async move { me.ask_and_say("hello", "1s").await })
+            .client("c1", async |me| me.ask_and_say("hello", "1s").await)
             .run();
         run.lines(&["c1:", "store: heard"])
     };
@@ -297,7 +284,7 @@ fn a_lost_message_leaves_the_caller_in_the_dark() {
 fn a_chosen_message_is_late() {
     let run = ScriptedRun::with_echo()
         .fault("message = { kind = 'status', nth = 2, delay = '50ms' }")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             for word in ["one", "two", "three"] {
                 me.ask_and_say(word, "1s").await;
             }
@@ -318,8 +305,7 @@ fn a_delay_slows_the_messages_of_its_target() {
         );
         let run = ScriptedRun::with_echo()
             .fault(&delay)
-            .client("c1", |me| async move {
-                me.sleep("100ms").await;
+            .client_after("100ms", "c1", async |me| {
                 me.ask_and_say("slow", "1s").await;
                 me.sleep("2s").await;
                 me.ask_and_say("quick", "1s").await;
@@ -340,7 +326,7 @@ fn a_connection_keeps_its_order() {
         let run = ScriptedRun::with_echo()
             .seed(seed)
             .latency("{ min = '1ms', max = '50ms' }")
-            .client("c1", |me| async move {
+            .client("c1", async |me| {
                 me.ask_and_say("one", "1s").await;
                 me.ask_and_say("quiet", "5ms").await;
             })
@@ -367,7 +353,7 @@ fn a_connection_keeps_its_order_after_a_cut() {
                 .fault(&format!(
                     "on = {{ event = 'acquired', after = '{after}' }}\npartition = {{ who = 'c1', hold = '{hold}' }}"
                 ))
-                .client("c1", |me| async move {
+                .client("c1", async |me| {
                     me.ask_and_say("one", "1s").await;
                     let guard = me.acquire().await.expect("everybody gets it");
                     me.ask_and_say("quiet", "5ms").await;
@@ -384,7 +370,7 @@ fn a_connection_keeps_its_order_after_a_cut() {
 #[test]
 fn a_line_is_nobody_elses() {
     let run = ScriptedRun::with_echo()
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let line = me.dedicated_connection();
             me.ask_on_connection(&line, "one", "1s").await;
             me.ask_and_say("beside", "1s").await;
@@ -413,7 +399,7 @@ fn a_line_is_nobody_elses() {
 #[test]
 fn a_line_is_over_with_a_request_that_runs_out_of_time() {
     let run = ScriptedRun::with_echo()
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let line = me.dedicated_connection();
             me.ask_on_connection(&line, "quiet", "10ms").await;
             me.ask_on_connection(&line, "again", "1s").await;

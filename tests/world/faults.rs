@@ -11,7 +11,7 @@ fn harmless_fault(place: &str) -> String {
 
 /// One client that holds the lock twice for a second, and writes in the middle.
 fn one_holder(ttl: &str) -> ScriptedRun {
-    ScriptedRun::with_redis(&format!("ttl = '{ttl}'")).clients(2).client("c1", |me| async move {
+    ScriptedRun::with_redis(&format!("ttl = '{ttl}'")).clients(2).client("c1", async |me| {
         for _ in 0..2 {
             let guard = me.acquire().await.expect("nobody else wants it");
             let version = guard.read().await.expect("it is in time");
@@ -30,7 +30,7 @@ fn a_lease_expires_once() {
     let expires = |nth: u32| {
         let run = ScriptedRun::with_redis("ttl = '500ms'")
             .fault(&harmless_fault(&format!("on = {{ event = 'expired', nth = {nth} }}")))
-            .client("c1", |me| async move {
+            .client("c1", async |me| {
                 let _guard = me.acquire().await.expect("nobody else wants it");
                 me.sleep("5s").await;
             })
@@ -117,7 +117,7 @@ fn a_fault_waits_for_the_occurrence_that_it_names() {
 /// Two clients that hold the lock one after the other, each for longer than its lease.
 fn two_holders() -> ScriptedRun {
     let holder = |wait: &'static str| {
-        move |me: ScriptedClient| async move {
+        async move |me: ScriptedClient| {
             me.sleep(wait).await;
             me.try_to_hold("1500ms").await;
         }
@@ -155,11 +155,9 @@ fn a_fault_at_the_holder_hits_the_holder_of_the_moment() {
 #[test]
 fn the_newest_holder_is_the_holder() {
     let believer = |wait: &'static str| {
-        move |me: ScriptedClient| async move {
+        async move |me: ScriptedClient| {
             me.sleep(wait).await;
-            let guard = me.acquire().await.expect("everybody gets it");
-            me.sleep("3s").await;
-            me.release(guard).await;
+            me.must_hold("3s").await;
         }
     };
     let run = ScriptedRun::with_echo()
@@ -266,7 +264,7 @@ fn fates_and_histories_agree_in_every_shipped_scenario() {
 #[test]
 fn a_fault_that_follows_a_silent_end_comes_before_the_next_one() {
     let holder = |lock: u16, wait: &'static str| {
-        move |me: ScriptedClient| async move {
+        async move |me: ScriptedClient| {
             me.sleep(wait).await;
             let granted =
                 me.owner.acquire(fencepost_model::LockId(lock), fencepost_model::Mode::Exclusive).await;

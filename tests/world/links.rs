@@ -10,7 +10,7 @@ const SERVERS: &[&str] = &["a: linked", "a: hears", "a: unlinked", "b:"];
 /// Builds a run with one client, which sends each command so that it reaches server `a` at the given time in
 /// milliseconds.
 fn send_words(words: &'static [(u64, &'static str)]) -> ScriptedRun {
-    ScriptedRun::with(ServerPair).client("c1", move |me| async move {
+    ScriptedRun::with(ServerPair).client("c1", async move |me| {
         let begin = me.env().mono();
         for (at, word) in words {
             // Send 3 ms early: opening a connection takes 2 ms, and delivery 1 ms.
@@ -56,7 +56,7 @@ fn messages_arrive_in_order_and_once() {
         &[(50, "open"), (200, "1"), (201, "2"), (202, "3"), (203, "4"), (204, "5"), (205, "6"), (206, "7")];
     for seed in 0..20 {
         let play = ScriptedRun::with(ServerPair).seed(seed).latency("{ min = '1ms', max = '30ms' }");
-        let play = play.client("c1", |me| async move {
+        let play = play.client("c1", async |me| {
             let begin = me.env().mono();
             let say = |at: u64, word: &'static str| {
                 let (env, asked) = (me.env().clone(), me.ask(word, "1s"));
@@ -230,12 +230,9 @@ fn one_direction_moves_no_flight_of_the_other() {
     let patient = |echo: &'static str| {
         ScriptedRun::with(ServerPair).seed(3).latency("{ min = '1ms', max = '30ms' }").client(
             "c1",
-            move |me| {
-                let words = ["open", echo, "last"];
-                async move {
-                    for word in words {
-                        let _ = me.ask(word, "200ms").await;
-                    }
+            async move |me| {
+                for word in ["open", echo, "last"] {
+                    let _ = me.ask(word, "200ms").await;
                 }
             },
         )

@@ -7,7 +7,7 @@ use fencepost_model::{Access, Commit, EventKind, Gate, ResourceEvent, Site, prop
 
 /// One client that reads, charges, writes and commits, and reports each result.
 fn one_client(provider: Gate) -> ScriptedRun {
-    ScriptedRun::with(trivial::none()).provider(provider).clients(1).client("c1", |me| async move {
+    ScriptedRun::with(trivial::none()).provider(provider).clients(1).client("c1", async |me| {
         let guard = me.acquire().await.expect("everybody is granted");
         me.say(format!("read {:?}", guard.read().await));
         me.say(format!("charged {:?}", guard.charge(0).await));
@@ -76,12 +76,11 @@ fn a_charge_that_comes_late_is_one_at_the_provider() {
             .clients(2)
             .workload("resource-timeout = '9s'");
         play.fault(late)
-            .client("c1", |me| async move {
+            .client("c1", async |me| {
                 let guard = me.acquire().await.expect("everybody is granted");
                 me.say(format!("charged {:?}", guard.charge(0).await));
             })
-            .client("c2", |me| async move {
-                me.sleep("1s").await;
+            .client_after("1s", "c2", async |me| {
                 let guard = me.acquire().await.expect("everybody is granted");
                 me.say(format!("charged {:?}", guard.charge(0).await));
             })

@@ -75,7 +75,7 @@ fn nothing_starts_on_a_machine_that_sleeps() {
 fn a_new_life_waits_for_the_lease_of_the_old_one() {
     let run = ScriptedRun::with_redis("ttl = '3s'")
         .fault("on = { event = 'acquired', after = '100ms' }\nkill = { who = 'c1', restart-after = '100ms' }")
-        .client("c1", |me| async move { me.hold("500ms").await })
+        .client("c1", async |me| me.hold("500ms").await)
         .run();
     assert_eq!(run.lines(&["belief 0"]), ["4ms belief 0 of c1.1", "104ms belief 0 ended: Died"]);
     // The lock was granted at 3 ms for 3 s, so the restarted client cannot get it until after 3.003 s.
@@ -102,23 +102,21 @@ fn the_destructors_of_the_dead_send_nothing() {
     let is_dropped = dropped.clone();
     let run = ScriptedRun::with_echo()
         .fault("at = '1s'\nkill = { who = 'c1' }")
-        .client("c1", move |me| {
+        .client("c1", async move |me| {
             let dropped = dropped.clone();
-            async move {
-                me.ask_and_say("one", "1s").await;
-                let (env, say) = (me.env().clone(), me.line_writer());
-                let goodbye = me.ask("goodbye", "1s");
-                let mut goodbye = Some(goodbye);
-                let _last_words = OnDrop(move || {
-                    dropped.store(true, Ordering::Relaxed);
-                    say("dropped");
-                    let goodbye = goodbye.take().expect("dropped once");
-                    env.spawn(async move {
-                        goodbye.await;
-                    });
+            me.ask_and_say("one", "1s").await;
+            let (env, say) = (me.env().clone(), me.line_writer());
+            let goodbye = me.ask("goodbye", "1s");
+            let mut goodbye = Some(goodbye);
+            let _last_words = OnDrop(move || {
+                dropped.store(true, Ordering::Relaxed);
+                say("dropped");
+                let goodbye = goodbye.take().expect("dropped once");
+                env.spawn(async move {
+                    goodbye.await;
                 });
-                me.sleep("1h").await;
-            }
+            });
+            me.sleep("1h").await;
         })
         .run();
     assert!(is_dropped.load(Ordering::Relaxed), "the destructor ran");
@@ -130,7 +128,7 @@ fn the_destructors_of_the_dead_send_nothing() {
 #[test]
 fn the_destructors_of_the_living_do() {
     let run = ScriptedRun::with_echo()
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let (env, mut goodbye) = (me.env().clone(), Some(me.ask("goodbye", "1s")));
             drop(OnDrop(move || {
                 let goodbye = goodbye.take().expect("dropped once");
@@ -148,7 +146,7 @@ fn the_destructors_of_the_living_do() {
 fn what_the_dead_had_sent_arrives() {
     let run = ScriptedRun::with_echo()
         .fault("at = '2ms 500us'\nkill = { who = 'c1' }")
-        .client("c1", |me| async move { me.ask_and_say("last", "1s").await })
+        .client("c1", async |me| me.ask_and_say("last", "1s").await)
         .run();
     assert_eq!(run.lines(&["c1:", "store:"]), ["3ms store: heard last", "3ms 500us store: lost c1"]);
 }
@@ -158,7 +156,7 @@ fn what_the_dead_had_sent_arrives() {
 #[test]
 fn the_end_of_the_run_is_no_event_of_the_run() {
     let run = ScriptedRun::with_echo()
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let _guard = me.acquire().await.expect("everybody gets it");
             let env = me.env().clone();
             let nested = OnDrop({
@@ -216,10 +214,7 @@ fn a_paused_server_that_is_restarted_serves() {
     let run = ScriptedRun::with_echo()
         .fault("at = '500ms'\npause = { who = 'store', hold = '1h' }")
         .fault("at = '1s'\nrestart = { who = 'store' }")
-        .client("c1", |me| async move {
-            me.sleep("2s").await;
-            me.ask_and_say("hello", "1s").await;
-        })
+        .client_after("2s", "c1", async |me| me.ask_and_say("hello", "1s").await)
         .run();
     assert!(run.has_line("c1: answered hello"), "{}", run.all());
 }
@@ -317,7 +312,7 @@ fn nobody_restarts_in_the_calm_tail_but_for_it() {
 #[test]
 fn a_cancelled_task_is_dropped_where_it_waits() {
     let run = ScriptedRun::with_echo()
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             let (asked, say) = (me.ask("quiet", "1h"), me.line_writer());
             let task = me.env().spawn(async move {
                 let _last_words = OnDrop(|| say("dropped"));
@@ -342,7 +337,7 @@ fn a_cancelled_task_is_dropped_where_it_waits() {
 #[test]
 fn a_server_that_panics_is_dead() {
     let run = ScriptedRun::with_echo()
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             me.ask_and_say("panic", "1s").await;
             me.ask_and_say("hello", "1s").await;
         })
@@ -362,7 +357,7 @@ fn a_crowd_does_not_spin() {
         .clients(10_000)
         .length("1s")
         .unrecorded()
-        .each_client(|me| async move {
+        .each_client(async |me| {
             for _ in 0..12 {
                 assert!(me.env().mono().0 > Span::ZERO.0);
             }

@@ -11,7 +11,7 @@ use fencepost_sim::RunOptions;
 fn two_writers() -> ScriptedRun {
     let play = ScriptedRun::with(trivial::none()).commit(Commit::BeforeRelease).clients(2);
     play.workload("resource-timeout = '4s'")
-        .client("c1", |me| async move {
+        .client("c1", async |me| {
             if me.life > 0 {
                 return;
             }
@@ -21,8 +21,7 @@ fn two_writers() -> ScriptedRun {
             me.say(format!("committed {:?}", guard.commit().await));
             me.say(format!("then wrote {:?}", guard.write(0).await));
         })
-        .client("c2", |me| async move {
-            me.sleep("500ms").await;
+        .client_after("500ms", "c2", async |me| {
             let guard = me.acquire().await.expect("everybody is granted");
             me.say(format!("read {:?}", guard.read().await));
             me.say(format!("wrote {:?}", guard.write(0).await));

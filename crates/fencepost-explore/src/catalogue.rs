@@ -1,6 +1,6 @@
 //! The catalogue of locks, workloads, presets and scenarios that the binary knows.
 
-use crate::PlanMonitor;
+use crate::{PlanMonitor, Refused};
 use fencepost_lock::Workload;
 use fencepost_model::{Descriptor, Preset, WorkloadSpec, property_name};
 use fencepost_scenario::{LockList, Vocabulary};
@@ -151,6 +151,13 @@ impl Catalogue {
 
     pub fn system(&self, name: &str) -> Option<&dyn SimSystem> {
         self.systems.iter().find(|entry| entry.name == name).map(|entry| &*entry.system)
+    }
+
+    /// Fails if there is no lock of this name.
+    pub(crate) fn check_lock(&self, name: &str) -> Result<(), Refused> {
+        let (names, help) =
+            (self.systems.iter().map(|it| it.name), "`fencepost list locks` shows what there is");
+        self.system(name).map(drop).ok_or_else(|| Refused::no_such("lock", name, names, help))
     }
 
     pub fn workload(&self, name: &str) -> Option<&dyn Workload<SimEnv>> {

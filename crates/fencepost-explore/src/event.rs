@@ -2,9 +2,8 @@
 //!
 //! Only [`RunEvent::Progress`] depends on the number of threads.
 
-use crate::{
-    Exit, Expectation, Opinion, Partition, PropertyTally, RowStatus, RunCounts, Seeds, SightOpinion,
-};
+use crate::expectation::Wanted;
+use crate::{Exit, Opinion, Partition, PropertyTally, RowStatus, RunCounts, Seeds, SightOpinion};
 use fencepost_model::{CaseId, Span};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
@@ -60,7 +59,7 @@ pub struct Row {
     pub path: String,
     /// The scenario's name on the command line: its id, or its path if it cannot be found by id.
     pub called: String,
-    #[serde(serialize_with = "hex")]
+    #[serde(with = "crate::store::hex")]
     pub scenario_digest: u64,
     pub seeds: Seeds,
     /// The number of seeds that the scenario declares.
@@ -121,24 +120,19 @@ impl Row {
     ) -> Row {
         tally.sort();
         let ran_all = tally.runs == seeds.count();
-        let expectation = Expectation {
-            expect: &scenario.expect,
-            variant: &variant.name,
-            planted: variant.is_planted(),
-            complete: ran_all && seeds.cover(scenario.seeds),
+        let (expect, complete) = (&scenario.expect, ran_all && seeds.cover(scenario.seeds));
+        let opinion = |property: &PropertyTally| {
+            let may = expect.may_violate(&variant.name, property.property);
+            let must = expect.must_violate(&variant.name, property.property);
+            Opinion::of(
+                property.counts(tally.runs),
+                Wanted { may, must, planted: variant.is_planted(), complete },
+            )
         };
-        let opinions: Vec<Opinion> =
-            tally.properties.iter().map(|property| expectation.of(property, tally.runs)).collect();
-        let sights: Vec<(String, SightOpinion)> = scenario
-            .expect
-            .sometimes
-            .iter()
-            .map(|word| (word.clone(), expectation.of_sight(word, &tally)))
-            .collect();
-        let parts = opinions.iter().map(|opinion| opinion.status());
-        let worst = parts.chain(sights.iter().map(|(_, opinion)| opinion.status())).max().unwrap_or_default();
-        let crashed = if tally.crashes > 0 { RowStatus::Crashed } else { RowStatus::Ok };
-        let cut_short = if ran_all || tally.crashes > 0 { RowStatus::Ok } else { RowStatus::Deferred };
+        let opinions: Vec<Opinion> = tally.properties.iter().map(opinion).collect();
+        let sights: Vec<_> =
+            expect.sometimes.iter().map(|it| (it.clone(), tally.sight(it, complete))).collect();
+        let parts = opinions.iter().map(|it| it.status()).chain(sights.iter().map(|(_, it)| it.status()));
         Row {
             scenario: scenario.id.clone(),
             variant: variant.name.clone(),
@@ -151,7 +145,7 @@ impl Row {
             declared: scenario.seeds,
             here: seeds.count(),
             partition: None,
-            status: worst.max(crashed).max(cut_short),
+            status: RowStatus::of(parts, tally.crashes, ran_all),
             opinions,
             sights,
             tally,
@@ -213,16 +207,8 @@ pub(crate) fn planted_in(variant: &Variant) -> Vec<String> {
     variant.defects.iter().cloned().chain(flawed).collect()
 }
 
-/// Writes a digest as text, because many JSON readers keep only 53 bits of a number.
-pub(crate) fn hex<S: Serializer>(digest: &u64, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.collect_str(&format_args!("{digest:016x}"))
-}
-
 fn hex_if_any<S: Serializer>(digest: &Option<u64>, serializer: S) -> Result<S::Ok, S::Error> {
-    match digest {
-        Some(digest) => hex(digest, serializer),
-        None => serializer.serialize_none(),
-    }
+    digest.map(|digest| format!("{digest:016x}")).serialize(serializer)
 }
 
 fn any_hex<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
@@ -234,18 +220,14 @@ fn any_hex<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D:
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{RunRequest, ScenarioIndex, Selection, testing};
+    use crate::testing;
     use fencepost_model::Gate;
-    use std::path::Path;
 
     /// A deliberately flawed check at the resource is listed as a planted defect, because stored results are
     /// judged from that list alone.
     #[test]
     fn a_variant_with_a_flaw_has_something_in_its_list_of_defects() {
-        let catalogue = testing::catalogue();
-        let index = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
-        let selection =
-            Selection::resolve(&catalogue, &index, &RunRequest::default()).expect("all are there");
+        let selection = testing::selection();
         let variant = selection.scenarios[0].variants().next().expect("there is one");
         for (gate, word, _) in Gate::ALL {
             for variant in [

@@ -11,13 +11,13 @@
 //!    is deferred instead, which alone never changes the exit code.
 
 use crate::{Exit, PropertyTally, RunCounts, StandingKind};
-use fencepost_scenario::Expectations;
 use serde::{Deserialize, Serialize};
 
 /// The result for one property of one variant, over all runs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Opinion {
+    #[default]
     Held,
     /// The lock does not offer the property. This never counts as a pass.
     NotOffered,
@@ -87,6 +87,12 @@ pub enum RowStatus {
 }
 
 impl RowStatus {
+    /// The status of a variant from those of its properties and `sometimes` conditions.
+    pub(crate) fn of(parts: impl Iterator<Item = RowStatus>, crashes: u64, ran_all: bool) -> RowStatus {
+        let best = if ran_all { RowStatus::Ok } else { RowStatus::Deferred };
+        if crashes > 0 { RowStatus::Crashed } else { parts.fold(best, RowStatus::max) }
+    }
+
     pub const fn exit(self) -> Exit {
         match self {
             RowStatus::Ok | RowStatus::Deferred => Exit::AsExpected,
@@ -95,17 +101,6 @@ impl RowStatus {
             RowStatus::Crashed => Exit::Internal,
         }
     }
-}
-
-/// The scenario's expectations for one variant.
-#[derive(Clone, Copy)]
-pub struct Expectation<'a> {
-    pub expect: &'a Expectations,
-    pub variant: &'a str,
-    /// Whether the variant has a planted defect.
-    pub planted: bool,
-    /// Whether all declared seeds were run.
-    pub complete: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -166,30 +161,20 @@ impl SightOpinion {
     }
 }
 
-impl Expectation<'_> {
-    pub fn of(&self, tally: &PropertyTally, runs: u64) -> Opinion {
-        let counts = Counts {
-            runs,
-            broken: tally.broken,
-            unclear: tally.unclear,
-            not_offered: tally.not_offered,
-            inside: tally.standings.iter().any(|standing| standing.standing == StandingKind::Inside),
-            panicked: tally.first_panic.is_some(),
-        };
-        let wanted = Wanted {
-            may: self.expect.may_violate(self.variant, tally.property),
-            must: self.expect.must_violate(self.variant, tally.property),
-            planted: self.planted,
-            complete: self.complete,
-        };
-        Opinion::of(counts, wanted)
+impl PropertyTally {
+    pub(crate) fn counts(&self, runs: u64) -> Counts {
+        let PropertyTally { broken, unclear, not_offered, .. } = *self;
+        let inside = self.standings.iter().any(|standing| standing.standing == StandingKind::Inside);
+        Counts { runs, broken, unclear, not_offered, inside, panicked: self.first_panic.is_some() }
     }
+}
 
-    pub fn of_sight(&self, word: &str, tally: &RunCounts) -> SightOpinion {
+impl RunCounts {
+    /// Judges a `sometimes` condition. `complete` means that all declared seeds were run.
+    pub(crate) fn sight(&self, word: &str, complete: bool) -> SightOpinion {
         let kind = word.strip_prefix("fired:").unwrap_or_default();
-        let lacking =
-            |fault: &crate::FaultTally| fault.word == kind && fault.not_offered > 0 && fault.not_fired == 0;
-        SightOpinion::of(tally.seen(word) > 0, tally.faults.iter().any(lacking), self.complete)
+        let lacking = self.faults.iter().any(|it| it.word == kind && it.not_offered > 0 && it.not_fired == 0);
+        SightOpinion::of(self.seen(word) > 0, lacking, complete)
     }
 }
 
@@ -224,22 +209,9 @@ mod tests {
         broken(&[StandingKind::Inside, StandingKind::Outside(vec![Assumption::BoundedPause])])
     }
 
-    /// Builds expectations that list the test property for variant `v` under the `[expect]` key given by
-    /// `said`.
-    fn saying(said: &str) -> Expectations {
-        let mut expect = Expectations::default();
-        expect.always.push(PROPERTY);
-        let properties = vec![PROPERTY];
-        match said {
-            "broken" => drop(expect.broken.insert("v".to_owned(), properties)),
-            "may-break" => drop(expect.may_break.insert("v".to_owned(), properties)),
-            _ => {}
-        }
-        expect
-    }
-
     fn opinion(said: &str, tally: &PropertyTally, planted: bool, complete: bool) -> Opinion {
-        Expectation { expect: &saying(said), variant: "v", planted, complete }.of(tally, 10)
+        let wanted = Wanted { may: said != "always", must: said == "broken", planted, complete };
+        Opinion::of(tally.counts(10), wanted)
     }
 
     #[test]
@@ -296,18 +268,14 @@ mod tests {
 
     #[test]
     fn a_sight_is_seen_never_seen_deferred_or_not_offered() {
-        let expect = saying("always");
-        let sight = |word: &str, tally: &RunCounts, complete: bool| {
-            Expectation { expect: &expect, variant: "v", planted: false, complete }.of_sight(word, tally)
-        };
         let mut tally = RunCounts { seen: vec![("contention".to_owned(), 1)], ..RunCounts::default() };
-        assert_eq!(sight("contention", &tally, true), SightOpinion::Seen);
-        assert_eq!(sight("hand-over", &tally, true), SightOpinion::NeverSeen);
-        assert_eq!(sight("hand-over", &tally, false), SightOpinion::Deferred);
+        assert_eq!(tally.sight("contention", true), SightOpinion::Seen);
+        assert_eq!(tally.sight("hand-over", true), SightOpinion::NeverSeen);
+        assert_eq!(tally.sight("hand-over", false), SightOpinion::Deferred);
         assert_eq!(SightOpinion::NeverSeen.status().exit(), Exit::Unclear);
         tally.faults.push(FaultTally { word: "kill", fired: 0, not_fired: 0, not_offered: 5 });
-        assert_eq!(sight("fired:kill", &tally, true), SightOpinion::NotOffered);
-        assert_eq!(sight("fired:pause", &tally, true), SightOpinion::NeverSeen);
+        assert_eq!(tally.sight("fired:kill", true), SightOpinion::NotOffered);
+        assert_eq!(tally.sight("fired:pause", true), SightOpinion::NeverSeen);
     }
 
     #[test]

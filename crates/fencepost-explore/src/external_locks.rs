@@ -47,10 +47,7 @@ impl Catalogue {
     ///
     /// Fails if there is no such scenario, or if its file has errors.
     pub fn scenario(&self, index: &ScenarioIndex, name: &str) -> Result<Scenario, Refused> {
-        let source = selection::source_of(index, name).ok_or_else(|| {
-            let ids = index.sources().iter().map(|source| source.id.as_str());
-            Refused::no_such("scenario", name, ids, "`fencepost list` shows what there is")
-        })?;
+        let source = selection::source_of(index, name).ok_or_else(|| index.unknown(name, selection::LIST))?;
         selection::read(self, &source, &self.vocabulary())
     }
 }
@@ -103,7 +100,7 @@ mod tests {
     #[test]
     fn a_guest_may_break_in_a_comparison_what_the_others_may() {
         let catalogue = catalogue();
-        let index = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
+        let index = ScenarioIndex::built_in(&catalogue);
         let compared = catalogue.scenario(&index, "compared").expect("it is built in");
         assert!(compared.expect.may_violate("mine", "fair"));
         assert!(!compared.expect.may_violate("mine", "truthful"));
@@ -112,7 +109,7 @@ mod tests {
     #[test]
     fn a_case_of_a_guest_can_be_named_and_one_run_stays_one_run() {
         let catalogue = catalogue().with_scenario("one.toml", "title = 'One'\nseeds = 1\nlocks = ['stub']\n");
-        let index = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
+        let index = ScenarioIndex::built_in(&catalogue);
         let (plan, _) = plan_of(&catalogue, &index, "steady/mine@3").expect("a case");
         assert_eq!(plan.variant.lock, "mine");
         let (plan, _) = plan_of(&catalogue, &index, "one").expect("one variant and one seed");

@@ -214,12 +214,7 @@ fn reference_of<'a>(catalogue: &'a Catalogue, lock: &str, asked: Option<&str>) -
         None if asked.is_none() => {
             Err(Refused::bad(format!("no lock that ships uses the same servers as `{lock}`"), help))
         }
-        None => Err(Refused::no_such(
-            "shipped lock",
-            asked.unwrap_or_default(),
-            shipped().collect::<Vec<_>>(),
-            &help,
-        )),
+        None => Err(Refused::no_such("shipped lock", asked.unwrap_or_default(), shipped(), &help)),
     }
 }
 

@@ -3,17 +3,12 @@
 use crate::Exit;
 use fencepost_scenario::{Diagnostics, nearest};
 use std::fmt;
+use std::path::Path;
 
 /// Why a selection or a replay is impossible. Users can fix all of these.
 #[derive(Clone, Debug)]
 pub enum Refused {
-    NoSuch {
-        /// The kind of thing that was expected: `scenario`, `variant`, `lock`.
-        noun: &'static str,
-        word: String,
-        help: String,
-    },
-    /// Any other error.
+    /// An error without a position in a file.
     Bad {
         /// The error text: a sentence fragment that begins in lower case.
         message: String,
@@ -28,17 +23,39 @@ pub enum Refused {
 }
 
 impl Refused {
-    pub(crate) fn no_such<'a>(
+    /// An error about an unknown name. Suggests the nearest of the `candidates`, or else gives the help
+    /// `otherwise`.
+    pub fn no_such<'a>(
         noun: &'static str,
         word: &str,
-        candidates: impl IntoIterator<Item = &'a str> + Clone,
+        candidates: impl IntoIterator<Item = &'a str>,
         otherwise: &str,
     ) -> Refused {
         let help = match nearest(word, candidates) {
             Some(near) => format!("did you mean `{near}`?"),
             None => otherwise.to_owned(),
         };
-        Refused::NoSuch { noun, word: word.to_owned(), help }
+        Refused::bad(format!("no {noun} is called `{word}`"), help)
+    }
+
+    /// An error about an unknown name that lists all valid `names`.
+    pub fn not_among<'a>(
+        [noun, plural]: [&str; 2],
+        word: &str,
+        names: impl IntoIterator<Item = &'a str>,
+    ) -> Refused {
+        let names = Vec::from_iter(names).join(", ");
+        Refused::bad(format!("no {noun} is called `{word}`"), format!("the {plural} are {names}"))
+    }
+
+    /// An error about a file or folder that cannot be read.
+    pub fn unreadable(path: impl AsRef<Path>, error: impl fmt::Display, help: &str) -> Refused {
+        Refused::bad(format!("`{}` cannot be read: {error}", path.as_ref().display()), help)
+    }
+
+    /// An error about a file or folder that cannot be written.
+    pub fn unwritable(path: &Path, error: impl fmt::Display, help: &str) -> Refused {
+        Refused::bad(format!("`{}` cannot be written: {error}", path.display()), help)
     }
 
     /// An error with a hint on how to fix it.
@@ -56,9 +73,6 @@ impl Refused {
     /// Formats the error for the terminal, with a line break at the end.
     pub fn render(&self, colour: bool) -> String {
         match self {
-            Refused::NoSuch { noun, word, help } => {
-                format!("error: no {noun} is called `{word}`\n  help: {help}\n")
-            }
             Refused::Bad { message, help } => format!("error: {message}\n  help: {help}\n"),
             Refused::Nothing { asked } => {
                 format!("error: {asked} selects nothing\n  help: `fencepost list` shows what there is\n")
@@ -68,6 +82,12 @@ impl Refused {
                 texts.join("\n")
             }
         }
+    }
+}
+
+impl From<Diagnostics> for Refused {
+    fn from(diagnostics: Diagnostics) -> Refused {
+        Refused::Diagnostics(vec![diagnostics])
     }
 }
 

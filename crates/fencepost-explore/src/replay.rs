@@ -97,15 +97,9 @@ pub fn plan_of(
     if store::is_case(folder) {
         return stored_case(catalogue, folder);
     }
-    let (place, seed) = match what.rsplit_once('@') {
-        None => (what, None),
-        Some((place, seed)) => match seed.parse::<u64>() {
-            Ok(seed) => (place, Some(seed)),
-            Err(_) => {
-                return Err(Refused::bad(format!("`{seed}` is no seed"), "a case ends in `@` and a number"));
-            }
-        },
-    };
+    let (place, seed) = what.rsplit_once('@').map_or((what, None), |(place, seed)| (place, Some(seed)));
+    let no_seed = |seed| Refused::bad(format!("`{seed}` is no seed"), "a case ends in `@` and a number");
+    let seed = seed.map(|seed| seed.parse::<u64>().map_err(|_| no_seed(seed))).transpose()?;
     let (source, variant) = locate(index, place)?;
     let scenario = read(catalogue, &source, &catalogue.vocabulary())?;
     let variant = match (variant, scenario.own_variants()) {
@@ -113,11 +107,7 @@ pub fn plan_of(
         (None, [only]) => only.name.clone(),
         (None, _) => return Err(name_a_case(&scenario, seed)),
     };
-    let seed = match seed {
-        Some(seed) => seed,
-        None if scenario.seeds == 1 => 0,
-        None => return Err(name_a_case(&scenario, None)),
-    };
+    let seed = seed.or((scenario.seeds == 1).then_some(0)).ok_or_else(|| name_a_case(&scenario, None))?;
     Ok((scenario.plan(&variant, seed), Some(scenario)))
 }
 
@@ -127,15 +117,8 @@ fn locate(index: &ScenarioIndex, place: &str) -> Result<(ScenarioSource, Option<
         return Ok((source, None));
     }
     let (id, variant) = place.rsplit_once('/').unwrap_or((place, ""));
-    let source = source_of(index, id).ok_or_else(|| {
-        let ids = index.sources().iter().map(|source| source.id.as_str());
-        Refused::no_such(
-            "scenario",
-            id,
-            ids,
-            "a case is `scenario/variant@seed`; `fencepost list` shows scenarios",
-        )
-    })?;
+    let help = "a case is `scenario/variant@seed`; `fencepost list` shows scenarios";
+    let source = source_of(index, id).ok_or_else(|| index.unknown(id, help))?;
     Ok((source, Some(variant.to_owned()).filter(|name| !name.is_empty())))
 }
 
@@ -161,14 +144,12 @@ fn stored_case(catalogue: &Catalogue, folder: &Path) -> Result<(Plan, Option<Sce
 
 /// The digest that a stored case had in its first run; `None` if `what` is not a case folder.
 pub fn stored_digest(what: &str) -> Option<u64> {
-    let folder = Path::new(what);
-    store::is_case(folder).then(|| store::case_head(folder).ok()).flatten().map(|head| head.digest)
+    store::case_head(Path::new(what)).ok().map(|head| head.digest)
 }
 
 fn stored_plan(catalogue: &Catalogue, path: &str) -> Result<Plan, Refused> {
     let text = std::fs::read_to_string(path);
-    let text =
-        text.map_err(|error| Refused::bad(format!("`{path}` cannot be read: {error}"), "look at the file"))?;
+    let text = text.map_err(|error| Refused::unreadable(path, error, "look at the file"))?;
     let plan: Plan = serde_json::from_str(&text).map_err(|error| {
         Refused::bad(format!("`{path}` holds no plan: {error}"), "`fencepost replay CASE --plan` prints one")
     })?;
@@ -179,23 +160,11 @@ fn stored_plan(catalogue: &Catalogue, path: &str) -> Result<Plan, Refused> {
             format!("this build reads format {PLAN_FORMAT} and generator {GENERATOR}"),
         ));
     }
-    if catalogue.system(&plan.variant.lock).is_none() {
-        let names: Vec<&str> = catalogue.descriptors().map(|descriptor| descriptor.name).collect();
-        return Err(Refused::no_such(
-            "lock",
-            &plan.variant.lock,
-            names,
-            "`fencepost list locks` shows what there is",
-        ));
-    }
+    catalogue.check_lock(&plan.variant.lock)?;
     if catalogue.workload(&plan.workload.name).is_none() {
-        let names: Vec<&str> = catalogue.workloads().map(|workload| workload.name).collect();
-        return Err(Refused::no_such(
-            "workload",
-            &plan.workload.name,
-            names,
-            "`fencepost list workloads` shows them",
-        ));
+        let (names, help) =
+            (catalogue.workloads().map(|it| it.name), "`fencepost list workloads` shows them");
+        return Err(Refused::no_such("workload", &plan.workload.name, names, help));
     }
     Ok(plan)
 }
@@ -208,13 +177,7 @@ pub(crate) fn status_of(plan: &Plan, scenario: Option<&Scenario>, result: &RunRe
     let variant = scenario.variant(&plan.case.variant).expect("the plan was drawn from this scenario");
     let mut tally = RunCounts::default();
     tally.add(plan, result, 0, false);
-    let row = Row::judge(
-        scenario,
-        variant,
-        &scenario.id,
-        Seeds { from: plan.case.seed, to: plan.case.seed + 1 },
-        tally,
-    );
+    let row = Row::judge(scenario, variant, &scenario.id, Seeds::only(plan.case.seed), tally);
     // An expected violation need not occur in this one seed, so report `Ok` rather than `Deferred`.
     if scenario.seeds > 1 && row.status == RowStatus::Deferred { RowStatus::Ok } else { row.status }
 }

@@ -1,11 +1,12 @@
 //! Finds scenario files, both on disk and built in.
 
-use crate::{Catalogue, REGRESSIONS};
-use fencepost_scenario::MAX_FILE_BYTES;
+use crate::store::cannot_read;
+use crate::{Catalogue, REGRESSIONS, Refused};
+use fencepost_scenario::{MAX_FILE_BYTES, Scenario, Vocabulary, parse};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fs;
-use std::io::{self, ErrorKind};
+use std::io::{self};
 use std::path::{Path, PathBuf};
 
 /// The scenario folder of a checkout.
@@ -39,11 +40,24 @@ enum Place {
 }
 
 impl ScenarioIndex {
+    /// Lists only the built-in scenarios.
+    pub fn built_in(catalogue: &Catalogue) -> ScenarioIndex {
+        ScenarioIndex::with_files(catalogue, Vec::new())
+    }
+
     /// Lists the built-in scenarios and those in the folder `root`, which need not exist.
     ///
     /// Fails if the folder exists but cannot be read.
-    pub fn open(catalogue: &Catalogue, root: &Path) -> io::Result<ScenarioIndex> {
-        let mut sources = if root.is_dir() { under(root, root)? } else { Vec::new() };
+    pub fn open(catalogue: &Catalogue, root: &Path) -> Result<ScenarioIndex, Refused> {
+        Ok(ScenarioIndex::with_files(catalogue, if root.is_dir() { under(root)? } else { Vec::new() }))
+    }
+
+    /// The error for a scenario that is not in the index.
+    pub(crate) fn unknown(&self, id: &str, help: &str) -> Refused {
+        Refused::no_such("scenario", id, self.sources.iter().map(|source| source.id.as_str()), help)
+    }
+
+    fn with_files(catalogue: &Catalogue, mut sources: Vec<ScenarioSource>) -> ScenarioIndex {
         let mut hiding = Vec::new();
         // If two files on disk have the same id, the first one wins.
         let on_disk: BTreeMap<String, usize> =
@@ -58,7 +72,7 @@ impl ScenarioIndex {
                 Some(other) => hiding.push(other.path.clone()),
             }
         }
-        Ok(ScenarioIndex { sources, hiding })
+        ScenarioIndex { sources, hiding }
     }
 
     /// Whether this file replaces a built-in scenario of the same id with a different text.
@@ -97,21 +111,28 @@ impl ScenarioSource {
         folder.is_some_and(|folder| folder == REGRESSIONS)
     }
 
+    /// Reads and parses the file.
+    pub fn parse(&self, vocabulary: &Vocabulary) -> Result<Scenario, Refused> {
+        Ok(parse(&self.id, &self.path, &self.read()?, vocabulary)?)
+    }
+
     /// Reads the file. Invalid UTF-8 is replaced, so that the parser can point at it.
     ///
     /// Fails if the file cannot be read or is too large for a scenario.
-    pub fn read(&self) -> io::Result<Cow<'static, str>> {
+    pub fn read(&self) -> Result<Cow<'static, str>, Refused> {
         match &self.place {
             Place::BuiltIn(text) => Ok(Cow::Borrowed(text)),
             Place::Disk(path) => {
-                let length = fs::metadata(path)?.len();
+                let length = fs::metadata(path).map_err(|error| cannot_read(path, &error))?.len();
                 if length > MAX_FILE_BYTES as u64 {
                     let why = format!(
                         "{length} bytes are too many for a scenario, which has at most {MAX_FILE_BYTES}"
                     );
-                    return Err(io::Error::new(ErrorKind::FileTooLarge, why));
+                    let help = "name a scenario: `fencepost new NAME` writes one to start from";
+                    return Err(Refused::unreadable(path, why, help));
                 }
-                fs::read(path).map(|bytes| String::from_utf8_lossy(&bytes).into_owned().into())
+                let bytes = fs::read(path).map_err(|error| cannot_read(path, &error))?;
+                Ok(String::from_utf8_lossy(&bytes).into_owned().into())
             }
         }
     }
@@ -128,10 +149,10 @@ fn built_in(path: &str, text: &'static str) -> ScenarioSource {
     }
 }
 
-/// Lists the scenario files under `folder`, sorted by path; folder names are relative to `root`.
-pub(crate) fn under(folder: &Path, root: &Path) -> io::Result<Vec<ScenarioSource>> {
+/// Lists the scenario files under `root`, sorted by path.
+pub(crate) fn under(root: &Path) -> Result<Vec<ScenarioSource>, Refused> {
     let mut paths = Vec::new();
-    collect(folder, &folder.join(PROGRAMS), &mut paths)?;
+    collect(root, &root.join(PROGRAMS), &mut paths).map_err(|error| cannot_read(root, &error))?;
     paths.sort();
     let source = |path: PathBuf| {
         let parent = path.parent().and_then(|parent| parent.strip_prefix(root).ok());

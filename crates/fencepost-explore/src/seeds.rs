@@ -6,7 +6,7 @@ use std::fmt;
 use std::str::FromStr;
 
 /// The seeds from `from` up to, but not including, `to`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Seeds {
     pub from: u64,
     pub to: u64,
@@ -15,6 +15,11 @@ pub struct Seeds {
 impl Seeds {
     pub const fn first(count: u64) -> Seeds {
         Seeds { from: 0, to: count }
+    }
+
+    /// The range with only this seed.
+    pub const fn only(seed: u64) -> Seeds {
+        Seeds { from: seed, to: seed + 1 }
     }
 
     /// The requested seeds, or else those that the scenario declares; at most `seeds_max`.

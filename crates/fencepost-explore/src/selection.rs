@@ -1,9 +1,9 @@
 //! Turns the user's names, globs and filters into the scenarios and variants to run.
 
 use crate::catalogue::{COMPARISON, PATTERNS};
-use crate::{Catalogue, FatalRun, Refused, ScenarioIndex, ScenarioSource, external_locks, scenario_index};
-use fencepost_scenario::{Scenario, Variant, Vocabulary, parse};
-use std::io::ErrorKind;
+use crate::scenario_index::{SCENARIO_FOLDER, under};
+use crate::{Catalogue, FatalRun, Refused, ScenarioIndex, ScenarioSource, external_locks};
+use fencepost_scenario::{Scenario, Variant, Vocabulary};
 use std::path::Path;
 use wildmatch::WildMatch;
 
@@ -20,6 +20,13 @@ pub struct RunRequest {
     pub lock: Option<String>,
     /// Only scenarios whose id matches this glob.
     pub scenario: Option<String>,
+}
+
+impl RunRequest {
+    /// Requests these scenarios, without a filter.
+    pub fn of(what: &[&str]) -> RunRequest {
+        RunRequest { what: what.iter().map(|word| (*word).to_owned()).collect(), ..RunRequest::default() }
+    }
 }
 
 /// The scenarios and variants to run, in the order in which tables show them.
@@ -60,13 +67,14 @@ impl Selection {
         index: &ScenarioIndex,
         request: &RunRequest,
     ) -> Result<Selection, Refused> {
-        check_lock(catalogue, request)?;
+        if let Some(lock) = request.lock.as_ref().filter(|lock| !is_glob(lock)) {
+            catalogue.check_lock(lock)?;
+        }
         let mut picks = picks(index, request)?;
         picks.sort_by_key(|pick| !pick.source.is_regression());
         if let Some(glob) = &request.scenario {
             if !is_glob(glob) && index.sources().iter().all(|source| source.id != *glob) {
-                let ids = index.sources().iter().map(|source| source.id.as_str());
-                return Err(Refused::no_such("scenario", glob, ids, LIST));
+                return Err(index.unknown(glob, LIST));
             }
             picks.retain(|pick| fits(glob, &pick.source.id));
         }
@@ -81,6 +89,11 @@ impl Selection {
         selection.scenarios.retain(|chosen| !chosen.variants.is_empty());
         if selection.scenarios.is_empty() { Err(nothing(request)) } else { Ok(selection) }
     }
+
+    /// Every selected variant with its scenario.
+    pub fn variants(&self) -> impl Iterator<Item = (&Scenario, &Variant)> {
+        self.scenarios.iter().flat_map(|chosen| chosen.variants().map(|variant| (&chosen.scenario, variant)))
+    }
 }
 
 /// Whether a word contains a wildcard: `*` for any number of characters, `?` for one.
@@ -92,17 +105,7 @@ fn fits(glob: &str, text: &str) -> bool {
     WildMatch::new(glob).matches(text)
 }
 
-const LIST: &str = "`fencepost list` shows what there is";
-
-fn check_lock(catalogue: &Catalogue, request: &RunRequest) -> Result<(), Refused> {
-    match &request.lock {
-        Some(lock) if !is_glob(lock) && catalogue.system(lock).is_none() => {
-            let names: Vec<&str> = catalogue.descriptors().map(|descriptor| descriptor.name).collect();
-            Err(Refused::no_such("lock", lock, names, "`fencepost list locks` shows what there is"))
-        }
-        _ => Ok(()),
-    }
-}
+pub(crate) const LIST: &str = "`fencepost list` shows what there is";
 
 fn nothing(request: &RunRequest) -> Refused {
     let mut asked: Vec<String> = request.what.iter().map(|word| format!("`{word}`")).collect();
@@ -119,16 +122,14 @@ fn picks(index: &ScenarioIndex, request: &RunRequest) -> Result<Vec<Pick>, Refus
         let found = if request.what.is_empty() { named(index, word) } else { find(index, word)? };
         for pick in found {
             match picks.iter_mut().find(|other| other.source.path == pick.source.path) {
-                Some(other) => other.variants = both(other.variants.take(), pick.variants),
+                Some(other) => {
+                    other.variants = other.variants.take().zip(pick.variants).map(|(a, b)| [a, b].concat())
+                }
                 None => picks.push(pick),
             }
         }
     }
     Ok(picks)
-}
-
-fn both(left: Option<Vec<String>>, right: Option<Vec<String>>) -> Option<Vec<String>> {
-    Some([left?, right?].concat())
 }
 
 /// Finds the scenarios for one command-line argument. Looks on disk first if it resembles a path.
@@ -169,8 +170,7 @@ fn on_disk(path: &Path) -> Result<Option<Vec<Pick>>, Refused> {
     if !path.is_dir() {
         return Ok(None);
     }
-    let sources =
-        scenario_index::under(path, path).map_err(|error| unreadable(&path.to_string_lossy(), &error))?;
+    let sources = under(path)?;
     if sources.is_empty() {
         return Err(Refused::bad(
             format!("`{}` holds no scenario", path.display()),
@@ -182,15 +182,17 @@ fn on_disk(path: &Path) -> Result<Option<Vec<Pick>>, Refused> {
 
 /// The scenarios of a folder, or the one with this id or path, from the index.
 fn named(index: &ScenarioIndex, word: &str) -> Vec<Pick> {
-    let word = word
-        .strip_prefix(scenario_index::SCENARIO_FOLDER)
-        .and_then(|rest| rest.strip_prefix('/'))
-        .unwrap_or(word);
+    let word = without_root(word);
     let inside = |folder: &str| {
         folder == word || (word, folder) == (COMPARISON, PATTERNS) || folder.starts_with(&format!("{word}/"))
     };
     let sources = index.sources().iter().filter(|source| inside(&source.folder) || is_called(source, word));
     sources.map(|source| Pick { source: source.clone(), variants: None }).collect()
+}
+
+/// Removes `scenarios/` from the beginning of a path.
+fn without_root(path: &str) -> &str {
+    path.strip_prefix(SCENARIO_FOLDER).and_then(|rest| rest.strip_prefix('/')).unwrap_or(path)
 }
 
 fn is_called(source: &ScenarioSource, word: &str) -> bool {
@@ -208,11 +210,7 @@ pub(crate) fn source_of(index: &ScenarioIndex, word: &str) -> Option<ScenarioSou
 }
 
 fn fitting(index: &ScenarioIndex, glob: &str) -> Vec<Pick> {
-    let glob = glob.strip_suffix(".toml").unwrap_or(glob);
-    let glob = glob
-        .strip_prefix(scenario_index::SCENARIO_FOLDER)
-        .and_then(|rest| rest.strip_prefix('/'))
-        .unwrap_or(glob);
+    let glob = without_root(glob.strip_suffix(".toml").unwrap_or(glob));
     let fit = |source: &&ScenarioSource| {
         let whole = format!("{}/{}", source.folder, source.id);
         fits(glob, &source.id) || fits(glob, &source.folder) || fits(glob, &whole)
@@ -268,18 +266,7 @@ pub(crate) fn read(
     source: &ScenarioSource,
     vocabulary: &Vocabulary,
 ) -> Result<Scenario, Refused> {
-    let text = source.read().map_err(|error| unreadable(&source.path, &error))?;
-    let scenario = parse(&source.id, &source.path, &text, vocabulary);
-    let scenario = scenario.map_err(|diagnostics| Refused::Diagnostics(vec![diagnostics]))?;
-    Ok(external_locks::add_external_locks(catalogue, scenario, vocabulary))
-}
-
-pub(crate) fn unreadable(path: &str, error: &std::io::Error) -> Refused {
-    let help = match error.kind() {
-        ErrorKind::FileTooLarge => "name a scenario: `fencepost new NAME` writes one to start from",
-        _ => "look at its permissions",
-    };
-    Refused::bad(format!("`{path}` cannot be read: {error}"), help)
+    Ok(external_locks::add_external_locks(catalogue, source.parse(vocabulary)?, vocabulary))
 }
 
 fn variants_of(

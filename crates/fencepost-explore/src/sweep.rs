@@ -310,14 +310,11 @@ impl SweepReporter<'_, '_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Exit, RowStatus, RunRequest, ScenarioIndex, testing};
-    use std::path::Path;
+    use crate::{Exit, RowStatus, testing};
 
     fn events(stop: &StopFlag, jobs: usize) -> (Vec<RunEvent>, Summary) {
         let catalogue = testing::catalogue();
-        let index = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
-        let selection =
-            Selection::resolve(&catalogue, &index, &RunRequest::default()).expect("all are there");
+        let selection = testing::selection();
         let options =
             SweepOptions { jobs: NonZero::new(jobs), runtime: Runtime::Bare, ..SweepOptions::default() };
         let mut events = Vec::new();

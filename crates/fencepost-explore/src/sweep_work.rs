@@ -133,15 +133,11 @@ pub(crate) fn is_sample(mut lane: Digest, seed: u64) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{RunRequest, ScenarioIndex, testing};
-    use std::path::Path;
+    use crate::testing;
 
     #[test]
     fn chunks_cover_every_seed_of_every_lane_once() {
-        let catalogue = testing::catalogue();
-        let index = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
-        let selection =
-            Selection::resolve(&catalogue, &index, &RunRequest::default()).expect("all are there");
+        let selection = testing::selection();
         for seeds in [None, Some(Seeds { from: 5, to: 6 }), Some(Seeds { from: 7, to: 7 + 3 * CHUNK })] {
             let work = SweepWork::of(&selection, seeds, None);
             let mut covered: Vec<Vec<u64>> = work.lanes.iter().map(|_| Vec::new()).collect();
@@ -156,10 +152,7 @@ mod tests {
 
     #[test]
     fn about_one_run_of_a_hundred_is_repeated() {
-        let catalogue = testing::catalogue();
-        let index = ScenarioIndex::open(&catalogue, Path::new("/no such folder")).expect("nothing is read");
-        let selection =
-            Selection::resolve(&catalogue, &index, &RunRequest::default()).expect("all are there");
+        let selection = testing::selection();
         let work = SweepWork::of(&selection, None, None);
         let chosen = |lane: usize| (0..20_000).filter(|seed| work.lanes[lane].is_sample(*seed)).count();
         assert!((150..250).contains(&chosen(0)), "{}", chosen(0));

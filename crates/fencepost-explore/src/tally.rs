@@ -31,7 +31,7 @@ pub struct RunCounts {
     #[serde(skip)]
     pub contention: ContentionMetrics,
     /// The sum of the digests of all runs, which does not depend on their order.
-    #[serde(serialize_with = "crate::event::hex")]
+    #[serde(with = "crate::store::hex")]
     pub digest: u64,
     /// Runs in which fencepost itself panicked.
     pub crashes: u64,
@@ -338,7 +338,7 @@ impl PropertyTally {
 }
 
 /// Keeps the value with the smaller seed.
-fn keep_first<T>(kept: &mut Option<T>, other: Option<T>, seed: impl Fn(&T) -> u64) {
+pub(crate) fn keep_first<T>(kept: &mut Option<T>, other: Option<T>, seed: impl Fn(&T) -> u64) {
     if let Some(other) = other
         && kept.as_ref().is_none_or(|kept| seed(&other) < seed(kept))
     {

@@ -5,7 +5,6 @@ use crate::{Catalogue, Refused, RunRequest, ScenarioIndex, Selection};
 use fencepost_lock::{AnyLock, LocalBoxFuture, Owner, Workload};
 use fencepost_model::{Cast, Descriptor, Hazard, Plan, WorkloadSpec};
 use fencepost_sim::{ClientContext, Projection, Server, SimEnv, SimSystem};
-use std::path::Path;
 use std::rc::Rc;
 
 /// A lock that panics when it is run, as if fencepost had a bug.
@@ -67,6 +66,11 @@ pub(crate) fn catalogue() -> Catalogue {
         .with_scenario("classics/long-pause.toml", PAUSE)
 }
 
+/// All scenarios of [`catalogue`].
+pub(crate) fn selection() -> Selection {
+    Selection::resolve(&catalogue(), &ScenarioIndex::built_in(&catalogue()), &RunRequest::default()).unwrap()
+}
+
 /// A search result for a hazard whose size the advice file does not state.
 pub(crate) fn row(hazard: Hazard, measured: MeasuredTolerance, headroom: Headroom) -> HazardResult {
     HazardResult {
@@ -113,15 +117,9 @@ pub(crate) fn selected(
     lock: Option<&str>,
     scenario: Option<&str>,
 ) -> Result<Vec<String>, Refused> {
-    let index = ScenarioIndex::open(catalogue, Path::new("/no such folder")).expect("nothing is read");
-    let request = RunRequest {
-        what: what.iter().map(|word| (*word).to_owned()).collect(),
-        lock: lock.map(str::to_owned),
-        scenario: scenario.map(str::to_owned),
-    };
+    let index = ScenarioIndex::built_in(catalogue);
+    let [lock, scenario] = [lock, scenario].map(|glob| glob.map(str::to_owned));
+    let request = RunRequest { lock, scenario, ..RunRequest::of(what) };
     let selection = Selection::resolve(catalogue, &index, &request)?;
-    let rows = selection.scenarios.iter().flat_map(|chosen| {
-        chosen.variants().map(|variant| format!("{}/{}", chosen.scenario.id, variant.name))
-    });
-    Ok(rows.collect())
+    Ok(selection.variants().map(|(scenario, variant)| format!("{}/{}", scenario.id, variant.name)).collect())
 }

@@ -1,8 +1,7 @@
 //! The commands and their arguments. Their comments are the text of `--help`.
 
 use crate::command::{
-    AdviseArgs, CheckArgs, CompareArgs, DetectionArgs, ExploreArgs, MarginArgs, NecessaryArgs, RemediesArgs,
-    SurveyArgs, TryArgs,
+    advise, check, compare, detection, explore, margin, necessary, remedies, survey, try_program,
 };
 use crate::scheduler::PartitionArg;
 use clap::{Args, Parser, Subcommand, ValueEnum};
@@ -32,30 +31,30 @@ Exit codes: 0 as expected, 1 unexpected, 2 unclear, 3 a run did not repeat,
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
     /// Test your own program under pauses and other faults
-    Try(Box<TryArgs>),
+    Try(Box<try_program::TryArgs>),
     /// Run simulated locks under faults
     Run(RunArgs),
     /// Search for failures, with random faults or every combination
-    Explore(ExploreArgs),
+    Explore(explore::ExploreArgs),
     /// Find how large a fault the lock tolerates
-    Margin(MarginArgs),
+    Margin(margin::MarginArgs),
     /// Check your lock's settings against your pauses and outages
-    Advise(AdviseArgs),
+    Advise(advise::AdviseArgs),
     /// Compare changes that could make your lock safe
-    Remedies(RemediesArgs),
+    Remedies(remedies::RemediesArgs),
     /// Compare your own lock with one that ships, and show only what differs
-    Compare(CompareArgs),
+    Compare(compare::CompareArgs),
     /// Find which faults a failure needs
-    Necessary(NecessaryArgs),
+    Necessary(necessary::NecessaryArgs),
     /// Check that the searches find known bugs
     #[command(alias = "teeth")]
-    Detection(DetectionArgs),
+    Detection(detection::DetectionArgs),
     /// Run one case again and show what happened
     Replay(ReplayArgs),
     /// Write the smallest scenario that still fails
     Shrink(ShrinkArgs),
     /// Judge a recorded history, from production, Jepsen or your tests
-    Check(CheckArgs),
+    Check(check::CheckArgs),
     /// List scenarios, locks, library presets or stored runs
     List(ListArgs),
     /// Explain a term, an exit code, a lock or a library
@@ -80,7 +79,7 @@ pub(crate) enum Command {
     Worker(WorkerArgs),
     /// Run the workers of many lock libraries under faults, and write pages about them
     #[command(hide = true)]
-    Survey(SurveyArgs),
+    Survey(survey::SurveyArgs),
 }
 
 #[derive(Debug, Args)]
@@ -413,9 +412,8 @@ pub(crate) fn runtime(word: Option<RuntimeArg>) -> Result<Runtime, Refused> {
     if runtime.is_available() {
         return Ok(runtime);
     }
-    Err(Refused::Bad {
-        message: format!("this build has no {} runtime", runtime.word()),
-        help: "build in the checkout, whose .cargo/config.toml sets `--cfg madsim`, with RUSTFLAGS unset"
-            .to_owned(),
-    })
+    Err(Refused::bad(
+        format!("this build has no {} runtime", runtime.word()),
+        "build in the checkout, whose .cargo/config.toml sets `--cfg madsim`, with RUSTFLAGS unset",
+    ))
 }

@@ -3,12 +3,11 @@
 
 use crate::args::{RunArgs, RunFormat, RuntimeArg};
 use clap::ValueEnum;
-use fencepost_explore::{Refused, Seeds, nearest};
+use fencepost_explore::{Refused, Seeds};
 use fencepost_scenario::{Diagnostic, Diagnostics};
-use serde::de::{Error, Visitor};
+use serde::de::Error;
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeMap;
-use std::fmt;
 use std::io::ErrorKind;
 use std::num::NonZero;
 use std::path::{Path, PathBuf};
@@ -45,17 +44,10 @@ struct Profile {
 
 /// Fills in the options missing from the command line with those of the profile.
 pub(crate) fn with_profile(args: &RunArgs) -> Result<RunArgs, Refused> {
+    let help = "create it with a table `[profile.NAME]`, or leave out `--profile`";
     let text = match std::fs::read_to_string(CONFIG) {
-        Ok(text) => text,
-        Err(error) if error.kind() == ErrorKind::NotFound && args.profile.is_none() => {
-            return Ok(args.clone());
-        }
-        Err(error) => {
-            return Err(Refused::Bad {
-                message: format!("`{CONFIG}` cannot be read: {error}"),
-                help: "create it with a table `[profile.NAME]`, or leave out `--profile`".to_owned(),
-            });
-        }
+        Err(error) if error.kind() == ErrorKind::NotFound && args.profile.is_none() => String::new(),
+        text => text.map_err(|error| Refused::unreadable(CONFIG, error, help))?,
     };
     let profile = profile_of(CONFIG, &text, args.profile.as_deref())?;
     Ok(profile.under(args))
@@ -70,12 +62,11 @@ fn profile_of(path: &str, text: &str, name: Option<&str>) -> Result<Profile, Ref
         (None, None) => Ok(Profile::default()),
         (None, Some(name)) => {
             let names: Vec<&str> = config.profile.keys().map(String::as_str).collect();
-            let help = match nearest(name, names.iter().copied()) {
-                Some(near) => format!("did you mean `{near}`?"),
-                None if names.is_empty() => format!("`{path}` has no profiles: add `[profile.{name}]`"),
-                None => format!("the profiles in `{path}` are {}", names.join(", ")),
+            let help = match names.is_empty() {
+                true => format!("`{path}` has no profiles: add `[profile.{name}]`"),
+                false => format!("the profiles in `{path}` are {}", names.join(", ")),
             };
-            Err(Refused::NoSuch { noun: "profile", word: name.to_owned(), help })
+            Err(Refused::no_such("profile", name, names, &help))
         }
     }
 }
@@ -122,23 +113,11 @@ impl Profile {
 
 /// Reads a number of seeds or a range: `500` or `"50..100"`.
 fn seeds<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Seeds>, D::Error> {
-    struct Reader;
-    impl Visitor<'_> for Reader {
-        type Value = Seeds;
-
-        fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-            f.write_str("a number such as 200, or a range such as \"50..100\"")
-        }
-
-        fn visit_i64<E: Error>(self, number: i64) -> Result<Seeds, E> {
-            number.to_string().parse().map_err(E::custom)
-        }
-
-        fn visit_str<E: Error>(self, text: &str) -> Result<Seeds, E> {
-            text.parse().map_err(E::custom)
-        }
-    }
-    deserializer.deserialize_any(Reader).map(Some)
+    let seeds = match toml::Value::deserialize(deserializer)? {
+        toml::Value::String(text) => text.parse(),
+        other => other.to_string().parse(),
+    };
+    seeds.map(Some).map_err(D::Error::custom)
 }
 
 /// Reads one of the values that the command line option of the same name accepts.

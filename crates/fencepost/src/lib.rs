@@ -41,13 +41,11 @@
 //!
 //! ```
 //! use fencepost::{Exit, RunRequest, ScenarioIndex, Seeds, Selection, StopFlag, SweepOptions, sweep};
-//! use std::path::Path;
 //!
 //! let quiet = "title = 'A quiet day'\nseeds = 100\nlength = '1s'\nlocks = ['redis']";
 //! let catalogue = fencepost::catalogue().with_scenario("mine/quiet.toml", quiet);
-//! let index = ScenarioIndex::open(&catalogue, Path::new("no folder: only what is built in"))?;
-//! let request = RunRequest { what: vec!["mine".to_owned()], ..RunRequest::default() };
-//! let selection = Selection::resolve(&catalogue, &index, &request)?;
+//! let index = ScenarioIndex::built_in(&catalogue);
+//! let selection = Selection::resolve(&catalogue, &index, &RunRequest::of(&["mine"]))?;
 //! let options = SweepOptions { seeds: Some(Seeds::first(2)), ..SweepOptions::default() };
 //! let summary = sweep(&catalogue, &selection, options, &StopFlag::new(), &mut |_| {});
 //! assert_eq!(summary.exit, Exit::AsExpected);
@@ -131,7 +129,9 @@ fn run_supervised(catalogue: Catalogue, command: &Command) -> ExitCode {
     };
     match (ended, command) {
         (Ok(WorkOutcome::Done(code)), _) => ExitCode::from(code),
-        (Ok(WorkOutcome::Lost(finding)), Command::Replay(args)) => command::lost(args, &finding).into(),
+        (Ok(WorkOutcome::Lost(finding)), Command::Replay(args)) => {
+            command::replay::lost(args, &finding).into()
+        }
         (Ok(WorkOutcome::Lost(_)), _) => unreachable!("a sweep goes on without what ended it"),
         (Ok(WorkOutcome::Unexplained(how)), _) => {
             print_stderr(&format!("error: the process that did the work ended: {how}\n"));
@@ -164,37 +164,5 @@ fn dispatch(catalogue: Catalogue, command: &Command, supervision: &Supervision) 
     } else {
         catalogue
     };
-    execute(catalogue, command, supervision).unwrap_or_else(|error| command::report_error(&error))
-}
-
-fn execute(catalogue: &Catalogue, command: &Command, supervision: &Supervision) -> command::Outcome {
-    let print = |text: String| {
-        output::Output::stdout().print(&text);
-        Exit::AsExpected
-    };
-    Ok(match command {
-        Command::Try(args) => command::try_program(catalogue, args, supervision)?,
-        Command::Run(args) => command::run(catalogue, args, supervision)?,
-        Command::Compare(args) => command::compare(catalogue, args, supervision)?,
-        Command::Explore(args) => command::explore(catalogue, args, supervision)?,
-        Command::Margin(args) => command::margin(catalogue, args, supervision)?,
-        Command::Advise(args) => command::advise(catalogue, args, supervision)?,
-        Command::Remedies(args) => command::remedies(catalogue, args, supervision)?,
-        Command::Necessary(args) => command::necessary(catalogue, args, supervision)?,
-        Command::Detection(args) => command::detection(catalogue, args, supervision)?,
-        Command::Replay(args) => command::replay(catalogue, args, supervision)?,
-        Command::Shrink(args) => command::shrink(catalogue, args, supervision)?,
-        Command::Check(args) => command::check(args)?,
-        Command::List(args) => print(command::list(catalogue, args)?),
-        Command::Explain(args) => print(command::explain(catalogue, args)?),
-        Command::New(args) => print(command::new(catalogue, args)?),
-        Command::Merge(args) => command::merge(args)?,
-        Command::Report(args) => command::report(catalogue, args).map(|()| Exit::AsExpected)?,
-        Command::Prune(args) => print(command::prune(args)?),
-        Command::Schema(args) => command::schema(catalogue, args),
-        Command::Completions(args) => command::completions(args),
-        Command::Man(args) => print(command::man(args)?),
-        Command::Survey(args) => command::survey(args, supervision)?,
-        Command::Worker(args) => command::worker(args),
-    })
+    command::execute(catalogue, command, supervision).unwrap_or_else(|error| command::report_error(&error))
 }

@@ -130,14 +130,7 @@ pub(crate) fn lock(advice: &Advice) -> String {
     }
     let _ = writeln!(text, "\n[variant.{}.settings]", variant.name);
     for (name, value) in settings.iter() {
-        let _ = writeln!(text, "{name} = {}", written(value));
+        let _ = writeln!(text, "{name} = {}", value.to_toml());
     }
     text
-}
-
-fn written(value: &SettingValue) -> String {
-    match value {
-        SettingValue::Flag(_) | SettingValue::Number(_) => value.to_string(),
-        SettingValue::Span(_) | SettingValue::Word(_) => format!("\"{value}\""),
-    }
 }

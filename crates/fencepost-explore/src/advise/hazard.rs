@@ -61,14 +61,7 @@ pub const fn environment_key(hazard: Hazard) -> Option<&'static str> {
 /// keys and version checks make the order of writers irrelevant.
 pub(crate) fn harmful_properties(gate: Gate) -> &'static [&'static str] {
     match gate {
-        Gate::None => &[
-            property_name::EXCLUSIVE_GRANT,
-            property_name::EXCLUSIVE_BELIEF,
-            property_name::CAPACITY,
-            property_name::EXCLUSIVE_EFFECT,
-            property_name::NO_LOST_UPDATE,
-            property_name::PROGRESS,
-        ],
+        Gate::None => &crate::remedies::REPORTED_PROPERTIES,
         Gate::OncePerKey | Gate::IfVersion => &[property_name::NO_LOST_UPDATE, property_name::PROGRESS],
         _ => &[property_name::EXCLUSIVE_EFFECT, property_name::NO_LOST_UPDATE, property_name::PROGRESS],
     }

@@ -85,7 +85,7 @@ fn of_row(advice: &Advice, row: &HazardResult) -> Option<ExpectedLoss> {
 /// Estimates the losses from failovers. A failover loses only unreplicated locks; a restart loses every lock
 /// that is held.
 fn failover(advice: &Advice, row: &HazardResult, beyond: Span) -> Option<ExpectedLoss> {
-    let times = advice.environment.failover.as_ref()?.per_year?;
+    let tail = HazardFrequency::Yearly(advice.environment.failover.as_ref()?.per_year?);
     let per_day = advice.environment.holds.as_ref().and_then(|holds| holds.per_day);
     let held = match row.axis {
         Some(Axis::ReplicationLag) => {
@@ -94,16 +94,9 @@ fn failover(advice: &Advice, row: &HazardResult, beyond: Span) -> Option<Expecte
         }
         _ => held(advice),
     };
-    let per_year = held.and_then(|held| yearly(HazardFrequency::Yearly(times), held));
+    let per_year = held.and_then(|held| yearly(tail, held));
     let unreplicated = row.axis == Some(Axis::ReplicationLag);
-    Some(ExpectedLoss {
-        hazard: row.hazard,
-        beyond,
-        tail: HazardFrequency::Yearly(times),
-        held,
-        unreplicated,
-        per_year,
-    })
+    Some(ExpectedLoss { hazard: row.hazard, beyond, tail, held, unreplicated, per_year })
 }
 
 /// The frequency with which the measured times exceed `beyond`.

@@ -1,7 +1,7 @@
 //! Finds the figures that an advice file leaves out although the answer depends on them.
 
 use super::baseline::BaselineFigures;
-use fencepost_model::{Hazard, SettingKind, SettingValue, Span};
+use fencepost_model::{Hazard, SettingValue, Span};
 use fencepost_scenario::{Advice, Variant};
 
 /// A figure that the advice depends on, but that the advice file leaves out.
@@ -22,20 +22,16 @@ pub fn deployment(advice: &Advice) -> Vec<&'static str> {
     };
     if variant.settings.get("replication").is_some() {
         // Ask about a connection pooler only if the lock is tied to the database session.
-        let is_of_session =
-            matches!(variant.settings.get("scope"), Some(SettingValue::Word(word)) if word == "session");
+        let is_of_session = is_set_to(variant, "scope", "session");
         let keys = ["replication"].into_iter().chain(is_of_session.then_some("pooler"));
         return keys.filter(|key| !is_said(key)).collect();
     }
-    let forgets = |name: &str| match variant.settings.get(name) {
-        Some(SettingValue::Word(word)) => word != "aof-always" && word != "silent",
-        _ => false,
-    };
+    let forgets = !["aof-always", "silent"].iter().any(|mode| is_set_to(variant, "persistence", *mode));
     if variant.settings.get("mount").is_some() && !is_said("mount") {
         return vec!["mount"];
     }
     // If the known settings already show that a failover loses locks, ask for no others.
-    let is_lost = has_replicas(variant) || is_said("persistence") && forgets("persistence");
+    let is_lost = has_replicas(variant) || is_said("persistence") && forgets;
     if is_lost || variant.settings.get("persistence").is_none() {
         return Vec::new();
     }
@@ -92,14 +88,17 @@ pub(super) fn is_renewed(variant: &Variant) -> bool {
 
 /// The time after which the store removes the lock; `None` if it has no expiry.
 pub(super) fn lease_of(variant: &Variant) -> Option<Span> {
-    let expires = !matches!(variant.settings.get("expiry"), Some(SettingValue::Flag(false)));
+    let expires = !is_set_to(variant, "expiry", false);
     let idle_timeout = || span_of(variant, "idle-timeout").filter(|timeout| *timeout > Span::ZERO);
     span_of(variant, "ttl").filter(|_| expires).or_else(idle_timeout)
 }
 
 /// The value of a setting that is a time; `None` if the lock has no such setting.
-pub(super) fn span_of(variant: &Variant, name: &str) -> Option<Span> {
-    let is_time = |kind| matches!(kind, SettingKind::Span { .. });
-    let has = variant.descriptor.settings.iter().any(|spec| spec.name == name && is_time(spec.kind));
-    has.then(|| variant.settings.span(name))
+pub(crate) fn span_of(variant: &Variant, name: &str) -> Option<Span> {
+    if let SettingValue::Span(span) = variant.settings.get(name)? { Some(*span) } else { None }
+}
+
+/// Whether the lock has this setting, with this value.
+pub(crate) fn is_set_to(variant: &Variant, name: &str, value: impl Into<SettingValue>) -> bool {
+    variant.settings.get(name) == Some(&value.into())
 }

@@ -27,8 +27,8 @@ pub use headroom::{Agreement, Headroom, MeasuredTolerance, amount};
 pub use long_work::LongWork;
 pub(crate) use long_work::long_work;
 pub use losses::{ExpectedLoss, HazardFrequency};
-pub(crate) use missing::has_replicas;
 pub use missing::{MissingFigure, deployment};
+pub(crate) use missing::{has_replicas, is_set_to, span_of};
 pub use options::SuggestedChange;
 pub(crate) use options::with_option;
 pub use regression::{HeadroomLoss, HeadroomLossReason, OptionDifference, changes, headroom_losses};
@@ -86,6 +86,11 @@ pub struct HazardResult {
 }
 
 impl AdviceResult {
+    /// The result for a hazard; `None` if the search was stopped before it.
+    pub fn row(&self, hazard: Hazard) -> Option<&HazardResult> {
+        self.rows.iter().find(|row| row.hazard == hazard)
+    }
+
     /// The hazard with the least headroom: one that does harm in any amount, or else the one that
     /// exceeds the tolerance by the largest share. `None` if there is headroom for every hazard.
     pub fn worst(&self) -> Option<&HazardResult> {
@@ -160,23 +165,13 @@ pub fn formula(
     hazard: Hazard,
     options: AdviseOptions,
 ) -> Result<Option<Tolerance>, ReplayError> {
-    Ok(Study::begin(catalogue, advice, options, &StopFlag::new())?.stand(hazard))
+    Ok(Study::begin(catalogue, advice, options, &StopFlag::new())?.formula(hazard))
 }
 
-/// Works out the advice for an advice file.
+/// Works out the advice for an advice file, and calls `hear` with each hazard before it is tried.
 ///
 /// Fails if fencepost itself panics in a run.
 pub fn advise(
-    catalogue: &Catalogue,
-    advice: &Advice,
-    options: AdviseOptions,
-    stop: &StopFlag,
-) -> Result<AdviceResult, ReplayError> {
-    advise_with_progress(catalogue, advice, options, stop, &mut |_| {})
-}
-
-/// Like [`advise`], and calls `hear` with each hazard before it is tried.
-pub fn advise_with_progress(
     catalogue: &Catalogue,
     advice: &Advice,
     options: AdviseOptions,

@@ -42,10 +42,10 @@ pub fn headroom_losses(
     old: Option<(&Advice, &AdviceResult)>,
 ) -> Vec<HeadroomLoss> {
     let line = line(advice, old.map(|(advice, _)| advice));
-    let before = |hazard| Some(row(old?.1, hazard)?.measured);
+    let before = |hazard| Some(old?.1.row(hazard)?.measured);
     let mut all = Vec::new();
     for floor in &advice.floor {
-        let Some(row) = row(advised, floor.hazard) else { continue };
+        let Some(row) = advised.row(floor.hazard) else { continue };
         if !keeps(row, floor.least) {
             let of_floor = advice.places.of(&format!("floor.{}", floor.hazard)).map(|place| place.line);
             all.push(HeadroomLoss {
@@ -58,7 +58,7 @@ pub fn headroom_losses(
         }
     }
     for now in &advised.rows {
-        let before_it = old.and_then(|(_, old)| row(old, now.hazard));
+        let before_it = old.and_then(|(_, old)| old.row(now.hazard));
         let is_weaker = before_it.is_some_and(|before| rank(now.headroom) < rank(before.headroom));
         if is_weaker && all.iter().all(|undercut| undercut.hazard != now.hazard) {
             all.push(HeadroomLoss {
@@ -71,10 +71,6 @@ pub fn headroom_losses(
         }
     }
     all
-}
-
-fn row(advised: &AdviceResult, hazard: Hazard) -> Option<&HazardResult> {
-    advised.rows.iter().find(|row| row.hazard == hazard)
 }
 
 /// Orders headroom from worst to best: 0 for too little, 1 for uncertain, 2 for sufficient.
@@ -108,21 +104,13 @@ fn keeps(row: &HazardResult, least: LeastTolerance) -> bool {
 /// The options that differ between two advice files.
 pub fn changes(advice: &Advice, old: &Advice) -> Vec<OptionDifference> {
     let (now, before) = (chosen(advice), chosen(old));
-    let changed = now.iter().filter(|(name, value)| before.get(*name) != Some(*value));
-    let mut all: Vec<OptionDifference> = changed
-        .map(|(name, value)| OptionDifference {
-            option: name.clone(),
-            before: before.get(name).cloned(),
-            now: Some(value.clone()),
-        })
-        .collect();
-    let lost = before.iter().filter(|(name, _)| !now.contains_key(*name));
-    all.extend(lost.map(|(name, value)| OptionDifference {
+    let names = now.keys().chain(before.keys().filter(|name| !now.contains_key(*name)));
+    let difference = |name: &String| OptionDifference {
         option: name.clone(),
-        before: Some(value.clone()),
-        now: None,
-    }));
-    all
+        before: before.get(name).cloned(),
+        now: now.get(name).cloned(),
+    };
+    names.map(difference).filter(|it| it.before != it.now).collect()
 }
 
 /// Everything that the file can set: options of the library or settings of the lock, gates, and the
@@ -142,11 +130,9 @@ fn chosen(advice: &Advice) -> BTreeMap<String, SettingValue> {
         }
         None => take(&variant.settings, &|_| true),
     }
-    all.insert("gate".to_owned(), SettingValue::Word(variant.gate.word().to_owned()));
-    all.insert("commit".to_owned(), SettingValue::Word(variant.commit.word().to_owned()));
-    all.extend(
-        variant.provider.map(|gate| ("provider".to_owned(), SettingValue::Word(gate.word().to_owned()))),
-    );
+    all.insert("gate".to_owned(), variant.gate.word().into());
+    all.insert("commit".to_owned(), variant.commit.word().into());
+    all.extend(variant.provider.map(|gate| ("provider".to_owned(), gate.word().into())));
     all.insert("obeys-deadline".to_owned(), SettingValue::Flag(advice.obeys_deadline));
     all
 }

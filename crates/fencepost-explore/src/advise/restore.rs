@@ -51,7 +51,7 @@ pub(super) fn remedy(study: &Study<'_>, row: &HazardResult) -> Result<Option<Rem
     let advice = &study.advice;
     let limit = |name: &str, value: SettingValue| {
         let settings = with_option(advice, name, value)?;
-        match study.with(settings).ok()?.stand(row.hazard)?.limit {
+        match study.with(settings).ok()?.formula(row.hazard)?.limit {
             ToleratedAmount::UpTo(limit) => Some(amount(limit)),
             ToleratedAmount::Everything => Some(u64::MAX),
             ToleratedAmount::Nothing => None,

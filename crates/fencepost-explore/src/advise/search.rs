@@ -3,7 +3,7 @@
 use super::sample::thin_out;
 use super::{MeasuredTolerance, PlaceSample};
 use crate::StopFlag;
-use crate::margin::{Axis, Broken, FailingRun, between, placements_of, try_all};
+use crate::margin::{Axis, Broken, FailingRun, between, try_all};
 use crate::search::SearchTarget;
 use crate::threads::in_parts;
 use fencepost_model::{ClientEvent, EventKind, Plan, PlannedFault};
@@ -111,7 +111,7 @@ impl<'a> HazardSearch<'a> {
     }
 
     fn placements(&mut self, amount: u64) -> Vec<Vec<PlannedFault>> {
-        let all = placements_of(self.axis, &self.calm, &self.recorded, Some(&self.holder), amount);
+        let all = self.axis.placements(&self.calm, &self.recorded, Some(&self.holder), amount);
         let count = all.len();
         let all = thin_out(all, MOST_STEPS / self.recorded.steps.max(1));
         self.is_partial |= all.len() < count;

@@ -34,7 +34,7 @@ pub(super) fn without_replicas(variant: &Variant, descriptor: Descriptor) -> Var
             settings.set(spec.name, value.clone());
         }
     }
-    settings.set("persistence", SettingValue::Word("aof-always".to_owned()));
+    settings.set("persistence", "aof-always".into());
     Variant { descriptor, settings, ..variant.clone() }
 }
 
@@ -44,7 +44,7 @@ pub(super) fn with_rare_heartbeats(mut advice: Advice) -> Advice {
     let Some(lease) = lease_of(&advice.variant).filter(|lease| *lease > LONG_LEASE) else { return advice };
     let settings = &mut advice.variant.settings;
     if settings.get("promotion").is_some() {
-        settings.set("promotion", SettingValue::Word("managed".to_owned()));
+        settings.set("promotion", "managed".into());
     }
     for (name, parts) in HEARTBEATS {
         let rare = Span(lease.0 / parts).min(Span::from_secs(3600));

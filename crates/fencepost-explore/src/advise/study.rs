@@ -88,9 +88,8 @@ impl<'a> Study<'a> {
         let alone =
             catalogue.system("redis").filter(|_| is_long && is_redis && has_replicas(&advice.variant));
         if let Some(alone) = alone {
-            let study = Study::of(catalogue, &advice, calm, options, stop)?;
-            let failover = study.stand(Hazard::Failover);
-            let Study { calm, .. } = study;
+            let failover =
+                Study::of(catalogue, &advice, calm.clone(), options, stop)?.formula(Hazard::Failover);
             advice.variant = without_replicas(&advice.variant, alone.descriptor());
             return Ok(Study { failover, ..Study::of(catalogue, &advice, calm, options, stop)? });
         }
@@ -105,10 +104,8 @@ impl<'a> Study<'a> {
         stop: &'a StopFlag,
     ) -> Result<Study<'a>, Refused> {
         let advice = advice.clone();
-        let written = |advice: &Advice| {
-            parse("advice", "advice.toml", &calm.text(advice), &catalogue.vocabulary())
-                .map_err(|diagnostics| Refused::Diagnostics(vec![diagnostics]))
-        };
+        let written =
+            |advice: &Advice| parse("advice", "advice.toml", &calm.text(advice), &catalogue.vocabulary());
         let scenario = written(&advice)?;
         let alone = on_one_member(&advice).map(|advice| written(&advice)).transpose()?;
         let (is_deployed, failover) = (false, None);
@@ -135,8 +132,8 @@ impl<'a> Study<'a> {
             .map_err(|refused| refused.to_string())
     }
 
-    /// The tolerance for each hazard according to the lock's formulas, using the real duration of the work.
-    pub fn stands(&self) -> Vec<Tolerance> {
+    /// The tolerance for a hazard according to the lock's formula, using the real duration of the work.
+    pub fn formula(&self, hazard: Hazard) -> Option<Tolerance> {
         let Plan { mut workload, network, .. } = self.scenario.plan(&self.variant().name, 0);
         workload.hold = Distribution::constant(self.calm.hold.unwrap_or(Span::LONGEST));
         let context = ClaimContext {
@@ -145,11 +142,9 @@ impl<'a> Study<'a> {
             workload: &workload,
         };
         let (round_trip, retransmit) = (self.calm.round_trip, network.retransmit);
-        self.variant().descriptor.tolerances_for(&ToleranceContext { context, round_trip, retransmit })
-    }
-
-    pub fn stand(&self, hazard: Hazard) -> Option<Tolerance> {
-        self.stands().into_iter().find(|stand| stand.hazard == hazard)
+        let all =
+            self.variant().descriptor.tolerances_for(&ToleranceContext { context, round_trip, retransmit });
+        all.into_iter().find(|tolerance| tolerance.hazard == hazard)
     }
 
     /// The result for one hazard, and the number of runs that it took.
@@ -158,7 +153,7 @@ impl<'a> Study<'a> {
         let mut row = HazardResult {
             hazard,
             axis: axes(hazard, self.variant()).first().copied(),
-            formula: self.stand(hazard),
+            formula: self.formula(hazard),
             searched: MeasuredTolerance::NotTried,
             measured: MeasuredTolerance::NotTried,
             agreement: Agreement::NoFormula,
@@ -168,7 +163,7 @@ impl<'a> Study<'a> {
             failing_run: None,
             remedy: None,
         };
-        let limit = row.formula.as_ref().map(|stand| stand.limit);
+        let limit = row.formula.as_ref().map(|it| it.limit);
         if let Some(missing) = self.missing(hazard, limit) {
             row.headroom = Headroom::NotKnown(missing);
             return Ok((row, 0));
@@ -177,7 +172,7 @@ impl<'a> Study<'a> {
         // Detect a lock that excludes nobody: there is no wait to measure after its holder dies.
         let is_open = || {
             limit.is_none()
-                && self.stand(Hazard::Pause).is_some_and(|it| it.limit == ToleratedAmount::Nothing)
+                && self.formula(Hazard::Pause).is_some_and(|it| it.limit == ToleratedAmount::Nothing)
         };
         if (hazard != Hazard::Death && is_broken) || (hazard == Hazard::Death && is_open()) {
             row.headroom = Headroom::BrokenAnyway;
@@ -307,18 +302,12 @@ impl<'a> Study<'a> {
         harmful: Option<u64>,
         properties: &'static [&'static str],
     ) -> Result<HazardOutcome, String> {
-        let limit = self.stand(hazard).map(|stand| stand.limit);
-        if let Some(missing) = self.missing(hazard, limit) {
-            return Ok(HazardOutcome {
-                doubt: Some(ToleranceDoubt::NotKnown(missing)),
-                ..HazardOutcome::default()
-            });
-        }
-        if hazard == Hazard::Failover && self.failover.is_some() {
-            return Ok(HazardOutcome {
-                doubt: Some(ToleranceDoubt::NotPromised),
-                ..HazardOutcome::default()
-            });
+        let limit = self.formula(hazard).map(|it| it.limit);
+        let is_skipped = hazard == Hazard::Failover && self.failover.is_some();
+        let doubt = self.missing(hazard, limit).map(ToleranceDoubt::NotKnown);
+        let doubt = doubt.or(is_skipped.then_some(ToleranceDoubt::NotPromised));
+        if doubt.is_some() {
+            return Ok(HazardOutcome { doubt, ..HazardOutcome::default() });
         }
         let (mut outcome, blamed) = (HazardOutcome::default(), blamed(hazard, properties));
         for axis in axes(hazard, self.variant()) {
@@ -429,7 +418,7 @@ impl<'a> Study<'a> {
         set("wait-by", SettingValue::Word(if ends { "notify" } else { "poll" }.to_owned()));
         if axis == Axis::RefusedHold {
             // Make the servers durable: this fault must only refuse connections, not lose data.
-            set("persistence", SettingValue::Word("aof-always".to_owned()));
+            set("persistence", "aof-always".into());
         }
         Ok(field.with_settings(crowded))
     }
@@ -437,7 +426,7 @@ impl<'a> Study<'a> {
     /// The amount by which the measured tolerance may exceed the formula's and still agree with it. This
     /// allows for polling intervals, message latency and the resolution of the search.
     fn slack(&self, row: &HazardResult) -> u64 {
-        let uncounted = row.formula.as_ref().map_or(Span::ZERO, |stand| stand.uncounted);
+        let uncounted = row.formula.as_ref().map_or(Span::ZERO, |it| it.uncounted);
         let time = self.asks().saturating_mul(2) + self.calm.round_trip.saturating_mul(8) + uncounted;
         match row.axis {
             Some(Axis::DriftPpm) => {

@@ -78,10 +78,10 @@ pub fn sweep(
 
 fn unknown(name: &str, knobs: &[TimeOption]) -> Refused {
     let names: Vec<&str> = knobs.iter().map(|knob| knob.name.as_str()).collect();
-    Refused::Bad {
-        message: format!("there is no option `{name}` that is a time"),
-        help: format!("those that are: {}", names.join(", ")),
-    }
+    Refused::bad(
+        format!("there is no option `{name}` that is a time"),
+        format!("those that are: {}", names.join(", ")),
+    )
 }
 
 /// Values to try around the option's current one. Each is 1.5 times the previous one.
@@ -113,7 +113,7 @@ fn with(advice: &Advice, knobs: &[TimeOption], turned: &[Option<(usize, Span)>])
 }
 
 fn cell(study: &Study<'_>, hazard: Hazard) -> Result<ToleranceCell, String> {
-    let limit = study.stand(hazard).map(|stand| stand.limit);
+    let limit = study.formula(hazard).map(|it| it.limit);
     let Some(yours) = hazard::yours(hazard, &study.advice.environment, study.variant()) else {
         return Ok(ToleranceCell::Tolerated { limit, holds: None });
     };

@@ -77,17 +77,14 @@ impl DetectionMethod {
 
 /// Every defect of every lock, with the first scenario that has a variant with only this defect.
 pub fn planted(catalogue: &Catalogue, index: &ScenarioIndex) -> Result<Vec<PlantedDefect>, Refused> {
-    let folders: Vec<String> = index.folders().into_iter().map(str::to_owned).collect();
-    let all = Selection::resolve(catalogue, index, &RunRequest { what: folders, ..RunRequest::default() })?;
+    let all = Selection::resolve(catalogue, index, &RunRequest::of(&index.folders()))?;
     let mut planted = Vec::new();
     for descriptor in catalogue.descriptors() {
         for defect in descriptor.defects {
-            let place = all.scenarios.iter().find_map(|chosen| {
-                let variant = chosen.scenario.variants.iter().find(|variant| {
-                    variant.descriptor.name == descriptor.name && variant.defects == [defect.name.to_owned()]
-                })?;
-                Some((chosen.scenario.clone(), variant.name.clone()))
-            });
+            let place = all
+                .variants()
+                .find(|(_, it)| it.descriptor.name == descriptor.name && it.defects == [defect.name]);
+            let place = place.map(|(scenario, variant)| (scenario.clone(), variant.name.clone()));
             planted.push(PlantedDefect { lock: descriptor.name, defect: defect.name, place });
         }
     }
@@ -95,7 +92,7 @@ pub fn planted(catalogue: &Catalogue, index: &ScenarioIndex) -> Result<Vec<Plant
 }
 
 /// Whether a violation reveals the planted defect.
-fn bites(field: &SearchTarget<'_>, found: &FoundViolation) -> bool {
+fn reveals_defect(field: &SearchTarget<'_>, found: &FoundViolation) -> bool {
     let (scenario, variant) = (field.scenario, &field.variant);
     let mut twins = scenario.variants.iter().filter(|twin| !twin.is_planted());
     let named = scenario.expect.may_violate(&variant.name, found.property)
@@ -116,11 +113,12 @@ pub fn search_for_defect(
         Ok(strategy) => strategy,
         Err(failed) => return DetectionResult { caught: None, runs: 0, failed: Some(failed) },
     };
-    let options = SearchOptions { jobs: budget.jobs, runs: Some(budget.runs), until: Some(bites) };
+    let options = SearchOptions { jobs: budget.jobs, runs: Some(budget.runs), until: Some(reveals_defect) };
     let mut progress = SearchProgress::default();
     search(field, &*strategy, options, &mut progress, stop, hear);
     let findings = &progress.findings;
-    let first = findings.breaks.iter().filter(|found| bites(field, found)).min_by_key(|found| found.run);
+    let first =
+        findings.breaks.iter().filter(|found| reveals_defect(field, found)).min_by_key(|found| found.run);
     DetectionResult {
         caught: first.map(|found| (found.property, found.run)),
         runs: findings.runs,

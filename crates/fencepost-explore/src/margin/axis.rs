@@ -90,8 +90,8 @@ impl Axis {
         field.with_settings(settings)
     }
 
-    /// Lists every way to inject a fault of this size into the fault-free run.
-    pub(super) fn placements(
+    /// Lists every way to inject a fault of this size into the fault-free run; `around` limits it to one client.
+    pub(crate) fn placements(
         self,
         calm: &Plan,
         run: &RunResult,
@@ -336,7 +336,7 @@ fn lag(calm: &Plan, by: Span) -> Vec<PlannedFault> {
 }
 
 /// One fault for each message that a server receives, which kills that server permanently.
-pub(super) fn deaths(run: &RunResult) -> Vec<PlannedFault> {
+pub(crate) fn deaths(run: &RunResult) -> Vec<PlannedFault> {
     let places = NamedPlaces::of(run);
     let handed = places.points().filter(|place| is_handed_to_server(place.role, &place.place.what));
     handed.map(|place| killed(place.placement(), place.process)).collect()

@@ -10,19 +10,20 @@ mod rate;
 mod threshold;
 
 pub use axis::Axis;
+pub(crate) use axis::deaths;
 pub use rate::{Rate, rates};
 pub use threshold::{FailingRun, PropertyThreshold, ThresholdPattern};
 
 use crate::StopFlag;
-use crate::search::{SearchFindings, SearchTarget};
+use crate::advise::amount;
+use crate::search::SearchTarget;
 use crate::threads::{in_parts, threads};
-use fencepost_model::{Plan, PlannedFault, Quantity, Span};
+use fencepost_model::{Plan, PlannedFault};
 use fencepost_sim::{RunBuffers, RunResult};
 use std::collections::BTreeMap;
-use std::num::NonZero;
 use std::sync::Arc;
 pub(crate) use threshold::between;
-use threshold::edges;
+use threshold::edge;
 
 #[derive(Clone, Debug)]
 pub struct MarginOptions {
@@ -30,17 +31,10 @@ pub struct MarginOptions {
     pub to: u64,
     /// The number of steps between `from` and `to`.
     pub steps: u64,
-    /// Values to try in addition to the evenly spaced ones between `from` and `to`.
-    pub also: Vec<u64>,
     /// Bisection stops once the safe and the failing value are this close.
     pub resolution: u64,
     /// The fault, with its size, against which a setting is tested.
     pub against: Option<(Axis, u64)>,
-    /// Restricts injection points to those that involve this client; `None` uses all.
-    pub around: Option<String>,
-    pub seed: u64,
-    /// The number of threads; `None` for one per CPU.
-    pub jobs: Option<NonZero<usize>>,
 }
 
 impl MarginOptions {
@@ -57,17 +51,7 @@ impl MarginOptions {
             _ => (0, 4 * lease, 1_000_000),
         };
         let against = axis.setting().map(|_| (Axis::PauseHold, lease / 2));
-        MarginOptions {
-            from,
-            to,
-            steps: 20,
-            also: Vec::new(),
-            resolution,
-            against,
-            around: None,
-            seed: 0,
-            jobs: None,
-        }
+        MarginOptions { from, to, steps: 20, resolution, against }
     }
 }
 
@@ -88,17 +72,6 @@ pub struct Margin {
 /// The properties that broke at one value, each with the first run that broke it.
 pub(crate) type Broken = BTreeMap<&'static str, FailingRun>;
 
-/// Measures the margin of a lock along an axis. Fails if fencepost itself panics.
-pub fn margin(
-    field: &SearchTarget<'_>,
-    axis: Axis,
-    properties: &[&'static str],
-    options: &MarginOptions,
-    stop: &StopFlag,
-) -> Result<Margin, String> {
-    margin_with_progress(field, axis, properties, options, stop, &mut |_| {})
-}
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MarginProgress {
     pub value: u64,
@@ -108,8 +81,10 @@ pub struct MarginProgress {
     pub runs: u64,
 }
 
-/// Like [`margin`], and reports the progress to `hear` after each value.
-pub fn margin_with_progress(
+/// Measures the margin of a lock along an axis, and reports the progress to `hear` after each value.
+///
+/// Fails if fencepost itself panics.
+pub fn margin(
     field: &SearchTarget<'_>,
     axis: Axis,
     properties: &[&'static str],
@@ -124,7 +99,7 @@ pub fn margin_with_progress(
     for value in &values {
         scale.broken_at(*value)?;
     }
-    let edges = edges(&mut scale, &values, properties)?;
+    let edges = properties.iter().map(|it| edge(&mut scale, &values, it)).collect::<Result<_, _>>()?;
     let of_grid = |value: &u64| {
         let broken = scale.known.get(value).into_iter().flatten();
         (*value, broken.map(|(property, _)| *property).filter(|name| properties.contains(name)).collect())
@@ -143,8 +118,7 @@ pub fn margin_with_progress(
 fn grid(options: &MarginOptions) -> Vec<u64> {
     let (steps, width) = (options.steps.max(1), options.to.saturating_sub(options.from));
     let step = |nth: u64| options.from + (u128::from(width) * u128::from(nth) / u128::from(steps)) as u64;
-    let mut values: Vec<u64> = (0..=steps).map(step).chain(options.also.iter().copied()).collect();
-    values.sort_unstable();
+    let mut values: Vec<u64> = (0..=steps).map(step).collect();
     values.dedup();
     values
 }
@@ -183,24 +157,19 @@ impl Scale<'_> {
             _ => (self.axis, value),
         };
         if self.axis.setting().is_some() || self.calm.is_none() {
-            let calm = Arc::new(field.fault_free_plan(self.options.seed));
+            let calm = Arc::new(field.fault_free_plan(0));
             let seen = field.run(&calm, true)?;
             self.calm = Some((calm, seen));
         }
         let (calm, seen) = self.calm.as_ref().expect("it was recorded just now");
-        let placements = axis.placements(calm, seen, self.options.around.as_deref(), size);
+        let placements = axis.placements(calm, seen, None, size);
         self.placements = self.placements.max(placements.len());
         self.runs += placements.len() as u64;
-        let threads = self.field.threads(threads(self.options.jobs));
+        let threads = self.field.threads(threads(None));
         let parts = in_parts(&placements, threads, |part| try_all(&field, calm, part, &[], self.stop))?;
-        // For each property, keep the first failing run in list order, whichever thread ran it.
-        let mut broken = Broken::new();
-        for part in parts {
-            part.broken.into_iter().for_each(|(property, failing_run)| {
-                broken.entry(property).or_insert(failing_run);
-            });
-        }
-        Ok(broken)
+        // For each property, keep the first failing run in list order, whichever thread ran it. `collect`
+        // keeps the last value of a key.
+        Ok(parts.into_iter().rev().flat_map(|part| part.broken).collect())
     }
 
     /// The largest value of the axis that the claims allow for a property.
@@ -212,33 +181,20 @@ impl Scale<'_> {
         // A claim applies if any of its alternative sets of assumptions holds, so use the largest limit.
         let limits = claim.alternatives.iter().map(|alternative| {
             let bound = alternative.iter().find(|bound| bound.assumption == assumption);
-            bound.map(|bound| match bound.limit {
-                Quantity::Span(Span(value)) | Quantity::Ppm(value) => value,
-                Quantity::Times(times) => times,
-            })
+            bound.map(|bound| amount(bound.limit))
         });
-        let limits: Vec<Option<u64>> = limits.collect();
-        if limits.iter().any(Option::is_none) {
-            return ClaimedTolerance::Any;
-        }
-        limits.into_iter().flatten().max().map_or(ClaimedTolerance::NotClaimed, ClaimedTolerance::UpTo)
+        let Some(limits) = limits.collect::<Option<Vec<u64>>>() else { return ClaimedTolerance::Any };
+        limits.into_iter().max().map_or(ClaimedTolerance::NotClaimed, ClaimedTolerance::UpTo)
     }
 }
 
-/// Lists every way to inject a fault of this size into a recorded run; `around` limits it to one client.
-pub(crate) fn placements_of(
-    axis: Axis,
-    calm: &Plan,
-    seen: &RunResult,
-    around: Option<&str>,
-    size: u64,
-) -> Vec<Vec<PlannedFault>> {
-    axis.placements(calm, seen, around, size)
-}
-
-/// One fault for each message that a server receives in this run, which kills that server permanently.
-pub(crate) fn deaths_of(seen: &RunResult) -> Vec<PlannedFault> {
-    axis::deaths(seen)
+/// The properties that the lock offers and this run violates.
+pub(crate) fn broken_in(field: &SearchTarget<'_>, plan: &Arc<Plan>, run: &RunResult) -> Broken {
+    let violated = run.judgement.properties.iter().filter_map(|report| {
+        let violation = report.verdict.violations().first()?.clone();
+        Some((report.property, FailingRun { plan: plan.clone(), violation, cast: run.cast.clone() }))
+    });
+    violated.filter(|(property, _)| field.variant.offers(property)).collect()
 }
 
 /// The results of runs with one set of faults each.
@@ -265,13 +221,8 @@ pub(crate) fn try_all(
         runs += 1;
         plan.faults = faults.clone();
         let shared = Arc::new(plan);
-        let mut findings = SearchFindings::default();
-        findings.count(&shared, field.run_on(&topology, &mut buffers, &shared), field);
-        if let Some(crash) = findings.first_crash {
-            return Err(crash.message);
-        }
-        for found in findings.breaks {
-            broken.entry(found.property).or_insert_with(|| FailingRun::of(found));
+        for (property, run) in broken_in(field, &shared, &field.run_on(&topology, &mut buffers, &shared)?) {
+            broken.entry(property).or_insert(run);
         }
         plan = Arc::unwrap_or_clone(shared);
     }

@@ -1,8 +1,8 @@
 //! Measures how often properties break over many seeds. The rates apply to stress tests, not to production.
 
-use super::Axis;
+use super::{Axis, broken_in};
 use crate::StopFlag;
-use crate::search::{SearchFindings, SearchTarget};
+use crate::search::SearchTarget;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -35,16 +35,10 @@ pub fn rates(
                 continue;
             }
             let plan = Arc::new(plan);
-            let mut findings = SearchFindings::default();
-            findings.count(&plan, tuned.run(&plan, false), &tuned);
-            if let Some(crash) = findings.first_crash {
-                return Err(crash.message);
-            }
             rate.runs += 1;
-            let mut names: Vec<&'static str> = findings.breaks.iter().map(|found| found.property).collect();
-            names.sort_unstable();
-            names.dedup();
-            names.into_iter().for_each(|name| *rate.broken.entry(name).or_default() += 1);
+            for property in broken_in(&tuned, &plan, &tuned.run(&plan, false)?).into_keys() {
+                *rate.broken.entry(property).or_default() += 1;
+            }
         }
         all.push(rate);
     }

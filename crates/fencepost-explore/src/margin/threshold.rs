@@ -2,7 +2,6 @@
 
 use super::{ClaimedTolerance, Scale};
 use crate::StopFlag;
-use crate::search::FoundViolation;
 use fencepost_model::{Cast, Plan, Violation};
 use std::sync::Arc;
 
@@ -46,22 +45,12 @@ pub struct FailingRun {
     pub cast: Arc<Cast>,
 }
 
-impl FailingRun {
-    pub(super) fn of(found: FoundViolation) -> FailingRun {
-        FailingRun { plan: found.plan, violation: found.violation, cast: found.cast }
-    }
-}
-
-/// Finds the thresholds of these properties, by bisecting wherever the verdict changes along the grid.
-pub(super) fn edges(
+/// Finds the thresholds of a property, by bisecting wherever the verdict changes along the grid.
+pub(super) fn edge(
     scale: &mut Scale<'_>,
     grid: &[u64],
-    properties: &[&'static str],
-) -> Result<Vec<PropertyThreshold>, String> {
-    properties.iter().map(|property| edge(scale, grid, property)).collect()
-}
-
-fn edge(scale: &mut Scale<'_>, grid: &[u64], property: &'static str) -> Result<PropertyThreshold, String> {
+    property: &'static str,
+) -> Result<PropertyThreshold, String> {
     let (resolution, stop) = (scale.options.resolution, scale.stop);
     let mut breaks = |value| Ok(scale.broken_at(value)?.contains_key(property));
     let shape = pattern(grid, resolution, stop, &mut breaks)?;
@@ -69,18 +58,9 @@ fn edge(scale: &mut Scale<'_>, grid: &[u64], property: &'static str) -> Result<P
         ThresholdPattern::Untried | ThresholdPattern::Safe => None,
         ThresholdPattern::Broken => grid.first().copied(),
         ThresholdPattern::Below { breaks, .. } | ThresholdPattern::Above { breaks, .. } => Some(*breaks),
-        ThresholdPattern::NotMonotone(_) => {
-            let mut first = None;
-            for value in grid {
-                first = first.or(breaks(*value)?.then_some(*value));
-            }
-            first
-        }
+        ThresholdPattern::NotMonotone(_) => grid.iter().copied().find(|value| breaks(*value) == Ok(true)),
     };
-    let failing_run = match shown {
-        Some(value) => scale.broken_at(value)?.get(property).cloned(),
-        None => None,
-    };
+    let failing_run = shown.and_then(|value| scale.known[&value].get(property).cloned());
     let shape = if scale.placements == 0 { ThresholdPattern::Untried } else { shape };
     let formula = scale.formula(property);
     Ok(PropertyThreshold { property, shape, failing_run, formula })

@@ -4,7 +4,7 @@
 //! drift heavily, work outlasts the lease, and owners ignore their deadlines. Each violation is attributed to
 //! the assumptions that were exceeded.
 
-use crate::margin::{Axis, deaths_of, placements_of};
+use crate::margin::{Axis, deaths};
 use crate::search::{
     SearchFindings, SearchOptions, SearchProgress, SearchTarget, SystematicOptions, SystematicStrategy,
     search,
@@ -53,12 +53,8 @@ impl AssumptionResult {
 }
 
 /// Computes which properties need which assumptions, from every plan with at most `deviations` faults.
-pub fn matrix(field: &SearchTarget<'_>, deviations: usize, stop: &StopFlag) -> Result<Matrix, String> {
-    matrix_with_progress(field, deviations, stop, &mut |_| {})
-}
-
-/// Like [`matrix`], but also reports each search's progress to `hear` periodically.
-pub fn matrix_with_progress(
+/// Reports the progress of each search to `hear`.
+pub fn matrix(
     field: &SearchTarget<'_>,
     deviations: usize,
     stop: &StopFlag,
@@ -113,10 +109,8 @@ fn far_beyond(
         (Axis::JumpBy, calm.length.0 * 10),
     ];
     for (axis, size) in sizes {
-        for faults in placements_of(axis, &calm, &seen, None, size) {
-            if stop.is_raised() {
-                return Ok(());
-            }
+        for faults in axis.placements(&calm, &seen, None, size).into_iter().take_while(|_| !stop.is_raised())
+        {
             try_out(field, &calm, faults, findings);
         }
     }
@@ -133,10 +127,7 @@ fn leaderless(
 ) -> Result<(), String> {
     let calm = Arc::new(field.fault_free_plan(0));
     let seen = field.run(&calm, true)?;
-    for killed in deaths_of(&seen) {
-        if stop.is_raised() {
-            return Ok(());
-        }
+    for killed in deaths(&seen).into_iter().take_while(|_| !stop.is_raised()) {
         let Some(Target::Named(dies)) = killed.what.target() else { continue };
         let mut faults = drifts_around(&calm, dies, &killed.place, FAR_OFF as i32);
         faults.push(killed);

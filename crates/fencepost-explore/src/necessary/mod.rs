@@ -7,7 +7,7 @@
 
 mod matrix;
 
-pub use matrix::{AssumptionResult, Matrix, matrix, matrix_with_progress};
+pub use matrix::{AssumptionResult, Matrix, matrix};
 
 use crate::search::SearchTarget;
 use crate::shrink::what_to_keep;

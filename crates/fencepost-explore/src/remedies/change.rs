@@ -1,7 +1,7 @@
 //! Lists the possible changes to a lock that fails, one thing at a time.
 
 use crate::Catalogue;
-use crate::advise::{AdviceResult, SuggestedChange, deployment, with_option};
+use crate::advise::{AdviceResult, SuggestedChange, deployment, is_set_to, span_of, with_option};
 use fencepost_model::{Commit, Gate, SettingKind, SettingValue, Settings, Span};
 use fencepost_scenario::{Advice, Variant};
 
@@ -115,9 +115,7 @@ fn settings(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advic
         values.iter().for_each(|(name, value)| settings.set(name, value.clone()));
         with_settings(advice, settings)
     };
-    let is_off = |name: &str| {
-        has(variant, name, |kind| matches!(kind, SettingKind::Flag)) && !variant.settings.flag(name)
-    };
+    let is_off = |name| is_set_to(variant, name, false);
     let mut all = Vec::new();
     if is_off("expiry") {
         let ttl = long_enough(advice, advised);
@@ -129,15 +127,16 @@ fn settings(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advic
     } else if !advice.obeys_deadline && (variant.descriptor.features)(&variant.settings).deadline {
         all.push((RemedyChange::Deadline, Advice { obeys_deadline: true, ..advice.clone() }));
     }
-    let durable = SettingValue::Word(DURABLE.to_owned());
-    let is_durable = |variant: &Variant| variant.settings.word("persistence") == DURABLE;
-    if has(variant, "persistence", |kind| matches!(kind, SettingKind::Word(_))) && !is_durable(variant) {
-        all.push((RemedyChange::Durable, set(&[("persistence", durable)])));
+    if has(variant, "persistence", |kind| matches!(kind, SettingKind::Word(_)))
+        && !is_set_to(variant, "persistence", DURABLE)
+    {
+        all.push((RemedyChange::Durable, set(&[("persistence", DURABLE.into())])));
     }
-    let is = |name, word| matches!(variant.settings.get(name), Some(SettingValue::Word(now)) if now == word);
     let of_database = [("replication", "async", "sync"), ("pooler", "transaction", "session")];
-    for (option, now, then) in of_database.into_iter().filter(|(option, now, _)| is(*option, *now)) {
-        let [now, then] = [now, then].map(|word| SettingValue::Word(word.to_owned()));
+    for (option, now, then) in
+        of_database.into_iter().filter(|(option, now, _)| is_set_to(variant, option, *now))
+    {
+        let [now, then] = [now, then].map(SettingValue::from);
         let changed = set(&[(option, then.clone())]);
         all.push((RemedyChange::Option(SuggestedChange { option: option.to_owned(), now, then }), changed));
     }
@@ -206,8 +205,7 @@ fn with_tokens(variant: &Variant) -> Option<Settings> {
 /// The lease for a replacement lock that does not renew: the current lease or twice the hold time, whichever
 /// is longer. `None` if the replacement does not accept that value.
 fn lease(other: &Variant, like: &Variant, hold: Span) -> Option<Span> {
-    let is_span = |kind: SettingKind| matches!(kind, SettingKind::Span { .. });
-    let own = if has(like, "ttl", is_span) { like.settings.span("ttl") } else { Span::ZERO };
+    let own = span_of(like, "ttl").unwrap_or_default();
     let least = own.max(hold.saturating_mul(2));
     let takes = |kind| matches!(kind, SettingKind::Span { min, max } if (min..=max).contains(&least));
     has(other, "ttl", takes).then_some(least)
@@ -228,7 +226,7 @@ fn other(catalogue: &Catalogue, name: &str, like: &Variant) -> Option<Variant> {
         preset: None,
     };
     if has(&variant, "persistence", |kind| matches!(kind, SettingKind::Word(_))) {
-        variant.settings.set("persistence", SettingValue::Word(DURABLE.to_owned()));
+        variant.settings.set("persistence", DURABLE.into());
     }
     let needs = [Some(like.gate), like.provider].into_iter().flatten().any(Gate::needs_tokens);
     match with_tokens(&variant).filter(|_| needs) {

@@ -3,9 +3,10 @@
 
 use super::REPORTED_PROPERTIES;
 use crate::advise::{AdviseOptions, BaselineFigures, PlaceSample, lock};
-use crate::search::{SearchFindings, SearchTarget};
-use crate::{Catalogue, Refused, ReplayError, StopFlag};
-use fencepost_model::{Access, Cast, ClientEvent, EventKind, Plan, ProcessRole, ResourceEvent, Site, Span};
+use crate::margin::broken_in;
+use crate::search::SearchTarget;
+use crate::{Catalogue, Refused, StopFlag};
+use fencepost_model::{Access, Cast, ClientEvent, EventKind, ProcessRole, ResourceEvent, Site, Span};
 use fencepost_scenario::{Advice, Scenario, Variant, parse};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -59,10 +60,9 @@ impl<'a> Contention<'a> {
         calm: &BaselineFigures,
         count: u32,
         options: AdviseOptions,
-    ) -> Result<Contention<'a>, ReplayError> {
+    ) -> Result<Contention<'a>, Refused> {
         let text = text(advice, calm, count);
-        let scenario = parse("crowd", "crowd.toml", &text, &catalogue.vocabulary())
-            .map_err(|diagnostics| Refused::Diagnostics(vec![diagnostics]))?;
+        let scenario = parse("crowd", "crowd.toml", &text, &catalogue.vocabulary())?;
         Ok(Contention { catalogue, scenario, variant: advice.variant.name.clone(), options })
     }
 
@@ -96,14 +96,8 @@ impl<'a> Contention<'a> {
         let field = self.field()?;
         let mut found = BadDays { plans: 0, broken: BTreeSet::new() };
         for seed in (0..BAD_DAYS).take_while(|_| !stop.is_raised()) {
-            let plan: Plan = field.plan(seed);
-            let plan = Arc::new(plan);
-            let mut findings = SearchFindings::default();
-            findings.count(&plan, field.run(&plan, false), &field);
-            if let Some(crash) = findings.first_crash {
-                return Err(crash.message);
-            }
-            let broken = findings.breaks.iter().map(|found| found.property);
+            let plan = Arc::new(field.plan(seed));
+            let broken = broken_in(&field, &plan, &field.run(&plan, false)?).into_keys();
             found.broken.extend(broken.filter(|property| REPORTED_PROPERTIES.contains(property)));
             found.plans += 1;
         }

@@ -156,7 +156,7 @@ struct Asked<'a> {
 impl Asked<'_> {
     /// The smallest amount of a hazard that did harm to the unchanged lock.
     fn harmful(&self, hazard: Hazard) -> Option<u64> {
-        match self.advised.rows.iter().find(|row| row.hazard == hazard)?.searched {
+        match self.advised.row(hazard)?.searched {
             MeasuredTolerance::UpTo { breaks, .. } => Some(breaks),
             _ => None,
         }

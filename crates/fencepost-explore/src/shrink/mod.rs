@@ -86,8 +86,8 @@ pub fn shrink(
         let help = "name a case, such as `pause-past-lease/plain@0`";
         return Err(Refused::bad(format!("`{what}` is a plan, not a run of a scenario"), help).into());
     };
-    let keep = |result: &RunResult| what_to_keep(result, property, what);
-    shrink_plan(catalogue, &scenario, plan, keep, runtime, stop)
+    let result = run_guarded(catalogue, &plan, runtime, false).map_err(ReplayError::Internal)?;
+    shrink_found(catalogue, &scenario, &plan, &what_to_keep(&result, property, what)?, runtime, stop)
 }
 
 /// Shrinks a plan that a search has derived from this scenario, and keeps the given violation.
@@ -102,20 +102,8 @@ pub fn shrink_found(
     runtime: Runtime,
     stop: &StopFlag,
 ) -> Result<Shrunk, ReplayError> {
-    shrink_plan(catalogue, scenario, plan.clone(), |_| Ok(signature.clone()), runtime, stop)
-}
-
-fn shrink_plan(
-    catalogue: &Catalogue,
-    scenario: &Scenario,
-    plan: Plan,
-    what_to_keep: impl FnOnce(&RunResult) -> Result<ViolationSignature, Refused>,
-    runtime: Runtime,
-    stop: &StopFlag,
-) -> Result<Shrunk, ReplayError> {
     let what = plan.case.to_string();
     let result = run_guarded(catalogue, &plan, runtime, true).map_err(ReplayError::Internal)?;
-    let signature = what_to_keep(&result)?;
     if signature.violation(&result).is_some_and(Violation::ends_the_run) {
         let help = "`fencepost replay` tells what its code does";
         return Err(
@@ -147,7 +135,7 @@ fn shrink_plan(
         text: story.text(&properties_of(&broken_in(&smallest))),
         case: plan.case.clone(),
         name: format!("{}-{}-{}", plan.case.scenario, plan.case.variant, plan.case.seed),
-        signature,
+        signature: signature.clone(),
     })
 }
 
@@ -167,7 +155,6 @@ pub(crate) fn what_to_keep(
     let known = property_name::PROPERTIES.iter().map(|(name, _)| *name);
     match property {
         Some(property) if !known.clone().any(|name| name == property) => {
-            let known: Vec<&str> = known.collect();
             Err(Refused::no_such("property", property, known, "`fencepost list properties` shows them"))
         }
         Some(property) if !names.is_empty() => Err(Refused::bad(
@@ -232,9 +219,9 @@ impl ViolationSignature {
 
     /// The same violation in another run; `None` if that run does not show it.
     pub(crate) fn violation<'a>(&self, result: &'a RunResult) -> Option<&'a Violation> {
-        let violations = result.judgement.of(self.property)?.violations().iter();
+        let violations = result.judgement.of(self.property)?.violations();
         violations
-            .into_iter()
+            .iter()
             .find(|violation| ViolationSignature::of(self.property, violation, &result.cast) == *self)
     }
 }

@@ -115,18 +115,9 @@ fn only_before(faults: &[PlannedFault], length: Span) -> Vec<PlannedFault> {
 /// Removes the faults that did not fire, or fired only after the violation.
 fn without_idle_faults(story: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     let matters = |fate: &FaultOutcome| matches!(fate, FaultOutcome::Fired { at, .. } if at.since(Instant::START) <= seen.at);
-    let kept: Vec<_> = story
-        .faults
-        .iter()
-        .zip(seen.fates)
-        .filter(|(_, fate)| matters(fate))
-        .map(|(fault, _)| fault.clone())
-        .collect();
-    if kept.len() == story.faults.len() {
-        Vec::new()
-    } else {
-        vec![ScenarioDraft { faults: kept, ..story.clone() }]
-    }
+    let kept = story.faults.iter().zip(seen.fates).filter(|(_, fate)| matters(fate));
+    let faults: Vec<_> = kept.map(|(fault, _)| fault.clone()).collect();
+    Vec::from_iter((faults.len() < story.faults.len()).then(|| ScenarioDraft { faults, ..story.clone() }))
 }
 
 fn fewer_faults(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
@@ -212,7 +203,7 @@ fn true_clocks(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
 /// Replaces distributions with constants, so that the run draws fewer random numbers. No constant exceeds the
 /// old maximum: a longer time could cause a different failure, such as work that outlives the lease.
 fn constants(story: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
-    const LAWS: [(&str, &str, &[&str]); 4] = [
+    const CANDIDATES: [(&str, &str, &[&str]); 4] = [
         ("network", "latency", &["1ms", "2ms", "5ms", "10ms"]),
         ("workload", "think", &["0s", "1ms", "10ms", "100ms", "1s"]),
         ("workload", "hold", &["10ms", "20ms", "50ms", "100ms", "200ms", "500ms", "1s", "2s"]),
@@ -221,7 +212,7 @@ fn constants(story: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     let mut simpler = Vec::new();
     let Plan { network, workload, disk, .. } = seen.plan;
     let distributions = [&network.latency, &workload.think, &workload.hold, &disk.sync];
-    for ((table, key, times), distribution) in LAWS.into_iter().zip(distributions) {
+    for ((table, key, times), distribution) in CANDIDATES.into_iter().zip(distributions) {
         let now = story.get(table, key);
         // Skip values that are already constant. Do not add a disk setting either, because few violations
         // depend on disks.

@@ -3,6 +3,7 @@
 use crate::Catalogue;
 use fencepost_model::{CaseId, Commit, Gate, Plan, PlannedFault, SettingValue, Settings, Span};
 use fencepost_scenario::{Scenario, parse, write_fault};
+use std::collections::BTreeMap;
 use std::fmt::Write;
 use toml::{Table, Value};
 
@@ -21,7 +22,7 @@ pub struct ScenarioDraft {
     pub(super) clients: Vec<String>,
     pub(super) owners: usize,
     /// The scenario's tables for network, disks, clocks, workload and budget.
-    pub(super) tables: Vec<(&'static str, Table)>,
+    pub(super) tables: BTreeMap<&'static str, Table>,
     pub(super) variant: String,
     pub(super) lock: String,
     /// The settings that differ from the lock's defaults.
@@ -53,8 +54,7 @@ impl ScenarioDraft {
         let table = |name: &'static str| Some((name, file.get(name)?.as_table()?.clone()));
         let variant = scenario.variant(&plan.case.variant).expect("the plan was drawn from this scenario");
         let defaults = Settings::defaults(variant.descriptor.settings);
-        let known = |name: &str, value: &SettingValue| defaults.iter().any(|(n, v)| (n, v) == (name, value));
-        let settings = plan.variant.settings.iter().filter(|(name, value)| !known(name, value));
+        let settings = plan.variant.settings.iter().filter(|(name, value)| defaults.get(name) != Some(value));
         ScenarioDraft {
             title: scenario.title.clone(),
             about: scenario.about.clone(),
@@ -76,18 +76,13 @@ impl ScenarioDraft {
     }
 
     pub(super) fn get(&self, table: &str, key: &str) -> Option<&Value> {
-        self.tables.iter().find(|(name, _)| *name == table)?.1.get(key)
+        self.tables.get(table)?.get(key)
     }
 
     /// Returns the draft with a key set to `value`, or removed if that is `None`.
     pub(super) fn with(&self, table: &'static str, key: &str, value: Option<Value>) -> ScenarioDraft {
         let mut story = self.clone();
-        if !story.tables.iter().any(|(name, _)| *name == table) {
-            story.tables.push((table, Table::new()));
-            story.tables.sort_by_key(|(name, _)| TABLES.iter().position(|known| known == name));
-        }
-        let found = story.tables.iter_mut().find(|(name, _)| *name == table);
-        let (_, entries) = found.expect("it is there, or was put there");
+        let entries = story.tables.entry(table).or_default();
         match value {
             Some(value) => drop(entries.insert(key.to_owned(), value)),
             None => drop(entries.remove(key)),
@@ -109,7 +104,8 @@ impl ScenarioDraft {
             let _ = writeln!(text, "progress-bound = \"{}\"", self.progress_bound);
         }
         text += &self.who();
-        for (name, table) in self.tables.iter().filter(|(_, table)| !table.is_empty()) {
+        for name in TABLES {
+            let Some(table) = self.tables.get(name).filter(|table| !table.is_empty()) else { continue };
             let _ = writeln!(text, "\n[{name}]");
             for (key, value) in table {
                 let _ = writeln!(text, "{key} = {value}");
@@ -120,8 +116,7 @@ impl ScenarioDraft {
             let _ = write!(text, "\n[[fault]]\n{}", write_fault(fault));
         }
         if !broken.is_empty() {
-            let names: Vec<String> = broken.iter().map(|name| format!("\"{name}\"")).collect();
-            let _ = writeln!(text, "\n[expect.broken]\n{} = [{}]", self.variant, names.join(", "));
+            let _ = writeln!(text, "\n[expect.broken]\n{} = {}", self.variant, Value::from(broken.to_vec()));
         }
         text
     }
@@ -132,8 +127,7 @@ impl ScenarioDraft {
         let who = if in_order {
             format!("count = {}", self.clients.len())
         } else {
-            let names: Vec<String> = self.clients.iter().map(|name| format!("\"{name}\"")).collect();
-            format!("names = [{}]", names.join(", "))
+            format!("names = {}", Value::from(self.clients.clone()))
         };
         let owners =
             if self.owners == 1 { String::new() } else { format!("owners-per-client = {}\n", self.owners) };
@@ -144,16 +138,12 @@ impl ScenarioDraft {
     fn what(&self) -> String {
         let mut text = format!("\n[variant.{}]\nlock = \"{}\"\n", self.variant, self.lock);
         if !self.settings.is_empty() {
-            let plain = |(name, value): &(String, SettingValue)| match value {
-                SettingValue::Flag(_) | SettingValue::Number(_) => format!("{name} = {value}"),
-                SettingValue::Span(_) | SettingValue::Word(_) => format!("{name} = \"{value}\""),
-            };
+            let plain = |(name, value): &(String, SettingValue)| format!("{name} = {}", value.to_toml());
             let settings: Vec<String> = self.settings.iter().map(plain).collect();
             let _ = writeln!(text, "settings = {{ {} }}", settings.join(", "));
         }
         if !self.defects.is_empty() {
-            let defects: Vec<String> = self.defects.iter().map(|defect| format!("\"{defect}\"")).collect();
-            let _ = writeln!(text, "defects = [{}]", defects.join(", "));
+            let _ = writeln!(text, "defects = {}", Value::from(self.defects.clone()));
         }
         if self.gate != Gate::None {
             let _ = writeln!(text, "gate = \"{}\"", self.gate.word());

@@ -7,7 +7,7 @@ use super::write::{Store, cannot_write, json};
 use crate::{Refused, Replayed};
 use fencepost_check::Rules;
 use fencepost_check::export;
-use fencepost_model::{Descriptor, Verdict};
+use fencepost_model::Descriptor;
 use std::fs;
 use std::path::Path;
 use std::sync::Arc;
@@ -42,10 +42,8 @@ impl Store {
         let scenario = scenario.as_ref().expect("a sweep draws plans from scenarios");
         let mut shows = Vec::new();
         for report in &result.judgement.properties {
-            if let Verdict::Violated(violations) = &report.verdict {
-                let stored = |one| StoredViolation::of(report.property, one, &result.cast, &*self.pen);
-                shows.extend(violations.iter().map(stored));
-            }
+            let stored = |one| StoredViolation::of(report.property, one, &result.cast, &*self.pen);
+            shows.extend(report.verdict.violations().iter().map(stored));
         }
         let head = CaseHead {
             format: STORE_FORMAT,

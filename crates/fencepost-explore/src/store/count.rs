@@ -3,16 +3,15 @@
 
 use super::files::{Finished, Head, RowHead, ScenarioHead, StoredFault, StoredRun, StoredViolation};
 use crate::expectation::{Counts, Wanted};
-use crate::{Crash, Exit, Opinion, RowStatus, Seeds, SightOpinion, StandingKind, Summary};
+use crate::tally::keep_first;
+use crate::{Crash, Opinion, RowStatus, Seeds, SightOpinion, StandingKind, Summary};
 use fencepost_model::Span;
 use fencepost_scenario::{ExpectationChange, NewExpectation};
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The results of one scenario and variant. Counts have the same meaning as in
 /// [`RunCounts`](crate::RunCounts).
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct StoredRow {
     pub head: RowHead,
     pub of: ScenarioHead,
@@ -27,7 +26,6 @@ pub struct StoredRow {
     pub messages: u64,
     pub events: u64,
     pub syncs: u64,
-    #[serde(with = "super::hex")]
     pub digest: u64,
     pub crashes: u64,
     pub first_crash: Option<Crash>,
@@ -38,8 +36,7 @@ pub struct StoredRow {
     pub partial: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct StoredProperty {
     pub property: String,
     pub opinion: Opinion,
@@ -55,8 +52,7 @@ pub struct StoredProperty {
 }
 
 /// Violations of one property in which the same assumptions of the lock were exceeded, if any.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
+#[derive(Clone, Debug, PartialEq)]
 pub struct StoredStanding {
     pub standing: StandingKind,
     pub runs: u64,
@@ -64,8 +60,7 @@ pub struct StoredStanding {
 }
 
 /// One violation, with the seed of its run.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
+#[derive(Clone, Debug, PartialEq)]
 pub struct StoredExample {
     pub seed: u64,
     pub violation: StoredViolation,
@@ -126,21 +121,7 @@ fn empty(row: &RowHead, head: &Head) -> StoredRow {
             seeds: row.seeds.count(),
             ..ScenarioHead::default()
         }),
-        status: RowStatus::Ok,
-        sights: Vec::new(),
-        seen: Vec::new(),
-        faults: Vec::new(),
-        runs: 0,
-        virtual_time: Span::ZERO,
-        messages: 0,
-        events: 0,
-        syncs: 0,
-        digest: 0,
-        crashes: 0,
-        first_crash: None,
-        lost: None,
-        missing: 0,
-        partial: false,
+        ..StoredRow::default()
     }
 }
 
@@ -149,9 +130,7 @@ impl StoredRow {
         if let Some(message) = &run.crash {
             self.crashes += 1;
             let crash = Crash { seed: run.seed, message: message.clone() };
-            if self.first_crash.as_ref().is_none_or(|first| crash.seed < first.seed) {
-                self.first_crash = Some(crash);
-            }
+            keep_first(&mut self.first_crash, Some(crash), |crash| crash.seed);
             return;
         }
         if run.lost.is_some() {
@@ -196,17 +175,13 @@ impl StoredRow {
         let seen = |word: &str| self.seen.iter().any(|(known, _)| known == word);
         let lacking = |word: &str| {
             let kind = word.strip_prefix("fired:").unwrap_or_default();
-            self.faults
-                .iter()
-                .any(|fault| fault.word == kind && fault.not_offered > 0 && fault.not_fired == 0)
+            self.faults.iter().any(|it| it.word == kind && it.not_offered > 0 && it.not_fired == 0)
         };
         let sight = |word: &String| (word.clone(), SightOpinion::of(seen(word), lacking(word), complete));
         self.sights = expect.sometimes.iter().map(sight).collect();
-        let worst = self.properties.iter().map(|property| property.opinion.status());
-        let worst = worst.chain(self.sights.iter().map(|(_, opinion)| opinion.status())).max();
-        let crashed = if self.crashes > 0 { RowStatus::Crashed } else { RowStatus::Ok };
-        let cut_short = if ran_all || self.crashes > 0 { RowStatus::Ok } else { RowStatus::Deferred };
-        self.status = worst.unwrap_or_default().max(crashed).max(cut_short);
+        let parts = self.properties.iter().map(|property| property.opinion.status());
+        let parts = parts.chain(self.sights.iter().map(|(_, opinion)| opinion.status()));
+        self.status = RowStatus::of(parts, self.crashes, ran_all);
     }
 
     /// Applies changes to this variant's expectations, and recomputes its status.
@@ -245,17 +220,7 @@ impl StoredRow {
 
 impl StoredProperty {
     pub(crate) fn empty(name: &str) -> StoredProperty {
-        StoredProperty {
-            property: name.to_owned(),
-            opinion: Opinion::Held,
-            broken: 0,
-            first: None,
-            standings: Vec::new(),
-            unclear: 0,
-            first_unclear: None,
-            first_panic: None,
-            not_offered: 0,
-        }
+        StoredProperty { property: name.to_owned(), ..StoredProperty::default() }
     }
 
     fn add(&mut self, run: &StoredRun) {
@@ -266,18 +231,20 @@ impl StoredProperty {
             self.unclear += 1;
             let stored = (run.seed, unclear.why.clone());
             if unclear.panicked {
-                keep_first(&mut self.first_panic, stored.clone());
+                keep_first(&mut self.first_panic, Some(stored.clone()), |(seed, _)| *seed);
             }
-            keep_first(&mut self.first_unclear, stored);
+            keep_first(&mut self.first_unclear, Some(stored), |(seed, _)| *seed);
         }
-        let mut is_broken = false;
+        // Count a run once for each set of exceeded assumptions, even if both the resource and the provider saw it.
+        let mut kinds = Vec::new();
         for violation in &run.broken {
-            if violation.property == self.property {
-                is_broken = true;
+            let kind = || StandingKind::of(&violation.standing);
+            if violation.property == self.property && !kinds.contains(&kind()) {
+                kinds.push(kind());
                 self.add_violation(run.seed, violation);
             }
         }
-        if is_broken {
+        if !kinds.is_empty() {
             self.broken += 1;
             self.first = Some(self.first.map_or(run.seed, |first| first.min(run.seed)));
         }
@@ -301,25 +268,14 @@ impl StoredProperty {
     }
 
     fn counts(&self, runs: u64) -> Counts {
-        Counts {
-            runs,
-            broken: self.broken,
-            unclear: self.unclear,
-            not_offered: self.not_offered,
-            inside: self.standings.iter().any(|standing| standing.standing == StandingKind::Inside),
-            panicked: self.first_panic.is_some(),
-        }
+        let StoredProperty { broken, unclear, not_offered, .. } = *self;
+        let inside = self.standings.iter().any(|standing| standing.standing == StandingKind::Inside);
+        Counts { runs, broken, unclear, not_offered, inside, panicked: self.first_panic.is_some() }
     }
 
     /// The violation to show first: inside the claims if possible, then by smallest seed.
     pub fn gravest(&self) -> Option<&StoredStanding> {
         self.standings.iter().min_by_key(|one| (one.standing != StandingKind::Inside, one.example.seed))
-    }
-}
-
-fn keep_first(kept: &mut Option<(u64, String)>, other: (u64, String)) {
-    if kept.as_ref().is_none_or(|(seed, _)| other.0 < *seed) {
-        *kept = Some(other);
     }
 }
 
@@ -334,7 +290,7 @@ impl StoredFault {
 impl Summary {
     /// Sums up stored rows. The counts of repeated runs and the `stopped` flag are left unset.
     pub fn of_stored(rows: &[StoredRow]) -> Summary {
-        let mut summary = Summary { exit: Exit::AsExpected, ..Summary::default() };
+        let mut summary = Summary::default();
         for row in rows {
             summary.count(row.status, row.runs, row.virtual_time);
         }

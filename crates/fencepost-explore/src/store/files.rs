@@ -31,7 +31,6 @@ pub struct Head {
     pub format: u32,
     pub version: String,
     /// The runtime under the simulator: `madsim` or `bare`.
-    #[serde(alias = "runtime")]
     pub runtime: String,
     /// The start time as in RFC 3339. It is the only wall-clock time in the folder.
     pub started: String,
@@ -81,7 +80,7 @@ impl ScenarioHead {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct RowHead {
     pub scenario: String,

@@ -1,7 +1,7 @@
 //! Finds stored runs in the folder `reports`, where the link `latest` points to the newest one.
 
 use super::files::STORE_FORMAT;
-use super::read::{RUN_FILE, StoredSweep, cannot_read};
+use super::read::{RUN_FILE, StoredSweep, entries};
 use super::write::cannot_write;
 use crate::{REGRESSIONS, Refused, SUITES};
 use std::fs;
@@ -90,22 +90,12 @@ fn link(_: &Path, _: &str, _: &Path) -> std::io::Result<()> {
 
 /// Every stored run in this folder, the oldest first. Everything else in it is skipped.
 pub fn list_stored_runs(reports: &Path) -> Result<Vec<ReportFolder>, Refused> {
-    let entries = match fs::read_dir(reports) {
-        Ok(entries) => entries,
-        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
-        Err(error) => return Err(cannot_read(reports, &error)),
+    let open = |dir: PathBuf| {
+        let name = dir.file_name().unwrap_or_default().to_string_lossy().into_owned();
+        ReportFolder { name, stored: StoredSweep::open(&dir), dir }
     };
-    let mut found = Vec::new();
-    for entry in entries {
-        let entry = entry.map_err(|error| cannot_read(reports, &error))?;
-        let (dir, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
-        let is_folder = entry.file_type().is_ok_and(|kind| kind.is_dir());
-        if is_folder && dir.join(RUN_FILE).is_file() {
-            found.push(ReportFolder { name, stored: StoredSweep::open(&dir), dir });
-        }
-    }
-    found.sort_by(|left, right| left.name.cmp(&right.name));
-    Ok(found)
+    let is_run = |dir: &PathBuf| !dir.is_symlink() && dir.join(RUN_FILE).is_file();
+    Ok(entries(reports)?.into_iter().filter(is_run).map(open).collect())
 }
 
 /// Opens a stored run by its folder or name; `None` for the latest.
@@ -114,11 +104,8 @@ pub fn find(what: Option<&str>) -> Result<StoredSweep, Refused> {
     if let Some(what) = what {
         let path = Path::new(what);
         let inside = reports.join(what);
-        return StoredSweep::open(if !path.join(RUN_FILE).is_file() && inside.is_dir() {
-            &inside
-        } else {
-            path
-        });
+        let is_name = !path.join(RUN_FILE).is_file() && inside.is_dir();
+        return StoredSweep::open(if is_name { &inside } else { path });
     }
     let latest = reports.join(LATEST);
     if latest.join(RUN_FILE).is_file() {
@@ -126,15 +113,8 @@ pub fn find(what: Option<&str>) -> Result<StoredSweep, Refused> {
         return StoredSweep::open(&name.map_or(latest, |name| reports.join(name)));
     }
     let newest = list_stored_runs(reports)?.into_iter().rfind(|one| is_folder_name(&one.name));
-    newest.map_or_else(
-        || {
-            Err(Refused::bad(
-                format!("nothing is stored in `{REPORTS}` (stored runs have format {STORE_FORMAT})"),
-                "`fencepost run … --store` stores one",
-            ))
-        },
-        |newest| newest.stored,
-    )
+    let message = format!("nothing is stored in `{REPORTS}` (stored runs have format {STORE_FORMAT})");
+    newest.ok_or_else(|| Refused::bad(message, "`fencepost run … --store` stores one"))?.stored
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@
 use super::count::{RowCounter, StoredRow};
 use super::files::{CaseHead, Finished, Head, StoredRun, case_folder};
 use super::parts::{command, complete};
-use super::read::{CASES, RUN_FILE, RUNS_FILE, StoredRuns, StoredSweep, cannot_read, lane_digest};
+use super::read::{CASES, RUN_FILE, RUNS_FILE, StoredRuns, StoredSweep, entries, lane_digest};
 use super::write::{WRITING, begin, cannot_write, json, place};
 use crate::sweep_work::is_sample;
 use crate::{NotRepeated, Refused, Summary};
@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io::{BufWriter, Write};
 use std::iter::Peekable;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 /// Merges parts into a folder, which must be empty or not exist.
 ///
@@ -119,10 +119,9 @@ fn copy_cases(
 
 fn copy(from: &Path, to: &Path) -> Result<(), Refused> {
     fs::create_dir_all(to).map_err(|error| cannot_write(to, &error))?;
-    for entry in fs::read_dir(from).map_err(|error| cannot_read(from, &error))? {
-        let entry = entry.map_err(|error| cannot_read(from, &error))?;
-        let target: PathBuf = to.join(entry.file_name());
-        fs::copy(entry.path(), &target).map_err(|error| cannot_write(&target, &error))?;
+    for file in entries(from)? {
+        let target = to.join(file.file_name().unwrap_or_default());
+        fs::copy(&file, &target).map_err(|error| cannot_write(&target, &error))?;
     }
     Ok(())
 }

@@ -30,8 +30,7 @@ pub use folder::{LATEST, REPORTS, ReportFolder, find, folder_name, list_stored_r
 pub use merge::merge;
 pub use parts::open_parts;
 pub use prune::{KEEP, KeepReason, Pruning, pruning};
-pub(crate) use read::case_head;
-pub(crate) use read::lane_digest;
 pub use read::{CountedSweep, RUN_FILE, RUNS_FILE, StoredRuns, StoredSweep};
+pub(crate) use read::{cannot_read, case_head, lane_digest};
 pub use text_renderer::TextRenderer;
 pub use write::{MeasurementScope, Store};

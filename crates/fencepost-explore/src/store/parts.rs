@@ -1,10 +1,9 @@
 //! Collects the parts of a sweep, and checks that they belong together and that none is missing.
 
 use super::files::{Head, quoted};
-use super::read::{RUN_FILE, StoredSweep, cannot_read};
+use super::read::{RUN_FILE, StoredSweep, entries};
 use crate::{Partition, Refused};
 use std::collections::BTreeMap;
-use std::fs;
 use std::path::{Path, PathBuf};
 
 /// At most this many missing parts are listed with their commands.
@@ -29,12 +28,11 @@ pub fn open_parts(folders: &[PathBuf]) -> Result<Vec<StoredSweep>, Refused> {
 }
 
 fn parts_inside(folder: &Path) -> Result<Vec<StoredSweep>, Refused> {
-    let entries = fs::read_dir(folder).and_then(Iterator::collect::<Result<Vec<_>, _>>);
-    let entries = entries.map_err(|error| cannot_read(folder, &error))?;
-    let mut dirs: Vec<PathBuf> = entries.into_iter().map(|entry| entry.path()).collect();
-    dirs.retain(|dir| dir.join(RUN_FILE).is_file());
-    dirs.sort();
-    dirs.iter().map(|dir| StoredSweep::open(dir)).collect()
+    entries(folder)?
+        .iter()
+        .filter(|dir| dir.join(RUN_FILE).is_file())
+        .map(|dir| StoredSweep::open(dir))
+        .collect()
 }
 
 /// Sorts the parts by number. Fails unless all parts of one sweep are there, each of them once.

@@ -19,6 +19,7 @@ pub const RUNS_FILE: &str = "runs.jsonl";
 pub(crate) const CASES: &str = "cases";
 /// The file that describes a case.
 pub(crate) const CASE_FILE: &str = "case.json";
+const EDITED: &str = "somebody has written into it: run it again";
 
 #[derive(Clone, Debug)]
 pub struct StoredSweep {
@@ -47,7 +48,7 @@ impl StoredSweep {
                 format!("`{}` is no stored run: it has no `{RUN_FILE}`", dir.display()),
                 "`fencepost list runs` shows what is stored",
             ),
-            _ => Refused::bad(format!("`{}` cannot be read: {error}", path.display()), "look at the file"),
+            _ => Refused::unreadable(&path, error, "look at the file"),
         })?;
         Ok(StoredSweep { dir: dir.to_owned(), head: versioned(&path, &text)? })
     }
@@ -55,24 +56,16 @@ impl StoredSweep {
     /// Every run, in the order in which they are stored.
     pub fn runs(&self) -> Result<StoredRuns, Refused> {
         let path = self.dir.join(RUNS_FILE);
-        match File::open(&path) {
-            Ok(file) => {
-                let mut runs = StoredRuns {
-                    lines: Some(BufReader::new(file)),
-                    path,
-                    number: 0,
-                    torn: false,
-                    line: Vec::new(),
-                };
-                runs.head()?;
-                Ok(runs)
-            }
+        let lines = match File::open(&path) {
             // The writer was killed before it created the file.
-            Err(error) if error.kind() == ErrorKind::NotFound => {
-                Ok(StoredRuns { lines: None, path, number: 0, torn: false, line: Vec::new() })
-            }
-            Err(error) => Err(cannot_read(&path, &error)),
+            Err(error) if error.kind() == ErrorKind::NotFound => None,
+            file => Some(BufReader::new(file.map_err(|error| cannot_read(&path, &error))?)),
+        };
+        let mut runs = StoredRuns { lines, path, number: 0, torn: false, line: Vec::new() };
+        if runs.line()? {
+            versioned::<Versioned>(&runs.path, &String::from_utf8_lossy(&runs.line))?;
         }
+        Ok(runs)
     }
 
     /// Reads all runs, compares each variant's results with its expectations, and lists the missing runs.
@@ -89,20 +82,11 @@ impl StoredSweep {
         while let Some(run) = runs.next() {
             let run = run?;
             let Some(place) = counted.add(&run) else {
-                return Err(Refused::bad(
-                    format!(
-                        "`{}` line {} is of a row that `{RUN_FILE}` has not",
-                        runs.path.display(),
-                        runs.number
-                    ),
-                    "the folder holds parts of different runs: run it again",
-                ));
+                let help = "the folder holds parts of different runs: run it again";
+                return Err(runs.bad_line(&format!("is of a row that `{RUN_FILE}` has not"), help));
             };
             if !there[place].add(&run) {
-                return Err(Refused::bad(
-                    format!("`{}` line {} is not in order", runs.path.display(), runs.number),
-                    "somebody has written into it: run it again",
-                ));
+                return Err(runs.bad_line("is not in order", EDITED));
             }
             see(place, &run);
             count += 1;
@@ -140,23 +124,20 @@ impl StoredSweep {
 
     /// The stored cases, sorted by the names of their folders. Incomplete ones are left out.
     pub fn cases(&self) -> Result<Vec<(PathBuf, CaseHead)>, Refused> {
-        let folder = self.dir.join(CASES);
-        let entries = match fs::read_dir(&folder) {
-            Ok(entries) => entries,
-            Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
-            Err(error) => return Err(cannot_read(&folder, &error)),
-        };
-        let mut cases = Vec::new();
-        for entry in entries {
-            let path = entry.map_err(|error| cannot_read(&folder, &error))?.path();
-            if path.join(CASE_FILE).is_file() {
-                let head = case_head(&path)?;
-                cases.push((path, head));
-            }
-        }
-        cases.sort_by(|left, right| left.0.cmp(&right.0));
-        Ok(cases)
+        let folders = entries(&self.dir.join(CASES))?.into_iter().filter(|folder| super::is_case(folder));
+        folders.map(|folder| case_head(&folder).map(|head| (folder, head))).collect()
     }
+}
+
+/// The paths in a folder, sorted by name; empty if the folder does not exist.
+pub(super) fn entries(folder: &Path) -> Result<Vec<PathBuf>, Refused> {
+    let paths = fs::read_dir(folder).and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());
+    let mut paths: Vec<PathBuf> = match paths {
+        Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
+        paths => paths.map_err(|error| cannot_read(folder, &error))?,
+    };
+    paths.sort();
+    Ok(paths)
 }
 
 pub(crate) fn case_head(folder: &Path) -> Result<CaseHead, Refused> {
@@ -197,12 +178,9 @@ pub struct StoredRuns {
 }
 
 impl StoredRuns {
-    /// Reads the first line, which has the format number.
-    fn head(&mut self) -> Result<(), Refused> {
-        match self.line()? {
-            true => versioned::<Versioned>(&self.path, &String::from_utf8_lossy(&self.line)).map(drop),
-            false => Ok(()),
-        }
+    /// An error about the line that was read last.
+    fn bad_line(&self, problem: &str, help: &str) -> Refused {
+        Refused::bad(format!("`{}` line {} {problem}", self.path.display(), self.number), help)
     }
 
     /// Reads one complete line. Returns `false` if there is none left.
@@ -225,14 +203,9 @@ impl Iterator for StoredRuns {
     type Item = Result<StoredRun, Refused>;
 
     fn next(&mut self) -> Option<Self::Item> {
-        match self.line() {
-            Ok(false) => None,
-            Err(refused) => Some(Err(refused)),
-            Ok(true) => Some(serde_json::from_slice(&self.line).map_err(|error| {
-                let message = format!("`{}` line {} is no run: {error}", self.path.display(), self.number);
-                Refused::bad(message, "somebody has written into it: run it again")
-            })),
-        }
+        let run =
+            self.line().map(|has_line| has_line.then(|| serde_json::from_slice(&self.line))).transpose()?;
+        Some(run.and_then(|run| run.map_err(|error| self.bad_line(&format!("is no run: {error}"), EDITED))))
     }
 }
 
@@ -247,22 +220,17 @@ fn versioned<T: DeserializeOwned>(path: &Path, text: &str) -> Result<T, Refused>
         let message = format!("`{}` is not as it was written: {error}", path.display());
         Refused::bad(message, "run it again, or take another run: `fencepost list runs`")
     };
-    let found: Versioned = serde_json::from_str(text).map_err(no_form)?;
-    if found.format != STORE_FORMAT {
-        return Err(Refused::bad(
-            format!(
-                "`{}` has format {}, and this build reads format {STORE_FORMAT}",
-                path.display(),
-                found.format
-            ),
-            "take the version of fencepost that wrote it, or run it again",
-        ));
+    let Versioned { format } = serde_json::from_str(text).map_err(no_form)?;
+    if format != STORE_FORMAT {
+        let message =
+            format!("`{}` has format {format}, and this build reads format {STORE_FORMAT}", path.display());
+        return Err(Refused::bad(message, "take the version of fencepost that wrote it, or run it again"));
     }
     serde_json::from_str(text).map_err(no_form)
 }
 
 pub(crate) fn cannot_read(path: &Path, error: &std::io::Error) -> Refused {
-    Refused::bad(format!("`{}` cannot be read: {error}", path.display()), "look at its permissions")
+    Refused::unreadable(path, error, "look at its permissions")
 }
 
 /// Hashes scenario and variant. Together with the seed, this decides which part a run belongs to and whether

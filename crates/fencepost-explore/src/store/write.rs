@@ -129,18 +129,13 @@ impl Store {
         }
         state.waiting.insert(number, lines);
         let mut ready = Vec::new();
-        while let Some(lines) = {
-            let next = state.next;
-            state.waiting.remove(&next)
-        } {
-            let next = state.next;
-            ready.extend(state.before.remove(&next).unwrap_or_default());
+        let State { next, waiting, before, .. } = &mut *state;
+        while let Some(lines) = waiting.remove(next) {
+            ready.extend(before.remove(next).unwrap_or_default());
             ready.extend(lines);
-            state.next += 1;
+            *next += 1;
         }
-        if !ready.is_empty() {
-            self.append(&mut state, &ready);
-        }
+        self.append(&mut state, &ready);
         if state.failed.is_some() {
             stop.raise();
         }
@@ -165,19 +160,11 @@ impl Store {
     /// Writes all buffered lines. Call this after the last chunk of runs has been submitted.
     pub(crate) fn close_runs(&self) {
         let mut state = self.state();
-        let waiting = std::mem::take(&mut state.waiting);
-        let mut before = std::mem::take(&mut state.before);
-        let mut rest = Vec::new();
-        for (number, lines) in waiting {
-            let later = before.split_off(&(number + 1));
-            rest.extend(before.into_values().flatten());
-            rest.extend(lines);
-            before = later;
+        let mut rest = std::mem::take(&mut state.before);
+        for (number, lines) in std::mem::take(&mut state.waiting) {
+            rest.entry(number).or_default().extend(lines);
         }
-        rest.extend(before.into_values().flatten());
-        if !rest.is_empty() {
-            self.append(&mut state, &rest);
-        }
+        self.append(&mut state, &rest.into_values().flatten().collect::<Vec<u8>>());
     }
 
     /// Records how the sweep ended. Fails if anything could not be written.
@@ -269,5 +256,5 @@ pub(crate) fn cannot_write(path: &Path, error: &std::io::Error) -> Refused {
         }
         _ => "name another folder with `--out`, or keep nothing with `--no-store`",
     };
-    Refused::bad(format!("`{}` cannot be written: {error}", path.display()), help)
+    Refused::unwritable(path, error, help)
 }

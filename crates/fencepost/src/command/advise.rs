@@ -4,7 +4,7 @@ use super::new::schema_line;
 use super::{Outcome, index, outcome};
 use crate::args::{RuntimeArg, runtime};
 use crate::output::{Output, print_stderr};
-use crate::output_file::OutputFile;
+use crate::output_file::{check_writable, is_stdout, save, save_and_say};
 use crate::progress_line::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
@@ -12,7 +12,7 @@ use crate::text_source::text_source;
 use clap::{Args, ValueEnum};
 use fencepost_explore::advise::{
     AdviceResult, AdviseOptions, HazardResult, HeadroomLoss, MeasuredTolerance, PlaceSample, ToleranceMap,
-    advise_with_progress, headroom_losses, sweep,
+    advise as study, headroom_losses, sweep,
 };
 use fencepost_explore::{
     Catalogue, Exit, Refused, ReplayError, StopFlag, ViolationSignature, replay, shrink_found,
@@ -99,9 +99,7 @@ impl<'a> Asked<'a> {
         args: &'a AdviseArgs,
         supervision: &Supervision,
     ) -> Result<Asked<'a>, ReplayError> {
-        if let Some(path) = args.html.as_deref().filter(|path| *path != Path::new("-")) {
-            drop(OutputFile::create(path)?);
-        }
+        check_writable(&[args.html.as_deref()])?;
         let advice = read(catalogue, &args.file)?;
         let old = args.against.as_deref().map(|old| read(catalogue, old)).transpose()?;
         let how =
@@ -112,28 +110,18 @@ impl<'a> Asked<'a> {
     fn tell(&self) -> Result<Exit, ReplayError> {
         let (advice, mut output) = (&self.advice, Output::stdout());
         let live = ProgressLine::new();
-        let study = |advice| {
-            let mut hear = |hazard| live.show(&format!("trying: {hazard}"));
-            advise_with_progress(self.catalogue, advice, self.how, &self.stop, &mut hear)
-        };
-        let advised = study(advice)?;
-        let before = match &self.old {
-            Some(old) => Some((old, study(old)?)),
-            None => None,
-        };
+        let show = &mut |hazard| live.show(&format!("trying: {hazard}"));
+        let mut study = |advice| study(self.catalogue, advice, self.how, &self.stop, show);
+        let (advised, before) = (study(advice)?, self.old.as_ref().map(study).transpose()?);
         live.end();
-        let before = before.as_ref().map(|(old, advised)| (*old, advised));
+        let before = self.old.as_ref().zip(before.as_ref());
         let found = headroom_losses(advice, &advised, before);
         let is_asked = self.args.gate || before.is_some();
         let map = self.map(&advised)?;
         let path = self.story(&advised)?;
-        if self.args.html.as_deref() == Some(Path::new("-")) {
-            output.print_data(&self.page(
-                &advised,
-                path.as_deref(),
-                map.as_ref(),
-                is_asked.then_some(&found),
-            )?);
+        let page = || self.page(&advised, path.as_deref(), map.as_ref(), is_asked.then_some(&found));
+        if self.args.html.as_deref().is_some_and(is_stdout) {
+            output.print_data(&page()?);
             return Ok(self.exit(&found));
         }
         let old = self.old.as_ref();
@@ -164,9 +152,7 @@ impl<'a> Asked<'a> {
             outcome::summarise(&report::markdown((advice, &advised), before, &found));
         }
         if let Some(html) = &self.args.html {
-            let page = self.page(&advised, path.as_deref(), map.as_ref(), is_asked.then_some(&found))?;
-            OutputFile::create(html)?.save(&page)?;
-            print_stderr(&format!("Page   {}\n", html.display()));
+            save_and_say("Page   ", html, &page()?)?;
         }
         Ok(self.exit(&found))
     }
@@ -187,11 +173,12 @@ impl<'a> Asked<'a> {
         }
         if self.args.sweep.len() > 2 {
             let message = "a map has two sides: one option or two".to_owned();
-            return Err(Refused::Bad { message, help: "write `--sweep ttl,renew`".to_owned() }.into());
+            return Err(Refused::bad(message, "write `--sweep ttl,renew`").into());
         }
+        let is_number = |row: &&HazardResult| matches!(row.measured, MeasuredTolerance::UpTo { .. });
         let hazard = match &self.args.hazard {
             Some(word) => hazard_of(word)?,
-            None => advised.worst().filter(|row| is_number(row)).map_or(Hazard::Pause, |row| row.hazard),
+            None => advised.worst().filter(is_number).map_or(Hazard::Pause, |row| row.hazard),
         };
         let options: Vec<&str> = self.args.sweep.iter().map(|option| option.trim()).collect();
         sweep(self.catalogue, &self.advice, (hazard, &options), self.how, &self.stop).map(Some)
@@ -206,14 +193,16 @@ impl<'a> Asked<'a> {
         let smaller =
             shrink_found(catalogue, scenario, &failing_run.plan, &signature, self.how.runtime, &self.stop)?;
         let folder = self.args.folder.join("advice");
-        fs::create_dir_all(&folder).map_err(|error| Refused::Bad {
-            message: format!("the folder `{}` cannot be made: {error}", folder.display()),
-            help: "name another one with `--folder`".to_owned(),
+        fs::create_dir_all(&folder).map_err(|error| {
+            Refused::bad(
+                format!("the folder `{}` cannot be made: {error}", folder.display()),
+                "name another one with `--folder`",
+            )
         })?;
         let name = self.args.file.file_stem().map_or_else(|| "lock".into(), |stem| stem.to_string_lossy());
         let path = folder.join(format!("{name}-{}.toml", row.hazard));
         let text = format!("{}\n{}", schema_line(&path), shrunk::scenario_file(&smaller));
-        OutputFile::create(&path)?.save(&text)?;
+        save(&path, &text)?;
         Ok(Some(path))
     }
 
@@ -224,16 +213,11 @@ impl<'a> Asked<'a> {
         map: Option<&ToleranceMap>,
         undercuts: Option<&Vec<HeadroomLoss>>,
     ) -> Result<String, ReplayError> {
-        let result = match story {
-            Some(path) => {
-                let called = path.display().to_string();
-                let run = replay(self.catalogue, &index(self.catalogue)?, &called, self.how.runtime)?;
-                Some((run, called))
-            }
-            None => None,
-        };
+        let called = story.map(|path| path.display().to_string());
+        let replay = |called| replay(self.catalogue, &index(self.catalogue)?, called, self.how.runtime);
+        let run = called.as_deref().map(replay).transpose()?;
         let beside = PageExtras {
-            story: result.as_ref().map(|(run, called)| (run, called.clone())),
+            story: run.as_ref().zip(called),
             map,
             undercuts: undercuts.map(Vec::as_slice),
             command: format!("fencepost advise {}", self.args.file.display()),
@@ -242,38 +226,20 @@ impl<'a> Asked<'a> {
     }
 }
 
-fn is_number(row: &HazardResult) -> bool {
-    matches!(row.measured, MeasuredTolerance::UpTo { .. })
-}
-
 fn hazard_of(word: &str) -> Result<Hazard, Refused> {
-    Hazard::of(word).ok_or_else(|| {
-        let names: Vec<&str> = Hazard::ALL.iter().map(|(_, name, _)| *name).collect();
-        Refused::Bad {
-            message: format!("no hazard is called `{word}`"),
-            help: format!("the hazards are {}", names.join(", ")),
-        }
-    })
+    let names = Hazard::ALL.iter().map(|(_, name, _)| *name);
+    Hazard::of(word).ok_or_else(|| Refused::not_among(["hazard", "hazards"], word, names))
 }
 
 /// Reads an advice file, and the log files that it names relative to its folder.
 pub(super) fn read(catalogue: &Catalogue, path: &Path) -> Result<Advice, Refused> {
-    let text = text_of(path)?;
+    let help = "name an advice file; `fencepost new advice` writes one to start from";
+    let text = fs::read_to_string(path).map_err(|error| Refused::unreadable(path, error, help))?;
     let folder = path.parent().map(Path::to_path_buf).unwrap_or_default();
     let log = |name: &str| {
         let mut log = Vec::new();
         let read = File::open(folder.join(name)).and_then(|file| text_source(file)?.read_to_end(&mut log));
         read.map(|_| log).map_err(|error| error.to_string())
     };
-    parse_advice(&path.display().to_string(), &text, &catalogue.vocabulary(), &log)
-        .map_err(|diagnostics| Refused::Diagnostics(vec![diagnostics]))
-}
-
-fn text_of(path: &Path) -> Result<String, Refused> {
-    let cannot = |error: String| Refused::Bad {
-        message: format!("`{}` cannot be read: {error}", path.display()),
-        help: "name an advice file; `fencepost new advice` writes one to start from".to_owned(),
-    };
-    let bytes = fs::read(path).map_err(|error| cannot(error.to_string()))?;
-    String::from_utf8(bytes).map_err(|_| cannot("it is no text".to_owned()))
+    parse_advice(&path.display().to_string(), &text, &catalogue.vocabulary(), &log).map_err(Refused::from)
 }

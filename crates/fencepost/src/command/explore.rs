@@ -1,6 +1,6 @@
 //! `fencepost explore`: searches for violations until a limit is reached or every plan was tried.
 
-use super::{Outcome, index, tell_what_is_hidden};
+use super::{Outcome, save_run, select};
 use crate::args::{Common, Format};
 use crate::output::{Output, print_stderr};
 use crate::progress_line::ProgressLine;
@@ -15,7 +15,7 @@ use fencepost_explore::search::{
 };
 use fencepost_explore::shrink_found;
 use fencepost_explore::{
-    Catalogue, Exit, Partition, Refused, ReplayError, RunRequest, Selection, StopFlag, ViolationSignature,
+    Catalogue, Exit, Partition, Refused, ReplayError, RunRequest, StopFlag, ViolationSignature,
 };
 use fencepost_model::Span;
 use fencepost_report::{search as report, shrunk};
@@ -109,32 +109,21 @@ pub(crate) enum Points {
 }
 
 pub(crate) fn explore(catalogue: &Catalogue, args: &ExploreArgs, supervision: &Supervision) -> Outcome {
-    let (runtime, index) = (args.common.runtime()?, index(catalogue)?);
+    let runtime = args.common.runtime()?;
     let request = RunRequest { what: args.what.clone(), lock: args.lock.clone(), scenario: None };
-    let selection = Selection::resolve(catalogue, &index, &request)?;
+    let selection = select(catalogue, &request)?;
     if args.strategy == How::Random && args.budget.is_none() && args.runs.is_none() && !args.first {
         let help = "add `--for 1m`, `--runs 100000`, `--first` or `--strategy systematic`";
-        return Err(Refused::Bad {
-            message: "a random search has no end of its own".to_owned(),
-            help: help.to_owned(),
-        }
-        .into());
+        return Err(Refused::bad("a random search has no end of its own", help).into());
     }
     let partition = args.partition.map(PartitionArg::resolve).transpose()?;
     let (stop, mut exit) = (supervision.stop_on_ctrl_c(), Exit::AsExpected);
     let mut output = Output::stdout();
-    for chosen in &selection.scenarios {
-        tell_what_is_hidden(&index, &chosen.scenario);
-        for variant in chosen.variants() {
-            if stop.is_raised() {
-                return Ok(exit.worst(Exit::Stopped));
-            }
-            let field = SearchTarget::new(catalogue, &chosen.scenario, &variant.name, runtime)?;
-            let goes_on = supervision.is_again() || !args.anew;
-            let hunt =
-                VariantSearch { catalogue, args, partition, goes_on, field: &field, runtime, stop: &stop };
-            exit = exit.worst(hunt.explore(&mut output)?);
-        }
+    for (scenario, variant) in selection.variants().take_while(|_| !stop.is_raised()) {
+        let field = SearchTarget::new(catalogue, scenario, &variant.name, runtime)?;
+        let goes_on = supervision.is_again() || !args.anew;
+        let hunt = VariantSearch { catalogue, args, partition, goes_on, field: &field, runtime, stop: &stop };
+        exit = exit.worst(hunt.explore(&mut output)?);
     }
     Ok(if stop.is_raised() { exit.worst(Exit::Stopped) } else { exit })
 }
@@ -161,7 +150,7 @@ impl VariantSearch<'_> {
         }
         let state = self.state_file(&*strategy);
         let mut progress = self.go_on(&state, &*strategy)?;
-        let (end, seconds) = self.search(&*strategy, &mut progress, &state, &watch)?;
+        let (end, seconds) = self.search(&*strategy, &mut progress, &state, &watch);
         match end {
             SearchEnd::Stopped | SearchEnd::RunsSpent => self.write(&state, &*strategy, &progress)?,
             // The search has finished, so delete the state that was saved for resuming it.
@@ -231,7 +220,7 @@ impl VariantSearch<'_> {
         progress: &mut SearchProgress,
         state: &Path,
         watch: &Stopwatch,
-    ) -> Result<(SearchEnd, String), ReplayError> {
+    ) -> (SearchEnd, String) {
         let is_unexpected: fn(&SearchTarget<'_>, &FoundViolation) -> bool =
             |field, found| found.is_unexpected(field);
         let until = self.args.first.then_some(is_unexpected);
@@ -263,7 +252,7 @@ impl VariantSearch<'_> {
         if let Some(first) = first_break {
             seconds += &format!(", first violation after {:.2}s", first.as_secs_f64());
         }
-        Ok((end, seconds))
+        (end, seconds)
     }
 
     fn state_file(&self, strategy: &dyn Strategy) -> PathBuf {
@@ -272,14 +261,14 @@ impl VariantSearch<'_> {
         self.args.folder.join("explore").join(name)
     }
 
-    fn go_on(&self, state: &Path, strategy: &dyn Strategy) -> Result<SearchProgress, ReplayError> {
+    fn go_on(&self, state: &Path, strategy: &dyn Strategy) -> Result<SearchProgress, Refused> {
         if !self.goes_on {
             // Delete the saved state, so that a later command does not resume from it.
             let _ = fs::remove_file(state);
             return Ok(SearchProgress::default());
         }
         let path = state.display();
-        let help = "add `--anew` to start over".to_owned();
+        let help = "add `--anew` to start over";
         match SearchState::read(state, self.field, strategy) {
             Ok(None) => Ok(SearchProgress::default()),
             Ok(Some(progress)) => {
@@ -288,22 +277,17 @@ impl VariantSearch<'_> {
             }
             // The saved search had other options, so this one starts from the beginning.
             Err(StateError::Another) => Ok(SearchProgress::default()),
-            Err(StateError::Io(error)) => {
-                Err(Refused::Bad { message: format!("`{path}` cannot be read: {error}"), help }.into())
+            Err(StateError::Io(error)) => Err(Refused::unreadable(state, error, help)),
+            Err(StateError::Unreadable(why)) => {
+                Err(Refused::bad(format!("`{path}` is not a search of this version: {why}"), help))
             }
-            Err(StateError::Unreadable(why)) => Err(Refused::Bad {
-                message: format!("`{path}` is not a search of this version: {why}"),
-                help,
-            }
-            .into()),
         }
     }
 
     fn write(&self, path: &Path, strategy: &dyn Strategy, progress: &SearchProgress) -> Result<(), Refused> {
-        SearchState::of(self.field, strategy, progress).write(path).map_err(|error| Refused::Bad {
-            message: format!("`{}` cannot be written: {error}", path.display()),
-            help: "name another folder with `--folder`".to_owned(),
-        })
+        SearchState::of(self.field, strategy, progress)
+            .write(path)
+            .map_err(|error| Refused::unwritable(path, error, "name another folder with `--folder`"))
     }
 
     /// Shrinks a violation and writes it to a file.
@@ -314,37 +298,20 @@ impl VariantSearch<'_> {
         let folder = self.args.folder.join("found");
         let (variant, part) = (&self.field.variant.name, self.part_name());
         let name = format!("{}-{variant}-{}-run-{}{part}", scenario.id, found.property, found.run);
-        let (path, text) =
-            match shrink_found(self.catalogue, scenario, &found.plan, &signature, self.runtime, self.stop) {
-                Ok(smaller) => {
-                    let seconds = watch.elapsed().as_secs_f64();
-                    print_stderr(&format!("shrunk {} in {seconds:.2} s\n", found.property));
-                    (folder.join(format!("{name}.toml")), shrunk::scenario_file(&smaller))
-                }
-                // Fall back to a JSON plan, because scenario files cannot name every message that a fault may
-                // target.
-                Err(_) => (folder.join(format!("{name}.json")), plan_text(found)),
-            };
-        let written = fs::create_dir_all(&folder).and_then(|()| fs::write(&path, text));
-        match written {
-            Ok(()) if pretty => output.print(&format!("  Next  fencepost replay {}\n", path.display())),
-            Ok(()) => {}
-            Err(error) => print_stderr(&format!("note: `{}` cannot be written: {error}\n", path.display())),
+        let smaller =
+            shrink_found(self.catalogue, scenario, &found.plan, &signature, self.runtime, self.stop).ok();
+        if smaller.is_some() {
+            print_stderr(&format!("shrunk {} in {:.2} s\n", found.property, watch.elapsed().as_secs_f64()));
+        }
+        let path = save_run(&folder, &name, smaller.as_ref().map(shrunk::scenario_file), &found.plan);
+        if let Some(path) = path.filter(|_| pretty) {
+            output.print(&format!("  Next  fencepost replay {}\n", path.display()));
         }
     }
 }
 
-fn plan_text(found: &FoundViolation) -> String {
-    serde_json::to_string_pretty(&*found.plan).expect("a plan is data")
-}
-
 fn deviation(word: &str) -> Result<Deviation, Refused> {
     let known = Deviation::ALL.iter().find(|(_, name, ..)| *name == word);
-    known.map(|(deviation, ..)| *deviation).ok_or_else(|| {
-        let names: Vec<&str> = Deviation::ALL.iter().map(|(_, name, ..)| *name).collect();
-        Refused::Bad {
-            message: format!("no kind of fault is called `{word}`"),
-            help: format!("the kinds are {}", names.join(", ")),
-        }
-    })
+    let names = Deviation::ALL.iter().map(|(_, name, ..)| *name);
+    Ok(known.ok_or_else(|| Refused::not_among(["kind of fault", "kinds"], word, names))?.0)
 }

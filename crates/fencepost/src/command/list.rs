@@ -3,11 +3,10 @@
 use super::index;
 use crate::args::{Kind, ListArgs};
 use fencepost_explore::store::{REPORTS, list_stored_runs};
-use fencepost_explore::{Catalogue, Refused, ScenarioSource, nearest};
+use fencepost_explore::{Catalogue, Refused};
 use fencepost_model::property_name;
 use fencepost_report::stored;
 use fencepost_report::width::{TEXT, wrapped};
-use fencepost_scenario::{Scenario, parse};
 use std::path::Path;
 
 const CLASSICS: &str = "classics";
@@ -23,13 +22,12 @@ const OTHERS: &[(&str, &str)] = &[
 ];
 
 pub(crate) fn list(catalogue: &Catalogue, args: &ListArgs) -> Result<String, Refused> {
-    let about = |name: &str, about: &str| (name.to_owned(), about.to_owned());
     match args.kind {
         Kind::Scenarios => scenarios(catalogue, args.suite.as_deref()),
-        Kind::Locks => Ok(table(catalogue.descriptors().map(|lock| about(lock.name, lock.about)))),
-        Kind::Presets => Ok(table(catalogue.presets().iter().map(|preset| about(preset.name, preset.about)))),
-        Kind::Properties => Ok(table(property_name::PROPERTIES.iter().map(|(name, it)| about(name, it)))),
-        Kind::Workloads => Ok(table(catalogue.workloads().map(|work| about(work.name, work.about)))),
+        Kind::Locks => Ok(table(catalogue.descriptors().map(|lock| (lock.name, lock.about)))),
+        Kind::Presets => Ok(table(catalogue.presets().iter().map(|preset| (preset.name, preset.about)))),
+        Kind::Properties => Ok(table(property_name::PROPERTIES.iter().map(|(name, it)| (*name, *it)))),
+        Kind::Workloads => Ok(table(catalogue.workloads().map(|work| (work.name, work.about)))),
         Kind::Runs => runs(),
     }
 }
@@ -40,11 +38,8 @@ fn scenarios(catalogue: &Catalogue, suite: Option<&str>) -> Result<String, Refus
     let mut folders = index.folders();
     if let Some(suite) = suite {
         if !folders.contains(&suite) {
-            let help = match nearest(suite, folders.iter().copied()) {
-                Some(near) => format!("did you mean `{near}`?"),
-                None => format!("the suites are {}", folders.join(", ")),
-            };
-            return Err(Refused::NoSuch { noun: "suite", word: suite.to_owned(), help });
+            let help = format!("the suites are {}", folders.join(", "));
+            return Err(Refused::no_such("suite", suite, folders, &help));
         }
         folders = vec![suite];
     }
@@ -57,7 +52,7 @@ fn scenarios(catalogue: &Catalogue, suite: Option<&str>) -> Result<String, Refus
     for folder in shown {
         let mut rows = Vec::new();
         for source in index.sources().iter().filter(|source| source.folder == folder) {
-            match read(catalogue, source) {
+            match source.parse(&catalogue.vocabulary()) {
                 Ok(scenario) => rows.push((scenario.id, scenario.title)),
                 Err(Refused::Diagnostics(found)) => diagnostics.extend(found),
                 Err(other) => return Err(other),
@@ -74,15 +69,6 @@ fn scenarios(catalogue: &Catalogue, suite: Option<&str>) -> Result<String, Refus
         text += "Next  fencepost list scenarios zoo\n      fencepost run pause-past-lease\n";
     }
     Ok(text)
-}
-
-fn read(catalogue: &Catalogue, source: &ScenarioSource) -> Result<Scenario, Refused> {
-    let content = source.read().map_err(|error| Refused::Bad {
-        message: format!("`{}` cannot be read: {error}", source.path),
-        help: "check its permissions".to_owned(),
-    })?;
-    let scenario = parse(&source.id, &source.path, &content, &catalogue.vocabulary());
-    scenario.map_err(|diagnostics| Refused::Diagnostics(vec![diagnostics]))
 }
 
 fn runs() -> Result<String, Refused> {

@@ -10,9 +10,8 @@ use std::path::Path;
 
 pub(crate) fn man(args: &ManArgs) -> Result<String, Refused> {
     let out = args.out.display();
-    let count = write(&args.out).map_err(|error| {
-        Refused::bad(format!("`{out}` cannot be written: {error}"), "name another folder")
-    })?;
+    let count =
+        write(&args.out).map_err(|error| Refused::unwritable(&args.out, error, "name another folder"))?;
     Ok(format!("Wrote  {count} pages to {out}\n"))
 }
 

@@ -1,6 +1,6 @@
 //! `fencepost margin`: finds how large a fault a lock tolerates.
 
-use super::{Outcome, index, tell_what_is_hidden};
+use super::{Outcome, save_run, select};
 use crate::args::{Common, Format};
 use crate::output::{Output, print_stderr};
 use crate::progress_line::ProgressLine;
@@ -8,15 +8,12 @@ use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use clap::Args;
 use fencepost_explore::margin::{
-    Axis, MarginOptions, MarginProgress, PropertyThreshold, margin_with_progress as measure, rates,
+    Axis, MarginOptions, MarginProgress, PropertyThreshold, margin as measure, rates,
 };
 use fencepost_explore::search::SearchTarget;
-use fencepost_explore::{
-    Catalogue, Exit, Refused, ReplayError, RunRequest, ScenarioDraft, Selection, StopFlag,
-};
+use fencepost_explore::{Catalogue, Exit, Refused, ReplayError, RunRequest, ScenarioDraft, StopFlag};
 use fencepost_model::{Span, property_name};
 use fencepost_report::margin as report;
-use std::fs;
 use std::path::PathBuf;
 
 /// Properties to measure if none is named.
@@ -66,19 +63,16 @@ pub(crate) struct MarginArgs {
 }
 
 pub(crate) fn margin(catalogue: &Catalogue, args: &MarginArgs, supervision: &Supervision) -> Outcome {
-    let (runtime, index) = (args.common.runtime()?, index(catalogue)?);
+    let runtime = args.common.runtime()?;
     let request = RunRequest { what: vec![args.scenario.clone()], lock: args.lock.clone(), scenario: None };
-    let selection = Selection::resolve(catalogue, &index, &request)?;
+    let selection = select(catalogue, &request)?;
     let axis = axis(&args.axis)?;
     let properties = properties(catalogue, args)?;
     let (stop, mut output) = (supervision.stop_on_ctrl_c(), Output::stdout());
-    for chosen in &selection.scenarios {
-        tell_what_is_hidden(&index, &chosen.scenario);
-        for variant in chosen.variants().filter(|_| !stop.is_raised()) {
-            let field = SearchTarget::new(catalogue, &chosen.scenario, &variant.name, runtime)?;
-            let asked = Asked { catalogue, args, axis, properties: &properties, stop: &stop };
-            asked.measure(&field, &mut output)?;
-        }
+    for (scenario, variant) in selection.variants().take_while(|_| !stop.is_raised()) {
+        let field = SearchTarget::new(catalogue, scenario, &variant.name, runtime)?;
+        let asked = Asked { catalogue, args, axis, properties: &properties, stop: &stop };
+        asked.measure(&field, &mut output)?;
     }
     Ok(if stop.is_raised() { Exit::Stopped } else { Exit::AsExpected })
 }
@@ -131,9 +125,11 @@ impl Asked<'_> {
         set(&self.args.resolution, &mut options.resolution)?;
         options.steps = self.args.steps.unwrap_or(options.steps);
         if let Some(text) = &self.args.against {
-            let (word, value) = text.split_once('=').ok_or_else(|| Refused::Bad {
-                message: format!("`{text}` is not a fault with its size"),
-                help: "write an axis and a value, such as `pause.hold=300ms`".to_owned(),
+            let (word, value) = text.split_once('=').ok_or_else(|| {
+                Refused::bad(
+                    format!("`{text}` is not a fault with its size"),
+                    "write an axis and a value, such as `pause.hold=300ms`",
+                )
             })?;
             let against = axis(word)?;
             options.against = Some((against, value_of(against, value)?));
@@ -141,54 +137,30 @@ impl Asked<'_> {
         if let Some(name) = self.axis.setting()
             && field.variant.descriptor.settings.iter().all(|spec| spec.name != name)
         {
-            return Err(Refused::Bad {
-                message: format!("`{}` has no setting `{name}`", field.variant.descriptor.name),
-                help: "take another axis; `fencepost explain LOCK` shows its settings".to_owned(),
-            });
+            return Err(Refused::bad(
+                format!("`{}` has no setting `{name}`", field.variant.descriptor.name),
+                "take another axis; `fencepost explain LOCK` shows its settings",
+            ));
         }
         Ok(options)
     }
 
     /// Writes the failing run whose value is closest to a safe one, and returns its path.
     fn write(&self, field: &SearchTarget<'_>, edge: &PropertyThreshold) -> Option<PathBuf> {
-        let failing_run = edge.failing_run.as_ref()?;
-        let folder = self.args.folder.join("margin");
-        let name = format!(
-            "{}-{}-{}-{}",
-            field.scenario.id,
-            field.variant.name,
-            self.axis.word().replace('.', "-"),
-            edge.property
-        );
-        let (path, text) =
-            match ScenarioDraft::written(self.catalogue, field.scenario, &failing_run.plan, &[edge.property])
-            {
-                Some(text) => (folder.join(format!("{name}.toml")), text),
-                None => {
-                    let text = serde_json::to_string_pretty(&*failing_run.plan).expect("a plan is data");
-                    (folder.join(format!("{name}.json")), text)
-                }
-            };
-        if let Err(error) = fs::create_dir_all(&folder).and_then(|()| fs::write(&path, text)) {
-            print_stderr(&format!("note: `{}` cannot be written: {error}\n", path.display()));
-            return None;
-        }
-        Some(path)
+        let (plan, axis) = (&edge.failing_run.as_ref()?.plan, self.axis.word().replace('.', "-"));
+        let name = format!("{}-{}-{axis}-{}", field.scenario.id, field.variant.name, edge.property);
+        let scenario = ScenarioDraft::written(self.catalogue, field.scenario, plan, &[edge.property]);
+        save_run(&self.args.folder.join("margin"), &name, scenario, plan)
     }
 }
 
 fn axis(word: &str) -> Result<Axis, Refused> {
-    Axis::of(word).ok_or_else(|| {
-        let names: Vec<&str> = Axis::ALL.iter().map(|(_, name, _)| *name).collect();
-        Refused::Bad {
-            message: format!("no axis is called `{word}`"),
-            help: format!("the axes are {}", names.join(", ")),
-        }
-    })
+    let names = Axis::ALL.iter().map(|(_, name, _)| *name);
+    Axis::of(word).ok_or_else(|| Refused::not_among(["axis", "axes"], word, names))
 }
 
 fn value_of(axis: Axis, text: &str) -> Result<u64, Refused> {
-    let bad = |help: String| Refused::Bad { message: format!("`{text}` is not a value of {axis}"), help };
+    let bad = |help: String| Refused::bad(format!("`{text}` is not a value of {axis}"), help);
     if axis.is_time() {
         return text.parse::<Span>().map(|span| span.0).map_err(bad);
     }
@@ -199,8 +171,7 @@ fn value_of(axis: Axis, text: &str) -> Result<u64, Refused> {
 fn properties(catalogue: &Catalogue, args: &MarginArgs) -> Result<Vec<&'static str>, Refused> {
     let Some(name) = &args.property else { return Ok(USUAL.to_vec()) };
     let known = catalogue.properties();
-    known.iter().find(|known| *known == name).map(|known| vec![*known]).ok_or_else(|| Refused::Bad {
-        message: format!("no property is called `{name}`"),
-        help: "`fencepost list properties` shows them".to_owned(),
-    })
+    let unknown =
+        || Refused::no_such("property", name, known.clone(), "`fencepost list properties` shows them");
+    Ok(vec![*known.iter().find(|known| *known == name).ok_or_else(unknown)?])
 }

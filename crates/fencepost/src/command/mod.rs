@@ -1,62 +1,77 @@
 //! The commands of the program, one file for each.
 
-mod advise;
-mod check;
-mod compare;
+pub(crate) mod advise;
+pub(crate) mod check;
+pub(crate) mod compare;
 mod completions;
-mod detection;
+pub(crate) mod detection;
 mod explain;
-mod explore;
+pub(crate) mod explore;
 mod list;
 mod man;
-mod margin;
+pub(crate) mod margin;
 mod merge;
 pub(crate) mod monitoring;
-mod necessary;
+pub(crate) mod necessary;
 mod new;
 mod outcome;
 mod prune;
-mod remedies;
-mod replay;
+pub(crate) mod remedies;
+pub(crate) mod replay;
 mod report;
 mod run;
 mod schema;
 mod shrink;
-mod survey;
-mod try_program;
+pub(crate) mod survey;
+pub(crate) mod try_program;
 mod worker;
 
-pub(crate) use advise::{AdviseArgs, advise};
-pub(crate) use check::{CheckArgs, check};
-pub(crate) use compare::{CompareArgs, compare};
-pub(crate) use completions::completions;
-pub(crate) use detection::{DetectionArgs, detection};
-pub(crate) use explain::explain;
-pub(crate) use explore::{ExploreArgs, explore};
-pub(crate) use list::list;
-pub(crate) use man::man;
-pub(crate) use margin::{MarginArgs, margin};
-pub(crate) use merge::merge;
-pub(crate) use necessary::{NecessaryArgs, necessary};
-pub(crate) use new::new;
-pub(crate) use prune::prune;
-pub(crate) use remedies::{RemediesArgs, remedies};
-pub(crate) use replay::{lost, replay};
-pub(crate) use report::report;
-pub(crate) use run::run;
-pub(crate) use schema::schema;
-pub(crate) use shrink::shrink;
-pub(crate) use survey::{SurveyArgs, survey};
-pub(crate) use try_program::{TryArgs, try_program};
-pub(crate) use worker::worker;
-
-use crate::output::{colours_on_stderr, print_stderr};
-use fencepost_explore::{Catalogue, Exit, Refused, ReplayError, SCENARIO_FOLDER, ScenarioIndex};
+use crate::args::Command;
+use crate::output::{Output, colours_on_stderr, print_stderr};
+use crate::supervisor::Supervision;
+use fencepost_explore::{
+    Catalogue, Exit, Refused, ReplayError, RunRequest, SCENARIO_FOLDER, ScenarioIndex, Selection,
+};
+use fencepost_model::Plan;
 use fencepost_scenario::Scenario;
-use std::path::Path;
+use std::fs;
+use std::path::{Path, PathBuf};
 
 /// The exit code of a command, or the error that stopped it.
 pub(crate) type Outcome = Result<Exit, ReplayError>;
+
+/// Runs a command in this process.
+pub(crate) fn execute(catalogue: &Catalogue, command: &Command, supervision: &Supervision) -> Outcome {
+    let print = |text: String| {
+        Output::stdout().print(&text);
+        Exit::AsExpected
+    };
+    Ok(match command {
+        Command::Try(args) => try_program::try_program(catalogue, args, supervision)?,
+        Command::Run(args) => run::run(catalogue, args, supervision)?,
+        Command::Compare(args) => compare::compare(catalogue, args, supervision)?,
+        Command::Explore(args) => explore::explore(catalogue, args, supervision)?,
+        Command::Margin(args) => margin::margin(catalogue, args, supervision)?,
+        Command::Advise(args) => advise::advise(catalogue, args, supervision)?,
+        Command::Remedies(args) => remedies::remedies(catalogue, args, supervision)?,
+        Command::Necessary(args) => necessary::necessary(catalogue, args, supervision)?,
+        Command::Detection(args) => detection::detection(catalogue, args, supervision)?,
+        Command::Replay(args) => replay::replay(catalogue, args, supervision)?,
+        Command::Shrink(args) => shrink::shrink(catalogue, args, supervision)?,
+        Command::Check(args) => check::check(args)?,
+        Command::List(args) => print(list::list(catalogue, args)?),
+        Command::Explain(args) => print(explain::explain(catalogue, args)?),
+        Command::New(args) => print(new::new(catalogue, args)?),
+        Command::Merge(args) => merge::merge(args)?,
+        Command::Report(args) => report::report(catalogue, args).map(|()| Exit::AsExpected)?,
+        Command::Prune(args) => print(prune::prune(args)?),
+        Command::Schema(args) => schema::schema(catalogue, args),
+        Command::Completions(args) => completions::completions(args),
+        Command::Man(args) => print(man::man(args)?),
+        Command::Survey(args) => survey::survey(args, supervision)?,
+        Command::Worker(args) => worker::worker(args),
+    })
+}
 
 /// Explains why a command was refused, and returns the exit code.
 fn report_refusal(refused: &Refused) -> Exit {
@@ -84,9 +99,24 @@ fn tell_what_is_hidden(index: &ScenarioIndex, scenario: &Scenario) {
 }
 
 /// Finds the scenarios in the current folder and the built-in ones.
-fn index(catalogue: &Catalogue) -> Result<ScenarioIndex, Refused> {
-    ScenarioIndex::open(catalogue, Path::new(SCENARIO_FOLDER)).map_err(|error| Refused::Bad {
-        message: format!("the folder `{SCENARIO_FOLDER}` cannot be read: {error}"),
-        help: "check its permissions".to_owned(),
-    })
+pub(crate) fn index(catalogue: &Catalogue) -> Result<ScenarioIndex, Refused> {
+    ScenarioIndex::open(catalogue, Path::new(SCENARIO_FOLDER))
+}
+
+/// Finds the requested scenarios, and prints a note for each that replaces a built-in one.
+fn select(catalogue: &Catalogue, request: &RunRequest) -> Result<Selection, Refused> {
+    let index = index(catalogue)?;
+    let selection = Selection::resolve(catalogue, &index, request)?;
+    selection.scenarios.iter().for_each(|chosen| tell_what_is_hidden(&index, &chosen.scenario));
+    Ok(selection)
+}
+
+/// Writes a failing run as a `scenario`, or as a JSON plan if no scenario file can express it. An error only prints
+/// a note, and gives `None`.
+fn save_run(folder: &Path, name: &str, scenario: Option<String>, plan: &Plan) -> Option<PathBuf> {
+    let path = folder.join(format!("{name}.{}", if scenario.is_some() { "toml" } else { "json" }));
+    let text = scenario.unwrap_or_else(|| serde_json::to_string_pretty(plan).expect("a plan is data"));
+    let written = fs::create_dir_all(folder).and_then(|()| fs::write(&path, text));
+    let note = |error| print_stderr(&format!("note: `{}` cannot be written: {error}\n", path.display()));
+    written.map_err(note).ok().map(|()| path)
 }

@@ -1,11 +1,10 @@
 //! The options of `run` and `try` that write files for monitoring systems.
 
-use crate::output::{Output, print_stderr};
-use crate::output_file::OutputFile;
+use crate::output_file::{check_writable, save_and_say};
 use clap::Args;
 use fencepost_explore::Refused;
 use fencepost_report::monitoring::{MonitoredLock, alert_rules, open_metrics};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 #[derive(Clone, Debug, Default, Args)]
 pub(crate) struct MonitoringArgs {
@@ -24,22 +23,11 @@ impl MonitoringArgs {
 
     /// Reports an unwritable file before anything is run.
     pub fn check(&self) -> Result<(), Refused> {
-        self.metrics.iter().chain(&self.alerts).try_for_each(|path| OutputFile::create(path).map(drop))
+        check_writable(&[self.metrics.as_deref(), self.alerts.as_deref()])
     }
 
     pub fn write(&self, locks: &[MonitoredLock]) -> Result<(), Refused> {
-        self.metrics.iter().try_for_each(|path| save(path, &open_metrics(locks)))?;
-        self.alerts.iter().try_for_each(|path| save(path, &alert_rules(locks)))
+        self.metrics.iter().try_for_each(|path| save_and_say("Wrote    ", path, &open_metrics(locks)))?;
+        self.alerts.iter().try_for_each(|path| save_and_say("Wrote    ", path, &alert_rules(locks)))
     }
-}
-
-/// Writes a file, or to standard output for `-`.
-pub(super) fn save(path: &Path, text: &str) -> Result<(), Refused> {
-    if path == Path::new("-") {
-        Output::stdout().print_data(text);
-    } else {
-        OutputFile::create(path)?.save(text)?;
-        print_stderr(&format!("Wrote    {}\n", path.display()));
-    }
-    Ok(())
 }

@@ -8,7 +8,7 @@ use crate::progress_line::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use clap::Args;
-use fencepost_explore::necessary::{matrix_with_progress, necessary as needed};
+use fencepost_explore::necessary::{matrix, necessary as needed};
 use fencepost_explore::search::{SearchProgress, SearchTarget};
 use fencepost_explore::{Catalogue, Exit, ReplayError, RunRequest, Selection};
 use fencepost_report::{necessary as report, search};
@@ -42,24 +42,22 @@ pub(crate) fn necessary(catalogue: &Catalogue, args: &NecessaryArgs, supervision
     let request = RunRequest { what: vec![args.what.clone()], lock: args.lock.clone(), scenario: None };
     let selection = Selection::resolve(catalogue, &index, &request)?;
     let (stop, mut exit) = (supervision.stop_on_ctrl_c(), Exit::AsExpected);
-    for chosen in &selection.scenarios {
-        for variant in chosen.variants().filter(|_| !stop.is_raised()) {
-            let field = SearchTarget::new(catalogue, &chosen.scenario, &variant.name, runtime)?;
-            let (live, since) = (ProgressLine::new(), Stopwatch::start());
-            let hear = &mut |progress: &SearchProgress| {
-                live.show(&search::progress_line(progress, since.per_second(progress.findings.runs)));
-            };
-            let found = matrix_with_progress(&field, args.deviations, &stop, hear);
-            live.end();
-            let found = found.map_err(ReplayError::Internal)?;
-            let name = format!("{}/{} · {}", chosen.scenario.id, variant.name, variant.descriptor.name);
-            match args.common.format {
-                Format::Pretty => output.print(&report::matrix(&name, &found)),
-                Format::Json => output.print_data(&format!("{}\n", report::to_json(&name, &found))),
-            }
-            if !found.too_strong.is_empty() && !variant.is_planted() {
-                exit = exit.worst(Exit::Unexpected);
-            }
+    for (scenario, variant) in selection.variants().take_while(|_| !stop.is_raised()) {
+        let field = SearchTarget::new(catalogue, scenario, &variant.name, runtime)?;
+        let (live, since) = (ProgressLine::new(), Stopwatch::start());
+        let hear = &mut |progress: &SearchProgress| {
+            live.show(&search::progress_line(progress, since.per_second(progress.findings.runs)));
+        };
+        let found = matrix(&field, args.deviations, &stop, hear);
+        live.end();
+        let found = found.map_err(ReplayError::Internal)?;
+        let name = format!("{}/{} · {}", scenario.id, variant.name, variant.descriptor.name);
+        match args.common.format {
+            Format::Pretty => output.print(&report::matrix(&name, &found)),
+            Format::Json => output.print_data(&format!("{}\n", report::to_json(&name, &found))),
+        }
+        if !found.too_strong.is_empty() && !variant.is_planted() {
+            exit = exit.worst(Exit::Unexpected);
         }
     }
     print_stderr(&format!("{:.2}s\n", watch.elapsed().as_secs_f64()));

@@ -1,7 +1,7 @@
 //! Reports that follow the runs: JUnit, GitHub annotations, and a comparison with an earlier run.
 
 use crate::output::{Output, print_stderr};
-use crate::output_file::OutputFile;
+use crate::output_file::{check_writable, save};
 use fencepost_explore::store::{Comparison, StoredRow, find};
 use fencepost_explore::{Exit, NotRepeated, Refused, Summary};
 use fencepost_report::ci;
@@ -43,9 +43,7 @@ impl RequestedReports {
         github: bool,
         against: Option<&str>,
     ) -> Result<RequestedReports, Refused> {
-        if let Some(path) = junit {
-            drop(OutputFile::create(path)?);
-        }
+        check_writable(&[junit])?;
         let against = against.map(baseline).transpose()?;
         Ok(RequestedReports { junit: junit.map(Path::to_owned), github, against })
     }
@@ -79,7 +77,7 @@ impl RequestedReports {
             ));
         }
         if let Some(path) = &self.junit {
-            OutputFile::create(path)?.save(&ci::junit(outcome.rows, outcome.not_repeated))?;
+            save(path, &ci::junit(outcome.rows, outcome.not_repeated))?;
         }
         Ok(exit)
     }

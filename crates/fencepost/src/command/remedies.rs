@@ -8,9 +8,9 @@ use crate::progress_line::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use clap::{Args, ValueEnum};
-use fencepost_explore::advise::{AdviseOptions, PlaceSample, advise_with_progress};
+use fencepost_explore::advise::{AdviseOptions, PlaceSample, advise};
 use fencepost_explore::remedies::remedies as study;
-use fencepost_explore::{Catalogue, Exit, ReplayError};
+use fencepost_explore::{Catalogue, Exit};
 use fencepost_report::remedies as report;
 use std::num::NonZero;
 use std::path::PathBuf;
@@ -41,19 +41,11 @@ pub(crate) enum RemediesFormat {
 
 pub(crate) fn remedies(catalogue: &Catalogue, args: &RemediesArgs, supervision: &Supervision) -> Outcome {
     let watch = Stopwatch::start();
-    let exit = tell(catalogue, args, supervision)?;
-    print_stderr(&format!("{:.1} s\n", watch.elapsed().as_secs_f64()));
-    Ok(exit)
-}
-
-fn tell(catalogue: &Catalogue, args: &RemediesArgs, supervision: &Supervision) -> Result<Exit, ReplayError> {
     let advice = read(catalogue, &args.file)?;
-    let (how, stop) = (
-        AdviseOptions { runtime: runtime(args.runtime)?, jobs: args.jobs, places: PlaceSample::All },
-        supervision.stop_on_ctrl_c(),
-    );
+    let how = AdviseOptions { runtime: runtime(args.runtime)?, jobs: args.jobs, places: PlaceSample::All };
+    let stop = supervision.stop_on_ctrl_c();
     let live = ProgressLine::new();
-    let advised = advise_with_progress(catalogue, &advice, how, &stop, &mut |hazard| {
+    let advised = advise(catalogue, &advice, how, &stop, &mut |hazard| {
         live.show(&format!("trying the lock as it is: {hazard}"));
     })?;
     let found = study(catalogue, &advice, &advised, how, &stop, &mut |change| {
@@ -67,5 +59,6 @@ fn tell(catalogue: &Catalogue, args: &RemediesArgs, supervision: &Supervision) -
         RemediesFormat::Json => output.print_data(&format!("{}\n", report::to_json(&advice, &found))),
         RemediesFormat::Markdown => output.print_data(&report::markdown(&found)),
     }
+    print_stderr(&format!("{:.1} s\n", watch.elapsed().as_secs_f64()));
     Ok(if found.stopped { Exit::Stopped } else { Exit::AsExpected })
 }

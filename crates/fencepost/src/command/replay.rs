@@ -3,12 +3,12 @@
 use super::{Outcome, index, tell_what_is_hidden};
 use crate::args::{Export, Format, ReplayArgs};
 use crate::output::{Output, print_stderr};
-use crate::output_file::OutputFile;
+use crate::output_file::{check_writable, is_stdout, save};
 use crate::supervisor::Supervision;
 use fencepost_check::Rules;
 use fencepost_check::export;
 use fencepost_explore::{
-    Catalogue, Exit, ReplayError, Replayed, plan_of, replay as replay_case, stored_digest,
+    Catalogue, Exit, Refused, ReplayError, Replayed, plan_of, replay as replay_case, stored_digest,
 };
 use fencepost_model::{Finding, property_name};
 use fencepost_report::{
@@ -33,7 +33,7 @@ pub(crate) fn lost(args: &ReplayArgs, finding: &Finding) -> Exit {
         sentence::finding(finding)
     );
     match args.common.format {
-        Format::Pretty if Drawing::of(args).is_empty() => Output::stdout().print(&text),
+        Format::Pretty if drawings(args) == [None; 3] => Output::stdout().print(&text),
         _ => print_stderr(&text),
     }
     Exit::Unexpected
@@ -49,24 +49,19 @@ fn show_plan(catalogue: &Catalogue, args: &ReplayArgs) -> Result<Exit, ReplayErr
 
 fn show_run(catalogue: &Catalogue, args: &ReplayArgs) -> Result<Exit, ReplayError> {
     let runtime = args.common.runtime()?;
-    let drawings = Drawing::of(args);
-    if !drawings.is_empty() {
-        return draw(catalogue, args, &drawings, runtime);
-    }
+    check_writable(&drawings(args))?;
     let replayed = replay_here(catalogue, args, runtime)?;
-    if let Some(export) = args.export {
-        Output::stdout().print_data(&exported(catalogue, &replayed, export));
-        return Ok(replayed.exit());
-    }
     let columns = std::env::var("COLUMNS").ok();
     let detail = ReplayOptions {
         width: width::of_columns(columns.as_deref()),
         messages: args.verbose,
         every_event: args.all,
     };
-    match args.common.format {
-        Format::Pretty => Output::stdout().print(&replay_text(&replayed, &detail)),
-        Format::Json => Output::stdout().print_data(&json::replay(&replayed)),
+    match (args.export, args.common.format) {
+        _ if drawings(args) != [None; 3] => draw(args, &replayed)?,
+        (Some(export), _) => Output::stdout().print_data(&exported(catalogue, &replayed, export)),
+        (None, Format::Pretty) => Output::stdout().print(&replay_text(&replayed, &detail)),
+        (None, Format::Json) => Output::stdout().print_data(&json::replay(&replayed)),
     }
     Ok(replayed.exit())
 }
@@ -105,74 +100,35 @@ fn exported(catalogue: &Catalogue, replayed: &Replayed, export: Export) -> Strin
     }
 }
 
-/// A requested diagram or page, with its output file.
-#[derive(Clone, Copy)]
-enum Drawing<'a> {
-    Lanes(&'a Path),
-    Messages(&'a Path),
-    Page(&'a Path),
+/// The output files of `--svg`, `--messages` and `--html`.
+fn drawings(args: &ReplayArgs) -> [Option<&Path>; 3] {
+    [&args.svg, &args.messages, &args.html].map(Option::as_deref)
 }
 
-impl Drawing<'_> {
-    fn of(args: &ReplayArgs) -> Vec<Drawing<'_>> {
-        let lanes = args.svg.as_deref().map(Drawing::Lanes);
-        let messages = args.messages.as_deref().map(Drawing::Messages);
-        let page = args.html.as_deref().map(Drawing::Page);
-        [lanes, messages, page].into_iter().flatten().collect()
-    }
-
-    /// The output file; `None` for standard output.
-    fn path(&self) -> Option<&Path> {
-        let (Drawing::Lanes(path) | Drawing::Messages(path) | Drawing::Page(path)) = self;
-        (path.as_os_str() != "-").then_some(path)
-    }
-
-    fn text(&self, replayed: &Replayed, every_event: bool) -> String {
-        let detail = PictureOptions { every_event, ..PictureOptions::default() };
-        match self {
-            Drawing::Lanes(_) => svg(replayed, &detail),
-            Drawing::Messages(_) => messages(replayed, &detail).svg,
-            Drawing::Page(_) => replay_html(replayed, every_event),
+fn draw(args: &ReplayArgs, replayed: &Replayed) -> Result<(), Refused> {
+    let detail = PictureOptions { every_event: args.all, ..PictureOptions::default() };
+    let renderers: [&dyn Fn() -> String; 3] =
+        [&|| svg(replayed, &detail), &|| messages(replayed, &detail).svg, &|| {
+            replay_html(replayed, args.all)
+        }];
+    for (path, render) in drawings(args).into_iter().zip(renderers) {
+        let Some(path) = path else { continue };
+        save(path, &render())?;
+        if !is_stdout(path) {
+            Output::stdout().print(&format!("Wrote  {}\n", path.display()));
         }
     }
-}
-
-fn draw(
-    catalogue: &Catalogue,
-    args: &ReplayArgs,
-    drawings: &[Drawing<'_>],
-    runtime: Runtime,
-) -> Result<Exit, ReplayError> {
-    for path in drawings.iter().filter_map(Drawing::path) {
-        // Fail before the replay if the output file cannot be written.
-        drop(OutputFile::create(path)?);
-    }
-    let replayed = replay_here(catalogue, args, runtime)?;
-    for drawing in drawings {
-        let picture = drawing.text(&replayed, args.all);
-        match drawing.path() {
-            None => Output::stdout().print_data(&picture),
-            Some(path) => {
-                OutputFile::create(path)?.save(&picture)?;
-                Output::stdout().print(&format!("Wrote  {}\n", path.display()));
-            }
-        }
-    }
-    Ok(replayed.exit())
+    Ok(())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use fencepost_explore::{RunRequest, Selection};
+    use fencepost_explore::{RunRequest, ScenarioIndex, Selection};
     use fencepost_report::{Picture, picture};
 
     /// Returns the first replay with a violation among a few seeds.
-    fn first_violation(
-        catalogue: &Catalogue,
-        index: &fencepost_explore::ScenarioIndex,
-        variant: &str,
-    ) -> Option<Replayed> {
+    fn first_violation(catalogue: &Catalogue, index: &ScenarioIndex, variant: &str) -> Option<Replayed> {
         let replays = (0..6).map(|seed| {
             let case = format!("{variant}@{seed}");
             replay_case(catalogue, index, &case, Runtime::best()).unwrap_or_else(|_| panic!("{case} runs"))
@@ -192,28 +148,19 @@ mod tests {
     #[test]
     fn no_two_texts_meet_in_the_pictures_of_the_classics() {
         let catalogue = fencepost_catalogue::catalogue();
-        let index = fencepost_explore::ScenarioIndex::open(&catalogue, Path::new("only what is built in"))
-            .expect("what is built in can be read");
-        let request = RunRequest { what: vec!["classics".to_owned()], ..RunRequest::default() };
-        let selection =
-            Selection::resolve(&catalogue, &index, &request).unwrap_or_else(|_| panic!("there are classics"));
+        let index = ScenarioIndex::built_in(&catalogue);
+        let selection = Selection::resolve(&catalogue, &index, &RunRequest::of(&["classics"])).unwrap();
         let mut drawn = 0;
-        for chosen in &selection.scenarios {
-            for variant in chosen.variants() {
-                let variant = format!("{}/{}", chosen.scenario.id, variant.name);
-                let Some(replayed) = first_violation(&catalogue, &index, &variant) else { continue };
-                let detail = PictureOptions::default();
-                for picture in [picture(&replayed, &detail), messages(&replayed, &detail)] {
-                    assert_eq!(overlaps(&picture), [], "{}", replayed.plan.case);
-                    let right = picture.labels.iter().map(|label| label.right).max();
-                    assert!(
-                        right <= Some(picture.width),
-                        "{}: a text leaves the picture",
-                        replayed.plan.case
-                    );
-                }
-                drawn += 1;
+        for (scenario, variant) in selection.variants() {
+            let variant = format!("{}/{}", scenario.id, variant.name);
+            let Some(replayed) = first_violation(&catalogue, &index, &variant) else { continue };
+            let detail = PictureOptions::default();
+            for picture in [picture(&replayed, &detail), messages(&replayed, &detail)] {
+                assert_eq!(overlaps(&picture), [], "{}", replayed.plan.case);
+                let right = picture.labels.iter().map(|label| label.right).max();
+                assert!(right <= Some(picture.width), "{}: a text leaves the picture", replayed.plan.case);
             }
+            drawn += 1;
         }
         assert!(drawn > 5, "only {drawn} variants of the classics broke");
     }
@@ -222,8 +169,7 @@ mod tests {
     fn a_page_needs_nothing_else_and_takes_no_name_for_markup() {
         let text = "title = '<script>alert(1)</script>'\nlength = '5s'\nlocks = ['redis']";
         let catalogue = fencepost_catalogue::catalogue().with_scenario("mine/markup.toml", text);
-        let index = fencepost_explore::ScenarioIndex::open(&catalogue, Path::new("only what is built in"))
-            .expect("what is built in can be read");
+        let index = ScenarioIndex::built_in(&catalogue);
         for case in ["markup/redis@0", "pause-past-lease/plain@0"] {
             let page = || {
                 let replayed = replay_case(&catalogue, &index, case, Runtime::best());

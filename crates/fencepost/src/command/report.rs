@@ -2,7 +2,7 @@
 
 use super::index;
 use crate::args::ReportArgs;
-use crate::output::{Output, print_stderr};
+use crate::output_file::{save, save_and_say};
 use fencepost_explore::store::find;
 use fencepost_explore::{Catalogue, Refused};
 use fencepost_report::detection::DetectionResults;
@@ -24,38 +24,19 @@ pub(crate) fn report(catalogue: &Catalogue, args: &ReportArgs) -> Result<(), Ref
             true => decision(&reading, &sheets),
             false => summary(&reading, &sheets, against.as_ref()),
         };
-        return match &args.out {
-            Some(out) => write(out, &text),
-            None => {
-                Output::stdout().print_data(&text);
-                Ok(())
-            }
-        };
+        return save(args.out.as_deref().unwrap_or(Path::new("-")), &text);
     }
     let out = args.out.clone().unwrap_or_else(|| stored.dir.join("index.html"));
-    write(&out, &page(&reading, &sheets, against.as_ref()))?;
-    if out != Path::new("-") {
-        print_stderr(&format!("Report   {}\n", out.display()));
-    }
-    Ok(())
+    save_and_say("Report   ", &out, &page(&reading, &sheets, against.as_ref()))
 }
 
 fn detection(path: &Path) -> Result<DetectionResults, Refused> {
-    let bad = |message: String| Refused::Bad {
-        message: format!("`{}` is not a result of `fencepost detection`: {message}", path.display()),
-        help: "write one with `fencepost detection --format json > FILE`".to_owned(),
+    let bad = |message: String| {
+        Refused::bad(
+            format!("`{}` is not a result of `fencepost detection`: {message}", path.display()),
+            "write one with `fencepost detection --format json > FILE`",
+        )
     };
     let text = fs::read_to_string(path).map_err(|error| bad(error.to_string()))?;
     DetectionResults::read(&text).map_err(bad)
-}
-
-fn write(out: &Path, text: &str) -> Result<(), Refused> {
-    if out == Path::new("-") {
-        Output::stdout().print_data(text);
-        return Ok(());
-    }
-    fs::write(out, text).map_err(|error| Refused::Bad {
-        message: format!("`{}` cannot be written: {error}", out.display()),
-        help: "name another file with `--out`".to_owned(),
-    })
 }

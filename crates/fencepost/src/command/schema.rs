@@ -20,7 +20,7 @@ pub(crate) fn schema(catalogue: &Catalogue, args: &SchemaArgs) -> Exit {
 mod tests {
     use super::*;
     use fencepost_explore::ScenarioIndex;
-    use fencepost_scenario::parse;
+
     use std::path::Path;
 
     /// Editors read a checked-in schema file. It has to match the keys and locks of this build.
@@ -40,9 +40,8 @@ mod tests {
         let index = ScenarioIndex::open(&catalogue, &root).expect("the scenarios are there");
         assert!(index.sources().len() >= 9, "{} scenarios", index.sources().len());
         for source in index.sources() {
-            let text = source.read().expect("the file can be read");
-            let scenario = parse(&source.id, &source.path, &text, &catalogue.vocabulary());
-            let scenario = scenario.unwrap_or_else(|diagnostics| panic!("{diagnostics}"));
+            let scenario =
+                source.parse(&catalogue.vocabulary()).unwrap_or_else(|refused| panic!("{refused}"));
             for variant in &scenario.variants {
                 let plan = scenario.plan(&variant.name, 1);
                 assert_eq!(plan.case.to_string(), format!("{}/{}@1", scenario.id, variant.name));

@@ -4,22 +4,21 @@ use super::new::schema_line;
 use super::{Outcome, index};
 use crate::args::{ShrinkArgs, runtime};
 use crate::output::Output;
-use crate::output_file::OutputFile;
+use crate::output_file::{is_stdout, save};
 use crate::supervisor::Supervision;
-use fencepost_explore::{Catalogue, Exit, Refused, SCENARIO_FOLDER, Shrunk, shrink as shrink_case};
+use fencepost_explore::{
+    Catalogue, Exit, REGRESSIONS, Refused, SCENARIO_FOLDER, Shrunk, shrink as shrink_case,
+};
 use fencepost_report::shrunk;
 use std::fs;
 use std::path::{Path, PathBuf};
-
-/// The subfolder of the scenario folder for shrunk cases.
-const REGRESSIONS: &str = "regressions";
 
 pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, supervision: &Supervision) -> Outcome {
     let (runtime, index) = (runtime(args.runtime)?, index(catalogue)?);
     let stop = supervision.stop_on_ctrl_c();
     let smaller = shrink_case(catalogue, &index, &args.case, args.keep.as_deref(), runtime, &stop)?;
     let mut output = Output::stdout();
-    if args.out.as_deref().is_some_and(|path| path.as_os_str() == "-") {
+    if args.out.as_deref().is_some_and(is_stdout) {
         output.print_data(&shrunk::scenario_file(&smaller));
     } else {
         let path = args.out.clone().unwrap_or_else(|| usual_place(&smaller));
@@ -41,16 +40,18 @@ fn write(path: &Path, text: &str) -> Result<(), Refused> {
         return Ok(());
     }
     if path.exists() {
-        return Err(Refused::Bad {
-            message: format!("`{}` already exists, and is different", path.display()),
-            help: "name another file with `--out`".to_owned(),
-        });
+        return Err(Refused::bad(
+            format!("`{}` already exists, and is different", path.display()),
+            "name another file with `--out`",
+        ));
     }
     if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
-        fs::create_dir_all(folder).map_err(|error| Refused::Bad {
-            message: format!("the folder `{}` cannot be created: {error}", folder.display()),
-            help: "name another file with `--out`".to_owned(),
+        fs::create_dir_all(folder).map_err(|error| {
+            Refused::bad(
+                format!("the folder `{}` cannot be created: {error}", folder.display()),
+                "name another file with `--out`",
+            )
         })?;
     }
-    OutputFile::create(path)?.save(text)
+    save(path, text)
 }

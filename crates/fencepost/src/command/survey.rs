@@ -3,11 +3,11 @@
 
 use super::try_program::{Setting, TryArgs, bad};
 use crate::output::print_stderr;
-use crate::output_file::OutputFile;
+use crate::output_file::{save, save_and_say};
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use clap::{Args, FromArgMatches};
-use fencepost_explore::{Exit, Refused, StopFlag};
+use fencepost_explore::{Exit, Refused, StopFlag, threads};
 use fencepost_report::libraries::{
     LibraryResult, LibraryWorker, OmittedLibrary, SurveyAnswer, SurveyQuestion, index_page, library_page,
 };
@@ -15,7 +15,6 @@ use fencepost_try::parallel::in_parallel;
 use fencepost_try::survey::{LibrarySurvey, PreparedSearch, SurveyFindings, servers_of};
 use serde::Deserialize;
 use std::fmt::Display;
-use std::num::NonZero;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
@@ -97,8 +96,7 @@ impl SurveyArgs {
             let kept = result.map_err(failed).and_then(|result| self.keep_or_compare(&result));
             Ok(kept.unwrap_or_else(|refused| super::report_refusal(&refused)))
         };
-        let (jobs, mut exit) =
-            (std::thread::available_parallelism().map_or(1, NonZero::get), Exit::AsExpected);
+        let (jobs, mut exit) = (threads(None), Exit::AsExpected);
         in_parallel(&chosen, jobs, stop, work, &mut |one| exit = exit.worst(one))
             .expect("the work returns no error");
         if self.check.is_empty() {
@@ -119,10 +117,7 @@ impl SurveyArgs {
         let ids: Vec<&str> = projects.iter().map(|it| it.worker.id.as_str()).collect();
         match self.only.iter().flatten().find(|id| !ids.contains(&id.as_str())) {
             _ if ids.is_empty() => Err(unusable(&self.programs, "none of its folders has a `library.toml`")),
-            Some(id) => Err(bad(
-                &format!("no worker is called `{id}`"),
-                &format!("the workers are {}", ids.join(", ")),
-            )),
+            Some(id) => Err(Refused::not_among(["worker", "workers"], id, ids)),
             None => Ok(projects),
         }
     }
@@ -162,9 +157,7 @@ impl SurveyArgs {
     fn keep_or_compare(&self, result: &LibraryResult) -> Result<Exit, Refused> {
         if self.check.is_empty() {
             let text = serde_json::to_string(result).expect("plain data can be written as JSON");
-            return OutputFile::create(&self.result_file(&result.worker))?
-                .save(&text)
-                .map(|()| Exit::AsExpected);
+            return save(&self.result_file(&result.worker), &text).map(|()| Exit::AsExpected);
         }
         let (recorded, mut exit) = (self.recorded(&result.worker)?, Exit::AsExpected);
         for (question, now) in &result.answers {
@@ -195,14 +188,10 @@ impl SurveyArgs {
             }
             let mut result = self.recorded(worker)?;
             result.worker.issue.clone_from(&worker.issue);
-            OutputFile::create(&self.out.join(format!("{}.html", worker.id)))?
-                .save(&library_page(&result))?;
+            save(&self.out.join(format!("{}.html", worker.id)), &library_page(&result))?;
             results.push(result);
         }
-        let index = self.out.join("index.html");
-        OutputFile::create(&index)?.save(&index_page(&results, &omitted))?;
-        print_stderr(&format!("Wrote  {}\n", index.display()));
-        Ok(())
+        save_and_say("Wrote  ", &self.out.join("index.html"), &index_page(&results, &omitted))
     }
 }
 

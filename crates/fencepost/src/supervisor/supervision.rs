@@ -67,10 +67,7 @@ impl Supervision {
         // Leak the monitor, because a hung thread may use it until the process exits.
         let monitor: &'static RunMonitor = Box::leak(Box::new(monitor));
         let hung = move |ActiveCall { row, seed, .. }| {
-            reporter.hung(
-                Runs::Seeds(row, Seeds { from: seed, to: seed + 1 }),
-                &format!("row {row} at seed {seed}"),
-            )
+            reporter.hung(Runs::Seeds(row, Seeds::only(seed)), &format!("row {row} at seed {seed}"))
         };
         spawn("watch", move || watch_for_hang(|| monitor.active_calls().collect(), ActiveCall::eq, hung));
         monitor

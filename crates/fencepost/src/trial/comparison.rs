@@ -1,14 +1,10 @@
 //! Compares a user's lock with a built-in one, in an ordinary Rust test.
 
 use anstream::adapter::strip_str;
-use fencepost_explore::{
-    Catalogue, ComparedLocks, LockComparison, Refused, SCENARIO_FOLDER, ScenarioIndex, Seeds, StopFlag,
-    SweepOptions,
-};
+use fencepost_explore::{Catalogue, ComparedLocks, LockComparison, Refused, Seeds, StopFlag, SweepOptions};
 use fencepost_report::lock_comparison;
 use fencepost_sim::SimSystem;
 use std::ops::Range;
-use std::path::Path;
 
 /// Compares your own lock with the built-in lock for the same servers. Both run the same plans, in every
 /// scenario that fits your lock.
@@ -80,12 +76,7 @@ impl ComparisonTrial {
         if self.seeds.count() == 0 {
             return Err(Refused::bad("no seed is compared", "say which: `.seeds(0..500)`"));
         }
-        let index = ScenarioIndex::open(&self.catalogue, Path::new(SCENARIO_FOLDER)).map_err(|error| {
-            Refused::bad(
-                format!("the folder `{SCENARIO_FOLDER}` cannot be read: {error}"),
-                "look at its permissions",
-            )
-        })?;
+        let index = crate::command::index(&self.catalogue)?;
         let locks = ComparedLocks::resolve(&self.catalogue, &index, None, self.reference.as_deref())?;
         let options = SweepOptions { seeds: Some(self.seeds), ..SweepOptions::default() };
         let mut comparison = locks.run(&self.catalogue, options, &StopFlag::new(), &mut |_, _| {});

@@ -6,15 +6,14 @@ mod message;
 pub use comparison::{ComparisonResult, ComparisonTrial, compare};
 
 use fencepost_explore::{
-    Catalogue, Opinion, Refused, Replayed, Row, RowStatus, RunEvent, SCENARIO_FOLDER, ScenarioIndex, Seeds,
-    Selection, StopFlag, Summary, SweepOptions, replay_plan, sweep,
+    Catalogue, Opinion, Refused, Replayed, Row, RowStatus, RunEvent, Seeds, Selection, StopFlag, Summary,
+    SweepOptions, replay_plan, sweep,
 };
 use fencepost_report::{SweepReport, Verbosity};
 use fencepost_scenario::{ExternalLock, Scenario};
 use fencepost_sim::{Runtime, SimSystem};
 use std::num::NonZero;
 use std::ops::Range;
-use std::path::Path;
 
 /// Prepares a test with a scenario: the id of a built-in one, or the path of a file. Paths are
 /// relative to the folder of the package under test.
@@ -33,19 +32,12 @@ use std::path::Path;
 /// `fencepost run`. If something is not as expected, the test panics with the story of the first
 /// run that shows it.
 pub fn scenario(what: &str) -> Trial {
-    Trial {
-        what: what.to_owned(),
-        catalogue: None,
-        external: ExternalLock::default(),
-        clients: None,
-        owners: None,
-        seeds: None,
-        jobs: None,
-    }
+    Trial { what: what.to_owned(), ..Trial::default() }
 }
 
 /// A scenario with your own lock in it, ready to run. Start with [`scenario`].
 #[must_use = "nothing is run before `assert_expected` or `run` is called"]
+#[derive(Default)]
 pub struct Trial {
     what: String,
     catalogue: Option<Catalogue>,
@@ -205,16 +197,10 @@ impl Trial {
 
     /// Returns the scenario with the lock added.
     fn scenario(&self, catalogue: &Catalogue) -> Result<Scenario, Refused> {
-        let index = ScenarioIndex::open(catalogue, Path::new(SCENARIO_FOLDER)).map_err(|error| {
-            Refused::bad(
-                format!("the folder `{SCENARIO_FOLDER}` cannot be read: {error}"),
-                "check its permissions",
-            )
-        })?;
+        let index = crate::command::index(catalogue)?;
         let shipped = fencepost_catalogue::catalogue();
         let scenario = shipped.scenario(&index, &self.what)?;
-        let scenario = scenario.with_external_lock(&self.external, &catalogue.vocabulary());
-        let scenario = scenario.map_err(|diagnostics| Refused::Diagnostics(vec![diagnostics]))?;
+        let scenario = scenario.with_external_lock(&self.external, &catalogue.vocabulary())?;
         let (clients, owners) = scenario.clients_and_owners();
         let wanted = (self.clients.unwrap_or(clients), self.owners.unwrap_or(owners));
         scenario.with_clients(wanted.0, wanted.1).ok_or_else(|| {

@@ -8,7 +8,7 @@ mod story;
 mod text;
 
 use crate::output::{Output, print_stderr};
-use crate::output_file::OutputFile;
+use crate::output_file::{check_writable, is_stdout, save_and_say};
 use crate::text_source::text_source;
 use clap::{Args, ValueEnum};
 use fencepost_explore::{Exit, Refused};
@@ -18,7 +18,7 @@ use fencepost_model::Span;
 use fencepost_report::width;
 use std::fs::File;
 use std::io::{BufRead, Read, stdin};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub(crate) struct CheckArgs {
@@ -72,13 +72,9 @@ struct Checked {
 }
 
 pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Refused> {
-    let is_stdout = args.svg.as_deref().is_some_and(|path| path.as_os_str() == "-");
-    if let Some(path) = args.svg.as_deref().filter(|_| !is_stdout) {
-        // Fail before reading the history if the output file cannot be written.
-        drop(OutputFile::create(path)?);
-    }
+    check_writable(&[args.svg.as_deref()])?;
     let checked = judge(args)?;
-    if is_stdout {
+    if args.svg.as_deref().is_some_and(is_stdout) {
         Output::stdout().print_data(&diagram::svg(&checked).unwrap_or_default());
         return Ok(checked.exit());
     }
@@ -92,37 +88,24 @@ pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Refused> {
         CheckFormat::Junit => output.print_data(&junit::document(&checked)),
     }
     if let Some(path) = &args.svg {
-        draw(&checked, path)?;
+        match diagram::svg(&checked) {
+            Some(picture) => save_and_say("Wrote  ", path, &picture)?,
+            None => print_stderr("nothing to draw: there is no counter-example of tenures\n"),
+        }
     }
     Ok(checked.exit())
 }
 
-/// Draws the first counter-example that involves tenures.
-fn draw(checked: &Checked, path: &Path) -> Result<(), Refused> {
-    match diagram::svg(checked) {
-        Some(picture) => {
-            OutputFile::create(path)?.save(&picture)?;
-            print_stderr(&format!("Wrote  {}\n", path.display()));
-        }
-        None => print_stderr("nothing to draw: there is no counter-example of tenures\n"),
-    }
-    Ok(())
-}
-
 fn judge(args: &CheckArgs) -> Result<Checked, Refused> {
-    let checked = pass(args, false)?;
+    let checked = examine(args, source(&args.file)?, false)?;
     if !checked.report.needs_search() || args.file == "-" {
         return Ok(checked);
     }
-    pass(args, true)
+    examine(args, source(&args.file)?, true)
 }
 
 /// Reads and judges the history in one pass. With `search`, it also searches for a valid order of operations,
 /// which keeps the whole history in memory.
-fn pass(args: &CheckArgs, search: bool) -> Result<Checked, Refused> {
-    examine(args, source(&args.file)?, search)
-}
-
 fn examine(args: &CheckArgs, source: impl BufRead, search: bool) -> Result<Checked, Refused> {
     let unreadable = |refusal: ReadError| refused(&args.file, &refusal);
     let mut reader = Reader::open(source, None).map_err(unreadable)?;
@@ -155,10 +138,8 @@ fn examine(args: &CheckArgs, source: impl BufRead, search: bool) -> Result<Check
 
 /// Opens a file or standard input.
 fn source(file: &str) -> Result<Box<dyn BufRead>, Refused> {
-    let cannot = |error: std::io::Error| Refused::Bad {
-        message: format!("`{file}` cannot be read: {error}"),
-        help: "give a file, or `-` for standard input".to_owned(),
-    };
+    let cannot =
+        |error: std::io::Error| Refused::unreadable(file, error, "give a file, or `-` for standard input");
     let raw: Box<dyn Read> = match file {
         "-" => Box::new(stdin()),
         file => Box::new(File::open(file).map_err(cannot)?),
@@ -168,22 +149,15 @@ fn source(file: &str) -> Result<Box<dyn BufRead>, Refused> {
 
 fn refused(file: &str, refusal: &ReadError) -> Refused {
     let file = if file == "-" { "standard input" } else { file };
-    Refused::Bad {
-        message: format!("{file}:{}: {}", refusal.line, refusal.message),
-        help: refusal.help.clone(),
-    }
+    Refused::bad(format!("{file}:{}: {}", refusal.line, refusal.message), refusal.help.clone())
 }
 
 fn which_lock(file: &str) -> Refused {
-    Refused::Bad {
-        message: format!(
-            "`{file}` does not say which kind of lock it is about"
-        ),
-        help:
-            "add --model with mutex (anybody may release it), owned-mutex, fenced, reentrant, reentrant-fenced, \
-               semaphore:K or rw"
-                .to_owned(),
-    }
+    Refused::bad(
+        format!("`{file}` does not say which kind of lock it is about"),
+        "add --model with mutex (anybody may release it), owned-mutex, fenced, reentrant, reentrant-fenced, \
+               semaphore:K or rw",
+    )
 }
 
 impl Checked {

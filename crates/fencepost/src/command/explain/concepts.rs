@@ -4,7 +4,7 @@ use super::page::{Family, Page};
 use super::terms;
 use fencepost_explore::{Catalogue, ScenarioIndex};
 use fencepost_model::{SettingKind, SettingValue};
-use fencepost_scenario::{TRANSPORTS, Vocabulary, parse};
+use fencepost_scenario::{TRANSPORTS, Vocabulary};
 use std::collections::BTreeMap;
 
 pub(super) fn pages(vocabulary: &Vocabulary) -> Vec<Page> {
@@ -68,7 +68,7 @@ fn values(vocabulary: &Vocabulary) -> Vec<Page> {
 pub(super) fn scenarios(catalogue: &Catalogue, index: &ScenarioIndex) -> Vec<Page> {
     let vocabulary = catalogue.vocabulary();
     let page = |source: &fencepost_explore::ScenarioSource| {
-        let scenario = parse(&source.id, &source.path, &source.read().ok()?, &vocabulary).ok()?;
+        let scenario = source.parse(&vocabulary).ok()?;
         let names: Vec<&str> = scenario.variants.iter().map(|variant| variant.name.as_str()).collect();
         let page = Page::new(&scenario.id, Family::Scenario, &scenario.title).paragraph(&scenario.about);
         let page = page.row("where", &source.path).row("variants", names.join(", "));

@@ -10,7 +10,7 @@ mod words;
 
 use super::index;
 use crate::args::ExplainArgs;
-use fencepost_explore::{Catalogue, Refused, nearest};
+use fencepost_explore::{Catalogue, Refused};
 use fencepost_report::width::{TEXT, wrapped};
 use page::{Family, Page};
 
@@ -46,11 +46,8 @@ fn one(pages: &[Page], word: &str) -> Result<String, Refused> {
     if !meant.is_empty() {
         return Ok(meant.join("\n"));
     }
-    let help = match nearest(&name, pages.iter().map(|page| page.name.as_str())) {
-        Some(near) => format!("did you mean `{near}`?"),
-        None => "`fencepost explain` lists all terms".to_owned(),
-    };
-    Err(Refused::NoSuch { noun: "term", word: word.to_owned(), help })
+    let names = pages.iter().map(|page| page.name.as_str());
+    Err(Refused::no_such("term", &name, names, "`fencepost explain` lists all terms"))
 }
 
 fn all(pages: &[Page]) -> String {
@@ -71,12 +68,10 @@ fn all(pages: &[Page]) -> String {
 mod tests {
     use super::*;
     use fencepost_explore::ScenarioIndex;
-    use std::path::Path;
 
     pub(super) fn pages() -> Vec<Page> {
         let catalogue = crate::catalogue();
-        let index =
-            ScenarioIndex::open(&catalogue, Path::new("only what is built in")).expect("nothing is read");
+        let index = ScenarioIndex::built_in(&catalogue);
         words::pages(&catalogue, &index)
     }
 

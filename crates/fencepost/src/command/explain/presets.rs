@@ -11,7 +11,9 @@ pub(super) fn pages(vocabulary: &Vocabulary) -> Vec<Page> {
 
 fn page(preset: &Preset) -> Page {
     let name = preset.name;
-    let first = preset.options.first().map_or(String::new(), |option| format!(", {}", written(option)));
+    let written =
+        |option: &PresetOption| format!(", {} = {}", option.spec.name, (option.spec.default)().to_toml());
+    let first = preset.options.first().map(written).unwrap_or_default();
     let page = Page::new(name, Family::Preset, preset.about)
         .paragraph(format!("Source: {}", preset.follows))
         .paragraph("It models the settings of the library, not its code")
@@ -23,14 +25,6 @@ fn page(preset: &Preset) -> Page {
     let differences = preset.not_modelled.iter().map(|what| ("-", (*what).to_owned()));
     page.section("Options", preset.options.iter().map(|option| (option.spec.name, describe(option))))
         .section("Differences from the library", differences)
-}
-
-/// Formats an option with its default, as in a file.
-fn written(option: &PresetOption) -> String {
-    let default = (option.spec.default)().to_string();
-    let bare = default.parse::<u64>().is_ok() || default.parse::<bool>().is_ok();
-    let name = option.spec.name;
-    if bare { format!("{name} = {default}") } else { format!("{name} = \"{default}\"") }
 }
 
 /// The lock and settings that the default options result in.

@@ -33,11 +33,8 @@ fn page(vocabulary: &Vocabulary, lock: &Descriptor) -> Page {
         "" => String::new(),
         what => format!("Left out of the model: {what}"),
     };
-    let mut page = Page::new(lock.name, Family::Lock, lock.about);
-    if !leaves_out.is_empty() {
-        page = page.paragraph(leaves_out);
-    }
-    page = page
+    let page = Page::new(lock.name, Family::Lock, lock.about)
+        .paragraph(leaves_out)
         .row("where", "`lock` of [variant.NAME], and `locks`")
         .row("example", format!("lock = \"{}\"", lock.name))
         .row("offers", offers((lock.features)(&defaults)))
@@ -100,16 +97,11 @@ fn settings(vocabulary: &Vocabulary) -> Vec<Page> {
                 locks.push(lock.name);
                 continue;
             }
-            let default = (spec.default)().to_string();
-            let quoted = if default.parse::<u64>().is_ok() || default.parse::<bool>().is_ok() {
-                default.clone()
-            } else {
-                format!("\"{default}\"")
-            };
+            let default = (spec.default)();
             let page = Page::new(spec.name, Family::Setting, spec.about)
                 .row("takes", spec.kind.to_string())
-                .row("default", default)
-                .row("example", format!("settings = {{ {} = {quoted} }}", spec.name));
+                .row("default", default.to_string())
+                .row("example", format!("settings = {{ {} = {} }}", spec.name, default.to_toml()));
             pages.push((spec.name, spec.about, vec![lock.name], page));
         }
     }

@@ -19,7 +19,7 @@ pub(super) fn copy_beside(url: &str, out: &Path) -> Result<PathBuf, Refused> {
     let shown = folder.display();
     if folder.exists() {
         let help = format!("merge them: `fencepost merge {shown} --out {}`; or delete them", out.display());
-        return Err(bad(format!("`{shown}` has parts from an earlier merge"), help));
+        return Err(Refused::bad(format!("`{shown}` has parts from an earlier merge"), help));
     }
     match run(url, &folder) {
         Ok(status) if status.success() => Ok(folder),
@@ -27,19 +27,21 @@ pub(super) fn copy_beside(url: &str, out: &Path) -> Result<PathBuf, Refused> {
             // `fencepost-copy` has already printed the error. Remove the incomplete download, so that it is
             // never merged.
             let _ = std::fs::remove_dir_all(&folder);
-            Err(bad(
+            Err(Refused::bad(
                 format!("the parts at {url} could not be copied"),
                 "`fencepost-copy --help` lists the variables that it reads",
             ))
         }
-        Err(error) if error.kind() == ErrorKind::NotFound => Err(bad(
+        Err(error) if error.kind() == ErrorKind::NotFound => Err(Refused::bad(
             format!("reading {url} needs the program `{PROGRAM}`, which is not here"),
             format!(
                 "release archives contain it: put it beside `fencepost`. In a checkout, type \
                  `cargo install --path crates/{PROGRAM}`. Or copy the folder yourself, and merge that"
             ),
         )),
-        Err(error) => Err(bad(format!("`{PROGRAM}` cannot be started: {error}"), "look at its permissions")),
+        Err(error) => {
+            Err(Refused::bad(format!("`{PROGRAM}` cannot be started: {error}"), "look at its permissions"))
+        }
     }
 }
 
@@ -49,8 +51,4 @@ fn run(url: &str, folder: &Path) -> std::io::Result<ExitStatus> {
         std::env::current_exe()?.with_file_name(format!("{PROGRAM}{}", std::env::consts::EXE_SUFFIX));
     let program = if beside.is_file() { beside } else { PathBuf::from(PROGRAM) };
     Command::new(program).arg(url).arg(folder).status()
-}
-
-fn bad(message: String, help: impl Into<String>) -> Refused {
-    Refused::Bad { message, help: help.into() }
 }

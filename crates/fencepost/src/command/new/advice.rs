@@ -1,6 +1,6 @@
 //! `fencepost new advice`: a commented advice file to start from.
 
-use super::{place, write};
+use super::write;
 use fencepost_explore::Refused;
 use std::path::{Path, PathBuf};
 
@@ -9,7 +9,7 @@ pub(super) const TEMPLATE: &str = include_str!("advice.toml");
 
 /// Writes the file and returns the text to print.
 pub(super) fn new(out: Option<&Path>) -> Result<String, Refused> {
-    let path = place(out, PathBuf::from(FILE));
+    let path = out.map_or(PathBuf::from(FILE), Path::to_owned);
     write(&path, TEMPLATE)?;
     Ok(format!("Wrote  {0}\nNext   fencepost advise {0}\n", path.display()))
 }

@@ -1,7 +1,7 @@
 //! `fencepost new lock NAME`: creates a project with a lock, its tests, and a command line that
 //! includes it.
 
-use super::{bad, place, unwritable, write};
+use super::{bad, unwritable, write};
 use fencepost_explore::{Catalogue, Refused};
 use std::ffi::OsStr;
 use std::fs;
@@ -29,7 +29,7 @@ pub(super) fn new(
     checkout: Option<&Path>,
 ) -> Result<String, Refused> {
     check_name(catalogue, name)?;
-    let folder = place(out, PathBuf::from(name));
+    let folder = out.map_or(PathBuf::from(name), Path::to_owned);
     if folder.exists() {
         let error = std::io::Error::from(std::io::ErrorKind::AlreadyExists);
         return Err(unwritable(&folder, &error));

@@ -16,7 +16,7 @@ use created::Created;
 use fencepost_explore::{Catalogue, Refused};
 use std::fs::{self, OpenOptions};
 use std::io::{ErrorKind, Write};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 pub(crate) fn new(catalogue: &Catalogue, args: &NewArgs) -> Result<String, Refused> {
     check_options(args)?;
@@ -60,7 +60,7 @@ fn check_options(args: &NewArgs) -> Result<(), Refused> {
 }
 
 fn bad(message: impl Into<String>, help: impl Into<String>) -> Refused {
-    Refused::Bad { message: message.into(), help: help.into() }
+    Refused::bad(message, help)
 }
 
 fn unwritable(path: &Path, error: &std::io::Error) -> Refused {
@@ -68,7 +68,7 @@ fn unwritable(path: &Path, error: &std::io::Error) -> Refused {
         ErrorKind::AlreadyExists => "take another name: nothing is overwritten",
         _ => "name another place with `--out`",
     };
-    bad(format!("`{}` cannot be written: {error}", path.display()), help)
+    Refused::unwritable(path, error, help)
 }
 
 /// Writes a new file. Fails if there is one already.
@@ -83,9 +83,4 @@ fn write(path: &Path, text: &str) -> Result<(), Refused> {
         let _ = fs::remove_file(path);
         unwritable(path, &error)
     })
-}
-
-/// The path to write to: the requested one, or else the default.
-fn place(out: Option<&Path>, otherwise: PathBuf) -> PathBuf {
-    out.map_or(otherwise, Path::to_owned)
 }

@@ -1,6 +1,6 @@
 //! `fencepost new NAME`: writes a commented scenario to start from.
 
-use super::{bad, place, write};
+use super::{bad, write};
 use fencepost_explore::{Refused, SCENARIO_FOLDER};
 use std::path::{Path, PathBuf};
 
@@ -23,7 +23,7 @@ fn path(name: &str, out: Option<&Path>) -> Result<PathBuf, Refused> {
         let help = "names have 1 to 64 letters, digits, `-`, `_` and `.`, and begin with a letter or digit";
         return Err(bad(format!("{name:?} is no name for a scenario"), help));
     }
-    Ok(place(out, Path::new(SCENARIO_FOLDER).join(format!("{name}.toml"))))
+    Ok(out.map_or(Path::new(SCENARIO_FOLDER).join(format!("{name}.toml")), Path::to_owned))
 }
 
 fn text(path: &Path) -> String {
@@ -48,10 +48,8 @@ mod tests {
     #[test]
     fn a_new_scenario_runs_green() {
         let catalogue = crate::catalogue().with_scenario("mine/new.toml", TEMPLATE);
-        let index = ScenarioIndex::open(&catalogue, Path::new("no folder")).expect("built in");
-        let request = RunRequest { what: vec!["mine".to_owned()], ..RunRequest::default() };
-        let selection =
-            Selection::resolve(&catalogue, &index, &request).expect("the template has no mistake");
+        let index = ScenarioIndex::built_in(&catalogue);
+        let selection = Selection::resolve(&catalogue, &index, &RunRequest::of(&["mine"])).unwrap();
         let options = SweepOptions { seeds: Some(Seeds::first(10)), ..SweepOptions::default() };
         let summary = sweep(&catalogue, &selection, options, &StopFlag::new(), &mut |_| {});
         assert_eq!(summary.exit, Exit::AsExpected);
@@ -59,13 +57,12 @@ mod tests {
 
     #[test]
     fn nothing_is_overwritten() {
-        let folder = std::env::temp_dir().join(format!("fencepost-new-{}", std::process::id()));
-        let path = folder.join("mine.toml");
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("mine.toml");
         new("mine", Some(&path)).expect("a new file");
         let refused = new("mine", Some(&path)).expect_err("it is there already").render(false);
         assert!(refused.contains("nothing is overwritten"), "{refused}");
         assert!(fs::read_to_string(&path).expect("the first one").contains(TEMPLATE));
-        fs::remove_dir_all(&folder).expect("it was made here");
     }
 
     #[test]

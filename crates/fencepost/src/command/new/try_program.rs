@@ -1,6 +1,6 @@
 //! `fencepost new try`: writes a commented file with options for `fencepost try`.
 
-use super::{place, write};
+use super::write;
 use fencepost_explore::Refused;
 use std::path::{Path, PathBuf};
 
@@ -11,7 +11,7 @@ const PROGRAM: &str = "program = [\"python3\", \"worker.py\"]\n";
 
 /// Writes an options file for `fencepost try`, and returns the message that tells the user how to run it.
 pub(super) fn new(out: Option<&Path>, program: &[String]) -> Result<String, Refused> {
-    let path = place(out, PathBuf::from(FILE));
+    let path = out.map_or(PathBuf::from(FILE), Path::to_owned);
     write(&path, &text(program))?;
     let before = if program.is_empty() { "name your program in it, then: " } else { "" };
     Ok(format!("Wrote  {0}\nNext   {before}fencepost try {0}\n", path.display()))

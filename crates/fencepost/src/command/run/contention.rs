@@ -1,9 +1,8 @@
 //! Exports a sweep's contention metrics, and writes the `--contention` page, which shows how locks scale from
 //! 1 to 10,000 clients.
 
-use crate::command::monitoring::save;
 use crate::output::print_stderr;
-use crate::output_file::OutputFile;
+use crate::output_file::{check_writable, save_and_say};
 use crate::progress::Progress;
 use crate::stopwatch::Stopwatch;
 use fencepost_check::Rules;
@@ -18,10 +17,8 @@ use std::path::Path;
 /// Returns the metrics to export for each selected variant. `rows` holds one result per variant, in the order
 /// of `selection`.
 pub(super) fn monitored(selection: &Selection, rows: &[Row]) -> Vec<MonitoredLock> {
-    let variants =
-        selection.scenarios.iter().flat_map(|chosen| chosen.variants().map(move |it| (chosen, it)));
-    let locks = variants.zip(rows).map(|((chosen, variant), row)| {
-        let plan = chosen.scenario.plan(&variant.name, 0);
+    let locks = selection.variants().zip(rows).map(|((scenario, variant), row)| {
+        let plan = scenario.plan(&variant.name, 0);
         let (work, locks) = (&plan.workload, plan.workload.takes as u64);
         MonitoredLock {
             labels: vec![("scenario", row.called.clone()), ("variant", row.variant.clone())],
@@ -41,11 +38,11 @@ const LONGEST_RUN: f64 = 60.0;
 /// Fails before anything is run if the page cannot be written.
 pub(super) fn check(selection: &Selection, path: &Path) -> Result<(), Refused> {
     match selection.scenarios.len() {
-        1 => OutputFile::create(path).map(drop),
-        count => Err(Refused::Bad {
-            message: format!("`--contention` needs one scenario, but {count} are selected"),
-            help: "name your own scenario, or the built-in one called `contention`".to_owned(),
-        }),
+        1 => check_writable(&[Some(path)]),
+        count => Err(Refused::bad(
+            format!("`--contention` needs one scenario, but {count} are selected"),
+            "name your own scenario, or the built-in one called `contention`",
+        )),
     }
 }
 
@@ -56,7 +53,7 @@ pub(super) fn write_page(
     runtime: Runtime,
     stop: &StopFlag,
     path: &Path,
-) -> Result<Exit, Refused> {
+) -> Result<Exit, ReplayError> {
     let (mut all, progress) = (Vec::new(), Progress::start(true));
     for variant in chosen.variants() {
         let (name, mut points, mut seconds) = (&*variant.name, Vec::new(), [0.0; 2]);
@@ -69,14 +66,7 @@ pub(super) fn write_page(
                 (chosen.variants.len() * CROWDS.len()) as u64,
             );
             let watch = Stopwatch::start();
-            match measure_crowd(catalogue, &chosen.scenario, name, count, runtime) {
-                Ok(metrics) => points.push((count, metrics)),
-                Err(ReplayError::Refused(refused)) => return Err(refused),
-                Err(ReplayError::Internal(message)) => {
-                    print_stderr(&format!("error: fencepost itself failed: {message}\n"));
-                    return Ok(Exit::Internal);
-                }
-            }
+            points.push((count, measure_crowd(catalogue, &chosen.scenario, name, count, runtime)?));
             seconds = [seconds[1], watch.elapsed().as_secs_f64()];
         }
         all.push(CrowdSeries { name, points });
@@ -88,7 +78,7 @@ pub(super) fn write_page(
         }
     }
     let work = chosen.scenario.plan(all[0].name, 0).workload;
-    save(path, &contention_page(&chosen.scenario.id, &work, &all))?;
+    save_and_say("Wrote    ", path, &contention_page(&chosen.scenario.id, &work, &all))?;
     Ok(if stop.is_raised() { Exit::Stopped } else { Exit::AsExpected })
 }
 

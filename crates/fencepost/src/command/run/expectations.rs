@@ -4,7 +4,7 @@
 //! `--accept-weaker`. Expected violations that never occurred are removed.
 
 use crate::output::print_stderr;
-use crate::output_file::OutputFile;
+use crate::output_file::save;
 use fencepost_explore::store::{StoredProperty, StoredRow, is_safety};
 use fencepost_explore::{Catalogue, Opinion, Refused};
 use fencepost_scenario::{ExpectationChange, NewExpectation, accept, parse};
@@ -79,10 +79,10 @@ fn write(
     digest: u64,
     changes: &[ExpectationChange],
 ) -> Result<(), Refused> {
-    let bad = |message: String, help: &str| Refused::Bad { message, help: help.to_owned() };
+    let bad = |message: String, help: &str| Refused::bad(message, help);
     let text = std::fs::read_to_string(path).map_err(|error| {
         let help = "only scenario files can be changed, not built-in scenarios";
-        bad(format!("`{path}` cannot be read: {error}"), help)
+        Refused::unreadable(path, error, help)
     })?;
     let vocabulary = catalogue.vocabulary();
     let is_what_was_run = parse(id, path, &text, &vocabulary).is_ok_and(|scenario| scenario.digest == digest);
@@ -92,7 +92,7 @@ fn write(
     let changed = accept(&text, changes);
     let changed = changed.map_err(|error| bad(format!("`{path}`: {error}"), "edit `[expect]` by hand"))?;
     let parsed = parse(id, path, &changed, &vocabulary);
-    let expect = parsed.map_err(|diagnostics| Refused::Diagnostics(vec![diagnostics]))?.expect;
+    let expect = parsed?.expect;
     let is_in = |change: &ExpectationChange| {
         let property = change.property.as_str();
         expect.may_violate(&change.variant, property) == (change.expected != NewExpectation::Held)
@@ -100,5 +100,5 @@ fn write(
     if !changes.iter().all(is_in) {
         return Err(bad(format!("`[expect]` of `{path}` cannot be changed"), "edit it by hand"));
     }
-    OutputFile::create(Path::new(path))?.save(&changed)
+    save(Path::new(path), &changed)
 }

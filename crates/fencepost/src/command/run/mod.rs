@@ -6,7 +6,7 @@ mod storage;
 mod time_taken;
 
 use super::outcome::{RequestedReports, ResultsToReport};
-use super::{index, tell_what_is_hidden};
+use super::{Outcome, select};
 use crate::args::{RunArgs, RunFormat, runtime};
 use crate::config::with_profile;
 use crate::output::{Output, print_stderr};
@@ -21,7 +21,7 @@ use fencepost_explore::{
 use fencepost_report::{StoredTextRenderer, SweepReport, Verbosity, json};
 use time_taken::TimeTaken;
 
-pub(crate) fn run(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervision) -> Result<Exit, Refused> {
+pub(crate) fn run(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervision) -> Outcome {
     prepare(catalogue, args, supervision)?.go(catalogue, supervision)
 }
 
@@ -43,9 +43,7 @@ struct SweepResults {
 fn prepare(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervision) -> Result<Work, Refused> {
     let args = with_profile(args)?;
     let runtime = runtime(args.runtime)?;
-    let index = index(catalogue)?;
-    let mut selection = Selection::resolve(catalogue, &index, &args.request())?;
-    selection.scenarios.iter().for_each(|chosen| tell_what_is_hidden(&index, &chosen.scenario));
+    let mut selection = select(catalogue, &args.request())?;
     selection.fatal_runs = supervision.lost();
     let RunArgs { seeds, jobs, .. } = args;
     let partition = args.partition.map(PartitionArg::resolve).transpose()?;
@@ -62,7 +60,7 @@ fn prepare(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervision) -> 
 }
 
 impl Work {
-    fn go(self, catalogue: &Catalogue, supervision: &Supervision) -> Result<Exit, Refused> {
+    fn go(self, catalogue: &Catalogue, supervision: &Supervision) -> Outcome {
         let stop = supervision.stop_on_ctrl_c();
         if let (Some(suspects), Some(watch)) = (supervision.suspects(), self.options.watch) {
             find_fatal_run(catalogue, &self.selection, suspects, self.options.runtime, watch);

@@ -14,11 +14,7 @@ pub(super) fn check_name(preset: &str) -> Result<(), Refused> {
     if KNOWN.iter().any(|library| library.preset == preset) {
         return Ok(());
     }
-    let names: Vec<&str> = KNOWN.iter().map(|library| library.preset).collect();
-    Err(Refused::Bad {
-        message: format!("no preset is called `{preset}`"),
-        help: format!("the presets are {}", names.join(", ")),
-    })
+    Err(Refused::not_among(["preset", "presets"], preset, KNOWN.iter().map(|library| library.preset)))
 }
 
 /// The longest harmless fault according to `advise`. `None` if no preset fits, the lock has no lease, or

@@ -222,9 +222,12 @@ impl TryArgs {
     /// Completes these options with those from the file.
     pub fn with_file(&self) -> Result<TryArgs, Refused> {
         let Some(path) = &self.file else { return Ok(self.clone()) };
-        let text = std::fs::read_to_string(path).map_err(|error| Refused::Bad {
-            message: format!("`{}` cannot be read: {error}", path.display()),
-            help: "a program of yours comes after `--`: `fencepost try -- python worker.py`".to_owned(),
+        let text = std::fs::read_to_string(path).map_err(|error| {
+            Refused::unreadable(
+                path,
+                error,
+                "a program of yours comes after `--`: `fencepost try -- python worker.py`",
+            )
         })?;
         let file: Options = toml::from_str(&text).map_err(|error| wrong(path, &error))?;
         let own = self.options.clone();
@@ -282,14 +285,10 @@ fn either<T>(first: Vec<T>, second: Vec<T>) -> Vec<T> {
 }
 
 fn wrong(path: &Path, error: &toml::de::Error) -> Refused {
-    Refused::Bad {
-        message: format!(
-            "`{}` is no file for `fencepost try`\n{}",
-            path.display(),
-            error.to_string().trim_end()
-        ),
-        help: "`fencepost new try` writes one to start from".to_owned(),
-    }
+    Refused::bad(
+        format!("`{}` is no file for `fencepost try`\n{}", path.display(), error.to_string().trim_end()),
+        "`fencepost new try` writes one to start from",
+    )
 }
 
 fn pause(text: &str) -> Result<PlacedFault, String> {

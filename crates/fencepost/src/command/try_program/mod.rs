@@ -11,7 +11,7 @@ pub(super) use args::Options;
 pub(crate) use args::TryArgs;
 
 use crate::output::{Output, print_stderr};
-use crate::output_file::OutputFile;
+use crate::output_file::{check_writable, save_and_say};
 use crate::progress_line::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
@@ -41,10 +41,9 @@ pub(crate) fn try_program(
 /// Word-wraps an error message, which may contain long paths and program output.
 fn fitted(refused: Refused) -> Refused {
     match refused {
-        Refused::Bad { message, help } if !message.contains('\n') => Refused::Bad {
-            message: report::hint(&message, "error: ".len()),
-            help: report::hint(&help, "  help: ".len()),
-        },
+        Refused::Bad { message, help } if !message.contains('\n') => {
+            Refused::bad(report::hint(&message, "error: ".len()), report::hint(&help, "  help: ".len()))
+        }
         other => other,
     }
 }
@@ -65,10 +64,7 @@ struct Trying<'a> {
 
 impl<'a> Trying<'a> {
     fn begin(catalogue: &'a Catalogue, setting: &'a Setting, stop: &'a StopFlag) -> Result<Exit, Refused> {
-        for path in [&setting.args.html, &setting.args.junit].into_iter().flatten() {
-            // Fail before the first run if a report file cannot be written.
-            drop(OutputFile::create(path)?);
-        }
+        check_writable(&[setting.args.html.as_deref(), setting.args.junit.as_deref()])?;
         setting.args.monitoring.check()?;
         if let Some(preset) = &setting.args.options.preset {
             advised::check_name(preset)?;
@@ -307,13 +303,8 @@ impl<'a> Trying<'a> {
                 self.output.print_data(&report::annotations(program, file));
             }
         }
-        let pages = [(&args.html, report::page as fn(&Program) -> String), (&args.junit, report::junit)];
-        for (path, render) in pages {
-            if let Some(path) = path {
-                OutputFile::create(path)?.save(&render(program))?;
-                print_stderr(&format!("Wrote  {}\n", path.display()));
-            }
-        }
+        args.html.iter().try_for_each(|path| save_and_say("Wrote  ", path, &report::page(program)))?;
+        args.junit.iter().try_for_each(|path| save_and_say("Wrote  ", path, &report::junit(program)))?;
         if args.monitoring.is_wanted() {
             args.monitoring.write(&contention::monitored(&program.command, self.calm, &self.contention))?;
         }

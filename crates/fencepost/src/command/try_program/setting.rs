@@ -3,7 +3,8 @@
 use super::args::{KindWord, Options, Server, TryArgs};
 use super::servers;
 use crate::scheduler::PartitionArg;
-use fencepost_explore::{Partition, Refused, StopFlag};
+use fencepost_explore::store::quoted;
+use fencepost_explore::{Partition, Refused, StopFlag, threads};
 use fencepost_model::{Span, UseCase};
 use fencepost_try::host::ProgramCommand;
 use fencepost_try::output_lines::LinePatterns;
@@ -12,9 +13,7 @@ use fencepost_try::search::FaultSearch;
 use fencepost_try::setup::{Setup, USUAL_LIMIT};
 
 use std::io;
-use std::num::NonZero;
 use std::path::Path;
-use std::thread::available_parallelism;
 use std::time::Duration;
 
 /// The default port of Redis.
@@ -69,7 +68,7 @@ impl Setting {
         check_permits(&setup)?;
         servers::choose(&mut setup, options, is_own)?;
         let kinds = fault_kinds(&args, &setup)?;
-        let jobs = options.jobs.unwrap_or_else(|| available_parallelism().map_or(1, NonZero::get)).max(1);
+        let jobs = options.jobs.unwrap_or_else(|| threads(None)).max(1);
         let usual = match options.real_time {
             true => IN_REAL_TIME,
             false if is_own => BRIEF,
@@ -306,19 +305,9 @@ fn own_worker(options: &Options) -> Vec<String> {
 }
 
 pub(crate) fn bad(message: &str, help: &str) -> Refused {
-    Refused::Bad { message: message.to_owned(), help: help.to_owned() }
+    Refused::bad(message, help)
 }
 
 fn shell(text: &str) -> ProgramCommand {
     ProgramCommand::new(&["sh", "-c", text])
-}
-
-/// Quotes a word for a shell, if necessary.
-fn quoted(word: &str) -> String {
-    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./:=,@%+".contains(c);
-    if !word.is_empty() && word.chars().all(is_plain) {
-        word.to_owned()
-    } else {
-        format!("'{}'", word.replace('\'', r"'\''"))
-    }
 }

@@ -1,11 +1,11 @@
 //! `fencepost new sweep`: writes a file that splits a run between the machines of a scheduler.
 
 use super::github_runner::install_step;
-use super::{Created, bad, place};
+use super::{Created, bad};
 use crate::args::{Cli, Command};
 use clap::Parser;
 use fencepost_explore::store::quoted;
-use fencepost_explore::{Partition, Refused, nearest};
+use fencepost_explore::{Partition, Refused};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -45,14 +45,11 @@ pub(super) fn new(
             let help = format!("type `fencepost new sweep {}`", SCHEDULERS.join("|"));
             return Err(match other {
                 None => bad("the sweep needs a scheduler", help),
-                Some(other) => {
-                    let near = nearest(other, SCHEDULERS).map(|near| format!("did you mean `{near}`?"));
-                    bad(format!("`{other}` is no scheduler that fencepost knows"), near.unwrap_or(help))
-                }
+                Some(other) => Refused::no_such("scheduler", other, SCHEDULERS, &help),
             });
         }
     };
-    let path = place(out, PathBuf::from(file));
+    let path = out.map_or(PathBuf::from(file), Path::to_owned);
     created.check_free(&path)?;
     let install = match scheduler {
         Some("github") => install_step(binary, &mut created)?,

@@ -3,8 +3,8 @@
 mod fencepost_checkout;
 
 use super::github_runner::install_step;
-use super::{Created, advice, bad, place, try_program};
-use fencepost_explore::{Refused, nearest};
+use super::{Created, advice, bad, try_program};
+use fencepost_explore::Refused;
 use std::path::{Path, PathBuf};
 
 const KINDS: [&str; 3] = ["advice", "try", "lock"];
@@ -18,7 +18,7 @@ pub(super) fn new(
     program: &[String],
 ) -> Result<String, Refused> {
     let kind = kind.unwrap_or(KINDS[0]);
-    let path = place(out, PathBuf::from(format!(".github/workflows/fencepost-{kind}.yml")));
+    let path = out.map_or(PathBuf::from(format!(".github/workflows/fencepost-{kind}.yml")), Path::to_owned);
     if kind != "try" && !program.is_empty() {
         return Err(bad("only `new workflow try` takes a program", "leave out what comes after `--`"));
     }
@@ -49,12 +49,8 @@ pub(super) fn new(
             "cargo test --release"
         }
         other => {
-            let help = match nearest(other, KINDS) {
-                Some(near) => format!("did you mean `{near}`?"),
-                None => "`advice` checks settings, `try` tests your program, `lock` tests a lock in Rust"
-                    .to_owned(),
-            };
-            return Err(bad(format!("there is no workflow `{other}`"), help));
+            let help = "`advice` checks settings, `try` tests your program, `lock` tests a lock in Rust";
+            return Err(Refused::no_such("workflow", other, KINDS, help));
         }
     };
     Ok(created.describe(next))

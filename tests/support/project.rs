@@ -1,0 +1,95 @@
+//! Runs the command line in a temporary folder.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use tempfile::TempDir;
+
+pub const BINARY: &str = env!("CARGO_BIN_EXE_fencepost-under-test");
+/// The root of the checkout.
+pub const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
+
+/// The exit code and the output of a process.
+pub struct Ended {
+    pub code: i32,
+    pub stdout: String,
+    pub stderr: String,
+}
+
+impl Ended {
+    pub fn of(command: &mut Command) -> Ended {
+        let output = command.output().unwrap_or_else(|error| panic!("{command:?} does not start: {error}"));
+        let [stdout, stderr] =
+            [output.stdout, output.stderr].map(|it| String::from_utf8_lossy(&it).into_owned());
+        Ended { code: output.status.code().expect("nobody killed it"), stdout, stderr }
+    }
+
+    /// Checks the exit code, and that the output contains all these `parts`. Returns the output.
+    #[track_caller]
+    pub fn expect(&self, code: i32, parts: &[&str]) -> String {
+        let text = format!("{}{}", self.stdout, self.stderr);
+        assert_eq!(self.code, code, "{text}");
+        for part in parts {
+            assert!(text.contains(part), "`{part}` is not in:\n{text}");
+        }
+        text
+    }
+}
+
+/// Runs a command, which has to succeed, and returns its output.
+#[track_caller]
+pub fn succeed(command: &mut Command) -> String {
+    Ended::of(command).expect(0, &[])
+}
+
+/// A command whose output does not depend on the test's environment. Spaces separate the `args`.
+pub fn command_in(folder: impl AsRef<Path>, program: &str, args: &str) -> Command {
+    let mut command = Command::new(program);
+    command.args(args.split_whitespace()).current_dir(folder).env("NO_COLOR", "1");
+    // Fix the command name in hints. They would otherwise say `cargo run`, because cargo started this test.
+    command.env("FENCEPOST_COMMAND", "fencepost");
+    command.env_remove("COLUMNS").env_remove("FENCEPOST_STORE").env_remove("GITHUB_WORKSPACE");
+    command.env("GITHUB_STEP_SUMMARY", "summary.md");
+    command
+}
+
+/// A user's folder outside the checkout, which is deleted after the test.
+pub struct Project {
+    pub folder: TempDir,
+    binary: &'static str,
+}
+
+impl Project {
+    pub fn new() -> Project {
+        Project { folder: tempfile::tempdir().expect("a temporary folder"), binary: BINARY }
+    }
+
+    /// A project with one scenario file, and the locks of `cli/planted.rs`.
+    pub fn with_planted_locks(file: &str, scenario: &str) -> Project {
+        let project = Project { binary: env!("CARGO_BIN_EXE_fencepost-planted"), ..Project::new() };
+        project.write(file, scenario);
+        project
+    }
+
+    pub fn command(&self, args: &str) -> Command {
+        command_in(&self.folder, self.binary, args)
+    }
+
+    pub fn run(&self, args: &str) -> Ended {
+        Ended::of(&mut self.command(args))
+    }
+
+    pub fn path(&self, name: &str) -> PathBuf {
+        self.folder.path().join(name)
+    }
+
+    /// Writes a file, and creates its folder if necessary.
+    pub fn write(&self, name: &str, content: impl AsRef<[u8]>) {
+        fs::create_dir_all(self.path(name).with_file_name("")).unwrap();
+        fs::write(self.path(name), content).unwrap();
+    }
+
+    pub fn read(&self, name: &str) -> String {
+        fs::read_to_string(self.path(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
+    }
+}
