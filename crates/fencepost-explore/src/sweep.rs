@@ -126,7 +126,7 @@ pub fn find_fatal_run(
 fn tell_lost(work: &SweepWork<'_>, store: &Store) {
     for (place, lane) in work.lanes.iter().enumerate() {
         if let Some(lost) = lane.lost {
-            let run = StoredRun::lost(&lane.case(lost.seed), lost, &*store.pen);
+            let run = StoredRun::lost(&lane.case(lost.seed), lost, &*store.renderer);
             store.before(work.after(place), &run.line());
         }
     }
@@ -239,7 +239,7 @@ impl Counter<'_> {
             match ran {
                 Ok((plan, result)) => {
                     if let Some(store) = self.store {
-                        lines.extend(StoredRun::of(&plan, &result, &*store.pen).line());
+                        lines.extend(StoredRun::of(&plan, &result, &*store.renderer).line());
                     }
                     tally.add(&plan, &result, self.worker, lane.is_sample(seed));
                 }

@@ -2,7 +2,7 @@
 
 use super::baseline::BaselineFigures;
 use super::missing::{is_renewed, lease_of, stops_at_deadline};
-use super::options::{SuggestedChange, knobs, options, with_option};
+use super::options::{SuggestedChange, options, time_options, with_option};
 use super::restore::least_change;
 use super::study::Study;
 use super::takeover::broken;
@@ -76,7 +76,7 @@ fn cures(advice: &Advice, hold: Span) -> Vec<SuggestedChange> {
         }
     }
     let slack = hold + Span(hold.0 / SLACK);
-    cures.extend(least_change(&knobs(advice), |name, value| {
+    cures.extend(least_change(&time_options(advice), |name, value| {
         with_option(advice, name, SettingValue::Span(value))
             .is_some_and(|settings| outlasts(&settings, slack))
     }));

@@ -168,7 +168,7 @@ pub fn formula(
     Ok(Study::begin(catalogue, advice, options, &StopFlag::new())?.formula(hazard))
 }
 
-/// Works out the advice for an advice file, and calls `hear` with each hazard before it is tried.
+/// Works out the advice for an advice file, and calls `on_progress` with each hazard before it is tried.
 ///
 /// Fails if fencepost itself panics in a run.
 pub fn advise(
@@ -176,13 +176,13 @@ pub fn advise(
     advice: &Advice,
     options: AdviseOptions,
     stop: &StopFlag,
-    hear: &mut dyn FnMut(Hazard),
+    on_progress: &mut dyn FnMut(Hazard),
 ) -> Result<AdviceResult, ReplayError> {
     let study = Study::begin(catalogue, advice, options, stop)?;
     let long_work = long_work(&study).map_err(ReplayError::Internal)?;
     let (mut rows, mut runs) = (Vec::new(), 0);
     for (hazard, ..) in Hazard::ALL {
-        hear(*hazard);
+        on_progress(*hazard);
         let (row, made) = study.row(*hazard, long_work.as_ref()).map_err(ReplayError::Internal)?;
         if stop.is_raised() {
             // Discard the result of the interrupted search, which could wrongly look safe.

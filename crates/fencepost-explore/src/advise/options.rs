@@ -38,14 +38,14 @@ pub(crate) fn options(advice: &Advice) -> Vec<(SettingSpec, SettingValue)> {
     }
 }
 
-pub(crate) fn knobs(advice: &Advice) -> Vec<TimeOption> {
-    let knob = |(spec, now): (SettingSpec, SettingValue)| match (spec.kind, now) {
+pub(crate) fn time_options(advice: &Advice) -> Vec<TimeOption> {
+    let option = |(spec, now): (SettingSpec, SettingValue)| match (spec.kind, now) {
         (SettingKind::Span { min, max }, SettingValue::Span(now)) => {
             Some(TimeOption { name: spec.name.to_owned(), now, least: min, most: max })
         }
         _ => None,
     };
-    options(advice).into_iter().filter_map(knob).collect()
+    options(advice).into_iter().filter_map(option).collect()
 }
 
 /// The lock's settings with this value of an option; `None` if the combination is invalid.

@@ -2,7 +2,7 @@
 
 use super::hazard::{amounts, axes, blamed, harmful_properties};
 use super::headroom::amount;
-use super::options::{SuggestedChange, TimeOption, knobs, with_option};
+use super::options::{SuggestedChange, TimeOption, time_options, with_option};
 use super::study::Study;
 use super::{HazardResult, Headroom, MeasuredTolerance};
 use crate::ReplayError;
@@ -59,7 +59,7 @@ pub(super) fn remedy(study: &Study<'_>, row: &HazardResult) -> Result<Option<Rem
     };
     let does =
         |name: &str, value: SettingValue| limit(name, value).is_some_and(|limit| limit >= need.unwrap_or(1));
-    let longer = || least_change(&knobs(advice), |name, value| does(name, SettingValue::Span(value)));
+    let longer = || least_change(&time_options(advice), |name, value| does(name, SettingValue::Span(value)));
     let change = match row.hazard {
         Hazard::Failover => durable(advice).filter(|change| does(&change.option, change.then.clone())),
         _ if need.is_some() => longer(),
@@ -89,32 +89,34 @@ fn durable(advice: &Advice) -> Option<SuggestedChange> {
 
 /// Among the options that help when they are increased, the one that needs the smallest increase.
 pub(super) fn least_change(
-    knobs: &[TimeOption],
+    time_options: &[TimeOption],
     does: impl Fn(&str, Span) -> bool,
 ) -> Option<SuggestedChange> {
-    let found = knobs.iter().filter_map(|knob| Some((knob, turned(knob, &|value| does(&knob.name, value))?)));
-    let (knob, then) = found.min_by_key(|(knob, then)| then.saturating_sub(knob.now))?;
+    let found = time_options
+        .iter()
+        .filter_map(|option| Some((option, turned(option, &|value| does(&option.name, value))?)));
+    let (option, then) = found.min_by_key(|(option, then)| then.saturating_sub(option.now))?;
     Some(SuggestedChange {
-        option: knob.name.clone(),
-        now: SettingValue::Span(knob.now),
+        option: option.name.clone(),
+        now: SettingValue::Span(option.now),
         then: SettingValue::Span(then),
     })
 }
 
 /// The smallest sufficient increase of an option, rounded as a person would type it.
-fn turned(knob: &TimeOption, does: &dyn Fn(Span) -> bool) -> Option<Span> {
+fn turned(option: &TimeOption, does: &dyn Fn(Span) -> bool) -> Option<Span> {
     // Suggest no increase if the option is zero or already large enough.
-    if knob.now == Span::ZERO || does(knob.now) {
+    if option.now == Span::ZERO || does(option.now) {
         return None;
     }
-    let mut high = knob.now;
+    let mut high = option.now;
     while !does(high) {
-        if high >= knob.most {
+        if high >= option.most {
             return None;
         }
-        high = high.saturating_mul(2).min(knob.most);
+        high = high.saturating_mul(2).min(option.most);
     }
-    let mut low = knob.now.max(knob.least);
+    let mut low = option.now.max(option.least);
     let grain = grain(high);
     while high.0 - low.0 > grain / 100 {
         let middle = Span(low.0 + (high.0 - low.0) / 2);

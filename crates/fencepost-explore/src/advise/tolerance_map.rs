@@ -1,7 +1,7 @@
 //! Computes a map of the tolerance for a hazard, over the values of one or two options.
 
 use super::headroom::amount;
-use super::options::{TimeOption, knobs, with_option};
+use super::options::{TimeOption, time_options, with_option};
 use super::study::Study;
 use super::{AdviseOptions, hazard};
 use crate::{Catalogue, Refused, ReplayError, StopFlag};
@@ -48,18 +48,19 @@ pub fn sweep(
     stop: &StopFlag,
 ) -> Result<ToleranceMap, ReplayError> {
     let study = Study::begin(catalogue, advice, how, stop)?;
-    let knobs = knobs(advice);
-    let find =
-        |name: &str| knobs.iter().position(|knob| knob.name == name).ok_or_else(|| unknown(name, &knobs));
+    let time_options = time_options(advice);
+    let find = |name: &str| {
+        time_options.iter().position(|option| option.name == name).ok_or_else(|| unknown(name, &time_options))
+    };
     let across = find(options[0])?;
     let down = options.get(1).map(|name| find(name)).transpose()?;
-    let rows = down.map_or(vec![None], |down| values(&knobs[down]).into_iter().map(Some).collect());
+    let rows = down.map_or(vec![None], |down| values(&time_options[down]).into_iter().map(Some).collect());
     let mut cells = Vec::new();
     for row in &rows {
         let mut line = Vec::new();
-        for value in values(&knobs[across]) {
+        for value in values(&time_options[across]) {
             let turned = [Some((across, value)), down.zip(*row)];
-            let settings = with(advice, &knobs, &turned);
+            let settings = with(advice, &time_options, &turned);
             // Treat settings that the lock rejects as an invalid combination, too.
             let study = settings.and_then(|settings| study.with(settings).ok());
             let cell = study.map_or(Ok(ToleranceCell::Misfit), |study| cell(&study, hazard));
@@ -70,14 +71,14 @@ pub fn sweep(
     Ok(ToleranceMap {
         hazard,
         yours: hazard::yours(hazard, &advice.environment, &advice.variant),
-        across: (knobs[across].name.clone(), values(&knobs[across])),
-        down: down.map(|down| (knobs[down].name.clone(), values(&knobs[down]))),
+        across: (time_options[across].name.clone(), values(&time_options[across])),
+        down: down.map(|down| (time_options[down].name.clone(), values(&time_options[down]))),
         cells,
     })
 }
 
-fn unknown(name: &str, knobs: &[TimeOption]) -> Refused {
-    let names: Vec<&str> = knobs.iter().map(|knob| knob.name.as_str()).collect();
+fn unknown(name: &str, time_options: &[TimeOption]) -> Refused {
+    let names: Vec<&str> = time_options.iter().map(|option| option.name.as_str()).collect();
     Refused::bad(
         format!("there is no option `{name}` that is a time"),
         format!("those that are: {}", names.join(", ")),
@@ -85,13 +86,13 @@ fn unknown(name: &str, knobs: &[TimeOption]) -> Refused {
 }
 
 /// Values to try around the option's current one. Each is 1.5 times the previous one.
-fn values(knob: &TimeOption) -> Vec<Span> {
-    let middle = if knob.now == Span::ZERO { Span::from_secs(1) } else { knob.now };
+fn values(option: &TimeOption) -> Vec<Span> {
+    let middle = if option.now == Span::ZERO { Span::from_secs(1) } else { option.now };
     let mut value = Span(middle.0 * 8 / 27);
     let mut all = Vec::new();
     for _ in 0..VALUES {
         let shown = Span(value.0.div_ceil(1_000_000) * 1_000_000);
-        all.push(if all.len() == VALUES / 2 { middle } else { shown.max(knob.least).min(knob.most) });
+        all.push(if all.len() == VALUES / 2 { middle } else { shown.max(option.least).min(option.most) });
         value = Span(value.0 / 2 * 3);
     }
     all.dedup();
@@ -99,10 +100,10 @@ fn values(knob: &TimeOption) -> Vec<Span> {
 }
 
 /// The lock's settings after applying the option changes in `turned`, in order.
-fn with(advice: &Advice, knobs: &[TimeOption], turned: &[Option<(usize, Span)>]) -> Option<Settings> {
+fn with(advice: &Advice, time_options: &[TimeOption], turned: &[Option<(usize, Span)>]) -> Option<Settings> {
     let mut settings = advice.variant.settings.clone();
-    for (knob, value) in turned.iter().flatten() {
-        let alone = with_option(advice, &knobs[*knob].name, SettingValue::Span(*value))?;
+    for (option, value) in turned.iter().flatten() {
+        let alone = with_option(advice, &time_options[*option].name, SettingValue::Span(*value))?;
         for (name, value) in
             alone.iter().filter(|(name, value)| advice.variant.settings.get(name) != Some(value))
         {

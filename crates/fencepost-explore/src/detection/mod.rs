@@ -100,14 +100,14 @@ fn reveals_defect(field: &SearchTarget<'_>, found: &FoundViolation) -> bool {
     found.standing == StandingKind::Inside || named
 }
 
-/// Searches for one planted defect. `hear` is called with the progress, and may raise `stop`.
+/// Searches for one planted defect. `on_progress` is called with the progress, and may raise `stop`.
 pub fn search_for_defect(
     field: &SearchTarget<'_>,
     way: DetectionMethod,
     start: u64,
     budget: AttemptLimits,
     stop: &StopFlag,
-    hear: &mut dyn FnMut(&SearchProgress),
+    on_progress: &mut dyn FnMut(&SearchProgress),
 ) -> DetectionResult {
     let strategy = match way.strategy(field, start) {
         Ok(strategy) => strategy,
@@ -115,7 +115,7 @@ pub fn search_for_defect(
     };
     let options = SearchOptions { jobs: budget.jobs, runs: Some(budget.runs), until: Some(reveals_defect) };
     let mut progress = SearchProgress::default();
-    search(field, &*strategy, options, &mut progress, stop, hear);
+    search(field, &*strategy, options, &mut progress, stop, on_progress);
     let findings = &progress.findings;
     let first =
         findings.breaks.iter().filter(|found| reveals_defect(field, found)).min_by_key(|found| found.run);
@@ -135,7 +135,7 @@ pub fn false_alarms(
     budget: AttemptLimits,
     runtime: Runtime,
     stop: &StopFlag,
-    hear: &mut dyn FnMut(&SearchProgress),
+    on_progress: &mut dyn FnMut(&SearchProgress),
 ) -> Result<Vec<(String, &'static str, u64)>, String> {
     let Some((scenario, _)) = &planted.place else { return Ok(Vec::new()) };
     let mut alarms = Vec::new();
@@ -145,7 +145,7 @@ pub fn false_alarms(
         let strategy = way.strategy(&field, 0)?;
         let options = SearchOptions { jobs: budget.jobs, runs: Some(budget.runs), until: None };
         let mut progress = SearchProgress::default();
-        search(&field, &*strategy, options, &mut progress, stop, hear);
+        search(&field, &*strategy, options, &mut progress, stop, on_progress);
         // Searches may inject more faults than the scenario specifies, and so exceed the claims. For them,
         // only a violation inside the claims is a false alarm.
         let is_alarm = |found: &&FoundViolation| match way {

@@ -81,7 +81,7 @@ pub struct MarginProgress {
     pub runs: u64,
 }
 
-/// Measures the margin of a lock along an axis, and reports the progress to `hear` after each value.
+/// Measures the margin of a lock along an axis, and reports the progress to `on_progress` after each value.
 ///
 /// Fails if fencepost itself panics.
 pub fn margin(
@@ -90,12 +90,13 @@ pub fn margin(
     properties: &[&'static str],
     options: &MarginOptions,
     stop: &StopFlag,
-    hear: &mut dyn FnMut(&MarginProgress),
+    on_progress: &mut dyn FnMut(&MarginProgress),
 ) -> Result<Margin, String> {
     let (values, known) = (grid(options), BTreeMap::new());
     let of_grid = values.len();
     let calm = None;
-    let mut scale = Scale { field, axis, options, known, calm, of_grid, runs: 0, placements: 0, stop, hear };
+    let mut scale =
+        Scale { field, axis, options, known, calm, of_grid, runs: 0, placements: 0, stop, on_progress };
     for value in &values {
         scale.broken_at(*value)?;
     }
@@ -135,7 +136,7 @@ pub(crate) struct Scale<'a> {
     runs: u64,
     placements: usize,
     stop: &'a StopFlag,
-    hear: &'a mut dyn FnMut(&MarginProgress),
+    on_progress: &'a mut dyn FnMut(&MarginProgress),
 }
 
 impl Scale<'_> {
@@ -145,7 +146,7 @@ impl Scale<'_> {
             let broken = self.measure(value)?;
             self.known.insert(value, broken);
             let (measured, of_grid, runs) = (self.known.len(), self.of_grid, self.runs);
-            (self.hear)(&MarginProgress { value, measured, of_grid, runs });
+            (self.on_progress)(&MarginProgress { value, measured, of_grid, runs });
         }
         Ok(&self.known[&value])
     }

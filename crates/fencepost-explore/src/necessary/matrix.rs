@@ -53,12 +53,12 @@ impl AssumptionResult {
 }
 
 /// Computes which properties need which assumptions, from every plan with at most `deviations` faults.
-/// Reports the progress of each search to `hear`.
+/// Reports the progress of each search to `on_progress`.
 pub fn matrix(
     field: &SearchTarget<'_>,
     deviations: usize,
     stop: &StopFlag,
-    hear: &mut dyn FnMut(&SearchProgress),
+    on_progress: &mut dyn FnMut(&SearchProgress),
 ) -> Result<Matrix, String> {
     let mut findings = SearchFindings::default();
     let bases = bases(field);
@@ -66,7 +66,7 @@ pub fn matrix(
         let options = SystematicOptions { deviations, ..SystematicOptions::default() };
         let strategy = SystematicStrategy::new(base, options)?;
         let mut progress = SearchProgress::default();
-        search(base, &strategy, SearchOptions::default(), &mut progress, stop, hear);
+        search(base, &strategy, SearchOptions::default(), &mut progress, stop, on_progress);
         findings.merge(progress.findings);
         far_beyond(base, &mut findings, stop)?;
         if stop.is_raised() {

@@ -92,7 +92,7 @@ impl RemedyResult {
     }
 }
 
-/// Tries the possible changes. `hear` is called with each change before it is tried.
+/// Tries the possible changes. `on_progress` is called with each change before it is tried.
 ///
 /// Fails if fencepost itself panics in a run.
 pub fn remedies(
@@ -101,7 +101,7 @@ pub fn remedies(
     advised: &AdviceResult,
     options: AdviseOptions,
     stop: &StopFlag,
-    hear: &mut dyn FnMut(&RemedyChange),
+    on_progress: &mut dyn FnMut(&RemedyChange),
 ) -> Result<Remedies, ReplayError> {
     let asked = Asked { catalogue, advised, options, stop, has_replicas: has_replicas(&advice.variant) };
     let hazards: Vec<(Hazard, u64)> =
@@ -113,7 +113,7 @@ pub fn remedies(
         if is_safe && !matches!(change, RemedyChange::NoLock(_)) {
             continue;
         }
-        hear(&change);
+        on_progress(&change);
         let row = match asked.row(change, &advice, &hazards) {
             // Skip a change whose combination of settings the lock rejects.
             Err(ReplayError::Refused(_)) if !rows.is_empty() => continue,

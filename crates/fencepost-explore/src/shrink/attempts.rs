@@ -63,23 +63,23 @@ impl<'a> Attempts<'a> {
 
     /// The plan of a draft; `None` if the draft is invalid, for example because a fault names a removed
     /// client.
-    pub fn plan_of(&self, story: &ScenarioDraft) -> Option<Plan> {
-        let scenario = parse(&self.case.scenario, "shrunk.toml", &story.text(&[]), &self.vocabulary).ok()?;
+    pub fn plan_of(&self, draft: &ScenarioDraft) -> Option<Plan> {
+        let scenario = parse(&self.case.scenario, "shrunk.toml", &draft.text(&[]), &self.vocabulary).ok()?;
         Some(scenario.plan(&self.case.variant, 0))
     }
 
     /// Runs a draft scenario. Returns the result only if it still shows the violation.
-    pub fn run(&self, story: &ScenarioDraft) -> Option<RunResult> {
-        let plan = self.plan_of(story)?;
+    pub fn run(&self, draft: &ScenarioDraft) -> Option<RunResult> {
+        let plan = self.plan_of(draft)?;
         let result = run_guarded(self.catalogue, &plan, self.runtime, false).ok()?;
         self.signature.violation(&result).is_some().then_some(result)
     }
 
     /// Registers control runs (twins), which must violate nothing new as the scenario shrinks. Skips those
-    /// that cannot run `story`.
-    pub fn watch(&mut self, twins: Vec<Twin>, story: &ScenarioDraft) {
+    /// that cannot run `draft`.
+    pub fn watch(&mut self, twins: Vec<Twin>, draft: &ScenarioDraft) {
         for twin in twins {
-            if let Some(broken) = self.broken_by(&twin, story) {
+            if let Some(broken) = self.broken_by(&twin, draft) {
                 self.twins.push((twin, broken));
             }
         }
@@ -94,18 +94,18 @@ impl<'a> Attempts<'a> {
             .collect()
     }
 
-    fn broken_by(&self, twin: &Twin, story: &ScenarioDraft) -> Option<Vec<&'static str>> {
+    fn broken_by(&self, twin: &Twin, draft: &ScenarioDraft) -> Option<Vec<&'static str>> {
         let result =
-            run_guarded(self.catalogue, &self.plan_of(&twin.of(story))?, self.runtime, false).ok()?;
+            run_guarded(self.catalogue, &self.plan_of(&twin.of(draft))?, self.runtime, false).ok()?;
         Some(properties_of(&broken_in(&result)))
     }
 
     /// Whether every control run (twin) of this draft scenario violates only properties that it violated
     /// before.
-    fn twins_survive(&mut self, story: &ScenarioDraft) -> bool {
+    fn twins_survive(&mut self, draft: &ScenarioDraft) -> bool {
         let mut all = Vec::new();
         for (twin, before) in &self.twins {
-            match self.broken_by(twin, story) {
+            match self.broken_by(twin, draft) {
                 Some(now) if now.iter().all(|property| before.contains(property)) => all.push(now),
                 _ => return false,
             }
@@ -116,9 +116,9 @@ impl<'a> Attempts<'a> {
 
     /// Runs a draft scenario and counts the attempt. Returns the result only if the violation remains and no
     /// control run (twin) violates anything new.
-    pub fn attempt(&mut self, story: &ScenarioDraft) -> Option<RunResult> {
+    pub fn attempt(&mut self, draft: &ScenarioDraft) -> Option<RunResult> {
         self.tried += 1;
-        let result = self.run(story).filter(|_| self.twins_survive(story));
+        let result = self.run(draft).filter(|_| self.twins_survive(draft));
         if result.is_some() {
             self.succeeded += 1;
         }
@@ -126,8 +126,8 @@ impl<'a> Attempts<'a> {
     }
 
     /// Runs the final draft once more, with recording. Fails if fencepost itself panics.
-    pub fn conclude(&self, story: &ScenarioDraft) -> Result<(Plan, RunResult), String> {
-        let plan = self.plan_of(story).ok_or("the smallest story is no scenario any more")?;
+    pub fn conclude(&self, draft: &ScenarioDraft) -> Result<(Plan, RunResult), String> {
+        let plan = self.plan_of(draft).ok_or("the smallest draft is not a valid scenario")?;
         let result = run_guarded(self.catalogue, &plan, self.runtime, true)?;
         Ok((plan, result))
     }

@@ -110,17 +110,17 @@ pub fn shrink_found(
             Refused::bad(format!("`{what}` does not come back, and cannot be made smaller"), help).into()
         );
     }
-    let story = ScenarioDraft::of(&plan, scenario);
+    let draft = ScenarioDraft::of(&plan, scenario);
     let mut attempts = Attempts::new(catalogue, &plan.case, signature.clone(), runtime, stop);
-    let Some(first) = attempts.run(&story) else {
+    let Some(first) = attempts.run(&draft) else {
         let message = format!("`{what}` does not break {} any more as a file of its own", signature.property);
         let help = "a scenario `within = \"claims\"` keeps its faults in bounds: leave that key out";
         return Err(Refused::bad(message, help).into());
     };
-    attempts.watch(twin::Twin::all(catalogue, scenario, &plan, signature.property), &story);
-    let mut story = passes::smallest(story, first, &mut attempts);
-    (story.title, story.about) = (title::title(&story.faults, signature.property), String::new());
-    let (smallest_plan, smallest) = attempts.conclude(&story).map_err(ReplayError::Internal)?;
+    attempts.watch(twin::Twin::all(catalogue, scenario, &plan, signature.property), &draft);
+    let mut draft = passes::smallest(draft, first, &mut attempts);
+    (draft.title, draft.about) = (title::title(&draft.faults, signature.property), String::new());
+    let (smallest_plan, smallest) = attempts.conclude(&draft).map_err(ReplayError::Internal)?;
     let violation = signature.violation(&smallest).expect("every run that is kept has it").clone();
     Ok(Shrunk {
         before: RunSize::of(&plan, &result),
@@ -132,7 +132,7 @@ pub fn shrink_found(
         holds: attempts.survivors(),
         cast: smallest.cast.clone(),
         violation,
-        text: story.text(&properties_of(&broken_in(&smallest))),
+        text: draft.text(&properties_of(&broken_in(&smallest))),
         case: plan.case.clone(),
         name: format!("{}-{}-{}", plan.case.scenario, plan.case.variant, plan.case.seed),
         signature: signature.clone(),

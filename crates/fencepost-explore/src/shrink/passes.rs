@@ -48,7 +48,7 @@ struct Seen<'a> {
 
 /// Shrinks a draft scenario until no pass can make it smaller.
 pub(super) fn smallest(
-    mut story: ScenarioDraft,
+    mut draft: ScenarioDraft,
     mut run: RunResult,
     attempts: &mut Attempts<'_>,
 ) -> ScenarioDraft {
@@ -56,30 +56,30 @@ pub(super) fn smallest(
         let before = attempts.succeeded;
         attempts.vain_removals = 0;
         for (kind, pass) in PASSES {
-            (story, run) = exhaust(story, run, (*kind, *pass), attempts);
+            (draft, run) = exhaust(draft, run, (*kind, *pass), attempts);
         }
         if attempts.succeeded == before || attempts.are_over() {
             break;
         }
     }
-    story
+    draft
 }
 
 /// Repeats one pass as long as it makes the scenario smaller.
 fn exhaust(
-    mut story: ScenarioDraft,
+    mut draft: ScenarioDraft,
     mut run: RunResult,
     (kind, pass): (Kind, Pass),
     attempts: &mut Attempts<'_>,
 ) -> (ScenarioDraft, RunResult) {
     loop {
         let at =
-            attempts.signature().violation(&run).map_or(story.length, |found| found.at.since(Instant::START));
-        let Some(plan) = attempts.plan_of(&story) else { return (story, run) };
+            attempts.signature().violation(&run).map_or(draft.length, |found| found.at.since(Instant::START));
+        let Some(plan) = attempts.plan_of(&draft) else { return (draft, run) };
         let mut smaller = None;
-        for candidate in pass(&story, &Seen { fates: &run.fates, at, plan: &plan }) {
+        for candidate in pass(&draft, &Seen { fates: &run.fates, at, plan: &plan }) {
             if attempts.are_over() {
-                return (story, run);
+                return (draft, run);
             }
             if let Some(ran) = attempts.attempt(&candidate) {
                 smaller = Some((candidate, ran));
@@ -90,19 +90,19 @@ fn exhaust(
             }
         }
         match smaller {
-            Some(found) => (story, run) = found,
-            None => return (story, run),
+            Some(found) => (draft, run) = found,
+            None => return (draft, run),
         }
     }
 }
 
 /// Ends the run soon after the violation.
-fn ends_early(story: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
-    let ends = rounder(story.length).into_iter().filter(|end| *end > Span::ZERO && *end < story.length);
+fn ends_early(draft: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+    let ends = rounder(draft.length).into_iter().filter(|end| *end > Span::ZERO && *end < draft.length);
     let grain = 100_000_000;
     let soon = Span((seen.at.0 / grain + 1) * grain);
-    let soon = (soon < story.length).then_some(soon);
-    let with = |length| ScenarioDraft { length, faults: only_before(&story.faults, length), ..story.clone() };
+    let soon = (soon < draft.length).then_some(soon);
+    let with = |length| ScenarioDraft { length, faults: only_before(&draft.faults, length), ..draft.clone() };
     ends.filter(|end| *end >= seen.at).chain(soon).map(with).collect()
 }
 
@@ -113,62 +113,62 @@ fn only_before(faults: &[PlannedFault], length: Span) -> Vec<PlannedFault> {
 }
 
 /// Removes the faults that did not fire, or fired only after the violation.
-fn without_idle_faults(story: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+fn without_idle_faults(draft: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     let matters = |fate: &FaultOutcome| matches!(fate, FaultOutcome::Fired { at, .. } if at.since(Instant::START) <= seen.at);
-    let kept = story.faults.iter().zip(seen.fates).filter(|(_, fate)| matters(fate));
+    let kept = draft.faults.iter().zip(seen.fates).filter(|(_, fate)| matters(fate));
     let faults: Vec<_> = kept.map(|(fault, _)| fault.clone()).collect();
-    Vec::from_iter((faults.len() < story.faults.len()).then(|| ScenarioDraft { faults, ..story.clone() }))
+    Vec::from_iter((faults.len() < draft.faults.len()).then(|| ScenarioDraft { faults, ..draft.clone() }))
 }
 
-fn fewer_faults(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
-    let fewer = without_some(&story.faults).into_iter();
-    fewer.map(|faults| ScenarioDraft { faults, ..story.clone() }).collect()
+fn fewer_faults(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+    let fewer = without_some(&draft.faults).into_iter();
+    fewer.map(|faults| ScenarioDraft { faults, ..draft.clone() }).collect()
 }
 
 /// Replaces "holder" and "leader" by the name of the process that was hit.
-fn by_name(story: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+fn by_name(draft: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     let mut named = Vec::new();
     for (place, fate) in seen.fates.iter().enumerate() {
         let FaultOutcome::Fired { target, .. } = fate else { continue };
-        let mut faults = story.faults.clone();
+        let mut faults = draft.faults.clone();
         if let Some(FaultParameter::Who(who)) =
             faults.get_mut(place).and_then(|fault| fault.what.parameter_mut("who"))
             && matches!(who, Target::Holder | Target::Leader)
         {
             *who = Target::Named(target.to_string());
-            named.push(ScenarioDraft { faults, ..story.clone() });
+            named.push(ScenarioDraft { faults, ..draft.clone() });
         }
     }
     named
 }
 
 /// Removes clients, together with the faults that name them.
-fn fewer_clients(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
-    let fewer = without_some(&story.clients).into_iter().filter(|clients| !clients.is_empty());
+fn fewer_clients(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+    let fewer = without_some(&draft.clients).into_iter().filter(|clients| !clients.is_empty());
     let with = |clients: Vec<String>| {
         let gone = |client: &&String| !clients.contains(client);
-        let gone: Vec<&String> = story.clients.iter().filter(gone).collect();
+        let gone: Vec<&String> = draft.clients.iter().filter(gone).collect();
         let stays = |fault: &&PlannedFault| {
             let mut fault = (*fault).clone();
             !fault.names_mut().iter().any(|name| gone.iter().any(|client| owner_of(client, name).is_some()))
         };
-        let faults = story.faults.iter().filter(stays).cloned().collect();
-        ScenarioDraft { clients, faults, ..story.clone() }
+        let faults = draft.faults.iter().filter(stays).cloned().collect();
+        ScenarioDraft { clients, faults, ..draft.clone() }
     };
     fewer.map(with).collect()
 }
 
-fn fewer_owners(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
-    (1..story.owners).map(|owners| ScenarioDraft { owners, ..story.clone() }).collect()
+fn fewer_owners(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+    (1..draft.owners).map(|owners| ScenarioDraft { owners, ..draft.clone() }).collect()
 }
 
 /// Lowers the settings that specify a number of servers.
-fn fewer_servers(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+fn fewer_servers(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     let mut fewer = Vec::new();
-    for (place, (name, value)) in story.settings.iter().enumerate() {
+    for (place, (name, value)) in draft.settings.iter().enumerate() {
         if let (true, SettingValue::Number(count)) = (counts_servers(name), value) {
             for count in 1..*count {
-                let mut smaller = story.clone();
+                let mut smaller = draft.clone();
                 smaller.settings[place].1 = SettingValue::Number(count);
                 fewer.push(smaller);
             }
@@ -181,28 +181,28 @@ fn counts_servers(setting: &str) -> bool {
     matches!(setting, "nodes" | "replicas" | "members")
 }
 
-fn fewer_operations(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+fn fewer_operations(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     const MOST: i64 = 20;
-    let now = story.get("workload", "per-owner").and_then(Value::as_integer).unwrap_or(i64::MAX);
+    let now = draft.get("workload", "per-owner").and_then(Value::as_integer).unwrap_or(i64::MAX);
     let tried = (1..=MOST).take_while(|count| *count < now);
-    tried.map(|count| story.with("workload", "per-owner", Some(Value::Integer(count)))).collect()
+    tried.map(|count| draft.with("workload", "per-owner", Some(Value::Integer(count)))).collect()
 }
 
 /// Removes optional behaviour from the workload, such as extending the lock or asking for its status.
-fn without_habits(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+fn without_habits(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     let habits = ["extend-every", "ask-status", "takes"];
-    let there = habits.into_iter().filter(|key| story.get("workload", key).is_some());
-    there.map(|key| story.with("workload", key, None)).collect()
+    let there = habits.into_iter().filter(|key| draft.get("workload", key).is_some());
+    there.map(|key| draft.with("workload", key, None)).collect()
 }
 
-fn true_clocks(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
-    let there = ["drift", "skew"].into_iter().filter(|key| story.get("clock", key).is_some());
-    there.map(|key| story.with("clock", key, None)).collect()
+fn true_clocks(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+    let there = ["drift", "skew"].into_iter().filter(|key| draft.get("clock", key).is_some());
+    there.map(|key| draft.with("clock", key, None)).collect()
 }
 
 /// Replaces distributions with constants, so that the run draws fewer random numbers. No constant exceeds the
 /// old maximum: a longer time could cause a different failure, such as work that outlives the lease.
-fn constants(story: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+fn constants(draft: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     const CANDIDATES: [(&str, &str, &[&str]); 4] = [
         ("network", "latency", &["1ms", "2ms", "5ms", "10ms"]),
         ("workload", "think", &["0s", "1ms", "10ms", "100ms", "1s"]),
@@ -213,7 +213,7 @@ fn constants(story: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     let Plan { network, workload, disk, .. } = seen.plan;
     let distributions = [&network.latency, &workload.think, &workload.hold, &disk.sync];
     for ((table, key, times), distribution) in CANDIDATES.into_iter().zip(distributions) {
-        let now = story.get(table, key);
+        let now = draft.get(table, key);
         // Skip values that are already constant. Do not add a disk setting either, because few violations
         // depend on disks.
         if now.is_some_and(Value::is_str) || (table == "disk" && now.is_none()) {
@@ -226,28 +226,28 @@ fn constants(story: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
             .chain(ends)
             .filter(|time| time.parse().is_ok_and(|time: Span| time <= distribution.max()))
         {
-            simpler.push(story.with(table, key, Some(Value::String(time.to_owned()))));
+            simpler.push(draft.with(table, key, Some(Value::String(time.to_owned()))));
         }
     }
     simpler
 }
 
 /// Shortens one duration of one fault at a time, trying the smallest value first.
-fn shorter_times(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+fn shorter_times(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     let mut shorter = Vec::new();
-    for place in 0..story.faults.len() {
-        let mut fault = story.faults[place].clone();
+    for place in 0..draft.faults.len() {
+        let mut fault = draft.faults[place].clone();
         let times: Vec<Span> = times_of(&mut fault).iter().map(|time| **time).collect();
         for (which, time) in times.into_iter().enumerate() {
             for tried in rounder(time) {
-                let mut smaller = story.clone();
+                let mut smaller = draft.clone();
                 *times_of(&mut smaller.faults[place])[which] = tried;
                 shorter.push(smaller);
             }
         }
-        if let Placement::On(trigger) = &story.faults[place].place {
+        if let Placement::On(trigger) = &draft.faults[place].place {
             for nth in (1..trigger.nth).take(20) {
-                let mut smaller = story.clone();
+                let mut smaller = draft.clone();
                 if let Placement::On(trigger) = &mut smaller.faults[place].place {
                     trigger.nth = nth;
                 }
@@ -258,34 +258,34 @@ fn shorter_times(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> 
     shorter
 }
 
-fn smaller_steps(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+fn smaller_steps(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     let mut smaller = Vec::new();
-    for place in 0..story.faults.len() {
-        let Some(by) = step_of(&mut story.faults[place].clone()).copied() else { continue };
+    for place in 0..draft.faults.len() {
+        let Some(by) = step_of(&mut draft.faults[place].clone()).copied() else { continue };
         for tried in rounder(Span(by.unsigned_abs())) {
-            let mut story = story.clone();
-            if let Some(step) = step_of(&mut story.faults[place]) {
+            let mut draft = draft.clone();
+            if let Some(step) = step_of(&mut draft.faults[place]) {
                 *step = tried.0 as i64 * by.signum();
             }
-            smaller.push(story);
+            smaller.push(draft);
         }
     }
     smaller
 }
 
 /// Renumbers the clients, starting at `c1`. This also changes the random draws, which depend on names.
-fn counted_from_one(story: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
-    let names: Vec<String> = (1..=story.clients.len()).map(|number| format!("c{number}")).collect();
-    if names == story.clients {
+fn counted_from_one(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+    let names: Vec<String> = (1..=draft.clients.len()).map(|number| format!("c{number}")).collect();
+    if names == draft.clients {
         return Vec::new();
     }
-    let mut story = story.clone();
+    let mut draft = draft.clone();
     // Rename clients in ascending order, so that a new name is never mistaken for one still to be renamed.
-    for (old, new) in story.clients.iter().zip(&names) {
-        story.faults.iter_mut().for_each(|fault| rename(fault, old, new));
+    for (old, new) in draft.clients.iter().zip(&names) {
+        draft.faults.iter_mut().for_each(|fault| rename(fault, old, new));
     }
-    story.clients = names;
-    vec![story]
+    draft.clients = names;
+    vec![draft]
 }
 
 fn rename(fault: &mut PlannedFault, old: &str, new: &str) {

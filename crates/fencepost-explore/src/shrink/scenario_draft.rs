@@ -44,7 +44,7 @@ impl ScenarioDraft {
         broken: &[&str],
     ) -> Option<String> {
         let text = ScenarioDraft::of(plan, scenario).text(broken);
-        parse(&plan.case.scenario, "story.toml", &text, &catalogue.vocabulary()).ok().map(|_| text)
+        parse(&plan.case.scenario, "draft.toml", &text, &catalogue.vocabulary()).ok().map(|_| text)
     }
 
     /// Builds a draft from a plan that was generated from this scenario.
@@ -81,13 +81,13 @@ impl ScenarioDraft {
 
     /// Returns the draft with a key set to `value`, or removed if that is `None`.
     pub(super) fn with(&self, table: &'static str, key: &str, value: Option<Value>) -> ScenarioDraft {
-        let mut story = self.clone();
-        let entries = story.tables.entry(table).or_default();
+        let mut draft = self.clone();
+        let entries = draft.tables.entry(table).or_default();
         match value {
             Some(value) => drop(entries.insert(key.to_owned(), value)),
             None => drop(entries.remove(key)),
         }
-        story
+        draft
     }
 
     /// The text of a scenario file that expects the variant to break these properties.

@@ -36,13 +36,13 @@ impl Twin {
 
     /// Returns a copy of the draft scenario with this control run's change applied, such as removing all
     /// faults.
-    pub fn of(&self, story: &ScenarioDraft) -> ScenarioDraft {
-        let mut twin = story.clone();
+    pub fn of(&self, draft: &ScenarioDraft) -> ScenarioDraft {
+        let mut twin = draft.clone();
         match self {
             Twin::WithoutBugs => {
                 let mended = |gate: Gate| if gate.is_flawed() { Gate::Token } else { gate };
                 twin.defects.clear();
-                (twin.gate, twin.provider) = (mended(story.gate), story.provider.map(mended));
+                (twin.gate, twin.provider) = (mended(draft.gate), draft.provider.map(mended));
             }
             Twin::Shipped(lock) => (twin.lock, twin.defects) = ((*lock).to_owned(), Vec::new()),
             Twin::Cure(cure) => {

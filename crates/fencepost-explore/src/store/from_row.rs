@@ -8,7 +8,7 @@ use crate::{Opinion, PropertyTally, Row};
 impl StoredRow {
     /// Converts a variant's in-memory results to the form they would have if read back from disk. Panics if
     /// `head` does not list the variant.
-    pub fn of(row: &Row, head: &Head, pen: &dyn TextRenderer) -> StoredRow {
+    pub fn of(row: &Row, head: &Head, renderer: &dyn TextRenderer) -> StoredRow {
         let is_it = |one: &&super::RowHead| one.scenario == row.scenario && one.variant == row.variant;
         let row_head = head.rows.iter().find(is_it).expect("the head is of the same selection");
         let of = head.scenarios.iter().find(|scenario| scenario.id == row.scenario);
@@ -21,8 +21,10 @@ impl StoredRow {
         };
         let known = |name: &String| {
             let found = row.properties().find(|(tally, _)| tally.property == name);
-            found
-                .map_or_else(|| StoredProperty::empty(name), |(tally, opinion)| property(tally, opinion, pen))
+            found.map_or_else(
+                || StoredProperty::empty(name),
+                |(tally, opinion)| property(tally, opinion, renderer),
+            )
         };
         let asked = tally.runs + tally.crashes + u64::from(tally.lost.is_some());
         StoredRow {
@@ -48,13 +50,18 @@ impl StoredRow {
     }
 }
 
-fn property(tally: &PropertyTally, opinion: Opinion, pen: &dyn TextRenderer) -> StoredProperty {
+fn property(tally: &PropertyTally, opinion: Opinion, renderer: &dyn TextRenderer) -> StoredProperty {
     let standings = tally.standings.iter().map(|one| StoredStanding {
         standing: one.standing.clone(),
         runs: one.runs,
         example: StoredExample {
             seed: one.example.seed,
-            violation: StoredViolation::of(tally.property, &one.example.violation, &one.example.cast, pen),
+            violation: StoredViolation::of(
+                tally.property,
+                &one.example.violation,
+                &one.example.cast,
+                renderer,
+            ),
         },
     });
     StoredProperty {
@@ -64,9 +71,9 @@ fn property(tally: &PropertyTally, opinion: Opinion, pen: &dyn TextRenderer) -> 
         first: tally.first,
         standings: standings.collect(),
         unclear: tally.unclear,
-        first_unclear: tally.first_unclear.as_ref().map(|(seed, why)| (*seed, pen.why(why))),
+        first_unclear: tally.first_unclear.as_ref().map(|(seed, why)| (*seed, renderer.why(why))),
         first_panic: tally.first_panic.as_ref().map(|(seed, message)| {
-            (*seed, pen.why(&fencepost_model::UnclearReason::CheckerPanicked(message.clone())))
+            (*seed, renderer.why(&fencepost_model::UnclearReason::CheckerPanicked(message.clone())))
         }),
         not_offered: tally.not_offered,
     }

@@ -12,7 +12,7 @@ use fencepost_sim::{FaultOutcome, RunResult};
 
 impl StoredRun {
     /// Converts a run that was completed.
-    pub(crate) fn of(plan: &Plan, result: &RunResult, pen: &dyn TextRenderer) -> StoredRun {
+    pub(crate) fn of(plan: &Plan, result: &RunResult, renderer: &dyn TextRenderer) -> StoredRun {
         let mut run = StoredRun {
             digest: result.digest,
             virtual_time: result.ended_at.since(Instant::START),
@@ -25,7 +25,7 @@ impl StoredRun {
             ..StoredRun::named(&plan.case)
         };
         for report in &result.judgement.properties {
-            run.take(report, &result.cast, pen);
+            run.take(report, &result.cast, renderer);
         }
         run
     }
@@ -36,9 +36,9 @@ impl StoredRun {
     }
 
     /// Converts a run that hangs or ends the process. Nothing else is known about it.
-    pub(crate) fn lost(case: &CaseId, lost: &FatalRun, pen: &dyn TextRenderer) -> StoredRun {
+    pub(crate) fn lost(case: &CaseId, lost: &FatalRun, renderer: &dyn TextRenderer) -> StoredRun {
         let violation = violation_by(&lost.finding);
-        let stored = StoredViolation::of(property_name::WELL_BEHAVED, &violation, &Cast::default(), pen);
+        let stored = StoredViolation::of(property_name::WELL_BEHAVED, &violation, &Cast::default(), renderer);
         let finding: Option<Finding> = Some(lost.finding.clone());
         StoredRun { broken: vec![stored], lost: finding, ..StoredRun::named(case) }
     }
@@ -48,18 +48,18 @@ impl StoredRun {
         StoredRun { scenario, variant, seed, ..StoredRun::default() }
     }
 
-    fn take(&mut self, report: &PropertyReport, cast: &Cast, pen: &dyn TextRenderer) {
+    fn take(&mut self, report: &PropertyReport, cast: &Cast, renderer: &dyn TextRenderer) {
         let property = report.property;
         match &report.verdict {
             Verdict::Holds => {}
             Verdict::NotOffered => self.not_offered.push(property.to_owned()),
             Verdict::Unclear(why) => self.unclear.push(StoredUnclear {
                 property: property.to_owned(),
-                why: pen.why(why),
+                why: renderer.why(why),
                 panicked: matches!(why, UnclearReason::CheckerPanicked(_)),
             }),
             Verdict::Violated(violations) => {
-                let stored = |violation| StoredViolation::of(property, violation, cast, pen);
+                let stored = |violation| StoredViolation::of(property, violation, cast, renderer);
                 self.broken.extend(violations.iter().map(stored));
             }
         }
@@ -78,7 +78,7 @@ impl StoredViolation {
         property: &str,
         violation: &Violation,
         cast: &Cast,
-        pen: &dyn TextRenderer,
+        renderer: &dyn TextRenderer,
     ) -> StoredViolation {
         StoredViolation {
             property: property.to_owned(),
@@ -86,8 +86,8 @@ impl StoredViolation {
             at: violation.at,
             event: violation.event,
             lasted: lasted(&violation.evidence),
-            sentence: pen.violation(property, violation, cast),
-            excuse: pen.standing(&violation.standing),
+            sentence: renderer.violation(property, violation, cast),
+            excuse: renderer.standing(&violation.standing),
         }
     }
 }

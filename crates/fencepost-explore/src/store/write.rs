@@ -28,7 +28,7 @@ pub(crate) const WRITING: &str = "writing";
 pub struct Store {
     pub dir: PathBuf,
     /// Renders the descriptions and diagrams of stored violations.
-    pub(crate) pen: Box<dyn TextRenderer>,
+    pub(crate) renderer: Box<dyn TextRenderer>,
     /// Selects the scenarios whose runs are stored with measurements.
     pub(crate) measured: MeasurementScope,
     head: Head,
@@ -73,7 +73,7 @@ impl Store {
         head: Head,
         token: &str,
         measured: MeasurementScope,
-        pen: Box<dyn TextRenderer>,
+        renderer: Box<dyn TextRenderer>,
     ) -> Result<Store, Refused> {
         clear_unfinished(dir, &head)?;
         begin(dir, token)?;
@@ -87,7 +87,7 @@ impl Store {
         Ok(Store {
             dir: dir.to_owned(),
             token: token.to_owned(),
-            pen,
+            renderer,
             measured,
             head,
             state: Mutex::new(state),

@@ -121,8 +121,8 @@ impl DefectTest<'_> {
         }
         let (watch, over) = (Stopwatch::start(), StopFlag::new());
         let twins = AttemptLimits { runs: self.args.twin_runs, ..budget };
-        let hear = &mut |_: &_| self.look(&watch, &over);
-        let alarms = false_alarms(self.catalogue, self.planted, way, twins, self.runtime, &over, hear);
+        let on_progress = &mut |_: &_| self.look(&watch, &over);
+        let alarms = false_alarms(self.catalogue, self.planted, way, twins, self.runtime, &over, on_progress);
         Ok(StrategyResult { way, bites, alarms: alarms.map_err(ReplayError::Internal)? })
     }
 

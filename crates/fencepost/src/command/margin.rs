@@ -90,8 +90,9 @@ impl Asked<'_> {
         let (watch, options) = (Stopwatch::start(), self.options(field)?);
         let name = format!("{}/{}", field.scenario.id, field.variant.name);
         let live = ProgressLine::new();
-        let hear = &mut |progress: &MarginProgress| live.show(&report::progress_line(self.axis, progress));
-        let measured = measure(field, self.axis, self.properties, &options, self.stop, hear);
+        let on_progress =
+            &mut |progress: &MarginProgress| live.show(&report::progress_line(self.axis, progress));
+        let measured = measure(field, self.axis, self.properties, &options, self.stop, on_progress);
         live.end();
         let measured = measured.map_err(ReplayError::Internal)?;
         match self.args.common.format {

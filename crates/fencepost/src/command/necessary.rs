@@ -45,10 +45,10 @@ pub(crate) fn necessary(catalogue: &Catalogue, args: &NecessaryArgs, supervision
     for (scenario, variant) in selection.variants().take_while(|_| !stop.is_raised()) {
         let field = SearchTarget::new(catalogue, scenario, &variant.name, runtime)?;
         let (live, since) = (ProgressLine::new(), Stopwatch::start());
-        let hear = &mut |progress: &SearchProgress| {
+        let on_progress = &mut |progress: &SearchProgress| {
             live.show(&search::progress_line(progress, since.per_second(progress.findings.runs)));
         };
-        let found = matrix(&field, args.deviations, &stop, hear);
+        let found = matrix(&field, args.deviations, &stop, on_progress);
         live.end();
         let found = found.map_err(ReplayError::Internal)?;
         let name = format!("{}/{} · {}", scenario.id, variant.name, variant.descriptor.name);
