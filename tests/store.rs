@@ -180,7 +180,7 @@ fn a_replaced_worker_writes_nothing_more() {
     let dir = project.path("part");
     let work = |(selection, store): &(Selection, Store)| {
         let stop = StopFlag::new();
-        let summary = sweep_and_store(&CATALOGUE, &selection, options, &stop, Some(store), &mut |_| {});
+        let summary = sweep_and_store(&CATALOGUE, selection, options, &stop, Some(store), &mut |_| {});
         store.finish(&summary, &[])
     };
     let lost = begin(&dir, &["trivial"], options, "2026-11-20T00:00:00Z", "lost");

@@ -38,9 +38,9 @@ fn path_with(dir: &Path) -> String {
 fn a_workflow_checks_settings() {
     let folder = tempfile::tempdir().expect("a folder");
     let dir = folder.path();
-    let text = fencepost(&dir, "new workflow");
+    let text = fencepost(dir, "new workflow");
     assert!(text.contains("Wrote  lock.toml") && text.contains("Wrote  .github/fencepost.gz"), "{text}");
-    let output = run_workflow(&dir, ".github/workflows/fencepost-advice.yml");
+    let output = run_workflow(dir, ".github/workflows/fencepost-advice.yml");
     assert!(output.contains("CI check passed"), "{output}");
 }
 
@@ -48,12 +48,12 @@ fn a_workflow_checks_settings() {
 fn a_workflow_runs_a_program_under_faults() {
     let folder = tempfile::tempdir().expect("a folder");
     let (dir, release) = (folder.path(), release(&folder));
-    fencepost(&dir, &format!("new workflow try --binary {release} -- fencepost worker --fenced"));
+    fencepost(dir, &format!("new workflow try --binary {release} -- fencepost worker --fenced"));
     let options = fs::read_to_string(dir.join("try.toml")).expect("it was written");
     let brief = options.replace("for = \"60s\"", "for = \"2s\"");
     assert_ne!(brief, options);
     fs::write(dir.join("try.toml"), brief).expect("written");
-    let output = run_workflow(&dir, ".github/workflows/fencepost-try.yml");
+    let output = run_workflow(dir, ".github/workflows/fencepost-try.yml");
     assert!(output.contains("2 copies of") && output.contains("worker --fenced"), "{output}");
     assert!(output.contains("None of these faults did damage"), "{output}");
 }
@@ -92,8 +92,8 @@ fn runs(dir: &Path) -> String {
 fn a_sweep_on_github_gives_the_result_of_one_machine() {
     let folder = tempfile::tempdir().expect("a folder");
     let (dir, release) = (folder.path(), release(&folder));
-    fencepost(&dir, &format!("new sweep github --parts 3 --binary {release} -- {SWEEP}"));
-    let output = run_workflow(&dir, ".github/workflows/fencepost-sweep.yml");
+    fencepost(dir, &format!("new sweep github --parts 3 --binary {release} -- {SWEEP}"));
+    let output = run_workflow(dir, ".github/workflows/fencepost-sweep.yml");
     assert!(output.contains("3 parts merged") && output.contains(" 60 runs "), "{output}");
 }
 

@@ -103,27 +103,27 @@ pub fn shrink_found(
     stop: &StopFlag,
 ) -> Result<Shrunk, ReplayError> {
     let what = plan.case.to_string();
-    let result = run_guarded(catalogue, &plan, runtime, true).map_err(ReplayError::Internal)?;
+    let result = run_guarded(catalogue, plan, runtime, true).map_err(ReplayError::Internal)?;
     if signature.violation(&result).is_some_and(Violation::ends_the_run) {
         let help = "`fencepost replay` tells what its code does";
         return Err(
             Refused::bad(format!("`{what}` does not come back, and cannot be made smaller"), help).into()
         );
     }
-    let draft = ScenarioDraft::of(&plan, scenario);
+    let draft = ScenarioDraft::of(plan, scenario);
     let mut attempts = Attempts::new(catalogue, &plan.case, signature.clone(), runtime, stop);
     let Some(first) = attempts.run(&draft) else {
         let message = format!("`{what}` does not break {} any more as a file of its own", signature.property);
         let help = "a scenario `within = \"claims\"` keeps its faults in bounds: leave that key out";
         return Err(Refused::bad(message, help).into());
     };
-    attempts.watch(twin::Twin::all(catalogue, scenario, &plan, signature.property), &draft);
+    attempts.watch(twin::Twin::all(catalogue, scenario, plan, signature.property), &draft);
     let mut draft = passes::smallest(draft, first, &mut attempts);
     (draft.title, draft.about) = (title::title(&draft.faults, signature.property), String::new());
     let (smallest_plan, smallest) = attempts.conclude(&draft).map_err(ReplayError::Internal)?;
     let violation = signature.violation(&smallest).expect("every run that is kept has it").clone();
     Ok(Shrunk {
-        before: RunSize::of(&plan, &result),
+        before: RunSize::of(plan, &result),
         after: RunSize::of(&smallest_plan, &smallest),
         attempts: attempts.tried,
         successes: attempts.succeeded,
