@@ -93,7 +93,7 @@ pub struct PropertyVerdict {
     pub opinion: HistoryVerdict,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Report {
     pub rows: Vec<PropertyVerdict>,
     pub events: u64,
@@ -108,10 +108,32 @@ impl CitedEvent {
         let HistoryEvent { stamp, who, action, phase, token, .. } = *event;
         CitedEvent { stamp, who, action, phase, token }
     }
+}
 
-    pub(super) fn invoked(event: &HistoryEvent) -> Option<CitedEvent> {
-        let stamp = event.invoked?;
-        Some(CitedEvent { stamp, phase: Phase::Invoke, token: None, ..CitedEvent::of(event) })
+impl CounterExample {
+    /// Two holders at once. The overlap is not certain if clock error may explain it.
+    pub(super) fn overlap(
+        key: ObjectId,
+        is_certain: bool,
+        lasted: Option<Span>,
+        events: Vec<CitedEvent>,
+    ) -> Self {
+        let certainty = if is_certain { Certainty::Certain } else { Certainty::Possible };
+        CounterExample { key, story: ViolationKind::Overlap { certainty, lasted }, events }
+    }
+
+    /// A call that succeeded although its caller did not hold the lock.
+    pub(super) fn not_held(event: &HistoryEvent) -> Self {
+        let done = CitedEvent::of(event);
+        let called =
+            event.invoked.map(|stamp| CitedEvent { stamp, phase: Phase::Invoke, token: None, ..done });
+        let events = called.into_iter().chain([done]).collect();
+        CounterExample { key: event.key, story: ViolationKind::NotHeld, events }
+    }
+
+    /// A violation, or an unclear verdict with the given reason if `is_in_doubt`.
+    pub(super) fn verdict(self, is_in_doubt: bool, doubt: fn(Self) -> Uncertainty) -> HistoryVerdict {
+        if is_in_doubt { HistoryVerdict::Unclear(doubt(self)) } else { HistoryVerdict::Violated(self) }
     }
 }
 
@@ -150,6 +172,10 @@ impl HistoryVerdict {
     pub fn worse(self, other: HistoryVerdict) -> HistoryVerdict {
         let key = |opinion: &HistoryVerdict| (opinion.rank(), std::cmp::Reverse(opinion.first()));
         if key(&other) > key(&self) { other } else { self }
+    }
+
+    pub(super) fn keep_worse(&mut self, other: HistoryVerdict) {
+        *self = std::mem::replace(self, HistoryVerdict::Holds).worse(other);
     }
 
     /// The counterexample, whether the violation is certain or not.

@@ -13,15 +13,13 @@
 //!
 //! Takes one pass; memory grows with the number of owners.
 
-use super::super::event::{Action, HistoryEvent, Phase, Stamp};
-use super::super::names::HistoryOwnerId;
-use super::super::verdict::{
-    Certainty, CitedEvent, CounterExample, HistoryVerdict, Uncertainty, ViolationKind,
-};
-use super::super::{HistoryRules, LeaseTerm};
+use super::super::verdict::{CitedEvent, CounterExample, HistoryVerdict, Uncertainty};
 use super::flaw::{Flaw, FlawChoice};
-use super::tenure_state::{Intruder, LeaseState, ending, keep_worse, nearly, ran_out, renewal, span, within};
+use super::tenure_state::{
+    Intruder, LeaseState, ending, is_surely_between, nearly, ran_out, renewal, span, within,
+};
 use super::tenures::TenureRules;
+use crate::{Action, HistoryEvent, HistoryOwnerId, HistoryRules, LeaseTerm, ObjectId, Phase, Stamp};
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
@@ -60,7 +58,7 @@ enum EndEvidence {
     /// A release that was refused, or whose outcome is unknown.
     Tried,
     /// A successful release that was logged only when it returned.
-    Bare,
+    Bare(Stamp),
     /// Neither a release nor a loss of the lock was logged.
     Silent,
 }
@@ -104,7 +102,7 @@ impl<F: FlawChoice> Beliefs<F> {
                     && belief.ended.is_none()
                 {
                     belief.ended = Some((event.stamp, Action::Lost));
-                    self.over(event.who, event, EndEvidence::Sure);
+                    self.over(event, EndEvidence::Sure);
                 }
             }
             _ => {}
@@ -118,7 +116,7 @@ impl<F: FlawChoice> Beliefs<F> {
                 belief.renewed = renewal::<F>(event).or(belief.renewed);
                 return;
             }
-            self.over(event.who, event, EndEvidence::Silent);
+            self.over(event, EndEvidence::Silent);
         }
         let shared = self.kind.shared && event.action == Action::AcquireShared;
         let new = Belief {
@@ -150,7 +148,7 @@ impl<F: FlawChoice> Beliefs<F> {
                 let acquired = new.acquired;
                 belief.intruder =
                     Some(Intruder { acquired, ran: LeaseState::On, late: false, is_later: true });
-                self.settle(&belief, event, EndEvidence::Sure);
+                self.settle(&belief, event.key, EndEvidence::Sure);
             }
             belief.intruder = None;
             self.recent.push(belief);
@@ -176,24 +174,24 @@ impl<F: FlawChoice> Beliefs<F> {
             return;
         }
         let how = match (event.phase, event.invoked) {
-            (Phase::Ok, None) => EndEvidence::Bare,
+            (Phase::Ok, None) => EndEvidence::Bare(event.stamp),
             (Phase::Ok, Some(_)) => EndEvidence::Sure,
             _ => EndEvidence::Tried,
         };
-        self.over(event.who, event, how);
+        self.over(event, how);
     }
 
-    fn over(&mut self, who: HistoryOwnerId, event: &HistoryEvent, how: EndEvidence) {
-        let Some(belief) = self.believers.remove(&who) else { return };
-        self.live.retain(|live| *live != who);
-        self.settle(&belief, event, how);
+    fn over(&mut self, event: &HistoryEvent, how: EndEvidence) {
+        let Some(belief) = self.believers.remove(&event.who) else { return };
+        self.live.retain(|live| *live != event.who);
+        self.settle(&belief, event.key, how);
         if self.rules.error() > 0 && belief.ended.is_some() {
             self.recent.push(belief);
         }
     }
 
     /// Reports an overlap if a conflicting owner got the lock while this one still thought it held it.
-    fn settle(&mut self, belief: &Belief, event: &HistoryEvent, how: EndEvidence) {
+    fn settle(&mut self, belief: &Belief, key: ObjectId, how: EndEvidence) {
         let Some(intruder) = belief.intruder else { return };
         let (came, error) = (intruder.acquired.stamp, self.rules.error());
         let until = belief.ended.map(|(until, _)| until);
@@ -201,28 +199,25 @@ impl<F: FlawChoice> Beliefs<F> {
         if until.is_some_and(|until| came.n > until.n && !nearly(until, came, error)) {
             return;
         }
-        let certain = !within(belief.acquired.stamp, came, error)
-            && until.is_none_or(|until| !within(came, until, error));
-        let certainty =
-            if certain && how != EndEvidence::Bare { Certainty::Certain } else { Certainty::Possible };
-        let lasted = until.or(used.map(|used| used.stamp)).and_then(|until| span(came.at?, until.at?));
+        let is_certain = is_surely_between(belief.acquired.stamp, came, until, error)
+            && !matches!(how, EndEvidence::Bare(_));
+        let lasted = span(came, until.or(used.map(|used| used.stamp)));
         let mut events = vec![belief.acquired, intruder.acquired];
         let end = match (how, belief.ended) {
-            (EndEvidence::Bare, _) => Some((event.stamp, Action::Release, Phase::Ok)),
+            (EndEvidence::Bare(stamp), _) => Some((stamp, Action::Release, Phase::Ok)),
             (_, Some((stamp, Action::Lost))) => Some((stamp, Action::Lost, Phase::Ok)),
             (_, Some((stamp, action))) => Some((stamp, action, Phase::Invoke)),
             (_, None) => None,
         };
         events.extend(used);
         events.extend(end.map(|(stamp, action, phase)| ending(belief.acquired.who, stamp, action, phase)));
-        let story = ViolationKind::Overlap { certainty, lasted };
-        let example = CounterExample { key: event.key, story, events };
+        let example = CounterExample::overlap(key, is_certain, lasted, events);
         let may_have_known = match (how, belief.ended) {
             _ if self.is_complete => false,
             _ if !intruder.is_later => true,
             _ if used.is_some() => false,
             (EndEvidence::Silent, _) => true,
-            (EndEvidence::Bare, _) | (EndEvidence::Sure, Some((_, Action::Lost))) => false,
+            (EndEvidence::Bare(_), _) | (EndEvidence::Sure, Some((_, Action::Lost))) => false,
             (EndEvidence::Sure, _) => intruder.ran != LeaseState::On,
             (EndEvidence::Tried, _) => {
                 intruder.ran != LeaseState::On || self.rules.lease == LeaseTerm::Unknown
@@ -230,18 +225,16 @@ impl<F: FlawChoice> Beliefs<F> {
         };
         let opinion = if may_have_known && !F::has(Flaw::BelievesPastLease) {
             HistoryVerdict::Unclear(Uncertainty::SilentOwner(example))
-        } else if certainty == Certainty::Possible {
-            HistoryVerdict::Unclear(Uncertainty::Possible(example))
         } else {
-            HistoryVerdict::Violated(example)
+            example.verdict(!is_certain, Uncertainty::Possible)
         };
-        keep_worse(&mut self.opinion, opinion);
+        self.opinion.keep_worse(opinion);
     }
 
-    pub fn finish(mut self, last: &HistoryEvent) -> HistoryVerdict {
+    pub fn finish(mut self, key: ObjectId) -> HistoryVerdict {
         for (_, belief) in std::mem::take(&mut self.believers) {
             let how = if belief.ended.is_some() { EndEvidence::Tried } else { EndEvidence::Silent };
-            self.settle(&belief, last, how);
+            self.settle(&belief, key, how);
         }
         self.opinion
     }

@@ -1,8 +1,6 @@
 //! Pairs the start and the end of each call, for algorithms that need the whole history at once.
 
-use super::super::event::{Action, CallValue, HistoryEvent, Phase, Stamp};
-use super::super::names::HistoryOwnerId;
-use super::super::verdict::CitedEvent;
+use crate::{Action, CallValue, CitedEvent, HistoryEvent, HistoryOwnerId, Phase, Stamp};
 use std::collections::BTreeMap;
 
 /// A call that succeeded, or whose outcome is unknown.
@@ -19,50 +17,48 @@ pub(super) struct Call {
 
 #[derive(Debug, Default)]
 pub(super) struct Calls {
-    calls: Vec<Call>,
+    /// Refused calls become `None`, so that the indices of the others stay valid.
+    calls: Vec<Option<Call>>,
     /// The index of each open call, by the event number of its invocation.
     open: BTreeMap<u64, usize>,
 }
 
 impl Calls {
     pub fn take(&mut self, event: &HistoryEvent) {
+        let HistoryEvent { stamp, who, action, token, .. } = *event;
+        let call =
+            |invoked, returned| Call { invoked, returned, who, action, token, value: event.value.clone() };
         match (event.phase, event.invoked) {
             (Phase::Invoke, _) => {
-                self.open.insert(event.stamp.n, self.calls.len());
-                self.calls.push(call(event, event.stamp, None));
+                self.open.insert(stamp.n, self.calls.len());
+                self.calls.push(Some(call(stamp, None)));
             }
-            (Phase::Ok, Some(invoked)) => {
-                if let Some(place) = self.open.remove(&invoked.n) {
-                    self.calls[place] = call(event, invoked, Some(event.stamp));
-                }
-            }
-            (Phase::Fail, Some(invoked)) => {
-                if let Some(place) = self.open.remove(&invoked.n) {
-                    // Mark the refused call instead of removing it, so that other indices stay valid.
-                    // `finish` removes it.
-                    self.calls[place].returned = Some(REFUSED);
-                }
-            }
-            (Phase::Info, Some(invoked)) => drop(self.open.remove(&invoked.n)),
-            (Phase::Ok, None) => self.calls.push(call(event, event.stamp, Some(event.stamp))),
+            (phase, Some(invoked)) => match (phase, self.open.remove(&invoked.n)) {
+                (Phase::Ok, Some(place)) => self.calls[place] = Some(call(invoked, Some(stamp))),
+                (Phase::Fail, Some(place)) => self.calls[place] = None,
+                _ => {}
+            },
+            (Phase::Ok, None) => self.calls.push(Some(call(stamp, Some(stamp)))),
             (Phase::Fail | Phase::Info, None) => {}
         }
     }
 
     /// The calls, ordered by their invocations.
     pub fn finish(self) -> Vec<Call> {
-        let mut calls = self.calls;
-        calls.retain(|call| call.returned != Some(REFUSED));
-        calls
+        self.calls.into_iter().flatten().collect()
     }
 }
 
-/// A sentinel value that marks a call as refused.
-const REFUSED: Stamp = Stamp { n: u64::MAX, line: 0, at: None };
-
-fn call(event: &HistoryEvent, invoked: Stamp, returned: Option<Stamp>) -> Call {
-    let HistoryEvent { who, action, token, .. } = *event;
-    Call { invoked, returned, who, action, token, value: event.value.clone() }
+/// All invocations and returns in order: event number, whether the call returns there, and its index. A call
+/// that was logged only when it returned begins and ends at the same event.
+pub(super) fn invocations_and_returns(calls: &[Call]) -> Vec<(u64, bool, usize)> {
+    let mut all = Vec::new();
+    for (place, call) in calls.iter().enumerate() {
+        all.push((call.invoked.n, false, place));
+        all.extend(call.returned.map(|returned| (returned.n, true, place)));
+    }
+    all.sort_unstable();
+    all
 }
 
 impl Call {

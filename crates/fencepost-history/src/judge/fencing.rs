@@ -8,13 +8,12 @@
 //! `tenures`) do not overlap, so the tenures have a total order. Comparing each token with the
 //! largest before it therefore compares all pairs.
 
-use super::super::event::{HistoryEvent, Stamp};
-use super::super::names::{HistoryOwnerId, ObjectId};
 use super::super::verdict::{
     Certainty, CitedEvent, CounterExample, HistoryVerdict, Uncertainty, ViolationKind,
 };
 use super::flaw::{Flaw, FlawChoice};
-use super::tenure_state::{keep_worse, within};
+use super::tenure_state::within;
+use crate::{HistoryEvent, HistoryOwnerId, ObjectId, Stamp};
 
 pub(super) struct Fencing {
     largest: Option<(u64, CitedEvent)>,
@@ -41,15 +40,11 @@ impl Fencing {
     pub fn next<F: FlawChoice>(&mut self, event: &HistoryEvent) -> Option<BadToken> {
         let token = event.token?;
         self.opinion.get_or_insert(HistoryVerdict::Holds);
-        let Some((largest, before)) = self.largest else {
+        let is_fine = |largest| token > largest || (F::has(Flaw::TokenMayRepeat) && token == largest);
+        let Some((_, before)) = self.largest.filter(|(largest, _)| !is_fine(*largest)) else {
             self.largest = Some((token, CitedEvent::of(event)));
             return None;
         };
-        let is_fine = token > largest || (F::has(Flaw::TokenMayRepeat) && token == largest);
-        if is_fine {
-            self.largest = Some((token, CitedEvent::of(event)));
-            return None;
-        }
         let is_ordered = event.invoked.is_some_and(|asked| is_before(before.stamp, asked, self.error));
         Some(BadToken { before, after: CitedEvent::of(event), is_ordered })
     }
@@ -68,7 +63,7 @@ impl Fencing {
             }
             other => other,
         };
-        keep_worse(self.opinion.get_or_insert(HistoryVerdict::Holds), opinion);
+        self.opinion.get_or_insert(HistoryVerdict::Holds).keep_worse(opinion);
     }
 
     pub fn finish(self) -> HistoryVerdict {

@@ -37,9 +37,7 @@ macro_rules! flaws {
             pub const ALL: &[Flaw] = &[$(Flaw::$name),*];
         }
 
-        impl PartialEq<Flaw> for Option<Flaw> {
-            fn eq(&self, other: &Flaw) -> bool { matches!(self, Some(flaw) if flaw == other) }
-        }
+
     };
 }
 

@@ -36,7 +36,6 @@ use belief::Beliefs;
 use calls::Calls;
 use fencepost_model::property_name;
 use flaw::{Flaw, FlawChoice, Sound};
-use ownerless::judge as judge_ownerless;
 use resource::Resource;
 use semaphore::Semaphore;
 use service::ServiceGrants;
@@ -53,7 +52,6 @@ pub struct HistoryJudge<F: FlawChoice = Sound> {
     rules: HistoryRules,
     keys: BTreeMap<ObjectId, LockJudge<F>>,
     report: Report,
-    last: Option<HistoryEvent>,
 }
 
 struct LockJudge<F> {
@@ -85,8 +83,7 @@ impl<F: FlawChoice> HistoryJudge<F> {
     pub fn flawed(rules: HistoryRules) -> HistoryJudge<F> {
         let clock_error = rules.clock_error.filter(|_| !F::has(Flaw::TrustsClocks));
         let rules = HistoryRules { clock_error, ..rules };
-        let report = Report { rows: Vec::new(), events: 0, ended: 0, unknown: 0, refused: 0 };
-        HistoryJudge { rules, keys: BTreeMap::new(), report, last: None }
+        HistoryJudge { rules, keys: BTreeMap::new(), report: Report::default() }
     }
 
     /// Processes the next event. Events must be passed in the order in which they happened.
@@ -94,9 +91,6 @@ impl<F: FlawChoice> HistoryJudge<F> {
         self.count(event);
         let one = self.keys.entry(event.key).or_insert_with(|| LockJudge::new(&self.rules));
         one.take(event, &self.rules);
-        if self.last.is_none() {
-            self.last = Some(event.clone());
-        }
     }
 
     fn count(&mut self, event: &HistoryEvent) {
@@ -115,12 +109,11 @@ impl<F: FlawChoice> HistoryJudge<F> {
     }
 
     pub fn finish(self) -> Report {
-        let HistoryJudge { rules, keys, mut report, last } = self;
-        let Some(last) = last else { return report };
+        let HistoryJudge { rules, keys, mut report } = self;
         for (key, one) in keys {
-            for row in one.finish(&rules, key, &last) {
+            for row in one.finish(&rules, key) {
                 match report.rows.iter_mut().find(|known| known.property == row.property) {
-                    Some(known) => tenure_state::keep_worse(&mut known.opinion, row.opinion),
+                    Some(known) => known.opinion.keep_worse(row.opinion),
                     None => report.rows.push(row),
                 }
             }
@@ -131,10 +124,9 @@ impl<F: FlawChoice> HistoryJudge<F> {
 
 impl<F: FlawChoice> LockJudge<F> {
     fn new(rules: &HistoryRules) -> LockJudge<F> {
-        let owned = |kind| Algorithm::Tenures(Box::new(Tenures::new(kind, *rules)));
         let kind = tenure_rules(rules.model);
         let judge = match (rules.model, kind) {
-            (_, Some(kind)) => owned(kind),
+            (_, Some(kind)) => Algorithm::Tenures(Box::new(Tenures::new(kind, *rules))),
             (Model::Semaphore(permits), _) => Algorithm::Semaphore(Box::new(Semaphore::new(permits.get()))),
             (Model::SetFull, _) => Algorithm::Set(SetFull::default()),
             _ => Algorithm::Whole(Calls::default()),
@@ -180,24 +172,27 @@ impl<F: FlawChoice> LockJudge<F> {
         }
     }
 
-    fn finish(self, rules: &HistoryRules, key: ObjectId, last: &HistoryEvent) -> Vec<PropertyVerdict> {
+    fn finish(self, rules: &HistoryRules, key: ObjectId) -> Vec<PropertyVerdict> {
         let mut rows = match self.judge {
-            Algorithm::Tenures(tenures) => tenures.finish(last),
+            Algorithm::Tenures(tenures) => tenures.finish(key),
             Algorithm::Semaphore(semaphore) => semaphore.finish(),
-            Algorithm::Whole(calls) => whole::<F>(rules, key, &calls.finish()),
+            Algorithm::Whole(calls) => vec![PropertyVerdict {
+                property: LINEARIZABLE,
+                opinion: linearize::<F>(rules, key, &calls.finish()),
+            }],
             Algorithm::Set(set) => set.finish(key),
         };
         let service = self.service.filter(|_| rules.model.is_exclusive());
         set_verdict(&mut rows, 0, property_name::EXCLUSIVE_GRANT, service.map(|service| service.finish(key)));
         if rules.model.has_tenures() {
-            let belief = self.beliefs.map_or(HistoryVerdict::NotOffered, |beliefs| beliefs.finish(last));
+            let belief = self.beliefs.map_or(HistoryVerdict::NotOffered, |beliefs| beliefs.finish(key));
             set_verdict(&mut rows, 1, property_name::EXCLUSIVE_BELIEF, Some(belief));
         }
         let fencing =
             self.tokens.finish().filter(|_| tenure_rules(rules.model).is_some_and(|kind| kind.fenced));
         set_verdict(&mut rows, 2, property_name::FENCING, fencing);
         if let Some(whole) = self.whole {
-            decide(rules, &mut rows, whole);
+            decide(rules, key, &mut rows, whole);
         }
         // The resource and the provider may both give a verdict on the same property. The caller keeps the
         // worse one.
@@ -233,29 +228,24 @@ fn tenure_rules(model: Model) -> Option<TenureRules> {
     }
 }
 
-fn whole<F: FlawChoice>(rules: &HistoryRules, key: ObjectId, calls: &[calls::Call]) -> Vec<PropertyVerdict> {
-    let permits = match rules.model {
-        Model::Mutex => 1,
-        Model::OwnerlessSemaphore(permits) => permits.get(),
-        _ => {
-            let found = search::search(rules.model, calls, rules.max_search_steps);
-            let opinion = search::opinion(key, calls, found, rules.max_search_steps);
-            return vec![PropertyVerdict { property: LINEARIZABLE, opinion }];
-        }
-    };
-    judge_ownerless::<F>(key, permits, calls)
+fn linearize<F: FlawChoice>(rules: &HistoryRules, key: ObjectId, calls: &[calls::Call]) -> HistoryVerdict {
+    match rules.model {
+        Model::Mutex => ownerless::judge::<F>(key, 1, calls),
+        Model::OwnerlessSemaphore(permits) => ownerless::judge::<F>(key, permits.get(), calls),
+        model => search::judge(key, model, calls, rules.max_search_steps),
+    }
 }
 
 /// Searches for a linearization if the one-pass check was inconclusive. The search ignores expired and lost
 /// locks, so the verdict stays unclear if those could explain its failure.
-fn decide(rules: &HistoryRules, rows: &mut [PropertyVerdict], whole: Calls) {
+fn decide(rules: &HistoryRules, key: ObjectId, rows: &mut [PropertyVerdict], whole: Calls) {
     let is_open =
         |row: &PropertyVerdict| matches!(row.opinion, HistoryVerdict::Unclear(Uncertainty::NeedsSearch(_)));
     if !rows.iter().any(is_open) {
         return;
     }
     let calls = whole.finish();
-    let found = search::search(rules.model, &calls, rules.max_search_steps);
+    let found = search::judge(key, rules.model, &calls, rules.max_search_steps);
     let other_doubts =
         rows.iter().any(|row| matches!(row.opinion, HistoryVerdict::Unclear(_)) && !is_open(row));
     let knows_all = !other_doubts
@@ -265,12 +255,9 @@ fn decide(rules: &HistoryRules, rows: &mut [PropertyVerdict], whole: Calls) {
     for row in rows {
         let HistoryVerdict::Unclear(Uncertainty::NeedsSearch(example)) = &row.opinion else { continue };
         row.opinion = match found {
-            search::SearchResult::Order => HistoryVerdict::Holds,
-            search::SearchResult::NoOrder(_) if knows_all => HistoryVerdict::Violated(example.clone()),
-            search::SearchResult::NoOrder(_) => continue,
-            search::SearchResult::Budget => {
-                HistoryVerdict::Unclear(Uncertainty::Budget { steps: rules.max_search_steps })
-            }
+            HistoryVerdict::Violated(_) if knows_all => HistoryVerdict::Violated(example.clone()),
+            HistoryVerdict::Violated(_) => continue,
+            _ => found.clone(),
         };
     }
 }

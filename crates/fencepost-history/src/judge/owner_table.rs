@@ -1,6 +1,6 @@
 //! A sparse table of owners: a file may name many, but each lock has only a few.
 
-use super::super::names::HistoryOwnerId;
+use crate::HistoryOwnerId;
 use std::collections::BTreeMap;
 
 const PAGE: u32 = 8;

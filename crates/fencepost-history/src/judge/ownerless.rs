@@ -16,12 +16,9 @@
 //! Source: our own argument; the type is "anagram-agnostic" in arXiv 2509.05586. Tests compare it
 //! with a complete search.
 
-use super::super::event::Action;
-use super::super::names::ObjectId;
-use super::super::verdict::{CounterExample, HistoryVerdict, PropertyVerdict, ViolationKind};
-use super::LINEARIZABLE;
-use super::calls::Call;
+use super::calls::{Call, invocations_and_returns};
 use super::flaw::{Flaw, FlawChoice};
+use crate::{Action, CounterExample, HistoryVerdict, ObjectId, ViolationKind};
 use std::collections::BTreeSet;
 
 /// The event at which a call returns, and the call's index.
@@ -38,13 +35,7 @@ struct Placing<'a> {
 }
 
 /// Judges the calls of one lock, which must be ordered by their invocations.
-pub(super) fn judge<F: FlawChoice>(key: ObjectId, permits: u32, calls: &[Call]) -> Vec<PropertyVerdict> {
-    let mut returns: Vec<(u64, usize)> = calls
-        .iter()
-        .enumerate()
-        .filter_map(|(place, call)| call.returned.map(|returned| (returned.n, place)))
-        .collect();
-    returns.sort_unstable();
+pub(super) fn judge<F: FlawChoice>(key: ObjectId, permits: u32, calls: &[Call]) -> HistoryVerdict {
     let mut placing = Placing {
         calls,
         permits: permits + u32::from(F::has(Flaw::OnePermitTooMany)),
@@ -53,19 +44,17 @@ pub(super) fn judge<F: FlawChoice>(key: ObjectId, permits: u32, calls: &[Call]) 
         releases: BTreeSet::new(),
         last: [None, None],
     };
-    let mut asked = calls.iter().enumerate().peekable();
-    for (n, place) in returns {
-        while let Some((next, call)) = asked.next_if(|(_, call)| call.invoked.n <= n) {
-            if call.returned.is_some() || !F::has(Flaw::NoUnknowns) {
-                placing.open(call.action).insert((due(call), next));
+    for (_, returns, place) in invocations_and_returns(calls) {
+        let call = &calls[place];
+        if returns {
+            if !placing.place_at_return::<F>(place) {
+                return HistoryVerdict::Violated(placing.example(key, place));
             }
-        }
-        if !placing.place_at_return::<F>(place) {
-            let opinion = HistoryVerdict::Violated(placing.example(key, place));
-            return vec![PropertyVerdict { property: LINEARIZABLE, opinion }];
+        } else if call.returned.is_some() || !F::has(Flaw::NoUnknowns) {
+            placing.open(call.action).insert((due(call), place));
         }
     }
-    vec![PropertyVerdict { property: LINEARIZABLE, opinion: HistoryVerdict::Holds }]
+    HistoryVerdict::Holds
 }
 
 fn due(call: &Call) -> u64 {

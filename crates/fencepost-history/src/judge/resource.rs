@@ -7,10 +7,10 @@
 //! Tenures are compared by their numbers, or by their tokens if the recorder does not number them.
 //! Tokens are reliable if `fencing` holds, which is judged separately.
 
-use super::super::event::{Action, HistoryEvent, Phase};
-use super::super::verdict::{CitedEvent, CounterExample, HistoryVerdict, PropertyVerdict, ViolationKind};
 use super::flaw::{Flaw, FlawChoice};
-use super::tenure_state::keep_worse;
+use crate::{
+    Action, CitedEvent, CounterExample, HistoryEvent, HistoryVerdict, Phase, PropertyVerdict, ViolationKind,
+};
 use fencepost_model::property_name;
 
 #[derive(Debug)]
@@ -35,12 +35,12 @@ impl Resource {
             (None, Some(token)) => (token, &mut self.by_token),
             (None, None) => return,
         };
-        keep_worse(&mut self.opinion, HistoryVerdict::Holds);
+        self.opinion.keep_worse(HistoryVerdict::Holds);
         match *mark {
             Some((newest, before)) if order < newest && event.action != Action::GuardedRead => {
                 let events = vec![before, CitedEvent::of(event)];
                 let example = CounterExample { key: event.key, story: ViolationKind::StaleWrite, events };
-                keep_worse(&mut self.opinion, HistoryVerdict::Violated(example));
+                self.opinion.keep_worse(HistoryVerdict::Violated(example));
             }
             Some((newest, _)) if order <= newest => {}
             _ if F::has(Flaw::IgnoresReads) && event.action == Action::GuardedRead => {}

@@ -16,21 +16,13 @@
 //!
 //! Source: Wing and Gong 1993; Lowe, "Testing for linearizability", 2017.
 
-use super::super::Model;
-use super::super::event::{Action, CallValue};
-use super::super::names::{HistoryOwnerId, ObjectId};
-use super::super::verdict::{CounterExample, HistoryVerdict, Uncertainty, ViolationKind};
-use super::calls::Call;
+use super::calls::{Call, invocations_and_returns};
 use super::spec::{self, State};
+use crate::{
+    Action, Atom, CallValue, CounterExample, HistoryOwnerId, HistoryVerdict, Model, ObjectId, Uncertainty,
+    ViolationKind,
+};
 use std::collections::{BTreeMap, VecDeque};
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum SearchResult {
-    Order,
-    /// The history stops being linearizable when the call with this index returns.
-    NoOrder(usize),
-    Budget,
-}
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Configuration {
@@ -57,7 +49,7 @@ struct Search<'a> {
 }
 
 /// Searches for a legal order of these calls, which must be ordered by their invocations.
-pub(super) fn search(model: Model, calls: &[Call], budget: u64) -> SearchResult {
+pub(super) fn judge(key: ObjectId, model: Model, calls: &[Call], budget: u64) -> HistoryVerdict {
     let first = Configuration { state: spec::start(model), placed: Vec::new(), used: Vec::new() };
     let mut search = Search {
         model,
@@ -68,12 +60,19 @@ pub(super) fn search(model: Model, calls: &[Call], budget: u64) -> SearchResult 
         steps: budget,
     };
     let mut alike = BTreeMap::new();
-    for (_, place, returns) in ends(calls) {
+    for (_, returns, place) in invocations_and_returns(calls) {
         let call = &calls[place];
         if returns {
             match search.place_at_return(place) {
-                None => return SearchResult::Budget,
-                Some(false) => return SearchResult::NoOrder(place),
+                None => return HistoryVerdict::Unclear(Uncertainty::Budget { steps: budget }),
+                Some(false) => {
+                    let events = call.cited_events();
+                    return HistoryVerdict::Violated(CounterExample {
+                        key,
+                        story: ViolationKind::NoOrder,
+                        events,
+                    });
+                }
                 Some(true) => {}
             }
         } else if call.returned.is_some() {
@@ -86,36 +85,11 @@ pub(super) fn search(model: Model, calls: &[Call], budget: u64) -> SearchResult 
             search.kinds[kind].asked += 1;
         }
     }
-    SearchResult::Order
-}
-
-pub(super) fn opinion(key: ObjectId, calls: &[Call], found: SearchResult, budget: u64) -> HistoryVerdict {
-    match found {
-        SearchResult::Order => HistoryVerdict::Holds,
-        SearchResult::Budget => HistoryVerdict::Unclear(Uncertainty::Budget { steps: budget }),
-        SearchResult::NoOrder(place) => HistoryVerdict::Violated(CounterExample {
-            key,
-            story: ViolationKind::NoOrder,
-            events: calls[place].cited_events(),
-        }),
-    }
-}
-
-/// All invocations and returns in order: event number, index of the call, whether it returns.
-fn ends(calls: &[Call]) -> Vec<(u64, usize, bool)> {
-    let asked = calls.iter().enumerate().map(|(place, call)| (call.invoked.n, place, false));
-    let returned = calls
-        .iter()
-        .enumerate()
-        .filter_map(|(place, call)| call.returned.map(|returned| (returned.n, place, true)));
-    let mut ends: Vec<_> = asked.chain(returned).collect();
-    // A call that was logged only when it returned begins and ends at the same event.
-    ends.sort_unstable_by_key(|(n, place, returns)| (*n, *returns, *place));
-    ends
+    HistoryVerdict::Holds
 }
 
 /// Calls of unknown outcome are interchangeable if this key is equal.
-fn likeness(model: Model, call: &Call) -> (Action, Option<HistoryOwnerId>, Vec<super::super::Atom>) {
+fn likeness(model: Model, call: &Call) -> (Action, Option<HistoryOwnerId>, Vec<Atom>) {
     let knows_owner = !matches!(model, Model::Mutex | Model::OwnerlessSemaphore(_) | Model::CasRegister);
     let values = match &call.value {
         CallValue::None => Vec::new(),

@@ -16,14 +16,12 @@
 //!
 //! Source: our own argument. Tests compare it with a complete search.
 
-use super::super::event::{Action, HistoryEvent, Phase};
-use super::super::names::HistoryOwnerId;
 use super::super::verdict::{
     CitedEvent, CounterExample, HistoryVerdict, PropertyVerdict, Uncertainty, ViolationKind,
 };
 use super::flaw::{Flaw, FlawChoice};
 use super::owner_table::OwnerTable;
-use super::tenure_state::keep_worse;
+use crate::{Action, HistoryEvent, HistoryOwnerId, Phase};
 use fencepost_model::property_name;
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
@@ -140,14 +138,9 @@ impl<F: FlawChoice> Semaphore<F> {
         if F::has(Flaw::ForgivesPermits) {
             return;
         }
-        let events = CitedEvent::invoked(event).into_iter().chain([CitedEvent::of(event)]).collect();
-        let example = CounterExample { key: event.key, story: ViolationKind::NotHeld, events };
-        let opinion = if self.owners.of(event.who).outlived {
-            HistoryVerdict::Unclear(Uncertainty::NeedsSearch(example))
-        } else {
-            HistoryVerdict::Violated(example)
-        };
-        keep_worse(&mut self.ownership, opinion);
+        let is_in_doubt = self.owners.of(event.who).outlived;
+        self.ownership
+            .keep_worse(CounterExample::not_held(event).verdict(is_in_doubt, Uncertainty::NeedsSearch));
     }
 
     /// Corrects the counts after a release that was assumed to succeed was refused.
@@ -175,12 +168,7 @@ impl<F: FlawChoice> Semaphore<F> {
         events.sort_by_key(|event| event.stamp.n);
         let story = ViolationKind::TooMany { permits: self.permits };
         let example = CounterExample { key: event.key, story, events };
-        let opinion = if self.outlived {
-            HistoryVerdict::Unclear(Uncertainty::NeedsSearch(example))
-        } else {
-            HistoryVerdict::Violated(example)
-        };
-        keep_worse(&mut self.capacity, opinion);
+        self.capacity.keep_worse(example.verdict(self.outlived, Uncertainty::NeedsSearch));
     }
 
     pub fn finish(self) -> Vec<PropertyVerdict> {

@@ -6,13 +6,9 @@
 //!
 //! Takes one pass; memory grows with the number of open grants.
 
-use super::super::HistoryRules;
-use super::super::event::{Action, HistoryEvent, Phase, Stamp};
-use super::super::names::{HistoryOwnerId, ObjectId};
-use super::super::verdict::{
-    Certainty, CitedEvent, CounterExample, HistoryVerdict, Uncertainty, ViolationKind,
-};
-use super::tenure_state::{ending, keep_worse, span, within};
+use super::super::verdict::{CitedEvent, CounterExample, HistoryVerdict, Uncertainty};
+use super::tenure_state::{ending, is_surely_between, span};
+use crate::{Action, HistoryEvent, HistoryOwnerId, HistoryRules, ObjectId, Phase, Stamp};
 use std::collections::BTreeMap;
 
 #[derive(Debug)]
@@ -75,20 +71,11 @@ impl ServiceGrants {
 
     fn settle(&mut self, key: ObjectId, promise: Promise, until: Option<Stamp>) {
         let (Promise { granted, .. }, Some(intruder)) = (promise, promise.intruder) else { return };
-        let came = intruder.stamp;
-        let certain = !within(granted.stamp, came, self.error)
-            && until.is_none_or(|until| !within(came, until, self.error));
-        let certainty = if certain { Certainty::Certain } else { Certainty::Possible };
-        let lasted = until.and_then(|until| span(came.at?, until.at?));
+        let is_certain = is_surely_between(granted.stamp, intruder.stamp, until, self.error);
         let end = until.map(|until| ending(granted.who, until, Action::Ended, Phase::Ok));
         let events = [granted, intruder].into_iter().chain(end).collect();
-        let example = CounterExample { key, story: ViolationKind::Overlap { certainty, lasted }, events };
-        let opinion = if certain {
-            HistoryVerdict::Violated(example)
-        } else {
-            HistoryVerdict::Unclear(Uncertainty::Possible(example))
-        };
-        keep_worse(&mut self.opinion, opinion);
+        let example = CounterExample::overlap(key, is_certain, span(intruder.stamp, until), events);
+        self.opinion.keep_worse(example.verdict(!is_certain, Uncertainty::Possible));
     }
 
     pub fn finish(mut self, key: ObjectId) -> HistoryVerdict {

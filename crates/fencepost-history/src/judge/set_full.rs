@@ -12,13 +12,11 @@
 //!
 //! Source: `set-full` of Jepsen, with linearizable reads.
 
-use super::super::event::{Action, Atom, CallValue, HistoryEvent, Phase};
-use super::super::names::ObjectId;
 use super::super::verdict::{
     CitedEvent, CounterExample, HistoryVerdict, PropertyVerdict, Uncertainty, ViolationKind,
 };
 use super::flaw::{Flaw, FlawChoice};
-use super::tenure_state::keep_worse;
+use crate::{Action, Atom, CallValue, HistoryEvent, ObjectId, Phase};
 use std::collections::{BTreeMap, BTreeSet};
 
 const SET_FULL: &str = "set-full";
@@ -80,11 +78,11 @@ impl SetFull {
         }
         if let Some(read) = self.twice {
             let example = CounterExample { key, story: ViolationKind::Twice, events: vec![read] };
-            keep_worse(&mut opinion, HistoryVerdict::Violated(example));
+            opinion.keep_worse(HistoryVerdict::Violated(example));
         }
         for element in self.elements.values() {
             if let Some((story, events)) = element.fault() {
-                keep_worse(&mut opinion, HistoryVerdict::Violated(CounterExample { key, story, events }));
+                opinion.keep_worse(HistoryVerdict::Violated(CounterExample { key, story, events }));
             }
         }
         vec![PropertyVerdict { property: SET_FULL, opinion }]

@@ -1,9 +1,7 @@
 //! Defines which calls are legal in each state of a model.
 
-use super::super::Model;
-use super::super::event::{Action, Atom, CallValue};
-use super::super::names::HistoryOwnerId;
 use super::calls::Call;
+use crate::{Action, Atom, CallValue, HistoryOwnerId, Model};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,11 +1,10 @@
 //! The state of a tenure while it is judged: its lease, and the tenures that began while it was open.
 
-use super::super::event::{Action, HistoryEvent, Phase, Stamp};
-use super::super::names::HistoryOwnerId;
-use super::super::verdict::{CitedEvent, CounterExample, HistoryVerdict};
-use super::super::{HistoryRules, LeaseTerm};
 use super::fencing::BadToken;
 use super::flaw::{Flaw, FlawChoice};
+use crate::{
+    Action, CitedEvent, CounterExample, HistoryEvent, HistoryOwnerId, HistoryRules, LeaseTerm, Phase, Stamp,
+};
 use fencepost_model::Span;
 
 #[derive(Clone, Debug, Default)]
@@ -80,7 +79,7 @@ pub(super) enum End {
     /// Ended by a release, called at this time, that is not known to have succeeded.
     Tried(Stamp),
     /// Ended by a successful release that was logged only when it returned.
-    Bare,
+    Bare(Stamp),
     /// Ended when the owner was notified that it had lost the lock.
     Lost(Stamp),
     /// Neither a release nor a loss of the lock was logged.
@@ -123,14 +122,16 @@ pub(super) fn nearly(earlier: Stamp, later: Stamp, error: i64) -> bool {
     error > 0 && within(earlier, later, error.saturating_sub(1).max(1))
 }
 
-pub(super) fn span(from: i64, until: i64) -> Option<Span> {
-    u64::try_from(until.checked_sub(from)?).ok().map(Span)
+/// Whether an event lies between two others for every clock error. `until` is `None` for "for ever".
+pub(super) fn is_surely_between(from: Stamp, event: Stamp, until: Option<Stamp>, error: i64) -> bool {
+    !within(from, event, error) && until.is_none_or(|until| !within(event, until, error))
+}
+
+/// The time between two events; `None` if one is missing or has no time, or their times are reversed.
+pub(super) fn span(from: Stamp, until: Option<Stamp>) -> Option<Span> {
+    u64::try_from(until?.at?.checked_sub(from.at?)?).ok().map(Span)
 }
 
 pub(super) fn ending(who: HistoryOwnerId, stamp: Stamp, action: Action, phase: Phase) -> CitedEvent {
     CitedEvent { stamp, who, action, phase, token: None }
-}
-
-pub(super) fn keep_worse(kept: &mut HistoryVerdict, said: HistoryVerdict) {
-    *kept = std::mem::replace(kept, HistoryVerdict::Holds).worse(said);
 }

@@ -9,11 +9,11 @@
 //! Only the newest tenures are remembered, so an old one that is logged very late is compared only
 //! with those.
 
-use super::super::event::{Action, HistoryEvent, Phase};
-use super::super::names::ObjectId;
-use super::super::verdict::{Certainty, CitedEvent, CounterExample, HistoryVerdict, ViolationKind};
 use super::flaw::{Flaw, FlawChoice};
-use super::tenure_state::keep_worse;
+use crate::{
+    Action, Certainty, CitedEvent, CounterExample, HistoryEvent, HistoryVerdict, ObjectId, Phase,
+    ViolationKind,
+};
 use std::collections::BTreeMap;
 
 const REMEMBERED: usize = 1024;
@@ -57,7 +57,7 @@ impl Tokens {
 
     fn say(&mut self, key: ObjectId, story: ViolationKind, events: [CitedEvent; 2]) {
         let example = CounterExample { key, story, events: events.to_vec() };
-        keep_worse(self.opinion.get_or_insert(HistoryVerdict::Holds), HistoryVerdict::Violated(example));
+        self.opinion.get_or_insert(HistoryVerdict::Holds).keep_worse(HistoryVerdict::Violated(example));
     }
 
     /// The verdict; `None` if no numbered tenure had a token.

@@ -18,14 +18,13 @@
 //! Outcomes are taken at face value. If a harness logs a timed-out acquire as `:fail`, its client is assumed
 //! not to have used the lock.
 
-use super::super::event::{Action, Atom, CallValue, HistoryEvent, Phase, Stamp};
-use super::super::names::{HistoryOwnerId, NameTable, ObjectId};
 use super::form::{Form, Forms};
 use super::json_lines::{short, too_many};
 use super::lexer::Lexer;
 use super::limits::{KEYS, OWNERS, WORDS};
 use super::lines::Lines;
 use super::{ReadError, Skipped, log};
+use crate::{Action, Atom, CallValue, HistoryEvent, HistoryOwnerId, NameTable, ObjectId, Phase, Stamp};
 use std::collections::BTreeMap;
 use std::io::BufRead;
 
@@ -39,12 +38,12 @@ enum Records<R> {
 
 pub(super) struct JepsenReader<R> {
     records: Records<R>,
-    translator: Translator,
+    pub translator: Translator,
 }
 
-struct Translator {
-    owners: NameTable,
-    keys: NameTable,
+pub(super) struct Translator {
+    pub owners: NameTable,
+    pub keys: NameTable,
     words: NameTable,
     open: BTreeMap<i64, Open>,
     /// The client behind a process, once a record has named it.
@@ -53,7 +52,7 @@ struct Translator {
     /// Whether values are tuples of key and value; `None` until the first invocation.
     keyed: Option<bool>,
     events: u64,
-    skipped: Skipped,
+    pub skipped: Skipped,
 }
 
 struct Open {
@@ -73,18 +72,6 @@ impl<R: BufRead> JepsenReader<R> {
 
     pub fn log(lines: Lines<R>) -> JepsenReader<R> {
         JepsenReader { records: Records::Log(lines), translator: Translator::new() }
-    }
-
-    pub fn owners(&self) -> &NameTable {
-        &self.translator.owners
-    }
-
-    pub fn keys(&self) -> &NameTable {
-        &self.translator.keys
-    }
-
-    pub fn skipped(&self) -> Skipped {
-        self.translator.skipped
     }
 
     pub fn next_event(&mut self) -> Result<Option<HistoryEvent>, ReadError> {

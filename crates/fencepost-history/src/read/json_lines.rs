@@ -1,14 +1,13 @@
 //! Reads our own JSON Lines, with one event in each line. `history-format.md` describes them for
 //! users.
 
-use super::super::event::{Action, CallValue, HistoryEvent, Phase, Stamp};
-use super::super::names::{HistoryOwnerId, NameTable, ObjectId};
 use super::ReadError;
 use super::limits::{KEYS, OWNERS};
 use super::lines::Lines;
+use crate::{Action, CallValue, HistoryEvent, HistoryOwnerId, NameTable, ObjectId, Phase, Stamp};
 use serde::Deserialize;
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::btree_map::{BTreeMap, Entry};
 use std::io::BufRead;
 
 pub(super) const VERSION: u64 = 1;
@@ -47,10 +46,10 @@ pub(super) struct JsonLinesReader<R> {
 enum LineMeaning {
     Asks(Action),
     Done(Action),
-    Refused,
-    Unknown,
-    ByService(Action),
-    AtResource(Action),
+    /// The open call was refused, or its outcome is unknown.
+    Ends(Phase),
+    /// An observation by the service or the resource.
+    Observed(Action, Phase),
 }
 
 const OPS: &str = "acquiring, acquired, releasing, released, extending, extended, refused, unknown, lost, \
@@ -76,77 +75,56 @@ impl<R: BufRead> JsonLinesReader<R> {
             }
             let op = line.op.as_deref().ok_or_else(|| missing(number, "op"))?;
             let who = line.who.as_deref().ok_or_else(|| missing(number, "who"))?;
-            let said = said(op, line.mode.as_deref())
-                .map_err(|(message, help)| ReadError::new(number, message, help))?;
+            let meaning = meaning(number, op, &line)?;
             let who = self.owners.number(who).ok_or_else(|| too_many(number, "owners", OWNERS))?;
             let key = line.lock.as_deref().unwrap_or("lock");
             let key = self.keys.number(key).ok_or_else(|| too_many(number, "locks", KEYS))?;
             let stamp = Stamp { n: self.events, line: number, at: line.t };
             let (who, key) = (HistoryOwnerId(who), ObjectId(key));
-            let optional = OptionalFields { tenure: line.tenure, accepted: line.accepted };
-            let token = line.token.filter(|token| *token > 0);
-            let event = understand(&mut self.open, said, stamp, (who, key), token, optional)?;
+            let (token, tenure, value) =
+                (line.token.filter(|token| *token > 0), line.tenure, CallValue::None);
+            let (action, phase, invoked) = self.pair(meaning, stamp, (who, key))?;
             self.events += 1;
-            return Ok(Some(event));
+            return Ok(Some(HistoryEvent { stamp, invoked, key, who, action, phase, token, tenure, value }));
         }
+    }
+
+    /// Pairs the end of a call with its start. Returns the line's action and phase, and when its call began.
+    fn pair(
+        &mut self,
+        meaning: LineMeaning,
+        stamp: Stamp,
+        caller: (HistoryOwnerId, ObjectId),
+    ) -> Result<(Action, Phase, Option<Stamp>), ReadError> {
+        Ok(match (meaning, self.open.entry(caller)) {
+            (LineMeaning::Asks(action), _) => {
+                self.open.insert(caller, (stamp, action));
+                (action, Phase::Invoke, None)
+            }
+            (LineMeaning::Done(action), Entry::Occupied(call)) if call.get().1 == action => {
+                (action, Phase::Ok, Some(call.remove().0))
+            }
+            (LineMeaning::Done(action), _) => (action, Phase::Ok, None),
+            (LineMeaning::Ends(phase), Entry::Occupied(call)) => {
+                let (invoked, action) = call.remove();
+                (action, phase, Some(invoked))
+            }
+            (LineMeaning::Ends(_), Entry::Vacant(_)) => {
+                let help = "log `acquiring`, `releasing` or `extending` before the call";
+                return Err(ReadError::new(stamp.line, "it ends a call that was never made", help));
+            }
+            (LineMeaning::Observed(action, phase), _) => (action, phase, None),
+        })
     }
 }
 
-struct OptionalFields {
-    tenure: Option<u64>,
-    accepted: Option<bool>,
-}
-
-/// Builds the event of a line, and pairs the end of a call with its start.
-fn understand(
-    open: &mut BTreeMap<(HistoryOwnerId, ObjectId), (Stamp, Action)>,
-    said: LineMeaning,
-    stamp: Stamp,
-    whose: (HistoryOwnerId, ObjectId),
-    token: Option<u64>,
-    optional: OptionalFields,
-) -> Result<HistoryEvent, ReadError> {
-    let mut ended = |phase| {
-        let Some((invoked, action)) = open.remove(&whose) else {
-            let help = "log `acquiring`, `releasing` or `extending` before the call";
-            return Err(ReadError::new(stamp.line, "it ends a call that was never made", help));
-        };
-        Ok((action, phase, Some(invoked)))
-    };
-    let (action, phase, invoked) = match said {
-        LineMeaning::Refused => ended(Phase::Fail)?,
-        LineMeaning::Unknown => ended(Phase::Info)?,
-        LineMeaning::Asks(action) => {
-            open.insert(whose, (stamp, action));
-            (action, Phase::Invoke, None)
-        }
-        LineMeaning::Done(action) => {
-            let invoked = match open.get(&whose) {
-                Some((invoked, asked)) if *asked == action => {
-                    let invoked = *invoked;
-                    open.remove(&whose);
-                    Some(invoked)
-                }
-                _ => None,
-            };
-            (action, Phase::Ok, invoked)
-        }
-        LineMeaning::ByService(action) => (action, Phase::Ok, None),
-        LineMeaning::AtResource(action) => {
-            (action, if optional.accepted == Some(false) { Phase::Fail } else { Phase::Ok }, None)
-        }
-    };
-    let ((who, key), tenure, value) = (whose, optional.tenure, CallValue::None);
-    Ok(HistoryEvent { stamp, invoked, key, who, action, phase, token, tenure, value })
-}
-
-fn said(op: &str, mode: Option<&str>) -> Result<LineMeaning, (String, String)> {
-    let (acquire, granted) = match mode {
+fn meaning(number: u64, op: &str, line: &Line<'_>) -> Result<LineMeaning, ReadError> {
+    let refuse = |message: String, help: &str| Err(ReadError::new(number, message, help));
+    let at_resource = if line.accepted == Some(false) { Phase::Fail } else { Phase::Ok };
+    let (acquire, granted) = match line.mode.as_deref() {
         None | Some("exclusive") => (Action::Acquire, Action::Granted),
         Some("shared") => (Action::AcquireShared, Action::GrantedShared),
-        Some(mode) => {
-            return Err((format!("there is no mode `{mode}`"), "`exclusive` or `shared`".to_owned()));
-        }
+        Some(mode) => return refuse(format!("there is no mode `{mode}`"), "`exclusive` or `shared`"),
     };
     Ok(match op {
         "acquiring" => LineMeaning::Asks(acquire),
@@ -155,15 +133,15 @@ fn said(op: &str, mode: Option<&str>) -> Result<LineMeaning, (String, String)> {
         "released" => LineMeaning::Done(Action::Release),
         "extending" => LineMeaning::Asks(Action::Extend),
         "extended" => LineMeaning::Done(Action::Extend),
-        "refused" => LineMeaning::Refused,
-        "unknown" => LineMeaning::Unknown,
+        "refused" => LineMeaning::Ends(Phase::Fail),
+        "unknown" => LineMeaning::Ends(Phase::Info),
         "lost" => LineMeaning::Done(Action::Lost),
-        "granted" => LineMeaning::ByService(granted),
-        "ended" => LineMeaning::ByService(Action::Ended),
-        "read" => LineMeaning::AtResource(Action::GuardedRead),
-        "write" => LineMeaning::AtResource(Action::GuardedWrite),
-        "charge" => LineMeaning::AtResource(Action::Charge),
-        _ => return Err((format!("there is no op `{}`", short(op)), format!("one of {OPS}"))),
+        "granted" => LineMeaning::Observed(granted, Phase::Ok),
+        "ended" => LineMeaning::Observed(Action::Ended, Phase::Ok),
+        "read" => LineMeaning::Observed(Action::GuardedRead, at_resource),
+        "write" => LineMeaning::Observed(Action::GuardedWrite, at_resource),
+        "charge" => LineMeaning::Observed(Action::Charge, at_resource),
+        _ => return refuse(format!("there is no op `{}`", short(op)), &format!("one of {OPS}")),
     })
 }
 

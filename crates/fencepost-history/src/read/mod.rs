@@ -112,15 +112,12 @@ impl<'a> Reader<'a> {
             None => detect_format(&head)?,
         };
         let source: Source<'a> = BufReader::with_capacity(1 << 16, Box::new(Cursor::new(head).chain(source)));
+        let jepsen = |reader| FormatReader::Jepsen(Box::new(reader));
         let importer = match format {
             Format::Lines => FormatReader::Own(Box::new(JsonLinesReader::new(Lines::new(source)))),
-            Format::Edn => {
-                FormatReader::Jepsen(Box::new(JepsenReader::forms(Lexer::new(source, Syntax::Edn))))
-            }
-            Format::Json => {
-                FormatReader::Jepsen(Box::new(JepsenReader::forms(Lexer::new(source, Syntax::Json))))
-            }
-            Format::Log => FormatReader::Jepsen(Box::new(JepsenReader::log(Lines::new(source)))),
+            Format::Edn => jepsen(JepsenReader::forms(Lexer::new(source, Syntax::Edn))),
+            Format::Json => jepsen(JepsenReader::forms(Lexer::new(source, Syntax::Json))),
+            Format::Log => jepsen(JepsenReader::log(Lines::new(source))),
         };
         let clocks = TimeRequirements::default();
         Ok(Reader { format, importer, clocks, newest: None, ahead: VecDeque::new() })
@@ -226,7 +223,7 @@ impl<'a> Reader<'a> {
     pub fn owners(&self) -> &NameTable {
         match &self.importer {
             FormatReader::Own(own) => &own.owners,
-            FormatReader::Jepsen(jepsen) => jepsen.owners(),
+            FormatReader::Jepsen(jepsen) => &jepsen.translator.owners,
         }
     }
 
@@ -234,14 +231,14 @@ impl<'a> Reader<'a> {
     pub fn keys(&self) -> &NameTable {
         match &self.importer {
             FormatReader::Own(own) => &own.keys,
-            FormatReader::Jepsen(jepsen) => jepsen.keys(),
+            FormatReader::Jepsen(jepsen) => &jepsen.translator.keys,
         }
     }
 
     pub fn skipped(&self) -> Skipped {
         match &self.importer {
             FormatReader::Own(_) => Skipped::default(),
-            FormatReader::Jepsen(jepsen) => jepsen.skipped(),
+            FormatReader::Jepsen(jepsen) => jepsen.translator.skipped,
         }
     }
 }
@@ -278,14 +275,12 @@ fn detect_format(head: &[u8]) -> Result<Format, ReadError> {
                 let end = rest.iter().position(|byte| *byte == b'\n').unwrap_or(rest.len());
                 rest = &rest[end..];
             }
-            Some(b'(') => return Ok(Format::Edn),
+            Some(b'(' | b'#' | b']') => return Ok(Format::Edn),
             Some(b'[') if !is_list => {
                 is_list = true;
                 rest = &rest[1..];
             }
-            Some(b'#') => return Ok(Format::Edn),
             Some(b'{') => break,
-            Some(b']') => return Ok(Format::Edn),
             None if head.len() as u64 == PEEK => {
                 let message = format!("its first {PEEK} bytes are white space and comments");
                 return Err(ReadError::new(1, message, "begin with an event, or with the header"));
@@ -297,7 +292,6 @@ fn detect_format(head: &[u8]) -> Result<Format, ReadError> {
                     "give a history with at least one event",
                 ));
             }
-            Some(_) if is_list => return Ok(Format::Log),
             Some(_) => return Ok(Format::Log),
         }
     }

@@ -453,3 +453,18 @@ fn an_extension_prolongs_the_belief() {
     assert!(matches!(belief(&text(extended)), Some(HistoryVerdict::Violated(_))));
     assert!(matches!(belief(&text("")), Some(HistoryVerdict::Unclear(_))), "its lease had run out");
 }
+
+#[test]
+fn an_overlap_that_never_ends_names_its_own_lock() {
+    use fencepost_history::{HistoryRules, Model, judge_all};
+    let lines = br#"{"who": "a", "lock": "stock", "op": "acquired"}
+        {"who": "b", "lock": "orders", "op": "acquired"}
+        {"who": "c", "lock": "orders", "op": "acquired"}"#;
+    let mut reader = Reader::open(&lines[..], None).unwrap();
+    let rules = HistoryRules { order_shows_beliefs: true, ..HistoryRules::of(Model::OwnedMutex) };
+    let report = judge_all(&mut reader, rules).unwrap();
+    for property in ["exclusive-grant", "exclusive-belief"] {
+        let example = report.of(property).unwrap().example().unwrap();
+        assert_eq!(reader.keys().name(example.key.0), "orders", "{property}");
+    }
+}

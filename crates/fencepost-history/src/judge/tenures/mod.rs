@@ -32,16 +32,14 @@
 mod overlap;
 mod token;
 
-use super::super::event::{Action, HistoryEvent, Phase, Stamp};
-use super::super::names::HistoryOwnerId;
 use super::super::verdict::{
-    Certainty, CitedEvent, CounterExample, HistoryVerdict, PropertyVerdict, Uncertainty, ViolationKind,
+    CitedEvent, CounterExample, HistoryVerdict, PropertyVerdict, Uncertainty, ViolationKind,
 };
-use super::super::{HistoryRules, LeaseTerm};
 use super::fencing::Fencing;
 use super::flaw::{Flaw, FlawChoice};
 use super::owner_table::OwnerTable;
-use super::tenure_state::{End, LeaseState, Owner, Tenure, keep_worse, ran_out, renewal};
+use super::tenure_state::{End, LeaseState, Owner, Tenure, ran_out, renewal};
+use crate::{Action, HistoryEvent, HistoryOwnerId, HistoryRules, LeaseTerm, ObjectId, Phase, Stamp};
 use fencepost_model::property_name;
 use std::marker::PhantomData;
 
@@ -164,10 +162,9 @@ impl<F: FlawChoice> Tenures<F> {
         // released because the release may fail.
         let beside = standing.find(|other| !(tenure.shared && other.shared));
         if let Some(other) = beside {
-            let story = ViolationKind::Overlap { certainty: Certainty::Possible, lasted: None };
-            let events = vec![other.acquired, tenure.acquired];
-            let doubt = Uncertainty::Possible(CounterExample { key: event.key, story, events });
-            keep_worse(&mut self.grant, HistoryVerdict::Unclear(doubt));
+            let example =
+                CounterExample::overlap(event.key, false, None, vec![other.acquired, tenure.acquired]);
+            self.grant.keep_worse(HistoryVerdict::Unclear(Uncertainty::Possible(example)));
         }
         if self.kind.fenced
             && let Some(bad) = self.fencing.next::<F>(event)
@@ -208,8 +205,8 @@ impl<F: FlawChoice> Tenures<F> {
             }
             _ => self.sure(&[event.who], again),
         };
-        keep_worse(&mut self.grant, opinion);
-        self.settle(event, &tenure, End::Silent);
+        self.grant.keep_worse(opinion);
+        self.settle(event.key, &tenure, End::Silent);
         false
     }
 
@@ -230,10 +227,7 @@ impl<F: FlawChoice> Tenures<F> {
         let owner = self.owners.of(event.who);
         let Some(mut tenure) = owner.tenure.take() else {
             if event.phase == Phase::Ok && !owner.reported && !F::has(Flaw::ForgivesReleases) {
-                let events = CitedEvent::invoked(event).into_iter().chain([CitedEvent::of(event)]).collect();
-                let example = CounterExample { key: event.key, story: ViolationKind::NotHeld, events };
-                let opinion = self.sure(&[event.who], example);
-                keep_worse(&mut self.ownership, opinion);
+                self.not_held(event);
             }
             return;
         };
@@ -249,17 +243,14 @@ impl<F: FlawChoice> Tenures<F> {
                 End::Released(tenure.releasing.unwrap_or(invoked))
             }
             Some(invoked) => End::Tried(tenure.releasing.unwrap_or(invoked)),
-            None => End::Bare,
+            None => End::Bare(event.stamp),
         };
-        self.settle(event, &tenure, end);
+        self.settle(event.key, &tenure, end);
     }
 
     fn extended(&mut self, event: &HistoryEvent) {
         let Some(tenure) = &mut self.owners.of(event.who).tenure else {
-            let events = CitedEvent::invoked(event).into_iter().chain([CitedEvent::of(event)]).collect();
-            let example = CounterExample { key: event.key, story: ViolationKind::NotHeld, events };
-            let opinion = self.sure(&[event.who], example);
-            return keep_worse(&mut self.ownership, opinion);
+            return self.not_held(event);
         };
         if F::has(Flaw::ExtensionIgnored) {
             return;
@@ -285,8 +276,12 @@ impl<F: FlawChoice> Tenures<F> {
         let reported = tenure.clone();
         self.confirm(&reported.acquired, charges, &beside);
         if reported.intruder.is_some_and(|intruder| intruder.acquired.stamp.n < asked.n) {
-            self.settle(event, &reported, End::Released(asked));
+            self.settle(event.key, &reported, End::Released(asked));
         }
+    }
+
+    fn not_held(&mut self, event: &HistoryEvent) {
+        self.ownership.keep_worse(self.sure(&[event.who], CounterExample::not_held(event)));
     }
 
     fn lost(&mut self, event: &HistoryEvent) {
@@ -294,25 +289,21 @@ impl<F: FlawChoice> Tenures<F> {
         owner.reported = true;
         let Some(tenure) = owner.tenure.take() else { return };
         self.live.retain(|who| *who != event.who);
-        self.settle(event, &tenure, End::Lost(event.stamp));
+        self.settle(event.key, &tenure, End::Lost(event.stamp));
     }
 
     /// Returns a violation, unless one of these owners made further calls after an unknown outcome. Then only
     /// the full search can decide.
     fn sure(&self, who: &[HistoryOwnerId], example: CounterExample) -> HistoryVerdict {
         let outlived = who.iter().any(|who| self.owners.get(*who).is_some_and(|owner| owner.went_on));
-        if outlived {
-            HistoryVerdict::Unclear(Uncertainty::NeedsSearch(example))
-        } else {
-            HistoryVerdict::Violated(example)
-        }
+        example.verdict(outlived, Uncertainty::NeedsSearch)
     }
 
     fn ran(&self, tenure: &Tenure, now: Stamp) -> LeaseState {
         ran_out(&self.rules, tenure.renewed, now)
     }
 
-    pub fn finish(mut self, last: &HistoryEvent) -> Vec<PropertyVerdict> {
+    pub fn finish(mut self, key: ObjectId) -> Vec<PropertyVerdict> {
         let left: Vec<Box<Tenure>> =
             self.owners.iter_mut().filter_map(|(_, owner)| owner.tenure.take()).collect();
         for tenure in left {
@@ -324,7 +315,7 @@ impl<F: FlawChoice> Tenures<F> {
                 Some(stamp) => End::Tried(stamp),
                 None => End::Silent,
             };
-            self.settle(last, &tenure, end);
+            self.settle(key, &tenure, end);
         }
         let mut rows =
             vec![PropertyVerdict { property: property_name::EXCLUSIVE_GRANT, opinion: self.grant }];

@@ -5,17 +5,14 @@
 //! before the first tenure was granted, the overlap is only a *possible violation*. It counts once the
 //! history proves that the intruder still held the lock later.
 
-use super::super::super::LeaseTerm;
-use super::super::super::event::{Action, HistoryEvent, Phase};
-use super::super::super::names::HistoryOwnerId;
-use super::super::super::verdict::{
-    Certainty, CitedEvent, CounterExample, HistoryVerdict, Uncertainty, ViolationKind,
-};
+use super::super::super::verdict::{CitedEvent, CounterExample, HistoryVerdict, Uncertainty};
 use super::super::flaw::{Flaw, FlawChoice};
 use super::super::tenure_state::{
-    End, Intruder, LeaseState, PossibleViolation, Tenure, ending, keep_worse, nearly, ran_out, span, within,
+    End, Intruder, LeaseState, PossibleViolation, Tenure, ending, is_surely_between, nearly, ran_out, span,
+    within,
 };
 use super::Tenures;
+use crate::{Action, HistoryEvent, HistoryOwnerId, LeaseTerm, ObjectId, Phase};
 
 impl<F: FlawChoice> Tenures<F> {
     /// Records that another owner acquired the lock while `who` held it. Returns `false` if later acquires
@@ -66,7 +63,7 @@ impl<F: FlawChoice> Tenures<F> {
             match charge {
                 PossibleViolation::Grant(example) => {
                     let opinion = self.sure(&[example.events[0].who, acquired.who], example);
-                    keep_worse(&mut self.grant, opinion);
+                    self.grant.keep_worse(opinion);
                 }
                 PossibleViolation::Token(example) => {
                     let opinion = self.sure(&[example.events[0].who, acquired.who], example);
@@ -85,17 +82,14 @@ impl<F: FlawChoice> Tenures<F> {
     }
 
     /// Judges a tenure that has ended against those that began while it was open.
-    pub(super) fn settle(&mut self, event: &HistoryEvent, tenure: &Tenure, end: End) {
+    pub(super) fn settle(&mut self, key: ObjectId, tenure: &Tenure, end: End) {
         if let End::Released(_) = end {
             self.confirm(&tenure.acquired, tenure.possible_violations.clone(), &tenure.overlaps_with);
         } else {
             for charge in tenure.possible_violations.iter().cloned() {
                 match charge {
                     PossibleViolation::Grant(example) => {
-                        keep_worse(
-                            &mut self.grant,
-                            HistoryVerdict::Unclear(Uncertainty::SilentOwner(example)),
-                        );
+                        self.grant.keep_worse(HistoryVerdict::Unclear(Uncertainty::SilentOwner(example)));
                     }
                     PossibleViolation::Token(example) => {
                         self.fencing.say(HistoryVerdict::Unclear(Uncertainty::Possible(example)));
@@ -103,22 +97,20 @@ impl<F: FlawChoice> Tenures<F> {
                 }
             }
         }
-        if self.rules.error() > 0 && !matches!(end, End::Silent) {
-            let stamp = match end {
-                End::Released(stamp) | End::Tried(stamp) | End::Lost(stamp) => stamp,
-                End::Bare | End::Silent => event.stamp,
-            };
+        if self.rules.error() > 0
+            && let End::Released(stamp) | End::Tried(stamp) | End::Lost(stamp) | End::Bare(stamp) = end
+        {
             let ended =
                 CitedEvent { stamp, action: Action::Release, phase: Phase::Invoke, ..tenure.acquired };
             self.recent.push((ended, tenure.shared));
         }
         let intruders = tenure.intruder.into_iter().chain(tenure.second);
-        let clashes = intruders.filter_map(|intruder| self.clash(event, tenure, intruder, end));
+        let clashes = intruders.filter_map(|intruder| self.clash(key, tenure, intruder, end));
         let Some(opinion) = clashes.reduce(HistoryVerdict::worse) else {
             if let Some(bad) = tenure.bad_token {
                 let opinion = match tenure.late {
-                    true => HistoryVerdict::Unclear(Uncertainty::Possible(bad.example(event.key))),
-                    false => self.sure(&bad.owners(), bad.example(event.key)),
+                    true => HistoryVerdict::Unclear(Uncertainty::Possible(bad.example(key))),
+                    false => self.sure(&bad.owners(), bad.example(key)),
                 };
                 self.fencing.say(opinion);
             }
@@ -127,30 +119,24 @@ impl<F: FlawChoice> Tenures<F> {
         // The second owner's reply may have arrived after its lease had run out. Then the violation stays
         // uncertain until its tenure is shown to have existed later.
         let Some(Intruder { acquired, is_later: false, .. }) = tenure.intruder else {
-            return keep_worse(&mut self.grant, opinion);
+            return self.grant.keep_worse(opinion);
         };
         let (HistoryVerdict::Violated(example) | HistoryVerdict::Unclear(Uncertainty::NeedsSearch(example))) =
             opinion
         else {
-            return keep_worse(&mut self.grant, opinion);
+            return self.grant.keep_worse(opinion);
         };
         match &mut self.owners.of(acquired.who).tenure {
             Some(other) if other.acquired.stamp == acquired.stamp => {
                 other.possible_violations.push(PossibleViolation::Grant(example));
             }
-            _ => keep_worse(&mut self.grant, HistoryVerdict::Unclear(Uncertainty::SilentOwner(example))),
+            _ => self.grant.keep_worse(HistoryVerdict::Unclear(Uncertainty::SilentOwner(example))),
         }
     }
 
     /// Judges whether `intruder` got the lock while `tenure` still held it, given how `tenure` ended. `None`
     /// if they did not overlap.
-    pub(super) fn clash(
-        &self,
-        event: &HistoryEvent,
-        tenure: &Tenure,
-        intruder: Intruder,
-        end: End,
-    ) -> Option<HistoryVerdict> {
+    fn clash(&self, key: ObjectId, tenure: &Tenure, intruder: Intruder, end: End) -> Option<HistoryVerdict> {
         let mut events = vec![tenure.acquired, intruder.acquired];
         let came = intruder.acquired.stamp;
         let until = match end {
@@ -164,27 +150,22 @@ impl<F: FlawChoice> Tenures<F> {
             }
             _ if intruder.ran == LeaseState::Out => return None,
             End::Released(stamp) | End::Tried(stamp) => Some(stamp),
-            End::Bare | End::Silent => None,
+            End::Bare(_) | End::Silent => None,
         };
-        let lasted = until.and_then(|until| span(came.at?, until.at?));
-        let error = self.rules.error();
-        let certain = !within(tenure.acquired.stamp, came, error)
-            && until.is_none_or(|until| !within(came, until, error));
-        let certainty = if certain { Certainty::Certain } else { Certainty::Possible };
+        let certain = is_surely_between(tenure.acquired.stamp, came, until, self.rules.error());
         match end {
             End::Released(stamp) | End::Tried(stamp) => {
                 events.push(ending(tenure.acquired.who, stamp, Action::Release, Phase::Invoke));
             }
-            End::Bare => events.push(ending(tenure.acquired.who, event.stamp, Action::Release, Phase::Ok)),
+            End::Bare(stamp) => events.push(ending(tenure.acquired.who, stamp, Action::Release, Phase::Ok)),
             End::Lost(_) | End::Silent => {}
         }
-        let example =
-            CounterExample { key: event.key, story: ViolationKind::Overlap { certainty, lasted }, events };
+        let example = CounterExample::overlap(key, certain, span(came, until), events);
         Some(match (end, self.rules.lease, intruder.ran) {
             (End::Silent | End::Tried(_), LeaseTerm::Unknown, _) | (End::Silent, _, LeaseState::Unknown) => {
                 HistoryVerdict::Unclear(Uncertainty::SilentOwner(example))
             }
-            (End::Bare, ..) | (End::Released(_) | End::Tried(_), _, LeaseState::Unknown) => {
+            (End::Bare(_), ..) | (End::Released(_) | End::Tried(_), _, LeaseState::Unknown) => {
                 HistoryVerdict::Unclear(Uncertainty::Possible(example))
             }
             _ if !certain => HistoryVerdict::Unclear(Uncertainty::Possible(example)),
@@ -203,8 +184,7 @@ impl<F: FlawChoice> Tenures<F> {
             ended.who != event.who && !(shared && *was_shared) && nearly(ended.stamp, event.stamp, error)
         });
         let Some((ended, _)) = near else { return };
-        let story = ViolationKind::Overlap { certainty: Certainty::Possible, lasted: None };
-        let example = CounterExample { key: event.key, story, events: vec![*ended, CitedEvent::of(event)] };
-        keep_worse(&mut self.grant, HistoryVerdict::Unclear(Uncertainty::Possible(example)));
+        let example = CounterExample::overlap(event.key, false, None, vec![*ended, CitedEvent::of(event)]);
+        self.grant.keep_worse(HistoryVerdict::Unclear(Uncertainty::Possible(example)));
     }
 }

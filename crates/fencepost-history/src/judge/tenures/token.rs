@@ -1,11 +1,11 @@
 //! Checks the fencing tokens of tenures.
 
-use super::super::super::LeaseTerm;
-use super::super::super::event::HistoryEvent;
-use super::super::super::verdict::{CitedEvent, CounterExample, HistoryVerdict, Uncertainty, ViolationKind};
 use super::super::flaw::{Flaw, FlawChoice};
 use super::super::tenure_state::{PossibleViolation, Tenure};
 use super::Tenures;
+use crate::{
+    CitedEvent, CounterExample, HistoryEvent, HistoryVerdict, LeaseTerm, Uncertainty, ViolationKind,
+};
 
 impl<F: FlawChoice> Tenures<F> {
     pub(super) fn new_token(&mut self, event: &HistoryEvent, tenure: &mut Tenure) {
