@@ -23,7 +23,7 @@ pub struct Dataset {
 }
 
 /// The connection or script on whose behalf a command runs.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Caller {
     pub connection: ClientId,
     /// The number of the selected database.

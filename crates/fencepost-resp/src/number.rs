@@ -22,6 +22,12 @@ pub fn integer(text: &[u8]) -> Result<i64, Failure> {
     parse_integer(text).ok_or(Failure::NOT_AN_INTEGER)
 }
 
+/// Parses an argument that has to be a whole number of at least `least`.
+pub fn at_least(least: usize, text: &[u8], error: &'static str) -> Result<usize, Failure> {
+    let number = parse_integer(text).and_then(|number| usize::try_from(number).ok());
+    number.filter(|number| *number >= least).ok_or(Failure::new(error))
+}
+
 /// Parses a number, which may have a fraction or be `inf`. `None` for anything else, including
 /// `nan`.
 pub fn parse_double(text: &[u8]) -> Option<f64> {

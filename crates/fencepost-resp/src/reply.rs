@@ -82,6 +82,14 @@ impl RespReply {
         RespReply::Array(strings.into_iter().map(RespReply::Bulk).collect())
     }
 
+    /// Pairs of an element and its value, or only the elements.
+    pub fn elements(pairs: impl Iterator<Item = (RespReply, RespReply)>, with_values: bool) -> RespReply {
+        match with_values {
+            true => RespReply::Pairs(pairs.collect()),
+            false => RespReply::Array(pairs.map(|(element, _)| element).collect()),
+        }
+    }
+
     pub fn count(count: usize) -> RespReply {
         RespReply::Integer(count as i64)
     }

@@ -13,7 +13,7 @@ use fencepost_model::Wall;
 use std::collections::BTreeMap;
 
 /// The number of a connection, as `CLIENT ID` returns it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ClientId(pub u64);
 
 /// Bytes that the server sends, each with the connection that they go to, in order.
@@ -195,7 +195,7 @@ impl RespServer {
         };
         let outcome = match self.admit(connection, &words) {
             Ok((command, arguments)) => {
-                let outcome = self.queue_or_run(connection, command, arguments);
+                let outcome = self.queue_or_run(connection, command, arguments).transpose();
                 if !command.name.starts_with("client|") && self.session(connection).transaction.is_none() {
                     self.dataset.tracking.end_exception(connection);
                 }
@@ -254,38 +254,30 @@ impl RespServer {
         connection: ClientId,
         command: &'static CommandSpec,
         arguments: &[Bytes],
-    ) -> Option<CommandResult> {
+    ) -> Result<Option<RespReply>, Failure> {
         if let Some(transaction) = &mut self.session(connection).transaction
             && !command.runs_in_transaction()
         {
             transaction.commands.push((command, arguments.to_vec()));
-            return Some(Ok(RespReply::Status("QUEUED".into())));
+            return Ok(Some(RespReply::Status("QUEUED".into())));
         }
         let Handler::Blocking(run) = command.run else {
-            return Some(self.run(connection, command, arguments));
+            return self.run(connection, command, arguments).map(Some);
         };
         let number = self.session(connection).caller.database;
-        let tried = run(arguments).and_then(|wait| {
-            let served = wait.serve_first(self.dataset.database(number))?;
-            Ok((wait, served))
-        });
-        match tried {
-            Ok((_, Some(reply))) => Some(Ok(reply)),
-            Ok((wait, None)) => {
-                self.block(connection, number, wait);
-                None
-            }
-            Err(failure) => Some(Err(failure)),
+        let wait = run(arguments)?;
+        let reply = wait.serve_first(self.dataset.database(number))?;
+        if reply.is_none() {
+            self.block(connection, number, wait);
         }
+        Ok(reply)
     }
 
     /// Runs a parsed command and returns its reply, not yet encoded.
     pub(super) fn run_words(&mut self, connection: ClientId, words: &[Bytes]) -> RespReply {
-        let outcome = match self.admit(connection, words) {
-            Ok((command, arguments)) => self.run(connection, command, arguments),
-            Err(failure) => Err(failure),
-        };
-        outcome.unwrap_or_else(RespReply::Error)
+        self.admit(connection, words)
+            .and_then(|(command, arguments)| self.run(connection, command, arguments))
+            .unwrap_or_else(RespReply::Error)
     }
 
     /// Runs a command at once. Blocking commands do not wait here, as in a transaction.
@@ -329,18 +321,14 @@ impl RespServer {
     }
 
     fn end_waits(&mut self, now: Wall) {
-        let millis = now.as_millis();
-        let is_over = |blocked: &Blocked| blocked.deadline.is_some_and(|deadline| deadline < millis);
-        let mut over: Vec<(i64, ClientId)> = Vec::new();
-        for (connection, session) in &self.sessions {
-            if let Some(blocked) = session.blocked.as_ref().filter(|blocked| is_over(blocked)) {
-                over.push((blocked.deadline.unwrap_or_default(), *connection));
-            }
-        }
+        let deadline = |(connection, session): (&ClientId, &ClientSession)| {
+            Some((session.blocked.as_ref()?.deadline?, *connection))
+        };
+        let deadlines = self.sessions.iter().filter_map(deadline);
+        let mut over: Vec<_> = deadlines.filter(|(deadline, _)| *deadline < now.as_millis()).collect();
         over.sort();
         for (_, connection) in over {
-            let reply = self.session(connection).blocked.as_ref().map(|it| it.wait.on_timeout.clone());
-            self.unblock(connection, &reply.unwrap_or(RespReply::Null));
+            self.unblock(connection, &self.reply_on_timeout(connection).expect("it waits"));
         }
     }
 

@@ -1,12 +1,12 @@
 //! The state of one connection.
 
 use super::dataset::Caller;
-use super::reply::{Bytes, Protocol};
+use super::reply::Bytes;
 use super::server::ClientId;
 use super::table::CommandSpec;
 use super::waiting::Blocked;
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct ClientSession {
     pub caller: Caller,
     /// The name that the client gave itself.
@@ -35,8 +35,9 @@ pub struct QueuedCommands {
 }
 
 /// The setting of `CLIENT REPLY`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ReplyMode {
+    #[default]
     On,
     Off,
     /// The next command is not answered.
@@ -47,17 +48,7 @@ pub enum ReplyMode {
 
 impl ClientSession {
     pub fn new(connection: ClientId) -> ClientSession {
-        ClientSession {
-            caller: Caller { connection, database: 0, protocol: Protocol::default() },
-            name: Bytes::new(),
-            input: Bytes::new(),
-            transaction: None,
-            watched: Vec::new(),
-            watch_failed: false,
-            blocked: None,
-            replies: ReplyMode::On,
-            is_closing: false,
-        }
+        ClientSession { caller: Caller { connection, ..Caller::default() }, ..ClientSession::default() }
     }
 
     pub fn unwatch(&mut self) {

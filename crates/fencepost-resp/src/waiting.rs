@@ -23,10 +23,6 @@ pub struct BlockingCommand {
     pub on_timeout: RespReply,
 }
 
-pub fn is_type<T: Kind>(value: &Value) -> bool {
-    T::of(value).is_some()
-}
-
 /// A blocking command that is waiting.
 #[derive(Clone, Debug)]
 pub struct Blocked {
@@ -46,6 +42,26 @@ impl fmt::Debug for BlockingCommand {
 }
 
 impl BlockingCommand {
+    /// A command that waits without a limit until one of the keys holds a `T`, and then runs `serve` on it.
+    pub fn until<T: Kind>(
+        keys: &[Bytes],
+        serve: impl Fn(&mut RedisDatabase, &[u8]) -> CommandResult + 'static,
+    ) -> BlockingCommand {
+        BlockingCommand {
+            keys: keys.to_vec(),
+            accepts: |value| T::of(value).is_some(),
+            serve: Rc::new(move |database, key| {
+                database.read::<T>(key)?.is_some().then(|| serve(database, key)).transpose()
+            }),
+            timeout: None,
+            on_timeout: RespReply::NullArray,
+        }
+    }
+
+    pub fn with_timeout(self, seconds: &[u8]) -> Result<BlockingCommand, Failure> {
+        Ok(BlockingCommand { timeout: timeout(seconds)?, ..self })
+    }
+
     /// Serves the command from the first of its keys that has something.
     pub fn serve_first(&self, database: &mut RedisDatabase) -> Result<Option<RespReply>, Failure> {
         for key in &self.keys {

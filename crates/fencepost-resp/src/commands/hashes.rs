@@ -1,7 +1,7 @@
 //! Commands on hashes.
 
-use super::random::{RandomChoice, choose};
-use super::scan::{self, Scan};
+use super::random::choose;
+use super::scan;
 use crate::database::RedisDatabase;
 use crate::long_double;
 use crate::number::{double, integer, parse_integer};
@@ -44,9 +44,11 @@ pub fn get_many(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandRes
 }
 
 pub fn get_all(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
-    let pairs = database.read::<Hash>(&arguments[0])?.into_iter().flatten();
-    let reply = |bytes: &Bytes| RespReply::Bulk(bytes.clone());
-    Ok(RespReply::Map(pairs.map(|(field, value)| (reply(field), reply(value))).collect()))
+    Ok(RespReply::Map(database.read(&arguments[0])?.map(pairs).unwrap_or_default()))
+}
+
+fn pairs(hash: &Hash) -> Vec<(RespReply, RespReply)> {
+    hash.iter().map(|(field, value)| (RespReply::bulk(&field[..]), RespReply::bulk(&value[..]))).collect()
 }
 
 pub fn fields(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
@@ -110,23 +112,11 @@ pub fn add_float(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandRe
 }
 
 pub fn scan(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
-    let cursor = scan::cursor(&arguments[1])?;
-    let Some(hash) = database.read::<Hash>(&arguments[0])?.cloned() else {
-        return Ok(scan::reply(0, Vec::new()));
-    };
-    let options = Scan::parse(&arguments[2..], false)?;
-    let (next, pairs) = scan::step_of_value(cursor, options.count, hash.into_iter());
-    let pairs = pairs.into_iter().filter(|(field, _)| options.fits_name(field));
-    Ok(scan::reply(
-        next,
-        pairs.flat_map(|(field, value)| [RespReply::Bulk(field), RespReply::Bulk(value)]).collect(),
-    ))
+    scan::collection(database, arguments, |hash: &Hash| {
+        hash.iter().map(|(field, value)| (field.clone(), Some(value.clone()))).collect()
+    })
 }
 
 pub fn random(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
-    let choice = RandomChoice::parse(&arguments[1..], b"WITHVALUES")?;
-    let hash = database.read::<Hash>(&arguments[0])?.cloned().unwrap_or_default();
-    let pairs: Vec<(RespReply, RespReply)> =
-        hash.into_iter().map(|(field, value)| (RespReply::Bulk(field), RespReply::Bulk(value))).collect();
-    choose(database, &choice, &pairs)
+    choose(database, arguments, b"WITHVALUES", pairs)
 }

@@ -32,12 +32,9 @@ pub fn keys(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult 
 pub fn scan(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
     let cursor = scan::cursor(&arguments[0])?;
     let options = Scan::parse(&arguments[1..], true)?;
-    let entries = database.entries();
-    let of_type = |(key, entry): (&Bytes, &crate::database::DatabaseEntry)| {
-        let fits = options.fits_type(entry.value.type_name());
-        (key.clone(), fits)
-    };
-    let (next, keys) = scan::step(cursor, options.count, entries.map(of_type));
+    let entries =
+        database.entries().map(|(key, entry)| (key.clone(), options.fits_type(entry.value.type_name())));
+    let (next, keys) = scan::step(cursor, options.count, entries);
     let keys = keys.into_iter().filter(|(key, fits)| *fits && options.fits_name(key)).map(|(key, _)| key);
     Ok(scan::reply(next, keys.map(RespReply::Bulk).collect()))
 }
@@ -133,24 +130,17 @@ pub fn swap(dataset: &mut Dataset, _: &mut Caller, arguments: &[Bytes]) -> Comma
 }
 
 pub fn flush(dataset: &mut Dataset, caller: &mut Caller, arguments: &[Bytes]) -> CommandResult {
-    check_flush(arguments)?;
+    super::flush_option(arguments, Failure::SYNTAX)?;
     dataset.database(caller.database).clear();
     dataset.tracking.clear();
     Ok(RespReply::OK)
 }
 
 pub fn flush_all(dataset: &mut Dataset, _: &mut Caller, arguments: &[Bytes]) -> CommandResult {
-    check_flush(arguments)?;
+    super::flush_option(arguments, Failure::SYNTAX)?;
     dataset.databases.iter_mut().for_each(RedisDatabase::clear);
     dataset.tracking.clear();
     Ok(RespReply::OK)
-}
-
-fn check_flush(arguments: &[Bytes]) -> Result<(), Failure> {
-    let is_known =
-        |option: &Bytes| [&b"SYNC"[..], b"ASYNC"].contains(&option.to_ascii_uppercase().as_slice());
-    let is_correct = arguments.len() <= 1 && arguments.iter().all(is_known);
-    is_correct.then_some(()).ok_or(Failure::SYNTAX)
 }
 
 fn number_of_database(dataset: &Dataset, text: &[u8]) -> Result<usize, Failure> {

@@ -2,11 +2,10 @@
 
 use super::strings::slice_range;
 use crate::database::RedisDatabase;
-use crate::number::{integer, parse_integer};
+use crate::number::{at_least, integer};
 use crate::reply::{Bytes, CommandResult, Failure, RespReply};
 use crate::value::List;
-use crate::waiting::{BlockingCommand, is_type, timeout};
-use std::rc::Rc;
+use crate::waiting::BlockingCommand;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ListEnd {
@@ -57,11 +56,7 @@ pub fn push(
 
 pub fn pop(database: &mut RedisDatabase, arguments: &[Bytes], end: ListEnd, name: &str) -> CommandResult {
     let key = &arguments[0];
-    let count = match &arguments[1..] {
-        [] => None,
-        [count] => Some(not_negative(count)?),
-        _ => return Err(Failure::arity(name)),
-    };
+    let count = super::pop_count(&arguments[1..], Failure::arity(name))?;
     if database.read::<List>(key)?.is_none() {
         return Ok(if count.is_some() { RespReply::NullArray } else { RespReply::Null });
     }
@@ -78,11 +73,6 @@ fn take(database: &mut RedisDatabase, key: &[u8], end: ListEnd, count: usize) ->
         let changed = !popped.is_empty();
         (popped, changed)
     })
-}
-
-fn not_negative(text: &[u8]) -> Result<usize, Failure> {
-    let number = parse_integer(text).and_then(|number| usize::try_from(number).ok());
-    number.ok_or(Failure::new("ERR value is out of range, must be positive"))
 }
 
 pub fn length(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
@@ -172,14 +162,10 @@ pub fn position(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandRes
     let mut options = arguments[2..].iter();
     while let Some(option) = options.next() {
         let value = options.next().ok_or(Failure::SYNTAX)?;
-        let at_least_zero = |name: &str| {
-            let number = parse_integer(value).and_then(|number| usize::try_from(number).ok());
-            number.ok_or_else(|| Failure::new(format!("ERR {name} can't be negative")))
-        };
         match option.to_ascii_uppercase().as_slice() {
             b"RANK" => rank = checked_rank(integer(value)?)?,
-            b"COUNT" => count = Some(at_least_zero("COUNT")?),
-            b"MAXLEN" => limit = at_least_zero("MAXLEN")?,
+            b"COUNT" => count = Some(at_least(0, value, "ERR COUNT can't be negative")?),
+            b"MAXLEN" => limit = at_least(0, value, "ERR MAXLEN can't be negative")?,
             _ => return Err(Failure::SYNTAX),
         }
     }
@@ -197,73 +183,30 @@ pub fn position(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandRes
     })
 }
 
-/// Moves one element from an end of one list to an end of another. `None` if there is no element.
-fn pass(
-    database: &mut RedisDatabase,
-    from: &[u8],
-    to: &[u8],
-    ends: (ListEnd, ListEnd),
-) -> Result<Option<RespReply>, Failure> {
-    if database.read::<List>(from)?.is_none() {
-        return Ok(None);
-    }
-    database.read::<List>(to)?;
-    let Some(element) = take(database, from, ends.0, 1)?.pop() else { return Ok(None) };
-    database.edit(to, |list: &mut List| {
-        ends.1.push(list, element.clone());
-        ((), true)
-    })?;
-    Ok(Some(RespReply::Bulk(element)))
+/// `LMOVE`, and `BLMOVE` without its time-out.
+pub fn move_element(arguments: &[Bytes]) -> Result<BlockingCommand, Failure> {
+    Ok(pop_and_push(arguments, ListEnd::parse(&arguments[2])?, ListEnd::parse(&arguments[3])?))
 }
 
-pub fn move_element(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
-    let ends = (ListEnd::parse(&arguments[2])?, ListEnd::parse(&arguments[3])?);
-    Ok(pass(database, &arguments[0], &arguments[1], ends)?.unwrap_or(RespReply::Null))
-}
-
-pub fn pop_and_push(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
-    let ends = (ListEnd::Right, ListEnd::Left);
-    Ok(pass(database, &arguments[0], &arguments[1], ends)?.unwrap_or(RespReply::Null))
+/// Moves one element from an end of the first list to an end of the second.
+pub fn pop_and_push(arguments: &[Bytes], from: ListEnd, to: ListEnd) -> BlockingCommand {
+    let target = arguments[1].clone();
+    let command = BlockingCommand::until::<List>(&arguments[..1], move |database, source| {
+        database.read::<List>(&target)?;
+        let element = take(database, source, from, 1)?.remove(0);
+        push(database, &[target.clone(), element.clone()], to, false)?;
+        Ok(RespReply::Bulk(element))
+    });
+    BlockingCommand { on_timeout: RespReply::Null, ..command }
 }
 
 /// `BLPOP` and `BRPOP`.
 pub fn wait_and_pop(arguments: &[Bytes], end: ListEnd) -> Result<BlockingCommand, Failure> {
     let (last, keys) = arguments.split_last().expect("two arguments at least");
-    let serve = move |database: &mut RedisDatabase, key: &[u8]| {
-        if database.read::<List>(key)?.is_none() {
-            return Ok(None);
-        }
-        let popped = take(database, key, end, 1)?.pop();
-        Ok(popped.map(|element| RespReply::strings([key.to_vec(), element])))
-    };
-    Ok(BlockingCommand {
-        keys: keys.to_vec(),
-        accepts: is_type::<List>,
-        serve: Rc::new(serve),
-        timeout: timeout(last)?,
-        on_timeout: RespReply::NullArray,
-    })
-}
-
-pub fn wait_and_move(arguments: &[Bytes]) -> Result<BlockingCommand, Failure> {
-    let ends = (ListEnd::parse(&arguments[2])?, ListEnd::parse(&arguments[3])?);
-    wait_and_pass(arguments, ends, &arguments[4])
-}
-
-/// `BLMOVE` and `BRPOPLPUSH`.
-pub fn wait_and_pass(
-    arguments: &[Bytes],
-    ends: (ListEnd, ListEnd),
-    limit: &[u8],
-) -> Result<BlockingCommand, Failure> {
-    let to = arguments[1].clone();
-    Ok(BlockingCommand {
-        keys: vec![arguments[0].clone()],
-        accepts: is_type::<List>,
-        serve: Rc::new(move |database, from| pass(database, from, &to, ends)),
-        timeout: timeout(limit)?,
-        on_timeout: RespReply::Null,
-    })
+    let command = BlockingCommand::until::<List>(keys, move |database, key| {
+        Ok(RespReply::strings([key.to_vec(), take(database, key, end, 1)?.remove(0)]))
+    });
+    command.with_timeout(last)
 }
 
 /// `LMPOP`, and `BLMPOP` without its time-out: pops from the first list that is not empty.
@@ -272,18 +215,8 @@ pub fn pop_from_first(arguments: &[Bytes]) -> Result<BlockingCommand, Failure> {
     let [end, options @ ..] = rest else { return Err(Failure::SYNTAX) };
     let end = ListEnd::parse(end)?;
     let count = super::count_option(options)?;
-    let serve = move |database: &mut RedisDatabase, key: &[u8]| {
-        if database.read::<List>(key)?.is_none() {
-            return Ok(None);
-        }
+    Ok(BlockingCommand::until::<List>(keys, move |database, key| {
         let popped = take(database, key, end, count)?;
-        Ok(Some(RespReply::Array(vec![RespReply::bulk(key), RespReply::strings(popped)])))
-    };
-    Ok(BlockingCommand {
-        keys: keys.to_vec(),
-        accepts: is_type::<List>,
-        serve: Rc::new(serve),
-        timeout: None,
-        on_timeout: RespReply::NullArray,
-    })
+        Ok(RespReply::Array(vec![RespReply::bulk(key), RespReply::strings(popped)]))
+    }))
 }

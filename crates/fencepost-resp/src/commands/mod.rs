@@ -18,15 +18,31 @@ pub mod strings;
 pub mod tracking;
 pub mod transactions;
 
-use super::number::parse_integer;
+use super::number::at_least;
 use super::reply::{Bytes, Failure};
 
 /// Reads `numkeys key [key ...]`. Returns the keys, and the arguments after them.
 fn numbered_keys(arguments: &[Bytes]) -> Result<(&[Bytes], &[Bytes]), Failure> {
-    let count = parse_integer(&arguments[0]).and_then(|count| usize::try_from(count).ok());
-    let count = count.filter(|count| *count > 0);
-    let count = count.ok_or(Failure::new("ERR numkeys should be greater than 0"))?;
+    let count = at_least(1, &arguments[0], "ERR numkeys should be greater than 0")?;
     arguments[1..].split_at_checked(count).ok_or(Failure::SYNTAX)
+}
+
+/// Reads the optional count of `LPOP`, `SPOP` and `ZPOPMIN`. `too_many` is the error for further arguments.
+fn pop_count(options: &[Bytes], too_many: Failure) -> Result<Option<usize>, Failure> {
+    match options {
+        [] => Ok(None),
+        [count] => at_least(0, count, "ERR value is out of range, must be positive").map(Some),
+        _ => Err(too_many),
+    }
+}
+
+/// Reads `[SYNC | ASYNC]`, which makes no difference in the model.
+fn flush_option(options: &[Bytes], error: Failure) -> Result<(), Failure> {
+    match options {
+        [] => Ok(()),
+        [mode] if mode.eq_ignore_ascii_case(b"SYNC") || mode.eq_ignore_ascii_case(b"ASYNC") => Ok(()),
+        _ => Err(error),
+    }
 }
 
 /// Reads `[COUNT count]`. Returns 1 if there is no count.
@@ -34,8 +50,7 @@ fn count_option(options: &[Bytes]) -> Result<usize, Failure> {
     match options {
         [] => Ok(1),
         [name, count] if name.eq_ignore_ascii_case(b"COUNT") => {
-            let count = parse_integer(count).and_then(|count| usize::try_from(count).ok());
-            count.filter(|count| *count > 0).ok_or(Failure::new("ERR count should be greater than 0"))
+            at_least(1, count, "ERR count should be greater than 0")
         }
         _ => Err(Failure::SYNTAX),
     }
@@ -52,8 +67,7 @@ fn keys_and_limit<'a>(
     match options {
         [] => Ok((keys, 0)),
         [name, limit] if name.eq_ignore_ascii_case(b"LIMIT") => {
-            let limit = parse_integer(limit).and_then(|limit| usize::try_from(limit).ok());
-            Ok((keys, limit.ok_or(Failure::new("ERR LIMIT can't be negative"))?))
+            Ok((keys, at_least(0, limit, "ERR LIMIT can't be negative")?))
         }
         _ => Err(Failure::SYNTAX),
     }

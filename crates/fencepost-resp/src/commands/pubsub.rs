@@ -64,12 +64,7 @@ pub fn unsubscribe(
 }
 
 /// `PUBLISH` and `SPUBLISH`. The reply is the number of receivers.
-pub fn publish(
-    dataset: &mut Dataset,
-    _: &mut Caller,
-    arguments: &[Bytes],
-    topic: SubscriptionKind,
-) -> CommandResult {
+pub fn publish(dataset: &mut Dataset, arguments: &[Bytes], topic: SubscriptionKind) -> CommandResult {
     let messages = dataset.subscriptions.publish(topic, &arguments[0], &arguments[1]);
     let receivers = RespReply::count(messages.len());
     dataset.published.extend(messages);
@@ -77,24 +72,14 @@ pub fn publish(
 }
 
 /// `PUBSUB CHANNELS` and `PUBSUB SHARDCHANNELS`.
-pub fn channels(
-    dataset: &mut Dataset,
-    _: &mut Caller,
-    arguments: &[Bytes],
-    topic: SubscriptionKind,
-) -> CommandResult {
+pub fn channels(dataset: &mut Dataset, arguments: &[Bytes], topic: SubscriptionKind) -> CommandResult {
     let names = dataset.subscriptions.all(topic).map(|(name, _)| name);
     let fits = |name: &&Bytes| arguments.first().is_none_or(|pattern| glob::matches(pattern, name));
     Ok(RespReply::strings(names.filter(fits).cloned()))
 }
 
 /// `PUBSUB NUMSUB` and `PUBSUB SHARDNUMSUB`.
-pub fn subscribers(
-    dataset: &mut Dataset,
-    _: &mut Caller,
-    arguments: &[Bytes],
-    topic: SubscriptionKind,
-) -> CommandResult {
+pub fn subscribers(dataset: &mut Dataset, arguments: &[Bytes], topic: SubscriptionKind) -> CommandResult {
     let count = |name: &Bytes| {
         let found = dataset.subscriptions.all(topic).find(|(known, _)| *known == name);
         RespReply::count(found.map_or(0, |(_, count)| count))

@@ -4,9 +4,11 @@
 //! whole scan is always returned, even if the collection changes, and the server has to remember
 //! nothing.
 
+use crate::database::RedisDatabase;
 use crate::glob;
 use crate::number::integer;
-use crate::reply::{Bytes, Failure, RespReply};
+use crate::reply::{Bytes, CommandResult, Failure, RespReply};
+use crate::value::Kind;
 
 /// Redis returns a collection of up to this many elements in a single reply.
 const SMALL: usize = 128;
@@ -62,14 +64,21 @@ pub fn step<T>(cursor: u64, count: usize, items: impl Iterator<Item = (Bytes, T)
     (next.unwrap_or(0), taken.map(|(_, item)| item).collect())
 }
 
-/// Like [`step`], but scans the elements of a hash, set or sorted set. As in Redis, a small collection is
-/// returned all at once.
-pub fn step_of_value<T>(
-    cursor: u64,
-    count: usize,
-    items: impl ExactSizeIterator<Item = (Bytes, T)>,
-) -> (u64, Vec<(Bytes, T)>) {
-    if items.len() <= SMALL && cursor == 0 { (0, items.collect()) } else { step(cursor, count, items) }
+/// `HSCAN`, `SSCAN` and `ZSCAN`. `items` lists the elements of the collection, with their values if they have
+/// any. As in Redis, a small collection is returned all at once.
+pub fn collection<T: Kind>(
+    database: &mut RedisDatabase,
+    arguments: &[Bytes],
+    items: fn(&T) -> Vec<(Bytes, Option<Bytes>)>,
+) -> CommandResult {
+    let cursor = cursor(&arguments[1])?;
+    let Some(items) = database.read(&arguments[0])?.map(items) else { return Ok(reply(0, Vec::new())) };
+    let options = Scan::parse(&arguments[2..], false)?;
+    let is_whole = items.len() <= SMALL && cursor == 0;
+    let (next, found) = if is_whole { (0, items) } else { step(cursor, options.count, items.into_iter()) };
+    let found = found.into_iter().filter(|(name, _)| options.fits_name(name));
+    let strings = found.flat_map(|(name, value)| [name].into_iter().chain(value));
+    Ok(reply(next, strings.map(RespReply::Bulk).collect()))
 }
 
 pub fn reply(next: u64, items: Vec<RespReply>) -> RespReply {

@@ -1,9 +1,8 @@
 //! Commands on sets.
 
-use super::random::{self, RandomChoice, choose};
-use super::scan::{self, Scan};
+use super::random::{self, choose};
+use super::scan;
 use crate::database::RedisDatabase;
-use crate::number::parse_integer;
 use crate::reply::{Bytes, CommandResult, Failure, RespReply};
 use crate::value::{Set, members};
 
@@ -51,15 +50,7 @@ fn listed(set: &Set) -> RespReply {
 
 pub fn pop(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
     let key = &arguments[0];
-    let count = match &arguments[1..] {
-        [] => None,
-        [count] => Some(
-            parse_integer(count)
-                .and_then(|count| usize::try_from(count).ok())
-                .ok_or(Failure::new("ERR value is out of range, must be positive"))?,
-        ),
-        _ => return Err(Failure::SYNTAX),
-    };
+    let count = super::pop_count(&arguments[1..], Failure::SYNTAX)?;
     let all = database.read::<Set>(key)?.map(members).unwrap_or_default();
     let chosen = random::different(database, count.unwrap_or(1), all.len());
     let chosen: Vec<Bytes> = chosen.into_iter().map(|at| all[at].clone()).collect();
@@ -77,13 +68,12 @@ pub fn pop(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
 }
 
 pub fn random(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
-    let choice = match &arguments[1..] {
-        [] | [_] => RandomChoice::parse(&arguments[1..], b"")?,
-        _ => return Err(Failure::SYNTAX),
-    };
-    let all = database.read::<Set>(&arguments[0])?.map(members).unwrap_or_default();
-    let all: Vec<_> = all.into_iter().map(|member| (RespReply::Bulk(member), RespReply::Null)).collect();
-    choose(database, &choice, &all)
+    if arguments.len() > 2 {
+        return Err(Failure::SYNTAX);
+    }
+    choose(database, arguments, b"", |set| {
+        members(set).into_iter().map(|member| (RespReply::Bulk(member), RespReply::Null)).collect()
+    })
 }
 
 pub fn move_member(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
@@ -104,9 +94,9 @@ fn combined(database: &mut RedisDatabase, keys: &[Bytes], how: SetOperation) -> 
         sets.push(database.read::<Set>(key)?.cloned().unwrap_or_default());
     }
     let combine = |left: Set, right: Set| match how {
-        SetOperation::Union => left.into_iter().chain(right).collect(),
-        SetOperation::Intersection => left.into_iter().filter(|member| right.contains(member)).collect(),
-        SetOperation::Difference => left.into_iter().filter(|member| !right.contains(member)).collect(),
+        SetOperation::Union => &left | &right,
+        SetOperation::Intersection => &left & &right,
+        SetOperation::Difference => &left - &right,
     };
     Ok(sets.into_iter().reduce(combine).unwrap_or_default())
 }
@@ -134,13 +124,7 @@ pub fn size_of_intersection(database: &mut RedisDatabase, arguments: &[Bytes]) -
 }
 
 pub fn scan(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
-    let cursor = scan::cursor(&arguments[1])?;
-    let Some(all) = database.read::<Set>(&arguments[0])?.map(members) else {
-        return Ok(scan::reply(0, Vec::new()));
-    };
-    let options = Scan::parse(&arguments[2..], false)?;
-    let (next, found) =
-        scan::step_of_value(cursor, options.count, all.into_iter().map(|member| (member, ())));
-    let found = found.into_iter().map(|(member, ())| member).filter(|member| options.fits_name(member));
-    Ok(scan::reply(next, found.map(RespReply::Bulk).collect()))
+    scan::collection(database, arguments, |set| {
+        members(set).into_iter().map(|member| (member, None)).collect()
+    })
 }

@@ -98,13 +98,8 @@ impl MemberRange {
     }
 }
 
-pub fn listed<'a>(members: impl Iterator<Item = &'a Member>, with_scores: bool) -> RespReply {
-    let pairs = members.map(|(score, member)| (RespReply::bulk(&member[..]), RespReply::Double(*score)));
-    if with_scores {
-        RespReply::Pairs(pairs.collect())
-    } else {
-        RespReply::Array(pairs.map(|(it, _)| it).collect())
-    }
+pub fn with_score((score, member): &Member) -> (RespReply, RespReply) {
+    (RespReply::bulk(&member[..]), RespReply::Double(*score))
 }
 
 /// The range and the options of `ZRANGE`, or of an older command such as `ZREVRANGE`.
@@ -177,7 +172,7 @@ pub fn range(
 ) -> CommandResult {
     let range = RangeQuery::parse(&arguments[1..], older, false)?;
     let members = database.read::<SortedSet>(&arguments[0])?.map(|set| range.of(set)).unwrap_or_default();
-    Ok(listed(members.iter(), range.with_scores))
+    Ok(RespReply::elements(members.iter().map(with_score), range.with_scores))
 }
 
 pub fn range_and_store(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {

@@ -1,15 +1,15 @@
 //! Commands on sorted sets, other than those on [ranges](super::sorted_set_ranges).
 
-use super::random::{RandomChoice, choose};
-use super::scan::{self, Scan};
+use super::random::choose;
+use super::scan;
 use super::sets::SetOperation;
+use super::sorted_set_ranges::with_score;
 use crate::database::RedisDatabase;
-use crate::number::{double, parse_double, parse_integer};
+use crate::number::{double, format_double, parse_double};
 use crate::reply::{Bytes, CommandResult, Failure, RespReply};
 use crate::sorted_set::SortedSet;
 use crate::value::{Set, Value};
-use crate::waiting::{BlockingCommand, is_type, timeout};
-use std::rc::Rc;
+use crate::waiting::BlockingCommand;
 
 const NOT_A_NUMBER: Failure =
     Failure(std::borrow::Cow::Borrowed("ERR resulting score is not a number (NaN)"));
@@ -159,10 +159,7 @@ fn take(
         taken.iter().for_each(|(_, member)| {
             set.remove(member);
         });
-        let changed = !taken.is_empty();
-        let pairs =
-            taken.into_iter().map(|(score, member)| (RespReply::Bulk(member), RespReply::Double(score)));
-        (pairs.collect(), changed)
+        (taken.iter().map(with_score).collect(), count > 0)
     })
 }
 
@@ -172,32 +169,19 @@ fn flat(pairs: Vec<(RespReply, RespReply)>) -> Vec<RespReply> {
 
 /// `ZPOPMIN` and `ZPOPMAX`.
 pub fn pop(database: &mut RedisDatabase, arguments: &[Bytes], highest: bool) -> CommandResult {
-    let count = match &arguments[1..] {
-        [] => return Ok(RespReply::Array(flat(take(database, &arguments[0], highest, 1)?))),
-        [count] => parse_integer(count).and_then(|count| usize::try_from(count).ok()),
-        _ => return Err(Failure::SYNTAX),
-    };
-    let count = count.ok_or(Failure::new("ERR value is out of range, must be positive"))?;
-    Ok(RespReply::Pairs(take(database, &arguments[0], highest, count)?))
+    let count = super::pop_count(&arguments[1..], Failure::SYNTAX)?;
+    let popped = take(database, &arguments[0], highest, count.unwrap_or(1))?;
+    Ok(if count.is_some() { RespReply::Pairs(popped) } else { RespReply::Array(flat(popped)) })
 }
 
 /// `BZPOPMIN` and `BZPOPMAX`.
 pub fn wait_and_pop(arguments: &[Bytes], highest: bool) -> Result<BlockingCommand, Failure> {
     let (last, keys) = arguments.split_last().expect("two arguments at least");
-    let serve = move |database: &mut RedisDatabase, key: &[u8]| {
-        if database.read::<SortedSet>(key)?.is_none() {
-            return Ok(None);
-        }
-        let popped = flat(take(database, key, highest, 1)?);
-        Ok(Some(RespReply::Array([RespReply::bulk(key)].into_iter().chain(popped).collect())))
-    };
-    Ok(BlockingCommand {
-        keys: keys.to_vec(),
-        accepts: is_type::<SortedSet>,
-        serve: Rc::new(serve),
-        timeout: timeout(last)?,
-        on_timeout: RespReply::NullArray,
-    })
+    let command = BlockingCommand::until::<SortedSet>(keys, move |database, key| {
+        let (member, score) = take(database, key, highest, 1)?.remove(0);
+        Ok(RespReply::Array(vec![RespReply::bulk(key), member, score]))
+    });
+    command.with_timeout(last)
 }
 
 /// `ZMPOP`, and `BZMPOP` without its time-out: pops from the first set that is not empty.
@@ -209,45 +193,24 @@ pub fn pop_from_first(arguments: &[Bytes]) -> Result<BlockingCommand, Failure> {
         _ => return Err(Failure::SYNTAX),
     };
     let count = super::count_option(&rest[1..])?;
-    let serve = move |database: &mut RedisDatabase, key: &[u8]| {
-        if database.read::<SortedSet>(key)?.is_none() {
-            return Ok(None);
-        }
+    Ok(BlockingCommand::until::<SortedSet>(keys, move |database, key| {
         let popped = take(database, key, highest, count)?;
         let popped = popped.into_iter().map(|(member, score)| RespReply::Array(vec![member, score]));
-        Ok(Some(RespReply::Array(vec![RespReply::bulk(key), RespReply::Array(popped.collect())])))
-    };
-    Ok(BlockingCommand {
-        keys: keys.to_vec(),
-        accepts: is_type::<SortedSet>,
-        serve: Rc::new(serve),
-        timeout: None,
-        on_timeout: RespReply::NullArray,
-    })
+        Ok(RespReply::Array(vec![RespReply::bulk(key), RespReply::Array(popped.collect())]))
+    }))
 }
 
 pub fn scan(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
-    let cursor = scan::cursor(&arguments[1])?;
-    let Some(members) = database.read::<SortedSet>(&arguments[0])?.map(SortedSet::members) else {
-        return Ok(scan::reply(0, Vec::new()));
-    };
-    let options = Scan::parse(&arguments[2..], false)?;
-    let members = members.iter().map(|(score, member)| (member.clone(), *score));
-    let (next, found) = scan::step_of_value(cursor, options.count, members);
-    let found = found.into_iter().filter(|(member, _)| options.fits_name(member));
     // Scores are strings here in both versions of the protocol.
-    let score = |score| RespReply::bulk(crate::number::format_double(score));
-    Ok(scan::reply(next, found.flat_map(|(member, it)| [RespReply::Bulk(member), score(it)]).collect()))
+    scan::collection(database, arguments, |set: &SortedSet| {
+        set.members().iter().map(|(score, name)| (name.clone(), Some(format_double(*score).into()))).collect()
+    })
 }
 
 pub fn random(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
-    let choice = RandomChoice::parse(&arguments[1..], b"WITHSCORES")?;
-    let members = database.read::<SortedSet>(&arguments[0])?.map_or(&[][..], SortedSet::members);
-    let pairs: Vec<_> = members
-        .iter()
-        .map(|(score, member)| (RespReply::bulk(&member[..]), RespReply::Double(*score)))
-        .collect();
-    choose(database, &choice, &pairs)
+    choose(database, arguments, b"WITHSCORES", |set: &SortedSet| {
+        set.members().iter().map(with_score).collect()
+    })
 }
 
 /// The options of `ZUNION` and related commands.
@@ -364,7 +327,7 @@ pub fn combine(
     let sets = all_scores(database, keys)?;
     let mix = CombineOptions::parse(keys.len(), options, how, false)?;
     let set = mixed(sets, &mix, how);
-    Ok(super::sorted_set_ranges::listed(set.members().iter(), mix.with_scores))
+    Ok(RespReply::elements(set.members().iter().map(with_score), mix.with_scores))
 }
 
 /// `ZUNIONSTORE`, `ZINTERSTORE` and `ZDIFFSTORE`.

@@ -68,11 +68,7 @@ pub fn to_value(lua: &Lua, reply: &RespReply, protocol: Protocol) -> mlua::Resul
             items.iter().map(|item| to_value(lua, item, protocol)).collect();
         lua.create_sequence_from(items?).map(Value::Table)
     };
-    let tagged = |name: &str, value: Value| {
-        let table = lua.create_table()?;
-        table.raw_set(name, value)?;
-        Ok(Value::Table(table))
-    };
+    let tagged = |name: &str, value: Value| lua.create_table_from([(name, value)]).map(Value::Table);
     match reply {
         RespReply::Status(text) => tagged("ok", string(text.as_bytes())?),
         RespReply::Error(Failure(text)) => tagged("err", string(text.as_bytes())?),

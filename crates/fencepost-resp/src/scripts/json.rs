@@ -2,7 +2,6 @@
 
 use super::library::error_with_place;
 use mlua::{Lua, Table, Value, Variadic};
-use std::fmt::Write as _;
 
 /// Largest depth of nested arrays and objects.
 const MAX_DEPTH: usize = 1000;
@@ -121,11 +120,7 @@ fn quote(text: &[u8], out: &mut Vec<u8>) {
             b'\t' => out.extend_from_slice(b"\\t"),
             8 => out.extend_from_slice(b"\\b"),
             12 => out.extend_from_slice(b"\\f"),
-            0..32 | 127 => {
-                let mut escape = String::new();
-                write!(escape, "\\u{byte:04x}").expect("a string takes everything");
-                out.extend_from_slice(escape.as_bytes());
-            }
+            0..32 | 127 => out.extend_from_slice(format!("\\u{byte:04x}").as_bytes()),
             other => out.push(*other),
         }
     }

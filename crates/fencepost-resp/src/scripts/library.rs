@@ -179,9 +179,7 @@ fn only_text(arguments: &[Value]) -> Option<Bytes> {
 }
 
 fn tagged(lua: &Lua, name: &str, text: &[u8]) -> mlua::Result<Table> {
-    let table = lua.create_table()?;
-    table.raw_set(name, lua.create_string(text)?)?;
-    Ok(table)
+    lua.create_table_from([(name, lua.create_string(text)?)])
 }
 
 fn redis(lua: &Lua) -> mlua::Result<Table> {

@@ -73,8 +73,11 @@ impl Scripts {
         Ok(digest)
     }
 
-    pub fn contains(&self, digest: &str) -> bool {
-        self.texts.contains_key(digest)
+    /// Returns the digest in its usual form, or an error if no such script was loaded.
+    pub fn find(&mut self, digest: &[u8]) -> Result<String, Failure> {
+        let digest = String::from_utf8_lossy(digest).to_ascii_lowercase();
+        let found = self.texts.contains_key(&digest).then_some(digest);
+        found.ok_or(Failure::new("NOSCRIPT No matching script. Please use EVAL."))
     }
 
     pub fn clear(&mut self) {
