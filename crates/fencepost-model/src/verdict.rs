@@ -263,7 +263,7 @@ pub enum EndOfRun {
 }
 
 /// The verdicts on a run.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Judgement {
     /// Built-in properties come first, in the order of
     /// [`property_name::PROPERTIES`](crate::property_name::PROPERTIES).

@@ -1,18 +1,11 @@
 //! Says in a sentence which of a lock's assumptions did not hold, and by how much.
 
-use crate::formatting::in_words;
+use crate::formatting::{distinct, in_words};
 use fencepost_model::{Assumption, Exceeded, Quantity, Span};
 
 /// Describes how the lock's assumptions were exceeded, without a full stop. Each fact is mentioned once.
 pub(crate) fn exceeded(all: &[Exceeded]) -> String {
-    let mut facts: Vec<String> = Vec::new();
-    for one in all {
-        let fact = fact(one);
-        if !facts.contains(&fact) {
-            facts.push(fact);
-        }
-    }
-    facts.join(", and ")
+    distinct(all.iter().map(fact)).join(", and ")
 }
 
 fn fact(exceeded: &Exceeded) -> String {

@@ -1,7 +1,7 @@
 //! Describes what changed between two sweeps.
 
 use crate::formatting::{counted, thousands};
-use crate::paint::{BAD, COMMAND, GOOD, HEAD, MUTED, paint};
+use crate::paint::{BAD, GOOD, HEAD, MUTED, next_commands, paint};
 use fencepost_explore::store::{BreakLevel, ChangeKind, Comparison, PropertyChange, is_safety};
 
 /// At most this many cases are proposed for a replay.
@@ -31,12 +31,8 @@ pub fn comparison(comparison: &Comparison, baseline: &str) -> String {
         let noun = if worse == 1 { "safety property" } else { "safety properties" };
         text += &format!("  {}\n", paint(BAD, format!("{} {noun} got worse", thousands(worse))));
     }
-    let cases: Vec<&String> = comparison.worse().filter_map(|change| change.case.as_ref()).collect();
-    for (place, case) in cases.into_iter().take(PROPOSED).enumerate() {
-        let head = if place == 0 { paint(HEAD, "Next") } else { "    ".to_owned() };
-        text += &format!("{head}     {}\n", paint(COMMAND, format!("fencepost replay {case}")));
-    }
-    text
+    let cases = comparison.worse().filter_map(|change| change.case.as_ref()).take(PROPOSED);
+    text + &next_commands(5, cases.map(|case| format!("fencepost replay {case}")))
 }
 
 /// Describes a change: `held before, broke now inside the claims (0 of 9 runs before, …)`.

@@ -36,6 +36,41 @@ pub(crate) fn listed(words: &[impl AsRef<str>], conjunction: &str) -> String {
     }
 }
 
+/// The items in their order, without repetitions.
+pub(crate) fn distinct<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<T> {
+    let mut kept = Vec::new();
+    for item in items {
+        if !kept.contains(&item) {
+            kept.push(item);
+        }
+    }
+    kept
+}
+
+/// Formats `number / 10^places` without trailing zeros.
+pub(crate) fn decimal(number: u64, places: usize) -> String {
+    let unit = 10_u64.pow(places as u32);
+    let text = format!("{}.{:0places$}", number / unit, number % unit);
+    text.trim_end_matches('0').trim_end_matches('.').to_owned()
+}
+
+/// Escapes text for Markdown.
+pub(crate) fn escape_markdown(text: &str) -> String {
+    let mut plain = String::new();
+    for letter in text.chars() {
+        match letter {
+            '&' => plain += "&amp;",
+            '<' => plain += "&lt;",
+            '>' => plain += "&gt;",
+            '\\' | '`' | '*' | '_' | '[' | ']' | '|' | '#' | '!' | '~' => plain.extend(['\\', letter]),
+            '@' => plain += "&#64;",
+            _ if letter.is_control() => plain.push(' '),
+            letter => plain.push(letter),
+        }
+    }
+    plain
+}
+
 /// A long duration, rounded down to one unit: `42s`, `12min`, `30h`, `12d`.
 pub(crate) fn roughly(span: Span) -> String {
     let seconds = span.as_nanos() / 1_000_000_000;

@@ -14,3 +14,12 @@ pub(crate) const COMMAND: Style = AnsiColor::Cyan.on_default();
 pub(crate) fn paint(style: Style, text: impl Display) -> String {
     format!("{style}{text}{style:#}")
 }
+
+/// Lists commands to type next, one below the other. `gap` separates them from the heading.
+pub(crate) fn next_commands(gap: usize, commands: impl Iterator<Item = String>) -> String {
+    let heads = [paint(HEAD, "Next")].into_iter().chain(std::iter::repeat("    ".to_owned()));
+    heads
+        .zip(commands)
+        .map(|(head, command)| format!("{head}{:gap$}{}\n", "", paint(COMMAND, command)))
+        .collect()
+}

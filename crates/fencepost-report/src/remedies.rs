@@ -1,8 +1,7 @@
 //! Formats the table of remedies: for each change to a lock, the harm that remains and the costs.
 
 use crate::advice::{assigned, headline, noun, of_hazard, which_lock};
-use crate::formatting::counted;
-use crate::formatting::listed;
+use crate::formatting::{counted, distinct, listed};
 use crate::width::{TEXT, wrapped};
 use fencepost_explore::advise::{AdviceResult, HazardOutcome, ToleranceDoubt};
 use fencepost_explore::remedies::{CROWD, Remedies, RemedyChange, RemedyResult, WorkCost};
@@ -226,15 +225,10 @@ fn left(remedies: &Remedies, row: &RemedyResult) -> String {
 /// Names the checks at the resource that prevent all harm, so that the report can point to their
 /// explanations.
 fn checks_that_help(remedies: &Remedies) -> Vec<&'static str> {
-    let mut words = Vec::new();
-    for row in remedies.rows.iter().filter(|row| row.is_enough()) {
-        if let RemedyChange::Gate(gate) | RemedyChange::NoLock(gate) = row.change
-            && !words.contains(&gate.word())
-        {
-            words.push(gate.word());
-        }
-    }
-    words
+    distinct(remedies.rows.iter().filter(|row| row.is_enough()).filter_map(|row| match row.change {
+        RemedyChange::Gate(gate) | RemedyChange::NoLock(gate) => Some(gate.word()),
+        _ => None,
+    }))
 }
 
 /// Says that no lock is needed, if a check at the resource is enough. `None` if it is not.

@@ -50,17 +50,14 @@ pub fn ended(
     progress: &SearchProgress,
 ) -> String {
     let findings = &progress.findings;
-    let how = match (end, strategy.units()) {
-        (SearchEnd::Exhausted, _) => "complete: every plan within these limits was run".to_owned(),
-        (SearchEnd::RunsSpent, Some(units)) => {
-            format!("limit reached after {} of {} tasks", thousands(progress.unit), thousands(units))
-        }
-        (SearchEnd::RunsSpent, None) => "limit reached".to_owned(),
-        (SearchEnd::Broken, _) => "stopped at the first violation".to_owned(),
-        (SearchEnd::Stopped, Some(units)) => {
-            format!("stopped after {} of {} tasks", thousands(progress.unit), thousands(units))
-        }
-        (SearchEnd::Stopped, None) => "stopped".to_owned(),
+    let done = strategy
+        .units()
+        .map(|all| format!(" after {} of {} tasks", thousands(progress.unit), thousands(all)));
+    let how = match end {
+        SearchEnd::Exhausted => "complete: every plan within these limits was run".to_owned(),
+        SearchEnd::RunsSpent => format!("limit reached{}", done.unwrap_or_default()),
+        SearchEnd::Broken => "stopped at the first violation".to_owned(),
+        SearchEnd::Stopped => format!("stopped{}", done.unwrap_or_default()),
     };
     let mut facts = vec![
         counted(findings.runs, "run"),

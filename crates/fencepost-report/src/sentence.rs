@@ -272,20 +272,19 @@ pub(crate) fn owners(evidence: &Evidence) -> Vec<OwnerId> {
         Evidence::Token { owner, .. }
         | Evidence::Lease { owner, .. }
         | Evidence::DeadHolder { owner, .. }
-        | Evidence::Orphan { owner, .. } => {
-            vec![*owner]
-        }
+        | Evidence::Orphan { owner, .. }
+        | Evidence::HalfDone { owner, .. }
+        | Evidence::Unbalanced { owner, .. } => vec![*owner],
         Evidence::Foreign { owner, by, .. } => vec![*owner, by.owner],
         Evidence::FalseReply { tag, .. } => vec![tag.owner],
         Evidence::Circle { owners, .. } | Evidence::OverCapacity { owners, .. } => owners.clone(),
         Evidence::ChangedRead { reader, writer, .. } => vec![*reader, *writer],
-        Evidence::HalfDone { owner, .. } => vec![*owner],
-        Evidence::MissedJob { .. } => Vec::new(),
         Evidence::LostUpdate { first, second, .. } => vec![first.owner, second.owner],
         Evidence::Misbehaviour { owner, .. } => owner.iter().copied().collect(),
-        Evidence::NoHandOver { .. } | Evidence::Disagreement { .. } => Vec::new(),
+        Evidence::NoHandOver { .. } | Evidence::MissedJob { .. } | Evidence::Disagreement { .. } => {
+            Vec::new()
+        }
         Evidence::Overtaken { owner, overtaken, .. } => vec![overtaken.owner, *owner],
-        Evidence::Unbalanced { owner, .. } => vec![*owner],
     };
     owners.dedup();
     owners

@@ -2,11 +2,9 @@
 
 use crate::replay::recorded_run::RecordedRun;
 use fencepost_model::{
-    Access, BeliefEnd, Budget, CaseId, Cast, ClientEvent, DiskPlan, Distribution, DrawKey, EndReason, Event,
-    EventKind, Evidence, GENERATOR, Gate, Instant, Judgement, LockId, Mode, NetworkPlan, OpTag, OwnerId,
-    PLAN_FORMAT, Plan, ProcessId, ProcessRole, PropertyReport, ResourceEvent, Settings, Site, Slot, Span,
-    Standing, TenureEvent, TenureId, Token, VariantPlan, Verdict, Violation, WorkloadPlan, WorldEvent,
-    property_name,
+    Access, BeliefEnd, Cast, ClientEvent, EndReason, Event, EventKind, Evidence, Instant, Judgement, LockId,
+    Mode, OpTag, OwnerId, ProcessId, ProcessRole, PropertyReport, ResourceEvent, Site, Slot, Span, Standing,
+    TenureEvent, TenureId, Token, Verdict, Violation, WorldEvent, property_name,
 };
 
 const STORE: ProcessId = ProcessId(0);
@@ -16,22 +14,21 @@ const LOCK: LockId = LockId(0);
 
 /// All parts of the run. [`RecordedRun`] only borrows them.
 pub(crate) struct TestRun {
-    plan: Plan,
-    cast: Cast,
-    judgement: Judgement,
-    history: Vec<Event>,
+    pub cast: Cast,
+    pub judgement: Judgement,
+    pub history: Vec<Event>,
 }
 
 impl Default for TestRun {
     fn default() -> TestRun {
-        TestRun { plan: plan(), cast: cast(), judgement: judgement(), history: history() }
+        TestRun { cast: cast(), judgement: judgement(), history: history() }
     }
 }
 
 impl TestRun {
     pub fn recorded(&self) -> RecordedRun<'_> {
-        let TestRun { plan, cast, judgement, history } = self;
-        RecordedRun { faults: &plan.faults, cast, judgement, history, elsewhere: None }
+        let TestRun { cast, judgement, history } = self;
+        RecordedRun { faults: &[], cast, judgement, history, elsewhere: None }
     }
 }
 
@@ -45,36 +42,7 @@ pub(crate) fn cast() -> Cast {
     cast
 }
 
-pub(crate) fn plan() -> Plan {
-    Plan {
-        format: PLAN_FORMAT,
-        generator: GENERATOR,
-        case: CaseId { scenario: "pause".to_owned(), variant: "plain".to_owned(), seed: 17 },
-        key: DrawKey(1, 2),
-        variant: VariantPlan {
-            lock: "lease".to_owned(),
-            settings: Settings::default(),
-            defects: Vec::new(),
-            gate: Gate::None,
-        },
-        machines: Vec::new(),
-        clients: Vec::new(),
-        network: NetworkPlan {
-            latency: Distribution::constant(Span::from_millis(1)),
-            retransmit: Span::from_secs(1),
-            give_up: Span::from_secs(10),
-        },
-        disk: DiskPlan { sync: Distribution::constant(Span::ZERO) },
-        workload: WorkloadPlan { obeys_deadline: false, ..WorkloadPlan::default() },
-        faults: Vec::new(),
-        length: Span::from_secs(10),
-        progress_bound: Span::from_secs(10),
-        budget: Budget::default(),
-        overrides: Vec::new(),
-    }
-}
-
-fn ms(millis: u64) -> Instant {
+pub(crate) fn ms(millis: u64) -> Instant {
     Instant(millis * 1_000_000)
 }
 
@@ -146,17 +114,13 @@ pub(crate) fn history() -> Vec<Event> {
     reported.into_iter().enumerate().map(event).collect()
 }
 
+pub(crate) fn violated(event: u64, millis: u64, evidence: Evidence) -> Verdict {
+    Verdict::Violated(vec![Violation { at: ms(millis), event, evidence, standing: Standing::Inside }])
+}
+
 /// The verdicts on [`history`]: two owners thought they held the lock at once, and a stale write was
 /// accepted.
 pub(crate) fn judgement() -> Judgement {
-    let violated = |event: usize, at, evidence| {
-        Verdict::Violated(vec![Violation {
-            at: ms(at),
-            event: event as u64,
-            evidence,
-            standing: Standing::Inside,
-        }])
-    };
     let overlap = Evidence::Overlap {
         lock: LOCK,
         first: TenureId(1),

@@ -2,6 +2,7 @@
 
 use super::{headline, stands, words};
 use crate::ci::at_line;
+use crate::formatting::escape_markdown;
 use fencepost_explore::advise::{
     AdviceResult, HazardResult, HeadroomLoss, HeadroomLossReason, MeasuredTolerance, OptionDifference,
     amount, changes,
@@ -117,8 +118,8 @@ pub fn markdown(
 ) -> String {
     let verdict = if undercuts.is_empty() { "CI check passed" } else { "CI check FAILED" };
     let title = advice.title.as_deref().unwrap_or(&advice.variant.name);
-    let answer = cell(&headline::headline(advice, advised));
-    let mut text = format!("### {}: {verdict}\n\n{answer}\n\n", cell(title));
+    let answer = escape_markdown(&headline::headline(advice, advised));
+    let mut text = format!("### {}: {verdict}\n\n{answer}\n\n", escape_markdown(title));
     text += match old {
         Some(_) => "| hazard | before | tolerated | yours | headroom | floor |\n|---|---|---|---|---|---|\n",
         None => "| hazard | tolerated | yours | headroom | floor |\n|---|---|---|---|---|\n",
@@ -138,7 +139,11 @@ pub fn markdown(
         );
     }
     for undercut in undercuts {
-        let _ = writeln!(text, "\n{}", cell(&sentence(advice, old.map(|(advice, _)| advice), undercut)));
+        let _ = writeln!(
+            text,
+            "\n{}",
+            escape_markdown(&sentence(advice, old.map(|(advice, _)| advice), undercut))
+        );
     }
     if undercuts.is_empty() {
         let covered = covered(advice, old.is_some());
@@ -149,23 +154,9 @@ pub fn markdown(
 
 fn floor(advice: &Advice, row: &HazardResult) -> String {
     let floor = advice.floor.iter().find(|floor| floor.hazard == row.hazard);
-    floor.map_or_else(
-        || "-".to_owned(),
-        |floor| match floor.least {
-            LeastTolerance::Hold => "hold".to_owned(),
-            LeastTolerance::UpTo(least) => words::of_hazard(row.hazard, amount(least)),
-        },
-    )
-}
-
-/// Escapes text for a cell of a Markdown table.
-fn cell(text: &str) -> String {
-    let mut safe = String::new();
-    for letter in text.chars() {
-        if matches!(letter, '|' | '<' | '>' | '*' | '_' | '`' | '[' | ']' | '\\') {
-            safe.push('\\');
-        }
-        safe.push(if letter.is_control() { ' ' } else { letter });
+    match floor.map(|floor| floor.least) {
+        None => "-".to_owned(),
+        Some(LeastTolerance::Hold) => "hold".to_owned(),
+        Some(LeastTolerance::UpTo(least)) => words::of_hazard(row.hazard, amount(least)),
     }
-    safe
 }

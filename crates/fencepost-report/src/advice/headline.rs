@@ -160,23 +160,14 @@ impl Question {
 pub(super) fn questions(advice: &Advice, advised: &AdviceResult) -> Vec<Question> {
     let mut all: Vec<Question> = Vec::new();
     for key in deployment(advice) {
-        all.push(match key {
-            "mount" => Question { key, example: "mount = \"local\"", why: "or \"nfs\", or \"nfs-nolock\"" },
-            "replicas" => {
-                Question { key: "replicas", example: "replicas = 1", why: "how many replicas the store has" }
-            }
-            "replication" => {
-                Question { key, example: "replication = \"none\"", why: "or \"async\", or \"sync\"" }
-            }
-            "pooler" => {
-                Question { key, example: "pooler = \"none\"", why: "or \"session\", or \"transaction\"" }
-            }
-            _ => Question {
-                key: "persistence",
-                example: "persistence = \"none\"",
-                why: "or \"aof-everysec\", or \"aof-always\"",
-            },
-        });
+        let (example, why) = match key {
+            "mount" => (r#"mount = "local""#, r#"or "nfs", or "nfs-nolock""#),
+            "replicas" => ("replicas = 1", "how many replicas the store has"),
+            "replication" => (r#"replication = "none""#, r#"or "async", or "sync""#),
+            "pooler" => (r#"pooler = "none""#, r#"or "session", or "transaction""#),
+            _ => (r#"persistence = "none""#, r#"or "aof-everysec", or "aof-always""#),
+        };
+        all.push(Question { key, example, why });
     }
     let is_missing = |row: &HazardResult| row.headroom == Headroom::NotKnown(MissingFigure::Holds);
     if advised.calm.hold.is_none() && advised.rows.iter().any(is_missing) {

@@ -1,7 +1,7 @@
 //! Formats how often the lock may fail, estimated from the user's own figures.
 
 use super::{AdviceResult, INDENT, words};
-use crate::formatting::thousands;
+use crate::formatting::{decimal, thousands};
 use crate::program::wrapped;
 use fencepost_explore::advise::{ExpectedLoss, HazardFrequency};
 use fencepost_model::Hazard;
@@ -81,18 +81,13 @@ fn tail(loss: &ExpectedLoss) -> String {
 /// Converts parts per million to a percentage. It is rounded up to two digits, because it is an upper bound.
 fn percent(ppm: u64) -> String {
     let ppm = ppm.next_multiple_of(10_u64.pow(ppm.max(10).ilog10() - 1));
-    let text = format!("{}.{:04}", ppm / 10_000, ppm % 10_000);
-    format!("{} %", text.trim_end_matches('0').trim_end_matches('.'))
+    format!("{} %", decimal(ppm, 4))
 }
 
 /// Formats thousandths as a decimal number, with at most three decimals below 10 and none above.
 fn thousandths(number: u64) -> String {
     match number {
-        0 => "0.001".to_owned(),
-        1..10_000 => {
-            let text = format!("{}.{:03}", number / 1_000, number % 1_000);
-            text.trim_end_matches('0').trim_end_matches('.').to_owned()
-        }
+        0..10_000 => decimal(number.max(1), 3),
         _ => (number / 1_000).to_string(),
     }
 }

@@ -1,8 +1,7 @@
 //! The advice as a self-contained HTML page.
 
 use super::{changes, gate, habits, headline, headroom, loss, map, notes, read, stands, words};
-use crate::page::document;
-use crate::page::figure;
+use crate::page::{document, figure};
 use crate::replay::{first_screen, story_of};
 use fencepost_explore::Replayed;
 use fencepost_explore::advise::{
@@ -50,15 +49,10 @@ pub fn page(advice: &Advice, advised: &AdviceResult, beside: &PageExtras<'_>) ->
 fn head(advice: &Advice, advised: &AdviceResult, title: &str) -> Markup {
     let answer = headline::headline(advice, advised);
     let (word, reason) = answer.split_once(": ").unwrap_or((&answer, ""));
-    let class = match word {
-        "Yes" => "good",
-        "No" => "bad",
-        _ => "open",
-    };
     html! {
         header {
             p.eyebrow { "fencepost advise · " (advice.path) " · " (title) }
-            h1 { "Is this lock safe? " span class=(class) { (word) } }
+            h1 { "Is this lock safe? " (figure::yes_or_no(word)) }
             p.verdict { (figure::opening(reason)) }
         }
     }
@@ -87,7 +81,7 @@ fn headrooms(advised: &AdviceResult) -> Markup {
     html! {
         div.scroll { table.stack {
             thead { tr {
-                th scope="col" { "hazard" } th scope="col" { "tolerated" } th scope="col" { "yours" } th.plot scope="col" { "" } th scope="col" { "headroom" }
+                (figure::headings(&["hazard", "tolerated", "yours"])) th.plot scope="col" { "" } th scope="col" { "headroom" }
             } }
             tbody { @for row in &advised.rows { tr {
                 th scope="row" { (row.hazard.word()) }

@@ -45,22 +45,13 @@ pub(crate) fn of_hazard(hazard: Hazard, amount: u64) -> String {
 
 /// Formats a duration in seconds, or in milliseconds if it is below one second.
 fn time(nanos: u64) -> String {
-    if nanos >= 600_000_000_000 {
-        return exact(Span(nanos / 1_000_000_000 * 1_000_000_000));
+    match nanos / 1_000_000 {
+        millis @ 0..1_000 => Span::from_millis(millis).to_string(),
+        1_000..600_000 => {
+            format!("{}s", Span(nanos).in_seconds().trim_end_matches(['s', '0']).trim_end_matches('.'))
+        }
+        millis => exact(Span::from_secs(millis / 1_000)),
     }
-    if nanos >= 1_000_000_000 {
-        trimmed(&Span(nanos).in_seconds())
-    } else {
-        Span(nanos / 1_000_000 * 1_000_000).to_string()
-    }
-}
-
-/// Removes trailing zeros: `20.000s` becomes `20s`.
-fn trimmed(seconds: &str) -> String {
-    let digits = seconds.trim_end_matches('s');
-    let digits =
-        if digits.contains('.') { digits.trim_end_matches('0').trim_end_matches('.') } else { digits };
-    format!("{digits}s")
 }
 
 /// Says how much of the hazard the lock tolerates.

@@ -35,19 +35,11 @@ pub fn worse(comparison: &Comparison, rows: &[StoredRow], file: &dyn Fn(&str) ->
             |row: &&StoredRow| row.head.scenario == change.scenario && row.head.variant == change.variant;
         let row = rows.iter().find(is_it)?;
         let case = change.case.clone().unwrap_or_default();
-        Some(CiFinding {
-            scenario: change.scenario.clone(),
-            variant: change.variant.clone(),
-            what: change.property.clone(),
-            status: RowStatus::Unexpected,
-            title: format!("{} got worse", change.property),
-            text: change_in_words(change),
-            next: format!("fencepost replay {case}"),
-            path: row.of.path.clone(),
-            line: row.line_of(&change.property),
-        })
+        let title = format!("{}/{}: {} got worse", change.scenario, change.variant, change.property);
+        let text = format!("{}\nNext  fencepost replay {case}", change_in_words(change));
+        Some(at_line("error", file(&row.of.path).as_deref(), row.line_of(&change.property), &title, &text))
     };
-    annotations(&comparison.worse().filter_map(finding).collect::<Vec<_>>(), file)
+    comparison.worse().filter_map(finding).collect()
 }
 
 /// Escapes the message of a workflow command.

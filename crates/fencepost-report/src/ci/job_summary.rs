@@ -1,7 +1,7 @@
 //! The summary of a job on GitHub, as Markdown. Unexpected results come first.
 
 use super::finding::{CiFinding, findings};
-use crate::formatting::{counted, roughly, short, thousands};
+use crate::formatting::{counted, escape_markdown, roughly, short, thousands};
 use fencepost_explore::store::StoredRow;
 use fencepost_explore::{NotRepeated, Opinion, RowStatus, Summary};
 
@@ -52,12 +52,12 @@ fn verdict(summary: &Summary, found: &[CiFinding]) -> String {
 
 fn describe(finding: &CiFinding) -> String {
     let CiFinding { scenario, variant, title, text, next, path, line, .. } = finding;
-    let lines: Vec<String> = text.lines().map(plain).collect();
+    let lines: Vec<String> = text.lines().map(escape_markdown).collect();
     format!(
         "\n### {}/{}: {}\n\n{}  \nat `{}:{line}` · `{}`\n",
-        plain(scenario),
-        plain(variant),
-        plain(title),
+        escape_markdown(scenario),
+        escape_markdown(variant),
+        escape_markdown(title),
         lines.join("  \n"),
         code(path),
         code(next)
@@ -73,12 +73,12 @@ fn table(rows: &[StoredRow]) -> String {
         let head = &row.head;
         text += &format!(
             "| {} | {} | {} | {} | {} | {} |\n",
-            plain(&head.scenario),
-            plain(&head.variant),
-            plain(&head.lock),
+            escape_markdown(&head.scenario),
+            escape_markdown(&head.variant),
+            escape_markdown(&head.lock),
             row.runs,
             word(row.status),
-            plain(&broken(row))
+            escape_markdown(&broken(row))
         );
     }
     if let Some(more) = sorted.len().checked_sub(ROWS).filter(|more| *more > 0) {
@@ -109,23 +109,6 @@ fn broken(row: &StoredRow) -> String {
     text.collect::<Vec<_>>().join(", ")
 }
 
-/// Escapes text for Markdown.
-fn plain(text: &str) -> String {
-    let mut plain = String::new();
-    for letter in text.chars() {
-        match letter {
-            '&' => plain += "&amp;",
-            '<' => plain += "&lt;",
-            '>' => plain += "&gt;",
-            '\\' | '`' | '*' | '_' | '[' | ']' | '|' | '#' | '!' | '~' => plain.extend(['\\', letter]),
-            '@' => plain += "&#64;",
-            '\n' | '\r' => plain.push(' '),
-            letter => plain.push(letter),
-        }
-    }
-    plain
-}
-
 /// Makes text safe to put between backticks.
 fn code(text: &str) -> String {
     text.replace('`', "'").replace(['\n', '\r'], " ")
@@ -137,7 +120,7 @@ mod tests {
 
     #[test]
     fn markup_in_names_is_shown_and_does_nothing() {
-        assert_eq!(plain("a|b <i>@x</i>\n"), r"a\|b &lt;i&gt;&#64;x&lt;/i&gt; ");
+        assert_eq!(escape_markdown("a|b <i>@x</i>\n"), r"a\|b &lt;i&gt;&#64;x&lt;/i&gt; ");
         assert_eq!(code("a`b"), "a'b");
     }
 }

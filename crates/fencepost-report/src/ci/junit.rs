@@ -78,16 +78,12 @@ fn case(row: &StoredRow, name: &str, status: TestCaseStatus) -> TestCase {
 
 /// Unexpected results are failures. Unclear results, and crashes of fencepost itself, are errors.
 fn failed(finding: &CiFinding) -> TestCaseStatus {
-    let kind = match finding.status {
-        RowStatus::Unexpected => NonSuccessKind::Failure,
-        _ => NonSuccessKind::Error,
+    let (kind, word) = match finding.status {
+        RowStatus::Unexpected => (NonSuccessKind::Failure, "unexpected"),
+        RowStatus::Unclear => (NonSuccessKind::Error, "unclear"),
+        _ => (NonSuccessKind::Error, "crashed"),
     };
     let mut status = TestCaseStatus::non_success(kind);
-    let word = match finding.status {
-        RowStatus::Unexpected => "unexpected",
-        RowStatus::Unclear => "unclear",
-        _ => "crashed",
-    };
     status.set_type(word).set_message(finding.title.clone());
     let CiFinding { text, next, path, line, .. } = finding;
     status.set_description(format!("{text}\n\nNext  {next}\nSee   {path}:{line}\n"));

@@ -1,7 +1,7 @@
 //! The page that shows locks under 1 to 10,000 contenders.
 
 use super::document;
-use super::figure::{counted, share, thousands, time, time_cell};
+use super::figure::{counted, headings, share, thousands, time, time_cell};
 use super::plot::{Curve, Panel, PlotAxis};
 use fencepost_check::measure::ContentionMetrics;
 use fencepost_explore::CROWDS;
@@ -80,17 +80,10 @@ fn panels(group: &[CrowdSeries<'_>]) -> Markup {
         let curve = |(series, one): (usize, &CrowdSeries<'_>)| {
             let points =
                 one.points.iter().filter_map(|(clients, it)| Some((*clients as f64, height(it)?))).collect();
-            Curve { series, is_dashed: false, has_dots: true, points, whiskers: Vec::new() }
+            Curve { series, has_dots: true, points, ..Curve::default() }
         };
         let curves = group.iter().enumerate().map(curve).collect();
-        let plot = Panel {
-            name: name.to_owned(),
-            x: powers(0, 4),
-            x_says: "clients".to_owned(),
-            y,
-            shades: Vec::new(),
-            curves,
-        };
+        let plot = Panel::new(name.to_owned(), powers(0, 4), "clients", y, curves);
         html! { figure.panel { figcaption { strong { (name) } } (PreEscaped(plot.draw())) } }
     };
     html! {
@@ -120,7 +113,7 @@ fn table(series: &CrowdSeries<'_>) -> Markup {
         "renewals",
     ];
     html! { div.scroll { table.grid {
-        thead { tr { @for head in heads { th scope="col" { (head) } } } }
+        thead { tr { (headings(&heads)) } }
         tbody { @for (clients, it) in &series.points { tr {
             th scope="row" { (thousands(*clients)) }
             td { (time(it.observed)) }

@@ -5,8 +5,9 @@
 //! every contestant that it applies to.
 
 use super::loaded_run::{LoadedRun, RunMeasurements};
+use crate::formatting::distinct;
 use fencepost_explore::store::{RowHead, StoredRow};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Variants in fewer scenarios than this are not compared.
 const SCENARIOS: usize = 3;
@@ -18,7 +19,7 @@ pub struct Contest<'a> {
     /// The scenario without faults. If there are several, the one with the most runs.
     pub calm: Option<&'a str>,
     /// For each scenario, the seeds whose faults took effect for all compared locks.
-    paired: BTreeMap<&'a str, Vec<u64>>,
+    paired: BTreeMap<&'a str, BTreeSet<u64>>,
 }
 
 /// A variant that takes part in several scenarios.
@@ -108,22 +109,13 @@ impl<'a> Contest<'a> {
 
     /// The scenario's seeds on which locks are compared: those in which each fault took effect for every lock
     /// that it applies to.
-    fn seeds_of(&self, scenario: &str) -> Vec<u64> {
+    fn seeds_of(&self, scenario: &str) -> BTreeSet<u64> {
         let places = self.contestants.iter().flat_map(|one| &one.rows).copied();
         let theirs =
             places.filter(|place| self.row(*place).head.scenario == scenario && self.takes_part(*place));
-        let mut common: Option<Vec<u64>> = None;
-        for place in theirs {
-            let fired = self.reading.measured[place].iter().filter(|run| run.fired).map(|run| run.seed);
-            common = Some(match common {
-                None => fired.collect(),
-                Some(known) => {
-                    let fired: Vec<u64> = fired.collect();
-                    known.into_iter().filter(|seed| fired.binary_search(seed).is_ok()).collect()
-                }
-            });
-        }
-        common.unwrap_or_default()
+        let fired = theirs.map(|place| self.reading.measured[place].iter().filter(|run| run.fired));
+        let seeds = fired.map(|runs| runs.map(|run| run.seed).collect::<BTreeSet<u64>>());
+        seeds.reduce(|common, more| &common & &more).unwrap_or_default()
     }
 
     /// Whether each kind of fault fired at least once for this scenario variant. If not, it has no say in
@@ -136,7 +128,7 @@ impl<'a> Contest<'a> {
     pub fn pairs(&self, scenario: &str) -> (usize, u64) {
         let of =
             self.reading.rows.iter().filter(|row| row.head.scenario == scenario).map(|row| row.runs).max();
-        (self.paired.get(scenario).map_or(0, Vec::len), of.unwrap_or(0))
+        (self.paired.get(scenario).map_or(0, BTreeSet::len), of.unwrap_or(0))
     }
 
     pub fn runs<'s>(
@@ -147,8 +139,8 @@ impl<'a> Contest<'a> {
         let place = contestant.rows.iter().find(|place| self.row(**place).head.scenario == scenario);
         let measured =
             place.filter(|place| self.takes_part(**place)).map(|place| &self.reading.measured[*place]);
-        let seeds = self.paired.get(scenario).map_or(&[][..], Vec::as_slice);
-        measured.into_iter().flatten().filter(|run| seeds.binary_search(&run.seed).is_ok())
+        let seeds = self.paired.get(scenario);
+        measured.into_iter().flatten().filter(move |run| seeds.is_some_and(|seeds| seeds.contains(&run.seed)))
     }
 
     /// A variant's runs in all scenarios with faults, limited to the seeds on which locks are compared.
@@ -172,15 +164,10 @@ impl<'a> Contest<'a> {
 pub fn families<'s, 'a: 's>(
     contestants: impl Iterator<Item = &'s Contestant<'a>>,
 ) -> Vec<(&'a str, Vec<&'s Contestant<'a>>)> {
-    let mut families: Vec<(&'a str, Vec<&'s Contestant<'a>>)> = Vec::new();
-    for one in contestants {
-        let lock = one.head.lock.as_str();
-        match families.iter_mut().find(|(known, _)| *known == lock) {
-            Some((_, members)) => members.push(one),
-            None => families.push((lock, vec![one])),
-        }
-    }
-    families
+    let all: Vec<_> = contestants.collect();
+    let members = |lock| all.iter().copied().filter(|one| one.head.lock == lock).collect();
+    let locks = distinct(all.iter().map(|one| one.head.lock.as_str()));
+    locks.into_iter().map(|lock| (lock, members(lock))).collect()
 }
 
 fn is_same(left: &RowHead, right: &RowHead) -> bool {

@@ -44,7 +44,7 @@ impl GrantCost {
 }
 
 /// Times from a crash until somebody holds the lock again.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct RecoveryTimes {
     /// The recovery times in microseconds, sorted.
     pub took_us: Vec<u64>,
@@ -64,15 +64,16 @@ fn is_death(word: &str) -> bool {
 impl RecoveryTimes {
     /// Collects recovery times from runs without other kinds of faults. Skips crashes less than [`LEFT_US`]
     /// before the final fault-free period, because their recovery may have been cut off.
-    pub fn of(contest: &Contest<'_>, contestant: &Contestant<'_>, of: Bereft, death: Death) -> RecoveryTimes {
-        let mut recoveries = RecoveryTimes { took_us: Vec::new(), never: 0 };
+    pub fn of(contest: &Contest<'_>, contestant: &Contestant<'_>, of: Bereft, deaths: &[Death]) -> Self {
+        let mut recoveries = RecoveryTimes::default();
         let runs = contest
             .stressed(contestant)
             .filter(|run| run.rest.windows.iter().all(|window| is_death(&window.word)));
-        for took in runs.flat_map(|run| run.recoveries(of, death, LEFT_US)) {
-            match took {
-                Some(took) => recoveries.took_us.push(took),
-                None => recoveries.never += 1,
+        for run in runs {
+            let crashes = run.rest.recoveries.iter().filter(|it| it.of == of && deaths.contains(&it.death));
+            for crash in crashes.filter(|crash| crash.at_us + LEFT_US <= run.rest.until_us) {
+                recoveries.took_us.extend(crash.took_us);
+                recoveries.never += u64::from(crash.took_us.is_none());
             }
         }
         recoveries.took_us.sort_unstable();

@@ -3,7 +3,7 @@
 use crate::detection::DetectionResults;
 use fencepost_explore::store::{Head, RowHead};
 use fencepost_explore::{Catalogue, ScenarioIndex};
-use fencepost_model::{Claim, ClaimContext, Descriptor, Settings};
+use fencepost_model::{Claim, ClaimContext, Descriptor};
 use fencepost_scenario::{Scenario, parse};
 use std::collections::BTreeMap;
 
@@ -11,20 +11,11 @@ use std::collections::BTreeMap;
 #[derive(Clone, Default)]
 pub struct DataSheets {
     /// The data sheets, keyed by lock name.
-    locks: BTreeMap<String, DataSheet>,
+    locks: BTreeMap<&'static str, Descriptor>,
     /// The claims, keyed by scenario and variant. Scenarios edited since the run are left out.
     claims: BTreeMap<(String, String), Vec<Claim>>,
     /// Whether the searches find planted defects; `None` if that was not tested.
     detection: Option<DetectionResults>,
-}
-
-/// The part of a data sheet that pages show.
-#[derive(Clone)]
-pub struct DataSheet {
-    pub about: String,
-    /// Behaviour of the real servers that the simulation does not model.
-    pub leaves_out: String,
-    descriptor: Descriptor,
 }
 
 impl DataSheets {
@@ -32,12 +23,7 @@ impl DataSheets {
     pub fn of(catalogue: &Catalogue, index: &ScenarioIndex, head: &Head) -> DataSheets {
         let mut sheets = DataSheets::default();
         for descriptor in catalogue.descriptors() {
-            let sheet = DataSheet {
-                about: descriptor.about.to_owned(),
-                leaves_out: descriptor.not_modelled.to_owned(),
-                descriptor,
-            };
-            sheets.locks.insert(descriptor.name.to_owned(), sheet);
+            sheets.locks.insert(descriptor.name, descriptor);
         }
         let vocabulary = catalogue.vocabulary();
         for wanted in &head.scenarios {
@@ -72,7 +58,7 @@ impl DataSheets {
         self.detection.as_ref()
     }
 
-    pub fn lock(&self, name: &str) -> Option<&DataSheet> {
+    pub fn lock(&self, name: &str) -> Option<&Descriptor> {
         self.locks.get(name)
     }
 
@@ -80,17 +66,5 @@ impl DataSheets {
     pub fn claim(&self, row: &RowHead, property: &str) -> Option<&Claim> {
         let claims = self.claims.get(&(row.scenario.clone(), row.variant.clone()))?;
         claims.iter().find(|claim| claim.property == property)
-    }
-}
-
-impl DataSheet {
-    /// Libraries and products that behave like the lock with these settings.
-    pub fn libraries(&self, settings: &Settings) -> &'static [&'static str] {
-        (self.descriptor.libraries)(settings)
-    }
-
-    /// The number of servers that the lock needs with these settings.
-    pub fn machines(&self, settings: &Settings) -> usize {
-        (self.descriptor.machines)(settings).len()
     }
 }

@@ -1,11 +1,11 @@
 //! A decision record in Markdown, in the format of MADR (Markdown Any Decision Records): context,
 //! drivers, options, outcome, consequences, and how to confirm it.
 
-use super::figure::list;
-use super::figure::thousands;
+use super::figure::{list, thousands};
 use super::recommendation::{LockResults, Requirement};
-use super::summary::{KEY, OUTSIDE, broke, costs, names, plain};
+use super::summary::{KEY, OUTSIDE, broke, costs, names};
 use super::{DataSheets, LoadedRun, ReportContext};
+use crate::formatting::escape_markdown;
 use fencepost_explore::RowStatus;
 use fencepost_model::Assumption;
 use std::fmt::Write;
@@ -13,7 +13,6 @@ use std::fmt::Write;
 /// Writes a draft decision record with the measurements filled in. The choice is left to the reader.
 pub fn decision(reading: &LoadedRun, sheets: &DataSheets) -> String {
     let report = ReportContext::of(reading, sheets, None);
-    let answers = &report.answers;
     let mut text = String::new();
     let bad = reading.rows.iter().filter(|row| row.status >= RowStatus::Unexpected).count();
     let _ = writeln!(
@@ -39,19 +38,20 @@ pub fn decision(reading: &LoadedRun, sheets: &DataSheets) -> String {
         - How long may nobody have the lock after a server died?\n- What may a grant cost?\n"
     );
     let _ = writeln!(text, "## Considered options\n");
-    if answers.records.is_empty() {
+    if report.records.is_empty() {
         let _ =
             writeln!(text, "This run compares nothing. `fencepost run comparison --seeds 8 --store` does.\n");
         return text;
     }
     let _ = writeln!(text, "| lock | cost | in runs with faults |\n| --- | --- | --- |");
-    for record in &answers.records {
-        let _ = writeln!(text, "| {} | {} | {} |", plain(record.name), costs(record), broke(record));
+    for record in &report.records {
+        let _ =
+            writeln!(text, "| {} | {} | {} |", escape_markdown(record.name), costs(record), broke(record));
     }
     let _ = writeln!(text, "\n## Decision outcome\n\nOne of these, by what the work touches:\n");
     let _ = writeln!(text, "- {OUTSIDE}: no lock is enough, {KEY}.");
     for (need, question) in Requirement::ALL {
-        let picks = answers.picks(need);
+        let picks = report.picks(need);
         match picks.first() {
             None => {
                 let _ = writeln!(text, "- {question}: none of these will do.");
@@ -63,7 +63,7 @@ pub fn decision(reading: &LoadedRun, sheets: &DataSheets) -> String {
     }
     let _ = writeln!(text, "\n### Consequences\n");
     for record in picked(&report) {
-        let _ = writeln!(text, "- {}: {}; {}.", plain(record.name), costs(record), broke(record));
+        let _ = writeln!(text, "- {}: {}; {}.", escape_markdown(record.name), costs(record), broke(record));
     }
     let _ = writeln!(
         text,
@@ -80,7 +80,7 @@ pub fn decision(reading: &LoadedRun, sheets: &DataSheets) -> String {
 
 fn picked<'t, 'a>(report: &'t ReportContext<'a>) -> Vec<&'t LockResults<'a>> {
     let mut picked: Vec<&LockResults<'a>> = Vec::new();
-    for record in Requirement::ALL.iter().flat_map(|(need, _)| report.answers.picks(*need)) {
+    for record in Requirement::ALL.iter().flat_map(|(need, _)| report.picks(*need)) {
         if picked.iter().all(|known| known.name != record.name) {
             picked.push(record);
         }

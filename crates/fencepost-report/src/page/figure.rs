@@ -60,6 +60,21 @@ pub fn time_cell(us: Option<u64>, otherwise: &str) -> Markup {
     html! { @match us { Some(us) => td { (time(us)) }, None => td.never { (otherwise) } } }
 }
 
+/// The answer to "Is it safe?" in its colour.
+pub fn yes_or_no(word: &str) -> Markup {
+    let class = match word {
+        "Yes" => "good",
+        "No" => "bad",
+        _ => "open",
+    };
+    html! { span class=(class) { (word) } }
+}
+
+/// Headings of table columns.
+pub fn headings(names: &[&str]) -> Markup {
+    html! { @for name in names { th scope="col" { (name) } } }
+}
+
 pub fn rounded(number: f64) -> String {
     format!("{number:.1}")
 }

@@ -1,6 +1,6 @@
 //! A stored run, reduced to the data that a page needs.
 
-use fencepost_check::measure::{Bereft, Death, Measures};
+use fencepost_check::measure::Measures;
 use fencepost_explore::Refused;
 use fencepost_explore::store::{CaseHead, Head, MissingRuns, StoredRow, StoredRun, StoredSweep};
 use std::fs;
@@ -83,13 +83,12 @@ impl RunMeasurements {
             took_us: small(grant.took_us),
             under_fault: grant.under_fault,
         });
-        let offered = run.faults.iter().filter(|fault| fault.fired + fault.not_fired > 0);
+
         let mut broken: Vec<String> = run.broken.iter().map(|violation| violation.property.clone()).collect();
         broken.dedup();
         Some(RunMeasurements {
             seed: run.seed,
-            fired: offered.clone().count() == run.faults.len()
-                && offered.into_iter().all(|fault| fault.fired > 0),
+            fired: run.faults.iter().all(|fault| fault.fired > 0),
             waits: waits.collect(),
             by_owner: measures.grants_by_owner(),
             broken,
@@ -107,23 +106,6 @@ impl RunMeasurements {
 
     pub fn breaks(&self, property: &str) -> bool {
         self.broken.iter().any(|broken| broken == property)
-    }
-
-    /// Returns the time in microseconds from each crash of this kind until the lock was held again, or `None`
-    /// if it never was. Skips crashes less than `left_us` before the final fault-free period.
-    pub fn recoveries(
-        &self,
-        of: Bereft,
-        death: Death,
-        left_us: u64,
-    ) -> impl Iterator<Item = Option<u64>> + '_ {
-        let end = self.rest.until_us;
-        let fitting = self
-            .rest
-            .recoveries
-            .iter()
-            .filter(move |one| one.of == of && one.death == death && one.at_us + left_us <= end);
-        fitting.map(|recovery| recovery.took_us)
     }
 }
 

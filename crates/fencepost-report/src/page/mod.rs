@@ -5,7 +5,7 @@
 //! (scenarios, variants, owners) are escaped.
 //!
 //! ```text
-//!  StoredSweep ──> LoadedRun ──> Recommendations ──> page, summary, decision
+//!  StoredSweep ──> LoadedRun ──> LockResults ──────> page, summary, decision
 //!                  rows,         which lock,
 //!                  measures      at what cost
 //! ```
@@ -35,7 +35,7 @@ pub use summary::summary;
 use contest::Contest;
 use fencepost_explore::RowStatus;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
-use recommendation::Recommendations;
+use recommendation::{LockResults, Requirement};
 
 /// The sections that a page may have, as anchor and heading, in reading order.
 pub fn sections() -> impl Iterator<Item = (&'static str, &'static str)> {
@@ -47,7 +47,8 @@ pub(crate) struct ReportContext<'a> {
     pub reading: &'a LoadedRun,
     pub sheets: &'a DataSheets,
     pub contest: Contest<'a>,
-    pub answers: Recommendations<'a>,
+    /// The measurements of each compared lock, in the order of `Contest::contestants`.
+    pub records: Vec<LockResults<'a>>,
     pub against: Option<&'a LoadedRun>,
 }
 
@@ -58,8 +59,12 @@ impl<'a> ReportContext<'a> {
         against: Option<&'a LoadedRun>,
     ) -> ReportContext<'a> {
         let contest = Contest::of(reading);
-        let answers = Recommendations::of(&contest, sheets);
-        ReportContext { reading, sheets, contest, answers, against }
+        let records = contest.contestants.iter().map(|one| LockResults::of(&contest, one, sheets)).collect();
+        ReportContext { reading, sheets, contest, records, against }
+    }
+
+    fn picks(&self, need: Requirement) -> Vec<&LockResults<'a>> {
+        recommendation::picks(need, &self.records)
     }
 
     /// Whether a result is not as its scenario expects.

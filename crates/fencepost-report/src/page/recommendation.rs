@@ -13,10 +13,11 @@
 use super::contest::{Contest, Contestant};
 use super::cost::{GrantCost, RecoveryTimes};
 use super::data_sheets::DataSheets;
+use crate::formatting::distinct;
 use fencepost_check::measure::{Bereft, Death};
 use fencepost_explore::StandingKind;
 use fencepost_model::{Assumption, property_name};
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 /// Properties whose violation means that data was damaged.
 pub const DAMAGE: [&str; 2] = [property_name::EXCLUSIVE_EFFECT, property_name::NO_LOST_UPDATE];
@@ -48,16 +49,8 @@ const SAME_MESSAGES: u64 = 50;
 /// crashes to measure, and half a second decides nobody's choice.
 const SAME_RECOVERY: u64 = 200;
 
-/// The recommendations, and the measurements behind them.
-pub struct Recommendations<'a> {
-    /// The measurements of each compared lock, in the order of `Contest::contestants`.
-    pub records: Vec<LockResults<'a>>,
-    /// The recommended locks for each requirement, as indexes into `records`. Several entries mean a tie;
-    /// none means that no lock qualifies.
-    pub picks: Vec<(Requirement, Vec<usize>)>,
-}
-
 /// The measurements of one lock variant over all its runs.
+#[derive(Default)]
 pub struct LockResults<'a> {
     pub name: &'a str,
     /// The check at the resource; `None` if it checks nothing.
@@ -81,48 +74,20 @@ pub struct LockResults<'a> {
     pub server: RecoveryTimes,
     /// The assumptions behind two of the lock's claims: that only one owner thinks it holds the lock, and
     /// that data stays undamaged. `None` if unknown or not claimed.
-    pub rests_on: [Option<Vec<Assumption>>; 2],
-    /// Runs with damage, counted by the assumption that was exceeded. The key `None` stands for
-    /// breaks that no assumption excuses.
-    pub damaged_by: BTreeMap<Option<Assumption>, u64>,
-}
-
-impl<'a> Recommendations<'a> {
-    pub fn of(contest: &Contest<'a>, sheets: &DataSheets) -> Recommendations<'a> {
-        let records: Vec<LockResults<'a>> =
-            contest.contestants.iter().map(|one| LockResults::of(contest, one, sheets)).collect();
-        let picks = match records.is_empty() {
-            true => Vec::new(),
-            false => Requirement::ALL.map(|(need, _)| (need, picks(need, &records))).to_vec(),
-        };
-        Recommendations { records, picks }
-    }
-
-    pub fn picks(&self, need: Requirement) -> Vec<&LockResults<'a>> {
-        let picks = self.picks.iter().find(|(asked, _)| *asked == need);
-        picks.into_iter().flat_map(|(_, places)| places).map(|place| &self.records[*place]).collect()
-    }
+    pub rests_on: [Option<BTreeSet<Assumption>>; 2],
+    /// The assumptions that were exceeded in runs with damage. `None` stands for damage that none excuses.
+    pub damaged_by: BTreeSet<Option<Assumption>>,
 }
 
 /// The libraries that implement any of these locks, each named once. Empty if no data sheet is known.
 pub fn to_install(picks: &[&LockResults<'_>]) -> Vec<&'static str> {
-    let mut libraries: Vec<&'static str> = Vec::new();
-    for library in picks.iter().filter_map(|pick| pick.libraries).flatten() {
-        if !libraries.contains(library) {
-            libraries.push(library);
-        }
-    }
-    libraries
+    distinct(picks.iter().filter_map(|pick| pick.libraries).flatten().copied())
 }
 
 impl<'a> LockResults<'a> {
-    fn of(contest: &Contest<'a>, one: &Contestant<'a>, sheets: &DataSheets) -> LockResults<'a> {
+    pub fn of(contest: &Contest<'a>, one: &Contestant<'a>, sheets: &DataSheets) -> LockResults<'a> {
         let broken = |properties: &[&str]| contest.broken(one, properties).1;
-        let deaths = [Death::Kill, Death::PowerCut];
-        let [mut server, cut] = deaths.map(|death| RecoveryTimes::of(contest, one, Bereft::Server, death));
-        server.took_us.extend(cut.took_us);
-        server.took_us.sort_unstable();
-        server.never += cut.never;
+        let server = RecoveryTimes::of(contest, one, Bereft::Server, &[Death::Kill, Death::PowerCut]);
         let sheet = sheets.lock(&one.head.lock);
         LockResults {
             name: one.name,
@@ -133,8 +98,8 @@ impl<'a> LockResults<'a> {
             damaged: broken(&DAMAGE),
             stuck: broken(&[property_name::PROGRESS, property_name::WELL_BEHAVED]),
             cost: GrantCost::of(contest, one),
-            libraries: sheet.map(|sheet| sheet.libraries(&one.head.settings)),
-            machines: sheet.map(|sheet| sheet.machines(&one.head.settings)),
+            libraries: sheet.map(|sheet| (sheet.libraries)(&one.head.settings)),
+            machines: sheet.map(|sheet| (sheet.machines)(&one.head.settings).len()),
             server,
             rests_on: [&[property_name::EXCLUSIVE_BELIEF][..], &DAMAGE]
                 .map(|properties| rests_on(contest, one, sheets, properties)),
@@ -153,7 +118,8 @@ impl<'a> LockResults<'a> {
     }
 }
 
-fn picks(need: Requirement, records: &[LockResults<'_>]) -> Vec<usize> {
+/// The locks to recommend for a requirement. Several mean a tie; none means that no lock qualifies.
+pub fn picks<'r, 'a>(need: Requirement, records: &'r [LockResults<'a>]) -> Vec<&'r LockResults<'a>> {
     let is_fit = |record: &LockResults<'_>| {
         let can_be_had = record.libraries.is_none_or(|libraries| !libraries.is_empty());
         let is_gated = record.gate.is_some() && record.damaged == 0 && !record.gets_stuck();
@@ -164,20 +130,19 @@ fn picks(need: Requirement, records: &[LockResults<'_>]) -> Vec<usize> {
                 Requirement::Available => is_gated && record.server.quantile(50).is_some(),
             }
     };
-    let mut fit: Vec<usize> = (0..records.len()).filter(|place| is_fit(&records[*place])).collect();
+    let mut fit = records.iter().filter(|record| is_fit(record)).collect();
     if need == Requirement::Available {
-        keep_least(&mut fit, SAME_RECOVERY, |place| records[place].server.quantile(50).unwrap_or(u64::MAX));
+        keep_least(&mut fit, SAME_RECOVERY, |record| record.server.quantile(50).unwrap_or(u64::MAX));
     }
-    keep_least(&mut fit, 0, |place| records[place].machines.unwrap_or(0) as u64);
-    keep_least(&mut fit, SAME_MESSAGES, |place| records[place].messages());
+    keep_least(&mut fit, 0, |record| record.machines.unwrap_or(0) as u64);
+    keep_least(&mut fit, SAME_MESSAGES, |record| record.messages());
     fit
 }
 
-/// Keeps the indexes whose `amount` is at most `hundredths` percent above the smallest.
-fn keep_least(places: &mut Vec<usize>, hundredths: u64, amount: impl Fn(usize) -> u64) {
-    let Some(least) = places.iter().map(|place| amount(*place)).min() else { return };
-    let most = least.saturating_add(least / 100 * hundredths);
-    places.retain(|place| amount(*place) <= most);
+/// Keeps the locks whose `amount` is at most `percent` above the smallest.
+fn keep_least(locks: &mut Vec<&LockResults<'_>>, percent: u64, amount: fn(&LockResults<'_>) -> u64) {
+    let Some(least) = locks.iter().map(|lock| amount(lock)).min() else { return };
+    locks.retain(|lock| amount(lock) <= least.saturating_add(least / 100 * percent));
 }
 
 /// The assumptions behind the claims on these properties, over all scenarios whose claims are known. If a
@@ -187,40 +152,22 @@ fn rests_on(
     one: &Contestant<'_>,
     sheets: &DataSheets,
     properties: &[&str],
-) -> Option<Vec<Assumption>> {
-    let mut assumptions = Vec::new();
-    let mut known = false;
-    for place in &one.rows {
-        let row = &contest.row(*place).head;
-        for property in properties {
-            let Some(claim) = sheets.claim(row, property) else { continue };
-            known = true;
-            let shortest = claim.alternatives.iter().min_by_key(|alternative| alternative.len());
-            assumptions.extend(shortest.into_iter().flatten().map(|bound| bound.assumption));
-        }
-    }
-    assumptions.sort_unstable();
-    assumptions.dedup();
-    known.then_some(assumptions)
+) -> Option<BTreeSet<Assumption>> {
+    let rows = one.rows.iter().map(|place| &contest.row(*place).head);
+    let mut claims = rows.flat_map(|row| properties.iter().filter_map(|it| sheets.claim(row, it))).peekable();
+    claims.peek()?;
+    let shortest = claims.filter_map(|claim| claim.alternatives.iter().min_by_key(|bounds| bounds.len()));
+    Some(shortest.flatten().map(|bound| bound.assumption).collect())
 }
 
-fn damaged_by(contest: &Contest<'_>, one: &Contestant<'_>) -> BTreeMap<Option<Assumption>, u64> {
-    let mut counted = BTreeMap::new();
-    for place in &one.rows {
-        let properties = contest.row(*place).properties.iter();
-        for property in properties.filter(|property| DAMAGE.contains(&property.property.as_str())) {
-            for standing in &property.standings {
-                let assumptions = match &standing.standing {
-                    StandingKind::Outside(assumptions) => assumptions.iter().copied().map(Some).collect(),
-                    StandingKind::NotClaimed | StandingKind::Inside => vec![None],
-                };
-                for assumption in assumptions {
-                    *counted.entry(assumption).or_insert(0) += standing.runs;
-                }
-            }
-        }
-    }
-    counted
+fn damaged_by(contest: &Contest<'_>, one: &Contestant<'_>) -> BTreeSet<Option<Assumption>> {
+    let properties = one.rows.iter().flat_map(|place| &contest.row(*place).properties);
+    let damage = properties.filter(|property| DAMAGE.contains(&property.property.as_str()));
+    let causes = damage.flat_map(|property| &property.standings).flat_map(|it| match &it.standing {
+        StandingKind::Outside(assumptions) => assumptions.iter().copied().map(Some).collect(),
+        StandingKind::NotClaimed | StandingKind::Inside => vec![None],
+    });
+    causes.collect()
 }
 
 #[cfg(test)]
@@ -231,18 +178,11 @@ mod tests {
         let cost = GrantCost { grants: 1, messages, syncs: 0.0, median_us: 1, p99_us: 1, fairness_ppm: None };
         LockResults {
             name,
-            gate: None,
             runs: 100,
-            granted_twice: 0,
-            believed_twice: 0,
-            damaged: 0,
-            stuck: 0,
             cost: Some(cost),
             libraries: Some(libraries),
             machines: Some(1),
-            server: RecoveryTimes { took_us: Vec::new(), never: 0 },
-            rests_on: [None, None],
-            damaged_by: BTreeMap::new(),
+            ..LockResults::default()
         }
     }
 
@@ -256,8 +196,8 @@ mod tests {
             LockResults { machines: Some(3), ..record("three servers", &["etcd"], 2.0) },
         ];
         let picked = picks(Requirement::Efficiency, &records);
-        assert_eq!(picked, [1, 2], "up to 50 % are a tie");
-        let picked: Vec<_> = picked.iter().map(|place| &records[*place]).collect();
+        let names: Vec<_> = picked.iter().map(|record| record.name).collect();
+        assert_eq!(names, ["cheap", "nearly as cheap"], "up to 50 % are a tie");
         assert_eq!(to_install(&picked), ["redsync", "redislock"]);
     }
 }

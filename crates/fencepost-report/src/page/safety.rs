@@ -7,11 +7,10 @@ use fencepost_explore::store::StoredRow;
 use fencepost_model::property_name;
 
 /// Whether the locks of a run are safe, with the reason.
-pub enum Safety {
-    Yes(String),
-    No(String),
-    /// Runs are missing or crashed, or no lock was run without planted defects.
-    NotKnown(String),
+pub struct Safety {
+    /// `Yes`, `No`, or `Not known` if runs are missing or crashed, or every lock has a planted defect.
+    pub word: &'static str,
+    pub why: String,
 }
 
 impl Safety {
@@ -30,35 +29,21 @@ impl Safety {
             } else {
                 String::new()
             };
-            return Safety::No(format!(
-                "{what} in {runs} runs of {}/{}{rest}",
-                row.head.scenario, row.head.variant
-            ));
+            let why = format!("{what} in {runs} runs of {}/{}{rest}", row.head.scenario, row.head.variant);
+            return Safety { word: "No", why };
         }
         let runs = rows().map(|row| row.runs).sum::<u64>();
-        if runs == 0 {
-            return Safety::NotKnown("every lock in this run has a bug on purpose".to_owned());
-        }
+
         let is_finished = reading.head.finished.as_ref().is_some_and(|finished| !finished.stopped);
         let is_whole = is_finished && reading.missing.is_empty() && !reading.torn;
-        if !is_whole || rows().any(|row| row.crashes > 0 || row.lost.is_some()) {
-            return Safety::NotKnown(format!("{} did no harm, but others are missing", counted(runs, "run")));
-        }
-        Safety::Yes(format!("none of {} runs with these faults did harm", thousands(runs)))
-    }
-
-    pub const fn word(&self) -> &'static str {
-        match self {
-            Safety::Yes(_) => "Yes",
-            Safety::No(_) => "No",
-            Safety::NotKnown(_) => "Not known",
-        }
-    }
-
-    pub fn why(&self) -> &str {
-        match self {
-            Safety::Yes(why) | Safety::No(why) | Safety::NotKnown(why) => why,
-        }
+        let (word, why) = if runs == 0 {
+            ("Not known", "every lock in this run has a bug on purpose".to_owned())
+        } else if !is_whole || rows().any(|row| row.crashes > 0 || row.lost.is_some()) {
+            ("Not known", format!("{} did no harm, but others are missing", counted(runs, "run")))
+        } else {
+            ("Yes", format!("none of {} runs with these faults did harm", thousands(runs)))
+        };
+        Safety { word, why }
     }
 }
 

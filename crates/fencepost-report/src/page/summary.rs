@@ -1,12 +1,11 @@
 //! A short summary for pull requests, in Markdown.
 
-use super::figure::{counted, thousands};
-use super::figure::{either, list, rounded, share, time};
+use super::figure::{counted, either, list, rounded, share, thousands, time};
 use super::recommendation::{LockResults, Requirement, to_install};
 use super::safety::Safety;
 use super::{DataSheets, LoadedRun, ReportContext};
 use crate::comparison::change_in_words;
-use crate::formatting::short;
+use crate::formatting::{escape_markdown, short};
 use fencepost_explore::RowStatus;
 use fencepost_explore::store::Comparison;
 use std::fmt::Write;
@@ -28,7 +27,7 @@ pub fn summary(reading: &LoadedRun, sheets: &DataSheets, against: Option<&Loaded
     let runs = thousands(reading.runs());
     if report.contest.is_empty() {
         let safety = Safety::of(reading);
-        let _ = writeln!(text, "# Is it safe? {}: {}\n", safety.word(), plain(safety.why()));
+        let _ = writeln!(text, "# Is it safe? {}: {}\n", safety.word, escape_markdown(&safety.why));
     } else {
         let _ = writeln!(text, "# Which lock\n");
     }
@@ -36,7 +35,7 @@ pub fn summary(reading: &LoadedRun, sheets: &DataSheets, against: Option<&Loaded
     if !bad.is_empty() {
         let _ = writeln!(text, "| row | what | repeat |\n| --- | --- | --- |");
         for row in bad.iter().take(ROWS) {
-            let name = plain(&format!("{}/{}", row.head.scenario, row.head.variant));
+            let name = escape_markdown(&format!("{}/{}", row.head.scenario, row.head.variant));
             let broken = row.properties.iter().filter(|one| one.opinion.status() >= RowStatus::Unexpected);
             let (mut words, mut seed) = (Vec::new(), None);
             for property in broken {
@@ -44,7 +43,7 @@ pub fn summary(reading: &LoadedRun, sheets: &DataSheets, against: Option<&Loaded
                 seed = seed.or(property.first);
             }
             let repeat = seed.map(|seed| format!("`fencepost replay {name}@{seed}`")).unwrap_or_default();
-            let _ = writeln!(text, "| {name} | {} | {repeat} |", plain(&list(&words)));
+            let _ = writeln!(text, "| {name} | {} | {repeat} |", escape_markdown(&list(&words)));
         }
         if bad.len() > ROWS {
             let _ = writeln!(text, "\nand {} more.", counted((bad.len() - ROWS) as u64, "row"));
@@ -57,18 +56,23 @@ pub fn summary(reading: &LoadedRun, sheets: &DataSheets, against: Option<&Loaded
         let _ =
             writeln!(text, "Against the baseline: {}, {worse} for the worse.\n", counted(changed, "change"));
         for change in comparison.worse().take(ROWS) {
-            let row = plain(&format!("{}/{}", change.scenario, change.variant));
-            let _ = writeln!(text, "- {row} `{}`: {}", plain(&change.property), change_in_words(change));
+            let row = escape_markdown(&format!("{}/{}", change.scenario, change.variant));
+            let _ = writeln!(
+                text,
+                "- {row} `{}`: {}",
+                escape_markdown(&change.property),
+                change_in_words(change)
+            );
         }
     }
-    if !report.answers.records.is_empty() {
+    if !report.records.is_empty() {
         let _ = writeln!(
             text,
             "| the work touches | take | cost | in runs with faults |\n| --- | --- | --- | --- |"
         );
         let _ = writeln!(text, "| {} | **no lock is enough**: {KEY} | | |", OUTSIDE.to_lowercase());
         for (need, question) in Requirement::ALL {
-            let picks = report.answers.picks(need);
+            let picks = report.picks(need);
             let (name, cost, broke) = picks.first().map_or_else(
                 || ("none of these".to_owned(), String::new(), String::new()),
                 |record| (names(&picks), costs(record), broke(record)),
@@ -88,7 +92,7 @@ pub(super) const KEY: &str =
 /// Names the software to install, and the recommended locks as the report calls them. Tied locks are joined
 /// with "or".
 pub(super) fn names(picks: &[&LockResults<'_>]) -> String {
-    let names = either(&picks.iter().map(|pick| plain(pick.name)).collect::<Vec<_>>());
+    let names = either(&picks.iter().map(|pick| escape_markdown(pick.name)).collect::<Vec<_>>());
     match to_install(picks) {
         libraries if libraries.is_empty() => format!("**{names}**"),
         libraries => format!("**{}** (in the report: {names})", either(&libraries)),
@@ -122,20 +126,4 @@ pub(super) fn broke(record: &LockResults<'_>) -> String {
         share(record.believed_twice, runs),
         share(record.granted_twice, runs)
     )
-}
-
-/// Escapes text for Markdown, including tables.
-pub(super) fn plain(text: &str) -> String {
-    let mut plain = String::new();
-    for letter in text.chars() {
-        match letter {
-            '<' => plain.push_str("&lt;"),
-            '>' => plain.push_str("&gt;"),
-            '&' => plain.push_str("&amp;"),
-            '|' | '`' | '*' | '_' | '[' | ']' | '\\' => plain.extend(['\\', letter]),
-            '\n' | '\r' => plain.push(' '),
-            _ => plain.push(letter),
-        }
-    }
-    plain
 }

@@ -231,10 +231,10 @@ fn the_answer_is_computed() {
     let sheets = DataSheets::default();
     let report = super::ReportContext::of(&reading, &sheets, None);
     use super::recommendation::Requirement;
-    let names = |need| report.answers.picks(need).iter().map(|record| record.name).collect::<Vec<_>>();
+    let names = |need| report.picks(need).iter().map(|record| record.name).collect::<Vec<_>>();
     assert_eq!(names(Requirement::Efficiency), [VARIANTS[0]], "the fewest messages");
     assert_eq!(names(Requirement::Correctness), [VARIANTS[1]], "no damage");
-    let record = report.answers.picks(Requirement::Correctness)[0];
+    let record = report.picks(Requirement::Correctness)[0];
     assert_eq!((record.runs, record.damaged, record.believed_twice), (32, 0, 8));
     let cost = record.cost.expect("there is a calm scenario");
     assert_eq!((cost.messages, cost.syncs, cost.grants), (16.0, 2.0, 800));
@@ -260,7 +260,7 @@ fn locks_that_cost_nearly_the_same_are_a_tie() {
 fn a_recommendation_names_what_to_install() {
     let (reading, sheets) = (reading(), DataSheets::default());
     let mut report = super::ReportContext::of(&reading, &sheets, None);
-    for record in &mut report.answers.records {
+    for record in &mut report.records {
         record.libraries = Some(&["`Lock` of redis-py", "redislock"]);
     }
     let first = super::section::first(&report).into_string();

@@ -71,16 +71,10 @@ pub fn summary(program: &Program, shown: Option<&Found>, is_verbose: bool) -> St
         // Put a long command on its own line, so that it is easy to copy.
         let space = if is_long { "\n" } else { "  " };
         text += &format!("{}{space}{}\n", paint(HEAD, "Repeat"), paint(COMMAND, &worst.repeat));
-        text += &worst
-            .cure
-            .map(|cure| {
-                format!(
-                    "{}    {}\n",
-                    paint(HEAD, "Cure"),
-                    paint(COMMAND, format!("fencepost explain {cure}"))
-                )
-            })
-            .unwrap_or_default();
+        if let Some(cure) = worst.cure {
+            let command = paint(COMMAND, format!("fencepost explain {cure}"));
+            text += &format!("{}    {command}\n", paint(HEAD, "Cure"));
+        }
     }
     text
 }

@@ -1,5 +1,6 @@
 //! Describes the planned faults and whether they took effect.
 
+use crate::formatting::decimal;
 use crate::paint::{MUTED, paint};
 use fencepost_model::{
     Direction, Fault, FaultParameter, MachinePlan, PacketFault, Placement, Plan, PlannedFault, Point, Span,
@@ -80,7 +81,7 @@ pub(crate) fn what(fault: &Fault) -> String {
             P::Offset(by) => format!("{} {}", phrase(fault, key), signed(*by)),
             P::Flag(true) => phrase(fault, key),
             P::Ppm(ppm) => format!(" at {ppm:+} ppm"),
-            P::Rate(rate) => format!(" of {}", share(*rate)),
+            P::Rate(rate) => format!(" of {} %", decimal(u64::from(*rate), 4)),
             P::Direction(direction) => format!(", {}", direction.meaning()),
             P::Split(Split::Isolate) => " from everybody".to_owned(),
             P::Split(Split::Between(peer)) => format!(" from {}", peer.word()),
@@ -106,16 +107,6 @@ fn phrase(fault: &Fault, key: &str) -> String {
         key => return format!(" {key}"),
     };
     words.to_owned()
-}
-
-/// Converts parts per million to a percentage.
-fn share(rate: u32) -> String {
-    let (whole, rest) = (rate / 10_000, rate % 10_000);
-    let fraction = format!("{rest:04}");
-    match fraction.trim_end_matches('0') {
-        "" => format!("{whole} %"),
-        fraction => format!("{whole}.{fraction} %"),
-    }
 }
 
 /// Describes the point at which a fault is injected, such as `send of acquire by c1 number 2`.

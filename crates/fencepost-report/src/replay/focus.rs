@@ -3,12 +3,13 @@
 
 use super::mark::Lane;
 use super::recorded_run::RecordedRun;
+use crate::formatting::distinct;
 use crate::sentence;
 use fencepost_check::{TenurePeriod, Timeline};
 use fencepost_model::{
     BeliefEnd, Cast, Event, Evidence, Instant, OwnerId, ProcessId, ProcessRole, TenureId, Violation,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The maximum number of tenures (single holdings of a lock) that a replay shows.
 const FOLLOWED: usize = 6;
@@ -43,10 +44,10 @@ impl Focus {
         if tenures.is_empty() {
             tenures = sample(lives);
         }
-        dedup(&mut tenures);
+        tenures = distinct(tenures);
         tenures.truncate(FOLLOWED);
         owners.extend(tenures.iter().filter_map(|tenure| lives.get(tenure)).map(|life| life.owner));
-        dedup(&mut owners);
+        owners = distinct(owners);
         let left_out = owners.split_off(owners.len().min(room));
         owners.sort_unstable();
         let followed = || tenures.iter().filter_map(|tenure| lives.get(tenure));
@@ -137,9 +138,4 @@ fn sample(lives: &BTreeMap<TenureId, TenurePeriod>) -> Vec<TenureId> {
     let unusual =
         lives.values().position(|life| life.belief_end.is_some_and(|end| end != BeliefEnd::Released));
     lives.keys().skip(unusual.unwrap_or(0)).take(SAMPLED).copied().collect()
-}
-
-fn dedup<T: Ord + Copy>(all: &mut Vec<T>) {
-    let mut seen = BTreeSet::new();
-    all.retain(|one| seen.insert(*one));
 }

@@ -32,14 +32,8 @@ pub fn replay_html(replayed: &Replayed, every_event: bool) -> String {
             section #repeat { h2 { "Run it again" } pre { "fencepost replay " (replayed.called) } }
         }
     };
-    document(
-        &format!(
-            "{}: {}",
-            headline::headline(&replayed.result.judgement, replayed.result.cast.use_case),
-            replayed.plan.case
-        ),
-        &body,
-    )
+    let headline = headline::headline(&replayed.result.judgement, replayed.result.cast.use_case);
+    document(&format!("{headline}: {}", replayed.plan.case), &body)
 }
 
 fn head(replayed: &Replayed) -> Markup {
@@ -83,22 +77,11 @@ fn story(replayed: &Replayed) -> Markup {
 }
 
 fn verdicts(replayed: &Replayed) -> Markup {
-    let reports = &replayed.result.judgement.properties;
-    let those = |wanted: fn(&Verdict) -> bool| {
-        let those = reports.iter().filter(|report| wanted(&report.verdict)).map(|report| report.property);
-        those.collect::<Vec<_>>().join(", ")
-    };
-    let (held, lacking) =
-        (those(|it| matches!(it, Verdict::Holds)), those(|it| matches!(it, Verdict::NotOffered)));
+    let run = recorded_run::RecordedRun::of(replayed);
+    let (held, lacking) = (run.judged(&Verdict::Holds), run.judged(&Verdict::NotOffered));
     html! {
-        @for report in reports {
-            @for violation in report.verdict.violations() { (violated(replayed, report.property, violation)) }
-        }
-        @for report in reports {
-            @if let Verdict::Unclear(why) = &report.verdict {
-                p { strong.open { (report.property) } " is unclear: " (sentence::why(why)) }
-            }
-        }
+        @for (property, violation) in run.violations() { (violated(replayed, property, violation)) }
+        @for (property, why) in run.unclear() { p { strong.open { (property) } " is unclear: " (why) } }
         @if !held.is_empty() { p.note { "Not violated in this run: " (held) "." } }
         @if !lacking.is_empty() { p.note { "Not offered by this lock: " (lacking) "." } }
     }

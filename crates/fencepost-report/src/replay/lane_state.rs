@@ -32,15 +32,15 @@ impl LaneState {
 
 pub(super) struct LaneStates<'a> {
     run: RecordedRun<'a>,
-    choice: &'a Focus,
+    focus: &'a Focus,
     every_event: bool,
     states: Vec<LaneState>,
 }
 
 impl<'a> LaneStates<'a> {
     /// Starts with every owner running and holding no lock.
-    pub fn new(run: RecordedRun<'a>, choice: &'a Focus, every_event: bool) -> LaneStates<'a> {
-        LaneStates { run, choice, every_event, states: vec![LaneState::default(); choice.owners.len()] }
+    pub fn new(run: RecordedRun<'a>, focus: &'a Focus, every_event: bool) -> LaneStates<'a> {
+        LaneStates { run, focus, every_event, states: vec![LaneState::default(); focus.owners.len()] }
     }
 
     pub fn all(&self) -> &[LaneState] {
@@ -49,7 +49,7 @@ impl<'a> LaneStates<'a> {
 
     /// Updates the owners' states with an event. Ignores holdings of the lock that the diagram does not show.
     pub fn step(&mut self, index: usize, event: &Event) {
-        let Focus { timeline, tenures, owners, .. } = self.choice;
+        let Focus { timeline, tenures, owners, .. } = self.focus;
         let is_drawn = |tenure| self.every_event || tenures.contains(&tenure);
         match &event.kind {
             EventKind::Client(_) if event.kind.tenure().is_some_and(is_drawn) => {
@@ -83,7 +83,7 @@ impl<'a> LaneStates<'a> {
     }
 
     fn each(&mut self, whose: impl Fn(OwnerId) -> bool, change: impl Fn(&mut LaneState)) {
-        let theirs = self.choice.owners.iter().zip(&mut self.states).filter(|(owner, _)| whose(**owner));
+        let theirs = self.focus.owners.iter().zip(&mut self.states).filter(|(owner, _)| whose(**owner));
         theirs.for_each(|(_, state)| change(state));
     }
 }

@@ -8,8 +8,8 @@ use super::recorded_run::RecordedRun;
 use crate::replay::fault_text;
 use crate::sentence;
 use fencepost_model::{
-    Access, Call, ClientEvent, Event, EventKind, LogChange, OpTag, Outcome, ProcessId, ResourceEvent,
-    ShownAs, Span, StoreEvent, TenureEvent, TenureId, TraceEvent, WorldEvent,
+    Access, Call, ClientEvent, Event, EventKind, LogChange, OpTag, Outcome, OwnerId, ProcessId,
+    ResourceEvent, ShownAs, Span, StoreEvent, TenureEvent, TenureId, TraceEvent, WorldEvent,
 };
 
 /// If a message takes longer than this, the time at which it was sent is shown as well.
@@ -37,22 +37,22 @@ pub(super) struct Mark {
 
 pub(super) struct Marker<'a> {
     run: RecordedRun<'a>,
-    choice: &'a Focus,
+    focus: &'a Focus,
     every_event: bool,
     messages: bool,
 }
 
 impl<'a> Marker<'a> {
-    pub fn new(run: RecordedRun<'a>, choice: &'a Focus, detail: &ReplayOptions) -> Marker<'a> {
-        Marker { run, choice, every_event: detail.every_event, messages: detail.messages }
+    pub fn new(run: RecordedRun<'a>, focus: &'a Focus, detail: &ReplayOptions) -> Marker<'a> {
+        Marker { run, focus, every_event: detail.every_event, messages: detail.messages }
     }
 
     /// Returns the entry for an event, if it is shown. `states` are the owners' states before it.
     pub fn mark(&self, index: usize, event: &Event, states: &[LaneState]) -> Option<Mark> {
-        if !self.every_event && !self.choice.follows(event) {
+        if !self.every_event && !self.focus.follows(event) {
             return None;
         }
-        let in_window = self.choice.is_in_window(event) || self.every_event;
+        let in_window = self.focus.is_in_window(event) || self.every_event;
         match &event.kind {
             EventKind::Client(client) => self.client(client, states),
             // Hide the events for joining and leaving the wait queue, unless every event is requested.
@@ -72,7 +72,7 @@ impl<'a> Marker<'a> {
 
     /// The lane of a process. A client's process uses the lane of its first owner that has one.
     fn lane_of(&self, process: ProcessId) -> Option<Lane> {
-        self.choice.lanes_of(process, self.run.cast).first().copied()
+        self.focus.lanes_of(process, self.run.cast).first().copied()
     }
 
     fn node(&self, node: ProcessId, text: String) -> String {
@@ -80,63 +80,46 @@ impl<'a> Marker<'a> {
     }
 
     fn tenure(&self, event: &TenureEvent) -> String {
-        match event {
+        let name = |tag: &OpTag| self.run.cast.owner(tag.owner);
+        let (node, text) = match event {
             TenureEvent::Granted { tenure, node, tag, token, .. } => {
-                let text = format!(
-                    "grants #{} to {}{}",
-                    tenure.0,
-                    self.run.cast.owner(tag.owner),
-                    with_token(*token)
-                );
-                self.node(*node, text)
+                (node, format!("grants #{} to {}{}", tenure.0, name(tag), with_token(*token)))
             }
-            TenureEvent::Extended { tenure, node, .. } => self.node(*node, format!("extends #{}", tenure.0)),
-            TenureEvent::Waits { tag, node, .. } => {
-                self.node(*node, format!("{} waits", self.run.cast.owner(tag.owner)))
-            }
-            TenureEvent::WaitsNoMore { tag, node, .. } => {
-                self.node(*node, format!("{} stops waiting", self.run.cast.owner(tag.owner)))
-            }
-            TenureEvent::PromiseEnded { tenure, node } => {
-                self.node(*node, format!("lease of #{} ends", tenure.0))
-            }
+            TenureEvent::Extended { tenure, node, .. } => (node, format!("extends #{}", tenure.0)),
+            TenureEvent::Waits { tag, node, .. } => (node, format!("{} waits", name(tag))),
+            TenureEvent::WaitsNoMore { tag, node, .. } => (node, format!("{} stops waiting", name(tag))),
+            TenureEvent::PromiseEnded { tenure, node } => (node, format!("lease of #{} ends", tenure.0)),
             TenureEvent::Gone { tenure, node, reason } => {
-                self.node(*node, format!("#{} {}", tenure.0, end_word(*reason)))
+                (node, format!("#{} {}", tenure.0, end_word(*reason)))
             }
-        }
+        };
+        self.node(*node, text)
     }
 
     fn client(&self, event: &ClientEvent, states: &[LaneState]) -> Option<Mark> {
         match event {
             ClientEvent::BeliefStarted { tenure, tag, .. } => {
-                Some(owner(self.choice.lane(tag.owner)?, Some('┐'), format!("holds #{}", tenure.0)))
+                Some(owner(self.focus.lane(tag.owner)?, Some('┐'), format!("holds #{}", tenure.0)))
             }
             ClientEvent::BeliefExtended { tenure, .. } => self.of_tenure(*tenure, Some('├'), "extended"),
             ClientEvent::DeadlineReached { tenure } => {
-                let lane = self.choice.lane(self.choice.owner_of(*tenure)?)?;
+                let lane = self.focus.lane(self.focus.owner_of(*tenure)?)?;
                 // Show a missed deadline only for a stopped owner. A running owner notices it at once, which
                 // is a separate event.
                 let Lane::Owner(index) = lane else { return None };
                 (states[index].is_stopped()).then(|| owner(lane, None, "deadline missed".to_owned()))
             }
             ClientEvent::BeliefEnded { tenure, why } => self.of_tenure(*tenure, Some('┘'), belief_end(*why)),
+            ClientEvent::Invoked { call: Call::Release, .. } => None,
             ClientEvent::Invoked { tag, call, .. } => {
-                let is_told = self.every_event && !(*call == Call::Release);
-                is_told.then_some(())?;
-                Some(owner(self.choice.lane(tag.owner)?, None, call_word(*call).to_owned()))
+                self.note(self.every_event, tag.owner, call_word(*call))
             }
             ClientEvent::Returned { tag, outcome, .. } => self.returned(tag, outcome),
-            ClientEvent::HeldBack { tag } => {
-                self.is_of_followed(tag).then_some(())?;
-                Some(owner(self.choice.lane(tag.owner)?, None, "skips a write".to_owned()))
-            }
-            ClientEvent::Finished { owner: id, .. } => {
-                self.every_event.then_some(())?;
-                Some(owner(self.choice.lane(*id)?, None, "is done".to_owned()))
-            }
+            ClientEvent::HeldBack { tag } => self.note(self.is_of_followed(tag), tag.owner, "skips a write"),
+            ClientEvent::Finished { owner, .. } => self.note(self.every_event, *owner, "is done"),
             ClientEvent::Misbehaved { owner: id, finding } => {
                 let text = format!("the lock's code {}", sentence::finding(finding));
-                let lane = id.and_then(|id| self.choice.lane(id)).map_or(Lane::Service, |_| Lane::Across);
+                let lane = id.and_then(|id| self.focus.lane(id)).map_or(Lane::Service, |_| Lane::Across);
                 let who = id.map(|id| format!("{}: ", self.run.cast.owner(id))).unwrap_or_default();
                 Some(Mark { lane, glyph: None, text: who + &text, answer: None })
             }
@@ -158,17 +141,20 @@ impl<'a> Marker<'a> {
             Outcome::Refused { reason } => refusal(*reason),
             Outcome::Unknown => "answer unknown",
         };
-        let matters = self.is_of_followed(tag) || self.every_event;
-        matters.then(|| self.choice.lane(tag.owner)).flatten().map(|lane| owner(lane, None, text.to_owned()))
+        self.note(self.is_of_followed(tag) || self.every_event, tag.owner, text)
+    }
+
+    fn note(&self, is_shown: bool, id: OwnerId, text: &str) -> Option<Mark> {
+        Some(owner(self.focus.lane(id).filter(|_| is_shown)?, None, text.to_owned()))
     }
 
     fn is_of_followed(&self, tag: &OpTag) -> bool {
-        let tenure = self.choice.timeline.attempts.get(&tag.of_attempt());
-        tenure.is_some_and(|tenure| self.every_event || self.choice.tenures.contains(tenure))
+        let tenure = self.focus.timeline.attempts.get(&tag.of_attempt());
+        tenure.is_some_and(|tenure| self.every_event || self.focus.tenures.contains(tenure))
     }
 
     fn of_tenure(&self, tenure: TenureId, glyph: Option<char>, text: &str) -> Option<Mark> {
-        Some(owner(self.choice.lane(self.choice.owner_of(tenure)?)?, glyph, text.to_owned()))
+        Some(owner(self.focus.lane(self.focus.owner_of(tenure)?)?, glyph, text.to_owned()))
     }
 
     fn resource(&self, event: &ResourceEvent, at: &Event) -> Mark {
@@ -191,7 +177,7 @@ impl<'a> Marker<'a> {
             answer = format!("{refused}sent {}", sent.in_seconds());
         }
         let text = format!("{} #{}", access.word(), tenure.0);
-        match self.choice.lane(tag.owner) {
+        match self.focus.lane(tag.owner) {
             Some(lane) => Mark { lane, glyph: Some('├'), text, answer: Some(answer) },
             None => {
                 let text = format!("{} {text}: {answer}", self.run.cast.owner(tag.owner));
@@ -294,19 +280,18 @@ impl<'a> Marker<'a> {
     }
 
     fn store(&self, event: &StoreEvent) -> Option<String> {
-        match event {
-            StoreEvent::NodeDown { node } => Some(self.node(*node, "is down".to_owned())),
-            StoreEvent::NodeUp { node, lost_rows: true } => {
-                Some(self.node(*node, "is up, without its rows".to_owned()))
-            }
-            StoreEvent::NodeUp { node, .. } => Some(self.node(*node, "is up".to_owned())),
-            StoreEvent::Promoted { node } => Some(self.node(*node, "is promoted".to_owned())),
-            StoreEvent::Demoted { node } => Some(self.node(*node, "is demoted".to_owned())),
+        let (node, text) = match event {
+            StoreEvent::NodeDown { node } => (node, "is down"),
+            StoreEvent::NodeUp { node, lost_rows: true } => (node, "is up, without its rows"),
+            StoreEvent::NodeUp { node, .. } => (node, "is up"),
+            StoreEvent::Promoted { node } => (node, "is promoted"),
+            StoreEvent::Demoted { node } => (node, "is demoted"),
             StoreEvent::Log { node, change: LogChange::Elected { term } } => {
-                Some(self.node(*node, format!("leads in term {term}")))
+                (node, &*format!("leads in term {term}"))
             }
-            StoreEvent::Row { .. } | StoreEvent::Answered { .. } | StoreEvent::Log { .. } => None,
-        }
+            StoreEvent::Row { .. } | StoreEvent::Answered { .. } | StoreEvent::Log { .. } => return None,
+        };
+        Some(self.node(*node, text.to_owned()))
     }
 }
 

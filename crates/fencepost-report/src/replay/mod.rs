@@ -16,7 +16,7 @@ mod svg;
 mod total_loss;
 mod verdicts;
 
-use crate::paint::{BAD, COMMAND, HEAD, paint};
+use crate::paint::{BAD, HEAD, next_commands, paint};
 use crate::width::{TEXT, wrapped};
 use fencepost_explore::Replayed;
 use fencepost_model::EndOfRun;
@@ -91,10 +91,5 @@ fn next(replayed: &Replayed) -> String {
     let of_many = replayed.scenario.as_ref().is_some_and(|scenario| scenario.seeds > 1);
     commands.extend(broken.filter(|_| of_many).map(|_| format!("fencepost shrink {case}")));
     commands.extend(broken.map(|report| format!("fencepost explain {}", report.property)));
-    let mut text = String::new();
-    for (place, command) in commands.iter().rev().enumerate() {
-        let head = if place == 0 { paint(HEAD, "Next") } else { "    ".to_owned() };
-        text += &format!("{head}  {}\n", paint(COMMAND, command));
-    }
-    text
+    next_commands(2, commands.into_iter().rev())
 }

@@ -19,14 +19,20 @@ const FAULT: &str = "A fault";
 const OWNERS: usize = 8;
 
 pub(super) fn account(run: &RecordedRun<'_>) -> Vec<String> {
-    let choice = Focus::of(run, OWNERS);
-    let mut source = Narrator::new(*run, &choice);
-    for (index, event) in run.history.iter().enumerate() {
-        if let Some(clause) = source.clause(index, event) {
-            source.say(clause);
-        }
+    let focus = Focus::of(run, OWNERS);
+    let flagged = flags(run).into_keys().collect();
+    let mut narrator =
+        Narrator { run: *run, focus: &focus, flagged, promise_over: BTreeSet::new(), wrote: BTreeSet::new() };
+    let events = run.history.iter().enumerate();
+    let mut clauses = events.filter_map(|(index, event)| narrator.clause(index, event)).peekable();
+    let mut sentences = Vec::new();
+    // Join at most two consecutive clauses about the same subject.
+    while let Some(Clause { subject, predicate }) = clauses.next() {
+        sentences.push(match clauses.next_if(|next| next.subject == subject && subject != FAULT) {
+            Some(next) => format!("{subject} {predicate}, then {}.", next.predicate),
+            None => format!("{subject} {predicate}."),
+        });
     }
-    let mut sentences: Vec<String> = source.sentences.iter().map(Sentence::text).collect();
     let more = sentences.len().saturating_sub(SENTENCES);
     sentences.truncate(SENTENCES);
     if more > 0 {
@@ -42,64 +48,23 @@ struct Clause {
     predicate: String,
 }
 
-/// At most two consecutive clauses about the same subject.
-struct Sentence {
-    subject: String,
-    predicates: Vec<String>,
-}
-
-impl Sentence {
-    fn text(&self) -> String {
-        format!("{} {}.", self.subject, self.predicates.join(", then "))
-    }
-}
-
 struct Narrator<'a> {
     run: RecordedRun<'a>,
-    choice: &'a Focus,
+    focus: &'a Focus,
     /// The sequence numbers of the events that violate a property.
     flagged: BTreeSet<u64>,
     /// Tenures whose lease has been seen to end, so that this is mentioned only once.
     promise_over: BTreeSet<TenureId>,
     /// Tenures whose first write has been mentioned.
     wrote: BTreeSet<(TenureId, Site)>,
-    sentences: Vec<Sentence>,
 }
 
-impl<'a> Narrator<'a> {
-    fn new(run: RecordedRun<'a>, choice: &'a Focus) -> Narrator<'a> {
-        Narrator {
-            flagged: flags(&run).into_keys().collect(),
-            run,
-            choice,
-
-            promise_over: BTreeSet::new(),
-
-            wrote: BTreeSet::new(),
-            sentences: Vec::new(),
-        }
-    }
-
-    fn say(&mut self, clause: Clause) {
-        match self.sentences.last_mut() {
-            Some(last)
-                if last.subject == clause.subject
-                    && last.predicates.len() == 1
-                    && clause.subject != FAULT =>
-            {
-                last.predicates.push(clause.predicate);
-            }
-            _ => {
-                self.sentences.push(Sentence { subject: clause.subject, predicates: vec![clause.predicate] })
-            }
-        }
-    }
-
+impl Narrator<'_> {
     fn clause(&mut self, index: usize, event: &Event) -> Option<Clause> {
-        if !self.choice.follows(event) {
+        if !self.focus.follows(event) {
             return None;
         }
-        let in_window = self.choice.is_in_window(event);
+        let in_window = self.focus.is_in_window(event);
         match &event.kind {
             EventKind::Tenure(tenure) => self.tenure(tenure, index),
             EventKind::Client(client) => self.client(client, event.at),
@@ -147,15 +112,15 @@ impl<'a> Narrator<'a> {
 
     /// The owner of a tenure that is described, if it thinks that it holds the lock at this event.
     fn believer(&self, tenure: TenureId, index: usize) -> Option<OwnerId> {
-        let belief = self.choice.timeline.believed_at(index).find(|belief| belief.tenure == tenure)?;
-        self.choice.tenures.contains(&tenure).then_some(belief.owner)
+        let belief = self.focus.timeline.believed_at(index).find(|belief| belief.tenure == tenure)?;
+        self.focus.tenures.contains(&tenure).then_some(belief.owner)
     }
 
     fn client(&self, event: &ClientEvent, at: Instant) -> Option<Clause> {
         let when = at.in_seconds();
         match event {
             ClientEvent::BeliefStarted { tenure, tag, lock, token, mode, .. } => {
-                let granted = self.choice.timeline.tenures[tenure].first;
+                let granted = self.focus.timeline.tenures[tenure].first;
                 let late = (at.since(granted) > LONG_FLIGHT)
                     .then(|| format!(", granted at {}", granted.in_seconds()));
                 let (lock, late) = (self.run.cast.lock(*lock), late.unwrap_or_default());
@@ -169,7 +134,7 @@ impl<'a> Narrator<'a> {
                 Some(clause(self.owner(tag.owner), predicate))
             }
             ClientEvent::BeliefEnded { tenure, why } => {
-                let owner = self.owner(self.choice.owner_of(*tenure)?);
+                let owner = self.owner(self.focus.owner_of(*tenure)?);
                 let what = match why {
                     BeliefEnd::Released => "released the lock",
                     BeliefEnd::Lost => "was told that it had lost the lock",
@@ -285,7 +250,7 @@ impl<'a> Narrator<'a> {
         if self.run.cast.processes[process.index()].role == ProcessRole::Server {
             return Some(self.process(process));
         }
-        let owner = self.choice.owners.iter().find(|owner| self.run.cast.process_of(**owner) == process)?;
+        let owner = self.focus.owners.iter().find(|owner| self.run.cast.process_of(**owner) == process)?;
         Some(self.owner(*owner))
     }
 

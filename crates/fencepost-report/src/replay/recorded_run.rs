@@ -4,7 +4,7 @@ use crate::formatting::short;
 use fencepost_explore::Replayed;
 use fencepost_model::{
     Cast, Event, EventKind, Instant, Judgement, MachineId, PlannedFault, ProcessId, ProcessRole, Site,
-    Violation, WorldEvent,
+    Verdict, Violation, WorldEvent,
 };
 use std::collections::BTreeMap;
 
@@ -45,6 +45,20 @@ impl<'a> RecordedRun<'a> {
     pub fn violations(self) -> impl Iterator<Item = (&'static str, &'a Violation)> {
         let reports = self.judgement.properties.iter();
         reports.flat_map(|report| report.verdict.violations().iter().map(|it| (report.property, it)))
+    }
+
+    /// The properties that could not be judged, each with the reason in words.
+    pub fn unclear(self) -> impl Iterator<Item = (&'static str, String)> {
+        self.judgement.properties.iter().filter_map(|report| match &report.verdict {
+            Verdict::Unclear(why) => Some((report.property, crate::sentence::why(why))),
+            _ => None,
+        })
+    }
+
+    /// The names of the properties with this verdict, separated by commas.
+    pub fn judged(self, verdict: &Verdict) -> String {
+        let reports = self.judgement.properties.iter().filter(|report| report.verdict == *verdict);
+        reports.map(|report| report.property).collect::<Vec<_>>().join(", ")
     }
 
     /// Whether `wanted` happened at the same instant as the event with this index.

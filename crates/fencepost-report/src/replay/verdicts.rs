@@ -1,40 +1,28 @@
 //! Describes the verdicts on a replayed run.
 
+use super::recorded_run::RecordedRun;
 use crate::paint::{BAD, GOOD, MUTED, UNCLEAR, paint};
 use crate::sentence;
 use crate::width::{TEXT, wrapped};
 use fencepost_explore::Replayed;
-use fencepost_model::{PropertyReport, Standing, Verdict, Violation, property_name};
+use fencepost_model::{Standing, Verdict, Violation, property_name};
 
 /// Returns a paragraph for each violation, and a line for every other kind of verdict.
 pub(super) fn verdicts(replayed: &Replayed) -> String {
-    let reports = &replayed.result.judgement.properties;
-    let mut text = String::new();
-    for report in reports {
-        for violation in report.verdict.violations() {
-            text += &violated(replayed, report.property, violation);
-        }
+    let run = RecordedRun::of(replayed);
+    let mut text: String = run.violations().map(|(property, it)| violated(replayed, property, it)).collect();
+    for (property, why) in run.unclear() {
+        text += &format!("{} {property} is unclear: {why}\n\n", paint(UNCLEAR, "?"));
     }
-    for report in reports {
-        if let Verdict::Unclear(why) = &report.verdict {
-            let (mark, why) = (paint(UNCLEAR, "?"), sentence::why(why));
-            text += &format!("{mark} {} is unclear: {why}\n\n", report.property);
-        }
-    }
-    let held = those(reports, |verdict| matches!(verdict, Verdict::Holds));
-    let lacking = those(reports, |verdict| matches!(verdict, Verdict::NotOffered));
+    let (held, lacking) = (run.judged(&Verdict::Holds), run.judged(&Verdict::NotOffered));
     let groups = [(held, "held in this run", GOOD, "✓"), (lacking, "not offered by this lock", MUTED, "-")];
     for (names, label, style, mark) in groups {
         if !names.is_empty() {
-            let line = wrapped("", "  ", &format!("{label}: {}", names.join(", ")), TEXT - 2);
+            let line = wrapped("", "  ", &format!("{label}: {names}"), TEXT - 2);
             text += &format!("{} {line}", paint(style, mark));
         }
     }
     text + "\n"
-}
-
-fn those(reports: &[PropertyReport], wanted: impl Fn(&Verdict) -> bool) -> Vec<&'static str> {
-    reports.iter().filter(|report| wanted(&report.verdict)).map(|report| report.property).collect()
 }
 
 fn violated(replayed: &Replayed, property: &str, violation: &Violation) -> String {

@@ -2,10 +2,10 @@
 
 use super::ScenarioTexts;
 use super::damage::{worst, worst_of};
-use super::result::status_word;
-use crate::paint::{BAD, HEAD, UNCLEAR, paint};
+use super::result::status_note;
+use crate::paint::{HEAD, paint};
 use crate::width::{TEXT, wrapped};
-use fencepost_explore::{Row, RowStatus};
+use fencepost_explore::Row;
 
 /// Widths of the first two columns.
 const TITLE: usize = 40;
@@ -28,15 +28,13 @@ pub(super) fn line(texts: Option<&ScenarioTexts>, rows: &[Row]) -> String {
     };
     let status = rows.iter().map(|row| row.status).max().unwrap_or_default();
     let cure = texts.map_or("", |texts| &texts.cure);
-    match status {
-        RowStatus::Ok if cure.is_empty() => {
+    match status_note(status) {
+        None if cure.is_empty() => {
             let harmed = rows.iter().filter(|row| worst(row).is_some()).count();
             let locks = format!("{} of {} locks", rows.len() - harmed, rows.len());
             format!("{}\n", if harmed == 0 { first.trim_end().to_owned() } else { first + &locks })
         }
-        RowStatus::Ok => wrapped(&first, &blank, cure, TEXT),
-        RowStatus::Deferred => format!("{first}needs more runs\n"),
-        RowStatus::Unclear => format!("{first}{}\n", paint(UNCLEAR, status_word(status))),
-        _ => format!("{first}{}\n", paint(BAD, status_word(status))),
+        None => wrapped(&first, &blank, cure, TEXT),
+        Some(note) => format!("{first}{note}\n"),
     }
 }

@@ -13,22 +13,18 @@ const REASONS: usize = 3;
 
 /// Formats one lock's result as a line. `width` is the length of the longest name.
 pub(super) fn line(row: &Row, width: usize) -> String {
-    let status = match row.status {
-        RowStatus::Ok => String::new(),
-        RowStatus::Deferred => "  needs more runs".to_owned(),
-        RowStatus::Unclear => format!("  {}", paint(UNCLEAR, status_word(row.status))),
-        _ => format!("  {}", paint(BAD, status_word(row.status))),
-    };
+    let status = status_note(row.status).map(|note| format!("  {note}")).unwrap_or_default();
     format!("  {:<width$}  {}{status}\n", row.variant, outcome(row))
 }
 
-pub(super) fn status_word(status: RowStatus) -> &'static str {
+/// The words that mark a result; `None` if it is as expected.
+pub(super) fn status_note(status: RowStatus) -> Option<String> {
     match status {
-        RowStatus::Ok => "as expected",
-        RowStatus::Deferred => "needs more runs",
-        RowStatus::Unclear => "UNCLEAR",
-        RowStatus::Unexpected => "UNEXPECTED",
-        RowStatus::Crashed => "CRASHED",
+        RowStatus::Ok => None,
+        RowStatus::Deferred => Some("needs more runs".to_owned()),
+        RowStatus::Unclear => Some(paint(UNCLEAR, "UNCLEAR")),
+        RowStatus::Unexpected => Some(paint(BAD, "UNEXPECTED")),
+        RowStatus::Crashed => Some(paint(BAD, "CRASHED")),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::Verbosity;
 use crate::formatting::{counted, roughly, thousands};
-use crate::paint::{BAD, COMMAND, HEAD, UNCLEAR, paint};
+use crate::paint::{BAD, HEAD, UNCLEAR, next_commands, paint};
 use anstyle::Style;
 use fencepost_explore::{
     NotRepeated, Opinion, PropertyTally, Row, RowStatus, SightOpinion, StandingKind, StandingTally, Summary,
@@ -42,11 +42,7 @@ pub(super) fn summary(
         text += " · stopped early";
     }
     text.push('\n');
-    for (place, case) in next(rows, not_repeated).into_iter().enumerate() {
-        let head = if place == 0 { paint(HEAD, "Next") } else { "    ".to_owned() };
-        text += &format!("{head}     {}\n", paint(COMMAND, format!("fencepost replay {case}")));
-    }
-    text
+    text + &next_commands(5, next(rows, not_repeated).iter().map(|case| format!("fencepost replay {case}")))
 }
 
 /// The cases to look at next: unexpected or unclear ones, or else an expected violation.

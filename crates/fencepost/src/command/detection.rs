@@ -13,7 +13,7 @@ use fencepost_explore::search::SearchTarget;
 use fencepost_explore::threads;
 use fencepost_explore::{Catalogue, Exit, ReplayError, StopFlag};
 use fencepost_model::Span;
-use fencepost_report::detection::{DefectResult, DetectionHead, StoredDefect, StrategyResult, summary};
+use fencepost_report::detection::{DefectResult, DetectionHead, StrategyResult, summary};
 use fencepost_sim::Runtime;
 use std::num::NonZero;
 use std::time::Duration;
@@ -58,10 +58,10 @@ pub(crate) fn detection(catalogue: &Catalogue, args: &DetectionArgs, supervision
         if stop.is_raised() || !wanted(planted.lock, &args.lock) || !wanted(planted.defect, &args.defect) {
             continue;
         }
-        let row = DefectTest { catalogue, args, planted: &planted, runtime, stop: &stop }.bite()?;
+        let row = DefectTest { catalogue, args, planted: &planted, runtime, stop: &stop }.run()?;
         match args.common.format {
             Format::Pretty => output.print(&row.describe()),
-            Format::Json => output.print_data(&StoredDefect::from(&row).line()),
+            Format::Json => output.print_data(&row.line()),
         }
         rows.push(row);
     }
@@ -69,8 +69,8 @@ pub(crate) fn detection(catalogue: &Catalogue, args: &DetectionArgs, supervision
         output.print(&summary(&rows));
     }
     print_stderr(&format!("{:.1}s\n", watch.elapsed().as_secs_f64()));
-    let alarms = rows.iter().flat_map(|row| &row.columns).any(|column| !column.alarms.is_empty());
-    Ok(match (stop.is_raised(), alarms || rows.iter().any(|row| !row.is_caught())) {
+    let alarms = rows.iter().any(|row| row.false_alarms() > 0);
+    Ok(match (stop.is_raised(), alarms || rows.iter().any(|row| !row.caught)) {
         (true, _) => Exit::Stopped,
         (false, true) => Exit::Unexpected,
         (false, false) => Exit::AsExpected,
@@ -98,32 +98,34 @@ struct DefectTest<'a> {
 }
 
 impl DefectTest<'_> {
-    fn bite(&self) -> Result<DefectResult, ReplayError> {
+    fn run(&self) -> Result<DefectResult, ReplayError> {
         let PlantedDefect { lock, defect, place } = self.planted;
-        let mut columns = Vec::new();
+        let mut strategies = Vec::new();
         if let Some((scenario, variant)) = place {
             let field = SearchTarget::new(self.catalogue, scenario, variant, self.runtime)?;
             for (way, _) in DetectionMethod::ALL {
-                columns.push(self.column(&field, way)?);
+                strategies.push(self.column(&field, way)?);
             }
         }
         let place = place.as_ref().map(|(scenario, variant)| format!("{}/{variant}", scenario.id));
-        Ok(DefectResult { lock, defect, place, columns })
+        let caught = strategies.iter().any(|result| result.caught > 0);
+        Ok(DefectResult { lock: lock.to_string(), defect: defect.to_string(), place, caught, strategies })
     }
 
     fn column(&self, field: &SearchTarget<'_>, way: DetectionMethod) -> Result<StrategyResult, ReplayError> {
         let budget = AttemptLimits { runs: self.args.runs, jobs: self.args.jobs };
-        let mut bites: Vec<(DetectionResult, Duration)> = Vec::new();
+        let mut searches: Vec<(DetectionResult, Duration)> = Vec::new();
         for start in (0..self.args.starts).take_while(|_| !self.stop.is_raised()) {
             let (watch, over) = (Stopwatch::start(), StopFlag::new());
-            let bite = search_for_defect(field, way, start, budget, &over, &mut |_| self.look(&watch, &over));
-            bites.push((bite, watch.elapsed()));
+            let found =
+                search_for_defect(field, way, start, budget, &over, &mut |_| self.look(&watch, &over));
+            searches.push((found, watch.elapsed()));
         }
         let (watch, over) = (Stopwatch::start(), StopFlag::new());
         let twins = AttemptLimits { runs: self.args.twin_runs, ..budget };
         let on_progress = &mut |_: &_| self.look(&watch, &over);
         let alarms = false_alarms(self.catalogue, self.planted, way, twins, self.runtime, &over, on_progress);
-        Ok(StrategyResult { way, bites, alarms: alarms.map_err(ReplayError::Internal)? })
+        Ok(StrategyResult::of(way, &searches, alarms.map_err(ReplayError::Internal)?))
     }
 
     /// Ends a search when its time is up or the user stops the command.

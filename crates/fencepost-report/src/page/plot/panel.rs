@@ -1,17 +1,14 @@
 //! A small plot with curves, confidence intervals and the times of faults. Pages show several side by side.
 
 use super::axis::PlotAxis;
-use super::theme::{GRID, INK, SERIES, SHADE, dress};
-use plotters::coord::Shift;
-use plotters::prelude::{
-    ChartBuilder, Circle, DashedLineSeries, DrawingArea, IntoDrawingArea, LineSeries, PathElement, Rectangle,
-    SVGBackend,
-};
+use super::theme::{Area, Drawn, GRID, INK, SERIES, SHADE, render};
+use plotters::coord::ranged1d::Ranged;
+use plotters::prelude::{ChartBuilder, Circle, DashedLineSeries, LineSeries, PathElement, Rectangle};
 use plotters::style::{Color, IntoFont, ShapeStyle};
 
 const SIZE: (u32, u32) = (340, 214);
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Curve {
     /// Index of the series, which selects the colour. There are four colours, used in turn.
     pub series: usize,
@@ -37,7 +34,7 @@ pub struct Panel {
     pub name: String,
     pub x: PlotAxis,
     /// The label below the horizontal axis.
-    pub x_says: String,
+    pub x_label: &'static str,
     pub y: PlotAxis,
     /// Ranges on the horizontal axis in which a fault is active.
     pub shades: Vec<(f64, f64)>,
@@ -45,18 +42,16 @@ pub struct Panel {
 }
 
 impl Panel {
-    /// Renders the plot as SVG to embed in a page.
-    pub fn draw(&self) -> String {
-        let mut svg = String::new();
-        {
-            let root = SVGBackend::with_string(&mut svg, SIZE).into_drawing_area();
-            self.draw_on(&root).expect("text takes whatever is drawn");
-            root.present().expect("text takes whatever is drawn");
-        }
-        dress(&svg, &self.name)
+    pub fn new(name: String, x: PlotAxis, x_label: &'static str, y: PlotAxis, curves: Vec<Curve>) -> Panel {
+        Panel { name, x, x_label, y, shades: Vec::new(), curves }
     }
 
-    fn draw_on(&self, root: &DrawingArea<SVGBackend<'_>, Shift>) -> Result<(), Box<dyn std::error::Error>> {
+    /// Renders the plot as SVG to embed in a page.
+    pub fn draw(&self) -> String {
+        render(SIZE, &self.name, |root| self.draw_on(root))
+    }
+
+    fn draw_on(&self, root: &Area<'_>) -> Drawn {
         let mut chart = ChartBuilder::on(root)
             .margin_top(8)
             .margin_right(18)
@@ -71,21 +66,17 @@ impl Panel {
             .axis_style(GRID)
             .label_style(text())
             .axis_desc_style(text())
-            .x_desc(self.x_says.as_str())
+            .x_desc(self.x_label)
             .x_labels(self.x.count())
             .y_labels(self.y.count())
             .set_all_tick_mark_size(0)
             .draw()?;
-        let (bottom, top) = (self.y_range().start, self.y_range().end);
+        let (bottom, top) = (self.y.range().start, self.y.range().end);
         for (from, to) in &self.shades {
             chart.draw_series([Rectangle::new([(*from, bottom), (*to, top)], SHADE.filled())])?;
         }
         for curve in &self.curves {
-            let style = ShapeStyle {
-                color: SERIES[curve.series % SERIES.len()].to_rgba(),
-                filled: false,
-                stroke_width: 2,
-            };
+            let style = SERIES[curve.series % SERIES.len()].stroke_width(2);
             let thin = ShapeStyle { stroke_width: 1, ..style };
             let whiskers = curve.whiskers.iter();
             chart.draw_series(
@@ -104,10 +95,6 @@ impl Panel {
         }
         Ok(())
     }
-
-    fn y_range(&self) -> std::ops::Range<f64> {
-        plotters::coord::ranged1d::Ranged::range(&self.y)
-    }
 }
 
 #[cfg(test)]
@@ -125,7 +112,7 @@ mod tests {
         Panel {
             name: "how <long> it took".to_owned(),
             x: PlotAxis::times(500.0, 2e6),
-            x_says: "time".to_owned(),
+            x_label: "time",
             y: PlotAxis::shares(),
             shades: vec![(1e4, 2e4)],
             curves: vec![curve.clone(), Curve { series: 0, is_dashed: true, ..curve }],

@@ -1,5 +1,7 @@
 //! Colours of plots, and their replacement by CSS classes.
 
+use plotters::coord::Shift;
+use plotters::prelude::{DrawingArea, IntoDrawingArea, SVGBackend};
 use plotters::style::RGBColor;
 
 pub const INK: RGBColor = RGBColor(1, 1, 1);
@@ -10,9 +12,20 @@ pub const SHADE: RGBColor = RGBColor(3, 3, 3);
 pub const SERIES: [RGBColor; 4] =
     [RGBColor(11, 1, 1), RGBColor(12, 1, 1), RGBColor(13, 1, 1), RGBColor(14, 1, 1)];
 
+pub type Area<'a> = DrawingArea<SVGBackend<'a>, Shift>;
+pub type Drawn = Result<(), Box<dyn std::error::Error>>;
+
+/// Draws a plot of this size in pixels, and returns it as SVG to embed in a page.
+pub fn render(size: (u32, u32), name: &str, draw: impl FnOnce(&Area<'_>) -> Drawn) -> String {
+    let mut svg = String::new();
+    // The backend finishes the document when it is dropped.
+    draw(&SVGBackend::with_string(&mut svg, size).into_drawing_area()).expect("a string takes everything");
+    dress(&svg, name)
+}
+
 /// Adapts SVG from `plotters` to a page: colours become CSS classes, the size follows the view box,
 /// and `name` describes the plot to screen readers.
-pub fn dress(svg: &str, name: &str) -> String {
+fn dress(svg: &str, name: &str) -> String {
     let (head, body) = svg.split_once('>').unwrap_or(("", svg));
     let view = head.split_once("viewBox=\"").and_then(|(_, rest)| rest.split_once('"'));
     let view = view.map_or("0 0 1 1", |(view, _)| view);
@@ -27,12 +40,8 @@ pub fn dress(svg: &str, name: &str) -> String {
         body = body.replace(&format!("fill=\"{colour}\""), &format!("class=\"f{class}\""));
         body = body.replace(&format!("stroke=\"{colour}\""), &format!("class=\"l{class}\""));
     }
-    let name = escape(name);
+    let name = maud::html! { (name) }.into_string();
     format!("<svg viewBox=\"{view}\" role=\"img\" aria-label=\"{name}\">{body}")
-}
-
-fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 use crate::comparison::change_in_words;
 use crate::page::ReportContext;
 use crate::page::baseline::{CostChange, moves};
-use crate::page::figure::rounded;
+use crate::page::figure::{headings, rounded};
 use fencepost_explore::store::Comparison;
 use maud::{Markup, html};
 
@@ -16,7 +16,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         @if changes.is_empty() { p { "No verdict changed." } }
         @else {
             div.scroll { table.stack {
-                thead { tr { th scope="col" { "scenario" } th scope="col" { "property" } th.words scope="col" { "what changed" } } }
+                thead { tr { (headings(&["scenario", "property"])) th.words scope="col" { "what changed" } } }
                 tbody { @for change in &changes { tr {
                     th scope="row" { (change.scenario) "/" (change.variant) }
                     td data-label="property" { (change.property) }
@@ -29,7 +29,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         @if !moves.is_empty() {
             p { "Costs that changed by more than 5 %:" }
             div.scroll { table.stack {
-                thead { tr { th scope="col" { "lock" } th scope="col" { "what" } th scope="col" { "then" } th scope="col" { "now" } th scope="col" { "change" } } }
+                thead { tr { (headings(&["lock", "what", "then", "now", "change"])) } }
                 tbody { @for CostChange { name, what, before, now } in &moves { tr {
                     th scope="row" { (name) } td data-label="what" { (what) } td data-label="then" { (rounded(*before)) } td data-label="now" { (rounded(*now)) }
                     td data-label="change" { (format!("{:+.0} %", (now / before - 1.0) * 100.0)) }

@@ -1,9 +1,7 @@
 //! Report section: expected violations, with one example for each property and assumption.
 
 use crate::page::ReportContext;
-use crate::page::figure::counted;
-use crate::page::figure::list;
-use crate::page::figure::sentence;
+use crate::page::figure::{counted, list, sentence};
 use fencepost_explore::store::{StoredExample, StoredRow};
 use fencepost_explore::{Opinion, StandingKind};
 use fencepost_model::{Assumption, property_name};
@@ -29,12 +27,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let lessons = lessons(report);
     let kinds =
         [property_name::EXCLUSIVE_GRANT, property_name::EXCLUSIVE_BELIEF, property_name::EXCLUSIVE_EFFECT];
-    let drawn: Vec<&Lesson<'_>> = lessons
-        .iter()
-        .filter(|((_, property, _), _)| kinds.contains(property))
-        .map(|(_, lesson)| lesson)
-        .take(PICTURES)
-        .collect();
+    let drawn = lessons.keys().filter(|(_, property, _)| kinds.contains(property)).take(PICTURES);
     Some(html! {
         @if lessons.is_empty() { p { "There were no expected failures." } }
         @else {
@@ -42,8 +35,8 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
                  scenarios expect "
                 "these failures: no lock promises to prevent them." }
         }
-        @for ((_, property, assumptions), lesson) in &lessons {
-            @let is_drawn = drawn.iter().any(|one| std::ptr::eq(*one, lesson));
+        @for (key @ (_, property, assumptions), lesson) in &lessons {
+            @let is_drawn = drawn.clone().any(|one| one == key);
             @let picture = is_drawn.then(|| picture(report, lesson)).flatten();
             article.finding {
                 h3 { (property_name::plain_description(property)) ": " (by(assumptions)) }
@@ -71,18 +64,9 @@ fn places(lesson: &Lesson<'_>) -> String {
 }
 
 fn by(assumptions: &[Assumption]) -> String {
-    match assumptions {
-        [] => "no promise against it".to_owned(),
-        some => {
-            let words: Vec<String> = some
-                .iter()
-                .map(|one| {
-                    format!("{} did not hold ({})", one.name_and_meaning().0, one.name_and_meaning().1)
-                })
-                .collect();
-            list(&words)
-        }
-    }
+    let failed = |(name, meaning)| format!("{name} did not hold ({meaning})");
+    let words: Vec<String> = assumptions.iter().map(|one| failed(one.name_and_meaning())).collect();
+    if words.is_empty() { "no promise against it".to_owned() } else { list(&words) }
 }
 
 fn lessons<'a>(report: &ReportContext<'a>) -> Lessons<'a> {

@@ -1,8 +1,7 @@
 //! Report section: the costs of each lock without faults.
 
 use crate::page::ReportContext;
-use crate::page::figure::thousands;
-use crate::page::figure::{rounded, time};
+use crate::page::figure::{headings, rounded, thousands, time};
 use crate::page::plot::bar;
 use crate::page::recommendation::LockResults;
 use maud::{Markup, PreEscaped, html};
@@ -16,7 +15,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let calm = report.contest.calm?;
     let names: Vec<&str> = report.contest.kinds().map(|one| one.name).collect();
     let records: Vec<&LockResults<'_>> =
-        report.answers.records.iter().filter(|one| names.contains(&one.name) && one.cost.is_some()).collect();
+        report.records.iter().filter(|one| names.contains(&one.name) && one.cost.is_some()).collect();
     let most = |of: fn(&LockResults<'_>) -> f64| records.iter().map(|one| of(one)).fold(0.0, f64::max);
     let messages = most(|one| one.cost.map_or(0.0, |cost| cost.messages));
     let syncs = most(|one| one.cost.map_or(0.0, |cost| cost.syncs));
@@ -28,11 +27,9 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         }
         div.scroll { table {
             thead { tr {
-                th scope="col" { "lock" }
-                th scope="col" { "messages" } th.plot scope="col" { span.unseen { "drawn" } }
+                (headings(&["lock", "messages"])) th.plot scope="col" { span.unseen { "drawn" } }
                 th scope="col" { "disk writes" } th.plot scope="col" { span.unseen { "drawn" } }
-                th scope="col" { "wait for the lock, median" }
-                th scope="col" { "99th percentile" }
+                (headings(&["wait for the lock, median", "99th percentile"]))
                 th.more scope="col" { "servers" }
                 th.more scope="col" { "grants" }
             } }
@@ -59,7 +56,7 @@ fn fairness(records: &[&LockResults<'_>]) -> Markup {
             "Jain's fairness index: 1 if all clients got the lock equally often, and near 0 if one got it every time."
         }
         div.scroll { table.narrow {
-            thead { tr { th scope="col" { "lock" } th scope="col" { "index" } th.plot scope="col" { "0 to 1" } } }
+            thead { tr { (headings(&["lock", "index"])) th.plot scope="col" { "0 to 1" } } }
             tbody { @for record in records {
                 @if let Some(ppm) = record.cost.and_then(|cost| cost.fairness_ppm) { tr {
                     th scope="row" { (record.name) }

@@ -4,8 +4,7 @@ use super::latency::figure;
 use crate::page::ReportContext;
 use crate::page::contest::{Contest, Contestant};
 use crate::page::cost::RecoveryTimes;
-use crate::page::figure::thousands;
-use crate::page::figure::{share, time, time_cell};
+use crate::page::figure::{headings, share, thousands, time, time_cell};
 use crate::page::plot::{Curve, Panel, PlotAxis, bar, range};
 use fencepost_check::measure::{Bereft, Death, TimeShares};
 use maud::{Markup, PreEscaped, html};
@@ -52,7 +51,7 @@ fn recoveries(
 ) -> Option<Markup> {
     let rows: Vec<(&Contestant<'_>, RecoveryTimes)> = contest
         .kinds()
-        .map(|one| (one, RecoveryTimes::of(contest, one, of, death)))
+        .map(|one| (one, RecoveryTimes::of(contest, one, of, &[death])))
         .filter(|(_, recoveries)| recoveries.count() > 0)
         .collect();
     if rows.is_empty() {
@@ -69,9 +68,9 @@ fn recoveries(
         h3 { (title) " " span.aside { (about) } }
         div.scroll { table {
             thead { tr {
-                th scope="col" { "lock" } th scope="col" { "median" }
+                (headings(&["lock", "median"]))
                 th.plot scope="col" { "up to " (time(slowest)) }
-                th scope="col" { "10th percentile" } th scope="col" { "90th percentile" } th scope="col" { "not in time" }
+                (headings(&["10th percentile", "90th percentile", "not in time"]))
             } }
             tbody { @for (one, took) in &rows { tr {
                 th scope="row" { (one.name) }
@@ -137,17 +136,16 @@ fn around_death(contest: &Contest<'_>, lock: &str, members: &[&Contestant<'_>]) 
             let at = |slot: usize| (FROM + SLOT * slot as i64 + SLOT / 2) as f64;
             let points =
                 slots.iter().enumerate().map(|(slot, grants)| (at(slot), *grants as f64 / usual)).collect();
-            curves.push(Curve { series, is_dashed: false, has_dots: false, points, whiskers: Vec::new() });
+            curves.push(Curve { series, points, ..Curve::default() });
         }
     }
     away.sort_unstable();
     let away = *away.get(away.len() / 2)?;
-    let seconds = |at: i64| (at as f64 * 1e3, format!("{at} s"));
-    let marks = [-2, 0, 2, 4, 6, 8].map(|at: i64| (at as f64 * 1e3, seconds(at).1)).to_vec();
+    let marks = [-2, 0, 2, 4, 6, 8].map(|at: i64| (at as f64 * 1e3, format!("{at} s"))).to_vec();
     let panel = Panel {
         name: format!("{lock}: grants around the crash of a server"),
         x: PlotAxis::linear(FROM as f64, TO as f64, marks),
-        x_says: "since the crash".to_owned(),
+        x_label: "since the crash",
         y: PlotAxis::linear(
             0.0,
             1.5,
@@ -169,8 +167,7 @@ fn shares(contest: &Contest<'_>) -> Markup {
         }
         div.scroll { table {
             thead { tr {
-                th scope="col" { "lock" } th.plot scope="col" { "share of the time" } th scope="col" { "held" }
-                th scope="col" { "waited in vain" } th scope="col" { "not wanted" }
+                th scope="col" { "lock" } th.plot scope="col" { "share of the time" } (headings(&["held", "waited in vain", "not wanted"]))
             } }
             tbody { @for one in contest.kinds() { (spent(contest, one)) } }
         } }

@@ -1,6 +1,6 @@
 //! Report section: how many planted defects the searches caught.
 
-use crate::detection::{DetectionResults, StoredDefect, StoredStrategy};
+use crate::detection::{DefectResult, DetectionResults, StrategyResult};
 use crate::page::ReportContext;
 use crate::page::figure::{counted, list, thousands, time};
 use maud::{Markup, html};
@@ -43,15 +43,13 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
 }
 
 fn alarms(results: &DetectionResults) -> String {
-    let columns = results.defects.iter().flat_map(|bug| &bug.strategies);
-    let alarms: usize = columns.map(|column| column.false_alarms.len()).sum();
-    match alarms {
+    match results.defects.iter().map(DefectResult::false_alarms).sum::<usize>() {
         0 => "no false alarm".to_owned(),
         some => counted(some as u64, "false alarm"),
     }
 }
 
-fn cell(bug: &StoredDefect, strategy: &str) -> Markup {
+fn cell(bug: &DefectResult, strategy: &str) -> Markup {
     let Some(column) = bug.strategies.iter().find(|column| column.strategy == strategy) else {
         return html! { "–" };
     };
@@ -63,7 +61,7 @@ fn cell(bug: &StoredDefect, strategy: &str) -> Markup {
     }
 }
 
-fn caught(column: &StoredStrategy) -> Markup {
+fn caught(column: &StrategyResult) -> Markup {
     html! {
         @match (column.median_runs, column.median_millis, &column.property) {
             (Some(runs), Some(millis), Some(property)) => {

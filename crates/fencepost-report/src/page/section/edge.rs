@@ -73,15 +73,9 @@ fn panel(
         return None;
     }
     let marks = [0.0, 1.0, 2.0, 3.0];
-    let panel = Panel {
-        name: format!("{lock}: share of failed runs by the length of the pause"),
-        x: PlotAxis::linear(0.0, LONGEST, marks.map(|at| (at, format!("{at:.0}"))).to_vec()),
-        x_says: "pause, in leases".to_owned(),
-        y: PlotAxis::shares(),
-        shades: Vec::new(),
-        curves,
-    };
-    Some(figure(lock, &members, &panel))
+    let name = format!("{lock}: share of failed runs by the length of the pause");
+    let x = PlotAxis::linear(0.0, LONGEST, marks.map(|at| (at, format!("{at:.0}"))).to_vec());
+    Some(figure(lock, &members, &Panel::new(name, x, "pause, in leases", PlotAxis::shares(), curves)))
 }
 
 fn curve(
@@ -101,8 +95,7 @@ fn curve(
             *hits += u64::from(properties.iter().any(|property| run.breaks(property)));
         }
     }
-    let mut curve =
-        Curve { series, is_dashed: false, has_dots: true, points: Vec::new(), whiskers: Vec::new() };
+    let mut curve = Curve { series, has_dots: true, ..Curve::default() };
     for (place, (hits, runs)) in bins.iter().enumerate().filter(|(_, (_, runs))| *runs > 0) {
         // Shift the curves of one lock slightly, so that their confidence intervals do not overlap.
         let at = (place as f64 + 0.5) * WIDTH + (series % 4) as f64 * 0.03 - 0.045;

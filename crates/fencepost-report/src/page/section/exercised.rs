@@ -2,8 +2,7 @@
 
 use crate::formatting::roughly;
 use crate::page::ReportContext;
-use crate::page::figure::list;
-use crate::page::figure::thousands;
+use crate::page::figure::{headings, list, thousands};
 use fencepost_explore::store::StoredRow;
 use fencepost_model::Span;
 use maud::{Markup, html};
@@ -19,7 +18,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         }
         div.scroll { table.stack {
             thead { tr {
-                th scope="col" { "scenario" } th scope="col" { "runs" } th.words scope="col" { "faults" }
+                (headings(&["scenario", "runs"])) th.words scope="col" { "faults" }
                 th.words scope="col" { "events, with the number of runs" }
                 @if !report.contest.is_empty() { th scope="col" { "runs compared" } }
             } }

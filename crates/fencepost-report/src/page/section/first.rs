@@ -1,8 +1,9 @@
 //! The top of the report: whether the locks are safe, and which ones are recommended.
 
 use crate::page::ReportContext;
-use crate::page::figure::{counted, thousands};
-use crate::page::figure::{either, list, opening, sentence, share, time, time_cell};
+use crate::page::figure::{
+    counted, either, headings, list, opening, sentence, share, thousands, time, time_cell, yes_or_no,
+};
 use crate::page::recommendation::{LockResults, Requirement, to_install};
 use crate::page::safety::Safety;
 use crate::page::summary::OUTSIDE;
@@ -54,14 +55,9 @@ pub fn first(report: &ReportContext<'_>) -> Markup {
 
 fn safety(report: &ReportContext<'_>) -> Markup {
     let safety = Safety::of(report.reading);
-    let class = match safety {
-        Safety::Yes(_) => "good",
-        Safety::No(_) => "bad",
-        Safety::NotKnown(_) => "open",
-    };
     html! {
-        h1 { "Is it safe? " span class=(class) { (safety.word()) } }
-        p.verdict { (opening(safety.why())) "." }
+        h1 { "Is it safe? " (yes_or_no(safety.word)) }
+        p.verdict { (opening(&safety.why)) "." }
     }
 }
 
@@ -117,7 +113,7 @@ fn outside() -> Markup {
 }
 
 fn card(report: &ReportContext<'_>, need: Requirement, question: &str) -> Markup {
-    let picks = report.answers.picks(need);
+    let picks = report.picks(need);
     html! {
         article.card {
             h2 { (question) }
@@ -200,20 +196,18 @@ fn all_locks(report: &ReportContext<'_>) -> Markup {
         h2 #all { "All locks" }
         div.scroll { table {
             thead { tr {
-                th scope="col" { "lock" }
-                th scope="col" { "data damaged" }
-                th scope="col" { "two held it at once" }
+                (headings(&["lock", "data damaged", "two held it at once"]))
                 th.more scope="col" { "stuck" }
                 th.more scope="col" { "messages" }
                 th scope="col" { "free again after its server dies" }
             } }
-            tbody { @for record in &report.answers.records { tr {
+            tbody { @for record in &report.records { tr {
                 th scope="row" { (record.name) }
                 td { (harm(record.damaged, record.runs)) }
                 td { (harm(record.believed_twice, record.runs)) }
                 td.more { (harm(record.stuck, record.runs)) }
                 td.more { @if let Some(cost) = record.cost { (cost.messages.round()) } }
-                (time_cell(record.server.quantile(50).filter(|_| record.server.count() > 0), if record.server.count() == 0 { "not tried" } else { "not in time" }))
+                (time_cell(record.server.quantile(50), if record.server.count() == 0 { "not tried" } else { "not in time" }))
             } } }
         } }
     }

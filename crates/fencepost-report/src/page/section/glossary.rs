@@ -39,7 +39,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         p { "The servers are models of real ones. They leave out:" }
         dl.words { @for lock in locks { @if let Some(sheet) = report.sheets.lock(lock) {
             dt { (lock) }
-            dd { @if sheet.leaves_out.is_empty() { "nothing: it has no server" } @else { (sentence(&sheet.leaves_out)) } }
+            dd { @if sheet.not_modelled.is_empty() { "nothing: it has no server" } @else { (sentence(sheet.not_modelled)) } }
         } } }
         p { code { "fencepost explain WORD" } " explains each of these words." }
     })
@@ -54,7 +54,6 @@ fn named(report: &ReportContext<'_>) -> BTreeSet<Assumption> {
         StandingKind::Outside(assumptions) => Some(assumptions.iter().copied()),
         StandingKind::Inside | StandingKind::NotClaimed => None,
     });
-    let rested =
-        report.answers.records.iter().flat_map(|record| record.rests_on.iter().flatten().flatten().copied());
+    let rested = report.records.iter().flat_map(|record| record.rests_on.iter().flatten().flatten().copied());
     broken.flatten().chain(rested).collect()
 }

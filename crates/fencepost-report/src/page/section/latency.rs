@@ -31,24 +31,12 @@ fn curves(contest: &Contest<'_>, lock: &str, members: &[&Contestant<'_>]) -> Mar
         let waits = contest.stressed(one).flat_map(|run| &run.waits).filter(|wait| wait.under_fault);
         let stressed = waits.map(|wait| wait.took_us).collect();
         for (is_dashed, took) in [(false, calm), (true, stressed)] {
-            curves.push(Curve {
-                series,
-                is_dashed,
-                has_dots: false,
-                points: cumulative(took),
-                whiskers: Vec::new(),
-            });
+            curves.push(Curve { series, is_dashed, points: cumulative(took), ..Curve::default() });
         }
     }
-    let panel = Panel {
-        name: format!("{lock}: share of clients that got the lock within a time"),
-        x: PlotAxis::times(500.0, 2e7),
-        x_says: "wait for the lock".to_owned(),
-        y: PlotAxis::shares(),
-        shades: Vec::new(),
-        curves,
-    };
-    figure(lock, members, &panel)
+    let name = format!("{lock}: share of clients that got the lock within a time");
+    let x = PlotAxis::times(500.0, 2e7);
+    figure(lock, members, &Panel::new(name, x, "wait for the lock", PlotAxis::shares(), curves))
 }
 
 /// Wraps a plot in a figure with the names of its curves.
@@ -142,18 +130,12 @@ fn crowd(
             points.extend(of(&runs).map(|height| (f64::from(owners), height)));
         }
         points.sort_by(|left, right| left.0.total_cmp(&right.0));
-        curves.push(Curve { series, is_dashed: false, has_dots: true, points, whiskers: Vec::new() });
+        curves.push(Curve { series, has_dots: true, points, ..Curve::default() });
     }
     let marks = [1.0, 10.0, 100.0, 1_000.0, 10_000.0];
-    let panel = Panel {
-        name: format!("{lock}: {about} against the number of clients"),
-        x: PlotAxis::log(0.8, 14_000.0, marks.map(|at| (at, format!("{at:.0}"))).to_vec()),
-        x_says: "clients".to_owned(),
-        y: y.clone(),
-        shades: Vec::new(),
-        curves,
-    };
-    figure(lock, members, &panel)
+    let name = format!("{lock}: {about} against the number of clients");
+    let x = PlotAxis::log(0.8, 14_000.0, marks.map(|at| (at, format!("{at:.0}"))).to_vec());
+    figure(lock, members, &Panel::new(name, x, "clients", y.clone(), curves))
 }
 
 /// Shows throughput and the share of owners that ever got the lock, for each number of contenders.

@@ -1,9 +1,8 @@
 //! Report section: how often each property broke, by scenario and lock.
 
-use crate::formatting::short;
+use crate::formatting::{distinct, short};
 use crate::page::ReportContext;
-use crate::page::figure::thousands;
-use crate::page::figure::{counted, list};
+use crate::page::figure::{counted, list, thousands};
 use crate::page::recommendation::LockResults;
 use fencepost_explore::Opinion;
 use fencepost_explore::store::{ScenarioHead, StoredProperty, StoredRow};
@@ -19,7 +18,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
             "is enough for that. And the store can accept a late write (" code { "exclusive-effect" } ", " code { "no-lost-update" }
             "). Only the last damages data."
         }
-        @if !report.contest.is_empty() { (causes(&report.answers.records)) }
+        @if !report.contest.is_empty() { (causes(&report.records)) }
         p.note {
             "For each scenario, the number of runs in which a property was violated. A dot means never; a dash, \
              that the lock "
@@ -43,7 +42,7 @@ fn causes(records: &[LockResults<'_>]) -> Markup {
 fn damaged_by(record: &LockResults<'_>) -> String {
     let words: Vec<&str> = record
         .damaged_by
-        .keys()
+        .iter()
         .map(|assumption| assumption.map_or("nothing is claimed", |one| one.name_and_meaning().0))
         .collect();
     list(&words)
@@ -52,22 +51,16 @@ fn damaged_by(record: &LockResults<'_>) -> String {
 fn of_scenario(report: &ReportContext<'_>, scenario: &ScenarioHead) -> Markup {
     let rows: Vec<&StoredRow> =
         report.reading.rows.iter().filter(|row| row.head.scenario == scenario.id).collect();
-    let broke = |property: &str| {
-        rows.iter()
-            .any(|row| row.properties.iter().any(|one| one.property == property && is_worth_telling(one)))
-    };
     let always = [
         property_name::EXCLUSIVE_GRANT,
         property_name::EXCLUSIVE_BELIEF,
         property_name::EXCLUSIVE_EFFECT,
         property_name::NO_LOST_UPDATE,
     ];
-    let mut shown: Vec<&str> = always.to_vec();
-    for property in rows.iter().flat_map(|row| &row.properties) {
-        if !shown.contains(&property.property.as_str()) && broke(&property.property) {
-            shown.push(&property.property);
-        }
-    }
+    let notable = rows.iter().flat_map(|row| &row.properties).filter(|one| is_worth_telling(one));
+    let notable: Vec<&str> = notable.map(|one| one.property.as_str()).collect();
+    let all = rows.iter().flat_map(|row| &row.properties).map(|one| one.property.as_str());
+    let shown = distinct(always.into_iter().chain(all.filter(|name| notable.contains(name))));
     let runs = rows.iter().map(|row| row.runs).max().unwrap_or(0);
     let broken = rows.iter().filter(|row| row.properties.iter().any(|one| one.broken > 0)).count();
     html! {

@@ -3,8 +3,7 @@
 use crate::page::ReportContext;
 use crate::page::contest::Contestant;
 use crate::page::cost::quantile;
-use crate::page::figure::thousands;
-use crate::page::figure::time;
+use crate::page::figure::{headings, thousands, time};
 use crate::page::loaded_run::RunMeasurements;
 use crate::page::plot::range;
 use maud::{Markup, PreEscaped, html};
@@ -43,7 +42,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
             @else {
                 div.scroll { table {
                     thead { tr {
-                        th scope="col" { "lock" } th scope="col" { "times" } th scope="col" { "median" }
+                        (headings(&["lock", "times", "median"]))
                         th.plot scope="col" { "0.1 ms to 100 s" } th scope="col" { "longest" }
                     } }
                     tbody { @for row in rows { (row) } }
@@ -57,7 +56,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
                  written. A "
                 "store that checks tokens refuses them." }
             div.scroll { table.narrow {
-                thead { tr { th scope="col" { "lock" } th scope="col" { "late writes" } } }
+                thead { tr { (headings(&["lock", "late writes"])) } }
                 tbody { @for (name, writes) in stale { tr { th scope="row" { (name) } td { (thousands(writes)) } } } }
             } }
         }

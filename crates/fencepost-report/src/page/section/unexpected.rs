@@ -1,8 +1,7 @@
 //! Report section: everything that is not as expected.
 
 use crate::page::ReportContext;
-use crate::page::figure::counted;
-use crate::page::figure::sentence;
+use crate::page::figure::{counted, sentence};
 use fencepost_explore::store::{StoredProperty, StoredRow};
 use fencepost_explore::{Opinion, RowStatus};
 use maud::{Markup, PreEscaped, html};

@@ -27,9 +27,9 @@ use fencepost_model::EventKind;
 const ROWS: usize = 80;
 
 pub(super) fn lanes(run: &RecordedRun<'_>, detail: &ReplayOptions) -> String {
-    let choice = Focus::of(run, Sheet::room(detail.width));
-    let (rows, more) = rows(run, &choice, detail);
-    let owners = choice.owners.iter().map(|owner| run.cast.owner(*owner).to_owned());
+    let focus = Focus::of(run, Sheet::room(detail.width));
+    let (rows, more) = rows(run, &focus, detail);
+    let owners = focus.owners.iter().map(|owner| run.cast.owner(*owner).to_owned());
     let names = [service_name(run.cast)].into_iter().chain(owners).chain([behind(run.cast).to_owned()]);
     let marks: Vec<Mark> = rows.iter().map(|row| row.mark.clone()).collect();
     let sheet = Sheet::new(detail.width, names.collect(), &marks);
@@ -43,7 +43,7 @@ pub(super) fn lanes(run: &RecordedRun<'_>, detail: &ReplayOptions) -> String {
     }
     let clipped =
         sheet.is_clipped.then(|| "some texts are cut off: for more room, set `COLUMNS=120`".to_owned());
-    for note in notes(run, &choice, rows.len(), more).into_iter().chain(clipped) {
+    for note in notes(run, &focus, rows.len(), more).into_iter().chain(clipped) {
         text += &paint(MUTED, wrapped("", "  ", &note, detail.width).trim_end());
         text.push('\n');
     }
@@ -60,10 +60,10 @@ struct DiagramRow {
 }
 
 /// Returns the rows to draw, and the number of those that were left out.
-fn rows(run: &RecordedRun<'_>, choice: &Focus, detail: &ReplayOptions) -> (Vec<DiagramRow>, usize) {
+fn rows(run: &RecordedRun<'_>, focus: &Focus, detail: &ReplayOptions) -> (Vec<DiagramRow>, usize) {
     let flags = flags(run);
-    let mut states = LaneStates::new(*run, choice, detail.every_event);
-    let marker = Marker::new(*run, choice, detail);
+    let mut states = LaneStates::new(*run, focus, detail.every_event);
+    let marker = Marker::new(*run, focus, detail);
     let mut rows = Vec::new();
     for (index, event) in run.history.iter().enumerate() {
         let mark = marker.mark(index, event, states.all());
@@ -80,7 +80,7 @@ fn rows(run: &RecordedRun<'_>, choice: &Focus, detail: &ReplayOptions) -> (Vec<D
 }
 
 /// Lists everything that the diagram leaves out.
-fn notes(run: &RecordedRun<'_>, choice: &Focus, drawn: usize, more: usize) -> Vec<String> {
+fn notes(run: &RecordedRun<'_>, focus: &Focus, drawn: usize, more: usize) -> Vec<String> {
     let mut notes = Vec::new();
     if drawn == 0 {
         notes.push("nobody got the lock".to_owned());
@@ -88,11 +88,11 @@ fn notes(run: &RecordedRun<'_>, choice: &Focus, drawn: usize, more: usize) -> Ve
     if more > 0 {
         notes.push(format!("{} more: --all shows them", counted(more as u64, "row")));
     }
-    if !choice.left_out.is_empty() {
-        let names = choice.left_out.iter().map(|owner| run.cast.owner(*owner)).collect::<Vec<_>>().join(", ");
+    if !focus.left_out.is_empty() {
+        let names = focus.left_out.iter().map(|owner| run.cast.owner(*owner)).collect::<Vec<_>>().join(", ");
         notes.push(format!("also involved: {names} (for more columns, set `COLUMNS=120`)"));
     }
-    let others = choice.bystanders(run.cast);
+    let others = focus.bystanders(run.cast);
     if !others.is_empty() {
         notes.push(format!("not shown: {}", others.join(", ")));
     }
@@ -144,16 +144,8 @@ not shown: c3.1
 
     #[test]
     fn without_a_violation_the_first_tenures_are_shown() {
-        let (plan, cast, history) = (testing::plan(), testing::cast(), testing::history());
-        let judgement = Judgement { properties: Vec::new(), seen: Vec::new() };
-        let run = RecordedRun {
-            faults: &plan.faults,
-            cast: &cast,
-            judgement: &judgement,
-            history: &history,
-            elsewhere: None,
-        };
-        let drawn = plain(&lanes(&run, &ReplayOptions::default()));
+        let run = testing::TestRun { judgement: Judgement::default(), ..Default::default() };
+        let drawn = plain(&lanes(&run.recorded(), &ReplayOptions::default()));
         assert!(drawn.contains("grants #1 to c1.1"), "{drawn}");
         assert!(!drawn.contains('✗'), "{drawn}");
     }

@@ -117,7 +117,7 @@ fn sign(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, row: &Row, y: i64) {
     match kind {
         Some(EventKind::World(WorldEvent::Stepped { .. } | WorldEvent::RateChanged { .. })) => {
             let x = (left + right) / 2;
-            svg.path(&format!("M{x} {}l7 7 -7 7 -7 -7z", y - 7), "class=\"step\"", &row.text);
+            svg.diamond((x, y), "class=\"step\"", &row.text);
         }
         Some(
             EventKind::World(WorldEvent::Killed { .. } | WorldEvent::PowerLost { .. })

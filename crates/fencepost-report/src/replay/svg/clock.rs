@@ -54,13 +54,13 @@ impl LocalClock {
 /// have taken effect on the clocks.
 pub(super) fn clocks(
     run: &RecordedRun<'_>,
-    choice: &Focus,
+    focus: &Focus,
     rows: &[(usize, Instant)],
 ) -> (Vec<LocalClock>, Option<Span>) {
     let mut all: Vec<LocalClock> = Vec::new();
     for (index, _) in run.cast.machines.iter().enumerate() {
         let machine = MachineId(index as u32);
-        let lanes = run.process_on(machine).map_or(Vec::new(), |process| choice.lanes_of(process, run.cast));
+        let lanes = run.process_on(machine).map_or(Vec::new(), |process| focus.lanes_of(process, run.cast));
         if lanes.iter().any(|lane| *lane != Lane::Resource) {
             all.extend(read(run, machine, &lanes, rows));
         }
@@ -89,13 +89,26 @@ fn read(
     let (mut wall, mut mono) = (new(Which::Wall), new(Which::Monotonic));
     let (mut next, mut has_power) = (0, true);
     for (before, at) in rows {
-        while next < *before {
-            let event = &run.history[next];
-            if let EventKind::World(world) = &event.kind {
-                turn(&mut clock, &mut has_power, machine, world, event.at, run);
+        for event in run.history.iter().take(*before).skip(next) {
+            let EventKind::World(world) = &event.kind else { continue };
+            match world {
+                WorldEvent::Stepped { machine: of, by } if *of == machine => clock.step(*by),
+                WorldEvent::RateChanged { machine: of, ppm } if *of == machine => {
+                    clock.set_rate(event.at, *ppm)
+                }
+                WorldEvent::Suspended { machine: of } if *of == machine => clock.suspend(event.at),
+                WorldEvent::Woken { machine: of } if *of == machine => clock.wake(event.at),
+                WorldEvent::PowerLost { machine: of } if *of == machine => has_power = false,
+                WorldEvent::Started { process, .. }
+                    if !has_power && run.cast.machine_of(*process) == machine =>
+                {
+                    has_power = true;
+                    clock.reboot(event.at);
+                }
+                _ => {}
             }
-            next += 1;
         }
+        next = next.max(*before);
         let said = (clock.wall(*at).0 - EPOCH, i64::try_from(clock.mono(*at).0).unwrap_or(i64::MAX));
         let truth = i64::try_from(at.0).unwrap_or(i64::MAX);
         for (clock, reading) in [(&mut wall, said.0), (&mut mono, said.1)] {
@@ -104,27 +117,4 @@ fn read(
         }
     }
     [wall, mono]
-}
-
-/// Applies an event to the clock of a machine.
-fn turn(
-    clock: &mut MachineClock,
-    has_power: &mut bool,
-    machine: MachineId,
-    event: &WorldEvent,
-    at: Instant,
-    run: &RecordedRun<'_>,
-) {
-    match event {
-        WorldEvent::Stepped { machine: of, by } if *of == machine => clock.step(*by),
-        WorldEvent::RateChanged { machine: of, ppm } if *of == machine => clock.set_rate(at, *ppm),
-        WorldEvent::Suspended { machine: of } if *of == machine => clock.suspend(at),
-        WorldEvent::Woken { machine: of } if *of == machine => clock.wake(at),
-        WorldEvent::PowerLost { machine: of } if *of == machine => *has_power = false,
-        WorldEvent::Started { process, .. } if !*has_power && run.cast.machine_of(*process) == machine => {
-            *has_power = true;
-            clock.reboot(at);
-        }
-        _ => {}
-    }
 }

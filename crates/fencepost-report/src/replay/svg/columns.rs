@@ -184,18 +184,10 @@ fn shares(wanted: (i64, i64, i64), count: i64, room: i64) -> (i64, i64, i64) {
     let mut resource = clamp(wanted.2, RESOURCE_TEXT);
     let left = |service: i64, owner: i64, resource: i64| room - service - owner * count - resource;
     // Narrow the owners' columns first, because there are several of them.
-    let missing = -left(service, owner, resource);
-    if missing > 0 {
-        owner = (owner - (missing + count - 1) / count).max(OWNER_TEXT.0);
-    }
-    let missing = -left(service, owner, resource);
-    if missing > 0 {
-        service = (service - missing).max(SERVICE_TEXT.0);
-    }
-    let missing = -left(service, owner, resource);
-    if missing > 0 {
-        resource = (resource - missing).max(RESOURCE_TEXT.0);
-    }
+    let missing = |service, owner, resource| (-left(service, owner, resource)).max(0);
+    owner = (owner - (missing(service, owner, resource) + count - 1) / count).max(OWNER_TEXT.0);
+    service = (service - missing(service, owner, resource)).max(SERVICE_TEXT.0);
+    resource = (resource - missing(service, owner, resource)).max(RESOURCE_TEXT.0);
     let spare = left(service, owner, resource).max(0);
     (service, owner + (spare / count).min(60), resource)
 }

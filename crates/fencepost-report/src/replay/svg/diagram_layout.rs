@@ -3,12 +3,12 @@
 use super::clock::{LocalClock, clocks};
 use super::columns::{ColumnLayout, Needs, widest};
 use super::intervals::Intervals;
-use super::row::{LONG_FLIGHT, Row, rows};
+use super::row::{Row, rows};
 use super::scale::Scale;
 use super::violation_marks;
 use super::{HEAD, PictureForm, PictureOptions};
 use crate::replay::focus::Focus;
-use crate::replay::mark::Lane;
+use crate::replay::mark::{LONG_FLIGHT, Lane};
 use crate::replay::recorded_run::{RecordedRun, service_name};
 use fencepost_model::{EventKind, Instant, OwnerId, ResourceEvent, Span};
 
@@ -17,7 +17,7 @@ const OWNERS: (usize, usize) = (8, 3);
 
 pub(super) struct DiagramLayout<'a> {
     pub run: RecordedRun<'a>,
-    pub choice: Focus,
+    pub focus: Focus,
     pub rows: Vec<Row>,
     /// The number of rows that were left out at the end.
     pub more: usize,
@@ -44,14 +44,14 @@ impl<'a> DiagramLayout<'a> {
     /// Computes the layout of a run.
     pub fn new(run: RecordedRun<'a>, detail: &PictureOptions) -> DiagramLayout<'a> {
         let is_narrow = detail.form == PictureForm::Phone;
-        let choice = Focus::of(&run, if is_narrow { OWNERS.1 } else { OWNERS.0 });
-        let (mut rows, more) = rows(&run, &choice, detail);
+        let focus = Focus::of(&run, if is_narrow { OWNERS.1 } else { OWNERS.0 });
+        let (mut rows, more) = rows(&run, &focus, detail);
         if is_narrow {
-            rows.iter_mut().for_each(|row| row.name_owner(run.cast, &choice.owners));
+            rows.iter_mut().for_each(|row| row.name_owner(run.cast, &focus.owners));
         }
-        let held = Intervals::of(&run, &choice, detail.every_event);
+        let held = Intervals::of(&run, &focus, detail.every_event);
         let before: Vec<(usize, Instant)> = rows.iter().map(|row| (before(&run, row), row.at)).collect();
-        let (clocks, other_clocks) = clocks(&run, &choice, &before);
+        let (clocks, other_clocks) = clocks(&run, &focus, &before);
         let flights = flights(&run, &rows);
         let of = |wanted: fn(Lane) -> bool| {
             widest(rows.iter().filter(|row| wanted(row.lane)).map(|row| row.text.as_str()))
@@ -61,7 +61,7 @@ impl<'a> DiagramLayout<'a> {
         let needs = Needs {
             clocks: clocks.len() as i64,
             promises: held.columns.max(1),
-            owners: choice.owners.len(),
+            owners: focus.owners.len(),
             flights: flights.len().min(3) as i64,
             texts: (
                 of(|lane| lane == Lane::Service),
@@ -71,7 +71,7 @@ impl<'a> DiagramLayout<'a> {
             has_flags: rows.iter().any(|row| !row.flags.is_empty()),
         };
         let sheet = if is_narrow {
-            let owners = choice.owners.iter().map(|owner| HEAD.width(run.cast.owner(*owner)));
+            let owners = focus.owners.iter().map(|owner| HEAD.width(run.cast.owner(*owner)));
             let heads = (HEAD.width(&service_name(run.cast)), owners.max().unwrap_or(0));
             ColumnLayout::narrow(needs.promises, needs.owners, heads)
         } else {
@@ -79,7 +79,7 @@ impl<'a> DiagramLayout<'a> {
         };
         let space = (detail.form.top(), detail.form.longest_gap());
         let scale = Scale::new(&rows, &sheet, space, |row| violation_marks::lines(&run, row).len());
-        DiagramLayout { run, choice, rows, more, held, clocks, other_clocks, flights, sheet, scale }
+        DiagramLayout { run, focus, rows, more, held, clocks, other_clocks, flights, sheet, scale }
     }
 
     pub fn event(&self, index: usize) -> i64 {
@@ -92,14 +92,10 @@ impl<'a> DiagramLayout<'a> {
         (self.event(from), until.map_or(self.scale.bottom, |until| self.event(until)))
     }
 
-    pub fn time(&self, index: usize) -> String {
-        self.run.stamp(index)
-    }
-
     pub fn times(&self, from: usize, until: Option<usize>) -> String {
         match until {
-            Some(until) => format!("{} to {}", self.time(from), self.time(until)),
-            None => format!("from {} until the run was over", self.time(from)),
+            Some(until) => format!("{} to {}", self.run.stamp(from), self.run.stamp(until)),
+            None => format!("from {} until the run was over", self.run.stamp(from)),
         }
     }
 }

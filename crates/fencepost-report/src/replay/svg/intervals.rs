@@ -76,17 +76,17 @@ pub(super) struct Intervals {
 }
 
 impl Intervals {
-    pub fn of(run: &RecordedRun<'_>, choice: &Focus, every_event: bool) -> Intervals {
+    pub fn of(run: &RecordedRun<'_>, focus: &Focus, every_event: bool) -> Intervals {
         let mut held = Intervals::default();
         for (index, event) in run.history.iter().enumerate() {
             if let EventKind::World(world) = &event.kind {
-                held.world(index, world, run, choice);
+                held.world(index, world, run, focus);
             }
         }
-        let is_drawn = |tenure: &TenureId| every_event || choice.tenures.contains(tenure);
-        held.place_promises(choice.timeline.promises.iter().filter(|promise| is_drawn(&promise.tenure)));
-        let beliefs = choice.timeline.beliefs.iter().filter(|belief| is_drawn(&belief.tenure));
-        held.beliefs = beliefs.filter_map(|it| Some((choice.position(it.owner)?, it.clone()))).collect();
+        let is_drawn = |tenure: &TenureId| every_event || focus.tenures.contains(tenure);
+        held.place_promises(focus.timeline.promises.iter().filter(|promise| is_drawn(&promise.tenure)));
+        let beliefs = focus.timeline.beliefs.iter().filter(|belief| is_drawn(&belief.tenure));
+        held.beliefs = beliefs.filter_map(|it| Some((focus.position(it.owner)?, it.clone()))).collect();
         held.one_stop_each(run);
         held
     }
@@ -115,28 +115,23 @@ impl Intervals {
         self.columns = free_from.len() as i64;
     }
 
-    fn world(&mut self, index: usize, event: &WorldEvent, run: &RecordedRun<'_>, choice: &Focus) {
-        let begin = |held: &mut Intervals, process: ProcessId, kind: DisruptionKind, what: String| {
-            for lane in choice.lanes_of(process, run.cast) {
-                let (cause, what) = (Cause::Process(process), what.clone());
-                held.stops.push(Disruption { lane, kind, cause, from: index, until: None, what });
+    fn world(&mut self, index: usize, event: &WorldEvent, run: &RecordedRun<'_>, focus: &Focus) {
+        let mut begin = |process: Option<ProcessId>, kind, state: &str| {
+            let Some(process) = process else { return };
+            for lane in focus.lanes_of(process, run.cast) {
+                let (cause, what) =
+                    (Cause::Process(process), format!("{} {state}", run.cast.process(process)));
+                self.stops.push(Disruption { lane, kind, cause, from: index, until: None, what });
             }
         };
         let on = |machine: &MachineId| run.process_on(*machine);
-        let name = |process: ProcessId| run.cast.process(process);
         match event {
-            WorldEvent::Paused { process } => {
-                begin(self, *process, DisruptionKind::Paused, format!("{} is paused", name(*process)));
+            WorldEvent::Paused { process } => begin(Some(*process), DisruptionKind::Paused, "is paused"),
+            WorldEvent::Suspended { machine } => {
+                begin(on(machine), DisruptionKind::Suspended, "is suspended")
             }
-            WorldEvent::Suspended { machine } => on(machine).into_iter().for_each(|process| {
-                begin(self, process, DisruptionKind::Suspended, format!("{} is suspended", name(process)));
-            }),
-            WorldEvent::Killed { process } => {
-                begin(self, *process, DisruptionKind::Down, format!("{} is dead", name(*process)));
-            }
-            WorldEvent::PowerLost { machine } => on(machine).into_iter().for_each(|process| {
-                begin(self, process, DisruptionKind::Down, format!("{} has no power", name(process)));
-            }),
+            WorldEvent::Killed { process } => begin(Some(*process), DisruptionKind::Down, "is dead"),
+            WorldEvent::PowerLost { machine } => begin(on(machine), DisruptionKind::Down, "has no power"),
             WorldEvent::Resumed { process } => {
                 self.end(index, &[DisruptionKind::Paused], Cause::Process(*process));
             }
@@ -147,7 +142,7 @@ impl Intervals {
                 let all = [DisruptionKind::Down, DisruptionKind::Paused, DisruptionKind::Suspended];
                 self.end(index, &all, Cause::Process(*process));
             }
-            WorldEvent::Fired { fault, target, .. } => self.cut(index, fault.index(), target, run, choice),
+            WorldEvent::Fired { fault, target, .. } => self.cut(index, fault.index(), target, run, focus),
             WorldEvent::Healed { fault } => {
                 self.end(index, &[DisruptionKind::Cut], Cause::Fault(fault.index()));
             }
@@ -166,7 +161,7 @@ impl Intervals {
     }
 
     /// Adds a fault on links or a disk to the lanes at both ends.
-    fn cut(&mut self, index: usize, fault: usize, target: &str, run: &RecordedRun<'_>, choice: &Focus) {
+    fn cut(&mut self, index: usize, fault: usize, target: &str, run: &RecordedRun<'_>, focus: &Focus) {
         let cause = Cause::Fault(fault);
         let fault = &run.faults[fault].what;
         if fault.facts().shown_as != ShownAs::Band {
@@ -175,7 +170,7 @@ impl Intervals {
         let other = fault.peer().map(Target::word);
         let named = |name: &str| run.cast.processes.iter().position(|process| &*process.name == name);
         for end in [Some(target), other].into_iter().flatten().filter_map(named) {
-            for lane in choice.lanes_of(ProcessId(end as u32), run.cast) {
+            for lane in focus.lanes_of(ProcessId(end as u32), run.cast) {
                 let what = fault_text::what(fault);
                 self.stops.push(Disruption {
                     lane,

@@ -196,7 +196,7 @@ fn heads(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, form: PictureForm) {
         let (x, name, word) = match lane {
             Lane::Service => (place(layout.sheet.promise(0)), service_name(layout.run.cast), "grants"),
             Lane::Owner(index) => {
-                let name = layout.run.cast.owner(layout.choice.owners[index]).to_owned();
+                let name = layout.run.cast.owner(layout.focus.owners[index]).to_owned();
                 (place(layout.sheet.owner(index)), name, "holds")
             }
             Lane::Resource | Lane::Across => (left, behind(layout.run.cast).to_owned(), "accepts"),

@@ -6,6 +6,7 @@ use super::row::Row;
 use super::scale::Placed;
 use super::svg_writer::SvgWriter;
 use super::text::{SMALL, width};
+use crate::replay::event_words::with_token;
 use crate::replay::mark::Lane;
 use fencepost_model::{Access, Event, EventKind, Evidence, Instant, OpTag, ResourceEvent, Site};
 
@@ -32,7 +33,7 @@ fn decide(
     let ResourceEvent::Decided { tag, tenure, access, token, accepted, sent, .. } = decided;
     let (x, y, is_wrong) = (layout.sheet.resource, placed.y, !row.flags.is_empty());
     let owner = layout.run.cast.owner(tag.owner);
-    let token = token.map(|token| format!(", token {token}")).unwrap_or_default();
+    let token = with_token(*token);
     let what = match access {
         Access::Read { version } => format!("read of version {version}"),
         Access::Write { parent, version } if *accepted => {
@@ -60,15 +61,10 @@ fn decide(
         svg.path(&format!("M{from} {y}.5H{}", x - 7), look, &title);
         head(svg, x - 6, y, look, is_wrong);
     }
-    match (access, accepted, is_wrong) {
-        (_, false, _) => svg.path(&refused(x, y), "class=\"refused\"", &title),
-        (_, _, true) => svg.path(&format!("M{x} {}l7 7 -7 7 -7 -7z", y - 7), "class=\"wrong\"", &title),
-        (Access::Read { .. }, ..) => svg.circle((x, y), 4, "class=\"read\"", &title),
-        (Access::Write { .. } | Access::Commit { .. }, ..) => {
-            svg.circle((x, y), 5, "class=\"write\"", &title);
-        }
-        (Access::Stage { .. }, ..) => staged(svg, (x, y), &title),
-        (Access::Charge { .. }, ..) => charge(svg, (x, y), &title),
+    match (accepted, is_wrong) {
+        (false, _) => svg.path(&refused(x, y), "class=\"refused\"", &title),
+        (true, true) => svg.diamond((x, y), "class=\"wrong\"", &title),
+        (true, false) => symbol(svg, (x, y), access, &title),
     }
 }
 
@@ -81,15 +77,18 @@ fn behind_text(layout: &DiagramLayout<'_>, row: &Row, placed: &Placed) -> i64 {
     }
 }
 
-/// Draws a ring with a dot, the symbol for an uncommitted write.
-pub(super) fn staged(svg: &mut SvgWriter, (x, y): (i64, i64), title: &str) {
-    svg.circle((x, y), 5, "class=\"read\"", title);
-    svg.circle((x, y), 2, "class=\"write\"", "");
-}
-
-/// Draws a filled square, the symbol for a job done by an external provider, such as a payment.
-pub(super) fn charge(svg: &mut SvgWriter, (x, y): (i64, i64), title: &str) {
-    svg.path(&format!("M{} {}h10v10h-10z", x - 5, y - 5), "class=\"write\"", title);
+/// Draws an accepted operation: a ring, a disc, a ring with a dot if it is not committed, or a square.
+pub(super) fn symbol(svg: &mut SvgWriter, (x, y): (i64, i64), access: &Access, title: &str) {
+    let (hollow, filled) = ("class=\"read\"", "class=\"write\"");
+    match access {
+        Access::Read { .. } => svg.circle((x, y), 4, hollow, title),
+        Access::Write { .. } | Access::Commit { .. } => svg.circle((x, y), 5, filled, title),
+        Access::Stage { .. } => {
+            svg.circle((x, y), 5, hollow, title);
+            svg.circle((x, y), 2, filled, "");
+        }
+        Access::Charge { .. } => svg.path(&format!("M{} {}h10v10h-10z", x - 5, y - 5), filled, title),
+    }
 }
 
 /// The SVG path of the symbol for a refused operation: a square with a bar across.
@@ -128,43 +127,39 @@ fn fly(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, place: i64, flight: &Slo
 /// Links each late write, and each write that overwrote another, to the earlier operation.
 fn links(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
     let mut drawn: Vec<(usize, usize)> = Vec::new();
-    for report in &layout.run.judgement.properties {
-        for violation in report.verdict.violations() {
-            let (earlier, says) = match &violation.evidence {
-                Evidence::Inversion { early, early_at, newer, .. } => {
-                    let at = Some(*early_at);
-                    (
-                        of_tag(layout, early, at),
-                        format!("an operation of the newer tenure #{} came before", newer.0),
-                    )
-                }
-                Evidence::LostUpdate { site, first, first_tenure, .. } => {
-                    let says = match site {
-                        Site::Resource => format!(
-                            "the write of tenure #{} is lost: both were made from one version",
-                            first_tenure.0
-                        ),
-                        Site::Provider => format!("done before, for tenure #{}", first_tenure.0),
-                    };
-                    (of_tag(layout, first, None), says)
-                }
-                _ => continue,
-            };
-            let late = layout.rows.iter().position(|row| {
-                row.event.is_some_and(|index| layout.run.history[index].n == violation.event)
-            });
-            let (Some(earlier), Some(late)) = (earlier, late) else { continue };
-            if drawn.contains(&(earlier, late)) || drawn.len() == 3 {
-                continue;
+    for (_, violation) in layout.run.violations() {
+        let (earlier, says) = match &violation.evidence {
+            Evidence::Inversion { early, early_at, newer, .. } => {
+                let says = format!("an operation of the newer tenure #{} came before", newer.0);
+                (of_tag(layout, early, Some(*early_at)), says)
             }
-            let x = layout.sheet.resource;
-            let step = if layout.sheet.is_narrow { 3 } else { 5 };
-            let (bow, from) = (10 + step * drawn.len() as i64, layout.scale.placed[earlier].y);
-            let to = layout.scale.placed[late].y;
-            let path = format!("M{} {from}.5H{}V{to}.5H{}", x + 6, x + bow, x + 8);
-            svg.path(&path, "class=\"bracket\"", &says);
-            drawn.push((earlier, late));
+            Evidence::LostUpdate { site, first, first_tenure, .. } => {
+                let says = match site {
+                    Site::Resource => format!(
+                        "the write of tenure #{} is lost: both were made from one version",
+                        first_tenure.0
+                    ),
+                    Site::Provider => format!("done before, for tenure #{}", first_tenure.0),
+                };
+                (of_tag(layout, first, None), says)
+            }
+            _ => continue,
+        };
+        let late = layout
+            .rows
+            .iter()
+            .position(|row| row.event.is_some_and(|index| layout.run.history[index].n == violation.event));
+        let (Some(earlier), Some(late)) = (earlier, late) else { continue };
+        if drawn.contains(&(earlier, late)) || drawn.len() == 3 {
+            continue;
         }
+        let x = layout.sheet.resource;
+        let step = if layout.sheet.is_narrow { 3 } else { 5 };
+        let (bow, from) = (10 + step * drawn.len() as i64, layout.scale.placed[earlier].y);
+        let to = layout.scale.placed[late].y;
+        let path = format!("M{} {from}.5H{}V{to}.5H{}", x + 6, x + bow, x + 8);
+        svg.path(&path, "class=\"bracket\"", &says);
+        drawn.push((earlier, late));
     }
 }
 
@@ -172,17 +167,9 @@ fn links(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
 fn of_tag(layout: &DiagramLayout<'_>, of: &OpTag, at: Option<Instant>) -> Option<usize> {
     let is_it = |event: &Event| match &event.kind {
         EventKind::Resource(ResourceEvent::Decided { tag, access, accepted, .. }) => {
-            let fits = match at {
-                Some(at) => event.at == at,
-                None => {
-                    let counts = matches!(
-                        access,
-                        Access::Write { .. } | Access::Commit { .. } | Access::Charge { .. }
-                    );
-                    *accepted && counts
-                }
-            };
-            tag == of && fits
+            let is_update =
+                matches!(access, Access::Write { .. } | Access::Commit { .. } | Access::Charge { .. });
+            tag == of && at.map_or(*accepted && is_update, |at| event.at == at)
         }
         _ => false,
     };

@@ -5,15 +5,12 @@ use crate::formatting::short;
 use crate::replay::ReplayOptions;
 use crate::replay::focus::Focus;
 use crate::replay::lane_state::LaneStates;
-use crate::replay::mark::{Lane, Mark, Marker};
+use crate::replay::mark::{LONG_FLIGHT, Lane, Mark, Marker};
 use crate::replay::recorded_run::{RecordedRun, flags};
 use fencepost_model::{
-    Cast, ClientEvent, Event, EventKind, Evidence, Instant, OwnerId, ResourceEvent, Span, TenureEvent,
-    TraceEvent, Violation, WorldEvent,
+    Cast, ClientEvent, Event, EventKind, Evidence, Instant, OwnerId, ResourceEvent, TenureEvent, TraceEvent,
+    Violation, WorldEvent,
 };
-
-/// Operations that take longer than this to arrive are drawn from the time at which they were sent.
-pub(super) const LONG_FLIGHT: Span = Span::from_millis(100);
 
 #[derive(Clone, Debug)]
 pub(super) struct Row {
@@ -33,6 +30,10 @@ pub(super) struct Row {
 }
 
 impl Row {
+    fn new(at: Instant, lane: Lane, text: String) -> Row {
+        Row { at, event: None, lane, text, answer: None, departs: false, flags: Vec::new(), left_out: 0 }
+    }
+
     /// Prefixes the text with the owner's name, for layouts that show it outside the owner's lane.
     pub fn name_owner(&mut self, cast: &Cast, owners: &[OwnerId]) {
         if let Lane::Owner(index) = self.lane {
@@ -46,9 +47,9 @@ impl Row {
 }
 
 /// Returns the rows to draw, and the number of rows that were left out after the last one.
-pub(super) fn rows(run: &RecordedRun<'_>, choice: &Focus, detail: &PictureOptions) -> (Vec<Row>, usize) {
-    let mut rows = of_events(run, choice, detail.every_event);
-    rows.extend(departures(run, choice, &rows));
+pub(super) fn rows(run: &RecordedRun<'_>, focus: &Focus, detail: &PictureOptions) -> (Vec<Row>, usize) {
+    let mut rows = of_events(run, focus, detail.every_event);
+    rows.extend(departures(run, focus, &rows));
     rows.extend(bounds(run, &rows));
     rows.sort_by_key(|row| row.at);
     if detail.rows == usize::MAX {
@@ -99,15 +100,15 @@ fn is_amid(steady: &[bool], index: usize) -> bool {
     around.is_some_and(|around| around.iter().all(|steady| *steady))
 }
 
-fn of_events(run: &RecordedRun<'_>, choice: &Focus, every_event: bool) -> Vec<Row> {
+fn of_events(run: &RecordedRun<'_>, focus: &Focus, every_event: bool) -> Vec<Row> {
     let detail = ReplayOptions { width: 0, messages: false, every_event };
-    let marker = Marker::new(*run, choice, &detail);
-    let mut states = LaneStates::new(*run, choice, every_event);
+    let marker = Marker::new(*run, focus, &detail);
+    let mut states = LaneStates::new(*run, focus, every_event);
     let flags = flags(run);
     let mut rows = Vec::new();
     for (index, event) in run.history.iter().enumerate() {
         let mark =
-            marker.mark(index, event, states.all()).or_else(|| deadline(run, choice, index, every_event));
+            marker.mark(index, event, states.all()).or_else(|| deadline(run, focus, index, every_event));
         states.step(index, event);
         let Some(mark) = mark else { continue };
         let is_trace = matches!(event.kind, EventKind::Trace(TraceEvent::Sent { .. }));
@@ -115,9 +116,7 @@ fn of_events(run: &RecordedRun<'_>, choice: &Focus, every_event: bool) -> Vec<Ro
         let Mark { lane, text, answer, .. } = mark;
         let text = worded(run, index, text);
         let answer = answer.map(|answer| with_token(event, answer));
-        let row =
-            Row { at: event.at, event: Some(index), lane, text, answer, departs: false, flags, left_out: 0 };
-        rows.push(arrived(run, row));
+        rows.push(arrived(run, Row { event: Some(index), answer, flags, ..Row::new(event.at, lane, text) }));
     }
     rows
 }
@@ -138,15 +137,15 @@ fn arrived(run: &RecordedRun<'_>, row: Row) -> Row {
 }
 
 /// Adds a row for a deadline that passes unnoticed, because its owner is stopped or ignores it.
-fn deadline(run: &RecordedRun<'_>, choice: &Focus, index: usize, every_event: bool) -> Option<Mark> {
+fn deadline(run: &RecordedRun<'_>, focus: &Focus, index: usize, every_event: bool) -> Option<Mark> {
     let EventKind::Client(ClientEvent::DeadlineReached { tenure }) = &run.history[index].kind else {
         return None;
     };
-    (every_event || choice.tenures.contains(tenure)).then_some(())?;
+    (every_event || focus.tenures.contains(tenure)).then_some(())?;
     let now = run.history[index].at;
-    let belief = choice.timeline.believed_at(index).find(|belief| belief.tenure == *tenure)?;
+    let belief = focus.timeline.believed_at(index).find(|belief| belief.tenure == *tenure)?;
     let ends_now = belief.until.is_some_and(|until| run.history[until].at == now);
-    let lane = choice.lane(belief.owner)?;
+    let lane = focus.lane(belief.owner)?;
     let text = "deadline passes".to_owned();
     (!ends_now).then_some(Mark { lane, glyph: None, text, answer: None })
 }
@@ -172,7 +171,7 @@ fn with_token(event: &Event, answer: String) -> String {
 }
 
 /// Adds rows for the times at which slow operations were sent.
-fn departures(run: &RecordedRun<'_>, choice: &Focus, rows: &[Row]) -> Vec<Row> {
+fn departures(run: &RecordedRun<'_>, focus: &Focus, rows: &[Row]) -> Vec<Row> {
     let began = |row: &Row| {
         let event = &run.history[row.event?];
         let EventKind::Resource(ResourceEvent::Decided { tag, tenure, access, sent, .. }) = &event.kind
@@ -180,10 +179,9 @@ fn departures(run: &RecordedRun<'_>, choice: &Focus, rows: &[Row]) -> Vec<Row> {
             return None;
         };
         (event.at.since(*sent) > LONG_FLIGHT).then_some(())?;
-        let lane = choice.lane(tag.owner)?;
+        let lane = focus.lane(tag.owner)?;
         let text = format!("sends {} #{}", access.word(), tenure.0);
-        let flags = Vec::new();
-        Some(Row { at: *sent, event: None, lane, text, answer: None, departs: true, flags, left_out: 0 })
+        Some(Row { departs: true, ..Row::new(*sent, lane, text) })
     };
     rows.iter().filter_map(began).collect()
 }
@@ -197,16 +195,7 @@ fn bounds(run: &RecordedRun<'_>, rows: &[Row]) -> Vec<Row> {
         if rows.iter().any(|row| row.flags.contains(&name)) {
             continue;
         }
-        missing.push(Row {
-            at: violation.at,
-            event: None,
-            lane: Lane::Service,
-            text: bound(violation),
-            answer: None,
-            departs: false,
-            flags: vec![name],
-            left_out: 0,
-        });
+        missing.push(Row { flags: vec![name], ..Row::new(violation.at, Lane::Service, bound(violation)) });
     }
     missing
 }
@@ -256,19 +245,11 @@ fn near(rows: &[Row], ranks: &[u8], count: usize) -> Vec<bool> {
 mod tests {
     use super::*;
     use crate::testing;
+    use fencepost_model::{LockId, PropertyReport, Span};
 
     #[test]
     fn rows_far_from_what_is_violated_go_first() {
-        let row = |index: u64, flags: Vec<&'static str>| Row {
-            at: Instant(index),
-            event: None,
-            lane: Lane::Service,
-            text: String::new(),
-            answer: None,
-            departs: false,
-            flags,
-            left_out: 0,
-        };
+        let row = |index, flags| Row { flags, ..Row::new(Instant(index), Lane::Service, String::new()) };
         let rows = (0..500).map(|index| row(index, if index == 300 { vec!["belief"] } else { Vec::new() }));
         let (kept, after) = kept(rows.collect(), |rows| near(rows, &[0; 500], 80));
         assert_eq!(kept.len(), 80);
@@ -286,32 +267,14 @@ mod tests {
 
     #[test]
     fn a_bound_that_passes_in_silence_is_a_row_of_its_own() {
-        let (plan, cast, history) = (testing::plan(), testing::cast(), testing::history());
-        let mut judgement = testing::judgement();
-        judgement.properties.retain(|report| report.property == "exclusive-belief");
-        let silent = Judgement {
-            properties: vec![PropertyReport {
-                property: "progress",
-                verdict: Verdict::Violated(vec![Violation {
-                    at: Instant(61_000_000_000),
-                    event: 9_999,
-                    evidence: Evidence::NoHandOver {
-                        lock: LockId(0),
-                        since: Instant(20_000_000_000),
-                        bound: Span::from_secs(20),
-                    },
-                    standing: Standing::Inside,
-                }]),
-            }],
-            seen: Vec::new(),
-        };
-        let run = RecordedRun {
-            faults: &plan.faults,
-            cast: &cast,
-            judgement: &silent,
-            history: &history,
-            elsewhere: None,
-        };
+        let (since, bound) = (testing::ms(20_000), Span::from_secs(20));
+        let evidence = Evidence::NoHandOver { lock: LockId(0), since, bound };
+        let mut run = testing::TestRun::default();
+        run.judgement.properties = vec![PropertyReport {
+            property: "progress",
+            verdict: testing::violated(9_999, 61_000, evidence),
+        }];
+        let run = run.recorded();
         let (rows, _) = rows(&run, &Focus::of(&run, 6), &PictureOptions::default());
         let last = rows.last().expect("there are rows");
         assert_eq!(
@@ -319,6 +282,4 @@ mod tests {
             ("still granted nobody after 20.000s", &["progress"][..])
         );
     }
-
-    use fencepost_model::{Judgement, LockId, PropertyReport, Standing, Verdict};
 }

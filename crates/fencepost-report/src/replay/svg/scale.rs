@@ -13,6 +13,7 @@ const ROW: i64 = 17;
 pub(super) const TEAR: i64 = 20;
 
 pub(super) struct Placed {
+    at: Instant,
     pub y: i64,
     /// The text, wrapped into lines.
     pub lines: Vec<String>,
@@ -35,7 +36,6 @@ pub(super) struct Scale {
     pub tears: Vec<Tear>,
     pub top: i64,
     pub bottom: i64,
-    ats: Vec<Instant>,
     by_event: BTreeMap<usize, usize>,
 }
 
@@ -57,14 +57,8 @@ impl Scale {
         let unit = unit(rows, most);
         let lanes = sheet.lanes();
         let mut floors = Floors { lanes: (0..lanes.len()).map(|lane| (lane, top)).collect(), flags: top };
-        let mut scale = Scale {
-            placed: Vec::new(),
-            tears: Vec::new(),
-            top,
-            bottom: top,
-            ats: rows.iter().map(|row| row.at).collect(),
-            by_event: BTreeMap::new(),
-        };
+        let by_event = rows.iter().enumerate().filter_map(|(index, row)| Some((row.event?, index))).collect();
+        let mut scale = Scale { placed: Vec::new(), tears: Vec::new(), top, bottom: top, by_event };
         let mut y = top;
         for (index, row) in rows.iter().enumerate() {
             let passed = if index == 0 { Span::ZERO } else { row.at.since(rows[index - 1].at) };
@@ -83,7 +77,7 @@ impl Scale {
                 y = y.max(floors.lowest() + 9);
                 let high = lines.len() + flag_lines(row);
                 floors.lanes.insert(0, y - 8 + LINE * high as i64);
-                scale.place(index, row, Placed { y, lines, answer });
+                scale.placed.push(Placed { at: row.at, y, lines, answer });
                 continue;
             }
             y = y.max(floors.above(&touched(row, &lanes)) + 9);
@@ -99,17 +93,10 @@ impl Scale {
                 };
                 floors.lanes.insert(lane, y - 8 + LINE * high as i64);
             }
-            scale.place(index, row, Placed { y, lines, answer });
+            scale.placed.push(Placed { at: row.at, y, lines, answer });
         }
         scale.bottom = floors.lowest().max(y + 8) + 10;
         scale
-    }
-
-    fn place(&mut self, index: usize, row: &Row, placed: Placed) {
-        if let Some(event) = row.event {
-            self.by_event.insert(event, index);
-        }
-        self.placed.push(placed);
     }
 
     /// The position of an event. Without a row of its own, it is placed by its time.
@@ -118,21 +105,31 @@ impl Scale {
     }
 
     pub fn at(&self, at: Instant) -> i64 {
-        let after = self.ats.partition_point(|known| *known < at);
-        match (after.checked_sub(1), self.ats.get(after)) {
-            (_, Some(known)) if *known == at => self.placed[after].y,
-            (None, _) => self.top,
-            (_, None) => self.bottom,
-            (Some(before), Some(known)) => {
-                let (from, to) = (self.placed[before].y, self.placed[after].y);
-                let (passed, whole) = (at.since(self.ats[before]).0, known.since(self.ats[before]).0);
-                from + (i128::from(to - from) * i128::from(passed) / i128::from(whole.max(1))) as i64
-            }
-        }
+        interpolate(&self.placed, |row| (row.at, row.y), at, (self.top, self.bottom))
     }
 
     pub fn row_of(&self, event: usize) -> Option<usize> {
         self.by_event.get(&event).copied()
+    }
+}
+
+/// The position of a time among rows that are sorted by time. `point` gives the time and position of a row.
+/// Times before or after all rows are placed at the `edges`.
+pub(super) fn interpolate<T>(
+    rows: &[T],
+    point: fn(&T) -> (Instant, i64),
+    at: Instant,
+    edges: (i64, i64),
+) -> i64 {
+    let (before, after) = rows.split_at(rows.partition_point(|row| point(row).0 < at));
+    match (before.last().map(point), after.first().map(point)) {
+        (_, Some((time, y))) if time == at => y,
+        (None, _) => edges.0,
+        (_, None) => edges.1,
+        (Some((start, from)), Some((end, to))) => {
+            from + (i128::from(to - from) * i128::from(at.since(start).0) / i128::from(end.since(start).0))
+                as i64
+        }
     }
 }
 

@@ -92,6 +92,10 @@ impl SvgWriter {
         self.element("path", &format!("<path d=\"{path}\" {look}"), title);
     }
 
+    pub fn diamond(&mut self, (x, y): (i64, i64), look: &str, title: &str) {
+        self.path(&format!("M{x} {}l7 7 -7 7 -7 -7z", y - 7), look, title);
+    }
+
     pub fn circle(&mut self, (x, y): (i64, i64), radius: i64, look: &str, title: &str) {
         self.element("circle", &format!("<circle cx=\"{x}\" cy=\"{y}\" r=\"{radius}\" {look}"), title);
     }

@@ -1,38 +1,19 @@
 //! Tests of whole pictures, with a hand-written run.
 
 use super::*;
-use crate::testing;
-use fencepost_model::{
-    Cast, Event, EventKind, Judgement, MachineId, ProcessId, ResourceEvent, Span, WorldEvent,
-};
+use crate::testing::TestRun;
+use fencepost_model::{EventKind, Judgement, MachineId, ProcessId, ResourceEvent, Span, WorldEvent};
 use std::sync::Arc;
 
 /// The expected picture. `SNAPSHOTS=overwrite` regenerates it.
 const CLASSIC: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/replay/svg/classic.svg");
 
-fn picture_of(cast: &Cast, judgement: &Judgement, history: &[Event], title: &str) -> Picture {
-    picture_for(PictureForm::File, cast, judgement, history, title)
-}
-
-fn picture_for(
-    form: PictureForm,
-    cast: &Cast,
-    judgement: &Judgement,
-    history: &[Event],
-    title: &str,
-) -> Picture {
-    let plan = testing::plan();
-    let run = RecordedRun { faults: &plan.faults, cast, judgement, history, elsewhere: None };
-    drawn(
-        run,
-        (&plan.case.to_string(), &format!("{title} · lock {}", plan.variant.lock)),
-        &PictureOptions { form, ..PictureOptions::default() },
-    )
+fn picture_of(run: &TestRun, title: &str) -> Picture {
+    drawn(run.recorded(), ("pause/plain@17", &format!("{title} · lock lease")), &PictureOptions::default())
 }
 
 fn classic() -> Picture {
-    let (cast, judgement, history) = (testing::cast(), testing::judgement(), testing::history());
-    picture_of(&cast, &judgement, &history, "A holder pauses past its lease")
+    picture_of(&TestRun::default(), "A holder pauses past its lease")
 }
 
 /// Returns texts that overlap or leave the picture.
@@ -82,8 +63,8 @@ fn no_two_texts_meet() {
 /// On a phone, the pause and both violations are in the text beside the bars.
 #[test]
 fn a_phone_shows_the_same_in_one_column() {
-    let (cast, judgement, history) = (testing::cast(), testing::judgement(), testing::history());
-    let of = |form| picture_for(form, &cast, &judgement, &history, "phone");
+    let run = TestRun::default();
+    let of = |form| drawn(run.recorded(), ("", ""), &PictureOptions { form, ..PictureOptions::default() });
     let phone = of(PictureForm::Phone);
     assert_eq!(misplaced(&phone), Vec::<String>::new());
     assert!(phone.width <= 340, "{}", phone.width);
@@ -97,7 +78,7 @@ fn a_phone_shows_the_same_in_one_column() {
 /// If only a few rows fit, violations and the faults that caused them are kept.
 #[test]
 fn the_first_screen_has_the_pause_and_the_damage() {
-    let run = testing::TestRun::default();
+    let run = TestRun::default();
     let detail = PictureOptions { rows: 6, form: PictureForm::Phone, ..PictureOptions::default() };
     let picture = drawn(run.recorded(), ("a case", "a lock"), &detail);
     let has = |text: &str| picture.labels.iter().any(|label| label.text.contains(text));
@@ -107,12 +88,13 @@ fn the_first_screen_has_the_pause_and_the_damage() {
 #[test]
 fn names_are_never_markup() {
     let evil = "<script>alert('&')</script>\"\u{0}\u{202e}";
-    let mut cast = testing::cast();
+    let mut run = TestRun::default();
+    let cast = &mut run.cast;
     cast.owners.iter_mut().for_each(|owner| owner.name = Arc::from(evil));
     cast.processes.iter_mut().for_each(|process| process.name = Arc::from(evil));
     cast.machines.iter_mut().for_each(|machine| machine.name = Arc::from(evil));
     cast.locks[0].name = Arc::from(evil);
-    let picture = picture_of(&cast, &testing::judgement(), &testing::history(), evil);
+    let picture = picture_of(&run, evil);
     let known = ["circle", "defs", "path", "pattern", "rect", "style", "svg", "text", "title"];
     let found = elements(&picture.svg);
     assert!(found.iter().all(|name| known.contains(name)), "{found:?}");
@@ -122,7 +104,7 @@ fn names_are_never_markup() {
 
 #[test]
 fn pictures_in_one_page_have_hatchings_of_their_own() {
-    let run = testing::TestRun::default();
+    let run = TestRun::default();
     let recorded = run.recorded();
     let detail = PictureOptions { name: "case-7\"><b>".to_owned(), ..PictureOptions::default() };
     let picture = drawn(recorded, ("a case", "a lock"), &detail);
@@ -133,30 +115,30 @@ fn pictures_in_one_page_have_hatchings_of_their_own() {
 
 #[test]
 fn a_clock_that_is_set_gets_a_column_and_a_true_one_does_not() {
-    let (cast, judgement, mut history) = (testing::cast(), testing::judgement(), testing::history());
-    let texts = |history: &[Event]| {
-        let picture = picture_of(&cast, &judgement, history, "clocks");
+    let mut run = TestRun::default();
+    let texts = |run: &TestRun| {
+        let picture = picture_of(run, "clocks");
         assert_eq!(misplaced(&picture), Vec::<String>::new());
         picture.labels.into_iter().map(|label| label.text).collect::<Vec<_>>()
     };
-    assert!(!texts(&history).contains(&"wall clock".to_owned()));
+    assert!(!texts(&run).contains(&"wall clock".to_owned()));
     let step = WorldEvent::Stepped { machine: MachineId(0), by: 30_000_000_000 };
-    history[2] = Event { kind: EventKind::World(step), ..history[2].clone() };
-    let text = texts(&history);
+    run.history[2].kind = EventKind::World(step);
+    let text = texts(&run);
     assert!(text.contains(&"wall clock".to_owned()), "{text:?}");
     assert!(text.contains(&"37.415s".to_owned()), "true time 7.415s: {text:?}");
 }
 
 #[test]
 fn what_was_long_under_way_is_told_where_it_arrives() {
-    let (cast, judgement, mut history) = (testing::cast(), testing::judgement(), testing::history());
-    let late = history.iter_mut().find_map(|event| match &mut event.kind {
+    let mut run = TestRun::default();
+    let late = run.history.iter_mut().find_map(|event| match &mut event.kind {
         EventKind::Resource(ResourceEvent::Decided { tag, sent, .. }) if tag.owner.0 == 0 => Some(sent),
         _ => None,
     });
     let late = late.expect("c1.1 writes");
     *late = *late - Span::from_secs(2);
-    let picture = picture_of(&cast, &judgement, &history, "late");
+    let picture = picture_of(&run, "late");
     let has = |text: &str| picture.labels.iter().any(|label| label.text.contains(text));
     assert!(has("sends write #1"));
     assert!(picture.svg.contains("class=\"wrongflight\""));
@@ -165,18 +147,18 @@ fn what_was_long_under_way_is_told_where_it_arrives() {
 
 #[test]
 fn a_cut_server_is_hatched_until_it_is_whole() {
-    let (cast, judgement, mut history) = (testing::cast(), testing::judgement(), testing::history());
+    let mut run = TestRun::default();
     let kill = WorldEvent::Killed { process: ProcessId(0) };
-    history[3] = Event { kind: EventKind::World(kill), ..history[3].clone() };
-    let picture = picture_of(&cast, &judgement, &history, "killed");
+    run.history[3].kind = EventKind::World(kill);
+    let picture = picture_of(&run, "killed");
     assert!(picture.svg.contains("url(#lanes-down)"));
     assert!(picture.svg.contains("store is dead: from 9.412s until the run was over"));
 }
 
 #[test]
 fn a_run_in_which_nothing_happened_is_a_picture_too() {
-    let (cast, judgement) = (testing::cast(), Judgement { properties: Vec::new(), seen: Vec::new() });
-    let picture = picture_of(&cast, &judgement, &[], "nothing");
+    let run = TestRun { judgement: Judgement::default(), history: Vec::new(), ..TestRun::default() };
+    let picture = picture_of(&run, "nothing");
     assert!(picture.labels.iter().any(|label| label.text == "nobody took the lock"));
     assert_eq!(misplaced(&picture), Vec::<String>::new());
 }

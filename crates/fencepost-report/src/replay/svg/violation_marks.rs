@@ -69,7 +69,7 @@ fn bands(layout: &DiagramLayout<'_>) -> Vec<Band> {
 }
 
 /// The start of a violation that has a duration, and its end if that came before the end of the run.
-fn stretch(violation: &Violation) -> Option<(Instant, Option<Instant>)> {
+pub(super) fn stretch(violation: &Violation) -> Option<(Instant, Option<Instant>)> {
     match &violation.evidence {
         Evidence::Overlap { from, until, .. } => Some((*from, *until)),
         Evidence::NoHandOver { since, .. }
@@ -83,7 +83,7 @@ fn stretch(violation: &Violation) -> Option<(Instant, Option<Instant>)> {
 
 /// The left and right edge of the lanes that the violation involves.
 fn across(layout: &DiagramLayout<'_>, property: &str, violation: &Violation) -> Option<(i64, i64)> {
-    let lane = |owner: OwnerId| layout.choice.position(owner);
+    let lane = |owner: OwnerId| layout.focus.position(owner);
     let owners = match &violation.evidence {
         Evidence::Overlap { first_owner, second_owner, .. } if property != property_name::EXCLUSIVE_GRANT => {
             vec![lane(*first_owner)?, lane(*second_owner)?]

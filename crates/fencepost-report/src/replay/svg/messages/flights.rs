@@ -31,16 +31,16 @@ impl Flight {
 }
 
 /// Returns the messages to draw in the order of sending, and the number of requests without effect.
-pub(super) fn flights(run: &RecordedRun<'_>, choice: &Focus) -> (Vec<Flight>, usize) {
-    let clients: Vec<ProcessId> = choice.owners.iter().map(|owner| run.cast.process_of(*owner)).collect();
+pub(super) fn flights(run: &RecordedRun<'_>, focus: &Focus) -> (Vec<Flight>, usize) {
+    let clients: Vec<ProcessId> = focus.owners.iter().map(|owner| run.cast.process_of(*owner)).collect();
     let mut all: Vec<Flight> = Vec::new();
-    for event in run.history.iter().filter(|event| event.at <= choice.window.1) {
+    for event in run.history.iter().filter(|event| event.at <= focus.window.1) {
         if let EventKind::Trace(trace) = &event.kind {
             take(&mut all, trace, event.at);
         }
     }
     all.retain(|flight| {
-        let is_in = flight.sent >= choice.window.0 || flight.arrived.is_some_and(|at| at >= choice.window.0);
+        let is_in = flight.sent >= focus.window.0 || flight.arrived.is_some_and(|at| at >= focus.window.0);
         let of_clients = clients.contains(&flight.source) || clients.contains(&flight.target);
         let server = |process: ProcessId| run.cast.processes[process.index()].role == ProcessRole::Server;
         let among_servers = server(flight.source) && server(flight.target);
@@ -54,47 +54,30 @@ pub(super) fn flights(run: &RecordedRun<'_>, choice: &Focus) -> (Vec<Flight>, us
         let of_clients = clients.contains(&flight.source) || clients.contains(&flight.target);
         of_clients || flight.arrived.is_some() || lost.insert((flight.source, flight.target, flight.label))
     });
-    let vain = in_vain(run, choice, &all);
-    let mut index = 0;
-    all.retain(|_| {
-        index += 1;
-        !vain[index - 1]
-    });
-    (all, vain.iter().filter(|vain| **vain).count() / 2)
+    let vain = in_vain(run, focus, &all);
+    let drawn = all.into_iter().zip(&vain).filter_map(|(flight, is_vain)| (!is_vain).then_some(flight));
+    (drawn.collect(), vain.iter().filter(|vain| **vain).count() / 2)
 }
 
 fn take(all: &mut Vec<Flight>, trace: &TraceEvent, at: Instant) {
-    match trace {
+    match *trace {
         TraceEvent::Delivered { source, target, label, sent } => {
-            let known = all.iter_mut().rev().find(|flight| {
-                flight.is_between(*source, *target) && flight.sent == *sent && flight.label == *label
-            });
-            match known.filter(|flight| flight.arrived.is_none()) {
+            let is_same =
+                |it: &&mut Flight| it.is_between(source, target) && it.sent == sent && it.label == label;
+            match all.iter_mut().rfind(is_same).filter(|flight| flight.arrived.is_none()) {
                 Some(flight) => flight.arrived = Some(at),
-                None => all.push(Flight {
-                    source: *source,
-                    target: *target,
-                    label,
-                    sent: *sent,
-                    arrived: Some(at),
-                    held_up: None,
-                }),
+                None => all.push(Flight { source, target, label, sent, arrived: Some(at), held_up: None }),
             }
         }
-        TraceEvent::HeldUp { source, target, label, by } => all.push(Flight {
-            source: *source,
-            target: *target,
-            label,
-            sent: at,
-            arrived: None,
-            held_up: Some(by),
-        }),
+        TraceEvent::HeldUp { source, target, label, by } => {
+            all.push(Flight { source, target, label, sent: at, arrived: None, held_up: Some(by) });
+        }
         TraceEvent::Sent { .. } | TraceEvent::Broken { .. } => {}
     }
 }
 
 /// Marks requests without effect, and the replies to them.
-fn in_vain(run: &RecordedRun<'_>, choice: &Focus, flights: &[Flight]) -> Vec<bool> {
+fn in_vain(run: &RecordedRun<'_>, focus: &Focus, flights: &[Flight]) -> Vec<bool> {
     let mut vain = vec![false; flights.len()];
     for (ask, flight) in flights.iter().enumerate() {
         let Some((_, word)) = IN_VAIN.iter().find(|(word, _)| *word == flight.label) else { continue };
@@ -104,7 +87,7 @@ fn in_vain(run: &RecordedRun<'_>, choice: &Focus, flights: &[Flight]) -> Vec<boo
             is_answer && answer.sent >= arrived && !vain[*place]
         });
         let Some((answer, back)) = answer else { continue };
-        if back.held_up.is_none() && !does_something(run, choice, flight, (arrived, back.sent)) {
+        if back.held_up.is_none() && !does_something(run, focus, flight, (arrived, back.sent)) {
             (vain[ask], vain[answer]) = (true, true);
         }
     }
@@ -115,7 +98,7 @@ fn in_vain(run: &RecordedRun<'_>, choice: &Focus, flights: &[Flight]) -> Vec<boo
 /// grants count.
 fn does_something(
     run: &RecordedRun<'_>,
-    choice: &Focus,
+    focus: &Focus,
     ask: &Flight,
     (from, to): (Instant, Instant),
 ) -> bool {
@@ -124,10 +107,10 @@ fn does_something(
     during.any(|event| match &event.kind {
         EventKind::Tenure(TenureEvent::Granted { tenure, node, tag, .. }) => {
             let to_this = *node == ask.target && run.cast.process_of(tag.owner) == ask.source;
-            to_this && choice.tenures.contains(tenure)
+            to_this && focus.tenures.contains(tenure)
         }
         EventKind::Tenure(TenureEvent::Gone { tenure, node, .. }) => {
-            *node == ask.target && choice.tenures.contains(tenure)
+            *node == ask.target && focus.tenures.contains(tenure)
         }
         _ => false,
     })
@@ -136,7 +119,7 @@ fn does_something(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing;
+    use crate::testing::{TestRun, ms};
     use fencepost_model::{Event, Judgement};
 
     const CLIENT: ProcessId = ProcessId(1);
@@ -152,30 +135,18 @@ mod tests {
         Event { n: 0, at: ms(at), kind: EventKind::Trace(trace) }
     }
 
-    fn ms(millis: u64) -> Instant {
-        Instant(millis * 1_000_000)
-    }
-
     #[test]
     fn what_was_granted_and_what_was_lost_is_drawn_and_what_came_to_nothing_is_counted() {
-        let (plan, cast) = (testing::plan(), testing::cast());
-        let mut history = testing::history();
-        history.extend([
+        let mut run = TestRun { judgement: Judgement::default(), ..TestRun::default() };
+        run.history.extend([
             delivered(CLIENT, STORE, "acquire", (7_410, 7_412)),
             delivered(STORE, CLIENT, "acquire-reply", (7_412, 7_413)),
             delivered(CLIENT, STORE, "acquire", (8_000, 8_001)),
             delivered(STORE, CLIENT, "acquire-reply", (8_001, 8_002)),
             lost("write-reply", 8_100),
         ]);
-        history.sort_by_key(|event| event.at);
-        let judgement = Judgement { properties: Vec::new(), seen: Vec::new() };
-        let run = RecordedRun {
-            faults: &plan.faults,
-            cast: &cast,
-            judgement: &judgement,
-            history: &history,
-            elsewhere: None,
-        };
+        run.history.sort_by_key(|event| event.at);
+        let run = run.recorded();
         let (flights, in_vain) = flights(&run, &Focus::of(&run, 4));
         let drawn: Vec<_> = flights.iter().map(|flight| (flight.label, flight.held_up)).collect();
         assert_eq!(drawn, [("acquire", None), ("acquire-reply", None), ("write-reply", Some("lost"))]);

@@ -9,7 +9,7 @@ use super::columns::{BAR, MARGIN};
 use super::svg_writer::{Anchor, Letters, SvgWriter};
 use super::text::SMALL;
 use super::{HEAD, MUTED, Picture, PictureOptions, TITLE, clipped, framed};
-use crate::formatting::counted;
+use crate::formatting::{counted, distinct};
 use crate::replay::focus::Focus;
 use crate::replay::recorded_run::RecordedRun;
 use fencepost_explore::Replayed;
@@ -49,12 +49,12 @@ struct Diagram<'a> {
 }
 
 pub(super) fn drawn(run: &RecordedRun<'_>, title: &str, detail: &PictureOptions) -> Picture {
-    let choice = Focus::of(run, OWNERS);
-    let (flights, in_vain) = flights::flights(run, &choice);
-    let mut notes = notes::notes(run, &choice);
-    let columns = columns(run, &choice, &flights);
+    let focus = Focus::of(run, OWNERS);
+    let (flights, in_vain) = flights::flights(run, &focus);
+    let mut notes = notes::notes(run, &focus);
+    let columns = columns(run, &focus, &flights);
     notes.retain(|note| columns.contains(&note.process));
-    let stretches = notes::stretches(run, &choice);
+    let stretches = notes::stretches(run, &focus);
     let apart = ((USUAL - 2 * MARGIN - TIMES) / columns.len().max(1) as i64).clamp(APART.0, APART.1);
     let rows = Rows::new(&flights, &notes, TOP);
     let diagram = Diagram { run, flights, notes, stretches, columns, apart, rows };
@@ -69,14 +69,8 @@ pub(super) fn drawn(run: &RecordedRun<'_>, title: &str, detail: &PictureOptions)
 }
 
 /// Returns the processes that get a line: the shown clients, and everybody they talk to.
-fn columns(run: &RecordedRun<'_>, choice: &Focus, flights: &[Flight]) -> Vec<ProcessId> {
-    let mut columns: Vec<ProcessId> = Vec::new();
-    for owner in &choice.owners {
-        let client = run.cast.process_of(*owner);
-        if !columns.contains(&client) {
-            columns.push(client);
-        }
-    }
+fn columns(run: &RecordedRun<'_>, focus: &Focus, flights: &[Flight]) -> Vec<ProcessId> {
+    let mut columns = distinct(focus.owners.iter().map(|owner| run.cast.process_of(*owner)));
     let takes_part = |process: ProcessId| {
         flights.iter().any(|flight| flight.source == process || flight.target == process)
     };

@@ -27,18 +27,18 @@ pub(super) struct Stretch {
     pub is_belief: bool,
 }
 
-pub(super) fn notes(run: &RecordedRun<'_>, choice: &Focus) -> Vec<Note> {
+pub(super) fn notes(run: &RecordedRun<'_>, focus: &Focus) -> Vec<Note> {
     let flags = flags(run);
     let note = |event: &Event| {
-        let (process, text) = words(run, choice, &event.kind)?;
+        let (process, text) = words(run, focus, &event.kind)?;
         let flags = flags.get(&event.n).cloned().unwrap_or_default();
         Some(Note { at: event.at, process, text, flags })
     };
-    let shown = run.history.iter().filter(|event| choice.follows(event) && choice.is_in_window(event));
+    let shown = run.history.iter().filter(|event| focus.follows(event) && focus.is_in_window(event));
     shown.filter_map(note).collect()
 }
 
-fn words(run: &RecordedRun<'_>, choice: &Focus, kind: &EventKind) -> Option<(ProcessId, String)> {
+fn words(run: &RecordedRun<'_>, focus: &Focus, kind: &EventKind) -> Option<(ProcessId, String)> {
     match kind {
         EventKind::Tenure(TenureEvent::Granted { tenure, node, .. }) => {
             Some((*node, format!("grants #{}", tenure.0)))
@@ -53,7 +53,7 @@ fn words(run: &RecordedRun<'_>, choice: &Focus, kind: &EventKind) -> Option<(Pro
             Some((run.cast.process_of(tag.owner), format!("holds #{}", tenure.0)))
         }
         EventKind::Client(ClientEvent::BeliefEnded { tenure, why }) => {
-            let owner = choice.owner_of(*tenure)?;
+            let owner = focus.owner_of(*tenure)?;
             Some((run.cast.process_of(owner), belief_end(*why).to_owned()))
         }
         EventKind::Resource(ResourceEvent::Decided { tenure, access, accepted, .. }) => {
@@ -80,8 +80,8 @@ fn words(run: &RecordedRun<'_>, choice: &Focus, kind: &EventKind) -> Option<(Pro
 }
 
 /// Returns the bars for beliefs, pauses and dead processes.
-pub(super) fn stretches(run: &RecordedRun<'_>, choice: &Focus) -> Vec<Stretch> {
-    let beliefs = choice.timeline.beliefs.iter().filter(|belief| choice.tenures.contains(&belief.tenure));
+pub(super) fn stretches(run: &RecordedRun<'_>, focus: &Focus) -> Vec<Stretch> {
+    let beliefs = focus.timeline.beliefs.iter().filter(|belief| focus.tenures.contains(&belief.tenure));
     let beliefs: Vec<_> = beliefs.collect();
     let stretch = |(index, event): (usize, &Event)| {
         if let EventKind::World(WorldEvent::Paused { process } | WorldEvent::Killed { process }) = event.kind

@@ -2,6 +2,7 @@
 
 use super::flights::Flight;
 use super::notes::Note;
+use crate::replay::svg::scale::interpolate;
 use fencepost_model::{Instant, Span};
 
 /// Distance between rows in pixels.
@@ -90,38 +91,18 @@ impl Rows {
 
     /// The position of a time, interpolated if it has no row.
     pub fn at(&self, at: Instant) -> i64 {
-        let after = self.all.partition_point(|row| row.at < at);
-        match (after.checked_sub(1), self.all.get(after)) {
-            (_, Some(row)) if row.at == at => row.y,
-            (None, _) => self.top - 8,
-            (_, None) => self.bottom,
-            (Some(before), Some(row)) => {
-                let before = &self.all[before];
-                let (passed, whole) = (at.since(before.at).0, row.at.since(before.at).0);
-                before.y
-                    + (i128::from(row.y - before.y) * i128::from(passed) / i128::from(whole.max(1))) as i64
-            }
-        }
+        interpolate(&self.all, |row| (row.at, row.y), at, (self.top - 8, self.bottom))
     }
 }
 
 fn unplaced(flights: &[Flight], notes: &[Note]) -> Vec<Row> {
     let mut all: Vec<Row> = Vec::new();
-    let mut named: Vec<(Instant, usize, usize)> = Vec::new();
     for (index, flight) in flights.iter().enumerate() {
-        let same = |other: &Flight| {
-            (other.sent, other.source, other.label) == (flight.sent, flight.source, flight.label)
-        };
-        match named.iter().find(|(_, first, _)| same(&flights[*first])) {
-            Some((.., row)) => {
-                if let What::Departure(indices) = &mut all[*row].what {
-                    indices.push(index);
-                }
-            }
-            None => {
-                named.push((flight.sent, index, all.len()));
-                all.push(Row { at: flight.sent, y: 0, what: What::Departure(vec![index]) });
-            }
+        let is_same =
+            |it: &Flight| (it.sent, it.source, it.label) == (flight.sent, flight.source, flight.label);
+        if !flights[..index].iter().any(is_same) {
+            let together = (index..flights.len()).filter(|other| is_same(&flights[*other]));
+            all.push(Row { at: flight.sent, y: 0, what: What::Departure(together.collect()) });
         }
         if let Some(at) = flight.arrived {
             all.push(Row { at, y: 0, what: What::Arrival });

@@ -1,14 +1,17 @@
-//! The table of planted defects as JSON Lines, as `fencepost detection --format json` prints it.
+//! The table of planted defects: which search strategy found them, and how soon. `fencepost detection`
+//! prints it as text or as JSON Lines.
 
-use super::{DefectResult, StrategyResult};
+use crate::formatting::thousands;
+use fencepost_explore::detection::{DetectionMethod, DetectionResult};
 use serde::{Deserialize, Serialize};
+use std::time::Duration;
 
 /// Results for all planted defects.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DetectionResults {
     pub head: DetectionHead,
     /// One entry per defect.
-    pub defects: Vec<StoredDefect>,
+    pub defects: Vec<DefectResult>,
 }
 
 /// The limits with which `fencepost detection` searched for planted defects.
@@ -30,7 +33,7 @@ pub struct DetectionHead {
 /// Results for one defect.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub struct StoredDefect {
+pub struct DefectResult {
     pub lock: String,
     pub defect: String,
     /// The scenario and variant with only this defect. `None` if there is none.
@@ -38,13 +41,13 @@ pub struct StoredDefect {
     /// Whether any strategy found the defect.
     pub caught: bool,
     /// One entry per strategy.
-    pub strategies: Vec<StoredStrategy>,
+    pub strategies: Vec<StrategyResult>,
 }
 
 /// Results of one strategy for one defect.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub struct StoredStrategy {
+pub struct StrategyResult {
     pub strategy: String,
     pub starts: u64,
     /// The number of searches that found the defect.
@@ -70,7 +73,7 @@ enum Line {
     #[serde(alias = "teeth")]
     Detection(DetectionHead),
     #[serde(alias = "tooth")]
-    Defect(StoredDefect),
+    Defect(DefectResult),
 }
 
 impl DetectionResults {
@@ -94,7 +97,24 @@ impl DetectionHead {
     }
 }
 
-impl StoredDefect {
+impl DefectResult {
+    /// Formats the defect's results as several lines of text.
+    pub fn describe(&self) -> String {
+        let place = self.place.as_deref().unwrap_or("NO SCENARIO plants it by itself");
+        let mut text = format!("{} · {} · {place}\n", self.lock, self.defect);
+        for result in &self.strategies {
+            text += &format!("  {:<11} {}\n", result.strategy, result.describe());
+            for (variant, property, run) in &result.false_alarms {
+                text += &format!("  {:<11} FALSE ALARM: {property} in {variant}, run {run}\n", "");
+            }
+        }
+        text
+    }
+
+    pub fn false_alarms(&self) -> usize {
+        self.strategies.iter().map(|result| result.false_alarms.len()).sum()
+    }
+
     /// Formats the defect's results as one line of JSON, with a line break.
     pub fn line(&self) -> String {
         line(&Line::Defect(self.clone()))
@@ -105,36 +125,63 @@ fn line(line: &Line) -> String {
     serde_json::to_string(line).expect("a line has no maps with odd keys") + "\n"
 }
 
-impl From<&DefectResult> for StoredDefect {
-    fn from(row: &DefectResult) -> StoredDefect {
-        StoredDefect {
-            lock: row.lock.to_owned(),
-            defect: row.defect.to_owned(),
-            place: row.place.clone(),
-            caught: row.is_caught(),
-            strategies: row.columns.iter().map(StoredStrategy::from).collect(),
+impl StrategyResult {
+    /// Summarises independent searches, each given with its duration.
+    pub fn of(
+        method: DetectionMethod,
+        searches: &[(DetectionResult, Duration)],
+        false_alarms: Vec<(String, &str, u64)>,
+    ) -> StrategyResult {
+        let results = || searches.iter().map(|(result, _)| result);
+        let caught =
+            searches.iter().filter_map(|(result, time)| Some((result.caught?.1, time.as_millis() as u64)));
+        let (runs, millis): (Vec<u64>, Vec<u64>) = caught.unzip();
+        // Searches that missed the defect count as the slowest.
+        let median = |mut values: Vec<u64>| {
+            values.sort_unstable();
+            values.get(searches.len() / 2).copied()
+        };
+        StrategyResult {
+            strategy: method.word().to_owned(),
+            starts: searches.len() as u64,
+            caught: runs.len() as u64,
+            property: results().find_map(|result| Some(result.caught?.0.to_owned())),
+            median_runs: median(runs),
+            median_millis: median(millis),
+            most_runs: results().map(|result| result.runs).max().unwrap_or(0),
+            failed: results().find_map(|result| result.failed.clone()),
+            false_alarms: false_alarms
+                .into_iter()
+                .map(|(variant, property, run)| (variant, property.to_owned(), run))
+                .collect(),
+        }
+    }
+
+    fn describe(&self) -> String {
+        let StrategyResult { caught, starts, .. } = self;
+        match (&self.property, self.median_runs.zip(self.median_millis), &self.failed) {
+            (Some(property), Some((runs, millis)), _) => {
+                let share = if caught < starts { format!(" ({caught} of {starts})") } else { String::new() };
+                let time = format!("{}.{:02}s", millis / 1000, millis % 1000 / 10);
+                format!("{property}, {} runs, {time}{share}", thousands(runs))
+            }
+            (Some(property), None, _) => format!("{property}, {caught} of {starts} starts"),
+            (None, _, Some(failure)) => failure.clone(),
+            (None, _, None) => format!("not caught in {} runs", thousands(self.most_runs)),
         }
     }
 }
 
-impl From<&StrategyResult> for StoredStrategy {
-    fn from(column: &StrategyResult) -> StoredStrategy {
-        let median = column.median();
-        let alarm = |(variant, property, run): &(String, &'static str, u64)| {
-            (variant.clone(), (*property).to_owned(), *run)
-        };
-        StoredStrategy {
-            strategy: column.way.word().to_owned(),
-            starts: column.bites.len() as u64,
-            caught: column.caught() as u64,
-            property: column.property().map(str::to_owned),
-            median_runs: median.map(|(runs, _)| runs),
-            median_millis: median.map(|(_, millis)| millis as u64),
-            most_runs: column.bites.iter().map(|(bite, _)| bite.runs).max().unwrap_or(0),
-            failed: column.bites.iter().find_map(|(bite, _)| bite.failed.clone()),
-            false_alarms: column.alarms.iter().map(alarm).collect(),
-        }
+/// Summarises how many defects were found, and lists those that were not.
+pub fn summary(rows: &[DefectResult]) -> String {
+    let caught = rows.iter().filter(|row| row.caught).count();
+    let alarms: usize = rows.iter().map(DefectResult::false_alarms).sum();
+    let mut text = format!("{caught} of {} defects caught, {alarms} false alarms on twins\n", rows.len());
+    for row in rows.iter().filter(|row| !row.caught) {
+        let why = if row.place.is_some() { "within the budget" } else { "no scenario plants it by itself" };
+        text += &format!("  not caught: {} {} ({why})\n", row.lock, row.defect);
     }
+    text
 }
 
 #[cfg(test)]
@@ -149,7 +196,7 @@ mod tests {
             starts: 3,
             ..DetectionHead::default()
         };
-        let column = StoredStrategy {
+        let column = StrategyResult {
             strategy: "random".to_owned(),
             starts: 3,
             caught: 1,
@@ -160,7 +207,7 @@ mod tests {
             failed: None,
             false_alarms: vec![("twin".to_owned(), "fair".to_owned(), 2)],
         };
-        let bug = StoredDefect {
+        let bug = DefectResult {
             lock: "redis".to_owned(),
             defect: "a < b".to_owned(),
             place: None,
