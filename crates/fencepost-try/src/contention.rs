@@ -81,9 +81,8 @@ impl Calls {
         match &entry.what {
             Observation::Executed { copy, keys, .. } => {
                 let taken = keys.iter().filter(|change| change.after.is_some());
-                for lock in taken.filter_map(|change| locks.leases.keys().position(|key| *key == change.key))
-                {
-                    self.begin(OwnerId(*copy as u32), LockId(lock as u16), entry.at);
+                for lock in taken.filter_map(|change| locks.id(&change.key)) {
+                    self.begin(OwnerId(*copy as u32), lock, entry.at);
                 }
             }
             Observation::Sent { copy, server: Some(server), .. }

@@ -179,12 +179,8 @@ pub fn judge(outcome: &RunOutcome, locks: &Locks, copies: usize, calm: Option<&R
         findings.push(ProgramFinding::GaveUp);
     }
     let overlaps = |violation: &Violation| matches!(violation.evidence, Evidence::Overlap { .. });
-    findings.extend(
-        violations(property_name::EXCLUSIVE_BELIEF)
-            .iter()
-            .find(|it| overlaps(it))
-            .map(|_| ProgramFinding::Overlap),
-    );
+    let has_overlap = violations(property_name::EXCLUSIVE_BELIEF).iter().any(overlaps);
+    findings.extend(has_overlap.then_some(ProgramFinding::Overlap));
     if let Some(permits) = locks.permits {
         semaphore::revise(&mut findings, &history, permits);
     }
@@ -201,10 +197,7 @@ fn lost_update(
     locks: &Locks,
 ) -> Option<ProgramFinding> {
     let ObservedWrite { key, is_checked } = history.writes.get(&violation.event)?;
-    let differs = || {
-        let differences = calm.map(|calm| result::differences(outcome, calm, locks, &[])).unwrap_or_default();
-        differences.iter().any(|difference| difference.key == *key)
-    };
+    let differs = || calm.is_some_and(|calm| result::differing_keys(outcome, calm, locks, &[]).contains(key));
     let text = |data: &BTreeMap<StoreKey, LoggedValue>| data.get(key).map(LoggedValue::text);
     // Compare the final data with the fault-free run's only if no program was killed.
     let comparable = calm.filter(|_| all_finished(outcome));
@@ -296,9 +289,8 @@ fn keep_away(outcome: &RunOutcome, lock: &StoreKey, copy: usize) -> Option<Optio
 
 fn is_answered(outcome: &RunOutcome, command: usize) -> bool {
     outcome
-        .log
-        .iter()
-        .any(|entry| matches!(entry.what, Observation::Answered { command: of, .. } if of == Some(command)))
+        .first(|it| matches!(it, Observation::Answered { command: Some(of), .. } if *of == command))
+        .is_some()
 }
 
 impl LoggedValue {

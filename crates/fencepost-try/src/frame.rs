@@ -52,6 +52,16 @@ pub fn words(command: &[u8]) -> Vec<Vec<u8>> {
     words
 }
 
+/// The name of a command in capitals; empty if it has no words.
+pub fn name(words: &[Vec<u8>]) -> Vec<u8> {
+    words.first().map(|name| name.to_ascii_uppercase()).unwrap_or_default()
+}
+
+/// The number in an integer reply; `None` for any other reply.
+pub fn integer(reply: &[u8]) -> Option<i64> {
+    std::str::from_utf8(reply).ok()?.strip_prefix(':')?.trim_end().parse().ok()
+}
+
 /// Encodes a command as clients send it.
 pub fn command(words: &[&[u8]]) -> Vec<u8> {
     let mut bytes = format!("*{}\r\n", words.len()).into_bytes();

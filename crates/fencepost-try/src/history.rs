@@ -156,8 +156,8 @@ impl Writer<'_> {
             }
             Observation::Executed { copy, command, keys, .. } => {
                 for change in keys {
-                    match self.locks.leases.keys().position(|key| *key == change.key) {
-                        Some(lock) => self.lock_changes(*copy, *command, LockId(lock as u16), change, at),
+                    match self.locks.id(&change.key) {
+                        Some(lock) => self.lock_changes(*copy, *command, lock, change, at),
                         None => self.data_are_used(*copy, *command, change, at),
                     }
                 }
@@ -218,8 +218,8 @@ impl Writer<'_> {
 
     /// Ends the grant early if the store has lost the lock's key.
     fn vanishes(&mut self, key: &StoreKey, at: Instant) {
-        if let Some(lock) = self.locks.leases.keys().position(|lock| lock == key) {
-            self.end_promise(LockId(lock as u16), at);
+        if let Some(lock) = self.locks.id(key) {
+            self.end_promise(lock, at);
         }
     }
 
@@ -264,15 +264,12 @@ impl Writer<'_> {
             return;
         }
         let promised = after.expires.map(|expires| expires.since(at));
-        if let Some((id, holder)) = holder {
-            let tenure = self.standing(lock).expect("it stands");
-            if holder == copy && change.before.is_some() {
-                tenure.expires = after.expires;
-                return self
-                    .tell(at, EventKind::Tenure(TenureEvent::Extended { tenure: id, node, promised }));
-            }
-            // The store lost the key, or another client overwrote it: the lock is now granted twice.
+        if let Some(held) = self.standing(lock).filter(|held| held.copy == copy && change.before.is_some()) {
+            held.expires = after.expires;
+            let extended = TenureEvent::Extended { tenure: held.id, node, promised };
+            return self.tell(at, EventKind::Tenure(extended));
         }
+        // If the store lost the key of a standing grant, or this copy overwrote it, the lock is granted twice.
         self.grant(copy, command, lock, after.expires, at);
     }
 

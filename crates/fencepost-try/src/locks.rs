@@ -1,10 +1,11 @@
 //! Finds out which keys are locks and how the program releases them, from a run without faults.
 
+use crate::frame;
 use crate::log::{LogEntry, LoggedKeyChange, LoggedValue, Observation, StoreKey};
 
 use crate::setup::Setup;
 use crate::store::{ServerKind, is_script, keys_of};
-use fencepost_model::Span;
+use fencepost_model::{LockId, Span};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -107,6 +108,11 @@ impl Locks {
         keys_of(words).into_iter().any(|key| self.releases.contains(&signature(words, key)))
     }
 
+    /// The number of the lock with this key; `None` if the key is no lock.
+    pub fn id(&self, key: &StoreKey) -> Option<LockId> {
+        self.leases.keys().position(|lock| lock == key).map(|index| LockId(index as u16))
+    }
+
     pub fn longest_lease(&self) -> Option<Span> {
         self.leases.values().flatten().max().copied()
     }
@@ -158,6 +164,11 @@ pub fn is_changed(before: &LoggedValue, after: &LoggedValue) -> bool {
     before.content != after.content || moved
 }
 
+/// Whether a key appeared, disappeared or changed.
+pub fn differs(before: Option<&LoggedValue>, after: Option<&LoggedValue>) -> bool {
+    before.zip(after).map_or(before.is_some() != after.is_some(), |(before, after)| is_changed(before, after))
+}
+
 pub fn commands(log: &[LogEntry]) -> BTreeMap<usize, &[Vec<u8>]> {
     let sent = log.iter().filter_map(|entry| match &entry.what {
         Observation::Sent { command, words, .. } => Some((*command, words.as_slice())),
@@ -169,7 +180,7 @@ pub fn commands(log: &[LogEntry]) -> BTreeMap<usize, &[Vec<u8>]> {
 /// Reduces a release command to the parts that never vary: its name, its script and the lock key. Other keys
 /// are left out, because some libraries use a new one for each release.
 fn signature(words: &[Vec<u8>], lock: &[u8]) -> Vec<Vec<u8>> {
-    let name = words.first().map(|name| name.to_ascii_uppercase()).unwrap_or_default();
+    let name = frame::name(words);
     let script = words.get(1).filter(|_| is_script(words)).cloned();
     [name].into_iter().chain(script).chain([lock.to_vec()]).collect()
 }

@@ -1,7 +1,7 @@
 //! Treats a key that programs keep on several Redis servers as one key, as Redlock does. It has the
 //! value that a majority of these servers has, and expires when it loses that majority.
 
-use crate::locks::is_changed;
+use crate::locks::differs;
 use crate::log::{LogEntry, LoggedValue, Observation, StoreKey};
 use fencepost_model::Instant;
 use std::collections::BTreeMap;
@@ -26,10 +26,7 @@ pub fn combine(log: &mut Vec<LogEntry>) {
                 change.before = majority(values, *at);
                 values.insert(*server, change.after.take());
                 change.after = majority(values, *at);
-                change.is_written = match (&change.before, &change.after) {
-                    (Some(before), Some(after)) => is_changed(before, after),
-                    (before, after) => before.is_some() != after.is_some(),
-                };
+                change.is_written = differs(change.before.as_ref(), change.after.as_ref());
             }
             true
         }

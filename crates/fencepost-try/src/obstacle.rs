@@ -1,7 +1,8 @@
 //! Explains why a program cannot be tested, or why a result is unclear, and what to do about it.
 
+use crate::frame;
 use crate::host::{Ended, Trouble};
-use crate::log::{LogEntry, Observation};
+use crate::log::Observation;
 use crate::output_lines::{LineMeaning, LinePatterns, is_message};
 use crate::run::{RunOutcome, StopReason};
 use crate::search::FaultFreeRun;
@@ -85,7 +86,7 @@ fn without_lock(outcome: &RunOutcome, copies: usize, program: &str, setup: &Setu
         let help = "switch TLS off for the test: connect to `redis://`, not `rediss://`";
         return obstacle(format!("{} speaks TLS to Redis", name(*copy)), help);
     }
-    if is_sent(&outcome.log, "SENTINEL") && setup.replication.is_none() {
+    if is_sent(outcome, b"SENTINEL") && setup.replication.is_none() {
         let help = "name its port and its primary, as in `--sentinel 26379=mymaster`";
         let message = "the program expects a Redis Sentinel, and this test has a single Redis server";
         return obstacle(message.to_owned(), help);
@@ -96,21 +97,18 @@ fn without_lock(outcome: &RunOutcome, copies: usize, program: &str, setup: &Setu
         _ => None,
     });
     if let Some((copy, how)) = failed {
-        let Some(line) = last_line(outcome, copy) else {
-            if how == Ended::Code(127) {
+        let (printed, help) = match last_line(outcome, copy) {
+            Some(line) => (format!(": {line}"), "it has to work without faults first; run it by hand"),
+            None if how == Ended::Code(127) => {
                 let help = "a script needs a first line such as `#!/usr/bin/env python3`";
                 return obstacle(format!("`{program}` could not be started"), help);
             }
-            let help =
-                trouble.unwrap_or_else(|| "run it by hand first; it has to work without faults".to_owned());
-            return obstacle(
-                format!("{} {how} before it took a lock, and printed nothing", name(copy)),
-                &help,
-            );
+            None => {
+                (", and printed nothing".to_owned(), "run it by hand first; it has to work without faults")
+            }
         };
-        let help =
-            trouble.unwrap_or_else(|| "it has to work without faults first; run it by hand".to_owned());
-        return obstacle(format!("{} {how} before it took a lock: {line}", name(copy)), &help);
+        let message = format!("{} {how} before it took a lock{printed}", name(copy));
+        return obstacle(message, trouble.as_deref().unwrap_or(help));
     }
     if outcome.end == StopReason::EndlessLoop {
         let help = trouble.as_deref().unwrap_or("let the loop end, or sleep in it until there is work");
@@ -141,21 +139,15 @@ fn without_lock(outcome: &RunOutcome, copies: usize, program: &str, setup: &Setu
 }
 
 /// Whether a program has sent a command with this name.
-pub(crate) fn is_sent(log: &[LogEntry], name: &str) -> bool {
-    let is_it = |word: &Vec<u8>| word.eq_ignore_ascii_case(name.as_bytes());
-    log.iter().any(
-        |entry| matches!(&entry.what, Observation::Sent { words, .. } if words.first().is_some_and(is_it)),
-    )
+pub(crate) fn is_sent(outcome: &RunOutcome, name: &[u8]) -> bool {
+    outcome.first(|it| matches!(it, Observation::Sent { words, .. } if frame::name(words) == name)).is_some()
 }
 
 /// Reports an `--inside`, `--outside` or `--effect` pattern that matched no line, which would otherwise go
 /// unnoticed.
 fn without_line(outcome: &RunOutcome, copies: usize, lines: &LinePatterns) -> Option<Obstacle> {
     let printed = |is_it: fn(&LineMeaning) -> bool| {
-        outcome
-            .log
-            .iter()
-            .any(|entry| matches!(&entry.what, Observation::Printed { meaning, .. } if is_it(meaning)))
+        outcome.first(|it| matches!(it, Observation::Printed { meaning, .. } if is_it(meaning))).is_some()
     };
     let option = if lines.has_inside() && !printed(|it| *it == LineMeaning::Inside) {
         "--inside"

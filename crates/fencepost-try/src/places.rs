@@ -230,59 +230,37 @@ pub fn spots(log: &[LogEntry], locks: &Locks) -> Vec<CandidatePlace> {
 /// Plans every fault that is worth trying at these places, the most promising ones first.
 pub fn plan(spots: &[CandidatePlace], locks: &Locks, kinds: &[FaultType]) -> Vec<PlacedFault> {
     let long = long_pause(locks);
+    let step = long.0 as i64;
     let mut plan = Vec::new();
-    for kind in FaultType::ALL.into_iter().filter(|kind| kinds.contains(kind)) {
-        let mut struck: Vec<(&CandidatePlace, InjectedFault)> = Vec::new();
-        for spot in spots {
-            let write = spot.is_send && spot.writes_data;
-            let read = !spot.is_send && spot.reads_data;
-            let taken = !spot.is_send && spot.takes_lock;
-            match kind {
-                FaultType::Pause => struck.push((spot, InjectedFault::Pause(long))),
-                FaultType::Cut => struck.push((spot, InjectedFault::Cut)),
-                FaultType::Kill => struck.push((spot, InjectedFault::Kill)),
-                FaultType::SlowWork if write => struck.push((spot, InjectedFault::SlowWork(long))),
-                // Restart the store at reads as well as at writes. At a read the holder's work is still
-                // ahead, so a waiter has time to take the lost lock.
-                FaultType::Restart if write || read => {
-                    let restarts =
-                        [false, true].map(|keeps_data| (spot, InjectedFault::Restart { keeps_data }));
-                    struck.extend(restarts);
-                }
-                FaultType::Failover if spot.is_send && spot.takes_lock => {
-                    struck.push((spot, InjectedFault::Failover))
-                }
-                FaultType::Error if spot.is_send && !(locks.is_by_lines() && spot.concerns_lock) => {
-                    struck.push((spot, InjectedFault::Error))
-                }
-                FaultType::Refuse if spot.is_send || read => {
-                    struck.push((spot, InjectedFault::Refuse(OUTAGE)))
-                }
-                FaultType::Silence if spot.is_send || taken => {
-                    struck.push((spot, InjectedFault::Silence(long)));
-                }
-                // Step the waiter's clock too, because some locks let a waiter decide by its own clock that a
-                // lease has expired.
-                FaultType::Clock
-                    if spots.iter().find(|it| it.place.copy == spot.place.copy) == Some(spot) =>
-                {
-                    struck.push((spot, InjectedFault::SetClock(long.0 as i64)));
-                }
-                FaultType::Clock if taken => {
-                    let nanos = long.0 as i64;
-                    let steps = [
-                        InjectedFault::SetStoreClock(nanos),
-                        InjectedFault::SetClock(nanos),
-                        InjectedFault::SetClock(-nanos),
-                    ];
-                    struck.extend(steps.map(|step| (spot, step)));
-                }
-                _ => {}
+    for spot in spots {
+        let is_first = spots.iter().find(|it| it.place.copy == spot.place.copy) == Some(spot);
+        let write = spot.is_send && spot.writes_data;
+        let read = !spot.is_send && spot.reads_data;
+        let taken = !spot.is_send && spot.takes_lock;
+        let candidates = [
+            (InjectedFault::Pause(long), true),
+            (InjectedFault::Cut, true),
+            (InjectedFault::Kill, true),
+            (InjectedFault::SlowWork(long), write),
+            // At a read the holder's work is still ahead, so a waiter has time to take the lost lock.
+            (InjectedFault::Restart { keeps_data: false }, write || read),
+            (InjectedFault::Restart { keeps_data: true }, write || read),
+            (InjectedFault::Failover, spot.is_send && spot.takes_lock),
+            (InjectedFault::Error, spot.is_send && !(locks.is_by_lines() && spot.concerns_lock)),
+            (InjectedFault::Refuse(OUTAGE), spot.is_send || read),
+            (InjectedFault::Silence(long), spot.is_send || taken),
+            (InjectedFault::SetStoreClock(step), taken && !is_first),
+            // Some locks let a waiter decide by its own clock that a lease has expired.
+            (InjectedFault::SetClock(step), taken || is_first),
+            (InjectedFault::SetClock(-step), taken && !is_first),
+        ];
+        for (fault, is_useful) in candidates {
+            if is_useful && kinds.contains(&fault.kind()) {
+                plan.push((write, PlacedFault { place: spot.place, fault }));
             }
         }
-        // Try the injection points just before a write first, because a pause does the most harm there.
-        struck.sort_by_key(|(spot, _)| !(spot.is_send && spot.writes_data));
-        plan.extend(struck.into_iter().map(|(spot, fault)| PlacedFault { place: spot.place, fault }));
     }
-    plan
+    // Try the injection points just before a write first, because a pause does the most harm there.
+    plan.sort_by_key(|(write, planned)| (planned.fault.kind(), !write));
+    plan.into_iter().map(|(_, planned)| planned).collect()
 }

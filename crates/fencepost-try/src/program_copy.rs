@@ -39,7 +39,14 @@ pub struct ProgramCopy {
     pub ended: Option<Ended>,
 }
 
-#[derive(Debug)]
+/// A connection, by the index of its program copy and its index among the connections of that copy.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct CopyConnection {
+    pub copy: usize,
+    pub index: usize,
+}
+
+#[derive(Debug, Default)]
 pub struct ProgramConnection {
     /// The socket that leads to the program; `None` once either side has closed it.
     pub client: Option<TcpStream>,
@@ -92,20 +99,8 @@ impl ProgramCopy {
     pub fn accept(&mut self, host: &mut dyn Host) {
         for IncomingConnection { client, socket, port } in host.accept(self.program) {
             let is_ready = client.set_nonblocking(true).and_then(|()| client.set_nodelay(true)).is_ok();
-            self.connections.push(ProgramConnection {
-                client: is_ready.then_some(client),
-                port,
-                link: None,
-                session: None,
-                redis: RedisSession::default(),
-                sql: SqlSession::default(),
-                unanswered: VecDeque::new(),
-                sends_again: Instant::START,
-                sent: Vec::new(),
-                socket,
-                seen: Traffic::default(),
-                places: 0,
-            });
+            let client = is_ready.then_some(client);
+            self.connections.push(ProgramConnection { client, port, socket, ..ProgramConnection::default() });
         }
     }
 }

@@ -16,8 +16,8 @@ use crate::story::{name, story, time};
 use crate::tolerance::{FaultTolerance, HarmfulFault};
 use fencepost_model::{Span, UseCase};
 use fencepost_report::HistoryDiagram;
-use fencepost_report::program::{Found, Moment, Program};
-use std::collections::BTreeMap;
+use fencepost_report::program::{Found, Program};
+use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Debug)]
 pub struct Results<'a> {
@@ -43,7 +43,7 @@ pub struct Results<'a> {
     pub harmful: Vec<HarmfulFault>,
     /// Whether a copy of the program renewed its lock while its work took longer than usual.
     renews_if_slow: bool,
-    unclear: BTreeMap<String, ()>,
+    unclear: BTreeSet<String>,
 }
 
 /// The longest harmless fault, as `fencepost advise` computes it from the lock's settings.
@@ -92,7 +92,7 @@ impl<'a> Results<'a> {
             pairs: 0,
             harmful: Vec::new(),
             renews_if_slow: false,
-            unclear: BTreeMap::new(),
+            unclear: BTreeSet::new(),
         };
         results.note_troubles(&calm.outcome);
         results
@@ -119,7 +119,7 @@ impl<'a> Results<'a> {
                 continue;
             }
             if index == 0 && finding.is_harm() {
-                is_new = Some(self.found_after(finding, &attempt, std::slice::from_ref(&attempt.faults)));
+                is_new = Some(self.found(finding, &attempt, std::slice::from_ref(&attempt.faults)));
             }
             self.found.insert(what, (attempt.clone(), vec![attempt.faults.clone()]));
         }
@@ -129,16 +129,13 @@ impl<'a> Results<'a> {
     /// Builds the report entry for a run in which nothing went wrong.
     pub fn to_report(&self, attempt: &FaultRun) -> Found {
         let what = "nothing went wrong in this run".to_owned();
-        let mut found =
-            self.found_after(&ProgramFinding::Overlap, attempt, std::slice::from_ref(&attempt.faults));
-        (found.what, found.cure) = (what, None);
-        found
+        Found { what, ..self.found(&ProgramFinding::Overlap, attempt, std::slice::from_ref(&attempt.faults)) }
     }
 
     /// The damage that the programs do without any fault; `None` if they do none.
     pub fn without_any_fault(&self) -> Option<Found> {
         let finding = self.calm.judged.findings.first().filter(|finding| finding.is_harm())?;
-        Some(self.found(finding, &self.calm.outcome, &self.calm.judged, &[Vec::new()]))
+        Some(self.found(finding, &self.calm.clone().into(), &[Vec::new()]))
     }
 
     pub fn is_harmed(&self) -> bool {
@@ -149,11 +146,11 @@ impl<'a> Results<'a> {
         let mut findings: Vec<(&ProgramFinding, Found)> = Vec::new();
         for (what, (attempt, faults)) in &self.found {
             let of_it = attempt.judged.findings.iter().find(|finding| describe(finding) == *what);
-            findings.extend(of_it.map(|finding| (finding, self.found_after(finding, attempt, faults))));
+            findings.extend(of_it.map(|finding| (finding, self.found(finding, attempt, faults))));
         }
         findings.sort_by_key(|(finding, _)| *finding);
         let questions = findings.iter().filter_map(|(finding, found)| self.question(finding, &found.what));
-        let unclear: Vec<String> = self.unclear.keys().cloned().chain(questions.take(1)).collect();
+        let unclear: Vec<String> = self.unclear.iter().cloned().chain(questions.take(1)).collect();
         let advised = tolerance.and_then(|it| Some(self.advised.as_ref()?.compared(it)));
         let tolerance = tolerance.map(|it| {
             let (safe, harmful) = (lasting(it.kind, it.safe), time(it.harmful));
@@ -246,38 +243,16 @@ impl<'a> Results<'a> {
         format!("Without faults they took {leases}, {wrong}.{apart}{stopped}")
     }
 
-    fn found_after(
-        &self,
-        finding: &ProgramFinding,
-        attempt: &FaultRun,
-        faults: &[Vec<PlacedFault>],
-    ) -> Found {
-        self.found(finding, &attempt.outcome, &attempt.judged, faults)
-    }
-
     /// Describes a finding of a run. `faults` are all faults that led to it, this run's first.
-    fn found(
-        &self,
-        finding: &ProgramFinding,
-        outcome: &RunOutcome,
-        judged: &JudgedRun,
-        faults: &[Vec<PlacedFault>],
-    ) -> Found {
-        let story = story(outcome, &self.calm.locks, judged);
-        let fault = flags(&faults[0]);
-        let story = story.into_iter().map(|line| Moment {
-            at: line.at.in_seconds().trim_end_matches('s').to_owned(),
-            who: line.who,
-            text: line.text,
-            wrong: line.wrong.map(str::to_owned),
-        });
+    fn found(&self, finding: &ProgramFinding, run: &FaultRun, faults: &[Vec<PlacedFault>]) -> Found {
+        let (FaultRun { outcome, judged, .. }, fault) = (run, flags(&faults[0]));
         Found {
             is_harm: finding.is_harm(),
             is_notable: matches!(finding, ProgramFinding::Blocked(_) | ProgramFinding::RemovedForeignLock),
             what: describe_for(self.use_case, finding),
             after: after(faults, self.calm.locks.store),
             repeat: format!("fencepost try {}{fault} -- {}", self.options, self.command),
-            story: story.collect(),
+            story: story(outcome, &self.calm.locks, judged),
             picture: picture(judged),
             cure: matches!(finding, ProgramFinding::LostUpdate { .. } | ProgramFinding::LateWrite(_))
                 .then_some("fencing"),
@@ -298,7 +273,7 @@ impl<'a> Results<'a> {
         let renewal = "No fault was tried during a renewal of the lock, because the work ended before the first one. Let it \
                        take longer to include that: virtual time costs nothing.";
         let cluster = "This Redis Cluster has a single node, so no node failed alone.";
-        let is_cluster = is_sent(&self.calm.outcome.log, "CLUSTER");
+        let is_cluster = is_sent(&self.calm.outcome, b"CLUSTER");
         let lease = "Pauses were chosen for a lease of 30 s. If the lease or session lasts longer, say so with `--lease TIME`.";
         let is_guessed = self.calm.locks.is_by_lines() && self.calm.locks.longest_lease().is_none();
         let untried =
@@ -309,7 +284,7 @@ impl<'a> Results<'a> {
 
     fn note_troubles(&mut self, outcome: &RunOutcome) {
         for (copy, trouble) in &outcome.troubles {
-            self.unclear.insert(trouble_in_words(&name(*copy), trouble), ());
+            self.unclear.insert(trouble_in_words(&name(*copy), trouble));
         }
         let (locks, copies) = (&self.calm.locks, self.calm.judged.history.cast.owners.len());
         let is_left = |(key, lease): (_, &Option<Span>)| {
@@ -321,12 +296,12 @@ impl<'a> Results<'a> {
         {
             let text =
                 "a copy gave up waiting for a lock without a known lease, which may stay taken for ever";
-            self.unclear.insert(text.to_owned(), ());
+            self.unclear.insert(text.to_owned());
         }
         if outcome.end == StopReason::Busy {
             let text =
                 "a program worked or printed without ever waiting, and was stopped; give it less to do";
-            self.unclear.insert(text.to_owned(), ());
+            self.unclear.insert(text.to_owned());
         }
     }
 }
@@ -334,15 +309,14 @@ impl<'a> Results<'a> {
 /// Draws a run in the same way as `fencepost replay`.
 fn picture(judged: &JudgedRun) -> String {
     let history = &judged.history;
-    let places: Vec<String> = history.events.iter().map(|event| event.at.in_seconds()).collect();
-    let strip = HistoryDiagram {
+    let diagram = HistoryDiagram {
         title: "Who had the lock, and who thought so",
         under: "",
         cast: &history.cast,
         judgement: &judged.judgement,
         history: &history.events,
-        places: &places,
+        places: &[],
         said: &[],
     };
-    strip.figure("run")
+    diagram.figure("run")
 }

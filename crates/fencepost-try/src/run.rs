@@ -11,9 +11,9 @@ use crate::fault::PlacedFault;
 use crate::host::{Ended, Host, ProgramCommand, Trouble, Woken};
 use crate::log::{CommandId, LogEntry, LoggedValue, NextAction, Observation, StoreKey};
 use crate::output_lines::LineMeaning;
-use crate::program_copy::{MOST_OUTPUT, ProgramConnection, ProgramCopy};
+use crate::program_copy::{CopyConnection, MOST_OUTPUT, ProgramConnection, ProgramCopy};
 use crate::setup::Setup;
-use crate::store::{self, AtomicStep, KeyWatch, ServerKind, TestServer};
+use crate::store::{self, KeyReader, KeyWatch, ServerKind, TestServer};
 use crate::{majority, runtimes};
 use fencepost_model::{Instant, Span};
 use std::collections::{BTreeMap, BTreeSet};
@@ -55,18 +55,15 @@ pub struct RunOutcome {
 
 enum Message {
     Request {
-        copy: usize,
-        connection: usize,
+        via: CopyConnection,
         command: CommandId,
         bytes: Vec<u8>,
     },
     Hangup {
-        copy: usize,
-        connection: usize,
+        via: CopyConnection,
     },
     Reply {
-        copy: usize,
-        connection: usize,
+        via: CopyConnection,
         /// `None` if the store has closed the connection.
         bytes: Option<Vec<u8>>,
         /// The injection point at which a fault delayed the reply, if any.
@@ -81,6 +78,12 @@ enum Message {
 struct Server {
     process: Box<dyn TestServer>,
     keys: KeyWatch,
+}
+
+impl Server {
+    fn reader<'a>(&'a mut self, host: &'a mut dyn Host) -> KeyReader<'a> {
+        KeyReader { store: &mut *self.process, host, watch: &mut self.keys, others: Vec::new() }
+    }
 }
 
 struct Run<'a> {
@@ -209,7 +212,7 @@ impl Run<'_> {
                 let (_, message) = self.messages.pop_first().expect("it is the next one");
                 let woken = match message {
                     Message::Request { .. } => Woken::Servers,
-                    Message::Reply { copy, .. } => Woken::Only(self.copies[copy].program),
+                    Message::Reply { via, .. } => Woken::Only(self.copies[via.copy].program),
                     _ => Woken::Any,
                 };
                 self.deliver(message).map(|()| woken)
@@ -306,16 +309,12 @@ impl Run<'_> {
 
     fn deliver(&mut self, message: Message) -> io::Result<()> {
         match message {
-            Message::Request { copy, connection, command, bytes } => {
-                self.execute(copy, connection, command, &bytes)
-            }
-            Message::Hangup { copy, connection } => {
-                self.hang_up(copy, connection);
+            Message::Request { via, command, bytes } => self.execute(via, command, &bytes),
+            Message::Hangup { via } => {
+                self.hang_up(via);
                 Ok(())
             }
-            Message::Reply { copy, connection, bytes, delayed_at } => {
-                self.answer(copy, connection, bytes, delayed_at)
-            }
+            Message::Reply { via, bytes, delayed_at } => self.answer(via, bytes, delayed_at),
             Message::StartOf(planned, about) => self.inject(planned, &[], about),
             Message::EndOf(planned) => self.end_fault(planned),
         }
@@ -364,13 +363,11 @@ impl Run<'_> {
 
     /// Reads all keys of all Redis servers.
     fn data(&mut self) -> io::Result<BTreeMap<StoreKey, LoggedValue>> {
-        let (mut data, mut others, host) = (BTreeMap::new(), Vec::new(), &mut *self.host);
+        let mut data = BTreeMap::new();
         let servers = self.servers.iter_mut().zip(&self.setup.servers);
         for (server, _) in servers.filter(|(_, (kind, _))| *kind == ServerKind::Redis) {
             for database in &self.databases {
-                let keys = server.keys.all(&mut *server.process, host, *database, &mut others)?;
-                let step = AtomicStep { keys, ..AtomicStep::default() };
-                for change in server.keys.look(&mut *server.process, host, step, &mut others)? {
+                for change in server.reader(&mut *self.host).all(*database)? {
                     data.extend(change.after.map(|value| (change.key, value)));
                 }
             }
@@ -390,10 +387,12 @@ enum Next {
 impl RunOutcome {
     /// The time of the first fault; `None` if there was none.
     pub fn fault_at(&self) -> Option<Instant> {
-        self.log
-            .iter()
-            .find(|entry| matches!(entry.what, Observation::FaultInjected { .. }))
-            .map(|entry| entry.at)
+        self.first(|what| matches!(what, Observation::FaultInjected { .. }))
+    }
+
+    /// The time of the first observation of some kind; `None` if there was none.
+    pub fn first(&self, is_it: impl Fn(&Observation) -> bool) -> Option<Instant> {
+        self.log.iter().find(|entry| is_it(&entry.what)).map(|entry| entry.at)
     }
 
     /// How a copy of the program ended; `None` if it was still running.

@@ -185,8 +185,8 @@ impl FaultSearch {
             faults.iter().find(|it| it.fault.kind() == FaultType::Refuse).and_then(|it| it.fault.length());
         let reachable = first.outcome.fault_at().map(|at| at + outage.unwrap_or(Span::ZERO));
         // Waiters sleep through the loss of a semaphore's data, so only a newcomer shows it.
-        let lost = first.outcome.log.iter().find(|entry| matches!(entry.what, Observation::Vanished { .. }));
-        let lost_at = calm.locks.permits.and(lost).map(|entry| entry.at);
+        let lost_at =
+            calm.locks.permits.and(first.outcome.first(|it| matches!(it, Observation::Vanished { .. })));
         let is_alone = calm.locks.is_by_lines() && !took(&first.outcome, &calm.locks, 1);
         let unprotected = lost_at.or(first.judged.unprotected_since()).or(reachable.filter(|_| is_alone));
         let has_sentinel = matches!(calm.setup.replication, Some(Replication::Sentinel { .. }));

@@ -8,23 +8,13 @@ use crate::log::{CommandId, LoggedKeyChange, NextAction, Observation, StoreKey};
 use crate::output_lines::{LineMeaning, is_message};
 use crate::run::RunOutcome;
 use crate::store::ServerKind;
+use fencepost_report::program::Moment;
 
 use fencepost_model::{Evidence, Instant, Span, Verdict, property_name};
 use std::collections::{BTreeMap, BTreeSet};
 
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StoryEvent {
-    pub at: Instant,
-    /// The subject: `redis`, or a copy of the program such as `w1`.
-    pub who: String,
-    /// The rest of the sentence, such as `reads stock: 5`.
-    pub text: String,
-    /// The problem with this event; `None` if there is none.
-    pub wrong: Option<&'static str>,
-}
-
 /// Describes the events of a run that matter.
-pub fn story(outcome: &RunOutcome, locks: &Locks, judged: &JudgedRun) -> Vec<StoryEvent> {
+pub fn story(outcome: &RunOutcome, locks: &Locks, judged: &JudgedRun) -> Vec<Moment> {
     let mut story = Story {
         locks,
         words: commands(&outcome.log),
@@ -57,14 +47,15 @@ struct Story<'a> {
     last_printed: BTreeMap<usize, &'a String>,
     by_holder: &'a BTreeSet<(CommandId, StoreKey)>,
     now: Instant,
-    lines: Vec<StoryEvent>,
+    lines: Vec<Moment>,
 }
 
 impl<'a> Story<'a> {
     /// Adds a line. Of consecutive identical lines, such as renewals, only the last is kept.
     fn tell(&mut self, who: String, text: String, wrong: Option<&'static str>) {
         self.lines.pop_if(|last| last.who == who && last.text == text && last.wrong.is_none());
-        self.lines.push(StoryEvent { at: self.now, who, text, wrong });
+        let at = self.now.in_seconds().trim_end_matches('s').to_owned();
+        self.lines.push(Moment { at, who, text, wrong: wrong.map(str::to_owned) });
     }
 
     fn take(&mut self, what: &'a Observation) {

@@ -8,14 +8,6 @@ use crate::run::{RunOutcome, StopReason};
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A key whose value differs from that of a run without faults.
-#[derive(Clone)]
-pub(super) struct Difference {
-    pub key: StoreKey,
-    pub value: Option<String>,
-    pub expected: Option<String>,
-}
-
 /// Reports a key whose final value differs from that in the fault-free run `calm`. A difference counts only
 /// if all programs succeeded, or if the key is in `late`, the keys that a former lock holder wrote.
 pub(super) fn wrong(
@@ -28,14 +20,11 @@ pub(super) fn wrong(
     if !all_succeeded(calm, copies) {
         return None;
     }
-    let counts = |key| all_succeeded(outcome, copies) || all_finished(outcome) && late.contains(&key);
-    let differences = differences(outcome, calm, locks, late);
-    let difference = differences.iter().find(|difference| counts(&difference.key)).cloned();
-    difference.map(|Difference { key, value, expected }| ProgramFinding::WrongResult {
-        key: key.text(),
-        value,
-        expected,
-    })
+    let counts =
+        |key: &StoreKey| all_succeeded(outcome, copies) || all_finished(outcome) && late.contains(&key);
+    let key = differing_keys(outcome, calm, locks, late).into_iter().find(counts)?;
+    let [value, expected] = [outcome, calm].map(|run| texts(&run.data, locks).remove(&key));
+    Some(ProgramFinding::WrongResult { key: key.text(), value, expected })
 }
 
 pub(super) fn all_succeeded(outcome: &RunOutcome, copies: usize) -> bool {
@@ -47,12 +36,12 @@ pub(super) fn all_succeeded(outcome: &RunOutcome, copies: usize) -> bool {
 /// Ignores keys with an expiry, counters that are higher (a retry may increment again), and keys that hold a
 /// counter's value (probably fencing tokens). A number that is too low always counts if its key is in `late`,
 /// the keys that a former lock holder wrote.
-pub(super) fn differences(
+pub(super) fn differing_keys(
     outcome: &RunOutcome,
     calm: &RunOutcome,
     locks: &Locks,
     late: &[&StoreKey],
-) -> Vec<Difference> {
+) -> Vec<StoreKey> {
     let (now, before) = (texts(&outcome.data, locks), texts(&calm.data, locks));
     let by_program: BTreeSet<StoreKey> =
         written_by_program(calm).union(&written_by_program(outcome)).cloned().collect();
@@ -69,13 +58,7 @@ pub(super) fn differences(
         let is_overdrawn = late.contains(key) && number(value) < number(expected);
         is_overdrawn || value != expected && !is_token && !is_higher
     };
-    let different = keys.into_iter().filter(differs);
-    let difference = |key: &StoreKey| Difference {
-        key: key.clone(),
-        value: now.get(key).cloned(),
-        expected: before.get(key).cloned(),
-    };
-    different.map(difference).collect()
+    keys.into_iter().filter(differs).cloned().collect()
 }
 
 fn texts(data: &BTreeMap<StoreKey, LoggedValue>, locks: &Locks) -> BTreeMap<StoreKey, String> {

@@ -42,7 +42,7 @@ pub struct RealTimeHost {
     clock: Clock,
     now: Instant,
     programs: Vec<Program>,
-    door: Option<StorePort>,
+    store_port: Option<StorePort>,
     port: u16,
     stop: StopFlag,
 }
@@ -112,7 +112,7 @@ impl RealTimeHost {
             clock: Clock::start(),
             now: Instant::START,
             programs: Vec::new(),
-            door: None,
+            store_port: None,
             port: 0,
             stop,
         }
@@ -134,9 +134,9 @@ impl RealTimeHost {
 
     /// Gives new connections to the programs that have opened them.
     fn let_in(&mut self) {
-        let Some(door) = &self.door else { return };
-        for (client, peer) in door.accept() {
-            let owners = processes::clients(peer, door.port);
+        let Some(store_port) = &self.store_port else { return };
+        for (client, peer) in store_port.accept() {
+            let owners = processes::clients(peer, store_port.port);
             let of_it = |program: &&mut Program| {
                 let members = program.processes();
                 owners.iter().any(|owner| members.contains(owner))
@@ -221,8 +221,8 @@ impl Host for RealTimeHost {
     /// Starts a program and intercepts only the first of `ports`. In real time, programs connect to all other
     /// servers directly.
     fn start(&mut self, command: &ProgramCommand, ports: &[u16]) -> io::Result<StartedProgram> {
-        if let Some(port) = ports.first().filter(|_| self.door.is_none()) {
-            self.door = Some(StorePort::open(*port)?);
+        if let Some(port) = ports.first().filter(|_| self.store_port.is_none()) {
+            self.store_port = Some(StorePort::open(*port)?);
             self.port = *port;
         }
         let mark = processes::mark(self.programs.len());
@@ -355,9 +355,9 @@ impl Host for RealTimeHost {
 
     /// Closes or reopens the store's port. This affects all programs, because they share the port.
     fn refuse(&mut self, _: ProgramId, refuse: bool) -> io::Result<()> {
-        match &mut self.door {
-            Some(door) if refuse => door.close(),
-            Some(door) => door.reopen()?,
+        match &mut self.store_port {
+            Some(store_port) if refuse => store_port.close(),
+            Some(store_port) => store_port.reopen()?,
             None => {}
         }
         Ok(())

@@ -15,9 +15,9 @@ pub(super) struct StorePort {
 impl StorePort {
     /// Starts listening on the port. If it is in use, the error names the program that uses it.
     pub fn open(port: u16) -> io::Result<StorePort> {
-        let mut door = StorePort { port, listeners: Vec::new() };
-        door.reopen()?;
-        Ok(door)
+        let mut store_port = StorePort { port, listeners: Vec::new() };
+        store_port.reopen()?;
+        Ok(store_port)
     }
 
     pub fn close(&mut self) {

@@ -1,11 +1,10 @@
 //! Injects each planned fault when the program reaches its injection point, and ends it later.
 
-use super::{Message, Run, Server};
+use super::{Message, Run};
 use crate::fault::{InjectedFault, PlacedFault};
 use crate::log::{NextAction, Observation};
-use crate::program_copy::ProgramConnection;
+use crate::program_copy::{CopyConnection, ProgramConnection};
 use crate::protocol;
-use crate::store::AtomicStep;
 use fencepost_model::Span;
 use std::io;
 
@@ -35,25 +34,20 @@ impl Run<'_> {
 
     /// Injects the fault, if any, that is planned just before the program receives this reply. Returns
     /// whether the reply still arrives.
-    pub(super) fn inject_before_answer(
-        &mut self,
-        copy: usize,
-        connection: usize,
-        place: u64,
-    ) -> io::Result<bool> {
+    pub(super) fn inject_before_answer(&mut self, via: CopyConnection, place: u64) -> io::Result<bool> {
         // Slow work is not injected here: it delays the program's next send instead.
         let fits = |fault| !matches!(fault, InjectedFault::SlowWork(_));
-        let Some(planned) = self.take_fault(copy, place, fits) else { return Ok(true) };
-        self.await_next_fault(copy);
-        let command = self.copies[copy].connections[connection].unanswered.front().copied();
+        let Some(planned) = self.take_fault(via.copy, place, fits) else { return Ok(true) };
+        self.await_next_fault(via.copy);
+        let command = self.connection(via).unanswered.front().copied();
         // Postpone a store restart or outage until the reply is delivered, so that it hits the work that
         // follows.
         if matches!(planned.fault, InjectedFault::Restart { .. } | InjectedFault::Refuse(_)) {
             self.send(Span::ZERO, Message::StartOf(planned, NextAction::See(command)));
             return Ok(true);
         }
-        self.inject(planned, &[connection], NextAction::See(command))?;
-        Ok(planned.fault != InjectedFault::Kill && self.copies[copy].connections[connection].client.is_some())
+        self.inject(planned, &[via], NextAction::See(command))?;
+        Ok(planned.fault != InjectedFault::Kill && self.connection(via).client.is_some())
     }
 
     /// Injects a fault if this program copy is stopped at its injection point. Returns whether the copy
@@ -68,8 +62,8 @@ impl Run<'_> {
         let Some(planned) = self.take_fault(copy, self.host.places(program), |_| true) else {
             return Ok(false);
         };
-        let connections = &self.copies[copy].connections;
-        let to_port: Vec<usize> = (0..connections.len()).filter(|it| connections[*it].port == port).collect();
+        let mut to_port = self.connections();
+        to_port.retain(|via| via.copy == copy && self.connection(*via).port == port);
         self.inject(planned, &to_port, about)?;
         if self.copies[copy].held_until > self.host.now() {
             return Ok(false);
@@ -88,7 +82,7 @@ impl Run<'_> {
     pub(super) fn inject(
         &mut self,
         planned: PlacedFault,
-        connections: &[usize],
+        connections: &[CopyConnection],
         about: NextAction,
     ) -> io::Result<()> {
         let (copy, fault, server) = (planned.place.copy, planned.fault, self.setup.lock_servers[0]);
@@ -112,7 +106,7 @@ impl Run<'_> {
                 self.host.kill(program);
                 self.copies[copy].connections.iter_mut().for_each(ProgramConnection::forget_unsent);
             }
-            InjectedFault::Cut => connections.iter().for_each(|connection| self.hang_up(copy, *connection)),
+            InjectedFault::Cut => connections.iter().for_each(|via| self.hang_up(*via)),
             InjectedFault::Silence(_) => self.copies[copy].silent_until = until,
             InjectedFault::Error => self.failing = Some(copy),
             InjectedFault::Refuse(_) => {
@@ -155,10 +149,9 @@ impl Run<'_> {
     }
 
     fn note_vanished_keys(&mut self, server: usize) -> io::Result<()> {
-        let Server { process, keys } = &mut self.servers[server];
-        keys.disconnected();
-        let (step, mut others) = (AtomicStep { keys: keys.known(), ..AtomicStep::default() }, Vec::new());
-        for change in keys.look(&mut **process, &mut *self.host, step, &mut others)? {
+        let mut reader = self.servers[server].reader(&mut *self.host);
+        let (changes, others) = (reader.look_again()?, reader.others);
+        for change in changes {
             if change.before.is_some() && change.after.is_none() {
                 self.note(Observation::Vanished { server, key: change.key });
             }

@@ -1,9 +1,10 @@
 //! Carries requests from the program copies to the servers, and replies back.
 
-use super::{Message, Run, Server, injection};
+use super::{Message, Run, injection};
 use crate::database::{DatabaseRoute, DatabaseSession};
 use crate::log::{CommandId, LogEntry, Observation};
-use crate::store::{ServerKind, StoreLink, cluster_answer};
+use crate::program_copy::{CopyConnection, ProgramConnection};
+use crate::store::{Received, ServerKind, cluster_answer};
 use crate::{frame, protocol};
 use fencepost_model::{Instant, Span};
 use std::io;
@@ -12,29 +13,29 @@ use std::io;
 const LATENCY: Span = Span::from_micros(200);
 
 impl Run<'_> {
-    /// All connections, as pairs of program copy index and connection index.
-    fn connections(&self) -> Vec<(usize, usize)> {
-        let copies = self.copies.iter().enumerate();
-        copies
-            .flat_map(|(copy, it)| (0..it.connections.len()).map(move |connection| (copy, connection)))
-            .collect()
+    pub(super) fn connections(&self) -> Vec<CopyConnection> {
+        let counts = self.copies.iter().map(|copy| copy.connections.len()).enumerate();
+        counts.flat_map(|(copy, count)| (0..count).map(move |index| CopyConnection { copy, index })).collect()
     }
 
-    fn server_of(&self, copy: usize, connection: usize) -> Option<usize> {
-        self.setup.server_at(self.copies[copy].connections[connection].port)
+    pub(super) fn connection(&mut self, via: CopyConnection) -> &mut ProgramConnection {
+        &mut self.copies[via.copy].connections[via.index]
+    }
+
+    fn server_of(&mut self, via: CopyConnection) -> Option<usize> {
+        self.setup.server_at(self.connection(via).port)
     }
 
     /// The earliest time at which the network carries a message that is sent now. Silence faults affect only
     /// connections to the lock's servers.
-    fn gets_through(&mut self, copy: usize, connection: usize) -> Instant {
-        let is_lock =
-            self.server_of(copy, connection).is_some_and(|server| self.setup.lock_servers.contains(&server));
-        let (now, copy) = (self.host.now(), &mut self.copies[copy]);
-        if is_lock { copy.connections[connection].gets_through(now, copy.silent_until) } else { now }
+    fn gets_through(&mut self, via: CopyConnection) -> Instant {
+        let is_lock = self.server_of(via).is_some_and(|server| self.setup.lock_servers.contains(&server));
+        let (now, silent_until) = (self.host.now(), self.copies[via.copy].silent_until);
+        if is_lock { self.connection(via).gets_through(now, silent_until) } else { now }
     }
 
-    fn transmit(&mut self, copy: usize, connection: usize, message: Message) {
-        let travel = self.gets_through(copy, connection).since(self.host.now()) + LATENCY;
+    fn transmit(&mut self, via: CopyConnection, message: Message) {
+        let travel = self.gets_through(via).since(self.host.now()) + LATENCY;
         self.send(travel, message);
     }
 
@@ -42,42 +43,38 @@ impl Run<'_> {
     pub(super) fn collect_requests(&mut self, copy: usize) -> io::Result<()> {
         let (program, known) = (self.copies[copy].program, self.copies[copy].connections.len());
         self.copies[copy].accept(&mut *self.host);
-        for connection in 0..self.copies[copy].connections.len() {
-            let port = self.copies[copy].connections[connection].port;
+        for index in 0..self.copies[copy].connections.len() {
+            let via = CopyConnection { copy, index };
+            let port = self.connection(via).port;
             let (server, kind) = (self.setup.server_at(port), self.setup.kind_at(port));
             // Connect to the server now rather than at the first request, because MySQL speaks first.
-            if let Some(server) = server.filter(|_| connection >= known) {
+            if let Some(server) = server.filter(|_| index >= known) {
                 match self.servers[server].process.connect_at(&mut *self.host, port)? {
-                    None => self.reply(copy, connection, None),
-                    link => self.copies[copy].connections[connection].link = link,
+                    None => self.reply(via, None),
+                    link => self.connection(via).link = link,
                 }
             }
-            let connected = &mut self.copies[copy].connections[connection];
+            let connected = &mut self.copies[copy].connections[index];
             let (commands, is_closed) =
                 connected.receive(&mut *self.host, program, kind == ServerKind::Redis);
             for bytes in commands {
                 let (command, place) = (self.commands, self.host.places(program));
                 self.commands += 1;
-                self.note(Observation::Sent {
-                    copy,
-                    place,
-                    server,
-                    command,
-                    words: protocol::words(kind, &bytes),
-                });
-                self.transmit(copy, connection, Message::Request { copy, connection, command, bytes });
+                let words = protocol::words(kind, &bytes);
+                self.note(Observation::Sent { copy, place, server, command, words });
+                self.transmit(via, Message::Request { via, command, bytes });
             }
             if is_closed {
-                self.transmit(copy, connection, Message::Hangup { copy, connection });
+                self.transmit(via, Message::Hangup { via });
             }
         }
         Ok(())
     }
 
     /// Closes both ends of a connection.
-    pub(super) fn hang_up(&mut self, copy: usize, connection: usize) {
-        let server = self.server_of(copy, connection);
-        let connection = &mut self.copies[copy].connections[connection];
+    pub(super) fn hang_up(&mut self, via: CopyConnection) {
+        let server = self.server_of(via);
+        let connection = self.connection(via);
         connection.break_off();
         connection.session = None;
         if let Some((server, link)) = server.zip(connection.link.take()) {
@@ -88,9 +85,9 @@ impl Run<'_> {
     /// Closes all connections to the servers that `is_chosen` selects. It gets a server's index, or `None`
     /// for the user's own database.
     pub(super) fn disconnect(&mut self, is_chosen: impl Fn(Option<usize>) -> bool) {
-        for (copy, connection) in self.connections() {
-            if is_chosen(self.server_of(copy, connection)) {
-                self.hang_up(copy, connection);
+        for via in self.connections() {
+            if is_chosen(self.server_of(via)) {
+                self.hang_up(via);
             }
         }
     }
@@ -98,88 +95,79 @@ impl Run<'_> {
     /// Hands a request to its server.
     pub(super) fn execute(
         &mut self,
-        copy: usize,
-        connection: usize,
+        via: CopyConnection,
         command: CommandId,
         bytes: &[u8],
     ) -> io::Result<()> {
-        let connected = &mut self.copies[copy].connections[connection];
+        let CopyConnection { copy, index } = via;
+        let connected = &mut self.copies[copy].connections[index];
         let (port, kind) = (connected.port, self.setup.kind_at(connected.port));
         connected.unanswered.push_back(command);
         connected.sql.sent(kind, command, bytes);
         if let Some(database) = self.setup.database_at(port) {
-            return self.query(copy, connection, bytes, database);
+            return self.query(via, bytes, database);
         }
         // Drop the request if its connection broke while it was in flight.
         let Some((server, link)) = self.setup.server_at(port).zip(connected.link) else { return Ok(()) };
-        let (Server { process, keys }, host) = (&mut self.servers[server], &mut *self.host);
+        let mut reader = self.servers[server].reader(&mut *self.host);
         if kind != ServerKind::Redis {
-            return process.send(host, link, bytes);
+            return reader.store.send(reader.host, link, bytes);
         }
         let words = frame::words(bytes);
         let error = self.failing.take_if(|failing| *failing == copy).map(|_| injection::ERROR.to_vec());
         if let Some(answer) = error.or_else(|| cluster_answer(&words, port)) {
-            self.reply(copy, connection, Some(answer));
+            self.reply(via, Some(answer));
             return Ok(());
         }
         let step = connected.redis.step(words);
         self.databases.insert(connected.redis.database);
         if step.is_checked {
-            keys.watch(&mut **process, host, &step.keys)?;
+            reader.watch(&step.keys)?;
         }
-        process.send(host, link, bytes)?;
-        let at = host.now();
-        let mut received = process.receive(host)?;
-        let keys = keys.look(&mut **process, host, step, &mut received)?;
+        reader.store.send(reader.host, link, bytes)?;
+        let at = reader.host.now();
+        reader.others = reader.store.receive(reader.host)?;
+        let (keys, received) = (reader.look(step)?, reader.others);
         self.log.push(LogEntry { at, what: Observation::Executed { copy, command, server, keys } });
         self.replies(server, received);
         Ok(())
     }
 
     /// Executes a request in the user's database. This may unblock requests of other program copies.
-    fn query(
-        &mut self,
-        copy: usize,
-        connection: usize,
-        bytes: &[u8],
-        database: &DatabaseRoute,
-    ) -> io::Result<()> {
-        let connected = &mut self.copies[copy].connections[connection];
+    fn query(&mut self, via: CopyConnection, bytes: &[u8], database: &DatabaseRoute) -> io::Result<()> {
+        let connected = self.connection(via);
         let session = match &mut connected.session {
             Some(session) => session,
             None => connected.session.insert(DatabaseSession::open(database)?),
         };
-        let mut answers = vec![(copy, connection, session.ask(bytes)?)];
-        for (copy, connection) in self.connections() {
-            let session = self.copies[copy].connections[connection].session.as_mut();
-            answers.extend(session.map(|session| (copy, connection, session.late_answer())));
+        let mut answers = vec![(via, session.ask(bytes)?)];
+        for via in self.connections() {
+            let session = self.connection(via).session.as_mut();
+            answers.extend(session.map(|session| (via, session.late_answer())));
         }
-        for (copy, connection, bytes) in answers.into_iter().filter(|(_, _, bytes)| !bytes.is_empty()) {
-            self.reply(copy, connection, Some(bytes));
+        for (via, bytes) in answers.into_iter().filter(|(_, bytes)| !bytes.is_empty()) {
+            self.reply(via, Some(bytes));
         }
         Ok(())
     }
 
-    fn reply(&mut self, copy: usize, connection: usize, bytes: Option<Vec<u8>>) {
-        let connected = &mut self.copies[copy].connections[connection];
-        let kind = self.setup.kind_at(connected.port);
-        if let Some((command, statement, changed)) =
-            bytes.as_ref().and_then(|it| connected.sql.answered(kind, it))
-        {
-            self.note(Observation::Queried { copy, command, statement, changed });
+    fn reply(&mut self, via: CopyConnection, bytes: Option<Vec<u8>>) {
+        let kind = self.setup.kind_at(self.connection(via).port);
+        let answered = bytes.as_ref().and_then(|it| self.connection(via).sql.answered(kind, it));
+        if let Some((command, statement, changed)) = answered {
+            self.note(Observation::Queried { copy: via.copy, command, statement, changed });
         }
-        self.transmit(copy, connection, Message::Reply { copy, connection, bytes, delayed_at: None });
+        self.transmit(via, Message::Reply { via, bytes, delayed_at: None });
     }
 
     /// Schedules the delivery of what a server has sent.
-    pub(super) fn replies(&mut self, server: usize, received: Vec<(StoreLink, Option<Vec<u8>>)>) {
+    pub(super) fn replies(&mut self, server: usize, received: Received) {
         for (link, bytes) in received {
-            let is_it = |&(copy, connection): &(usize, usize)| {
-                self.copies[copy].connections[connection].link == Some(link)
-                    && self.server_of(copy, connection) == Some(server)
-            };
-            if let Some((copy, connection)) = self.connections().into_iter().find(is_it) {
-                self.reply(copy, connection, bytes);
+            for via in self.connections() {
+                if self.connection(via).link == Some(link) && self.server_of(via) == Some(server) {
+                    self.reply(via, bytes);
+                    break;
+                }
             }
         }
     }
@@ -187,46 +175,34 @@ impl Run<'_> {
     /// Delivers a reply to a program copy; `bytes` is `None` if the store has closed the connection.
     pub(super) fn answer(
         &mut self,
-        copy: usize,
-        connection: usize,
+        via: CopyConnection,
         bytes: Option<Vec<u8>>,
         delayed_at: Option<u64>,
     ) -> io::Result<()> {
-        let now = self.host.now();
-        let seen_at = self.gets_through(copy, connection).max(self.copies[copy].paused_until);
+        let (copy, now) = (via.copy, self.host.now());
+        let seen_at = self.gets_through(via).max(self.copies[copy].paused_until);
         if seen_at > now {
-            self.send(seen_at.since(now), Message::Reply { copy, connection, bytes, delayed_at });
+            self.send(seen_at.since(now), Message::Reply { via, bytes, delayed_at });
             return Ok(());
         }
         let Some(bytes) = bytes else {
-            self.copies[copy].connections[connection].break_off();
+            self.connection(via).break_off();
             return Ok(());
         };
-        if self.copies[copy].connections[connection].client.is_none() {
+        if self.connection(via).client.is_none() {
             return Ok(());
         }
-        let place = match delayed_at {
-            Some(place) => place,
-            None => {
-                let place = self.host.reaches_place(self.copies[copy].program);
-                if !self.inject_before_answer(copy, connection, place)? {
-                    return Ok(());
-                }
-                place
-            }
+        let Some(place) = delayed_at else {
+            let place = self.host.reaches_place(self.copies[copy].program);
+            let arrives = self.inject_before_answer(via, place)?;
+            // Start again, because the fault may delay the reply.
+            return if arrives { self.answer(via, Some(bytes), Some(place)) } else { Ok(()) };
         };
-        // Compute the delivery time only now, because a fault may just have been injected.
-        let seen_at = self.gets_through(copy, connection).max(self.copies[copy].paused_until);
-        if seen_at > now {
-            let (bytes, delayed_at) = (Some(bytes), Some(place));
-            self.send(seen_at.since(now), Message::Reply { copy, connection, bytes, delayed_at });
-            return Ok(());
-        }
-        let connected = &mut self.copies[copy].connections[connection];
-        for (command, reply) in connected.match_replies(self.setup.kind_at(connected.port), &bytes) {
+        let kind = self.setup.kind_at(self.connection(via).port);
+        for (command, reply) in self.connection(via).match_replies(kind, &bytes) {
             self.note(Observation::Answered { copy, place, command, reply });
         }
-        self.copies[copy].connections[connection].deliver(&*self.host, &bytes);
+        self.copies[copy].connections[via.index].deliver(&*self.host, &bytes);
         Ok(())
     }
 }

@@ -1,9 +1,9 @@
 //! Finds the keys that a command names, and reads their values.
 
-use super::{AtomicStep, StoreLink, TestServer, ask};
+use super::{AtomicStep, Received, StoreLink, TestServer, ask};
 use crate::frame;
 use crate::host::Host;
-use crate::locks::is_changed;
+use crate::locks::{differs, is_changed};
 use crate::log::{LoggedKeyChange, LoggedValue, StoreKey};
 use fencepost_model::{Instant, Span};
 use std::collections::BTreeMap;
@@ -78,15 +78,13 @@ pub fn keys_of(words: &[Vec<u8>]) -> Vec<&[u8]> {
 
 /// Whether the command runs a script, which may do anything with its keys.
 pub fn is_script(words: &[Vec<u8>]) -> bool {
-    words.first().is_some_and(|name| {
-        let name = name.to_ascii_uppercase();
-        name.starts_with(b"EVAL") || name.starts_with(b"FCALL")
-    })
+    let name = frame::name(words);
+    name.starts_with(b"EVAL") || name.starts_with(b"FCALL")
 }
 
 /// Whether the command sets its keys regardless of their current values.
 fn sets_always(words: &[Vec<u8>]) -> bool {
-    let name = words.first().map(|name| name.to_ascii_uppercase()).unwrap_or_default();
+    let name = frame::name(words);
     let is_conditional =
         words.iter().any(|word| word.eq_ignore_ascii_case(b"NX") || word.eq_ignore_ascii_case(b"XX"));
     let setters: [&[u8]; 7] = [b"SET", b"SETEX", b"PSETEX", b"GETSET", b"MSET", b"HSET", b"HMSET"];
@@ -96,7 +94,7 @@ fn sets_always(words: &[Vec<u8>]) -> bool {
 /// Whether the key's new value appears in the command's arguments, which means that the program computed it
 /// rather than the store.
 fn contains_value(words: &[Vec<u8>], key: &StoreKey, value: &LoggedValue) -> bool {
-    let name = words.first().map(|name| name.to_ascii_uppercase()).unwrap_or_default();
+    let name = frame::name(words);
     let counts: [&[u8]; 4] = [b"INCR", b"DECR", b"HINCR", b"ZINCR"];
     if counts.iter().any(|count| name.starts_with(count)) {
         return false;
@@ -114,7 +112,7 @@ const ROUNDING: Span = Span::from_millis(2);
 /// The possible error of an expiry time on a busy machine, where the store is slow to answer.
 const ERROR: Span = Span::from_millis(100);
 
-/// Reads keys on a separate connection, and remembers their values.
+/// The state that a [`KeyReader`] keeps between commands: its connection, and the values that it has read.
 #[derive(Debug, Default)]
 pub struct KeyWatch {
     link: Option<StoreLink>,
@@ -131,69 +129,57 @@ const READS: [&[&[u8]]; 5] = [
     &[b"ZRANGE", b"0", b"-1", b"WITHSCORES"],
 ];
 
-impl KeyWatch {
-    /// Forgets the connection. Call this after a restart of the store.
-    pub fn disconnected(&mut self) {
-        (self.link, self.is_watching) = (None, false);
+/// Reads the keys of a server on a separate connection.
+pub struct KeyReader<'a> {
+    pub store: &'a mut dyn TestServer,
+    pub host: &'a mut dyn Host,
+    pub watch: &'a mut KeyWatch,
+    /// Data that the server has sent to programs in the meantime.
+    pub others: Received,
+}
+
+fn select(database: u32) -> Vec<u8> {
+    frame::command(&[b"SELECT", database.to_string().as_bytes()])
+}
+
+impl KeyReader<'_> {
+    /// Reconnects and reads all known keys again. Call this after a fault of the store.
+    pub fn look_again(&mut self) -> io::Result<Vec<LoggedKeyChange>> {
+        (self.watch.link, self.watch.is_watching) = (None, false);
+        self.look(AtomicStep { keys: self.watch.known.keys().cloned().collect(), ..AtomicStep::default() })
     }
 
-    /// Sends `WATCH` for these keys before a script or conditional transaction, so that [`KeyWatch::look`]
+    /// Sends `WATCH` for these keys before a script or conditional transaction, so that [`Self::look`]
     /// can tell whether it wrote to them.
-    pub fn watch(
-        &mut self,
-        store: &mut dyn TestServer,
-        host: &mut dyn Host,
-        keys: &[StoreKey],
-    ) -> io::Result<()> {
+    pub fn watch(&mut self, keys: &[StoreKey]) -> io::Result<()> {
         let Some(first) = keys.first() else { return Ok(()) };
-        let database = first.database.to_string();
         let names: Vec<&[u8]> =
             [b"WATCH".as_slice()].into_iter().chain(keys.iter().map(|key| key.name.as_slice())).collect();
-        let asked = [frame::command(&[b"SELECT", database.as_bytes()]), frame::command(&names)].concat();
-        self.ask(store, host, &asked, 2, &mut Vec::new())?;
-        self.is_watching = true;
+        self.ask(&[select(first.database), frame::command(&names)])?;
+        self.watch.is_watching = true;
         Ok(())
     }
 
     /// Whether a watched key was written, even with the same value. Runs a dummy transaction, which fails in
     /// that case.
-    fn was_written(
-        &mut self,
-        store: &mut dyn TestServer,
-        host: &mut dyn Host,
-        others: &mut Vec<(StoreLink, Option<Vec<u8>>)>,
-    ) -> io::Result<bool> {
-        let asked: Vec<u8> = [b"MULTI", b"PING ", b"EXEC "]
-            .iter()
-            .flat_map(|word| frame::command(&[word.trim_ascii()]))
-            .collect();
-        let replies = self.ask(store, host, &asked, 3, others)?;
+    fn was_written(&mut self) -> io::Result<bool> {
+        let replies = self.ask(&["MULTI", "PING", "EXEC"].map(|name| frame::command(&[name.as_bytes()])))?;
         Ok(replies[2].starts_with(b"*-1") || replies[2].starts_with(b"_"))
     }
 
-    /// The keys that existed when they were last read.
-    pub fn known(&self) -> Vec<StoreKey> {
-        self.known.keys().cloned().collect()
-    }
-
     /// Returns how the keys of a command or transaction have changed since they were last read.
-    pub fn look(
-        &mut self,
-        store: &mut dyn TestServer,
-        host: &mut dyn Host,
-        step: AtomicStep,
-        others: &mut Vec<(StoreLink, Option<Vec<u8>>)>,
-    ) -> io::Result<Vec<LoggedKeyChange>> {
+    pub fn look(&mut self, step: AtomicStep) -> io::Result<Vec<LoggedKeyChange>> {
         let AtomicStep { commands, keys, is_checked } = step;
-        let has_written = std::mem::take(&mut self.is_watching) && self.was_written(store, host, others)?;
+        let has_written = std::mem::take(&mut self.watch.is_watching) && self.was_written()?;
         let mut changes = Vec::new();
         for key in keys {
-            let after = self.read(store, host, &key, others)?;
+            let after = self.read(&key)?;
             let before = match &after {
-                Some(value) => self.known.insert(key.clone(), value.clone()),
-                None => self.known.remove(&key),
+                Some(value) => self.watch.known.insert(key.clone(), value.clone()),
+                None => self.watch.known.remove(&key),
             };
-            let is_over = |value: &LoggedValue| value.expires.is_some_and(|expires| expires < host.now());
+            let is_over =
+                |value: &LoggedValue| value.expires.is_some_and(|expires| expires < self.host.now());
             // Redis keeps a key until the end of its last millisecond.
             let is_same = |value: &LoggedValue| after.as_ref().is_some_and(|after| !is_changed(value, after));
             let before = before.filter(|value| !is_over(value) || is_same(value));
@@ -203,10 +189,7 @@ impl KeyWatch {
             });
             let is_set =
                 setter.is_some_and(|words| if is_checked { has_written } else { sets_always(words) });
-            let is_written = match (&before, &after) {
-                (Some(before), Some(after)) => is_changed(before, after) || is_set,
-                (before, after) => before.is_some() != after.is_some(),
-            };
+            let is_written = is_set || differs(before.as_ref(), after.as_ref());
             changes.push(LoggedKeyChange {
                 key,
                 before,
@@ -219,49 +202,30 @@ impl KeyWatch {
         Ok(changes)
     }
 
-    pub fn all(
-        &mut self,
-        store: &mut dyn TestServer,
-        host: &mut dyn Host,
-        database: u32,
-        others: &mut Vec<(StoreLink, Option<Vec<u8>>)>,
-    ) -> io::Result<Vec<StoreKey>> {
-        let select = database.to_string();
-        let asked = [frame::command(&[b"SELECT", select.as_bytes()]), frame::command(&[b"KEYS", b"*"])];
-        let replies = self.ask(store, host, &asked.concat(), 2, others)?;
+    /// Reads all keys of a database.
+    pub fn all(&mut self, database: u32) -> io::Result<Vec<LoggedKeyChange>> {
+        let replies = self.ask(&[select(database), frame::command(&[b"KEYS", b"*"])])?;
         let mut names = replies.last().map(|reply| frame::words(reply)).unwrap_or_default();
         names.sort();
-        Ok(names.into_iter().map(|name| StoreKey { database, name }).collect())
+        let keys = names.into_iter().map(|name| StoreKey { database, name }).collect();
+        self.look(AtomicStep { keys, ..AtomicStep::default() })
     }
 
-    fn read(
-        &mut self,
-        store: &mut dyn TestServer,
-        host: &mut dyn Host,
-        key: &StoreKey,
-        others: &mut Vec<(StoreLink, Option<Vec<u8>>)>,
-    ) -> io::Result<Option<LoggedValue>> {
-        let database = key.database.to_string();
-        let mut asked = frame::command(&[b"SELECT", database.as_bytes()]);
-        asked.extend(frame::command(&[b"PTTL", &key.name]));
+    fn read(&mut self, key: &StoreKey) -> io::Result<Option<LoggedValue>> {
         let read = |read: &[&[u8]]| frame::command(&[&[read[0], &key.name], &read[1..]].concat());
-        asked.extend(read(READS[0]));
-        let asked_at = host.now();
-        let mut replies = self.ask(store, host, &asked, 3, others)?;
+        let asked_at = self.host.now();
+        let mut replies =
+            self.ask(&[select(key.database), frame::command(&[b"PTTL", &key.name]), read(READS[0])])?;
         for other in &READS[1..] {
             if replies[2].starts_with(b"-") {
-                replies[2] = self.ask(store, host, &read(other), 1, others)?.swap_remove(0);
+                replies[2] = self.ask(&[read(other)])?.swap_remove(0);
             }
         }
-        let left = std::str::from_utf8(&replies[1]).ok().and_then(|reply| reply.strip_prefix(':'));
-        let left: i64 = left.and_then(|left| left.trim_end().parse().ok()).unwrap_or(-2);
-        if left == -2 {
-            return Ok(None);
-        }
+        let Some(left @ -1..) = frame::integer(&replies[1]) else { return Ok(None) };
         let is_value = |reply: &&Vec<u8>| !reply.starts_with(b"-") && !reply.starts_with(b"$-1");
         let content = replies[2..].iter().find(is_value).cloned().unwrap_or_default();
         let left = u64::try_from(left).ok().map(Span::from_millis);
-        let expires = left.map(|left| self.expiry(key, asked_at, left, host.now()));
+        let expires = left.map(|left| self.expiry(key, asked_at, left, self.host.now()));
         Ok(Some(LoggedValue { content, expires }))
     }
 
@@ -273,23 +237,18 @@ impl KeyWatch {
             return asked + left;
         }
         let expires = asked + left.saturating_sub(ROUNDING);
-        let former = self.known.get(key).and_then(|known| known.expires);
+        let former = self.watch.known.get(key).and_then(|known| known.expires);
         former.filter(|former| former.0.abs_diff(expires.0) <= ERROR.0).unwrap_or(expires)
     }
 
-    fn ask(
-        &mut self,
-        store: &mut dyn TestServer,
-        host: &mut dyn Host,
-        commands: &[u8],
-        replies: usize,
-        others: &mut Vec<(StoreLink, Option<Vec<u8>>)>,
-    ) -> io::Result<Vec<Vec<u8>>> {
+    fn ask(&mut self, commands: &[Vec<u8>]) -> io::Result<Vec<Vec<u8>>> {
+        let KeyReader { store, host, watch, others } = self;
+        let (bytes, replies) = (commands.concat(), commands.len());
         // The server may have closed the connection: a sentinel disconnects all clients after a failover.
-        if let Some(Ok(answers)) = self.link.map(|link| ask(store, host, link, commands, replies, others)) {
+        if let Some(Ok(answers)) = watch.link.map(|link| ask(*store, *host, link, &bytes, replies, others)) {
             return Ok(answers);
         }
-        let link = *self.link.insert(store.connect(host)?);
-        ask(store, host, link, commands, replies, others)
+        let link = *watch.link.insert(store.connect(*host)?);
+        ask(*store, *host, link, &bytes, replies, others)
     }
 }

@@ -11,7 +11,7 @@ mod scratch;
 mod session;
 
 pub use cluster::answer as cluster_answer;
-pub use keys::{KeyWatch, is_script, keys_of};
+pub use keys::{KeyReader, KeyWatch, is_script, keys_of};
 pub use model::RedisModel;
 pub use process::{ServerProcess, read_available};
 pub use recipe::ServerKind;
@@ -26,6 +26,9 @@ use std::io;
 
 /// Identifies a connection to the store.
 pub type StoreLink = usize;
+
+/// Data that a server has sent, by connection; `None` if it has closed the connection.
+pub type Received = Vec<(StoreLink, Option<Vec<u8>>)>;
 
 /// Starts the server with this index. Fails if it is not installed or does not become ready.
 pub fn start(setup: &Setup, server: usize, host: &mut dyn Host) -> io::Result<Box<dyn TestServer>> {
@@ -52,7 +55,7 @@ pub trait TestServer {
     fn send(&mut self, host: &mut dyn Host, link: StoreLink, bytes: &[u8]) -> io::Result<()>;
 
     /// Returns what the store has sent since the last call; `None` for a closed connection.
-    fn receive(&mut self, host: &mut dyn Host) -> io::Result<Vec<(StoreLink, Option<Vec<u8>>)>>;
+    fn receive(&mut self, host: &mut dyn Host) -> io::Result<Received>;
 
     /// When the server's next timer is due; `None` if it only waits for clients.
     fn next_deadline(&self, host: &dyn Host) -> Option<Instant>;
@@ -93,7 +96,7 @@ fn ask(
     link: StoreLink,
     commands: &[u8],
     replies: usize,
-    others: &mut Vec<(StoreLink, Option<Vec<u8>>)>,
+    others: &mut Received,
 ) -> io::Result<Vec<Vec<u8>>> {
     store.send(host, link, commands)?;
     let (mut buffer, mut answers, begun) = (Vec::new(), Vec::new(), host.now());
@@ -111,4 +114,14 @@ fn ask(
         answers.extend(frame::take(&mut buffer));
     }
     Ok(answers)
+}
+
+/// Sends one command on a connection that no program uses. Data for other connections are discarded.
+fn ask_one(
+    store: &mut dyn TestServer,
+    host: &mut dyn Host,
+    link: StoreLink,
+    words: &[&[u8]],
+) -> io::Result<Vec<u8>> {
+    Ok(ask(store, host, link, &frame::command(words), 1, &mut Vec::new())?.swap_remove(0))
 }

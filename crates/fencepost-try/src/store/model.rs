@@ -1,6 +1,6 @@
 //! Uses fencepost's model of Redis, for machines without a `redis-server`.
 
-use super::{StoreLink, TestServer};
+use super::{Received, StoreLink, TestServer};
 use crate::host::Host;
 use fencepost_model::{Instant, Wall};
 use fencepost_resp::{ClientId, RespServer, ServerOutput};
@@ -15,8 +15,7 @@ pub struct RedisModel {
     opened: StoreLink,
     output: ServerOutput,
     /// The reading of the wall clock at the start of the run, plus all clock steps since then.
-    started: i64,
-    stepped: i64,
+    wall_offset: i64,
 }
 
 impl RedisModel {
@@ -27,13 +26,12 @@ impl RedisModel {
             closing: BTreeSet::new(),
             opened: 0,
             output: ServerOutput::new(),
-            started: host.wall_at_start(),
-            stepped: 0,
+            wall_offset: host.wall_at_start(),
         }
     }
 
     fn now(&self, host: &dyn Host) -> Wall {
-        Wall(self.started + self.stepped + host.now().0 as i64)
+        Wall(self.wall_offset + host.now().0 as i64)
     }
 }
 
@@ -61,7 +59,7 @@ impl TestServer for RedisModel {
         Ok(())
     }
 
-    fn receive(&mut self, _: &mut dyn Host) -> io::Result<Vec<(StoreLink, Option<Vec<u8>>)>> {
+    fn receive(&mut self, _: &mut dyn Host) -> io::Result<Received> {
         let link = |of: ClientId| self.connections.iter().find(|(_, it)| **it == of).map(|(link, _)| *link);
         let output = std::mem::take(&mut self.output);
         let mut received: Vec<_> =
@@ -75,7 +73,7 @@ impl TestServer for RedisModel {
 
     fn next_deadline(&self, _: &dyn Host) -> Option<Instant> {
         let Wall(at) = self.server.next_deadline()?;
-        Some(Instant(u64::try_from(at - self.started - self.stepped).unwrap_or(0)))
+        Some(Instant(u64::try_from(at - self.wall_offset).unwrap_or(0)))
     }
 
     fn expire(&mut self, host: &mut dyn Host) -> io::Result<()> {
@@ -91,7 +89,7 @@ impl TestServer for RedisModel {
     }
 
     fn step_clock(&mut self, _: &mut dyn Host, nanos: i64) {
-        self.stepped += nanos;
+        self.wall_offset += nanos;
     }
 
     fn missing(&self) -> Vec<String> {

@@ -1,7 +1,7 @@
 //! Runs a real, unmodified server for one run, on its own port and in its own folder.
 
 use super::recipe::{Ready, ServerRecipe, free_port};
-use super::{ServerKind, StoreLink, TestServer, saved, scratch};
+use super::{Received, ServerKind, StoreLink, TestServer, saved, scratch};
 use crate::host::{Host, ProgramCommand, ProgramId, StartedProgram, Woken};
 use fencepost_model::{Instant, Span};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
@@ -144,7 +144,7 @@ impl TestServer for ServerProcess {
         host.await_answer(&mut || stream.peek(&mut [0]).is_ok())
     }
 
-    fn receive(&mut self, host: &mut dyn Host) -> io::Result<Vec<(StoreLink, Option<Vec<u8>>)>> {
+    fn receive(&mut self, host: &mut dyn Host) -> io::Result<Received> {
         if !host.has_run(self.running.program) {
             return Ok(Vec::new());
         }
@@ -160,11 +160,7 @@ impl TestServer for ServerProcess {
                 received.push((*link, None));
             }
         }
-        for (link, bytes) in &received {
-            if bytes.is_none() {
-                self.links.remove(link);
-            }
-        }
+        self.links.retain(|link, _| !received.contains(&(*link, None)));
         Ok(received)
     }
 
@@ -177,15 +173,12 @@ impl TestServer for ServerProcess {
     }
 
     fn restart(&mut self, host: &mut dyn Host, keeps_data: bool) -> io::Result<()> {
-        let is_copied = keeps_data && self.recipe.kind == ServerKind::Redis;
-        let restore = if is_copied { saved::commands(self, host)? } else { Vec::new() };
-        self.relaunch(host, keeps_data && !is_copied)?;
-        if is_copied {
-            let link = self.connect(host)?;
-            saved::restore(self, host, link, &restore)?;
-            self.close(link);
+        if !keeps_data || self.recipe.kind != ServerKind::Redis {
+            return self.relaunch(host, keeps_data);
         }
-        Ok(())
+        let commands = saved::commands(self, host)?;
+        self.relaunch(host, false)?;
+        saved::restore(self, host, &commands)
     }
 
     fn step_clock(&mut self, host: &mut dyn Host, nanos: i64) {

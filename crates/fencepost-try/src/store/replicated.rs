@@ -1,7 +1,7 @@
 //! A real Redis primary with a real replica, which a sentinel or a hosting service promotes.
 
 use super::recipe::ServerRecipe;
-use super::{ServerProcess, StoreLink, TestServer, saved};
+use super::{Received, ServerProcess, StoreLink, TestServer, ask_one};
 use crate::host::Host;
 use fencepost_model::{Instant, Span};
 use std::io;
@@ -82,7 +82,7 @@ impl ReplicatedRedis {
     fn command(&mut self, host: &mut dyn Host, node: usize, words: &[&[u8]]) -> io::Result<String> {
         let node = &mut self.nodes[node];
         let link = node.connect(host)?;
-        let answer = saved::one(node, host, link, words)?;
+        let answer = ask_one(node, host, link, words)?;
         node.close(link);
         Ok(String::from_utf8_lossy(&answer).into_owned())
     }
@@ -111,7 +111,7 @@ impl TestServer for ReplicatedRedis {
         self.nodes[link % NODES].send(host, link / NODES, bytes)
     }
 
-    fn receive(&mut self, host: &mut dyn Host) -> io::Result<Vec<(StoreLink, Option<Vec<u8>>)>> {
+    fn receive(&mut self, host: &mut dyn Host) -> io::Result<Received> {
         let mut received = Vec::new();
         for (index, node) in self.nodes.iter_mut().enumerate() {
             received

@@ -1,6 +1,7 @@
 //! Follows the state of one connection to Redis, to know when a command takes effect and on which keys.
 
 use super::{is_script, keys_of};
+use crate::frame;
 use crate::log::StoreKey;
 use std::collections::BTreeSet;
 
@@ -26,7 +27,7 @@ impl RedisSession {
     /// Returns the commands that Redis executes on receiving this one: none if it is queued after `MULTI`,
     /// and the whole transaction on `EXEC`.
     pub fn step(&mut self, words: Vec<Vec<u8>>) -> AtomicStep {
-        let name = words.first().map(|name| name.to_ascii_uppercase()).unwrap_or_default();
+        let name = frame::name(&words);
         let is_watched = self.is_watching && name == b"EXEC";
         match name.as_slice() {
             b"SELECT" => {

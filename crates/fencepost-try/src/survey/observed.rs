@@ -104,21 +104,15 @@ pub(super) fn roughly(span: Span) -> String {
 
 /// The time at which a program copy first printed a line with this prefix.
 pub(super) fn printed(outcome: &RunOutcome, of: usize, beginning: &str) -> Option<Instant> {
-    outcome.log.iter().find_map(|entry| match &entry.what {
-        Observation::Printed { copy, line, .. } if *copy == of && line.starts_with(beginning) => {
-            Some(entry.at)
-        }
-        _ => None,
+    outcome.first(|it| match it {
+        Observation::Printed { copy, line, .. } => *copy == of && line.starts_with(beginning),
+        _ => false,
     })
 }
 
 /// The time at which the fault ended.
 pub(super) fn resumed_at(outcome: &RunOutcome) -> Option<Instant> {
-    outcome
-        .log
-        .iter()
-        .find(|entry| matches!(entry.what, Observation::FaultEnded { .. }))
-        .map(|entry| entry.at)
+    outcome.first(|it| matches!(it, Observation::FaultEnded { .. }))
 }
 
 /// Whether the first worker finished its work before the second one began.

@@ -77,7 +77,7 @@ impl<'a> Subject<'a> {
         match question {
             SurveyQuestion::LongWork => self.long_work(),
             SurveyQuestion::Pause => self.pause(),
-            SurveyQuestion::Told => self.to_report(),
+            SurveyQuestion::Told => self.notice_of_loss(),
             SurveyQuestion::DeadHolder => self.dead_holder(),
             SurveyQuestion::Token => self.token(),
             SurveyQuestion::LateGrant => self.late_grant(),
@@ -175,7 +175,7 @@ impl<'a> Subject<'a> {
         Ok(Cell::of(Fine, roughly(found.safe), [long]))
     }
 
-    fn to_report(&self) -> io::Result<Cell> {
+    fn notice_of_loss(&self) -> io::Result<Cell> {
         let length = Span(self.beyond_lease.0 / 10 * 13);
         let what = format!(
             "While w1 works, nothing gets through between it and the lock's server for {}",
@@ -336,16 +336,16 @@ impl<'a> Subject<'a> {
         // may delay a renewal.
         let renewing = if self.renews_after().is_some() { &self.long } else { &self.steady };
         let (nanos, by) = (self.beyond_lease.0 as i64, time(self.beyond_lease));
-        let mut trials = vec![
-            self.during_work(
-                InjectedFault::SetClock(nanos),
-                &format!("The holder's clock jumps {by} ahead"),
-            )?,
-            renewing.with(
-                InjectedFault::SetClock(-nanos),
+        let step = |experiment: &Rc<Experiment>, fault, whose, way| {
+            experiment.with(
+                fault,
                 Reply(Step::Read),
-                &format!("The holder's clock jumps {by} back while w1 works"),
-            )?,
+                &format!("The {whose} clock jumps {by} {way} while w1 works"),
+            )
+        };
+        let mut trials = vec![
+            step(&self.steady, InjectedFault::SetClock(nanos), "holder's", "ahead")?,
+            step(renewing, InjectedFault::SetClock(-nanos), "holder's", "back")?,
         ];
         // Also step the waiter's clock: a database does not expire rows, so the waiter may decide when a
         // lease has ended.
@@ -361,10 +361,7 @@ impl<'a> Subject<'a> {
         // Skip Consul: under the tracer, the timers of Consul 1.7 (Go 1.13) follow the wall clock, unlike in
         // production.
         if self.survey.worker.store != SurveyedStore::Consul {
-            trials.push(self.during_work(
-                InjectedFault::SetStoreClock(nanos),
-                &format!("The server's clock jumps {by} ahead"),
-            )?);
+            trials.push(step(&self.steady, InjectedFault::SetStoreClock(nanos), "server's", "ahead")?);
         }
         Ok(Cell::worst(trials))
     }

@@ -14,7 +14,7 @@ pub const WALL_AT_START: i64 = 1_800_000_000_000_000_000;
 /// that seed their random numbers from a clock would draw the same ones.
 const CLOCK_DIFFERENCE: i64 = 1_000_003;
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Clocks {
     apart: i64,
     stepped: i64,

@@ -1,11 +1,14 @@
 //! Implements [`Host`] for the tracer, so that a run uses virtual time.
 
-use super::{Redirect, Tracer, WALL_AT_START};
+use super::thread::State;
+use super::{Redirect, Tracer, WALL_AT_START, sys};
 use crate::host::{
     Ended, Host, IncomingConnection, MAX_MOMENTS, ProgramCommand, ProgramId, Socket, StartedProgram, Traffic,
     Trouble, Woken, moment,
 };
 use fencepost_model::Instant;
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
 use std::io;
 use std::net::{Ipv4Addr, TcpListener};
 use std::time::Duration;
@@ -15,7 +18,7 @@ const PATIENCE: Duration = Duration::from_secs(20);
 
 impl Host for Tracer {
     fn now(&self) -> Instant {
-        self.now()
+        self.now
     }
 
     fn wall_at_start(&self) -> i64 {
@@ -23,7 +26,7 @@ impl Host for Tracer {
     }
 
     fn advance(&mut self, to: Instant) {
-        self.advance(to);
+        self.now = self.now.max(to);
     }
 
     fn settle(&mut self, meanwhile: &mut dyn FnMut()) -> io::Result<bool> {
@@ -90,11 +93,25 @@ impl Host for Tracer {
     }
 
     fn next_deadline(&self, program: ProgramId) -> Option<Instant> {
-        self.next_deadline(program)
+        let threads = self.threads.values().filter(|thread| thread.program == program.0);
+        let waits = threads.filter_map(|thread| thread.deadline());
+        waits.chain(self.timers.next(&self.programs[program.0])).min()
     }
 
     fn expire(&mut self, program: ProgramId) -> io::Result<()> {
-        Ok(self.expire(program)?)
+        let Some(next) = self.next_deadline(program) else { return Ok(()) };
+        if self.timers.expire(&self.programs[program.0], next)? {
+            return Ok(());
+        }
+        let threads = self.threads.iter_mut().filter(|(_, thread)| thread.program == program.0);
+        let due = threads.filter(|(_, thread)| thread.deadline() == Some(next));
+        let Some((id, thread)) = due.min_by_key(|(_, thread)| thread.number) else { return Ok(()) };
+        let id = *id;
+        if matches!(thread.state, State::Spins { .. }) {
+            return Ok(self.show_clock(id)?);
+        }
+        thread.expire();
+        Ok(sys::interrupt(id)?)
     }
 
     fn only_reads_clock(&self, program: ProgramId) -> bool {
@@ -102,23 +119,28 @@ impl Host for Tracer {
     }
 
     fn ended_by(&self, program: ProgramId) -> Option<Ended> {
-        self.ended_by(program)
+        self.programs[program.0].ended
     }
 
     fn kill(&mut self, program: ProgramId) {
-        self.kill(program);
+        let threads = self.threads.values().filter(|thread| thread.program == program.0);
+        for thread in threads {
+            // Ignore errors: the process may already have exited.
+            let _ = kill(Pid::from_raw(thread.process), Signal::SIGKILL);
+        }
     }
 
     fn places(&self, program: ProgramId) -> u64 {
-        self.places(program)
+        self.programs[program.0].places
     }
 
     fn reaches_place(&mut self, program: ProgramId) -> u64 {
-        self.reaches_place(program)
+        self.programs[program.0].places += 1;
+        self.programs[program.0].places
     }
 
     fn hold_from(&mut self, program: ProgramId, place: Option<u64>) {
-        self.hold_from(program, place);
+        self.programs[program.0].hold_from = place;
     }
 
     /// Always true: the tracer stops a program before it sends, so whatever has arrived can be forwarded.
@@ -127,26 +149,36 @@ impl Host for Tracer {
     }
 
     fn held(&self, program: ProgramId) -> Option<(u16, &[u8])> {
-        self.held(program)
+        self.threads.values().find_map(|thread| match &thread.state {
+            State::Held(port, bytes) if thread.program == program.0 => Some((*port, bytes.as_slice())),
+            _ => None,
+        })
     }
 
     /// Nothing to do: a paused program gets no messages, and none of its deadlines expire.
     fn pause(&mut self, _: ProgramId) {}
 
     fn release(&mut self, program: ProgramId) -> io::Result<()> {
-        Ok(self.release(program)?)
+        self.programs[program.0].hold_from = None;
+        for (id, thread) in &mut self.threads {
+            if thread.program == program.0 && matches!(thread.state, State::Held(..)) {
+                thread.state = State::Works;
+                sys::resume(*id, 0)?;
+            }
+        }
+        Ok(())
     }
 
     fn refuse(&mut self, program: ProgramId, refuse: bool) -> io::Result<()> {
-        self.refuse(program, refuse);
+        self.programs[program.0].refuses = refuse;
         Ok(())
     }
 
     fn step_clock(&mut self, program: ProgramId, nanos: i64) {
-        self.step_clock(program, nanos);
+        self.programs[program.0].clocks.step(nanos);
     }
 
     fn troubles(&self, program: ProgramId) -> Vec<Trouble> {
-        self.troubles(program).cloned().collect()
+        self.programs[program.0].troubles.iter().cloned().collect()
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::runtimes;
 use seccompiler::BpfProgram;
-use std::ffi::{CString, OsStr, c_char};
+use std::ffi::{CString, OsStr, OsString, c_char};
 use std::io;
 use std::os::fd::{AsRawFd, OwnedFd};
 use std::os::unix::ffi::OsStrExt;
@@ -35,17 +35,12 @@ struct Pointers {
 }
 
 impl Pointers {
-    fn new(strings: Vec<CString>) -> Pointers {
+    fn new(texts: impl Iterator<Item = OsString>) -> io::Result<Pointers> {
+        let strings = texts.map(|it| text(&it)).collect::<io::Result<Vec<_>>>()?;
         let mut list: Vec<*const c_char> = strings.iter().map(|string| string.as_ptr()).collect();
         list.push(std::ptr::null());
-        Pointers { _strings: strings, list }
+        Ok(Pointers { _strings: strings, list })
     }
-}
-
-#[derive(Debug)]
-pub(super) struct Streams {
-    pub output: OwnedFd,
-    pub errors: OwnedFd,
 }
 
 impl Launch {
@@ -53,32 +48,24 @@ impl Launch {
     /// not executable.
     pub fn new(
         command: &super::ProgramCommand,
-        streams: Streams,
-        filter: BpfProgram,
+        output: OwnedFd,
+        errors: OwnedFd,
         processor: Option<usize>,
     ) -> io::Result<Launch> {
         let program = find(&command.program, command.folder.as_deref())?;
-        let mut arguments = vec![text(&command.program)?];
-        for argument in &command.arguments {
-            arguments.push(text(argument)?);
-        }
-        let mut environment = Vec::new();
-        for (name, value) in runtimes::environment(&command.environment) {
-            let mut entry = name;
-            entry.push("=");
-            entry.push(value);
-            environment.push(text(&entry)?);
-        }
+        let arguments = [&command.program].into_iter().chain(&command.arguments).cloned();
+        let variables = runtimes::environment(&command.environment).into_iter();
+        let environment = variables.map(|(name, value)| [name, value].join(OsStr::new("=")));
         Ok(Launch {
             program: text(program.as_os_str())?,
-            arguments: Pointers::new(arguments),
-            environment: Pointers::new(environment),
+            arguments: Pointers::new(arguments)?,
+            environment: Pointers::new(environment)?,
             folder: command.folder.as_ref().map(|folder| text(folder.as_os_str())).transpose()?,
             input: std::fs::File::open("/dev/null")?.into(),
-            output: streams.output,
-            errors: streams.errors,
+            output,
+            errors,
             processor,
-            filter,
+            filter: super::filter::filter(),
             parent: std::process::id(),
         })
     }

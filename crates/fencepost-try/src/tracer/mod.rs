@@ -76,15 +76,6 @@ impl Tracer {
         })
     }
 
-    pub fn now(&self) -> Instant {
-        self.now
-    }
-
-    /// Moves virtual time forward without firing deadlines: see [`Tracer::next_deadline`].
-    pub fn advance(&mut self, to: Instant) {
-        self.now = self.now.max(to);
-    }
-
     /// Lets the programs run until all threads are blocked. Calls `meanwhile` to drain pipes.
     ///
     /// Returns false if they used more than `patience` of processor time without waiting. Real time
@@ -214,14 +205,10 @@ impl Tracer {
     }
 
     /// Answers a system call, or lets the kernel execute it.
-    fn execute(&mut self, id: pid_t, mut call: user_regs_struct) -> nix::Result<bool> {
+    fn execute(&mut self, id: pid_t, call: user_regs_struct) -> nix::Result<bool> {
         let number = call.orig_rax as i64;
         if let Some(result) = self.answer(id, &call)? {
-            call.rax = result as u64;
-            call.orig_rax = u64::MAX;
-            sys::set_registers(id, &call)?;
-            sys::resume(id, 0)?;
-            return Ok(true);
+            return sys::skip_call(id, call, result).map(|()| true);
         }
         match number {
             libc::SYS_connect => return self.connects(id, call),
@@ -280,7 +267,7 @@ impl Tracer {
                 return self.timers.set(id, process, call, &self.programs[program].clocks, self.now);
             }
             libc::SYS_timer_settime => {
-                self.programs[program].trouble(Trouble::Call("timer_settime"));
+                self.programs[program].troubles.insert(Trouble::Call("timer_settime"));
                 return Ok(None);
             }
             _ => return Ok(None),
@@ -338,28 +325,5 @@ impl Tracer {
         }
         sys::resume(id, 0)?;
         Ok(true)
-    }
-
-    pub fn next_deadline(&self, program: ProgramId) -> Option<Instant> {
-        let threads = self.threads.values().filter(|thread| thread.program == program.0);
-        let waits = threads.filter_map(|thread| thread.deadline());
-        waits.chain(self.timers.next(&self.programs[program.0])).min()
-    }
-
-    /// Fires the program's next timer or time-out. Call this once that deadline is reached.
-    pub fn expire(&mut self, program: ProgramId) -> nix::Result<()> {
-        let Some(next) = self.next_deadline(program) else { return Ok(()) };
-        if self.timers.expire(&self.programs[program.0], next)? {
-            return Ok(());
-        }
-        let threads = self.threads.iter_mut().filter(|(_, thread)| thread.program == program.0);
-        let due = threads.filter(|(_, thread)| thread.deadline() == Some(next));
-        let Some((id, thread)) = due.min_by_key(|(_, thread)| thread.number) else { return Ok(()) };
-        let id = *id;
-        if matches!(thread.state, State::Spins { .. }) {
-            return self.show_clock(id);
-        }
-        thread.expire();
-        sys::interrupt(id)
     }
 }

@@ -8,7 +8,7 @@ use libc::pid_t;
 use std::collections::BTreeSet;
 use std::net::TcpListener;
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Program {
     pub root: pid_t,
     pub clocks: Clocks,
@@ -27,12 +27,13 @@ pub(super) struct Program {
     /// Whether the tracer includes this program when it checks that all threads are blocked.
     pub is_watched: bool,
     pub has_run: bool,
-    troubles: BTreeSet<Trouble>,
+    pub troubles: BTreeSet<Trouble>,
     /// Sockets that are connected to fencepost, with the port that the program named.
-    carried: OpenFiles<u16>,
+    pub carried: OpenFiles<u16>,
     /// Receive time-outs of sockets, in nanoseconds.
     patience: OpenFiles<u64>,
-    listening: BTreeSet<u16>,
+    /// The ports on which the program itself listens.
+    pub listening: BTreeSet<u16>,
     processes: BTreeSet<pid_t>,
     random: u64,
 }
@@ -43,22 +44,11 @@ impl Program {
             root,
             clocks: Clocks::of_machine(number),
             redirects,
-            listeners: Vec::new(),
-            ended: None,
-            threads: 0,
-            places: 0,
-            hold_from: None,
-            connects: 0,
-            accepted: 0,
-            refuses: false,
             is_watched: true,
             has_run: true,
-            troubles: BTreeSet::new(),
-            carried: OpenFiles::default(),
-            patience: OpenFiles::default(),
-            listening: BTreeSet::new(),
             processes: BTreeSet::from([root]),
             random: number as u64,
+            ..Program::default()
         }
     }
 
@@ -73,22 +63,6 @@ impl Program {
 
     pub fn contains(&self, process: pid_t) -> bool {
         self.processes.contains(&process)
-    }
-
-    pub fn trouble(&mut self, trouble: Trouble) {
-        self.troubles.insert(trouble);
-    }
-
-    pub fn troubles(&self) -> impl Iterator<Item = &Trouble> {
-        self.troubles.iter()
-    }
-
-    pub fn carry(&mut self, process: pid_t, socket: i32, port: u16) {
-        self.carried.insert(process, socket, port);
-    }
-
-    pub fn carried(&self) -> impl Iterator<Item = (pid_t, i32)> {
-        self.carried.descriptors()
     }
 
     /// The port that the program dialled on this socket; `None` if the socket was not redirected to
@@ -112,14 +86,6 @@ impl Program {
 
     pub fn patience(&self, process: pid_t, socket: i32) -> Option<u64> {
         self.patience.get(process, socket).copied()
-    }
-
-    pub fn listens(&mut self, port: u16) {
-        self.listening.insert(port);
-    }
-
-    pub fn listens_on(&self, port: u16) -> bool {
-        self.listening.contains(&port)
     }
 
     /// The next random bytes: the same in each run, different for each program (`SplitMix64`).

@@ -2,7 +2,6 @@
 
 use super::{Tracer, Trouble, memory, sys, thread::State};
 use libc::{pid_t, user_regs_struct};
-use nix::errno::Errno;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 /// Redirects connections to a port on this machine, no matter which host the program names.
@@ -41,9 +40,9 @@ impl Tracer {
         let (process, socket) = (self.threads[&id].process, call.rdi as i32);
         let program = &mut self.programs[self.threads[&id].program];
         let Some(address) = parse(&bytes) else {
-            let is_foreign = !program.listens_on(UNIX_SOCKET) && !is_datagram(process, socket);
+            let is_foreign = !program.listening.contains(&UNIX_SOCKET) && !is_datagram(process, socket);
             if let Some(path) = unix_server(&bytes).filter(|_| is_foreign) {
-                program.trouble(Trouble::UnixSocket(path));
+                program.troubles.insert(Trouble::UnixSocket(path));
                 return refuse(id, call);
             }
             sys::resume(id, 0)?;
@@ -54,29 +53,25 @@ impl Tracer {
             let (to, original) = (redirect.to, bytes.clone());
             write_loopback(&mut bytes, to);
             memory::write(id, call.rsi, &bytes)?;
-            program.carry(process, socket, redirect.from);
+            program.carried.insert(process, socket, redirect.from);
             let rewritten = ReplacedAddress { address: call.rsi, original };
             self.threads.get_mut(&id).expect("it is stopped").state = State::Connects(rewritten);
             sys::resume_until_return(id)?;
             return Ok(false);
         }
-        if program.listens_on(address.port()) || is_datagram(process, socket) {
+        if program.listening.contains(&address.port()) || is_datagram(process, socket) {
             sys::resume(id, 0)?;
             return Ok(true);
         }
         if redirect.is_none() {
-            program.trouble(Trouble::Refused(address));
+            program.troubles.insert(Trouble::Refused(address));
         }
         refuse(id, call)
     }
 }
 
-fn refuse(id: pid_t, mut call: user_regs_struct) -> nix::Result<bool> {
-    call.rax = -i64::from(Errno::ECONNREFUSED as i32) as u64;
-    call.orig_rax = u64::MAX;
-    sys::set_registers(id, &call)?;
-    sys::resume(id, 0)?;
-    Ok(true)
+fn refuse(id: pid_t, call: user_regs_struct) -> nix::Result<bool> {
+    sys::skip_call(id, call, -i64::from(libc::ECONNREFUSED)).map(|()| true)
 }
 
 /// The path in the address of a Unix socket. `None` for other addresses, and for the services that

@@ -1,46 +1,10 @@
 //! Stops a program just before it sends something, which is where a pause does most harm.
 
 use super::thread::State;
-use super::{ProgramId, Tracer, memory, sys};
+use super::{Tracer, memory, sys};
 use libc::{pid_t, user_regs_struct};
 
 impl Tracer {
-    pub fn hold_from(&mut self, program: ProgramId, place: Option<u64>) {
-        self.programs[program.0].hold_from = place;
-    }
-
-    pub fn held(&self, program: ProgramId) -> Option<(u16, &[u8])> {
-        self.threads.values().find_map(|thread| match &thread.state {
-            State::Held(port, bytes) if thread.program == program.0 => Some((*port, bytes.as_slice())),
-            _ => None,
-        })
-    }
-
-    pub fn places(&self, program: ProgramId) -> u64 {
-        self.programs[program.0].places
-    }
-
-    pub fn reaches_place(&mut self, program: ProgramId) -> u64 {
-        self.programs[program.0].places += 1;
-        self.programs[program.0].places
-    }
-
-    pub fn refuse(&mut self, program: ProgramId, refuse: bool) {
-        self.programs[program.0].refuses = refuse;
-    }
-
-    /// Continues a program that was stopped before a send.
-    pub fn release(&mut self, program: ProgramId) -> nix::Result<()> {
-        self.programs[program.0].hold_from = None;
-        for (id, thread) in &mut self.threads {
-            if thread.program == program.0 && matches!(thread.state, State::Held(..)) {
-                thread.state = State::Works;
-                sys::resume(*id, 0)?;
-            }
-        }
-        Ok(())
-    }
-
     pub(super) fn sends_now(&mut self, id: pid_t, call: &user_regs_struct) -> nix::Result<bool> {
         let thread = self.threads.get_mut(&id).expect("it is stopped");
         let program = &mut self.programs[thread.program];
@@ -59,11 +23,7 @@ impl Tracer {
     pub(super) fn listens(&mut self, id: pid_t, socket: i32) {
         let thread = &self.threads[&id];
         let port = super::redirect::local_port(thread.process, socket);
-        self.programs[thread.program].listens(port.unwrap_or(super::redirect::UNIX_SOCKET));
-    }
-
-    pub fn step_clock(&mut self, program: ProgramId, nanos: i64) {
-        self.programs[program.0].clocks.step(nanos);
+        self.programs[thread.program].listening.insert(port.unwrap_or(super::redirect::UNIX_SOCKET));
     }
 }
 

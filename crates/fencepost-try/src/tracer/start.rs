@@ -1,10 +1,11 @@
 //! Starts programs, follows their new threads and processes, and handles their end.
 
-use super::launch::{Launch, Streams};
+use super::launch::Launch;
 use super::program::Program;
 use super::sys::{self, Change};
 use super::thread::{State, Thread};
-use super::{Ended, ProgramCommand, ProgramId, Redirect, StartedProgram, Tracer, Trouble, filter, memory};
+use super::{Ended, ProgramCommand, ProgramId, Redirect, StartedProgram, Tracer, memory};
+use crate::host::Host;
 use libc::{pid_t, user_regs_struct};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -28,8 +29,7 @@ impl Tracer {
         redirects: Vec<Redirect>,
     ) -> io::Result<StartedProgram> {
         let ((output, write_output), (errors, write_errors)) = (pipe()?, pipe()?);
-        let streams = Streams { output: write_output, errors: write_errors };
-        let launch = Launch::new(command, streams, filter::filter(), self.processor)?;
+        let launch = Launch::new(command, write_output, write_errors, self.processor)?;
         let root = sys::start(&launch)?;
         let number = self.programs.len();
         // Reserve machine number 0 for Redis, so that programs get the same clocks and random numbers with
@@ -38,22 +38,6 @@ impl Tracer {
         self.programs.push(Program::new(root, number + usize::from(!has_redis), redirects));
         self.add_thread(root, number, root);
         Ok(StartedProgram { program: ProgramId(number), output, errors })
-    }
-
-    pub fn ended_by(&self, program: ProgramId) -> Option<Ended> {
-        self.programs[program.0].ended
-    }
-
-    pub fn troubles(&self, program: ProgramId) -> impl Iterator<Item = &Trouble> {
-        self.programs[program.0].troubles()
-    }
-
-    pub fn kill(&mut self, program: ProgramId) {
-        let threads = self.threads.values().filter(|thread| thread.program == program.0);
-        for thread in threads {
-            // Ignore errors: the process may already have exited.
-            let _ = kill(Pid::from_raw(thread.process), Signal::SIGKILL);
-        }
     }
 
     fn add_thread(&mut self, id: pid_t, program: usize, process: pid_t) {

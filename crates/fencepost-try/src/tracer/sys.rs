@@ -135,6 +135,12 @@ pub(super) fn set_registers(thread: pid_t, registers: &user_regs_struct) -> nix:
     request(libc::PTRACE_SETREGS, thread, 0, &raw const *registers as usize).map(drop)
 }
 
+/// Lets a thread continue as if its system call had returned `result`. The kernel does not execute the call.
+pub(super) fn skip_call(thread: pid_t, call: user_regs_struct, result: i64) -> nix::Result<()> {
+    set_registers(thread, &user_regs_struct { rax: result as u64, orig_rax: u64::MAX, ..call })?;
+    resume(thread, 0)
+}
+
 /// Copies a file descriptor of another process. Both refer to the same open file.
 pub(super) fn copy_descriptor(process: pid_t, descriptor: c_int) -> nix::Result<OwnedFd> {
     // SAFETY: both calls return new descriptors, which nobody else owns.

@@ -12,7 +12,7 @@ const SENT: usize = 200;
 impl Tracer {
     /// The socket of the program that is connected to fencepost from this port.
     pub fn socket(&self, program: ProgramId, port: u16) -> Option<Socket> {
-        let mut carried = self.programs[program.0].carried();
+        let mut carried = self.programs[program.0].carried.descriptors();
         let (process, descriptor) = carried
             .find(|(process, descriptor)| redirect::local_port(*process, *descriptor) == Some(port))?;
         Some(Socket { process, descriptor })

@@ -1,16 +1,13 @@
 //! Tests what single faults do to a program, and what they leave alone.
 
-use crate::{command, pauses};
+use crate::{loses_update, pauses, shell};
 use fencepost_model::Span;
 use fencepost_try::fault::{FaultMoment, InjectedFault, PlacedFault};
-use fencepost_try::finding::ProgramFinding;
 use fencepost_try::log::{LogEntry, Observation};
 use fencepost_try::search::{FaultRun, FaultSearch};
 
 /// Takes a lock and renews it every ten seconds in another process, until the work is done.
 const RENEWED: &str = r#"
-exec 3<>/dev/tcp/127.0.0.1/6379
-ask() { printf "$1\r\n" >&3; read -r answer <&3; echo "${answer%$'\r'}"; }
 until [ "$(ask "SET lock:stock me NX PX 30000")" = "+OK" ]; do sleep 0.2; done
 (
     exec 4<>/dev/tcp/127.0.0.1/6379
@@ -46,7 +43,7 @@ fn place_of(search: &FaultSearch, command: &str) -> u64 {
 
 #[test]
 fn slow_work_lets_the_rest_of_a_program_renew_its_lock() {
-    let search = pauses(command(&["bash", "-c", RENEWED], None));
+    let search = pauses(shell(RENEWED));
     let (place, long) = (place_of(&search, "SET done yes"), Span::from_secs(41));
     let renewals = |fault| {
         let log = struck(&search, place, fault).outcome.log;
@@ -60,7 +57,7 @@ fn slow_work_lets_the_rest_of_a_program_renew_its_lock() {
 /// A reply that a pause delays counts as one injection point, so later points keep their numbers.
 #[test]
 fn an_answer_that_is_seen_after_a_pause_is_one_place() {
-    let search = pauses(command(&["bash", "-c", RENEWED], None));
+    let search = pauses(shell(RENEWED));
     let calm = search.calm(0).expect("there is a bash");
     let answer = place_of(&search, "INCR stock") + 1;
     let paused = struck(&search, answer, InjectedFault::Pause(Span::from_secs(1)));
@@ -72,14 +69,12 @@ fn an_answer_that_is_seen_after_a_pause_is_one_place() {
 /// seconds.
 #[test]
 fn a_silent_connection_loses_nothing_and_delivers_it_late() {
-    let search = pauses(command(&["bash", "-c", RENEWED], None));
+    let search = pauses(shell(RENEWED));
     let place = place_of(&search, "SET done yes");
     let delay = |seconds| {
-        let log = struck(&search, place, InjectedFault::Silence(Span::from_secs(seconds))).outcome.log;
-        let at =
-            |is_it: fn(&Observation) -> bool| log.iter().find(|entry| is_it(&entry.what)).map(|it| it.at);
-        let injected = at(|what| matches!(what, Observation::FaultInjected { .. })).expect("it was injected");
-        let executed = log.iter().find(|entry| {
+        let outcome = struck(&search, place, InjectedFault::Silence(Span::from_secs(seconds))).outcome;
+        let injected = outcome.fault_at().expect("it was injected");
+        let executed = outcome.log.iter().find(|entry| {
             entry.at > injected && matches!(&entry.what, Observation::Executed { copy: 0, .. })
         });
         executed.expect("it arrives in the end").at.since(injected).0 / 1_000_000
@@ -89,13 +84,6 @@ fn a_silent_connection_loses_nothing_and_delivers_it_late() {
 
 /// Takes the lock if it is free, and leaves otherwise, as many jobs do.
 const WITHOUT_WAITING: &str = r#"
-exec 3<>/dev/tcp/127.0.0.1/6379
-ask() {
-    printf "$1\r\n" >&3
-    read -r answer <&3
-    case $answer in '$-1'*) answer=0 ;; '$'*) read -r answer <&3 ;; esac
-    echo "${answer%$'\r'}"
-}
 try=0
 until [ "$(ask "SET lock:stock $$ NX PX 30000")" = "+OK" ]; do
     [ $((try += 1)) -lt $1 ] || exit 0
@@ -112,11 +100,10 @@ ask "DEL lock:stock"
 #[test]
 fn a_pause_does_harm_to_programs_that_wait_for_a_short_time_only() {
     for tries in ["1", "10"] {
-        let search = pauses(command(&["bash", "-c", WITHOUT_WAITING, "worker", tries], None));
+        let search = pauses(shell(&WITHOUT_WAITING.replace("$1", tries)));
         let calm = search.calm(0).expect("there is a bash");
         assert_eq!((calm.is_apart, calm.judged.findings.len()), (tries == "1", 0));
         let paused = search.attempt(&calm, &[search.plan(&calm)[0]], 0).expect("it has run before");
-        let is_lost = |it: &ProgramFinding| matches!(it, ProgramFinding::LostUpdate { .. });
-        assert!(paused.judged.findings.iter().any(is_lost), "{tries}: {:?}", paused.judged.findings);
+        assert!(loses_update(&paused), "{tries}: {:?}", paused.judged.findings);
     }
 }

@@ -49,8 +49,11 @@ fn loses_update(run: &FaultRun) -> bool {
 
 /// A shell script in which `ask` sends a command to Redis and prints the answer, or 0 if there is no such key.
 fn shell(script: &str) -> ProgramCommand {
+    shell_on(6379, script)
+}
+
+fn shell_on(port: u16, script: &str) -> ProgramCommand {
     const ASK: &str = r#"
-exec 3<>/dev/tcp/127.0.0.1/6379
 ask() {
     printf "$1\r\n" >&3
     read -r answer <&3
@@ -58,7 +61,7 @@ ask() {
     echo "${answer%$'\r'}"
 }
 "#;
-    command(&["bash", "-c", &format!("{ASK}{script}")], None)
+    command(&["bash", "-c", &format!("exec 3<>/dev/tcp/127.0.0.1/{port}{ASK}{script}")], None)
 }
 
 /// The commands and replies of a run, in order, for comparing runs. Long replies are omitted, because those

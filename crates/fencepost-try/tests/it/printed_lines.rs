@@ -1,6 +1,6 @@
 //! Tests programs without a database: what they do outside of Redis shows only in their output.
 
-use crate::{command, pauses, shell};
+use crate::{pauses, shell};
 use fencepost_try::finding::ProgramFinding;
 use fencepost_try::output_lines::LinePatterns;
 use fencepost_try::places::CandidatePlace;
@@ -9,16 +9,9 @@ use fencepost_try::search::{FaultRun, FaultSearch};
 /// A script that sends an order's invoice under a lock, unless it was already sent. It prints `$1` when it
 /// sends.
 const MAILER: &str = r#"
-exec 3<>/dev/tcp/127.0.0.1/6379
-ask() {
-    printf "$1\r\n" >&3
-    read -r answer <&3
-    case $answer in '$-1'*) answer=no ;; '$'*) read -r answer <&3 ;; esac
-    echo "${answer%$'\r'}"
-}
 until [ "$(ask "SET lock:mail $$ NX PX 30000")" = "+OK" ]; do sleep 0.2; done
 echo "looking at order 17"
-if [ "$(ask "GET sent:17")" = no ]; then
+if [ "$(ask "GET sent:17")" = 0 ]; then
     sleep 0.5
     echo "$1"
     ask "SET sent:17 yes"
@@ -27,7 +20,7 @@ ask "DEL lock:mail"
 "#;
 
 fn mailer(prints: &str, effect: &str) -> FaultSearch {
-    let mut search = pauses(command(&["bash", "-c", MAILER, "mailer", prints], None));
+    let mut search = pauses(shell(&MAILER.replace("$1", prints)));
     search.setup.lines = LinePatterns::new(Some("^looking at"), None, Some(effect)).expect("it is right");
     search
 }

@@ -1,9 +1,8 @@
 //! Runs the example programs of `scenarios/programs` in the same way as users would.
 
-use crate::{command, course, on_real_redis};
+use crate::{command, course, loses_update, on_real_redis};
 use fencepost_model::Span;
 use fencepost_try::fault::{FaultMoment, InjectedFault, PlacedFault};
-use fencepost_try::finding::ProgramFinding;
 use fencepost_try::host::ProgramCommand;
 use fencepost_try::log::Observation;
 
@@ -60,7 +59,7 @@ fn a_pause_before_the_write_loses_an_update_and_a_fencing_token_prevents_it() {
             let is_lost = plan.into_iter().any(|planned| {
                 let paused = search.attempt(&calm, &[planned], 0).expect("it has run before");
                 assert!(is_harmed || !paused.judged.is_harmed(), "{name}: {:?}", paused.judged.findings);
-                paused.judged.findings.iter().any(|it| matches!(it, ProgramFinding::LostUpdate { .. }))
+                loses_update(&paused)
             });
             assert_eq!(is_lost, is_harmed, "{name}");
         }
@@ -111,6 +110,5 @@ fn an_error_during_a_renewal_loses_an_update() {
     let place = FaultMoment { copy: 0, number: renewal.expect("it renews its lock") };
     let planned = PlacedFault { place, fault: InjectedFault::Error };
     let run = search.attempt(&calm, &[planned], 0).expect("it has run before");
-    let is_lost = |it: &ProgramFinding| matches!(it, ProgramFinding::LostUpdate { .. });
-    assert!(run.judged.findings.iter().any(is_lost), "{:?}", run.judged.findings);
+    assert!(loses_update(&run), "{:?}", run.judged.findings);
 }

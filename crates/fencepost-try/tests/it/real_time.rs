@@ -1,23 +1,15 @@
 //! Tests programs in real time. Their lease is short, because the tests have to wait for its end.
 
-use crate::{command, pauses};
+use crate::{loses_update, pauses, shell_on};
 
 use fencepost_model::Span;
 use fencepost_try::fault::{InjectedFault, PlacedFault};
-use fencepost_try::finding::ProgramFinding;
 use fencepost_try::search::FaultSearch;
 use std::io;
 use std::net::TcpListener;
 
 /// Increments `stock` under a lock with a lease of one second.
 const SCRIPT: &str = r#"
-exec 3<>/dev/tcp/127.0.0.1/$1
-ask() {
-    printf "$1\r\n" >&3
-    read -r answer <&3
-    case $answer in '$-1'*) answer=0 ;; '$'*) read -r answer <&3 ;; esac
-    echo "${answer%$'\r'}"
-}
 until [ "$(ask "SET lock:stock $$ NX PX 1000")" = "+OK" ]; do sleep 0.05; done
 stock=$(ask "GET stock")
 sleep 0.2
@@ -26,7 +18,7 @@ ask "DEL lock:stock"
 "#;
 
 fn in_real_time(port: u16) -> FaultSearch {
-    let mut search = pauses(command(&["bash", "-c", SCRIPT, "worker", &port.to_string()], None));
+    let mut search = pauses(shell_on(port, SCRIPT));
     (search.setup.servers[0].1, search.real_time) = (port, true);
     search
 }
@@ -48,7 +40,7 @@ fn finds_the_lost_update() -> bool {
     // Pause the holder long enough for the waiter to take the lock and finish, even on a busy machine.
     let planned = PlacedFault { fault: InjectedFault::Pause(Span::from_secs(6)), ..search.plan(&calm)[0] };
     let paused = search.attempt(&calm, &[planned], 0).expect("it has run before");
-    paused.judged.findings.iter().any(|it| matches!(it, ProgramFinding::LostUpdate { .. }))
+    loses_update(&paused)
 }
 
 /// A pause causes a lost update in real time, too. The test retries, because timing varies on a busy machine.

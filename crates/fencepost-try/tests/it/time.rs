@@ -2,6 +2,7 @@
 
 use crate::command;
 use fencepost_model::Span;
+use fencepost_try::host::Host;
 use fencepost_try::tracer::{Ended, StartedProgram, Tracer, Trouble};
 use std::io::Read;
 use std::time::Duration;
@@ -60,10 +61,9 @@ fn time_passes_for_a_program_that_waits_by_reading_the_clock() {
 #[test]
 fn a_timer_that_cannot_be_controlled_is_reported() {
     let (tracer, started, _) = run("timeout 1000 true");
-    let troubles: Vec<_> = tracer.troubles(started.program).cloned().collect();
-    assert_eq!(troubles, [Trouble::Call("timer_settime")]);
+    assert_eq!(tracer.troubles(started.program), [Trouble::Call("timer_settime")]);
     let (tracer, started, _) = run("true");
-    assert_eq!(tracer.troubles(started.program).count(), 0);
+    assert_eq!(tracer.troubles(started.program), []);
 }
 
 /// No process outlives the tracer, even one that ignores signals or starts its own session.
