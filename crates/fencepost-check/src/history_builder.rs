@@ -215,50 +215,43 @@ impl HistoryBuilder {
     }
 
     pub fn reads(self, tenure: &str, version: u64) -> HistoryBuilder {
-        let sent = self.now;
-        self.decided(tenure, Access::Read { version }, sent, true)
+        self.decided(tenure, Access::Read { version }, None, true)
     }
 
     /// Adds an accepted write that is based on version `parent`.
     pub fn writes(self, tenure: &str, parent: u64) -> HistoryBuilder {
-        let sent = self.now;
-        self.decided(tenure, Access::Write { parent, version: parent + 1 }, sent, true)
+        self.decided(tenure, Access::Write { parent, version: parent + 1 }, None, true)
     }
 
     pub fn writes_sent_at(self, tenure: &str, parent: u64, sent: &str) -> HistoryBuilder {
-        self.decided(tenure, Access::Write { parent, version: parent + 1 }, instant(sent), true)
+        self.decided(tenure, Access::Write { parent, version: parent + 1 }, Some(sent), true)
     }
 
     /// The resource accepts a write in a transaction, which is not committed yet.
     pub fn stages(self, tenure: &str, parent: u64) -> HistoryBuilder {
-        let sent = self.now;
-        self.decided(tenure, Access::Stage { parent, version: parent + 1 }, sent, true)
+        self.decided(tenure, Access::Stage { parent, version: parent + 1 }, None, true)
     }
 
     /// Adds the commit of a transaction whose first write was based on version `parent`.
     pub fn commits(self, tenure: &str, parent: u64) -> HistoryBuilder {
-        let sent = self.now;
-        self.decided(tenure, Access::Commit { parent, version: parent + 1 }, sent, true)
+        self.decided(tenure, Access::Commit { parent, version: parent + 1 }, None, true)
     }
 
     pub fn commits_sent_at(self, tenure: &str, parent: u64, sent: &str) -> HistoryBuilder {
-        self.decided(tenure, Access::Commit { parent, version: parent + 1 }, instant(sent), true)
+        self.decided(tenure, Access::Commit { parent, version: parent + 1 }, Some(sent), true)
     }
 
     /// The provider does a job for this tenure. `job` is the version of the data that the owner had read.
     pub fn charges(self, tenure: &str, job: u64) -> HistoryBuilder {
-        let sent = self.now;
-        self.decided(tenure, Access::Charge { job, number: job + 1 }, sent, true)
+        self.decided(tenure, Access::Charge { job, number: job + 1 }, None, true)
     }
 
     pub fn charge_is_refused(self, tenure: &str, job: u64) -> HistoryBuilder {
-        let sent = self.now;
-        self.decided(tenure, Access::Charge { job, number: job + 1 }, sent, false)
+        self.decided(tenure, Access::Charge { job, number: job + 1 }, None, false)
     }
 
     pub fn write_is_refused(self, tenure: &str, parent: u64) -> HistoryBuilder {
-        let sent = self.now;
-        self.decided(tenure, Access::Write { parent, version: parent + 1 }, sent, false)
+        self.decided(tenure, Access::Write { parent, version: parent + 1 }, None, false)
     }
 
     /// Adds a duplicate delivery of the last operation at the resource.
@@ -370,7 +363,8 @@ impl HistoryBuilder {
         JudgedHistory { judgement: judge.finish(how, self.now), tenures: self.tenures }
     }
 
-    fn decided(mut self, tenure: &str, access: Access, sent: Instant, accepted: bool) -> HistoryBuilder {
+    fn decided(mut self, tenure: &str, access: Access, sent: Option<&str>, accepted: bool) -> HistoryBuilder {
+        let sent = sent.map_or(self.now, instant);
         self.sequence += 1;
         let (id, sequence) = (self.id(tenure), self.sequence);
         let tag = OpTag { op: 1000 + sequence, ..self.tag(tenure) };

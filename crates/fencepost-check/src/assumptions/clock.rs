@@ -3,6 +3,7 @@
 
 use super::{ExcessCause, Measure, Scope};
 use fencepost_model::{MachineId, ProcessRole, Quantity, Span, TenureId};
+use std::collections::BTreeSet;
 
 pub(super) fn drift(scope: &Scope<'_>) -> Measure {
     let mut worst = Measure { amount: Quantity::Ppm(0), by: ExcessCause::Nobody };
@@ -89,8 +90,6 @@ fn node_machines<'a>(scope: &'a Scope<'_>, id: TenureId) -> impl Iterator<Item =
 }
 
 fn all_node_machines(scope: &Scope<'_>) -> Vec<MachineId> {
-    let mut machines: Vec<_> = scope.tenures.iter().flat_map(|id| node_machines(scope, *id)).collect();
-    machines.sort_unstable();
-    machines.dedup();
-    machines
+    let machines = scope.nodes().into_iter().filter_map(|node| scope.state.machine_of(node));
+    Vec::from_iter(BTreeSet::from_iter(machines))
 }

@@ -46,6 +46,7 @@ use fencepost_model::{
     Alternative, Assumption, Bound, Exceeded, Instant, MachineId, OwnerId, ProcessId, ProcessRole, Quantity,
     Site, Span, Standing, TenureId,
 };
+use std::collections::BTreeSet;
 
 /// The result of checking a violation against the claims, with ids in place of names.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -157,25 +158,22 @@ impl<'a> Scope<'a> {
         Scope { state, tenures, from, to: state.now() }
     }
 
+    /// The nodes that granted any of the tenures.
+    fn nodes(&self) -> BTreeSet<ProcessId> {
+        let tenures = self.tenures.iter().filter_map(|id| self.state.tenure(*id));
+        tenures.flat_map(|tenure| tenure.promises.iter().map(|promise| promise.node)).collect()
+    }
+
     fn first_excess(&self, alternative: &Alternative) -> Option<ExceededAssumption> {
         alternative.iter().find_map(|bound| {
-            let sharers = sharers_of_reserve(bound, alternative);
-            let (assumption, measure) = if sharers.len() > 1 {
-                let (largest_part, sum) = self.added(&sharers);
-                if largest_part != bound.assumption {
-                    return None; // Reported under the assumption that contributed most.
-                }
-                (largest_part, sum)
-            } else {
-                (bound.assumption, self.measure(bound.assumption))
+            let (sharers, limit) = (sharers_of_reserve(bound, alternative), bound.limit);
+            let (assumption, Measure { amount, by }) = match sharers.len() {
+                0 | 1 => (bound.assumption, self.measure(bound.assumption)),
+                _ => self.added(&sharers),
             };
-            let excess = ExceededAssumption {
-                assumption,
-                measured: measure.amount,
-                limit: bound.limit,
-                by: measure.by,
-            };
-            exceeds(measure.amount, bound.limit).then_some(excess)
+            // A sum is reported only under the assumption that contributed most.
+            let is_excess = assumption == bound.assumption && exceeds(amount, limit);
+            is_excess.then_some(ExceededAssumption { assumption, measured: amount, limit, by })
         })
     }
 
@@ -192,11 +190,11 @@ impl<'a> Scope<'a> {
             Assumption::BoundedSkew => clock::skew(self),
             Assumption::NoWallStep => clock::steps(self),
             Assumption::DurableNodes => node::restarts_with_loss(self),
-            Assumption::SynchronousReplication => self.all(node::unreplicated),
-            Assumption::SessionSurvives => self.all(node::session_ended),
+            Assumption::SynchronousReplication => node::incidents(self, |node| node.unreplicated),
+            Assumption::SessionSurvives => node::incidents(self, |node| node.session_ended.into()),
             Assumption::ClientClocksAgree => clock::spread_of_clients(self),
-            Assumption::NoEviction => self.all(node::evicted),
-            Assumption::NoForcedRelease => self.all(node::forced),
+            Assumption::NoEviction => node::incidents(self, |node| node.evicted),
+            Assumption::NoForcedRelease => node::incidents(self, |node| node.forced),
             Assumption::MajorityAlive => Measure { amount: Quantity::Times(0), by: ExcessCause::Nobody },
             Assumption::ResourceChecksTokens => {
                 Measure { amount: Quantity::Times(1), by: ExcessCause::Resource }
@@ -213,7 +211,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Sums `of` over the tenures involved in the violation. Reports the cause of the first non-zero count.
-    fn all(&self, of: fn(&Scope<'_>, TenureId) -> Option<(u64, ExcessCause)>) -> Measure {
+    fn all(&self, of: impl Fn(&Scope<'_>, TenureId) -> Option<(u64, ExcessCause)>) -> Measure {
         let measured = self.tenures.iter().filter_map(|tenure| of(self, *tenure));
         let none = (0, ExcessCause::Nobody);
         let (times, by) = measured.filter(|(times, _)| *times > 0).fold(none, |(sum, first), (times, by)| {

@@ -13,6 +13,11 @@ fn for_(text: &str) -> Quantity {
     Quantity::Span(span(text))
 }
 
+/// An empty history of a lock that claims the property under one assumption.
+fn assuming(property: &'static str, assumption: Assumption, limit: Quantity) -> HistoryBuilder {
+    HistoryBuilder::new().claim(property, &[&[(assumption, limit)]])
+}
+
 /// The exceeded assumption, its measured value, and the cause. Panics unless there is exactly one.
 fn broken<'a>(judged: &'a JudgedHistory, property: &str) -> (Assumption, Quantity, &'a str) {
     match judged.standing(property) {
@@ -29,8 +34,7 @@ fn assert_inside(judged: &JudgedHistory, property: &str) {
 
 /// `a` is paused at 1.5 s, its deadline passes at 2 s, and `b` also gets the lock at `second`.
 fn paused_believer(limit: &str, second: &str) -> HistoryBuilder {
-    HistoryBuilder::new()
-        .claim(EXCLUSIVE_BELIEF, &[&[(BoundedPause, for_(limit))]])
+    assuming(EXCLUSIVE_BELIEF, BoundedPause, for_(limit))
         .at("1s")
         .asks("a1")
         .believes("a1")
@@ -53,8 +57,7 @@ fn bounded_pause() {
 #[test]
 fn an_unrelated_pause_excuses_nothing() {
     let story = |stopped: &str| {
-        HistoryBuilder::new()
-            .claim(EXCLUSIVE_BELIEF, &[&[(BoundedPause, for_("1s"))]])
+        assuming(EXCLUSIVE_BELIEF, BoundedPause, for_("1s"))
             .at("1s")
             .believes("a1")
             .paused(stopped)
@@ -74,7 +77,7 @@ fn an_unrelated_pause_excuses_nothing() {
 /// lock.
 #[test]
 fn a_pause_of_somebody_who_need_not_run_excuses_nothing() {
-    let claimed = || HistoryBuilder::new().claim(EXCLUSIVE_EFFECT, &[&[(BoundedPause, for_("1s"))]]).at("1s");
+    let claimed = || assuming(EXCLUSIVE_EFFECT, BoundedPause, for_("1s")).at("1s");
     let story = claimed().believes("a1").paused("a").at("9s").resumed("a").deadline_reached("a1");
     let story = story.stops_believing("a1", BeliefEnd::DeadlinePassed).paused("a").at("20s").resumed("a");
     let judged = story.believes("b1").writes("b1", 0).writes("a1", 1).judged();
@@ -83,7 +86,7 @@ fn a_pause_of_somebody_who_need_not_run_excuses_nothing() {
 
 #[test]
 fn a_stop_past_an_earlier_deadline_counts() {
-    let claimed = HistoryBuilder::new().claim(EXCLUSIVE_BELIEF, &[&[(BoundedPause, for_("1s"))]]);
+    let claimed = assuming(EXCLUSIVE_BELIEF, BoundedPause, for_("1s"));
     let paused = claimed.at("1s").believes("a1").paused("a").at("2s").deadline_reached("a1");
     let extended = paused.at("5s").resumed("a").belief_extended("a1");
     assert_eq!(broken(&extended.believes("b1").judged(), EXCLUSIVE_BELIEF).1, for_("3s"));
@@ -94,7 +97,7 @@ fn a_stop_past_an_earlier_deadline_counts() {
 #[test]
 fn a_guard_without_a_deadline() {
     let story = |limit| {
-        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_BELIEF, &[&[(BoundedPause, for_(limit))]]);
+        let claimed = assuming(EXCLUSIVE_BELIEF, BoundedPause, for_(limit));
         let paused = claimed.without_deadline().at("1s").believes("a1").at("2s").paused("a");
         paused.at("4s").resumed("a").at("9s").believes("b1").judged()
     };
@@ -105,8 +108,7 @@ fn a_guard_without_a_deadline() {
 #[test]
 fn owner_obeys_its_deadline() {
     let story = |sent| {
-        HistoryBuilder::new()
-            .claim(EXCLUSIVE_EFFECT, &[&[(OwnerObeysDeadline, NEVER)]])
+        assuming(EXCLUSIVE_EFFECT, OwnerObeysDeadline, NEVER)
             .at("1s")
             .believes("a1")
             .at("3s")
@@ -126,7 +128,7 @@ fn owner_obeys_its_deadline() {
 #[test]
 fn owner_commits_before_it_releases() {
     let story = |sent| {
-        let claimed = HistoryBuilder::new().claim(NO_LOST_UPDATE, &[&[(OwnerCommitsBeforeRelease, NEVER)]]);
+        let claimed = assuming(NO_LOST_UPDATE, OwnerCommitsBeforeRelease, NEVER);
         let released = claimed.at("1s").asks("a1").believes("a1").stages("a1", 0).at("2s");
         let released = released.invokes("a1", Call::Release).stops_believing("a1", BeliefEnd::Released);
         let next = released.at("3s").asks("b1").believes("b1").reads("b1", 0);
@@ -144,7 +146,7 @@ fn owner_commits_before_it_releases() {
 #[test]
 fn owner_records_what_was_done_outside() {
     let story = |ended: Option<BeliefEnd>, recorded: bool| {
-        let claimed = HistoryBuilder::new().claim(NO_LOST_UPDATE, &[&[(OwnerRecords, NEVER)]]);
+        let claimed = assuming(NO_LOST_UPDATE, OwnerRecords, NEVER);
         let charged = claimed.at("1s").asks("a1").believes("a1").charges("a1", 0);
         let charged = if recorded { charged.writes("a1", 0) } else { charged };
         let charged = match ended {
@@ -165,7 +167,7 @@ fn owner_records_what_was_done_outside() {
 /// owner had no time to record it.
 #[test]
 fn a_job_that_has_just_been_done_is_still_to_be_recorded() {
-    let claimed = HistoryBuilder::new().claim(NO_LOST_UPDATE, &[&[(OwnerRecords, NEVER)]]);
+    let claimed = assuming(NO_LOST_UPDATE, OwnerRecords, NEVER);
     let first = claimed.at("1s").asks("a1").believes("a1").stops_believing("a1", BeliefEnd::DeadlinePassed);
     let second = first.asks("b1").believes("b1").charges("b1", 0).writes("b1", 0);
     assert_inside(&second.at("2s").charges("a1", 0).judged(), NO_LOST_UPDATE);
@@ -174,7 +176,7 @@ fn a_job_that_has_just_been_done_is_still_to_be_recorded() {
 #[test]
 fn a_deadline_that_was_moved_binds_nobody() {
     let story = |extended: bool| {
-        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_EFFECT, &[&[(OwnerObeysDeadline, NEVER)]]);
+        let claimed = assuming(EXCLUSIVE_EFFECT, OwnerObeysDeadline, NEVER);
         let reached = claimed.at("1s").believes("a1").at("2s").deadline_reached("a1").at("3s");
         let story = if extended { reached.belief_extended("a1") } else { reached };
         story.believes("b1").writes("b1", 0).at("4s").writes("a1", 1).judged()
@@ -201,8 +203,7 @@ fn a_belief_that_outlives_its_deadline() {
 #[test]
 fn monotonic_clock_counts_suspended_time() {
     let story = |machine: &str| {
-        let claimed =
-            HistoryBuilder::new().claim(EXCLUSIVE_BELIEF, &[&[(MonotonicCountsSuspension, for_("0s"))]]);
+        let claimed = assuming(EXCLUSIVE_BELIEF, MonotonicCountsSuspension, for_("0s"));
         let asleep = claimed.at("1s").believes("a1").at("2s").suspended(machine).at("6s").woken(machine);
         asleep.at("7s").believes("b1").judged()
     };
@@ -216,8 +217,7 @@ fn monotonic_clock_counts_suspended_time() {
 #[test]
 fn time_suspended_before_the_answer_was_heard_counts() {
     let story = |granted: &str, woken: &str| {
-        let claimed =
-            HistoryBuilder::new().claim(EXCLUSIVE_BELIEF, &[&[(MonotonicCountsSuspension, for_("0s"))]]);
+        let claimed = assuming(EXCLUSIVE_BELIEF, MonotonicCountsSuspension, for_("0s"));
         let asleep = claimed.at("1s").asks("a1").at("2s").suspended("a");
         let granted = if granted == "asleep" { asleep.granted("a1").at(woken) } else { asleep.at(woken) };
         granted.woken("a").granted("a1").believes("a1").at("7s").believes("b1").judged()
@@ -232,8 +232,7 @@ fn time_suspended_before_the_answer_was_heard_counts() {
 #[test]
 fn time_suspended_during_a_slow_commit_counts() {
     let story = |sent: &str| {
-        let claimed =
-            HistoryBuilder::new().claim(EXCLUSIVE_BELIEF, &[&[(MonotonicCountsSuspension, for_("0s"))]]);
+        let claimed = assuming(EXCLUSIVE_BELIEF, MonotonicCountsSuspension, for_("0s"));
         let refused = claimed.at("1s").asks("a1").processed("a1", "n1", "1s");
         let woken = refused.at("2s").suspended("a").at("6s").woken("a").at("7s");
         woken.processed("a1", "n1", sent).granted("a1").believes("a1").at("8s").believes("b1").judged()
@@ -245,7 +244,7 @@ fn time_suspended_during_a_slow_commit_counts() {
 #[test]
 fn renewals_get_through() {
     let story = |answered: &[&str]| {
-        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_BELIEF, &[&[(RenewalsGetThrough, for_("3s"))]]);
+        let claimed = assuming(EXCLUSIVE_BELIEF, RenewalsGetThrough, for_("3s"));
         // The long wait for the lock does not count as a missing renewal.
         let mut story = claimed.asks("a1").at("20s").believes("a1");
         for at in answered {
@@ -262,8 +261,7 @@ fn renewals_get_through() {
 #[test]
 fn work_within_the_lease() {
     let story = |released: &str| {
-        HistoryBuilder::new()
-            .claim(EXCLUSIVE_EFFECT, &[&[(WorkWithinLease, for_("3s"))]])
+        assuming(EXCLUSIVE_EFFECT, WorkWithinLease, for_("3s"))
             .at("1s")
             .believes("a1")
             .at(released)
@@ -281,7 +279,7 @@ fn work_within_the_lease() {
 #[test]
 fn bounded_delay() {
     let story = |sent| {
-        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_EFFECT, &[&[(BoundedDelay, for_("1s"))]]);
+        let claimed = assuming(EXCLUSIVE_EFFECT, BoundedDelay, for_("1s"));
         let asked = claimed.at("1s").asks("a1").believes("a1").believes("b1").at("9s").writes("b1", 0);
         asked.writes_sent_at("a1", 1, sent).judged()
     };
@@ -292,7 +290,7 @@ fn bounded_delay() {
 #[test]
 fn a_late_acquire_is_a_delay_of_its_own_attempt() {
     let story = |late: &str| {
-        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_GRANT, &[&[(BoundedDelay, for_("1s"))]]);
+        let claimed = assuming(EXCLUSIVE_GRANT, BoundedDelay, for_("1s"));
         let asked = claimed.at("1s").asks("a1").asks("a2").asks("b1").at("5s");
         asked.processed(late, "n1", "1s").granted("a1").granted("b1").judged()
     };
@@ -363,7 +361,7 @@ fn pause_and_delay_of_different_tenures_are_not_added() {
 #[test]
 fn bounded_drift() {
     let story = |machine: &str, ppm| {
-        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_GRANT, &[&[(BoundedDrift, Quantity::Ppm(500))]]);
+        let claimed = assuming(EXCLUSIVE_GRANT, BoundedDrift, Quantity::Ppm(500));
         let story = claimed.at("1s").asks("a1").granted("a1").at("2s").runs_at(machine, ppm);
         story.at("3s").runs_at(machine, 0).at("4s").granted("b1").judged()
     };
@@ -377,12 +375,12 @@ fn bounded_drift() {
 #[test]
 fn only_the_window_of_the_tenures_counts() {
     let story = |over| {
-        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_GRANT, &[&[(BoundedDrift, Quantity::Ppm(500))]]);
+        let claimed = assuming(EXCLUSIVE_GRANT, BoundedDrift, Quantity::Ppm(500));
         let story = claimed.at("1s").runs_at("n1", 900).at(over).runs_at("n1", 0);
         story.at("4s").asks("a1").granted("a1").at("5s").granted("b1")
     };
     assert_inside(&story("3s").judged(), EXCLUSIVE_GRANT);
-    let claimed = HistoryBuilder::new().claim(EXCLUSIVE_GRANT, &[&[(BoundedDrift, Quantity::Ppm(500))]]);
+    let claimed = assuming(EXCLUSIVE_GRANT, BoundedDrift, Quantity::Ppm(500));
     let lasting = claimed.at("1s").runs_at("n1", 900).at("4s").asks("a1").granted("a1").granted("b1");
     assert_eq!(broken(&lasting.judged(), EXCLUSIVE_GRANT).0, BoundedDrift);
 }
@@ -392,7 +390,7 @@ fn only_the_window_of_the_tenures_counts() {
 #[test]
 fn clocks_of_clients_agree() {
     let story = |machine: &str, by: &str| {
-        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_GRANT, &[&[(ClientClocksAgree, for_("10s"))]]);
+        let claimed = assuming(EXCLUSIVE_GRANT, ClientClocksAgree, for_("10s"));
         claimed.at("1s").stepped(machine, by).at("4s").asks("a1").granted("a1").granted("b1").judged()
     };
     assert_eq!(broken(&story("c", "30s"), EXCLUSIVE_GRANT), (ClientClocksAgree, for_("30s"), "c"));
@@ -403,7 +401,7 @@ fn clocks_of_clients_agree() {
 #[test]
 fn no_wall_step() {
     let story = |machine: &str, at: &str| {
-        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_GRANT, &[&[(NoWallStep, NEVER)]]);
+        let claimed = assuming(EXCLUSIVE_GRANT, NoWallStep, NEVER);
         let story = claimed.at(at).stepped(machine, "30s").at("4s").asks("a1").granted("a1");
         story.at("5s").stepped("n3", "30s").at("6s").granted("b1").judged()
     };
@@ -414,7 +412,7 @@ fn no_wall_step() {
 
 #[test]
 fn the_earlier_acquire_opens_the_window() {
-    let claimed = HistoryBuilder::new().claim(EXCLUSIVE_GRANT, &[&[(NoWallStep, NEVER)]]);
+    let claimed = assuming(EXCLUSIVE_GRANT, NoWallStep, NEVER);
     let story = claimed.at("1s").asks("a1").granted("a1").at("2s").stepped("n1", "30s");
     let judged = story.at("3s").asks("b1").granted("b1").judged();
     assert_eq!(broken(&judged, EXCLUSIVE_GRANT).0, NoWallStep);
@@ -424,7 +422,7 @@ fn the_earlier_acquire_opens_the_window() {
 #[test]
 fn bounded_skew() {
     let story = |machine: &str| {
-        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_GRANT, &[&[(BoundedSkew, for_("10s"))]]);
+        let claimed = assuming(EXCLUSIVE_GRANT, BoundedSkew, for_("10s"));
         let story = claimed.at("1s").stepped(machine, "30s").at("4s").asks("a1").granted("a1");
         story.at("6s").granted_on("b1", "n2", None).judged()
     };
@@ -437,7 +435,7 @@ fn bounded_skew() {
 #[test]
 fn a_skew_that_is_over_counts_whichever_clock_was_first() {
     for [first, second] in [["n1", "n2"], ["n2", "n1"]] {
-        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_GRANT, &[&[(BoundedSkew, for_("10s"))]]);
+        let claimed = assuming(EXCLUSIVE_GRANT, BoundedSkew, for_("10s"));
         let story = claimed.at("1s").asks("a1").granted("a1").at("2s").stepped(first, "30s");
         let judged = story.at("3s").stepped(second, "30s").at("6s").granted_on("b1", "n2", None).judged();
         assert_eq!(broken(&judged, EXCLUSIVE_GRANT).1, for_("30s"), "{first} was first");
@@ -446,7 +444,7 @@ fn a_skew_that_is_over_counts_whichever_clock_was_first() {
 
 #[test]
 fn a_restart_before_the_acquire_excuses_nothing() {
-    let claimed = HistoryBuilder::new().claim(EXCLUSIVE_GRANT, &[&[(DurableNodes, NEVER)]]);
+    let claimed = assuming(EXCLUSIVE_GRANT, DurableNodes, NEVER);
     let story = claimed.at("1s").restarts_without_rows("n1").at("4s").asks("a1").granted("a1");
     assert_inside(&story.at("5s").granted("b1").judged(), EXCLUSIVE_GRANT);
 }
@@ -467,7 +465,7 @@ fn a_limit_may_be_reached() {
 #[test]
 fn durable_nodes() {
     let story = |node: &str| {
-        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_GRANT, &[&[(DurableNodes, NEVER)]]);
+        let claimed = assuming(EXCLUSIVE_GRANT, DurableNodes, NEVER);
         let story = claimed.at("4s").asks("a1").granted("a1").at("5s").restarts_without_rows(node);
         story.gone("a1", EndReason::LostInRestart).granted("b1").judged()
     };
@@ -480,7 +478,7 @@ fn durable_nodes() {
 #[test]
 fn ends_of_state() {
     let story = |reason, assumption| {
-        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_GRANT, &[&[(assumption, NEVER)]]);
+        let claimed = assuming(EXCLUSIVE_GRANT, assumption, NEVER);
         claimed.at("1s").granted("a1").gone("a1", reason).granted("b1").judged()
     };
     for (reason, assumption) in [
@@ -500,7 +498,7 @@ fn ends_of_state() {
 #[test]
 fn what_a_replaced_primary_does_is_not_replicated() {
     let story = |node: &str| {
-        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_GRANT, &[&[(SynchronousReplication, NEVER)]]);
+        let claimed = assuming(EXCLUSIVE_GRANT, SynchronousReplication, NEVER);
         let promoted = claimed.at("1s").promoted("n2").at("2s").granted_on("a1", "n2", None);
         promoted.at("3s").granted_on("b1", node, None).judged()
     };
@@ -511,7 +509,7 @@ fn what_a_replaced_primary_does_is_not_replicated() {
 
 #[test]
 fn no_loss_or_duplicate() {
-    let claimed = || HistoryBuilder::new().claim(NO_LOST_UPDATE, &[&[(NoLossOrDuplicate, NEVER)]]);
+    let claimed = || assuming(NO_LOST_UPDATE, NoLossOrDuplicate, NEVER);
     let doubled = claimed().at("1s").believes("a1").writes("a1", 0).and_again().judged();
     let expected = (NoLossOrDuplicate, Quantity::Times(1), "a to resource");
     assert_eq!(broken(&doubled, NO_LOST_UPDATE), expected);
@@ -522,7 +520,7 @@ fn no_loss_or_duplicate() {
 #[test]
 fn what_leaves_no_event() {
     let story = |assumption| {
-        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_GRANT, &[&[(assumption, NEVER)]]);
+        let claimed = assuming(EXCLUSIVE_GRANT, assumption, NEVER);
         claimed.at("1s").granted("a1").granted("b1").judged()
     };
     assert_inside(&story(MajorityAlive), EXCLUSIVE_GRANT);
@@ -557,7 +555,7 @@ fn every_alternative_must_be_broken() {
 #[test]
 fn a_stop_before_the_answer_counts_without_a_deadline() {
     let story = |limit| {
-        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_BELIEF, &[&[(BoundedPause, for_(limit))]]);
+        let claimed = assuming(EXCLUSIVE_BELIEF, BoundedPause, for_(limit));
         let granted = claimed.without_deadline().at("1s").granted("a1").paused("a");
         granted.at("4s").resumed("a").believes("a1").at("9s").believes("b1").judged()
     };

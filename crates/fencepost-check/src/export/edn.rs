@@ -1,88 +1,49 @@
 //! Writes a history as Jepsen stores it.
 
-use super::{Line, LineContent, OwnerIncarnation, name};
-use fencepost_model::{Call, Cast};
+use super::{ACQUIRE, CallWords, GRANTED, Line, LineContent, name};
+use fencepost_model::Cast;
 use std::collections::BTreeMap;
-use std::fmt::Write;
 
-pub(super) struct Writer<'a> {
-    cast: &'a Cast,
-    pub text: String,
-    index: u64,
-    processes: BTreeMap<OwnerIncarnation, u64>,
-    next: u64,
-}
-
-impl Writer<'_> {
-    pub fn new(cast: &Cast) -> Writer<'_> {
-        Writer { cast, text: String::new(), index: 0, processes: BTreeMap::new(), next: 0 }
-    }
-
-    pub fn line(&mut self, line: &Line) {
-        let (kind, call, is_call) = match line.what {
-            LineContent::Asks(call) => ("invoke", word(call, line.shared), true),
-            LineContent::Done(call) => ("ok", word(call, line.shared), true),
-            LineContent::Refused(call) => ("fail", word(call, line.shared), true),
-            LineContent::Unknown(call) => ("info", word(call, line.shared), true),
-            LineContent::Lost => ("info", "lost", false),
-            LineContent::Granted => ("info", "granted", false),
-            LineContent::Ended => ("info", "ended", false),
-            LineContent::Read { .. } => ("info", "read", false),
-            LineContent::Write { .. } => ("info", "write", false),
-            LineContent::Charge { .. } => ("info", "charge", false),
+pub(super) fn write(cast: &Cast, lines: &[Line]) -> String {
+    let (mut text, mut processes, mut numbers) = (String::new(), BTreeMap::new(), 0_u64..);
+    for (index, line) in lines.iter().enumerate() {
+        let mut of_owner = |kind, call: CallWords| {
+            let process = processes.entry(line.who).or_insert_with(|| numbers.next().expect("it has no end"));
+            (
+                process.to_string(),
+                kind,
+                if call == ACQUIRE && line.shared { "acquire-shared" } else { call.name },
+            )
         };
-        let process = if is_call { self.process(line) } else { format!(":{}", source(line.what)) };
-        let (index, time, value) = (self.index, line.at.0, self.value(line));
-        self.index += 1;
-        // Writing to a string cannot fail.
-        let _ = writeln!(
-            self.text,
-            "{{:index {index}, :time {time}, :process {process}, :type :{kind}, :f :{call}, :value {value}}}"
+        let (process, kind, call) = match line.what {
+            LineContent::Asks(call) => of_owner("invoke", call),
+            LineContent::Done(call) => of_owner("ok", call),
+            LineContent::Refused(call) => of_owner("fail", call),
+            LineContent::Unknown(call) => of_owner("info", call),
+            LineContent::Observed(by, name) => (format!(":{by}"), "info", name),
+        };
+        // After an unknown outcome, the owner goes on under a new process number.
+        if matches!(line.what, LineContent::Unknown(_)) {
+            processes.remove(&line.who);
+        }
+        let (time, value) = (line.at.0, value(cast, line));
+        text += &format!(
+            "{{:index {index}, :time {time}, :process {process}, :type :{kind}, :f :{call}, :value {value}}}\n"
         );
     }
-
-    /// The process number of an owner. After an unknown outcome, the owner goes on under a new one.
-    fn process(&mut self, line: &Line) -> String {
-        let number = *self.processes.entry(line.who).or_insert_with(|| {
-            self.next += 1;
-            self.next - 1
-        });
-        if matches!(line.what, LineContent::Unknown(_)) {
-            self.processes.remove(&line.who);
-        }
-        number.to_string()
-    }
-
-    fn value(&self, line: &Line) -> String {
-        let mut value = format!("{{:client {:?}", name(self.cast, line.who));
-        let fence = line.token.map(|token| format!(", :fence {token}"));
-        let tenure = line.tenure.map(|tenure| format!(", :tenure {tenure}"));
-        let mode = (line.shared && line.what == LineContent::Granted).then(|| ", :mode :shared".to_owned());
-        let refused = line.what.is_refused().then(|| ", :accepted false".to_owned());
-        value.extend([fence, tenure, mode, refused].into_iter().flatten());
-        value.push('}');
-        match self.cast.locks.len() {
-            0 | 1 => value,
-            _ => format!("[{:?} {value}]", self.cast.lock(line.lock)),
-        }
-    }
+    text
 }
 
-fn word(call: Call, shared: bool) -> &'static str {
-    match call {
-        Call::Acquire if shared => "acquire-shared",
-        Call::Acquire => "acquire",
-        Call::Extend => "extend",
-        Call::Release => "release",
-        Call::Status | Call::Enter | Call::Leave => unreachable!("no line is written of this call"),
-    }
-}
-
-fn source(what: LineContent) -> &'static str {
-    match what {
-        LineContent::Lost => "owner",
-        LineContent::Granted | LineContent::Ended => "service",
-        LineContent::Charge { .. } => "provider",
-        _ => "resource",
+fn value(cast: &Cast, line: &Line) -> String {
+    let mut value = format!("{{:client {:?}", name(cast, line.who));
+    let fence = line.token.map(|token| format!(", :fence {token}"));
+    let tenure = line.tenure.map(|tenure| format!(", :tenure {tenure}"));
+    let mode = (line.shared && line.what == GRANTED).then(|| ", :mode :shared".to_owned());
+    let refused = line.is_refused.then(|| ", :accepted false".to_owned());
+    value.extend([fence, tenure, mode, refused].into_iter().flatten());
+    value.push('}');
+    match cast.locks.len() {
+        0 | 1 => value,
+        _ => format!("[{:?} {value}]", cast.lock(line.lock)),
     }
 }

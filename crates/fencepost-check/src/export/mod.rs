@@ -24,16 +24,12 @@ use std::sync::Arc;
 
 /// Writes the events of a run as Jepsen's EDN, with one map in each line.
 pub fn edn(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event]) -> String {
-    let mut writer = edn::Writer::new(cast);
-    tell(cast, rules, events, &mut |line| writer.line(&line));
-    writer.text
+    edn::write(cast, &lines_of(cast, rules, events))
 }
 
 /// Writes the events of a run as our own JSON Lines.
 pub fn lines(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event]) -> String {
-    let mut writer = lines::Writer::new(cast);
-    tell(cast, rules, events, &mut |line| writer.line(&line));
-    writer.text
+    lines::write(cast, &lines_of(cast, rules, events))
 }
 
 type OwnerIncarnation = (OwnerId, u16);
@@ -45,6 +41,8 @@ struct Line {
     lock: LockId,
     what: LineContent,
     shared: bool,
+    /// Whether the resource or the provider refused the operation.
+    is_refused: bool,
     token: Option<u64>,
     /// The tenure's position in the order of grants.
     tenure: Option<u32>,
@@ -52,38 +50,36 @@ struct Line {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum LineContent {
-    Asks(Call),
-    Done(Call),
-    Refused(Call),
-    Unknown(Call),
-    Lost,
-    Granted,
-    Ended,
-    Read { accepted: bool },
-    Write { accepted: bool },
-    Charge { accepted: bool },
+    Asks(CallWords),
+    Done(CallWords),
+    Refused(CallWords),
+    Unknown(CallWords),
+    /// An event that is no call: who observed it, and its name.
+    Observed(&'static str, &'static str),
 }
 
-impl LineContent {
-    const fn is_refused(self) -> bool {
-        matches!(
-            self,
-            LineContent::Read { accepted: false }
-                | LineContent::Write { accepted: false }
-                | LineContent::Charge { accepted: false }
-        )
-    }
+const GRANTED: LineContent = LineContent::Observed("service", "granted");
+const ENDED: LineContent = LineContent::Observed("service", "ended");
+
+/// The names of a call: in EDN, and in JSON Lines when it begins and when it succeeds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct CallWords {
+    name: &'static str,
+    begun: &'static str,
+    done: &'static str,
 }
+
+const ACQUIRE: CallWords = CallWords { name: "acquire", begun: "acquiring", done: "acquired" };
 
 fn who(tag: OpTag) -> OwnerIncarnation {
     (tag.owner, tag.incarnation)
 }
 
-/// Converts the events of a run to history lines, and passes them to `write` in order.
-fn tell(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event], write: &mut dyn FnMut(Line)) {
+fn lines_of(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event]) -> Vec<Line> {
+    let mut lines = Vec::new();
     let known = TenureFacts::of(cast, rules, events);
     let mut state = LockState::new(cast.clone(), rules.clone());
-    let mut open: BTreeMap<OwnerIncarnation, (OpTag, Call, LockId)> = BTreeMap::new();
+    let mut open: BTreeMap<OwnerIncarnation, (OpTag, CallWords, LockId)> = BTreeMap::new();
     for event in events {
         state.take(event);
         if let EventKind::Client(ClientEvent::Invoked { tag, .. }) = &event.kind
@@ -91,49 +87,57 @@ fn tell(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event], write: &mut dyn 
         {
             // A new call means that the owner cancelled its pending one. Export that one with an unknown
             // outcome, because it may still take effect.
-            write(known.call(event, dropped, lock, LineContent::Unknown(call)));
+            lines.push(known.call(event, dropped, lock, LineContent::Unknown(call)));
         }
         match &event.kind {
-            EventKind::Client(ClientEvent::Invoked { tag, call, lock }) if is_told(*call) => {
-                open.insert(who(*tag), (*tag, *call, *lock));
-                write(known.call(event, *tag, *lock, LineContent::Asks(*call)));
+            EventKind::Client(ClientEvent::Invoked { tag, call, lock }) => {
+                let Some(call) = words(*call) else { continue };
+                open.insert(who(*tag), (*tag, call, *lock));
+                lines.push(known.call(event, *tag, *lock, LineContent::Asks(call)));
             }
             EventKind::Client(ClientEvent::Returned { tag, outcome, .. }) => {
                 let Some((_, call, lock)) = open.get(&who(*tag)).copied().filter(|(of, ..)| of == tag) else {
                     continue;
                 };
                 open.remove(&who(*tag));
-                write(known.call(event, *tag, lock, ended(call, outcome)));
+                lines.push(known.call(event, *tag, lock, ended(call, outcome)));
             }
             EventKind::Client(ClientEvent::BeliefEnded { tenure, why }) if *why != BeliefEnd::Released => {
-                known.tell(event, *tenure, LineContent::Lost, write);
+                lines.extend(known.observed(event, *tenure, LineContent::Observed("owner", "lost")));
             }
-            EventKind::Resource(ResourceEvent::Decided { tenure, access, accepted, .. }) => {
-                let accepted = *accepted;
+            EventKind::Resource(ResourceEvent::Decided { tenure, access, .. }) => {
                 let what = match access {
-                    Access::Read { .. } => Some(LineContent::Read { accepted }),
-                    Access::Write { .. } | Access::Stage { .. } => Some(LineContent::Write { accepted }),
-                    Access::Charge { .. } => Some(LineContent::Charge { accepted }),
+                    Access::Read { .. } => Some(LineContent::Observed("resource", "read")),
+                    Access::Write { .. } | Access::Stage { .. } => {
+                        Some(LineContent::Observed("resource", "write"))
+                    }
+                    Access::Charge { .. } => Some(LineContent::Observed("provider", "charge")),
                     // Do not export commits: they only make visible the writes that were already exported.
                     Access::Commit { .. } => None,
                 };
-                what.into_iter().for_each(|what| known.tell(event, *tenure, what, write));
+                lines.extend(what.and_then(|what| known.observed(event, *tenure, what)));
             }
             _ => {}
         }
         if let Some((tenure, edge)) = state.changes().grant {
-            let what = if edge == Boundary::Start { LineContent::Granted } else { LineContent::Ended };
-            known.tell(event, tenure, what, write);
+            let what = if edge == Boundary::Start { GRANTED } else { ENDED };
+            lines.extend(known.observed(event, tenure, what));
         }
+    }
+    lines
+}
+
+/// `None` for calls that are not exported: status calls, and the nested calls of a re-entrant lock.
+fn words(call: Call) -> Option<CallWords> {
+    match call {
+        Call::Acquire => Some(ACQUIRE),
+        Call::Extend => Some(CallWords { name: "extend", begun: "extending", done: "extended" }),
+        Call::Release => Some(CallWords { name: "release", begun: "releasing", done: "released" }),
+        Call::Status | Call::Enter | Call::Leave => None,
     }
 }
 
-/// Whether the call is exported. Status calls and the nested calls of a re-entrant lock are not.
-fn is_told(call: Call) -> bool {
-    matches!(call, Call::Acquire | Call::Extend | Call::Release)
-}
-
-fn ended(call: Call, outcome: &Outcome) -> LineContent {
+fn ended(call: CallWords, outcome: &Outcome) -> LineContent {
     match outcome {
         Outcome::Granted { .. } | Outcome::Extended { .. } | Outcome::Released => LineContent::Done(call),
         Outcome::Unknown => LineContent::Unknown(call),
@@ -184,13 +188,14 @@ impl TenureFacts {
     fn call(&self, event: &Event, tag: OpTag, lock: LockId, what: LineContent) -> Line {
         let id = self.of.get(&tag.of_attempt());
         let tenure = id.and_then(|id| self.state.tenure(*id));
-        let is_grant = what == LineContent::Done(Call::Acquire);
+        let is_grant = what == LineContent::Done(ACQUIRE);
         Line {
             at: event.at,
             who: who(tag),
             lock,
             what,
             shared: tenure.is_some_and(|tenure| tenure.mode == Mode::Shared),
+            is_refused: false,
             token: self.tokens.get(&tag).copied().filter(|_| is_grant),
             tenure: tenure.filter(|_| is_grant).and_then(|tenure| tenure.rank),
         }
@@ -198,17 +203,28 @@ impl TenureFacts {
 
     /// Exports an event that is not a call. Grants of semaphore permits are skipped, because the history
     /// format cannot say which permit was granted.
-    fn tell(&self, event: &Event, id: TenureId, what: LineContent, write: &mut dyn FnMut(Line)) {
-        let Some(tenure) = self.state.tenure(id) else { return };
-        if tenure.mode == Mode::Permit && matches!(what, LineContent::Granted | LineContent::Ended) {
-            return;
+    fn observed(&self, event: &Event, id: TenureId, what: LineContent) -> Option<Line> {
+        let tenure = self.state.tenure(id)?;
+        if tenure.mode == Mode::Permit && matches!(what, GRANTED | ENDED) {
+            return None;
         }
         let token = match &event.kind {
             EventKind::Resource(ResourceEvent::Decided { token, .. }) => token.map(|token| token.0),
-            _ => self.minted.get(&id).copied().filter(|_| what == LineContent::Granted),
+            _ => self.minted.get(&id).copied().filter(|_| what == GRANTED),
         };
         let (who, shared) = (who(tenure.attempt), tenure.mode == Mode::Shared);
-        write(Line { at: event.at, who, lock: tenure.lock, what, shared, token, tenure: tenure.rank });
+        let is_refused =
+            matches!(event.kind, EventKind::Resource(ResourceEvent::Decided { accepted: false, .. }));
+        Some(Line {
+            at: event.at,
+            who,
+            lock: tenure.lock,
+            what,
+            shared,
+            is_refused,
+            token,
+            tenure: tenure.rank,
+        })
     }
 }
 

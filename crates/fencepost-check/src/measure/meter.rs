@@ -20,7 +20,7 @@ pub struct Meter {
     released: Vec<Option<Instant>>,
     /// For each owner, when it began the work that optimistic concurrency makes it repeat.
     repeating_since: Vec<Option<Instant>>,
-    clerk: StateDurations,
+    durations: StateDurations,
     grants: Overlaps,
     beliefs: Overlaps,
     effects: ExclusiveEffect,
@@ -38,7 +38,7 @@ impl Meter {
             measures: Measures { owners: owners as u32, ..Measures::default() },
             released: vec![None; locks],
             repeating_since: vec![None; cast.owners.len()],
-            clerk: StateDurations::new(locks),
+            durations: StateDurations::new(locks),
             grants: Overlaps::new(locks),
             beliefs: Overlaps::new(locks),
             effects: ExclusiveEffect::default(),
@@ -73,7 +73,7 @@ impl Meter {
             self.recoveries.began(tenure, state);
         }
         self.windows.note(event, state, &self.recoveries);
-        self.clerk.note(state);
+        self.durations.note(state);
         self.contention.note(event, state);
         self.grants.note(state.changes().grant, LockState::granted, state);
         self.beliefs.note(state.changes().belief, LockState::believed, state);
@@ -142,7 +142,7 @@ impl Meter {
         let until = state.calm_tail_start().unwrap_or_else(|| state.now());
         Measures {
             until_us: until.0 / 1_000,
-            time: self.clerk.close(until),
+            time: self.durations.close(until),
             grant_overlaps_us: self.grants.close(until),
             belief_overlaps_us: self.beliefs.close(until),
             recoveries: self.recoveries.close(),

@@ -20,7 +20,7 @@ pub struct FaultWindows {
 
 #[derive(Debug)]
 struct Open {
-    /// The index of this fault's window in `FaultWindows::told`.
+    /// The index of this fault's window in `FaultWindows::finished`.
     place: usize,
     ends: Ends,
 }
@@ -56,13 +56,13 @@ impl FaultWindows {
         let word = state.rules().fault_names.get(fault.index()).copied().unwrap_or("fault");
         let at_us = state.now().0 / 1_000;
         let place = self.finished.len();
-        let (word_said, target_said) = (word.to_owned(), target.to_owned());
+        let (from_us, until_us) = (at_us, at_us);
         self.finished.push(Window {
             fault: fault.0,
-            word: word_said,
-            target: target_said,
-            from_us: at_us,
-            until_us: at_us,
+            word: word.into(),
+            target: target.into(),
+            from_us,
+            until_us,
         });
         let ends = FaultKind::of(word).and_then(|kind| match kind.facts().ends {
             FaultEnd::AtOnce => None,
