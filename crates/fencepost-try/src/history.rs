@@ -269,7 +269,7 @@ impl Writer<'_> {
             let extended = TenureEvent::Extended { tenure: held.id, node, promised };
             return self.tell(at, EventKind::Tenure(extended));
         }
-        // If the store lost the key of a standing grant, or this copy overwrote it, the lock is granted twice.
+        // If the key of a standing grant was lost or overwritten, the lock is now granted twice.
         self.grant(copy, command, lock, after.expires, at);
     }
 

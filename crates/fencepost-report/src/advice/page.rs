@@ -81,7 +81,8 @@ fn headrooms(advised: &AdviceResult) -> Markup {
     html! {
         div.scroll { table.stack {
             thead { tr {
-                (figure::headings(&["hazard", "tolerated", "yours"])) th.plot scope="col" { "" } th scope="col" { "headroom" }
+                (figure::headings(&["hazard", "tolerated", "yours"]))
+                th.plot scope="col" { "" } th scope="col" { "headroom" }
             } }
             tbody { @for row in &advised.rows { tr {
                 th scope="row" { (row.hazard.word()) }

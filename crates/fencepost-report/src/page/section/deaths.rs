@@ -167,7 +167,8 @@ fn shares(contest: &Contest<'_>) -> Markup {
         }
         div.scroll { table {
             thead { tr {
-                th scope="col" { "lock" } th.plot scope="col" { "share of the time" } (headings(&["held", "waited in vain", "not wanted"]))
+                th scope="col" { "lock" } th.plot scope="col" { "share of the time" }
+                (headings(&["held", "waited in vain", "not wanted"]))
             } }
             tbody { @for one in contest.kinds() { (spent(contest, one)) } }
         } }
