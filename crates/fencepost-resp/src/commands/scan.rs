@@ -13,6 +13,9 @@ use crate::value::Kind;
 /// Redis returns a collection of up to this many elements in a single reply.
 const SMALL: usize = 128;
 
+/// The name of an element of a collection, and its value if it has one.
+type Element = (Bytes, Option<Bytes>);
+
 pub struct Scan {
     pattern: Option<Bytes>,
     type_name: Option<Bytes>,
@@ -64,12 +67,12 @@ pub fn step<T>(cursor: u64, count: usize, items: impl Iterator<Item = (Bytes, T)
     (next.unwrap_or(0), taken.map(|(_, item)| item).collect())
 }
 
-/// `HSCAN`, `SSCAN` and `ZSCAN`. `items` lists the elements of the collection, with their values if they have
-/// any. As in Redis, a small collection is returned all at once.
+/// `HSCAN`, `SSCAN` and `ZSCAN`. `items` lists the elements of the collection. As in Redis, a small
+/// collection is returned all at once.
 pub fn collection<T: Kind>(
     database: &mut RedisDatabase,
     arguments: &[Bytes],
-    items: fn(&T) -> Vec<(Bytes, Option<Bytes>)>,
+    items: fn(&T) -> Vec<Element>,
 ) -> CommandResult {
     let cursor = cursor(&arguments[1])?;
     let Some(items) = database.read(&arguments[0])?.map(items) else { return Ok(reply(0, Vec::new())) };
