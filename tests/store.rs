@@ -62,10 +62,8 @@ fn merged_parts_are_the_whole_to_the_last_byte() {
 #[test]
 fn rows_counted_from_the_store_are_the_rows_of_the_sweep() {
     let project = Project::new();
-    // Without a lock, one run violates the same property at the resource and at the provider.
-    project.write("both.toml", "title = 'Both'\nlength = '1s'\nvariant.none.provider = 'none'");
-    let both = project.path("both.toml");
-    let what = ["pause-past-lease", "trivial", "setnx-no-ttl", "store-restart", both.to_str().unwrap()];
+    // In `doubled-and-late`, one run violates the same property at the resource and at the provider.
+    let what = ["pause-past-lease", "trivial", "setnx-no-ttl", "store-restart", "doubled-and-late"];
     let options = SweepOptions { seeds: Some(Seeds::first(12)), ..SweepOptions::default() };
     let dir = project.path("stored");
     let (selection, store) = begin(&dir, &what, options, "2026-11-20T00:00:00Z", "me");
