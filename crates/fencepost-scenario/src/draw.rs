@@ -11,9 +11,39 @@ use crate::scenario::digest_of;
 use crate::{Scenario, Variant};
 use fencepost_model::{
     CaseId, Cause, ClientPlan, Digest, DrawKey, DrawPurpose, GENERATOR, MachinePlan, MachineSpec, Origin,
-    PLAN_FORMAT, Plan, Site, VariantPlan,
+    PLAN_FORMAT, Plan, Site, VariantPlan, WorkloadPlan,
 };
 use std::hash::Hasher;
+use std::sync::Arc;
+
+/// Draws the plans of one variant. The parts that do not depend on the seed are built only once.
+pub struct PlanSeries<'a> {
+    scenario: &'a Scenario,
+    variant: &'a Variant,
+    servers: Vec<MachineSpec>,
+    /// With `within = "claims"`: the limits, and the workload before they are applied to it.
+    limits: Option<(Limits, WorkloadPlan)>,
+    plan: Arc<Plan>,
+}
+
+impl PlanSeries<'_> {
+    /// Returns the same plan as [`Scenario::plan`]. Reuses the previous plan's memory unless it is still shared.
+    pub fn draw(&mut self, seed: u64) -> &Arc<Plan> {
+        let PlanSeries { scenario, variant, .. } = *self;
+        let (plan, key) = (Arc::make_mut(&mut self.plan), scenario.key(seed));
+        (plan.case.seed, plan.key) = (seed, key);
+        for MachinePlan { name, wall_offset, ppm, .. } in &mut plan.machines {
+            *wall_offset = either_way(key, &["machine", name, "skew"], scenario.draft.skew.0);
+            *ppm = either_way(key, &["machine", name, "ppm"], u64::from(scenario.draft.drift)) as i32;
+        }
+        plan.faults = FaultDraws { scenario, variant, servers: &self.servers, key }.all();
+        if let Some((limits, workload)) = &self.limits {
+            plan.workload = workload.clone();
+            reduce::keep(plan, limits, &variant.descriptor);
+        }
+        &self.plan
+    }
+}
 
 impl Scenario {
     /// Returns the plan of one run. Panics if the scenario has no such variant.
@@ -21,34 +51,37 @@ impl Scenario {
     /// With the same seed, all variants see the same client behaviour and the same faults at the
     /// same times. A file with `drawn-as` repeats the run that it names.
     pub fn plan(&self, variant: &str, seed: u64) -> Plan {
+        let mut series = self.plans(variant);
+        series.draw(seed);
+        Arc::unwrap_or_clone(series.plan)
+    }
+
+    /// Prepares to draw a variant's plans for many seeds. Panics if the scenario has no such variant.
+    pub fn plans(&self, variant: &str) -> PlanSeries<'_> {
         let known = self.variant(variant);
         let variant = known.unwrap_or_else(|| panic!("scenario `{}` has no variant `{variant}`", self.id));
-        let key = self.key(seed);
         let servers = variant.machines();
         let workload = variant.workload(&self.draft.workload);
-        let faults = FaultDraws { scenario: self, variant, servers: &servers, key }.all();
-        let mut plan = Plan {
+        let limits =
+            self.within_claims.then(|| (Limits::of(variant, &variant.settings, &workload), workload.clone()));
+        let plan = Plan {
             format: PLAN_FORMAT,
             generator: GENERATOR,
-            case: CaseId { scenario: self.id.clone(), variant: variant.name.clone(), seed },
-            key,
+            case: CaseId { scenario: self.id.clone(), variant: variant.name.clone(), seed: 0 },
+            key: self.key(0),
             variant: variant_plan(variant),
-            machines: self.machines(servers, variant, key),
+            machines: self.machines(&servers, variant),
             clients: self.clients(),
             network: self.draft.network.clone(),
             disk: self.draft.disk.clone(),
             workload,
-            faults,
+            faults: Vec::new(),
             length: self.draft.length,
             progress_bound: self.draft.progress_bound,
             budget: self.draft.budget,
             overrides: Vec::new(),
         };
-        if self.within_claims {
-            let limits = Limits::of(variant, &variant.settings, &plan.workload);
-            reduce::keep(&mut plan, &limits, &variant.descriptor);
-        }
-        plan
+        PlanSeries { scenario: self, variant, servers, limits, plan: Arc::new(plan) }
     }
 
     fn key(&self, seed: u64) -> DrawKey {
@@ -58,15 +91,15 @@ impl Scenario {
         }
     }
 
-    fn machines(&self, servers: Vec<MachineSpec>, variant: &Variant, key: DrawKey) -> Vec<MachinePlan> {
-        let servers = servers.into_iter().map(|spec| (spec.name, spec.role));
+    fn machines(&self, servers: &[MachineSpec], variant: &Variant) -> Vec<MachinePlan> {
+        let servers = servers.iter().map(|spec| (spec.name.clone(), spec.role));
         let clients = self.draft.clients.numbers().map(|client| (format!("c{client}"), "client"));
         let behind = [Site::Resource, Site::Provider].into_iter();
         let behind = behind.filter(|site| site.is_resource() || variant.provider.is_some());
         let behind = behind.map(|site| (site.name().to_owned(), "resource"));
         let machine = |(name, role): (String, &str)| MachinePlan {
-            wall_offset: either_way(key, &["machine", &name, "skew"], self.draft.skew.0),
-            ppm: either_way(key, &["machine", &name, "ppm"], u64::from(self.draft.drift)) as i32,
+            wall_offset: 0,
+            ppm: 0,
             role: role.to_owned(),
             name,
         };
@@ -102,6 +135,9 @@ pub(crate) fn cause(name: &[&str], n: u32) -> Cause {
 
 /// Draws a whole number from `-most` to `most`.
 fn either_way(key: DrawKey, name: &[&str], most: u64) -> i64 {
+    if most == 0 {
+        return 0;
+    }
     // A skew is at most nine years, so nothing here overflows.
     key.below(cause(name, 0), 2 * most + 1) as i64 - most as i64
 }

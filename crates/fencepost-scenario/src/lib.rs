@@ -67,6 +67,7 @@ pub use advice::{
     LeastTolerance, LogSource, RequiredTolerance, TimeSample, parse_advice,
 };
 pub use diagnostic::{Diagnostic, Diagnostics};
+pub use draw::PlanSeries;
 pub use expect::Expectations;
 pub use external_lock::ExternalLock;
 pub use fault_text::write_fault;
