@@ -185,6 +185,10 @@ impl Keyspace {
 
     /// Runs Redis' active expiry cycle once, which removes expired keys that nobody accesses.
     pub fn expire_some(&mut self, now: i64) {
+        if self.rows.len() < SAMPLE && self.next_expiry().is_none_or(|at| !is_expired(Some(at), now)) {
+            self.cursor = None;
+            return;
+        }
         loop {
             let from = self.cursor.take().map_or(Bound::Unbounded, Bound::Excluded);
             let sampled: Vec<_> = self

@@ -437,7 +437,7 @@ impl Server for KvServer {
         self.unacknowledged.clear();
         self.answer(world);
         // Handle all inputs that arrived during the sync as one batch, with one more sync.
-        for input in std::mem::take(&mut self.inputs) {
+        while let Some(input) = self.inputs.pop_front() {
             match &input {
                 Input::Command(from, ..) | Input::Listening(from, _) => world.on_behalf_of(from),
                 Input::ExpireCycle | Input::Evict | Input::Replicate(_) => world.by_itself(),

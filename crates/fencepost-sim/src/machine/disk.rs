@@ -47,8 +47,8 @@ struct Before {
 struct Sync {
     number: u32,
     ticket: u32,
-    /// The data that it makes durable: name, version and length of each file when the sync began.
-    extents: Vec<(&'static str, u32, usize)>,
+    /// The data that it makes durable: version and length of each file when the sync began.
+    extents: Vec<(u32, usize)>,
 }
 
 impl Disk {
@@ -124,7 +124,7 @@ impl Disk {
     /// Starts syncing all files, and returns the sync's id.
     pub(crate) fn begin_sync(&mut self, ticket: u32) -> u32 {
         self.syncs_begun += 1;
-        let extents = self.files.iter().map(|file| (file.name, file.version, file.content.len())).collect();
+        let extents = self.files.iter().map(|file| (file.version, file.content.len())).collect();
         self.syncing.push(Sync { number: self.syncs_begun, ticket, extents });
         self.syncs_begun
     }
@@ -134,7 +134,7 @@ impl Disk {
     pub(crate) fn end_sync(&mut self, number: u32) -> Option<u32> {
         let index = self.syncing.iter().position(|sync| sync.number == number)?;
         let Sync { ticket, extents, .. } = self.syncing.remove(index);
-        extents.into_iter().for_each(|(name, version, length)| self.file(name).synced(version, length));
+        self.files.iter_mut().zip(extents).for_each(|(file, (version, length))| file.synced(version, length));
         self.done += 1;
         Some(ticket)
     }
@@ -142,7 +142,10 @@ impl Disk {
     /// Completes the pending syncs of a dead process without notifying it.
     pub(crate) fn forget_tickets(&mut self) {
         for Sync { extents, .. } in std::mem::take(&mut self.syncing) {
-            extents.into_iter().for_each(|(name, version, length)| self.file(name).synced(version, length));
+            self.files
+                .iter_mut()
+                .zip(extents)
+                .for_each(|(file, (version, length))| file.synced(version, length));
         }
     }
 

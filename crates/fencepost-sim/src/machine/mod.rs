@@ -66,6 +66,7 @@ impl Machines {
             }
         }));
         self.processes.truncate(cast.processes.len());
+        self.processes.reserve_exact(cast.processes.len() - self.processes.len());
         for (index, entry) in cast.processes.iter().enumerate() {
             debug_assert_eq!(entry.machine.index(), index, "each machine runs one process");
             match self.processes.get_mut(index) {

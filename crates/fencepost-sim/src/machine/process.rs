@@ -80,11 +80,23 @@ impl Process {
 
     /// Prepares the process for the next run, which sets its role. Keeps the memory of its lists.
     pub fn clear(&mut self) {
-        let Process { role, waiting, timers, .. } = self;
+        let Process {
+            role: _,
+            incarnation,
+            alive,
+            broken,
+            starts_at_wake,
+            stopped,
+            waiting,
+            timers,
+            draws,
+            wakeups,
+            polls,
+        } = self;
         waiting.clear();
         timers.reset();
-        let (waiting, timers) = (std::mem::take(waiting), std::mem::take(timers));
-        *self = Process { waiting, timers, ..Process::new(*role) };
+        (*incarnation, *alive, *broken, *starts_at_wake, *stopped, *draws, *wakeups, *polls) =
+            Default::default();
     }
 
     #[inline]
