@@ -5,6 +5,7 @@
 
 use crate::heap_loop;
 use crate::support::{ScriptedRun, plan_of_case, quick_scenarios, run_plan, run_plan_in};
+use fencepost_explore::SeedRunner;
 use fencepost_model::{Cause, Digest, DrawKey, DrawPurpose, Origin, Plan};
 use fencepost_sim::{FaultPlaceListing, RunBuffers, RunOptions, RunResult, Runtime};
 use std::collections::BTreeSet;
@@ -96,6 +97,22 @@ fn both_runtimes_give_the_same_run() {
         let bare = on(Runtime::Bare);
         if Runtime::Madsim.is_available() {
             assert!(on(Runtime::Madsim) == bare, "{} differs between runtimes", plan.case);
+        }
+    }
+}
+
+/// A sweep reuses the plan, the rules and the topology of the previous seed. Nothing of that seed may remain.
+#[test]
+fn a_seed_gives_the_same_run_after_another_one() {
+    let (catalogue, options) = (fencepost::catalogue(), RunOptions::default());
+    for scenario in quick_scenarios().iter() {
+        let variant = &scenario.variants[0].name;
+        let mut runner = SeedRunner::new(&catalogue, scenario.plans(variant));
+        for seed in 0..3 {
+            let (plan, result) = runner.run(seed, options).expect("the run completes");
+            assert_eq!(*plan, scenario.plan(variant, seed));
+            let alone = run_plan(&plan, options);
+            assert_eq!((as_text(&result), result.cast), (as_text(&alone), alone.cast), "{}", plan.case);
         }
     }
 }

@@ -4,6 +4,7 @@ use crate::Catalogue;
 use fencepost_check::Rules;
 use fencepost_lock::Workload;
 use fencepost_model::Plan;
+use fencepost_scenario::PlanSeries;
 use fencepost_sim::{RunBuffers, RunOptions, RunResult, Runtime, SimEnv, SimSystem, Topology, run, run_on};
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -38,29 +39,31 @@ pub(crate) fn named<'a>(
     Ok((system, workload))
 }
 
-/// Runs the plans of one variant in sequence, and reuses their memory. The checking rules are rebuilt only
-/// when the kinds of faults change.
-#[derive(Default)]
-pub(crate) struct Runner {
-    rules: Option<Arc<Rules>>,
+/// Runs seeds of one variant, one after the other, and reuses whatever their runs have in common.
+pub struct SeedRunner<'a> {
+    catalogue: &'a Catalogue,
+    plans: PlanSeries<'a>,
+    topology: Option<Topology>,
     buffers: RunBuffers,
 }
 
-impl Runner {
-    pub fn run(
-        &mut self,
-        catalogue: &Catalogue,
-        plan: &Arc<Plan>,
-        options: RunOptions,
-    ) -> Result<RunResult, String> {
-        let (system, workload) = named(catalogue, plan)?;
+impl<'a> SeedRunner<'a> {
+    /// Prepares to run these plans with the locks and workloads of `catalogue`.
+    pub fn new(catalogue: &'a Catalogue, plans: PlanSeries<'a>) -> SeedRunner<'a> {
+        SeedRunner { catalogue, plans, topology: None, buffers: RunBuffers::default() }
+    }
+
+    /// Draws the plan of a seed and runs it. Fails with the panic message if fencepost itself panics.
+    pub fn run(&mut self, seed: u64, options: RunOptions) -> Result<(Arc<Plan>, RunResult), String> {
         catch_panic(|| {
-            let words = plan.faults.iter().map(|fault| fault.what.word());
-            let same = self.rules.take().filter(|rules| words.eq(rules.fault_names.iter().copied()));
-            let rules = same.unwrap_or_else(|| Arc::new(Rules::of(&system.descriptor(), plan)));
-            self.rules = Some(rules.clone());
-            run_on(&Topology::of(rules, plan), &mut self.buffers, plan, system, workload, options)
-        })
+            let plan = self.plans.draw(seed).clone();
+            let (system, workload) = named(self.catalogue, &plan)?;
+            let topology = self.topology.take().and_then(|previous| previous.for_other_seed(&plan));
+            let new = || Topology::of(Arc::new(Rules::of(&system.descriptor(), &plan)), &plan);
+            let topology = self.topology.insert(topology.unwrap_or_else(new));
+            let result = run_on(topology, &mut self.buffers, &plan, system, workload, options);
+            Ok((plan, result))
+        })?
     }
 }
 

@@ -46,6 +46,7 @@ pub use crowds::{CROWDS, measure_crowd};
 pub use event::{EVENT_FORMAT, NotRepeated, Row, RunEvent, Started, Summary};
 pub use exit::Exit;
 pub use expectation::{Opinion, RowStatus, SightOpinion};
+pub use guarded_run::SeedRunner;
 pub use interval::{Interval, exact_interval};
 pub use lock_comparison::{ComparedLocks, DifferentRow, LockComparison, LockDifference};
 pub use partition::Partition;

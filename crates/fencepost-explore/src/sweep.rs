@@ -4,7 +4,7 @@
 //! to that row. A row is reported once it and all earlier rows are complete, so the output does not depend on
 //! the threads.
 
-use crate::guarded_run::{Runner, catch_panic, run_guarded};
+use crate::guarded_run::{SeedRunner, catch_panic, run_guarded};
 use crate::store::{Store, StoredRun};
 use crate::sweep_work::{RowWork, SweepWork};
 use crate::threads;
@@ -14,9 +14,9 @@ use crate::{
 };
 use fencepost_sim::{RunOptions, Runtime};
 use std::num::NonZero;
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
-use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
 
@@ -196,13 +196,18 @@ impl Counter<'_> {
         if let Some(watch) = self.options.watch {
             watch.follow_this_thread(self.worker);
         }
+        let mut current = None;
         loop {
             let number = next.fetch_add(1, Ordering::Relaxed);
             let Some((row, seeds)) = self.work.chunk(number) else { return };
             if let Some(watch) = self.options.watch {
                 watch.announce(self.worker, row, seeds);
             }
-            let (tally, lines) = self.count(&self.work.lanes[row], seeds);
+            let lane = &self.work.lanes[row];
+            current.take_if(|(previous, _)| *previous != row);
+            let new = || SeedRunner::new(self.catalogue, lane.scenario.plans(&lane.variant.name));
+            let (_, runner) = current.get_or_insert_with(|| (row, catch_panic(new)));
+            let (tally, lines) = self.count(lane, seeds, runner);
             if let Some(store) = self.store {
                 store.chunk(number, lines, self.stop);
             }
@@ -222,8 +227,13 @@ impl Counter<'_> {
     }
 
     /// Runs these seeds of one scenario variant. Returns their counts, and their lines for the store.
-    fn count(&self, lane: &RowWork<'_>, seeds: Seeds) -> (RunCounts, Vec<u8>) {
-        let (mut tally, mut lines, mut runner) = (RunCounts::default(), Vec::new(), Runner::default());
+    fn count(
+        &self,
+        lane: &RowWork<'_>,
+        seeds: Seeds,
+        runner: &mut Result<SeedRunner<'_>, String>,
+    ) -> (RunCounts, Vec<u8>) {
+        let (mut tally, mut lines, options) = (RunCounts::default(), Vec::new(), self.run_options(lane));
         for seed in (seeds.from..seeds.to).filter(|seed| lane.is_here(*seed)) {
             if self.stop.is_raised() {
                 break;
@@ -231,12 +241,7 @@ impl Counter<'_> {
             if let Some(watch) = self.options.watch {
                 watch.begins(self.worker, seed);
             }
-            let plan = catch_panic(|| Arc::new(lane.scenario.plan(&lane.variant.name, seed)));
-            let ran = plan.and_then(|plan| {
-                let result = runner.run(self.catalogue, &plan, self.run_options(lane))?;
-                Ok((plan, result))
-            });
-            match ran {
+            match runner.as_mut().map_err(|message| message.clone()).and_then(|it| it.run(seed, options)) {
                 Ok((plan, result)) => {
                     if let Some(store) = self.store {
                         lines.extend(StoredRun::of(&plan, &result, &*store.renderer).line());

@@ -19,20 +19,19 @@ pub struct Topology {
     pub(crate) workload: Arc<WorkloadPlan>,
     /// Lock names, indexed by [`LockId`](fencepost_model::LockId).
     pub(crate) names: Arc<[Arc<str>]>,
-    plan: Arc<Plan>,
 }
 
 impl Topology {
     /// Builds the topology of a plan. The rules are passed in, so that plans with different topologies can
     /// share them.
-    pub fn of(rules: Arc<Rules>, plan: &Arc<Plan>) -> Topology {
+    pub fn of(rules: Arc<Rules>, plan: &Plan) -> Topology {
         let cast = cast_of(plan);
         Topology {
             rules,
             origins: Arc::new(Origins::of(&cast)),
             workload: Arc::new(plan.workload.clone()),
             names: cast.locks.iter().map(|lock| lock.name.clone()).collect(),
-            plan: plan.clone(),
+
             cast: Arc::new(cast),
         }
     }
@@ -41,12 +40,24 @@ impl Topology {
         &self.rules
     }
 
+    /// Adapts the topology to another seed of the same variant. `None` if that plan needs other rules, because
+    /// its workload or its kinds of faults differ.
+    pub fn for_other_seed(mut self, plan: &Plan) -> Option<Topology> {
+        let kinds = plan.faults.iter().map(|fault| fault.what.word());
+        if *self.workload != plan.workload || !kinds.eq(self.rules.fault_names.iter().copied()) {
+            return None;
+        }
+        let cast = Arc::make_mut(&mut self.cast);
+        for (entry, machine) in cast.machines.iter_mut().zip(&plan.machines) {
+            (entry.ppm, entry.wall_offset) = (machine.ppm, machine.wall_offset);
+        }
+        skew_clocks(cast, plan);
+        Some(self)
+    }
+
     /// Whether `plan` has the same machines, owners, locks and initial clocks.
     pub fn fits(&self, plan: &Plan) -> bool {
-        self.plan.machines == plan.machines
-            && self.plan.clients == plan.clients
-            && self.plan.workload == plan.workload
-            && skews(&self.plan).eq(skews(plan))
+        *self.cast == cast_of(plan) && *self.workload == plan.workload
     }
 }
 

@@ -1,11 +1,9 @@
 //! Very short runs, of which a search makes millions: two clients, one tenure each, one fault.
 
 use fencepost_catalogue::catalogue;
-use fencepost_check::Rules;
-use fencepost_explore::Catalogue;
-use fencepost_scenario::{Scenario, parse};
-use fencepost_sim::{RunBuffers, RunOptions, Topology, run_on};
-use std::sync::Arc;
+use fencepost_explore::SeedRunner;
+use fencepost_scenario::parse;
+use fencepost_sim::RunOptions;
 
 const TEXT: &str = r#"
     title = "two clients, one tenure each, one pause"
@@ -21,32 +19,25 @@ const TEXT: &str = r#"
     pause = { who = "holder", hold = { min = "50ms", max = "200ms" } }
 "#;
 
-/// Runs the tiny benchmark scenario with consecutive seeds.
+/// Runs the tiny benchmark scenario with consecutive seeds, as a thread of a sweep does.
 pub struct Tiny {
-    catalogue: Catalogue,
-    scenario: Scenario,
-    rules: Arc<Rules>,
-    buffers: RunBuffers,
+    runner: SeedRunner<'static>,
     seed: u64,
 }
 
 impl Tiny {
     pub fn new() -> Tiny {
-        let catalogue = catalogue();
+        let catalogue = Box::leak(Box::new(catalogue()));
         let scenario = parse("tiny", "tiny.toml", TEXT, &catalogue.vocabulary());
-        let scenario = scenario.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false)));
-        let descriptor = scenario.variants[0].descriptor;
-        let rules = Arc::new(Rules::of(&descriptor, &scenario.plan("redis", 0)));
-        Tiny { catalogue, scenario, rules, buffers: RunBuffers::default(), seed: 0 }
+        let scenario =
+            Box::leak(Box::new(scenario.unwrap_or_else(|errors| panic!("{}", errors.render(false)))));
+        Tiny { runner: SeedRunner::new(catalogue, scenario.plans("redis")), seed: 0 }
     }
 
     /// Draws a plan, runs and judges it, and returns the number of delivered messages.
     pub fn run_next(&mut self) -> u64 {
         self.seed += 1;
-        let plan = Arc::new(self.scenario.plan("redis", self.seed));
-        let system = self.catalogue.system("redis").expect("it ships");
-        let workload = self.catalogue.workload("register").expect("it ships");
-        let topology = Topology::of(self.rules.clone(), &plan);
-        run_on(&topology, &mut self.buffers, &plan, system, workload, RunOptions::default()).messages
+        let (_, result) = self.runner.run(self.seed, RunOptions::default()).expect("the run completes");
+        result.messages
     }
 }
