@@ -9,7 +9,7 @@ use fencepost::search::{
 };
 use fencepost::{StandingKind, StopFlag, ViolationSignature, shrink_found};
 use fencepost_model::{
-    ClientEvent, EventKind, Fault, Placement, Plan, PlannedFault, Point, PointKind, Span, Target, WorldEvent,
+    ClientEvent, EventKind, Fault, Placement, PlannedFault, Point, PointKind, Span, Target, WorldEvent,
     property_name,
 };
 use fencepost_scenario::Scenario;
@@ -119,17 +119,17 @@ fn a_branch_is_the_run_of_its_plan() {
                 _ => Fault::PowerCut { who, restart_after: Some(Span::from_millis(10)) },
             };
             let fault = PlannedFault { name: "1".to_owned(), place: place.placement(), what };
-            Branch { step: place.place.step, passed: place.passed, fault }
+            Branch { step: place.place.step, passed: place.passed, fault, is_cross_checked: index % 4 != 3 }
         };
         let named = NamedPlaces::of(&places);
         let branches: Vec<Branch> = named.points().step_by(3).enumerate().map(branch).collect();
+        let branches = Arc::new(branches);
         let results = field.run_branches(&topology, &trunk, &branches, || false);
         assert!(results.len() > 16, "{variant}: {} of {} branches", results.len(), branches.len());
-        for (result, branch) in results.iter().zip(&branches) {
-            let mut plan = Plan::clone(&trunk);
-            plan.faults.push(branch.fault.clone());
-            let alone = field.run_on(&topology, &mut buffers, &Arc::new(plan)).expect("it is fine, too");
-            assert_eq!(*result, BranchResult::of(&alone), "{variant}: {branch:?}");
+        for (result, branch) in results.iter().zip(&*branches) {
+            let alone = field.run_on(&topology, &mut buffers, &branch.plan(&trunk)).expect("it is fine, too");
+            let digest = branch.is_cross_checked.then_some(alone.digest);
+            assert_eq!(*result, BranchResult { digest, ..BranchResult::of(&alone) }, "{variant}: {branch:?}");
         }
     }
 }

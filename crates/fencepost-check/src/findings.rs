@@ -1,24 +1,52 @@
-//! Collects the violations that one property finds in a run.
+//! Collects the violations that the properties find in a run.
 
 use crate::{LockState, assumptions};
-use fencepost_model::{Evidence, Instant, Standing, TenureId, UnclearReason, Verdict, Violation};
+use fencepost_model::property_name::PROPERTIES;
+use fencepost_model::{
+    Evidence, Instant, PropertyReport, Standing, TenureId, UnclearReason, Verdict, Violation,
+};
 
 /// The maximum number of violations kept per property. Only violations that a broken assumption excuses are
 /// dropped beyond this limit.
 const KEPT: usize = 8;
 
-/// The violations that one property has found. Only the first is kept for each location and set of broken
-/// assumptions, so that excused violations cannot crowd out one that is the lock's fault.
+/// The findings of a run. Each is attributed to the property that is being called.
+///
+/// Only a property's first violation is kept for each location and set of broken assumptions, so that excused
+/// violations cannot crowd out one that is the lock's fault.
 #[derive(Debug)]
 pub struct Findings {
-    property: &'static str,
-    violations: Vec<(u32, Violation)>,
-    unclear: Option<UnclearReason>,
+    /// Each property's verdict, unless it has violations.
+    reports: Vec<PropertyReport>,
+    /// The index in `reports` of the property that is being called.
+    pub(crate) current: usize,
+    violations: Vec<Found>,
+}
+
+#[derive(Debug)]
+struct Found {
+    property: usize,
+    /// A bit for each assumption that was broken.
+    broken: u32,
+    violation: Violation,
 }
 
 impl Findings {
-    pub(crate) const fn new(property: &'static str) -> Findings {
-        Findings { property, violations: Vec::new(), unclear: None }
+    /// The value of `current` between events.
+    pub(crate) const NO_PROPERTY: usize = usize::MAX;
+
+    pub(crate) fn new() -> Findings {
+        Findings {
+            reports: Vec::with_capacity(PROPERTIES.len()),
+            current: Findings::NO_PROPERTY,
+            violations: Vec::new(),
+        }
+    }
+
+    #[inline]
+    pub(crate) fn register(&mut self, property: &'static str, is_offered: bool) {
+        let verdict = if is_offered { Verdict::Holds } else { Verdict::NotOffered };
+        self.reports.push(PropertyReport { property, verdict });
     }
 
     /// Reports a violation at the last event of `state`. Only what happened to `tenures`, which are
@@ -27,31 +55,30 @@ impl Findings {
         if self.is_settled() {
             return;
         }
-        let verdict = assumptions::check_claims(state, self.property, evidence.site(), tenures);
+        let verdict =
+            assumptions::check_claims(state, self.reports[self.current].property, evidence.site(), tenures);
         let broken = verdict.broken();
         let is_like =
-            |(kept, found): &(u32, Violation)| *kept == broken && found.evidence.site() == evidence.site();
-        if self.violations.iter().any(is_like) {
-            return;
-        }
-        let room = self.violations.len() < KEPT;
-        if !room && broken != 0 {
+            |found: &Found| found.broken == broken && found.violation.evidence.site() == evidence.site();
+        if self.of_current().any(is_like) || (broken != 0 && self.of_current().count() >= KEPT) {
             return;
         }
         let violation =
             Violation { at: state.now(), event: state.event(), evidence, standing: verdict.resolve(state) };
-        self.violations.push((broken, violation));
+        self.violations.push(Found { property: self.current, broken, violation });
     }
 
     /// Makes the verdict unclear, unless a violation is found. Only the first reason is kept.
     pub fn unclear(&mut self, why: UnclearReason) {
-        self.unclear.get_or_insert(why);
+        if let verdict @ Verdict::Holds = &mut self.reports[self.current].verdict {
+            *verdict = Verdict::Unclear(why);
+        }
     }
 
     /// Sets the end time of each reported mutual-exclusion violation that involves this tenure and is still
     /// ongoing.
     pub fn overlap_ended(&mut self, tenure: TenureId, at: Instant) {
-        for (_, violation) in &mut self.violations {
+        for Found { violation, .. } in self.violations.iter_mut().filter(|it| it.property == self.current) {
             if let Evidence::Overlap { first, second, until: until @ None, .. } = &mut violation.evidence
                 && (*first == tenure || *second == tenure)
             {
@@ -63,15 +90,33 @@ impl Findings {
     /// Whether further violations can be ignored: one is already recorded, and the lock does not claim the
     /// property.
     fn is_settled(&self) -> bool {
-        self.violations.first().is_some_and(|(_, violation)| violation.standing == Standing::NotClaimed)
+        self.of_current().next().is_some_and(|found| found.violation.standing == Standing::NotClaimed)
     }
 
-    pub(crate) fn into_verdict(mut self) -> Verdict {
-        self.violations.sort_by_key(|(_, violation)| violation.standing != Standing::Inside);
-        if !self.violations.is_empty() {
-            return Verdict::Violated(self.violations.into_iter().map(|(_, violation)| violation).collect());
+    fn of_current(&self) -> impl Iterator<Item = &Found> {
+        self.violations.iter().filter(|found| found.property == self.current)
+    }
+
+    /// Replaces everything that the current property has found with this verdict.
+    pub(crate) fn overrule(&mut self, verdict: Verdict) {
+        self.violations.retain(|found| found.property != self.current);
+        self.reports[self.current].verdict = verdict;
+    }
+
+    pub(crate) fn all_hold(&self) -> bool {
+        self.violations.is_empty()
+            && self.reports.iter().all(|it| matches!(it.verdict, Verdict::Holds | Verdict::NotOffered))
+    }
+
+    pub(crate) fn into_reports(mut self) -> Vec<PropertyReport> {
+        self.violations.sort_by_key(|found| found.violation.standing != Standing::Inside);
+        for Found { property, violation, .. } in self.violations {
+            match &mut self.reports[property].verdict {
+                Verdict::Violated(earlier) => earlier.push(violation),
+                verdict => *verdict = Verdict::Violated(vec![violation]),
+            }
         }
-        self.unclear.map_or(Verdict::Holds, Verdict::Unclear)
+        self.reports
     }
 }
 
@@ -89,12 +134,16 @@ mod tests {
         let evidence = || Evidence::Misbehaviour { owner: None, finding: Finding::Spun };
         let excused = |broken: u32| {
             let standing = Standing::Outside(Vec::new());
-            (broken, Violation { at: Instant::START, event: 0, evidence: evidence(), standing })
+            let violation = Violation { at: Instant::START, event: 0, evidence: evidence(), standing };
+            Found { property: 0, broken, violation }
         };
-        let mut findings = Findings::new(WELL_BEHAVED);
+        let mut findings = Findings::new();
+        findings.register(WELL_BEHAVED, true);
+        findings.current = 0;
         findings.violations = (1..=KEPT as u32).map(excused).collect();
         findings.violated(&state, evidence(), &[]);
-        let Verdict::Violated(violations) = findings.into_verdict() else { panic!("there were nine") };
+        let reports = findings.into_reports();
+        let violations = reports[0].verdict.violations();
         assert_eq!((violations.len(), &violations[0].standing), (KEPT + 1, &Standing::Inside));
     }
 }

@@ -10,7 +10,7 @@ mod judged;
 
 pub use judged::JudgedHistory;
 
-use crate::{Judge, Property, Rules};
+use crate::{Judge, Properties, Rules};
 use fencepost_model::{
     Access, Assumption, BeliefEnd, Bound, Cast, Claim, ClientEvent, EndOfRun, EndReason, Event, EventKind,
     Finding, Instant, LockEntry, LockId, MachineId, Mode, Mono, NodeId, OpTag, OwnerId, ProcessId,
@@ -348,7 +348,7 @@ impl HistoryBuilder {
     }
 
     pub fn judged_after(self, how: EndOfRun) -> JudgedHistory {
-        self.judged_by(how, crate::built_in_properties())
+        self.judged_by(how, Properties::built_in_and(Vec::new()))
     }
 
     pub fn measured(self) -> crate::measure::Measures {
@@ -357,7 +357,7 @@ impl HistoryBuilder {
         judge.finish_measured(EndOfRun::Complete, self.now).1.expect("it was asked for")
     }
 
-    pub fn judged_by(self, how: EndOfRun, properties: Vec<Box<dyn Property>>) -> JudgedHistory {
+    pub fn judged_by(self, how: EndOfRun, properties: impl Into<Properties>) -> JudgedHistory {
         let mut judge = Judge::with(self.cast.into(), self.rules, properties);
         self.events.iter().for_each(|event| judge.observe(event));
         JudgedHistory { judgement: judge.finish(how, self.now), tenures: self.tenures }

@@ -1,73 +1,60 @@
 //! Runs the properties over the events of a run.
 
 use crate::measure::{Measures, Meter};
-use crate::property::{EventSource, Property, RunEnd, built_in_properties};
+use crate::property::{EventSource, Properties, RunEnd};
 use crate::sometimes::MetConditions;
 use crate::{Findings, LockState, Rules};
 use fencepost_model::{
-    Cast, EndOfRun, Event, EventKind, Instant, Judgement, PropertyReport, StoreEvent, UnclearReason, Verdict,
+    Cast, EndOfRun, Event, EventKind, Instant, Judgement, StoreEvent, UnclearReason, Verdict,
 };
 use std::any::Any;
-use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
 
 /// Judges one run, event by event.
 pub struct Judge {
     state: LockState,
-    checkers: Vec<PropertyState>,
-    /// For each event source, the properties that look at its events.
-    subscribers: [PropertySet; EventSource::ALL.len()],
-    seen: MetConditions,
-    meter: Option<Meter>,
-}
-
-struct PropertyState {
-    property: Box<dyn Property>,
+    properties: Properties,
+    /// A bit for each property that is offered and has not panicked, by its index in `findings`.
+    active: u64,
+    /// Whether the meter or any property needs the events of stores.
+    needs_store_events: bool,
     findings: Findings,
-    state: State,
-}
-
-/// A bit set of properties, used to skip those that an event does not concern.
-#[derive(Clone, Copy)]
-struct PropertySet(u64);
-
-const MAX_PROPERTIES: usize = u64::BITS as usize;
-
-enum State {
-    Judging,
-    NotOffered,
-    Panicked(String),
+    seen: MetConditions,
+    meter: Option<Box<Meter>>,
 }
 
 impl Judge {
     /// Creates a judge with all built-in properties.
     pub fn new(cast: Arc<Cast>, rules: impl Into<Arc<Rules>>) -> Judge {
-        Judge::with(cast, rules, built_in_properties())
+        Judge::with(cast, rules, Properties::built_in_and(Vec::new()))
     }
 
-    /// Panics if there are more than 64 properties.
-    pub fn with(cast: Arc<Cast>, rules: impl Into<Arc<Rules>>, properties: Vec<Box<dyn Property>>) -> Judge {
-        assert!(properties.len() <= MAX_PROPERTIES, "at most {MAX_PROPERTIES} properties can be judged");
-        let rules = rules.into();
-        let checkers = properties.into_iter().map(|property| PropertyState::new(property, &rules, &cast));
-        let checkers: Vec<PropertyState> = checkers.collect();
-        let subscribers = EventSource::ALL.map(|source| {
-            PropertySet::of(&checkers, |checker| {
-                checker.judges() && checker.property.subscribes_to(source, &cast)
-            })
-        });
-        Judge {
-            state: LockState::new(cast, rules),
-            checkers,
-            subscribers,
-            seen: MetConditions::default(),
-            meter: None,
-        }
+    /// Creates a judge with these properties and no others. Panics if there are more than 64.
+    pub fn with(cast: Arc<Cast>, rules: impl Into<Arc<Rules>>, properties: impl Into<Properties>) -> Judge {
+        Judge::start(cast, rules.into(), properties.into())
+    }
+
+    fn start(cast: Arc<Cast>, rules: Arc<Rules>, mut properties: Properties) -> Judge {
+        let (mut findings, mut active, mut needs_store_events) = (Findings::new(), 0, false);
+        properties.for_each(
+            #[inline(always)]
+            |index, property| {
+                assert!(index < 64, "at most 64 properties can be judged");
+                let is_offered = property.offered(&rules, &cast);
+                findings.register(property.name(), is_offered);
+                active |= u64::from(is_offered) << index;
+                needs_store_events |= is_offered && property.subscribes_to(EventSource::Store, &cast);
+            },
+        );
+        let (state, seen) = (LockState::new(cast, rules), MetConditions::default());
+        Judge { state, properties, active, needs_store_events, findings, seen, meter: None }
     }
 
     /// Makes the judge also collect measurements, such as how long acquires take.
     pub fn with_measures(mut self) -> Judge {
-        self.meter = Some(Meter::new(self.state.cast()));
+        self.meter = Some(Box::new(Meter::new(self.state.cast())));
+        self.needs_store_events = true;
         self
     }
 
@@ -81,17 +68,39 @@ impl Judge {
         match &event.kind {
             // Every request causes these two events, and usually no property subscribes to them.
             EventKind::Store(store @ (StoreEvent::Row { .. } | StoreEvent::Answered { .. }))
-                if self.meter.is_none() && self.subscribers[EventSource::Store as usize].is_empty() =>
+                if !self.needs_store_events =>
             {
                 self.state.take_unobserved(event, store)
             }
-            _ => self.publish(event),
+            _ => self.publish_guarded(event),
+        }
+    }
+
+    #[inline(never)]
+    fn publish_guarded(&mut self, event: &Event) {
+        if let Err(panic) = catch_unwind(AssertUnwindSafe(|| self.publish(event))) {
+            self.continue_after(panic, &|judge, rest| {
+                judge.notify(rest, EventSource::of(&event.kind), event)
+            });
         }
     }
 
     #[inline(never)]
     fn publish(&mut self, event: &Event) {
-        let Some(source) = EventSource::of(&event.kind) else { return };
+        // With a constant source, the compiler removes the code that is about other sources.
+        match EventSource::of(&event.kind) {
+            Some(EventSource::Call) => self.publish_from(EventSource::Call, event),
+            Some(EventSource::Owner) => self.publish_from(EventSource::Owner, event),
+            Some(EventSource::Store) => self.publish_from(EventSource::Store, event),
+            Some(EventSource::Tenure) => self.publish_from(EventSource::Tenure, event),
+            Some(EventSource::Resource) => self.publish_from(EventSource::Resource, event),
+            Some(EventSource::World) => self.publish_from(EventSource::World, event),
+            None => {}
+        }
+    }
+
+    #[inline(always)]
+    fn publish_from(&mut self, source: EventSource, event: &Event) {
         if let Some(meter) = &mut self.meter {
             meter.before(event, &self.state);
         }
@@ -100,10 +109,24 @@ impl Judge {
             meter.observe(event, &self.state);
         }
         self.seen.note(event, &self.state);
-        let subscribers = self.subscribers[source as usize];
-        if !subscribers.is_empty() {
-            self.ask(subscribers, |property, state, findings| property.observe(event, state, findings));
-        }
+        self.notify(self.active, Some(source), event);
+    }
+
+    /// Passes an event to its subscribers among the `selected` properties.
+    #[inline(always)]
+    fn notify(&mut self, selected: u64, source: Option<EventSource>, event: &Event) {
+        let Judge { properties, state, findings, .. } = self;
+        let Some(source) = source else { return };
+        properties.for_each(
+            #[inline(always)]
+            |index, property| {
+                if property.subscribes_to(source, state.cast()) && selected >> index & 1 == 1 {
+                    findings.current = index;
+                    property.observe(event, state, findings);
+                }
+            },
+        );
+        findings.current = Findings::NO_PROPERTY;
     }
 
     pub fn finish(self, how: EndOfRun, at: Instant) -> Judgement {
@@ -113,80 +136,58 @@ impl Judge {
     /// Returns the verdicts, and the measurements if they were requested. The caller must fill in the message
     /// and sync counts, because no event reports them.
     pub fn finish_measured(mut self, how: EndOfRun, at: Instant) -> (Judgement, Option<Measures>) {
-        self.state.close(at);
-        let end = RunEnd { how, at, n: self.state.event() };
-        let judging = PropertySet::of(&self.checkers, PropertyState::judges);
-        self.ask(judging, |property, state, findings| property.finish(&end, state, findings));
+        self.close(how, at);
         let measures = self.meter.map(|meter| meter.finish(&self.state));
-        let judgement = Judgement {
-            seen: self.seen.words(self.state.rules()),
-            properties: self.checkers.into_iter().map(PropertyState::into_report).collect(),
-        };
+        let judgement =
+            Judgement { seen: self.seen.words(self.state.rules()), properties: self.findings.into_reports() };
         (judgement, measures)
     }
 
-    /// Calls `question` for each selected property. A property that panics is disabled, and the others
-    /// continue. One `catch_unwind` around the loop is much cheaper than one per property.
-    fn ask(
-        &mut self,
-        mut places: PropertySet,
-        mut question: impl FnMut(&mut dyn Property, &LockState, &mut Findings),
-    ) {
-        let (state, checkers) = (&self.state, &mut self.checkers[..]);
-        while !places.is_empty() {
-            let round = catch_unwind(AssertUnwindSafe(|| {
-                while let Some(place) = places.first() {
-                    let checker = &mut checkers[place];
-                    question(&mut *checker.property, state, &mut checker.findings);
-                    places.remove_first();
-                }
-            }));
-            if let (Err(panic), Some(place)) = (round, places.first()) {
-                places.remove_first();
-                self.subscribers.iter_mut().for_each(|set| set.0 &= !(1 << place));
-                checkers[place].state = State::Panicked(message_of(&*panic));
-            }
+    /// Ends the run like [`finish`](Judge::finish), but only returns whether every offered property holds.
+    pub fn all_hold_at_end(&mut self, how: EndOfRun, at: Instant) -> bool {
+        self.close(how, at);
+        self.findings.all_hold()
+    }
+
+    fn close(&mut self, how: EndOfRun, at: Instant) {
+        self.state.close(at);
+        let end = RunEnd { how, at, n: self.state.event() };
+        let finish = |Judge { properties, state, findings, .. }: &mut Judge, selected: u64| {
+            properties.for_each(
+                #[inline(always)]
+                |index, property| {
+                    if selected >> index & 1 == 1 {
+                        findings.current = index;
+                        property.finish(&end, state, findings);
+                        if !property.applied() {
+                            findings.overrule(Verdict::NotOffered);
+                        }
+                    }
+                },
+            );
+        };
+        self.guarded(self.active, &finish);
+    }
+
+    /// Calls the `selected` properties through `call`. One `catch_unwind` around all of them is much cheaper
+    /// than one for each.
+    fn guarded(&mut self, selected: u64, call: &dyn Fn(&mut Judge, u64)) {
+        if let Err(panic) = catch_unwind(AssertUnwindSafe(|| call(self, selected))) {
+            self.continue_after(panic, call);
         }
     }
-}
 
-impl PropertySet {
-    fn of(checkers: &[PropertyState], is_there: impl Fn(&PropertyState) -> bool) -> PropertySet {
-        let bit = |(place, checker)| u64::from(is_there(checker)) << place;
-        PropertySet(checkers.iter().enumerate().map(bit).sum())
-    }
-
-    const fn is_empty(self) -> bool {
-        self.0 == 0
-    }
-
-    fn first(self) -> Option<usize> {
-        (!self.is_empty()).then(|| self.0.trailing_zeros() as usize)
-    }
-
-    fn remove_first(&mut self) {
-        self.0 &= self.0 - 1;
-    }
-}
-
-impl PropertyState {
-    fn new(property: Box<dyn Property>, rules: &Rules, cast: &Cast) -> PropertyState {
-        let state = if property.offered(rules, cast) { State::Judging } else { State::NotOffered };
-        PropertyState { findings: Findings::new(property.name()), property, state }
-    }
-
-    const fn judges(&self) -> bool {
-        matches!(self.state, State::Judging)
-    }
-
-    fn into_report(self) -> PropertyReport {
-        let verdict = match self.state {
-            State::Judging if !self.property.applied() => Verdict::NotOffered,
-            State::Judging => self.findings.into_verdict(),
-            State::NotOffered => Verdict::NotOffered,
-            State::Panicked(message) => Verdict::Unclear(UnclearReason::CheckerPanicked(message)),
-        };
-        PropertyReport { property: self.property.name(), verdict }
+    /// Disables the property that panicked, and calls those after it. Passes on a panic of the judge itself.
+    #[cold]
+    fn continue_after(&mut self, panic: Box<dyn Any + Send>, call: &dyn Fn(&mut Judge, u64)) {
+        let panicked = self.findings.current;
+        if panicked == Findings::NO_PROPERTY {
+            resume_unwind(panic);
+        }
+        self.findings.overrule(Verdict::Unclear(UnclearReason::CheckerPanicked(message_of(&*panic))));
+        self.findings.current = Findings::NO_PROPERTY;
+        self.active &= !(1 << panicked);
+        self.guarded(self.active >> panicked << panicked, call);
     }
 }
 
@@ -200,6 +201,7 @@ fn message_of(panic: &(dyn Any + Send)) -> String {
 mod tests {
     use super::*;
     use crate::history_builder::{HistoryBuilder, instant};
+    use crate::property::{ExclusiveBelief, ExclusiveGrant, Property};
     use fencepost_model::{Assumption, EndReason, Quantity, Standing, property_name};
 
     struct Clumsy {
@@ -224,8 +226,8 @@ mod tests {
     #[test]
     fn a_property_that_panics_is_unclear_and_the_others_go_on() {
         for (at_end, message) in [(false, "stumbled over event 0"), (true, "stumbled at 2.000s")] {
-            let mut table = built_in_properties();
-            table.insert(1, Box::new(Clumsy { at_end }));
+            let table: Vec<Box<dyn Property>> =
+                vec![Box::new(ExclusiveGrant), Box::new(Clumsy { at_end }), Box::new(ExclusiveBelief)];
             let story = HistoryBuilder::new().at("1s").granted("a1").granted("b1").believes("a1").at("2s");
             let judged = story.believes("b1").judged_by(EndOfRun::Complete, table);
             let why = UnclearReason::CheckerPanicked(message.to_owned());

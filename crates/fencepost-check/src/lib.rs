@@ -34,7 +34,7 @@ mod state;
 
 pub use findings::Findings;
 pub use judge::Judge;
-pub use property::{EventSource, Property, RunEnd, built_in_properties};
+pub use property::{EventSource, Properties, Property, RunEnd};
 pub use rules::Rules;
 pub use state::{
     Belief, BeliefPeriod, LockState, NodeIncidents, NodePromise, NodeRoles, PromisePeriod, Promises, Tenure,

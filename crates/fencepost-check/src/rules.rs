@@ -107,7 +107,7 @@ impl Rules {
 
     /// The lock's time limits while no fault is in force; `None` if it states none.
     pub fn healthy_bounds(&self) -> Option<Bounds> {
-        self.bounds.or(self.features.service_level?.bounds_before_failover)
+        self.bounds.or(self.features.service_level.as_ref()?.bounds_before_failover)
     }
 
     /// Whether a node may drop a lock for this reason without breaking its promise.

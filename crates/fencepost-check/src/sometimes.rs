@@ -43,6 +43,7 @@ pub(crate) struct MetConditions {
 }
 
 impl MetConditions {
+    #[inline(always)]
     pub(crate) fn note(&mut self, event: &Event, state: &LockState) {
         match &event.kind {
             EventKind::Client(event) => self.note_client(event, state),
@@ -77,6 +78,7 @@ impl MetConditions {
         }
     }
 
+    #[inline(always)]
     fn note_client(&mut self, event: &ClientEvent, state: &LockState) {
         match event {
             ClientEvent::Invoked { tag, call: Call::Acquire, lock } => {
@@ -111,7 +113,7 @@ impl MetConditions {
         let plain = WORDS.iter().enumerate().filter(|(bit, _)| self.words >> bit & 1 == 1);
         let fired = self.fired.iter().filter_map(|fault| rules.fault_names.get(fault.index()));
         let mut words: Vec<String> = plain.map(|(_, word)| (*word).to_owned()).collect();
-        words.extend(fired.map(|word| format!("fired:{word}")));
+        words.extend(fired.map(|word| ["fired:", word].concat()));
         words.sort_unstable();
         words.dedup();
         words

@@ -4,7 +4,7 @@
 
 use crate::run_monitor::violation_by;
 use fencepost_model::{EndOfRun, Finding, Instant, Judgement, Plan, PropertyReport, Verdict, property_name};
-use fencepost_sim::{FaultOutcome, Heartbeat, RunResult, cast_of};
+use fencepost_sim::{Branch, FaultOutcome, Heartbeat, RunResult, cast_of};
 use std::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -29,6 +29,8 @@ struct Places {
 struct Place {
     heartbeat: &'static Heartbeat,
     plan: Option<Arc<Plan>>,
+    /// The branches of `plan` that are being run, if any, and the index of the current one.
+    branches: Option<(Arc<Vec<Branch>>, usize)>,
 }
 
 /// A call to code under test that has not returned yet, and the plan that it belongs to.
@@ -70,7 +72,10 @@ impl PlanMonitor {
     pub fn active_calls(&self) -> Vec<ActivePlanCall> {
         let places = self.places();
         let turn = |(index, place): (usize, &Place)| {
-            let plan = place.plan.clone()?;
+            let plan = match (place.plan.as_ref()?, &place.branches) {
+                (trunk, Some((branches, current))) => branches[*current].plan(trunk),
+                (plan, None) => plan.clone(),
+            };
             Some(ActivePlanCall { plan, place: index, number: place.heartbeat.current_call()? })
         };
         places.all.iter().enumerate().filter_map(turn).collect()
@@ -97,18 +102,20 @@ impl PlanMonitor {
     fn leave_place(&self, place: usize) {
         let mut places = self.places();
         places.all[place].plan = None;
+        places.all[place].branches = None;
         places.idle.push(place);
     }
 
-    /// Monitors plans that share a simulated prefix with `trunk`. `run` must pass each plan to its callback
-    /// before running it.
+    /// Monitors plans that share a simulated prefix with `trunk`. `run` must pass each branch's index to its
+    /// callback before running it.
     pub(crate) fn over_branches<T>(
         &self,
         trunk: &Arc<Plan>,
-        run: impl FnOnce(&mut dyn FnMut(Arc<Plan>)) -> T,
+        branches: &Arc<Vec<Branch>>,
+        run: impl FnOnce(&mut dyn FnMut(usize)) -> T,
     ) -> T {
         let place = self.take_place(trunk);
-        let result = run(&mut |plan| self.places().all[place].plan = Some(plan));
+        let result = run(&mut |index| self.places().all[place].branches = Some((branches.clone(), index)));
         self.leave_place(place);
         result
     }
@@ -117,7 +124,7 @@ impl PlanMonitor {
         let mut places = self.places();
         let index = places.idle.pop().unwrap_or_else(|| {
             // Leaked, because a heartbeat must outlive every thread that it monitors.
-            places.all.push(Place { heartbeat: Box::leak(Box::default()), plan: None });
+            places.all.push(Place { heartbeat: Box::leak(Box::default()), plan: None, branches: None });
             places.all.len() - 1
         });
         let place = &mut places.all[index];

@@ -15,8 +15,8 @@ pub trait Workload<E: ObservedEnv>: Send + Sync {
     /// Runs one owner until it has done what the plan says, or may not begin another tenure.
     fn owner(&self, owner: Owner<E>) -> LocalBoxFuture<()>;
 
-    /// Whether the workload uses nothing outside its run: no statics, thread-locals, C libraries or clocks of `std`.
-    /// Such runs are faster, and a search can save and restore them.
+    /// Whether the workload uses nothing outside its run: no statics, thread-locals, C libraries, or clocks and
+    /// random generators of `std`. Such runs are faster, and a search can save and restore them.
     fn is_self_contained(&self) -> bool {
         false
     }

@@ -136,6 +136,11 @@ impl Settings {
         }
     }
 
+    /// Returns a copy that, unlike a clone, shares no memory with the original.
+    pub fn unshared(&self) -> Settings {
+        Settings(Arc::new(SettingTable::clone(&self.0)))
+    }
+
     /// Returns a word. Panics if the descriptor has no word of this name.
     pub fn word(&self, name: &str) -> &str {
         match self.get(name) {

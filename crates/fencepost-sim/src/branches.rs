@@ -8,15 +8,15 @@ use crate::buffers::RunBuffers;
 use crate::client::SimEnv;
 use crate::memory::Region;
 use crate::panics::quiet_panics;
-use crate::run::{RunOptions, RunResult, Subject, conclude};
+use crate::run::{RunOptions, RunResult, Subject};
 use crate::runtime::Runtime;
 use crate::system::SimSystem;
 use crate::topology::Topology;
 use crate::world::World;
 use fencepost_check::Rules;
 use fencepost_lock::Workload;
-use fencepost_model::{EndOfRun, Instant, Plan, PlannedFault, Settings, Span, Verdict};
-use std::collections::BTreeMap;
+use fencepost_model::{EndOfRun, Instant, Plan, PlannedFault, Span, Verdict};
+use std::cell::Cell;
 use std::hint::black_box;
 use std::mem::forget;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -26,6 +26,11 @@ use std::sync::Arc;
 /// separately anyway, so sharing a prefix saves no time.
 const WASTED: usize = 16;
 
+thread_local! {
+    /// An empty region that this thread has used before. A new one costs a page fault for each page.
+    static IDLE: Cell<Option<Region>> = const { Cell::new(None) };
+}
+
 /// A variation of the base plan that adds one fault.
 #[derive(Clone, Debug)]
 pub struct Branch {
@@ -34,12 +39,24 @@ pub struct Branch {
     /// The number of injection points or messages before `step` that match the fault's trigger.
     pub passed: u32,
     pub fault: PlannedFault,
+    /// Whether the result will be compared with a run of the same plan from its start.
+    pub is_cross_checked: bool,
+}
+
+impl Branch {
+    /// Returns the base plan with this branch's fault added.
+    pub fn plan(&self, base: &Plan) -> Arc<Plan> {
+        let mut plan = base.clone();
+        plan.faults.push(self.fault.clone());
+        Arc::new(plan)
+    }
 }
 
 /// The result of a branch, identical to that of running its plan from the start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BranchResult {
-    pub digest: u64,
+    /// `None` unless the branch is cross-checked.
+    pub digest: Option<u64>,
     pub ended_at: Instant,
     pub fingerprint: u64,
     pub smallest_gap: Option<Span>,
@@ -53,7 +70,7 @@ impl BranchResult {
     pub fn of(result: &RunResult) -> BranchResult {
         let holds = |verdict: &Verdict| matches!(verdict, Verdict::Holds | Verdict::NotOffered);
         BranchResult {
-            digest: result.digest,
+            digest: Some(result.digest),
             ended_at: result.ended_at,
             fingerprint: result.fingerprint,
             smallest_gap: result.smallest_gap,
@@ -81,9 +98,11 @@ pub fn run_branches(
     debug_assert!(branches.is_sorted_by_key(|branch| branch.step));
     let mut results = Vec::with_capacity(branches.len());
     let can_be_saved = system.is_self_contained() && workload.is_self_contained();
-    let Some(mut region) = can_be_saved.then(Region::new).flatten() else { return results };
+    let Some(mut region) = can_be_saved.then(|| IDLE.take().or_else(Region::new)).flatten() else {
+        return results;
+    };
     quiet_panics();
-    let _active = region.enter();
+    let active = region.enter();
     let run = || {
         // Deep-copy the inputs: restoring a snapshot would not undo changes to reference counts outside the
         // memory region.
@@ -94,13 +113,16 @@ pub fn run_branches(
     };
     // Leak the panic payload instead of dropping it, because it was allocated in the run's memory region.
     catch_unwind(AssertUnwindSafe(run)).unwrap_or_else(forget);
+    drop(active);
+    region.clear();
+    IDLE.set(Some(region));
     results
 }
 
 /// Returns a deep copy of a plan.
 fn own_copy(plan: &Plan) -> Plan {
     let mut copy = plan.clone();
-    copy.variant.settings = Settings::from(BTreeMap::from(plan.variant.settings.clone()));
+    copy.variant.settings = plan.variant.settings.unshared();
     copy
 }
 
@@ -168,6 +190,7 @@ fn run_branch(
     let tail_begins = Instant::START + plan.length;
     plan.faults.push(branch.fault.clone());
     world.shared.state.borrow_mut().add_fault(plan, branch.passed);
+    world.shared.state.borrow_mut().observer.log.needs_digest = branch.is_cross_checked;
     if !has_begun {
         world.begin();
     }
@@ -175,9 +198,6 @@ fn run_branch(
     if end == EndOfRun::Complete {
         world.find_calls_that_never_returned(tail_begins);
     }
-    let result = conclude(&mut world.shared.state.borrow_mut(), end);
-    let of_branch = BranchResult::of(&result);
-    // Skip the result's destructor: restoring the snapshot reclaims its memory.
-    forget(result);
-    of_branch
+    let state = &mut *world.shared.state.borrow_mut();
+    state.observer.log.conclude_branch(end, state.now)
 }

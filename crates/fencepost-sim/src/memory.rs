@@ -314,7 +314,13 @@ unsafe impl GlobalAlloc for RunAllocator {
 pub(crate) struct Region {
     start: *mut Pool,
     /// The last snapshot of the region, including uninitialised padding.
-    saved: Vec<MaybeUninit<u8>>,
+    saved: Vec<MaybeUninit<CacheLine>>,
+}
+
+/// The unit in which regions are copied. A copy is faster if both sides are aligned.
+#[repr(align(64))]
+struct CacheLine {
+    _bytes: [u8; 64],
 }
 
 impl Region {
@@ -342,10 +348,16 @@ impl Region {
         if start.is_null() {
             return None;
         }
-        let (first, end) = (start as usize + size_of::<Pool>(), start as usize + REGION);
+        let mut region = Region { start, saved: Vec::new() };
+        region.clear();
+        Some(region)
+    }
+
+    /// Forgets all allocations.
+    pub fn clear(&mut self) {
+        let (first, end) = (self.start as usize + size_of::<Pool>(), self.start as usize + REGION);
         // SAFETY: the memory is large enough and aligned.
-        unsafe { start.write(Pool::between(first.next_multiple_of(ALIGN), end)) };
-        Some(Region { start, saved: Vec::new() })
+        unsafe { self.start.write(Pool::between(first.next_multiple_of(ALIGN), end)) };
     }
 
     /// Directs this thread's allocations into the region until the returned guard is dropped.
@@ -370,9 +382,9 @@ impl Region {
     #[inline(never)]
     pub fn save(&mut self) {
         let saved = &mut self.saved;
-        // SAFETY: the region is initialised up to `next`, and nobody writes to it meanwhile.
+        // SAFETY: the region is a whole number of cache lines, and nobody writes to it meanwhile.
         Region::outside(|| unsafe {
-            let used = (*self.start).next - self.start as usize;
+            let used = ((*self.start).next - self.start as usize).div_ceil(size_of::<CacheLine>());
             saved.clear();
             saved.reserve(used);
             copy_nonoverlapping(self.start.cast(), saved.as_mut_ptr(), used);

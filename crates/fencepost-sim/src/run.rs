@@ -11,7 +11,7 @@ use crate::system::{ClientContext, SimSystem};
 use crate::topology::Topology;
 use crate::world::{ScheduledStep, StartClient, World, WorldState};
 use fencepost_check::measure::Measures;
-use fencepost_check::{Judge, Rules, built_in_properties};
+use fencepost_check::{Judge, Properties, Rules};
 use fencepost_lock::{Owner, Workload, probe};
 use fencepost_model::{
     Cast, EndOfRun, Event, Instant, Judgement, LockId, OwnerId, Plan, ProcessEntry, ProcessId, ProcessRole,
@@ -123,7 +123,11 @@ pub fn run_on(
     debug_assert!(topology.fits(plan), "a run with the participants of another one");
     let subject = Subject { topology, plan, system, workload };
     let on_runtime = |clock| run_at(&subject, buffers, options, clock);
-    let result = catch_unwind(AssertUnwindSafe(|| options.runtime.run(plan.key, on_runtime)));
+    // Starting madsim is a large part of a short run, and self-contained code cannot tell whether it is there.
+    // Recorded runs start it anyway, so that a replay exposes code that is wrongly declared self-contained.
+    let runtime =
+        if subject.is_self_contained() && !options.record { Runtime::Bare } else { options.runtime };
+    let result = catch_unwind(AssertUnwindSafe(|| runtime.run(plan.key, on_runtime)));
     result.unwrap_or_else(|payload| {
         let text = format!("case {}: {}", plan.case, message_of(&*payload));
         resume_unwind(Box::new(text))
@@ -198,12 +202,12 @@ impl Subject<'_> {
         let Subject { topology, plan, system, .. } = *self;
         let (buffers, tasks) = buffers.take();
         let projection = system.projection(plan, &topology.cast);
-        let mut state = WorldState::new(buffers, plan, topology, self.event_log(options), projection);
-        schedule_beginning(&mut state, topology);
-        let shared = Rc::new(Shared { state: RefCell::new(state), spawned: RefCell::default() });
+        let state =
+            RefCell::new(WorldState::new(buffers, plan, topology, self.event_log(options), projection));
+        let shared = Rc::new(Shared { state, spawned: RefCell::default() });
+        schedule_beginning(&mut shared.state.borrow_mut(), topology);
         let servers = servers_of(plan, &topology.cast, system);
-        // Only code that may read the clocks of `std` needs them to follow simulated time, which is slow.
-        let clock = if self.is_self_contained() { RuntimeClock::bare() } else { clock };
+
         let mut world = World::new(shared, servers, tasks, start_client, clock);
         world.has_early_tail = options.early_tail;
         world
@@ -212,10 +216,13 @@ impl Subject<'_> {
     fn event_log(&self, options: RunOptions) -> EventLog {
         let (cast, rules) = (self.topology.cast.clone(), self.topology.rules.clone());
         let judge = (options.judge || options.measure).then(|| {
-            let built_in = if options.judge { built_in_properties() } else { Vec::new() };
-            let own = if options.judge { self.system.properties() } else { Vec::new() };
-            let judge = Judge::with(cast, rules, built_in.into_iter().chain(own).collect());
-            if options.measure { judge.with_measures() } else { judge }
+            let properties = if options.judge {
+                Properties::built_in_and(self.system.properties())
+            } else {
+                Vec::new().into()
+            };
+            let judge = Judge::with(cast, rules, properties);
+            Box::new(if options.measure { judge.with_measures() } else { judge })
         });
         EventLog::new(judge, options.record).comparing(options.compare).listing(options.places)
     }
@@ -241,7 +248,7 @@ impl Subject<'_> {
 }
 
 /// Judges a run that is over, and collects its results.
-pub(crate) fn conclude(state: &mut WorldState, end: EndOfRun) -> RunResult {
+fn conclude(state: &mut WorldState, end: EndOfRun) -> RunResult {
     debug_assert!(state.network.connections.iter().all(|(_, it)| !it.is_over()), "a connection has leaked");
     let (messages, syncs) = (state.network.delivered, state.machines.syncs_done());
     let before_tail = state.before_tail.unwrap_or((messages, syncs));

@@ -16,6 +16,8 @@ use fencepost_model::{
 pub struct Available {
     /// The ongoing wait for each lock that nobody holds, indexed by [`LockId`].
     waits: Vec<Option<Wait>>,
+    /// Whether the final fault-free period has begun.
+    is_over: bool,
 }
 
 /// A period in which clients want a lock that nobody holds, as of the previous event.
@@ -43,10 +45,15 @@ impl Property for Available {
         matches!(source, EventSource::Call | EventSource::Owner | EventSource::Tenure | EventSource::World)
     }
 
+    #[inline(always)]
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
+        if self.is_over {
+            return;
+        }
         match (&event.kind, state.changes().touched) {
             (EventKind::World(_), _) | (_, ChangedLocks::All) => {
                 self.look_at_all(state, findings);
+                self.is_over = state.calm_tail_start().is_some();
             }
             (_, ChangedLocks::One(lock)) => self.look_at(lock, state, findings),
             (_, ChangedLocks::Nothing) => {}
@@ -65,12 +72,13 @@ impl Available {
             self.waits.resize(lock.index() + 1, None);
         }
         let slot = &mut self.waits[lock.index()];
-        if let (Some(wait), Some(bounds)) = (&slot, state.rules().healthy_bounds())
+        if let Some(wait) = &slot
+            && let Some(bounds) = state.rules().healthy_bounds()
             && !wait.goes_on(lock, bounds, state, findings)
         {
             *slot = None;
         }
-        if !state.believed(lock).is_empty() || state.calm_tail_start().is_some() {
+        if !state.believed(lock).is_empty() {
             *slot = None;
         } else if slot.is_some() || state.is_asked(lock) {
             slot.get_or_insert(Wait::new(state.now())).update(lock, state);

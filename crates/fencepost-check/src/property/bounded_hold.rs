@@ -29,7 +29,23 @@ impl Property for BoundedHold {
         matches!(source, EventSource::Tenure | EventSource::World)
     }
 
+    #[inline]
     fn observe(&mut self, _: &Event, state: &LockState, findings: &mut Findings) {
+        if !self.watched.is_empty() || !state.health().hung.is_empty() {
+            self.watch_hung_owners(state, findings);
+        }
+    }
+
+    /// Lets the property pass only if the lock claims it. Otherwise a lock that renews for ever would pass
+    /// whenever no worker hung for long enough.
+    fn finish(&mut self, _: &RunEnd, state: &LockState, _: &mut Findings) {
+        self.applied |= state.rules().claim(property_name::BOUNDED_HOLD).is_some();
+    }
+}
+
+impl BoundedHold {
+    #[cold]
+    fn watch_hung_owners(&mut self, state: &LockState, findings: &mut Findings) {
         while let Some((id, since, due)) = self.watched.pop() {
             if let Some(tenure) = state.tenure(id).filter(|_| state.now() > due) {
                 let (lock, owner, flaw) = (tenure.lock, tenure.owner(), LeaseFlaw::OutlivedWork);
@@ -48,11 +64,5 @@ impl Property for BoundedHold {
             let grants = state.locks().flat_map(|lock| state.granted(lock)).filter(is_theirs);
             self.watched.extend(grants.map(|id| (*id, *since, due)));
         }
-    }
-
-    /// Lets the property pass only if the lock claims it. Otherwise a lock that renews for ever would pass
-    /// whenever no worker hung for long enough.
-    fn finish(&mut self, _: &RunEnd, state: &LockState, _: &mut Findings) {
-        self.applied |= state.rules().claim(property_name::BOUNDED_HOLD).is_some();
     }
 }

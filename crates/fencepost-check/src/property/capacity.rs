@@ -8,7 +8,7 @@ use crate::{Findings, LockState, Rules};
 use fencepost_model::{Cast, Event, property_name};
 
 /// Checks that no more owners think they hold a permit than the semaphore has permits.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 pub struct Capacity;
 
 impl Property for Capacity {

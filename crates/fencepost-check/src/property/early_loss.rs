@@ -11,6 +11,7 @@ use fencepost_model::{
 
 /// Checks that a lease has not already expired when the owner gets it. Without faults, at least half of it
 /// must be left.
+#[derive(Default)]
 pub struct UsableLease;
 
 /// A lease that is renewed in the background ends only if faults left no time for a renewal.
@@ -34,8 +35,17 @@ impl Property for UsableLease {
         matches!(source, EventSource::Owner | EventSource::Tenure)
     }
 
+    #[inline(always)]
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
-        let Some(loss) = Loss::at(event, state) else { return };
+        if let Some(loss) = Loss::at(event, state) {
+            UsableLease::check(&loss, state, findings);
+        }
+    }
+}
+
+impl UsableLease {
+    #[cold]
+    fn check(loss: &Loss<'_>, state: &LockState, findings: &mut Findings) {
         let ServiceLevel { lease, renewal, recovery, .. } = loss.level;
         let left = state.now().since(loss.notified);
         let used = Span(lease.0 / 2).max(renewal.unwrap_or_default()) + state.rules().call_time;
@@ -67,6 +77,7 @@ impl Property for KeepsRenewing {
         matches!(source, EventSource::Call | EventSource::Owner | EventSource::Tenure)
     }
 
+    #[inline(always)]
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         let stated = state.rules().features.service_level.as_ref().and_then(|level| level.renewal);
         let Some(interval) = stated.or(self.observed) else {
@@ -86,6 +97,7 @@ impl Property for KeepsRenewing {
 }
 
 /// If the event is a renewal that the owner did not ask for, returns the age of the grant.
+#[inline(always)]
 fn background_renewal(event: &Event, state: &LockState) -> Option<Span> {
     let EventKind::Tenure(TenureEvent::Extended { tenure, node, .. }) = event.kind else { return None };
     let tenure = state.tenure(tenure).filter(|tenure| tenure.belief.is_open())?;
@@ -116,7 +128,7 @@ enum LossCause {
 }
 
 impl<'a> Loss<'a> {
-    #[inline]
+    #[inline(always)]
     fn at(event: &Event, state: &'a LockState) -> Option<Loss<'a>> {
         let (id, cause) = match event.kind {
             EventKind::Client(ClientEvent::DeadlineReached { tenure }) => (tenure, LossCause::Deadline),

@@ -24,7 +24,7 @@
 //! | `well-behaved` | the lock's code panicked, spun, flooded or never returned | | `well_behaved` |
 //!
 //! Systems and workloads can add properties of their own: pass anything that implements
-//! [`Property`] to [`Judge::with`](crate::Judge::with).
+//! [`Property`] to [`Properties::built_in_and`].
 
 mod available;
 mod bounded_hold;
@@ -77,7 +77,7 @@ use fencepost_model::{Cast, ClientEvent, EndOfRun, Event, EventKind, Instant};
 /// *unclear*, and the others go on.
 ///
 /// ```
-/// use fencepost_check::{Findings, Judge, LockState, Property, Rules};
+/// use fencepost_check::{Findings, Judge, LockState, Properties, Property, Rules};
 /// use fencepost_model::{Cast, EndOfRun, Event, Instant, Verdict};
 ///
 /// struct NothingHappens;
@@ -91,7 +91,8 @@ use fencepost_model::{Cast, ClientEvent, EndOfRun, Event, EventKind, Instant};
 ///     }
 /// }
 ///
-/// let judge = Judge::with(Cast::default().into(), Rules::default(), vec![Box::new(NothingHappens)]);
+/// let properties = Properties::built_in_and(vec![Box::new(NothingHappens)]);
+/// let judge = Judge::with(Cast::default().into(), Rules::default(), properties);
 /// let judgement = judge.finish(EndOfRun::Complete, Instant::START);
 /// assert_eq!(judgement.of("nothing-happens"), Some(&Verdict::Holds));
 /// ```
@@ -111,7 +112,7 @@ pub trait Property {
     }
 
     /// Whether the property needs events of this source. Most events matter to few properties.
-    fn subscribes_to(&self, _teller: EventSource, _cast: &Cast) -> bool {
+    fn subscribes_to(&self, _source: EventSource, _cast: &Cast) -> bool {
         true
     }
 
@@ -119,7 +120,7 @@ pub trait Property {
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings);
 
     /// Reports violations that can only be detected at the end of the run.
-    fn finish(&mut self, _end: &RunEnd, _scene: &LockState, _findings: &mut Findings) {}
+    fn finish(&mut self, _end: &RunEnd, _state: &LockState, _findings: &mut Findings) {}
 }
 
 /// The source of an event; see [`EventKind`].
@@ -140,15 +141,6 @@ pub enum EventSource {
 }
 
 impl EventSource {
-    pub const ALL: [EventSource; 6] = [
-        EventSource::Call,
-        EventSource::Owner,
-        EventSource::Store,
-        EventSource::Tenure,
-        EventSource::Resource,
-        EventSource::World,
-    ];
-
     /// The source of an event; `None` for trace events, which properties never see.
     pub const fn of(event: &EventKind) -> Option<EventSource> {
         match event {
@@ -173,28 +165,69 @@ pub struct RunEnd {
     pub n: u64,
 }
 
-/// All built-in properties, in the order of
-/// [`property_name::PROPERTIES`](fencepost_model::property_name::PROPERTIES).
-pub fn built_in_properties() -> Vec<Box<dyn Property>> {
-    vec![
-        Box::new(ExclusiveGrant),
-        Box::new(ExclusiveBelief),
-        Box::new(ExclusiveEffect::default()),
-        Box::new(Fencing::default()),
-        Box::new(NoLostUpdate::default()),
-        Box::new(Capacity),
-        Box::new(StableRead::default()),
-        Box::new(Complete::default()),
-        Box::new(Ownership),
-        Box::new(Truthful::default()),
-        Box::new(Progress::default()),
-        Box::new(Available::default()),
-        Box::new(UsableLease),
-        Box::new(KeepsRenewing::default()),
-        Box::new(BoundedHold::default()),
-        Box::new(DeadlockFree::default()),
-        Box::new(Reentrant::default()),
-        Box::new(Fair::default()),
-        Box::new(WellBehaved),
-    ]
+/// The properties that a [`Judge`](crate::Judge) checks.
+pub struct Properties {
+    built_in: Option<BuiltIn>,
+    others: Vec<Box<dyn Property>>,
+}
+
+impl Properties {
+    /// Returns all built-in properties, followed by `others`.
+    pub fn built_in_and(others: Vec<Box<dyn Property>>) -> Properties {
+        Properties { built_in: Some(BuiltIn::default()), others }
+    }
+}
+
+impl From<Vec<Box<dyn Property>>> for Properties {
+    fn from(others: Vec<Box<dyn Property>>) -> Properties {
+        Properties { built_in: None, others }
+    }
+}
+
+macro_rules! built_in {
+    ($($field:ident: $property:ty,)*) => {
+        /// The built-in properties. They are fields, not boxes, so that calls to them can be inlined.
+        #[derive(Default)]
+        struct BuiltIn {
+            $($field: $property,)*
+        }
+
+        impl Properties {
+            /// Calls `visit` with each property and its index.
+            #[inline(always)]
+            pub(crate) fn for_each(&mut self, mut visit: impl FnMut(usize, &mut dyn Property)) {
+                let mut index = 0;
+                if let Some(built_in) = &mut self.built_in {
+                    $(visit(index, &mut built_in.$field);
+                    index += 1;)*
+                }
+                for (index, property) in (index..).zip(&mut self.others) {
+                    visit(index, &mut **property);
+                }
+            }
+        }
+    };
+}
+
+// In the order of `property_name::PROPERTIES`.
+built_in! {
+    exclusive_grant: ExclusiveGrant,
+    exclusive_belief: ExclusiveBelief,
+    exclusive_effect: ExclusiveEffect,
+    fencing: Fencing,
+    no_lost_update: NoLostUpdate,
+    capacity: Capacity,
+    stable_read: StableRead,
+    complete: Complete,
+    ownership: Ownership,
+    truthful: Truthful,
+    progress: Progress,
+    available: Available,
+    usable_lease: UsableLease,
+    keeps_renewing: KeepsRenewing,
+    bounded_hold: BoundedHold,
+    deadlock_free: DeadlockFree,
+    reentrant: Reentrant,
+    fair: Fair,
+    well_behaved: WellBehaved,
 }

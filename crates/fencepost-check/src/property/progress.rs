@@ -43,21 +43,10 @@ impl Property for Progress {
         matches!(source, EventSource::Call | EventSource::Owner | EventSource::Tenure | EventSource::World)
     }
 
+    #[inline]
     fn observe(&mut self, _: &Event, state: &LockState, findings: &mut Findings) {
-        let Some(tail) = state.calm_tail_start() else { return };
-        let changes = state.changes();
-        for begun in [changes.grant, changes.belief] {
-            if let Some((tenure, Boundary::Start)) = begun {
-                self.served(tenure, state, findings);
-            }
-        }
-        if let Some((tenure, Boundary::End, since)) = changes.kept {
-            judge_kept(tenure, since, tail, state, findings);
-        }
-        match changes.touched {
-            ChangedLocks::Nothing => {}
-            ChangedLocks::One(lock) => self.look_at(lock, state, findings),
-            ChangedLocks::All => state.locks().for_each(|lock| self.look_at(lock, state, findings)),
+        if let Some(tail) = state.calm_tail_start() {
+            self.observe_in_tail(tail, state, findings);
         }
     }
 
@@ -81,6 +70,24 @@ impl Property for Progress {
 }
 
 impl Progress {
+    #[inline(never)]
+    fn observe_in_tail(&mut self, tail: Instant, state: &LockState, findings: &mut Findings) {
+        let changes = state.changes();
+        for begun in [changes.grant, changes.belief] {
+            if let Some((tenure, Boundary::Start)) = begun {
+                self.served(tenure, state, findings);
+            }
+        }
+        if let Some((tenure, Boundary::End, since)) = changes.kept {
+            judge_kept(tenure, since, tail, state, findings);
+        }
+        match changes.touched {
+            ChangedLocks::Nothing => {}
+            ChangedLocks::One(lock) => self.look_at(lock, state, findings),
+            ChangedLocks::All => state.locks().for_each(|lock| self.look_at(lock, state, findings)),
+        }
+    }
+
     fn served(&mut self, tenure: TenureId, state: &LockState, findings: &mut Findings) {
         if let Some(tenure) = state.tenure(tenure) {
             self.end_wait(tenure.lock, state, findings);

@@ -77,6 +77,7 @@ impl Property for Truthful {
         matches!(source, EventSource::Call | EventSource::Tenure)
     }
 
+    #[inline(always)]
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         if let Some((tenure, edge)) = state.changes().present {
             self.state_changed(tenure, edge, state);

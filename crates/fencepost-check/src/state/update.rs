@@ -11,6 +11,7 @@ use fencepost_model::{
 
 impl LockState {
     /// Applies one event, before any property sees it.
+    #[inline(always)]
     pub(crate) fn take(&mut self, event: &Event) {
         self.now = event.at;
         self.event = event.n;

@@ -4,6 +4,7 @@
 
 use fencepost_model::{Fault, Plan, PlannedFault};
 use fencepost_scenario::ClaimLimits;
+use std::mem::discriminant;
 use std::sync::Arc;
 
 /// The limits that the lock's claims set on adding a fault to a plan.
@@ -41,16 +42,16 @@ impl<'a> DeviationLimits<'a> {
         Some(PlannedFault { what: of_size(fault.what, left?), ..fault })
     }
 
-    /// Whether the lock's claims still allow the last of `faults` on top of the preceding ones. Those must be
+    /// Whether the lock's claims still allow `last` on top of the `earlier` faults. Those must be
     /// the same in every call, because results are cached.
-    pub fn allows(&mut self, faults: &[PlannedFault]) -> bool {
-        let (Some(within), Some(last)) = (self.within, faults.last()) else { return true };
+    pub fn allows(&mut self, earlier: &[PlannedFault], last: &PlannedFault) -> bool {
+        let Some(within) = self.within else { return true };
         if let Some((_, fits)) = self.fits.iter().find(|(known, _)| are_alike(known, &last.what)) {
             return *fits;
         }
-        self.scratch.faults = faults.to_vec();
+        self.scratch.faults = earlier.iter().chain([last]).cloned().collect();
         within.apply_to(&mut self.scratch);
-        let fits = self.scratch.faults.len() == faults.len();
+        let fits = self.scratch.faults.len() > earlier.len();
         self.fits.push((last.what.clone(), fits));
         fits
     }
@@ -60,7 +61,7 @@ impl<'a> DeviationLimits<'a> {
 fn are_alike(one: &Fault, other: &Fault) -> bool {
     match (one, other) {
         (Fault::Message { effect: one, .. }, Fault::Message { effect: other, .. }) => one == other,
-        _ => one == other,
+        _ => discriminant(one) == discriminant(other) && one == other,
     }
 }
 

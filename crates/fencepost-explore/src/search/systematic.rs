@@ -12,7 +12,6 @@
 use super::deviation_limits::DeviationLimits;
 use super::menu::{Deviation, Menu};
 use super::named_places::named;
-use super::target::with_fault;
 use super::{SearchFindings, SearchTarget, Strategy};
 use crate::StopFlag;
 use fencepost_model::{Plan, PlannedFault};
@@ -151,22 +150,27 @@ impl SystematicStrategy {
                 return Some(());
             }
         };
-        let mut branches = Vec::new();
-        for step in level.steps {
+        let (mut branches, name) = (Vec::with_capacity(level.steps.len()), nth(steps.len()));
+        for mut step in level.steps {
             if last.is_some_and(|last| (step.place, step.choice) <= last) {
                 continue;
             }
-            let steps = [steps, &[&step]].concat();
-            let mut faults = faults_of(&steps);
-            if !limits.allows(&faults) {
+            step.fault.name = name.clone();
+            if !limits.allows(&plan.faults, &step.fault) {
                 findings.outside += 1;
             } else if more > 1 {
-                self.deepen(field, &steps, usize::MAX, more - 1, stop, findings)?;
-            } else if let Some(fault) = faults.pop() {
-                branches.push(Branch { step: step.at.0, passed: step.at.1, fault });
+                self.deepen(field, &[steps, &[&step]].concat(), usize::MAX, more - 1, stop, findings)?;
+            } else {
+                let is_cross_checked = branches.len() % CHECKED == 0;
+                branches.push(Branch {
+                    step: step.at.0,
+                    passed: step.at.1,
+                    fault: step.fault,
+                    is_cross_checked,
+                });
             }
         }
-        self.run_all(field, &mut buffers, &plan, &branches, stop, findings)
+        self.run_all(field, &mut buffers, &plan, &branches.into(), stop, findings)
     }
 
     /// Runs the plan with each of these faults added.
@@ -175,7 +179,7 @@ impl SystematicStrategy {
         field: &SearchTarget<'_>,
         buffers: &mut RunBuffers,
         trunk: &Arc<Plan>,
-        branches: &[Branch],
+        branches: &Arc<Vec<Branch>>,
         stop: &StopFlag,
         findings: &mut SearchFindings,
     ) -> Option<()> {
@@ -189,12 +193,12 @@ impl SystematicStrategy {
             }
             let result = results.get(index).filter(|result| result.all_hold);
             if let Some(result) = result
-                && index % CHECKED != 0
+                && !branch.is_cross_checked
             {
-                findings.count_behaviour(result, || with_fault(trunk, &branch.fault));
+                findings.count_behaviour(result, || branch.plan(trunk));
                 continue;
             }
-            let plan = with_fault(trunk, &branch.fault);
+            let plan = branch.plan(trunk);
             let mut ran = field.run_on(&self.topology, buffers, &plan);
             if let (Some(branched), Ok(alone)) = (result, &ran)
                 && *branched != BranchResult::of(alone)
@@ -249,7 +253,7 @@ impl Level {
             for (choice, (_, fault)) in menu.at(named).into_iter().enumerate() {
                 match limits.shaped(fault, options.deviations) {
                     // Skip duplicates: the claims may cap different faults to the same size.
-                    Some(fault) if level.steps[first..].iter().any(|step| step.fault == fault) => {}
+                    Some(fault) if level.steps[first..].iter().any(|step| step.fault.what == fault.what) => {}
                     Some(fault) => {
                         let at = (named.place.step, named.passed);
                         level.steps.push(Step { place, choice, at, fault });

@@ -4,7 +4,7 @@ use crate::guarded_run::catch_panic;
 use crate::{Catalogue, PlanMonitor, Refused};
 use fencepost_check::Rules;
 use fencepost_lock::Workload;
-use fencepost_model::{Claim, Plan, PlannedFault, Settings, Span, WorkloadPlan};
+use fencepost_model::{Claim, Plan, Settings, Span, WorkloadPlan};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::{
     Branch, BranchResult, FaultPlaceListing, RunBuffers, RunOptions, RunResult, Runtime, SimEnv, SimSystem,
@@ -178,7 +178,7 @@ impl<'a> SearchTarget<'a> {
         &self,
         topology: &Topology,
         trunk: &Arc<Plan>,
-        branches: &[Branch],
+        branches: &Arc<Vec<Branch>>,
         stop: impl Fn() -> bool,
     ) -> Vec<BranchResult> {
         if !self.is_shipped || self.watch.is_some_and(PlanMonitor::is_careful) {
@@ -188,9 +188,9 @@ impl<'a> SearchTarget<'a> {
             run_branches(topology, trunk, self.system, self.workload, branches, begin)
         };
         match self.watch {
-            Some(watch) => watch.over_branches(trunk, |announce| {
+            Some(watch) => watch.over_branches(trunk, branches, |announce| {
                 run(&mut |index| {
-                    announce(with_fault(trunk, &branches[index].fault));
+                    announce(index);
                     !stop()
                 })
             }),
@@ -232,11 +232,4 @@ impl<'a> SearchTarget<'a> {
             None => catch_panic(run),
         }
     }
-}
-
-/// The plan with one more fault.
-pub(super) fn with_fault(plan: &Plan, fault: &PlannedFault) -> Arc<Plan> {
-    let mut plan = plan.clone();
-    plan.faults.push(fault.clone());
-    Arc::new(plan)
 }

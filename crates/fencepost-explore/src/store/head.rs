@@ -3,8 +3,8 @@
 use super::files::{Asked, Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect};
 use crate::event::planted_in;
 use crate::{Catalogue, Partition, Seeds, SelectedScenario, Selection};
-use fencepost_check::built_in_properties;
 use fencepost_model::UseCase;
+use fencepost_model::property_name::PROPERTIES;
 use fencepost_scenario::Variant;
 use fencepost_sim::Runtime;
 
@@ -62,8 +62,12 @@ fn row_of(
 ) -> RowHead {
     let lock = variant.descriptor.name;
     let own = catalogue.system(lock).map(|system| system.properties()).unwrap_or_default();
-    let judged: Vec<String> =
-        built_in_properties().iter().chain(&own).map(|property| property.name().to_owned()).collect();
+    let judged: Vec<String> = PROPERTIES
+        .iter()
+        .map(|(name, _)| *name)
+        .chain(own.iter().map(|it| it.name()))
+        .map(str::to_owned)
+        .collect();
     RowHead {
         scenario: chosen.scenario.id.clone(),
         variant: variant.name.clone(),

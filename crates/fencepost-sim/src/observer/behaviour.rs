@@ -53,6 +53,7 @@ impl Behaviour {
         self.fingerprint.fold(what << 56 ^ word);
     }
 
+    #[inline(never)]
     fn client(&mut self, event: &ClientEvent, state: &LockState) {
         match event {
             ClientEvent::Returned { tag, call, outcome, .. } => {
@@ -82,6 +83,7 @@ impl Behaviour {
         }
     }
 
+    #[inline(never)]
     fn tenure(&mut self, event: &TenureEvent) {
         self.fold(
             5,

@@ -3,15 +3,18 @@
 
 use super::behaviour::Behaviour;
 use super::event_digest::EventDigest;
+use crate::BranchResult;
 use crate::fault::FaultPlaceListing;
 use fencepost_check::Judge;
-use fencepost_model::{Digest, Event, EventKind, Instant, TraceEvent, WorldEvent};
+use fencepost_model::{Digest, EndOfRun, Event, EventKind, Instant, TraceEvent, WorldEvent};
 use std::hash::{Hash, Hasher};
 
 pub(crate) struct EventLog {
-    judge: Option<Judge>,
+    judge: Option<Box<Judge>>,
     history: Option<Vec<Event>>,
     digest: EventDigest,
+    /// Only `false` in a branch whose digest nobody reads.
+    pub needs_digest: bool,
     /// A digest of all events and process inputs, ignoring the indices of faults. Only maintained with
     /// `FaultPlaceListing::WithStates`.
     inputs: Digest,
@@ -26,11 +29,12 @@ pub(crate) struct EventLog {
 impl EventLog {
     /// Keeps a history only if `record` is set. Without a judge, events are only counted and
     /// digested.
-    pub fn new(judge: Option<Judge>, record: bool) -> EventLog {
+    pub fn new(judge: Option<Box<Judge>>, record: bool) -> EventLog {
         EventLog {
             judge,
             history: record.then(Vec::new),
             digest: EventDigest::default(),
+            needs_digest: true,
             inputs: Digest::default(),
             places: FaultPlaceListing::Off,
             behaviour: None,
@@ -59,12 +63,17 @@ impl EventLog {
     /// Adds an event to the digest, and passes it to the judge.
     #[inline(always)]
     pub fn tell(&mut self, event: &Event) {
-        self.digest = self.digest.with(event);
+        if self.needs_digest {
+            self.digest = self.digest.with(event);
+        }
 
         if let Some(judge) = &mut self.judge {
             judge.observe(event);
+            if let Some(behaviour) = &mut self.behaviour {
+                behaviour.observe(&event.kind, judge.state());
+            }
         }
-        if self.is_detailed || self.behaviour.is_some() {
+        if self.is_detailed {
             self.keep_details(event);
         }
     }
@@ -76,9 +85,6 @@ impl EventLog {
 
     #[cold]
     fn keep_details(&mut self, event: &Event) {
-        if let (Some(behaviour), Some(judge)) = (&mut self.behaviour, &self.judge) {
-            behaviour.observe(&event.kind, judge.state());
-        }
         if self.digests_states() {
             let names_fault =
                 matches!(event.kind, EventKind::World(WorldEvent::Fired { .. } | WorldEvent::Healed { .. }));
@@ -138,7 +144,15 @@ impl EventLog {
         self.inputs.value()
     }
 
-    pub fn into_parts(self) -> (Option<Judge>, Vec<Event>, u64, u64, Option<Behaviour>) {
+    /// Judges a branch that is over.  This is cheaper than collecting a full result.
+    pub fn conclude_branch(&mut self, end: EndOfRun, ended_at: Instant) -> BranchResult {
+        let (fingerprint, smallest_gap) = self.behaviour.take().unwrap_or_default().into_parts();
+        let all_hold = self.judge.as_mut().is_some_and(|judge| judge.all_hold_at_end(end, ended_at));
+        let digest = self.needs_digest.then(|| self.digest.finish());
+        BranchResult { digest, ended_at, fingerprint, smallest_gap, all_hold }
+    }
+
+    pub fn into_parts(self) -> (Option<Box<Judge>>, Vec<Event>, u64, u64, Option<Behaviour>) {
         (self.judge, self.history.unwrap_or_default(), self.digest.finish(), self.count, self.behaviour)
     }
 }
