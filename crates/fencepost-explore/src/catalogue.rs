@@ -23,7 +23,7 @@ use std::sync::Arc;
 /// }
 /// ```
 ///
-/// Locks added after [`mark_as_shipped`](Catalogue::mark_as_shipped) are *guests*: every scenario can run with them,
+/// Locks added after [`mark_as_shipped`](Catalogue::mark_as_shipped) are external: every scenario can run with them,
 /// although no file names them.
 #[derive(Default)]
 pub struct Catalogue {

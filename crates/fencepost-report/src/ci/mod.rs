@@ -11,3 +11,4 @@ pub(crate) use github::at_line;
 pub use github::{annotations, worse};
 pub use job_summary::job_summary;
 pub use junit::junit;
+pub(crate) use junit::xml;

@@ -28,7 +28,7 @@ pub fn junit(program: &Program) -> String {
     }
     let mut report = Report::new("fencepost try");
     report.add_test_suite(suite);
-    report.to_string().expect("a string can always be written")
+    crate::ci::xml(&report)
 }
 
 /// Returns one annotation for each kind of damage and each obstacle to a clear verdict. They point
