@@ -79,10 +79,12 @@ fn the_wait_for_the_first_election_is_not_measured() {
 #[test]
 fn a_real_program_is_measured() {
     let folder = Folder::of("try");
+    assert_eq!(folder.0.read("metrics"), Folder::of("try").0.read("metrics"), "the metrics repeat");
     assert_eq!((folder.value("lock_wait_seconds_count"), folder.value("lock_timeouts_total")), (2.0, 0.0));
     assert!((0.5..0.7).contains(&folder.value("lock_wait_seconds_sum")));
     assert!((1.0..1.1).contains(&folder.value("lock_hold_seconds_sum")));
-    folder.assert_alerts(&["LockBlocked", "LockHeldTooLong", "LockLeaseRunningOut", "LockLost"]);
+    // The lock counts as stuck when its only waiter is paused for longer than a lease.
+    folder.assert_alerts(&["LockBlocked", "LockHeldTooLong", "LockLeaseRunningOut", "LockLost", "LockStuck"]);
 }
 
 #[test]

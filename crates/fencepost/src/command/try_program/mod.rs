@@ -235,6 +235,8 @@ impl<'a> Trying<'a> {
     ) -> Result<(usize, Vec<Vec<PlacedFault>>), Refused> {
         let (setting, calm, over) = (self.setting, self.calm, StopFlag::new());
         let (mut done, mut harmed, mut pairs) = (0, 0, Vec::new());
+        // Metrics need all runs. After an early end they would depend on which runs happened to be under way.
+        let ends_at_finding = setting.is_short_example() && !setting.args.monitoring.is_wanted();
         let tried = setting.search.try_all(calm, plan, &over, &mut |attempt: FaultRun| {
             if attempt.was_struck() {
                 done += 1;
@@ -257,7 +259,7 @@ impl<'a> Trying<'a> {
                 plan.len(),
                 left.as_secs()
             ));
-            if left <= self.time_of_a_try() || setting.is_short_example() && self.shown.is_some() {
+            if left <= self.time_of_a_try() || ends_at_finding && self.shown.is_some() {
                 over.raise();
             }
         });
