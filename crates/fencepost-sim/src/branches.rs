@@ -8,7 +8,7 @@ use crate::buffers::RunBuffers;
 use crate::client::SimEnv;
 use crate::memory::Region;
 use crate::panics::quiet_panics;
-use crate::run::{RunOptions, RunResult, Subject};
+use crate::run::{RunInputs, RunOptions, RunResult};
 use crate::runtime::Runtime;
 use crate::system::SimSystem;
 use crate::topology::Topology;
@@ -24,7 +24,7 @@ use std::sync::Arc;
 
 /// After this many branches, stop branching if most of them violate a property. Such plans must be rerun
 /// separately anyway, so sharing a prefix saves no time.
-const WASTED: usize = 16;
+const MIN_BRANCHES_TO_GIVE_UP: usize = 16;
 
 thread_local! {
     /// An empty region that this thread has used before. A new one costs a page fault for each page.
@@ -108,8 +108,8 @@ pub fn run_branches(
         // memory region.
         let plan = Arc::new(own_copy(plan));
         let topology = Topology::of(Arc::new(Rules::clone(topology.rules())), &plan);
-        let subject = Subject { topology: &topology, plan: &plan, system, workload };
-        run_trunk(&subject, &mut region, branches, begin, &mut results);
+        let inputs = RunInputs { topology: &topology, plan: &plan, system, workload };
+        run_trunk(&inputs, &mut region, branches, begin, &mut results);
     };
     // Leak the panic payload instead of dropping it, because it was allocated in the run's memory region.
     catch_unwind(AssertUnwindSafe(run)).unwrap_or_else(forget);
@@ -128,21 +128,21 @@ fn own_copy(plan: &Plan) -> Plan {
 
 /// Runs the common prefix of the branches, and each branch from the step where it diverges.
 fn run_trunk(
-    subject: &Subject<'_>,
+    inputs: &RunInputs<'_>,
     region: &mut Region,
     branches: &[Branch],
     begin: &mut dyn FnMut(usize) -> bool,
     results: &mut Vec<BranchResult>,
 ) {
     let options = RunOptions { runtime: Runtime::Bare, compare: true, ..RunOptions::default() };
-    let servers = subject.servers();
-    let start_client = |env: &SimEnv, role| subject.start_client(env, role, &servers);
-    Runtime::Bare.run(subject.plan.key, |clock| {
+    let servers = inputs.servers();
+    let start_client = |env: &SimEnv, role| inputs.start_client(env, role, &servers);
+    Runtime::Bare.run(inputs.plan.key, |clock| {
         // Access the world and the plan only through raw pointers, because the compiler does not know that
         // restoring a snapshot changes them.
-        let world = subject.world(&mut RunBuffers::default(), options, &start_client, clock);
+        let world = inputs.world(&mut RunBuffers::default(), options, &start_client, clock);
         let world = Box::into_raw(Box::new(world));
-        let plan = Box::into_raw(Box::new(Some(Plan::clone(subject.plan))));
+        let plan = Box::into_raw(Box::new(Some(Plan::clone(inputs.plan))));
         let (mut has_begun, mut violated) = (false, 0);
         while let Some(Branch { step, .. }) = branches.get(results.len()) {
             if *step > 0 {
@@ -169,7 +169,7 @@ fn run_trunk(
                 }
                 results.push(result);
                 violated += usize::from(!result.all_hold);
-                if results.len() > WASTED && violated * 2 > results.len() {
+                if results.len() > MIN_BRANCHES_TO_GIVE_UP && violated * 2 > results.len() {
                     return;
                 }
                 region.restore();
@@ -186,7 +186,7 @@ fn run_branch(
     branch: &Branch,
     has_begun: bool,
 ) -> BranchResult {
-    let mut plan = plan.take().expect("it is back for each branch");
+    let mut plan = plan.take().expect("restoring the snapshot brings the plan back");
     let tail_begins = Instant::START + plan.length;
     plan.faults.push(branch.fault.clone());
     world.shared.state.borrow_mut().add_fault(plan, branch.passed);

@@ -7,7 +7,7 @@ use std::cell::Cell;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 thread_local! {
-    static MINE: Cell<Option<&'static Heartbeat>> = const { Cell::new(None) };
+    static CURRENT: Cell<Option<&'static Heartbeat>> = const { Cell::new(None) };
 }
 
 /// The heartbeat of one thread. It beats whenever code under test begins to run and whenever it
@@ -25,7 +25,7 @@ impl Heartbeat {
 
     /// Makes this the heartbeat of the current thread.
     pub fn attach_to_this_thread(&'static self) {
-        MINE.set(Some(self));
+        CURRENT.set(Some(self));
     }
 
     /// Reports that code under test begins to run, or returns.
@@ -38,30 +38,30 @@ impl Heartbeat {
 
 #[inline]
 pub(crate) fn of_this_thread() -> Option<&'static Heartbeat> {
-    MINE.get()
+    CURRENT.get()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::panics::contain;
+    use crate::panics::catch_finding;
 
     #[test]
-    fn a_turn_is_felt_while_it_lasts_and_turns_in_it_are_part_of_it() {
-        static PULSE: Heartbeat = Heartbeat(AtomicU64::new(0));
-        PULSE.attach_to_this_thread();
-        assert_eq!(PULSE.current_call(), None);
-        let inside = contain(|| {
-            let turn = PULSE.current_call();
-            contain(|| assert_eq!(PULSE.current_call(), turn)).expect("the turn goes on");
-            assert_eq!(PULSE.current_call(), turn);
-            turn
+    fn a_call_is_visible_while_it_runs_and_includes_nested_calls() {
+        static HEARTBEAT: Heartbeat = Heartbeat(AtomicU64::new(0));
+        HEARTBEAT.attach_to_this_thread();
+        assert_eq!(HEARTBEAT.current_call(), None);
+        let inside = catch_finding(|| {
+            let call = HEARTBEAT.current_call();
+            catch_finding(|| assert_eq!(HEARTBEAT.current_call(), call)).expect("the call is unchanged");
+            assert_eq!(HEARTBEAT.current_call(), call);
+            call
         });
         let first = inside.expect("nothing panicked");
         assert!(first.is_some());
-        assert_eq!(PULSE.current_call(), None);
-        assert!(contain(|| panic!("a turn ends so, too")).is_err());
-        assert_eq!(PULSE.current_call(), None);
-        assert_ne!(contain(|| PULSE.current_call()).expect("nothing panicked"), first);
+        assert_eq!(HEARTBEAT.current_call(), None);
+        assert!(catch_finding(|| panic!("a panic also ends a call")).is_err());
+        assert_eq!(HEARTBEAT.current_call(), None);
+        assert_ne!(catch_finding(|| HEARTBEAT.current_call()).expect("nothing panicked"), first);
     }
 }

@@ -23,7 +23,7 @@ const SMALL: usize = 2040;
 const ALIGN: usize = 16;
 const CLASSES: usize = SMALL / ALIGN + 1;
 /// The maximum length of a free list. Further blocks are returned to the system allocator.
-const MOST: u32 = 256;
+const MAX_CACHED: u32 = 256;
 /// The size of a region. Only the part that is used takes memory.
 const REGION: usize = 1 << 28;
 
@@ -172,13 +172,13 @@ impl Pool {
 
     #[inline]
     fn may_cache(&self, block: *mut u8, class: usize) -> bool {
-        if self.is_region() { self.contains(block) } else { self.small[class].length < MOST }
+        if self.is_region() { self.contains(block) } else { self.small[class].length < MAX_CACHED }
     }
 
     fn new_small(&mut self, class: usize) -> *mut u8 {
         let layout = layout_of(class);
         if self.is_region() {
-            return self.cut(layout.size().next_multiple_of(ALIGN), layout);
+            return self.bump(layout.size().next_multiple_of(ALIGN), layout);
         }
         // SAFETY: the size is not zero.
         unsafe { System.alloc(layout) }
@@ -186,7 +186,7 @@ impl Pool {
 
     /// Allocates a block from the unused part of the region. Falls back to the system allocator if it does
     /// not fit.
-    fn cut(&mut self, size: usize, layout: Layout) -> *mut u8 {
+    fn bump(&mut self, size: usize, layout: Layout) -> *mut u8 {
         if layout.align() > ALIGN || self.end - self.next < size {
             self.has_escaped = true;
             // SAFETY: the size is not zero.
@@ -200,7 +200,7 @@ impl Pool {
         let size = layout.size().next_power_of_two();
         let first = &mut self.large[size.trailing_zeros() as usize];
         if layout.align() > ALIGN || first.is_null() {
-            return self.cut(size, layout);
+            return self.bump(size, layout);
         }
         let block = *first;
         // SAFETY: as in `List::pop`.

@@ -10,18 +10,18 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Once;
 
 thread_local! {
-    static CONTAINED: Cell<bool> = const { Cell::new(false) };
+    static IS_CATCHING: Cell<bool> = const { Cell::new(false) };
 }
 
 /// Runs code under test. Returns a panic as a finding, and prints nothing.
 #[inline(always)]
-pub(crate) fn contain<T>(work: impl FnOnce() -> T) -> Result<T, Finding> {
-    let is_nested = CONTAINED.replace(true);
+pub(crate) fn catch_finding<T>(work: impl FnOnce() -> T) -> Result<T, Finding> {
+    let is_nested = IS_CATCHING.replace(true);
     let heartbeat = heartbeat::of_this_thread().filter(|_| !is_nested);
     heartbeat.inspect(|it| it.beat());
     let result = catch_unwind(AssertUnwindSafe(work));
     heartbeat.inspect(|it| it.beat());
-    CONTAINED.set(is_nested);
+    IS_CATCHING.set(is_nested);
     result.map_err(finding_of)
 }
 
@@ -46,7 +46,7 @@ pub(crate) fn quiet_panics() {
     ONCE.call_once(|| {
         let before = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |info| {
-            if !CONTAINED.get() {
+            if !IS_CATCHING.get() {
                 // Run the previous hook outside the run's memory region, because backtraces cache data that
                 // outlives it.
                 Region::outside(|| before(info));

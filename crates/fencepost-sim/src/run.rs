@@ -68,9 +68,9 @@ pub struct RunResult {
     pub cast: Arc<Cast>,
     /// A digest of everything that happened in the run.
     pub digest: u64,
-    /// Empty if the run was not judged.
+    /// The verdict for each property; empty if the run was not judged.
     pub judgement: Judgement,
-    /// `None` if no measurements were asked for.
+    /// Latencies, fairness and other figures; `None` unless [`RunOptions::measure`] is set.
     pub measures: Option<Measures>,
     /// The outcome of each fault, in the order of the plan.
     pub fates: Vec<FaultOutcome>,
@@ -82,7 +82,7 @@ pub struct RunResult {
     pub syncs: u64,
     pub steps: u64,
     pub events: u64,
-    /// Empty if the run was not recorded.
+    /// All events in order; empty unless [`RunOptions::record`] is set.
     pub history: Vec<Event>,
     /// The places where a fault could be injected; empty unless `RunOptions::places` requests them.
     pub places: Vec<FaultPlace>,
@@ -121,12 +121,11 @@ pub fn run_on(
     options: RunOptions,
 ) -> RunResult {
     debug_assert!(topology.fits(plan), "a run with the participants of another one");
-    let subject = Subject { topology, plan, system, workload };
-    let on_runtime = |clock| run_at(&subject, buffers, options, clock);
+    let inputs = RunInputs { topology, plan, system, workload };
+    let on_runtime = |clock| run_at(&inputs, buffers, options, clock);
     // Starting madsim is a large part of a short run, and self-contained code cannot tell whether it is there.
     // Recorded runs start it anyway, so that a replay exposes code that is wrongly declared self-contained.
-    let runtime =
-        if subject.is_self_contained() && !options.record { Runtime::Bare } else { options.runtime };
+    let runtime = if inputs.is_self_contained() && !options.record { Runtime::Bare } else { options.runtime };
     let result = catch_unwind(AssertUnwindSafe(|| runtime.run(plan.key, on_runtime)));
     result.unwrap_or_else(|payload| {
         let text = format!("case {}: {}", plan.case, message_of(&*payload));
@@ -135,7 +134,7 @@ pub fn run_on(
 }
 
 /// Everything that a run needs to begin.
-pub(crate) struct Subject<'a> {
+pub(crate) struct RunInputs<'a> {
     pub topology: &'a Topology,
     pub plan: &'a Arc<Plan>,
     pub system: &'a dyn SimSystem,
@@ -143,14 +142,14 @@ pub(crate) struct Subject<'a> {
 }
 
 fn run_at(
-    subject: &Subject<'_>,
+    inputs: &RunInputs<'_>,
     buffers: &mut RunBuffers,
     options: RunOptions,
     clock: RuntimeClock,
 ) -> RunResult {
-    let servers = subject.servers();
-    let start_client = |env: &SimEnv, role: ProcessRole| subject.start_client(env, role, &servers);
-    let mut world = subject.world(buffers, options, &start_client, clock);
+    let servers = inputs.servers();
+    let start_client = |env: &SimEnv, role: ProcessRole| inputs.start_client(env, role, &servers);
+    let mut world = inputs.world(buffers, options, &start_client, clock);
     let shared = world.shared.clone();
     world.begin();
     let end = world.run_until(u64::MAX).unwrap_or(EndOfRun::Complete);
@@ -180,7 +179,7 @@ fn schedule_beginning(state: &mut WorldState, topology: &Topology) {
     state.queue.push(tail_begins + tail, ScheduledStep::End);
 }
 
-impl Subject<'_> {
+impl RunInputs<'_> {
     /// Whether both the lock and the workload use nothing but the simulated environment.
     pub fn is_self_contained(&self) -> bool {
         self.system.is_self_contained() && self.workload.is_self_contained()
@@ -199,7 +198,7 @@ impl Subject<'_> {
         start_client: &'a StartClient<'a>,
         clock: RuntimeClock,
     ) -> World<'a> {
-        let Subject { topology, plan, system, .. } = *self;
+        let RunInputs { topology, plan, system, .. } = *self;
         let (buffers, tasks) = buffers.take();
         let projection = system.projection(plan, &topology.cast);
         let state =
@@ -229,12 +228,12 @@ impl Subject<'_> {
 
     /// Starts the owners in a client process.
     pub fn start_client(&self, env: &SimEnv, role: ProcessRole, servers: &Rc<[ProcessId]>) {
-        let Subject { topology, plan, system, workload } = *self;
+        let RunInputs { topology, plan, system, workload } = *self;
         let context = ClientContext { env: env.clone(), plan: plan.clone(), servers: servers.clone() };
         let lock = system.lock(context);
         let owners = topology.cast.owners.iter().enumerate();
-        let theirs = owners.filter(|(_, owner)| owner.process == env.process);
-        for (position, (index, _)) in theirs.enumerate() {
+        let of_process = owners.filter(|(_, owner)| owner.process == env.process);
+        for (position, (index, _)) in of_process.enumerate() {
             let id = OwnerId(index as u32);
             let (names, workload_plan) = (topology.names.clone(), topology.workload.clone());
             let owner = Owner::new(env.clone(), id, lock.clone(), names, workload_plan);
@@ -249,7 +248,10 @@ impl Subject<'_> {
 
 /// Judges a run that is over, and collects its results.
 fn conclude(state: &mut WorldState, end: EndOfRun) -> RunResult {
-    debug_assert!(state.network.connections.iter().all(|(_, it)| !it.is_over()), "a connection has leaked");
+    debug_assert!(
+        state.network.connections.iter().all(|(_, it)| !it.is_finished()),
+        "a connection has leaked"
+    );
     let (messages, syncs) = (state.network.delivered, state.machines.syncs_done());
     let before_tail = state.before_tail.unwrap_or((messages, syncs));
     let log = std::mem::replace(&mut state.observer.log, EventLog::new(None, false));

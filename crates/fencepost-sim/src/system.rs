@@ -31,9 +31,8 @@ pub trait SimSystem: Send + Sync {
     fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection>;
 
     /// Whether the lock and its servers keep no state in statics or thread-locals, directly or through
-    /// libraries, and read no clock or random generator of `std`. Their runs need no madsim. A search
-    /// can then restore a snapshot instead of restarting the
-    /// run, which is about twice as fast.
+    /// libraries, and read no clock or random generator of `std`. Their runs need no madsim, and a search
+    /// can restore a snapshot instead of restarting the run, which is about twice as fast.
     fn is_self_contained(&self) -> bool {
         false
     }

@@ -2,6 +2,7 @@
 //! differ in their faults share it, so a search creates it once.
 
 use crate::draws::Origins;
+use crate::machine::machine_of;
 use crate::run::{PROBE, RESOURCE};
 use fencepost_check::Rules;
 use fencepost_model::{
@@ -31,7 +32,6 @@ impl Topology {
             origins: Arc::new(Origins::of(&cast)),
             workload: Arc::new(plan.workload.clone()),
             names: cast.locks.iter().map(|lock| lock.name.clone()).collect(),
-
             cast: Arc::new(cast),
         }
     }
@@ -90,11 +90,10 @@ pub fn cast_of(plan: &Plan) -> Cast {
         add_process(&mut cast, &machine.name, role, machine.ppm, machine.wall_offset);
     }
     for client in &plan.clients {
-        let process = cast.processes.iter().position(|process| *process.name == *client.name);
+        let process = find_process(&cast, &client.name);
         let process = process.unwrap_or_else(|| panic!("client `{}` has no machine", client.name));
         for owner in &client.owners {
-            cast.owners
-                .push(OwnerEntry { name: Arc::from(owner.as_str()), process: ProcessId(process as u32) });
+            cast.owners.push(OwnerEntry { name: Arc::from(owner.as_str()), process });
         }
     }
     skew_clocks(&mut cast, plan);
@@ -109,15 +108,18 @@ pub fn cast_of(plan: &Plan) -> Cast {
 /// Adds the `skew` faults to the initial offsets of the wall clocks.
 fn skew_clocks(cast: &mut Cast, plan: &Plan) {
     for (name, by) in skews(plan) {
-        let of_process = cast.processes.iter().find(|process| *process.name == *name);
-        let of_owner = || cast.owners.iter().find(|owner| *owner.name == *name).map(|owner| owner.process);
-        let machine =
-            of_process.map(|process| process.machine).or_else(|| Some(cast.machine_of(of_owner()?)));
-        if let Some(machine) = machine {
-            let entry = &mut cast.machines[machine.index()];
+        if let Some(process) = find_process(cast, name) {
+            let entry = &mut cast.machines[machine_of(process).index()];
             entry.wall_offset = entry.wall_offset.saturating_add(by);
         }
     }
+}
+
+/// Finds the process with this name, or else the process in which the owner with this name runs.
+pub(crate) fn find_process(cast: &Cast, name: &str) -> Option<ProcessId> {
+    let index = cast.processes.iter().position(|process| *process.name == *name);
+    let of_owner = || cast.owners.iter().find(|owner| *owner.name == *name).map(|owner| owner.process);
+    index.map(|index| ProcessId(index as u32)).or_else(of_owner)
 }
 
 fn add_process(cast: &mut Cast, name: &str, role: ProcessRole, ppm: i32, wall_offset: i64) -> ProcessId {

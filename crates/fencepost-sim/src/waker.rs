@@ -7,7 +7,7 @@ use std::task::{RawWaker, RawWakerVTable, Waker};
 
 thread_local! {
     /// Whether any task may have been woken. This is checked after every step, and is rarely true.
-    static ANY: Cell<bool> = const { Cell::new(false) };
+    static HAS_WOKEN: Cell<bool> = const { Cell::new(false) };
     static WOKEN: RefCell<Woken> = const { RefCell::new(Woken { run: 0, tasks: Vec::new() }) };
 }
 
@@ -33,7 +33,7 @@ fn wake(data: *const ()) {
                 Region::outside(|| woken.tasks.reserve(64));
             }
             woken.tasks.push(task);
-            ANY.set(true);
+            HAS_WOKEN.set(true);
         }
     });
 }
@@ -41,7 +41,7 @@ fn wake(data: *const ()) {
 /// Begins a run on this thread, and returns its number. Wakers of earlier runs have no effect from
 /// now on.
 pub(crate) fn begin_run() -> u32 {
-    ANY.set(false);
+    HAS_WOKEN.set(false);
     WOKEN.with_borrow_mut(|woken| {
         woken.run = woken.run.wrapping_add(1);
         woken.tasks.clear();
@@ -62,13 +62,13 @@ pub(crate) fn task_of(waker: &Waker) -> Option<u32> {
 
 #[inline]
 pub(crate) fn has_woken() -> bool {
-    ANY.get()
+    HAS_WOKEN.get()
 }
 
 /// Moves the tasks that were woken through wakers to `ready`.
 #[cold]
 pub(crate) fn take_woken(ready: &mut std::collections::VecDeque<u32>) {
-    ANY.set(false);
+    HAS_WOKEN.set(false);
     WOKEN.with_borrow_mut(|woken| ready.extend(woken.tasks.drain(..)));
 }
 

@@ -2,7 +2,7 @@
 
 use super::Operation;
 use crate::exchange::{Wait, WaitStatus};
-use crate::machine::{Due, MachineClock};
+use crate::machine::{MachineClock, TimerAction};
 use crate::world::WorldState;
 use fencepost_lock::{Env, LocalBoxFuture, TaskHandle};
 use fencepost_model::{DrawPurpose, Instant, Mono, OwnerId, PointKind, ProcessId, Wall};
@@ -28,14 +28,14 @@ pub(crate) struct Task {
     pub process: ProcessId,
     pub owner: Option<OwnerId>,
     pub operation: Option<Rc<Operation>>,
-    pub handle: Rc<Handle>,
+    pub handle: Rc<TaskControl>,
     /// The owner and its incarnation, if this is the owner's main task, whose end is reported as an event.
     pub worker_of: Option<(OwnerId, u16)>,
     pub future: LocalBoxFuture<()>,
 }
 
 #[derive(Default)]
-pub(crate) struct Handle {
+pub(crate) struct TaskControl {
     pub cancelled: Cell<bool>,
     /// The slot of the task; `None` before it has one, and after it has ended.
     pub slot: Cell<Option<u32>>,
@@ -105,7 +105,7 @@ impl SimEnv {
         if state.watches_points(PointKind::ClockRead) {
             state.point(PointKind::ClockRead, self.process, state.clients.running_owner(), None);
         }
-        let now = state.goes_on_at(self.process);
+        let now = state.resumes_at(self.process);
         let reading = read(state.machines.clock_of(self.process), now);
         state.note_reading(self.process, &reading);
         reading
@@ -117,7 +117,7 @@ impl SimEnv {
         worker_of: Option<(OwnerId, u16)>,
         future: LocalBoxFuture<()>,
     ) -> SimTask {
-        let handle = Rc::new(Handle::default());
+        let handle = Rc::new(TaskControl::default());
         let (alive, operation) = self.with(|state| (self.is_alive(state), state.clients.operation.clone()));
         if alive {
             self.shared.spawned.borrow_mut().push(Task {
@@ -135,7 +135,7 @@ impl SimEnv {
 
 pub struct SimTask {
     shared: Rc<Shared>,
-    handle: Rc<Handle>,
+    handle: Rc<TaskControl>,
 }
 
 impl TaskHandle for SimTask {
@@ -202,7 +202,7 @@ impl Sleep {
                 let new = Rc::<Wait>::default();
                 new.register(context);
                 *wait = Some(new.clone());
-                state.set_timer(env.process, *at, Due::Sleep(new));
+                state.set_timer(env.process, *at, TimerAction::Sleep(new));
             }
         }
         Poll::Pending

@@ -17,7 +17,7 @@ use std::task::{Context, Poll};
 pin_project_lite::pin_project! {
     /// Runs a future as part of an operation. Dropping the future also counts as part of it, because that
     /// may start a clean-up.
-    struct Within<'a, F> {
+    struct InOperation<'a, F> {
         env: &'a SimEnv,
         // While `work` runs, this field holds the enclosing operation instead.
         operation: Option<Rc<Operation>>,
@@ -25,7 +25,7 @@ pin_project_lite::pin_project! {
         work: Option<F>,
     }
 
-    impl<F> PinnedDrop for Within<'_, F> {
+    impl<F> PinnedDrop for InOperation<'_, F> {
         fn drop(this: Pin<&mut Self>) {
             let mut this = this.project();
             this.env.swap_operation(this.operation);
@@ -35,7 +35,7 @@ pin_project_lite::pin_project! {
     }
 }
 
-impl<F: Future> Future for Within<'_, F> {
+impl<F: Future> Future for InOperation<'_, F> {
     type Output = F::Output;
 
     #[inline]
@@ -55,14 +55,14 @@ impl SimEnv {
     }
 
     #[inline]
-    fn within<F>(&self, tag: OpTag, tenure: Option<TenureId>, work: F) -> Within<'_, F> {
+    fn in_operation<F>(&self, tag: OpTag, tenure: Option<TenureId>, work: F) -> InOperation<'_, F> {
         let operation = Rc::new(Operation { tag, tenure, sends: Cell::new(0), randoms: Cell::new(0) });
-        Within { env: self, operation: Some(operation), work: Some(work) }
+        InOperation { env: self, operation: Some(operation), work: Some(work) }
     }
 
     /// Reports an owner's action, unless its process is dead. A process killed in the middle of a poll keeps
     /// running until it yields, and those actions must be ignored.
-    fn tell(&self, what: impl FnOnce(&mut WorldState)) {
+    fn report_if_alive(&self, what: impl FnOnce(&mut WorldState)) {
         self.with(|state| {
             if self.is_alive(state) {
                 what(state);
@@ -87,7 +87,7 @@ impl ObservedEnv for SimEnv {
                 state.acquire_appeared();
             }
             if call == Call::Release {
-                let tenure = state.observer.tenures.tenure_guarded(tag.of_attempt());
+                let tenure = state.observer.tenures.tenure_held(tag.of_attempt());
                 state.end_belief(tenure, BeliefEnd::Released);
             }
             tag
@@ -116,7 +116,7 @@ impl ObservedEnv for SimEnv {
         tenure: Option<TenureId>,
         work: F,
     ) -> impl Future<Output = F::Output> {
-        self.within(tag, tenure, work)
+        self.in_operation(tag, tenure, work)
     }
 
     fn run_cancellable<F: Future + Unpin>(
@@ -124,7 +124,7 @@ impl ObservedEnv for SimEnv {
         tag: OpTag,
         work: F,
     ) -> impl Future<Output = Option<F::Output>> {
-        let mut work = self.within(tag, None, work);
+        let mut work = self.in_operation(tag, None, work);
         poll_fn(move |context| {
             if self.shared.state.borrow_mut().clients.takes_cancel(tag) {
                 return Poll::Ready(None);
@@ -134,15 +134,15 @@ impl ObservedEnv for SimEnv {
     }
 
     fn report_loss(&self, tenure: TenureId) {
-        self.tell(|state| state.end_belief(tenure, BeliefEnd::Lost));
+        self.report_if_alive(|state| state.end_belief(tenure, BeliefEnd::Lost));
     }
 
     fn report_renewal(&self, tenure: TenureId, deadline: Option<Mono>) {
-        self.tell(|state| state.extend_belief(tenure, deadline));
+        self.report_if_alive(|state| state.extend_belief(tenure, deadline));
     }
 
     fn report_held_back(&self, tag: OpTag) {
-        self.tell(|state| state.emit(EventKind::Client(ClientEvent::HeldBack { tag })));
+        self.report_if_alive(|state| state.emit(EventKind::Client(ClientEvent::HeldBack { tag })));
     }
 
     fn report_abandoned(&self, tenure: TenureId) {
@@ -158,12 +158,13 @@ impl ObservedEnv for SimEnv {
 
     fn draw(&self, owner: OwnerId, what: DrawnTime) -> Span {
         self.with(|state| {
-            let drawer = &state.clients.owners[owner.index()];
+            let owner_state = &state.clients.owners[owner.index()];
             let (distribution, purpose) = match what {
                 DrawnTime::Hold => (&state.plan.workload.hold, DrawPurpose::Hold),
                 DrawnTime::Think => (&state.plan.workload.think, DrawPurpose::Think),
             };
-            let origin = state.draws.origins.owner(owner, drawer.incarnation, drawer.next_op + 1, 0);
+            let origin =
+                state.draws.origins.owner(owner, owner_state.incarnation, owner_state.next_op + 1, 0);
             distribution.quantile(state.draws.draw(purpose, origin, 0))
         })
     }

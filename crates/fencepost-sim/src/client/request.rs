@@ -2,7 +2,7 @@
 
 use super::{DedicatedConnection, SimEnv};
 use crate::exchange::{Exchange, MessageCause, MessageLabel, Wait, WaitStatus};
-use crate::machine::Due;
+use crate::machine::TimerAction;
 use crate::network::{Body, ConnectionId, Datagram};
 use crate::world::WorldState;
 use fencepost_lock::Reply;
@@ -126,7 +126,7 @@ impl<A: 'static> Future for Request<A> {
             }
         };
         Poll::Ready(match exchange.answer.take() {
-            Some(answer) => Reply::Done(*answer.downcast().expect("servers answer in their port's type")),
+            Some(answer) => Reply::Done(*answer.downcast().expect("the server answered with the wrong type")),
             None if exchange.wait.status.get() == WaitStatus::NeverSent => Reply::Refused,
             None => Reply::Unknown,
         })
@@ -214,9 +214,9 @@ impl WorldState {
         });
         if let Some(connection) = connection {
             self.request(connection, &exchange, label.ask, body);
-            self.set_timer(client, deadline, Due::TimeOut(exchange.clone()));
+            self.set_timer(client, deadline, TimerAction::TimeOut(exchange.clone()));
         } else {
-            self.set_timer(client, deadline, Due::TimeOut(exchange.clone()));
+            self.set_timer(client, deadline, TimerAction::TimeOut(exchange.clone()));
             self.send_datagram(Datagram::request(&exchange, label.ask, body));
         }
         exchange

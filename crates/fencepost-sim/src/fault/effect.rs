@@ -127,11 +127,11 @@ impl WorldState {
                 return Some(*hold);
             }
             Fault::Duplicate { rate, direction, hold, .. } => {
-                self.disturb_datagrams(fault, machine, *direction, DatagramEffect::Double(*rate));
+                self.disturb_datagrams(fault, machine, *direction, DatagramEffect::Duplicate(*rate));
                 return Some(*hold);
             }
             Fault::Reorder { by, direction, hold, .. } => {
-                self.disturb_datagrams(fault, machine, *direction, DatagramEffect::Scatter(*by));
+                self.disturb_datagrams(fault, machine, *direction, DatagramEffect::Reorder(*by));
                 return Some(*hold);
             }
             Fault::Skew { .. } | Fault::Message { .. } => unreachable!("placed before the run begins"),
@@ -144,7 +144,7 @@ impl WorldState {
     /// fault has no end.
     pub(super) fn end_effect(&mut self, fault: u32, what: &Fault, process: ProcessId) -> bool {
         match what {
-            Fault::Pause { .. } => self.go_on(process),
+            Fault::Pause { .. } => self.resume(process),
             Fault::Hang { .. } => self.end_hang(fault),
             Fault::Suspend { .. } => self.end_suspension(process),
             Fault::Partition { .. } => {
@@ -231,7 +231,7 @@ impl WorldState {
     }
 
     /// Ends one of the faults that stopped a process. The process resumes when none is left.
-    fn go_on(&mut self, process: ProcessId) {
+    fn resume(&mut self, process: ProcessId) {
         let state = &mut self.machines[process];
         state.stopped -= 1;
         if state.stopped == 0 && state.alive {
@@ -252,9 +252,9 @@ impl WorldState {
         self.machines[machine].clock.wake(self.now);
         self.emit(EventKind::World(WorldEvent::Woken { machine }));
         self.clock_changed(machine);
-        self.go_on(process);
+        self.resume(process);
         if std::mem::take(&mut self.machines[process].starts_at_wake) {
-            self.start_again(process);
+            self.restart(process);
         }
     }
 

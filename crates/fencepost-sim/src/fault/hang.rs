@@ -55,7 +55,7 @@ impl WorldState {
     /// Defers a task if a hang fault affects it, and returns whether it did. A worker hangs only in its own
     /// code, so a pending lock call finishes first.
     #[inline]
-    pub fn holds_back(&mut self, task: u32, owner: Option<OwnerId>) -> bool {
+    pub fn defers_task(&mut self, task: u32, owner: Option<OwnerId>) -> bool {
         !self.faults.hangs.is_empty() && self.hold_if_hung(task, owner)
     }
 

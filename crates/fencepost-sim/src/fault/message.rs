@@ -29,8 +29,8 @@ impl Faults {
     ) -> Vec<(u32, PacketFault)> {
         let mut chosen = Vec::new();
         self.messages.retain_mut(|waiting| {
-            let is_theirs = waiting.client.is_none_or(|client| client == source || client == target);
-            if waiting.kind != label || !is_theirs {
+            let is_match = waiting.client.is_none_or(|client| client == source || client == target);
+            if waiting.kind != label || !is_match {
                 return true;
             }
             waiting.left -= 1;

@@ -104,14 +104,14 @@ impl Faults {
     }
 
     /// The faults that are currently active on this machine, in plan order.
-    fn lasting<'a>(&'a self, plan: &'a Plan, machine: MachineId) -> impl Iterator<Item = &'a Fault> {
+    fn active<'a>(&'a self, plan: &'a Plan, machine: MachineId) -> impl Iterator<Item = &'a Fault> {
         let hits = move |(state, _): &(&FaultState, _)| state.hit == Some(machine);
         self.states.iter().zip(&plan.faults).filter(hits).map(|(_, fault)| &fault.what)
     }
 
     /// Counts the suspensions of the machine that are in force.
     pub fn suspensions(&self, plan: &Plan, machine: MachineId) -> u32 {
-        self.lasting(plan, machine).filter(|what| matches!(what, Fault::Suspend { .. })).count() as u32
+        self.active(plan, machine).filter(|what| matches!(what, Fault::Suspend { .. })).count() as u32
     }
 
     /// Ends the pauses of a process that died, because its next start creates a new process.

@@ -137,7 +137,7 @@ impl WorldState {
             match step {
                 ScheduledStep::Fire(fault) | ScheduledStep::Heal(fault) => {
                     digest.fold(u64::from(matches!(step, ScheduledStep::Fire(_))));
-                    self.what(*fault).hash(&mut digest);
+                    self.fault(*fault).hash(&mut digest);
                 }
                 other => other.hash(&mut digest),
             }
@@ -147,16 +147,16 @@ impl WorldState {
             machine.disk.fold_into(&mut digest);
         }
         for (_, process) in self.machines.processes() {
-            let flags = (process.alive, process.broken, process.starts_at_wake, process.stopped);
+            let flags = (process.alive, process.has_panicked, process.starts_at_wake, process.stopped);
             (process.incarnation, flags, process.wakeups, &process.waiting).hash(&mut digest);
         }
         (&self.clients.ready, &self.notifications).hash(&mut digest);
-        self.network.fold_into(&mut digest, |fault| self.what(fault));
+        self.network.fold_into(&mut digest, |fault| self.fault(fault));
         self.fold_faults(&mut digest);
         digest.value()
     }
 
-    fn what(&self, fault: u32) -> &Fault {
+    fn fault(&self, fault: u32) -> &Fault {
         &self.plan.faults[fault as usize].what
     }
 
@@ -165,22 +165,22 @@ impl WorldState {
         self.faults.hangs.hash(digest);
         for AtPoint { fault, left, .. } in self.faults.points.iter() {
             (&self.plan.faults[*fault as usize].place, left).hash(digest);
-            self.what(*fault).hash(digest);
+            self.fault(*fault).hash(digest);
         }
         for (fault, left) in &self.faults.triggered {
             (&self.plan.faults[*fault as usize].place, left).hash(digest);
-            self.what(*fault).hash(digest);
+            self.fault(*fault).hash(digest);
         }
         for waiting in &self.faults.messages {
             (&waiting.kind, waiting.left, waiting.client, waiting.effect).hash(digest);
         }
         for fault in self.faults.awaiting_holder.iter().chain(&self.faults.awaiting_acquire) {
-            self.what(*fault).hash(digest);
+            self.fault(*fault).hash(digest);
         }
         for (index, state) in self.faults.states.iter().enumerate() {
             if state.hit.is_some() {
                 (state.hit, state.until).hash(digest);
-                self.what(index as u32).hash(digest);
+                self.fault(index as u32).hash(digest);
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use super::place::FaultPlaceKind;
 use crate::exchange::Wait;
-use crate::machine::{Due, machine_of};
+use crate::machine::{TimerAction, machine_of};
 use crate::world::WorldState;
 use fencepost_model::{Instant, OwnerId, Placement, Point, PointKind, ProcessId};
 use std::rc::Rc;
@@ -53,10 +53,10 @@ impl PointFaults {
 
     /// Counts a decision point towards each fault that it matches. Removes and returns the faults that are
     /// now due, in order.
-    fn pass(&mut self, is_theirs: impl Fn(&AtPoint) -> bool) -> Vec<u32> {
+    fn pass(&mut self, is_match: impl Fn(&AtPoint) -> bool) -> Vec<u32> {
         let mut due = Vec::new();
         self.faults.retain_mut(|waiting| {
-            if is_theirs(waiting) {
+            if is_match(waiting) {
                 waiting.left -= 1;
                 if waiting.left == 0 {
                     due.push(waiting.fault);
@@ -115,14 +115,14 @@ impl WorldState {
     /// When the process next runs: now if it is running, otherwise when the faults that stopped it are
     /// expected to end.
     #[inline]
-    pub fn goes_on_at(&self, process: ProcessId) -> Instant {
+    pub fn resumes_at(&self, process: ProcessId) -> Instant {
         if self.machines[process].stopped == 0 { self.now } else { self.end_of_stops(process) }
     }
 
     #[cold]
     fn end_of_stops(&self, process: ProcessId) -> Instant {
-        let lasting = self.faults.states.iter().filter(|fault| fault.hit == Some(machine_of(process)));
-        lasting.fold(self.now, |latest, fault| latest.max(fault.until))
+        let active = self.faults.states.iter().filter(|fault| fault.hit == Some(machine_of(process)));
+        active.fold(self.now, |latest, fault| latest.max(fault.until))
     }
 
     /// Handles a decision point. A fault that waits for it fires here, before the code goes on.
@@ -160,9 +160,9 @@ impl WorldState {
         }
         let plan = &self.plan;
         let due = self.faults.points.pass(|waiting| {
-            let theirs =
+            let is_match =
                 waiting.kind == kind && waiting.who.as_ref().is_none_or(|who| who.is(process, owner));
-            theirs && is_about(&plan.faults[waiting.fault as usize].place, message)
+            is_match && is_about(&plan.faults[waiting.fault as usize].place, message)
         });
         due.into_iter().for_each(|fault| self.fire(fault));
     }
@@ -177,7 +177,7 @@ impl WorldState {
         let stops = self.machines[process].stopped > 0;
         if stops {
             let now = self.machines.clock_of(process).mono(self.now);
-            self.machines[process].timers.push(now, Due::Sleep(wait.clone()));
+            self.machines[process].timers.push(now, TimerAction::Sleep(wait.clone()));
         }
         stops
     }

@@ -5,6 +5,7 @@ use super::message::MessageFault;
 use super::{FaultState, Faults};
 use crate::machine::{machine_of, process_on};
 use crate::observer::Triggered;
+use crate::topology::find_process;
 use crate::world::{ScheduledStep, WorldState};
 use fencepost_model::{
     EventKind, Fault, FaultId, Instant, PacketFault, Placement, Plan, PlannedFault, ProcessId, ProcessRole,
@@ -100,11 +101,8 @@ impl WorldState {
     }
 
     fn process_named(&self, name: &str) -> ProcessId {
-        let of_process = self.cast.processes.iter().position(|process| &*process.name == name);
-        let of_owner =
-            || self.cast.owners.iter().find(|owner| &*owner.name == name).map(|owner| owner.process);
-        of_process.map(|index| ProcessId(index as u32)).or_else(of_owner).unwrap_or_else(|| {
-            panic!("case {}: the plan names `{name}`, which nobody is called", self.plan.case)
+        find_process(&self.cast, name).unwrap_or_else(|| {
+            panic!("case {}: the plan names `{name}`, which is no process or owner", self.plan.case)
         })
     }
 
@@ -220,7 +218,7 @@ impl WorldState {
 
     /// Starts the run's final fault-free period, unless it has begun: ends all faults, restarts crashed
     /// servers, and starts probing the locks.
-    pub fn calm(&mut self) {
+    pub fn begin_tail(&mut self) {
         if self.in_tail {
             return;
         }
@@ -232,7 +230,7 @@ impl WorldState {
         self.faults.stop_waiting();
         for index in 0..self.cast.processes.len() {
             if self.cast.processes[index].role == ProcessRole::Server {
-                self.start_again(ProcessId(index as u32));
+                self.restart(ProcessId(index as u32));
             }
         }
         self.emit(EventKind::World(WorldEvent::CalmTail));

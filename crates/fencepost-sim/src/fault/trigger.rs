@@ -54,12 +54,12 @@ impl Faults {
         let mut due = Vec::new();
         self.triggered.retain_mut(|(fault, left)| {
             let Placement::On(trigger) = &plan.faults[*fault as usize].place else { return false };
-            let is_theirs = trigger.owner.as_ref().is_none_or(|name| {
+            let is_match = trigger.owner.as_ref().is_none_or(|name| {
                 owner.is_some_and(|owner| {
                     cast.owner(owner) == name || cast.process(cast.process_of(owner)) == name
                 })
             });
-            if trigger.event == event && is_theirs {
+            if trigger.event == event && is_match {
                 *left -= 1;
                 if *left == 0 {
                     due.push((*fault, trigger.after));

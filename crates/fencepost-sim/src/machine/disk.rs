@@ -8,20 +8,20 @@ use fencepost_model::{Digest, Span};
 use std::hash::Hash;
 
 /// The initial capacity of a file, which is enough for a short run.
-const USUAL: usize = 512;
+const INITIAL_CAPACITY: usize = 512;
 
 #[derive(Clone, Debug, Default)]
 pub struct Disk {
     files: Vec<File>,
     /// Syncs that are under way, oldest first.
     syncing: Vec<Sync>,
-    syncs_begun: u32,
+    syncs_started: u32,
     /// The faults that slow syncs down, each with the additional time; `None` if syncs hang.
     pub(crate) stalls: Vec<(u32, Option<Span>)>,
     /// The ids of syncs that are blocked until the disk stall ends.
     pub(crate) stuck: Vec<u32>,
     /// The number of completed syncs.
-    pub(crate) done: u64,
+    pub(crate) syncs_completed: u64,
 }
 
 #[derive(Clone, Debug, Default, Hash)]
@@ -33,11 +33,11 @@ struct File {
     /// Incremented when the file is replaced.
     version: u32,
     /// The previous version, which a power cut may bring back until the new one is synced.
-    before: Option<Before>,
+    previous: Option<PreviousVersion>,
 }
 
 #[derive(Clone, Debug, Hash)]
-struct Before {
+struct PreviousVersion {
     content: Vec<u8>,
     durable: usize,
     version: u32,
@@ -54,7 +54,7 @@ struct Sync {
 impl Disk {
     /// Adds the disk's state to the digest: synced and unsynced data, and active stalls.
     pub(crate) fn fold_into(&self, digest: &mut Digest) {
-        (&self.files, &self.syncing, self.syncs_begun).hash(digest);
+        (&self.files, &self.syncing, self.syncs_started).hash(digest);
         self.stalls.iter().for_each(|(_, slower)| slower.hash(digest));
     }
 }
@@ -63,19 +63,19 @@ impl File {
     fn synced(&mut self, version: u32, length: usize) {
         if version == self.version {
             self.durable = self.durable.max(length);
-            self.before = None;
-        } else if let Some(before) = &mut self.before
-            && before.version == version
+            self.previous = None;
+        } else if let Some(previous) = &mut self.previous
+            && previous.version == version
         {
-            before.durable = before.durable.max(length);
+            previous.durable = previous.durable.max(length);
         }
     }
 
     fn lose_power(&mut self, draw: &mut impl FnMut() -> u64) {
-        match self.before.take() {
-            Some(before) if draw() & 1 == 0 => {
-                self.content = before.content;
-                self.content.truncate(before.durable);
+        match self.previous.take() {
+            Some(previous) if draw() & 1 == 0 => {
+                self.content = previous.content;
+                self.content.truncate(previous.durable);
             }
             Some(_) => {}
             None => {
@@ -95,14 +95,18 @@ impl Disk {
         let index = match self.files.iter().position(|file| file.name == name) {
             Some(index) => index,
             None => {
-                self.files.push(File { name, content: Vec::with_capacity(USUAL), ..File::default() });
+                self.files.push(File {
+                    name,
+                    content: Vec::with_capacity(INITIAL_CAPACITY),
+                    ..File::default()
+                });
                 self.files.len() - 1
             }
         };
         &mut self.files[index]
     }
 
-    /// Empty if the file was never written.
+    /// Returns the content of a file, which is empty if it was never written.
     pub fn read(&self, name: &str) -> &[u8] {
         self.files.iter().find(|file| file.name == name).map_or(&[], |file| &file.content)
     }
@@ -115,18 +119,18 @@ impl Disk {
     pub fn replace(&mut self, name: &'static str, bytes: Vec<u8>) {
         let file = self.file(name);
         let content = std::mem::replace(&mut file.content, bytes);
-        let before = Before { content, durable: file.durable, version: file.version };
-        file.before.get_or_insert(before);
+        let previous = PreviousVersion { content, durable: file.durable, version: file.version };
+        file.previous.get_or_insert(previous);
         file.durable = 0;
         file.version += 1;
     }
 
     /// Starts syncing all files, and returns the sync's id.
     pub(crate) fn begin_sync(&mut self, ticket: u32) -> u32 {
-        self.syncs_begun += 1;
+        self.syncs_started += 1;
         let extents = self.files.iter().map(|file| (file.version, file.content.len())).collect();
-        self.syncing.push(Sync { number: self.syncs_begun, ticket, extents });
-        self.syncs_begun
+        self.syncing.push(Sync { number: self.syncs_started, ticket, extents });
+        self.syncs_started
     }
 
     /// Completes a sync and returns the id that the server gave it; `None` if the process died or lost power
@@ -134,19 +138,18 @@ impl Disk {
     pub(crate) fn end_sync(&mut self, number: u32) -> Option<u32> {
         let index = self.syncing.iter().position(|sync| sync.number == number)?;
         let Sync { ticket, extents, .. } = self.syncing.remove(index);
-        self.files.iter_mut().zip(extents).for_each(|(file, (version, length))| file.synced(version, length));
-        self.done += 1;
+        self.make_durable(extents);
+        self.syncs_completed += 1;
         Some(ticket)
     }
 
     /// Completes the pending syncs of a dead process without notifying it.
     pub(crate) fn forget_tickets(&mut self) {
-        for Sync { extents, .. } in std::mem::take(&mut self.syncing) {
-            self.files
-                .iter_mut()
-                .zip(extents)
-                .for_each(|(file, (version, length))| file.synced(version, length));
-        }
+        std::mem::take(&mut self.syncing).into_iter().for_each(|sync| self.make_durable(sync.extents));
+    }
+
+    fn make_durable(&mut self, extents: Vec<(u32, usize)>) {
+        self.files.iter_mut().zip(extents).for_each(|(file, (version, length))| file.synced(version, length));
     }
 
     /// Loses power. A random part of what was appended but not synced survives, and may end inside

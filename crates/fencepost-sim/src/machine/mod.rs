@@ -8,7 +8,7 @@ mod timer;
 pub use clock::{EPOCH, MachineClock};
 pub use disk::Disk;
 pub(crate) use process::{InstantCounter, Process};
-pub(crate) use timer::{Due, TimerQueue};
+pub(crate) use timer::{TimerAction, TimerQueue};
 
 use fencepost_model::{Cast, Instant, MachineId, Mono, ProcessId};
 use std::ops::{Index, IndexMut};
@@ -100,15 +100,15 @@ impl Machines {
 
     /// The number of completed syncs on all disks.
     pub fn syncs_done(&self) -> u64 {
-        self.machines.iter().map(|machine| machine.disk.done).sum()
+        self.machines.iter().map(|machine| machine.disk.syncs_completed).sum()
     }
 
     /// Sets a timer of a process. Returns the wake-up to schedule, if no earlier one is scheduled.
     #[inline(always)]
-    pub fn set_timer(&mut self, process: ProcessId, at: Mono, due: Due) -> Option<WakeUp> {
+    pub fn set_timer(&mut self, process: ProcessId, at: Mono, due: TimerAction) -> Option<WakeUp> {
         let timers = &mut self.processes[process.index()].timers;
         timers.push(at, due);
-        if timers.needs_entry(at) { self.wake_up(process, at) } else { None }
+        if timers.needs_wake_up(at) { self.wake_up(process, at) } else { None }
     }
 
     /// The wake-up to schedule for the earliest timer of a process, if no earlier one is scheduled.
@@ -116,7 +116,7 @@ impl Machines {
     pub fn next_wake_up(&mut self, process: ProcessId) -> Option<WakeUp> {
         let timers = &mut self.processes[process.index()].timers;
         let at = timers.next()?;
-        if timers.needs_entry(at) { self.wake_up(process, at) } else { None }
+        if timers.needs_wake_up(at) { self.wake_up(process, at) } else { None }
     }
 
     /// Creates the wake-up for a timer. Returns `None` on a suspended machine, whose timers are rescheduled
@@ -125,7 +125,7 @@ impl Machines {
     fn wake_up(&mut self, process: ProcessId, at: Mono) -> Option<WakeUp> {
         let due = self.clock_of(process).when_mono(at)?;
         let timers = &mut self.processes[process.index()].timers;
-        timers.entered(at);
+        timers.wake_up_scheduled(at);
         Some(WakeUp { at: due, process, epoch: timers.epoch })
     }
 }

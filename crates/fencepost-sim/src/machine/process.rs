@@ -10,7 +10,7 @@ pub(crate) struct Process {
     pub alive: bool,
     /// Whether its server panicked. Such a process never starts again, because its state is
     /// unknown.
-    pub broken: bool,
+    pub has_panicked: bool,
     pub starts_at_wake: bool,
     /// The number of active pauses and suspensions. The process only runs when this is 0.
     pub stopped: u32,
@@ -67,7 +67,7 @@ impl Process {
             role,
             incarnation: 0,
             alive: false,
-            broken: false,
+            has_panicked: false,
             starts_at_wake: false,
             stopped: 0,
             waiting: WaitingInput::default(),
@@ -84,7 +84,7 @@ impl Process {
             role: _,
             incarnation,
             alive,
-            broken,
+            has_panicked,
             starts_at_wake,
             stopped,
             waiting,
@@ -95,7 +95,7 @@ impl Process {
         } = self;
         waiting.clear();
         timers.reset();
-        (*incarnation, *alive, *broken, *starts_at_wake, *stopped, *draws, *wakeups, *polls) =
+        (*incarnation, *alive, *has_panicked, *starts_at_wake, *stopped, *draws, *wakeups, *polls) =
             Default::default();
     }
 
@@ -113,10 +113,10 @@ impl Process {
     /// Handles a wake-up, and returns whether the process's timers should fire. They do not if the wake-up is
     /// stale or the process is not running.
     #[inline]
-    pub fn is_woken(&mut self, epoch: u32) -> bool {
+    pub fn accepts_wake_up(&mut self, epoch: u32) -> bool {
         let counts = self.timers.epoch == epoch;
         if counts {
-            self.timers.entry_taken();
+            self.timers.wake_up_fired();
         }
         counts && self.running()
     }

@@ -7,19 +7,19 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 /// The action of a timer.
-pub(crate) enum Due {
+pub(crate) enum TimerAction {
     Sleep(Rc<Wait>),
     TimeOut(Rc<Exchange>),
     Server(u32),
 }
 
-impl Due {
+impl TimerAction {
     #[inline]
     fn is_needed(&self) -> bool {
         match self {
-            Due::Sleep(wait) => wait.is_open(),
-            Due::TimeOut(exchange) => exchange.wait.is_open(),
-            Due::Server(_) => true,
+            TimerAction::Sleep(wait) => wait.is_open(),
+            TimerAction::TimeOut(exchange) => exchange.wait.is_open(),
+            TimerAction::Server(_) => true,
         }
     }
 }
@@ -28,44 +28,44 @@ impl Due {
 #[derive(Default)]
 pub(crate) struct TimerQueue {
     /// The earliest timer. Most processes have no other, so it is kept outside the list.
-    first: Option<(Mono, Due)>,
+    first: Option<(Mono, TimerAction)>,
     /// The later timers, sorted by deadline. Equal deadlines keep the order in which they were set.
-    rest: VecDeque<(Mono, Due)>,
+    rest: VecDeque<(Mono, TimerAction)>,
     /// The times of this process's wake-ups in the simulator's event queue, latest first.
-    entries: Vec<Mono>,
+    wake_ups: Vec<Mono>,
     /// Incremented to invalidate this process's wake-ups in the simulator's event queue.
     pub epoch: u32,
 }
 
 impl TimerQueue {
     #[inline(always)]
-    pub fn push(&mut self, at: Mono, due: Due) {
+    pub fn push(&mut self, at: Mono, action: TimerAction) {
         if self.next().is_none() {
-            self.first = Some((at, due));
+            self.first = Some((at, action));
         } else {
-            self.insert(at, due);
+            self.insert(at, action);
         }
     }
 
     #[inline(never)]
-    fn insert(&mut self, at: Mono, due: Due) {
+    fn insert(&mut self, at: Mono, action: TimerAction) {
         if let Some(later) = self.first.take_if(|(first, _)| *first > at) {
-            self.first = Some((at, due));
+            self.first = Some((at, action));
             return self.rest.push_front(later);
         }
         while self.rest.back().is_some_and(|(_, last)| !last.is_needed()) {
             self.rest.pop_back();
         }
-        self.rest.insert(self.rest.partition_point(|(other, _)| *other <= at), (at, due));
+        self.rest.insert(self.rest.partition_point(|(other, _)| *other <= at), (at, action));
     }
 
     #[inline(always)]
-    fn pop(&mut self) -> Option<Due> {
-        let (_, due) = self.first.take()?;
+    fn pop(&mut self) -> Option<TimerAction> {
+        let (_, action) = self.first.take()?;
         if !self.rest.is_empty() {
             self.advance();
         }
-        Some(due)
+        Some(action)
     }
 
     #[inline(never)]
@@ -82,8 +82,8 @@ impl TimerQueue {
     #[inline(always)]
     pub fn next(&mut self) -> Option<Mono> {
         loop {
-            let (at, due) = self.first.as_ref()?;
-            if due.is_needed() {
+            let (at, action) = self.first.as_ref()?;
+            if action.is_needed() {
                 return Some(*at);
             }
             self.pop();
@@ -92,24 +92,24 @@ impl TimerQueue {
 
     /// Removes the earliest timer if it is due at this reading.
     #[inline(always)]
-    pub fn pop_due(&mut self, reading: Mono) -> Option<Due> {
+    pub fn pop_due(&mut self, reading: Mono) -> Option<TimerAction> {
         if self.next()? > reading { None } else { self.pop() }
     }
 
     /// Whether a timer due at `at` needs a wake-up in the simulator's event queue, because no earlier one is
     /// scheduled.
-    pub fn needs_entry(&self, at: Mono) -> bool {
-        self.entries.last().is_none_or(|earliest| at < *earliest)
+    pub fn needs_wake_up(&self, at: Mono) -> bool {
+        self.wake_ups.last().is_none_or(|earliest| at < *earliest)
     }
 
     /// Records that a wake-up was scheduled for `at`, earlier than all others of this process.
-    pub fn entered(&mut self, at: Mono) {
-        self.entries.push(at);
+    pub fn wake_up_scheduled(&mut self, at: Mono) {
+        self.wake_ups.push(at);
     }
 
     /// Records that this process's earliest wake-up has left the simulator's event queue.
-    pub fn entry_taken(&mut self) {
-        self.entries.pop();
+    pub fn wake_up_fired(&mut self) {
+        self.wake_ups.pop();
     }
 
     /// Prepares for another run.
@@ -127,7 +127,7 @@ impl TimerQueue {
 
     /// Invalidates the scheduled wake-ups, but keeps the timers.
     pub fn disarm(&mut self) {
-        self.entries.clear();
+        self.wake_ups.clear();
         self.epoch += 1;
     }
 }

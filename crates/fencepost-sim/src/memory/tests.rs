@@ -154,7 +154,7 @@ fn a_block_can_be_freed_by_another_thread() {
 #[test]
 fn a_region_goes_back() {
     for seed in 0..5 {
-        let mut region = Region::reserve().expect("there is memory");
+        let mut region = Region::reserve().expect("the region can be reserved");
         let mut outside = RandomUser::new(seed, 64);
         (0..100).for_each(|_| outside.step());
         {
@@ -172,7 +172,7 @@ fn a_region_goes_back() {
                 }
             }
             // A block from outside the region is not reused, because a restored snapshot may still use it.
-            let kept = outside.blocks.pop().expect("there are some");
+            let kept = outside.blocks.pop().expect("some blocks are in use");
             kept.free();
             (0..200).for_each(|_| trunk.step());
             kept.check(kept.layout.size());
@@ -186,7 +186,7 @@ fn a_region_goes_back() {
 /// A region reports allocations that did not fit into it, because the run cannot be restored after that.
 #[test]
 fn a_region_notices_what_it_cannot_hold() {
-    let region = Region::reserve().expect("there is memory");
+    let region = Region::reserve().expect("the region can be reserved");
     for too_much in [layout(64, 64), layout(REGION, 8)] {
         // SAFETY: each block is freed once, outside the region, where it came from.
         unsafe {

@@ -31,7 +31,7 @@ impl Hash for ConnectionId {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum State {
+pub(crate) enum ConnectionState {
     Opening,
     Open,
     /// The client has closed it. Messages may still be under way.
@@ -42,24 +42,25 @@ pub(crate) struct Connection {
     pub id: ConnectionId,
     pub client: ProcessId,
     pub server: ProcessId,
-    pub server_life: u16,
-    pub state: State,
+    /// The incarnation of the server that accepted the connection; `u16::MAX` until one has.
+    pub server_incarnation: u16,
+    pub state: ConnectionState,
     /// The request that waits until the connection is open.
     pub waiting: Option<Message>,
     /// The request that is under way.
     pub current: Option<Rc<Exchange>>,
     /// When the last message of each direction arrives. Later messages cannot arrive earlier.
-    pub last: [Instant; 2],
+    pub last_arrival: [Instant; 2],
     /// The number of messages sent in each direction.
     pub sent: [u32; 2],
     /// The number of messages delivered in each direction, used to hold back those that arrive out of order.
     pub arrived: [u32; 2],
     /// The number of connections that the client had opened before, since its last start.
-    pub of_client: u32,
+    pub number_in_client: u32,
     /// The number of latencies drawn so far for messages that are not part of an owner's operation.
     pub draws: u32,
     /// The number of its messages that are under way or waiting.
-    pub under_way: u32,
+    pub in_flight: u32,
     /// Whether this is a dedicated connection, which never returns to the pool.
     pub is_dedicated: bool,
     /// The states of its ends, if it is a link between servers. A link has no requests, and does
@@ -73,16 +74,16 @@ impl Connection {
             id,
             client,
             server,
-            server_life: u16::MAX,
-            state: State::Opening,
+            server_incarnation: u16::MAX,
+            state: ConnectionState::Opening,
             waiting: None,
             current: None,
-            last: [Instant::START; 2],
+            last_arrival: [Instant::START; 2],
             sent: [0; 2],
             arrived: [0; 2],
-            of_client: 0,
+            number_in_client: 0,
             draws: 0,
-            under_way: 0,
+            in_flight: 0,
             is_dedicated: false,
             link: None,
         }
@@ -94,18 +95,17 @@ impl Connection {
         self.current.as_ref().is_some_and(|current| Rc::ptr_eq(current, exchange))
     }
 
-    /// Whether nothing can happen on it any more, because the client has closed it and no message
-    /// is under way.
+    /// Whether the client has closed the connection and none of its messages is in flight.
     #[inline]
-    pub fn is_over(&self) -> bool {
-        self.state == State::Closed && self.under_way == 0 && self.link.is_none()
+    pub fn is_finished(&self) -> bool {
+        self.state == ConnectionState::Closed && self.in_flight == 0 && self.link.is_none()
     }
 }
 
 /// The connections that a client process has opened.
 #[derive(Default)]
 pub(super) struct Pool {
-    /// Idle connections, newest last, each with its server .
+    /// Idle connections, newest last, each with its server.
     pub idle: Vec<(ProcessId, ConnectionId)>,
     /// The number of connections opened since the last start.
     opened: u32,
@@ -151,8 +151,8 @@ impl Network {
 
     /// Frees a connection's slot if it is closed and has no messages in flight.
     #[inline]
-    pub fn forget_if_over(&mut self, slot: usize) {
-        if self.connections.get(slot).is_some_and(Connection::is_over) {
+    pub fn forget_if_finished(&mut self, slot: usize) {
+        if self.connections.get(slot).is_some_and(Connection::is_finished) {
             self.forget(slot);
         }
     }
@@ -187,22 +187,22 @@ impl Network {
         server: ProcessId,
         is_dedicated: bool,
     ) -> ConnectionId {
-        let of_client = self.pools[client.index()].opened;
+        let number_in_client = self.pools[client.index()].opened;
         self.pools[client.index()].opened += 1;
         let connection = self.insert(client, server);
-        (connection.of_client, connection.is_dedicated) = (of_client, is_dedicated);
+        (connection.number_in_client, connection.is_dedicated) = (number_in_client, is_dedicated);
         connection.id
     }
 
     /// Whether a dedicated connection can carry another request, now or as soon as it is open.
     pub fn is_usable(&self, id: ConnectionId) -> bool {
-        self.connection(id).is_some_and(|it| it.state != State::Closed)
+        self.connection(id).is_some_and(|it| it.state != ConnectionState::Closed)
     }
 
     /// Whether a message to or from a client is under way or waiting.
     pub fn has_requests(&self) -> bool {
         let is_of_client = |datagram: &Datagram| !matches!(datagram.role, DatagramRole::BetweenServers);
-        self.connections.iter().any(|(_, it)| it.link.is_none() && it.under_way > 0)
+        self.connections.iter().any(|(_, it)| it.link.is_none() && it.in_flight > 0)
             || self.datagrams.iter().any(|(_, datagram)| is_of_client(datagram))
     }
 
@@ -214,20 +214,20 @@ impl Network {
     /// Closes the client's end of a broken connection. `None` if it was closed before.
     pub fn close_broken(&mut self, slot: usize) -> Option<Broken> {
         let Connection { id, client, server, state, .. } = self.connections[slot];
-        if state == State::Closed {
+        if state == ConnectionState::Closed {
             return None;
         }
         let current = self.connections[slot].current.take();
         let was_sent = self.close_client_end(slot);
         self.pools[client.index()].idle.retain(|(_, idle)| *idle != id);
-        self.forget_if_over(slot);
+        self.forget_if_finished(slot);
         Some(Broken { client, server, request: current.map(|exchange| (exchange, was_sent)) })
     }
 
     /// Closes the client's end, because the client gives up its request. Messages that are under
     /// way still arrive.
     pub fn abandon(&mut self, slot: usize) -> Abandoned {
-        let was_open = self.connections[slot].state == State::Open;
+        let was_open = self.connections[slot].state == ConnectionState::Open;
         Abandoned { was_sent: self.close_client_end(slot), was_open }
     }
 
@@ -235,7 +235,7 @@ impl Network {
     /// `false` if there was such a request, which was never sent.
     fn close_client_end(&mut self, slot: usize) -> bool {
         let connection = &mut self.connections[slot];
-        connection.state = State::Closed;
+        connection.state = ConnectionState::Closed;
         connection.current = None;
         connection.waiting.take().map(|request| self.retire(&request)).is_none()
     }
@@ -246,7 +246,7 @@ impl Network {
         for slot in self.connections_in_order() {
             if self.connections[slot].client == process {
                 self.close_client_end(slot);
-                self.forget_if_over(slot);
+                self.forget_if_finished(slot);
             }
         }
     }
@@ -255,20 +255,20 @@ impl Network {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::network::Kind;
+    use crate::network::PacketKind;
 
     #[test]
     fn a_slot_is_reused_only_after_the_last_message_of_its_connection() {
         let mut network = Network::default();
         let first = network.insert(ProcessId(0), ProcessId(1)).id;
-        let close = network.control(first.slot(), true, Kind::Close);
+        let close = network.control(first.slot(), true, PacketKind::Close);
         network.abandon(first.slot());
-        network.forget_if_over(first.slot());
+        network.forget_if_finished(first.slot());
         assert!(network.connection(first).is_some(), "a message is in flight");
 
         network.retire(&close);
-        network.forget_if_over(first.slot());
-        network.forget_if_over(first.slot());
+        network.forget_if_finished(first.slot());
+        network.forget_if_finished(first.slot());
         let second = network.insert(ProcessId(0), ProcessId(1)).id;
         assert_eq!((second.slot(), second.number), (first.slot(), 1));
         assert!(network.connection(first).is_none(), "the old id does not refer to the new connection");

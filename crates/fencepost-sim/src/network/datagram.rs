@@ -29,7 +29,7 @@ impl Body {
         Body { content: Box::new(content), bytes: size_of::<T>() as u32, copy: copy_of::<T> }
     }
 
-    fn twin(&self) -> Body {
+    fn duplicate(&self) -> Body {
         Body { content: (self.copy)(&*self.content), ..*self }
     }
 }
@@ -42,7 +42,9 @@ pub(crate) enum DatagramRole {
 }
 
 fn copy_of<T: Clone + 'static>(body: &dyn Any) -> Box<dyn Any> {
-    Box::new(body.downcast_ref::<T>().expect("a body is copied as what it is").clone())
+    Box::new(
+        body.downcast_ref::<T>().expect("`Body::of` chose this function for the type of the body").clone(),
+    )
 }
 
 impl Datagram {
@@ -70,14 +72,14 @@ impl Datagram {
         Datagram { source, target, role, label, body, cause, sent: Instant::START }
     }
 
-    pub fn twin(&self) -> Datagram {
-        Datagram { body: self.body.twin(), role: self.role.clone(), ..*self }
+    pub fn duplicate(&self) -> Datagram {
+        Datagram { body: self.body.duplicate(), role: self.role.clone(), ..*self }
     }
 
-    /// The key for this datagram's random draws. `incarnation` is the sender's, and `twin` marks a duplicate.
-    pub fn origin(&self, origins: &Origins, incarnation: u16, twin: bool) -> Origin {
+    /// The key for this datagram's random draws. `incarnation` is the sender's, and `duplicate` marks a duplicate.
+    pub fn origin(&self, origins: &Origins, incarnation: u16, duplicate: bool) -> Origin {
         let is_answer = matches!(self.role, DatagramRole::Answer(_));
-        let kind = 4 + u8::from(is_answer) + 2 * u8::from(twin);
+        let kind = 4 + u8::from(is_answer) + 2 * u8::from(duplicate);
         match self.cause.tag {
             Some(tag) => origins.operation(tag, kind),
             None => origins.between(self.source, incarnation, self.target, kind),

@@ -40,9 +40,9 @@ pub(crate) enum DatagramEffect {
     /// Drops this many datagrams per million.
     Lose(u32),
     /// Duplicates this many datagrams per million.
-    Double(u32),
+    Duplicate(u32),
     /// Delays each datagram by a random time up to this limit.
-    Scatter(Span),
+    Reorder(Span),
 }
 
 #[derive(Default)]
@@ -54,10 +54,10 @@ pub(crate) struct Disturbances {
 
 /// The combined effect of all faults on one datagram.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct DatagramFate {
+pub(crate) struct DatagramOutcome {
     pub delay: Span,
     pub is_lost: bool,
-    pub is_doubled: bool,
+    pub is_duplicated: bool,
 }
 
 fn concerns(direction: Direction, who: MachineId, source: ProcessId, target: ProcessId) -> bool {
@@ -83,7 +83,7 @@ impl Disturbances {
     }
 
     #[inline]
-    pub fn separate(&self, source: ProcessId, target: ProcessId) -> bool {
+    pub fn blocks(&self, source: ProcessId, target: ProcessId) -> bool {
         !self.partitions.is_empty() && self.is_partitioned(source, target)
     }
 
@@ -102,27 +102,29 @@ impl Disturbances {
     }
 
     /// Combines the effects of these faults on a datagram. `draw` returns its random values.
-    pub fn fate_of_datagram(
+    pub fn outcome_of_datagram(
         &self,
         source: ProcessId,
         target: ProcessId,
         draw: impl Fn(DrawPurpose) -> u64,
-    ) -> DatagramFate {
+    ) -> DatagramOutcome {
         let happens =
             |purpose, rate: u32| (u128::from(draw(purpose)) * u128::from(MILLION)) >> 64 < u128::from(rate);
-        let mut fate = DatagramFate {
+        let mut outcome = DatagramOutcome {
             delay: self.delay(source, target),
-            is_lost: self.separate(source, target),
-            is_doubled: false,
+            is_lost: self.blocks(source, target),
+            is_duplicated: false,
         };
         for fault in self.datagrams.iter().filter(|it| concerns(it.direction, it.who, source, target)) {
             match fault.what {
-                DatagramEffect::Lose(rate) => fate.is_lost |= happens(DrawPurpose::Loss, rate),
-                DatagramEffect::Double(rate) => fate.is_doubled |= happens(DrawPurpose::Duplicate, rate),
-                DatagramEffect::Scatter(by) => fate.delay += scattered(by, draw(DrawPurpose::Reorder)),
+                DatagramEffect::Lose(rate) => outcome.is_lost |= happens(DrawPurpose::Loss, rate),
+                DatagramEffect::Duplicate(rate) => {
+                    outcome.is_duplicated |= happens(DrawPurpose::Duplicate, rate)
+                }
+                DatagramEffect::Reorder(by) => outcome.delay += reorder_delay(by, draw(DrawPurpose::Reorder)),
             }
         }
-        fate
+        outcome
     }
 
     /// Ends a fault.
@@ -140,6 +142,6 @@ impl Disturbances {
 }
 
 /// Scales the random number `rank` to a delay between zero and `by`.
-fn scattered(by: Span, rank: u64) -> Span {
+fn reorder_delay(by: Span, rank: u64) -> Span {
     Span(((u128::from(by.0) * u128::from(rank)) >> 64) as u64)
 }

@@ -5,7 +5,10 @@
 //! breaks if a message is retransmitted in vain for too long or if a fault loses one. Only the ends
 //! differ: both write without being asked, and both have to be told when the link opens or breaks.
 
-use super::{Connection, ConnectionId, Kind, Message, Network, Packet, Received, State, way};
+use super::{
+    Connection, ConnectionId, ConnectionState, Message, Network, Packet, PacketKind, Received,
+    direction_index,
+};
 use crate::machine::{Machines, Process};
 use crate::server::ServerInput;
 use fencepost_model::ProcessId;
@@ -24,9 +27,9 @@ pub(crate) struct LinkEnds {
 
 #[derive(Clone, Copy)]
 struct LinkEnd {
-    state: State,
+    state: ConnectionState,
     /// The incarnation of the process at this end. The link does not survive a restart.
-    life: u16,
+    incarnation: u16,
     /// The number of travel times drawn for messages from this end.
     draws: u32,
     /// The position of the first message that this end stopped retransmitting. Neither it nor later messages
@@ -35,29 +38,29 @@ struct LinkEnd {
 }
 
 impl LinkEnd {
-    fn opening(life: u16) -> LinkEnd {
-        LinkEnd { state: State::Opening, life, draws: 0, given_up: u32::MAX }
+    fn opening(incarnation: u16) -> LinkEnd {
+        LinkEnd { state: ConnectionState::Opening, incarnation, draws: 0, given_up: u32::MAX }
     }
 }
 
 /// The index of the end that sends messages in this direction.
 fn end(to_server: bool) -> usize {
-    1 - way(to_server)
+    1 - direction_index(to_server)
 }
 
 impl Network {
-    /// Adds a link whose handshake has not started yet. `life` is the opener's
+    /// Adds a link whose handshake has not started yet. `incarnation` is the opener's
     /// incarnation.
-    pub fn add_link(&mut self, opener: ProcessId, acceptor: ProcessId, life: u16) -> LinkId {
+    pub fn add_link(&mut self, opener: ProcessId, acceptor: ProcessId, incarnation: u16) -> LinkId {
         assert!(opener != acceptor, "a server has no link to itself");
         let before = self.links.iter().filter(|link| {
             let link = &self.connections[**link];
             (link.client, link.server) == (opener, acceptor)
         });
         let number = before.count() as u32;
-        let ends = LinkEnds { ends: [LinkEnd::opening(life), LinkEnd::opening(u16::MAX)], number };
+        let ends = LinkEnds { ends: [LinkEnd::opening(incarnation), LinkEnd::opening(u16::MAX)], number };
         let connection = self.insert(opener, acceptor);
-        (connection.link, connection.state) = (Some(ends), State::Closed);
+        (connection.link, connection.state) = (Some(ends), ConnectionState::Closed);
         let id = connection.id;
         self.links.push(id.slot());
         LinkId(id)
@@ -75,25 +78,30 @@ impl Network {
 
     /// The direction in which a process sends on a link. `None` if its end is not in `state`, or if the
     /// process has restarted since.
-    fn direction_from(&self, (process, life): (ProcessId, u16), id: usize, state: State) -> Option<bool> {
+    fn direction_from(
+        &self,
+        (process, incarnation): (ProcessId, u16),
+        id: usize,
+        state: ConnectionState,
+    ) -> Option<bool> {
         let connection = &self.connections[id];
         let to_server = connection.client == process;
         let ours = connection.link.as_ref()?.ends[end(to_server)];
-        (ours.state == state && ours.life == life).then_some(to_server)
+        (ours.state == state && ours.incarnation == incarnation).then_some(to_server)
     }
 
     /// The direction in which this incarnation of a process can write to a link; `None` if the link
     /// is not open.
     pub fn writing_direction(&self, writer: (ProcessId, u16), id: usize) -> Option<bool> {
-        self.direction_from(writer, id, State::Open)
+        self.direction_from(writer, id, ConnectionState::Open)
     }
 
     /// Closes an end of a link. Returns the direction in which the peer has to be told; `None` if
     /// it was closed before.
     pub fn close_link(&mut self, closer: (ProcessId, u16), id: usize) -> Option<bool> {
-        let opening = self.direction_from(closer, id, State::Opening);
-        let to_server = opening.or(self.direction_from(closer, id, State::Open))?;
-        self.end_of_link(id, to_server).state = State::Closed;
+        let opening = self.direction_from(closer, id, ConnectionState::Opening);
+        let to_server = opening.or(self.direction_from(closer, id, ConnectionState::Open))?;
+        self.end_of_link(id, to_server).state = ConnectionState::Closed;
         Some(to_server)
     }
 
@@ -111,30 +119,34 @@ impl Network {
 
     pub(super) fn receive_on_link(&mut self, message: Packet, target: &Process) -> Received {
         let Packet { connection: id, source, to_server, kind, position, body, .. } = message;
-        let (link, life) = (LinkId(self.connections[id].id), target.incarnation);
-        if kind == Kind::Data && position >= self.end_of_link(id, to_server).given_up {
+        let (link, incarnation) = (LinkId(self.connections[id].id), target.incarnation);
+        if kind == PacketKind::Data && position >= self.end_of_link(id, to_server).given_up {
             return Received::Nothing;
         }
         let end = self.end_of_link(id, !to_server);
-        let is_theirs = target.alive && end.life == life;
+        let is_match = target.alive && end.incarnation == incarnation;
         match (kind, end.state) {
-            (Kind::Open, _) if target.alive => {
-                (end.state, end.life) = (State::Open, life);
+            (PacketKind::Open, _) if target.alive => {
+                (end.state, end.incarnation) = (ConnectionState::Open, incarnation);
                 Received::Accept(ServerInput::LinkOpened(link, source))
             }
-            (Kind::Accept, State::Opening) if is_theirs => {
-                end.state = State::Open;
+            (PacketKind::Accept, ConnectionState::Opening) if is_match => {
+                end.state = ConnectionState::Open;
                 Received::ForServer(ServerInput::LinkOpened(link, source))
             }
-            (Kind::Data, State::Open) if is_theirs => {
+            (PacketKind::Data, ConnectionState::Open) if is_match => {
                 body.map_or(Received::Nothing, |body| Received::ForServer(ServerInput::Stream(link, body)))
             }
-            (Kind::Close | Kind::GaveUp, State::Opening | State::Open) if is_theirs => {
-                end.state = State::Closed;
+            (PacketKind::Close | PacketKind::GaveUp, ConnectionState::Opening | ConnectionState::Open)
+                if is_match =>
+            {
+                end.state = ConnectionState::Closed;
                 Received::ForServer(ServerInput::LinkBroke(link))
             }
             // The machine is up but does not know this connection, so it replies with a reset.
-            (Kind::Open | Kind::Accept | Kind::Data, _) => Received::Reply(Kind::Close),
+            (PacketKind::Open | PacketKind::Accept | PacketKind::Data, _) => {
+                Received::Reply(PacketKind::Close)
+            }
             _ => Received::Nothing,
         }
     }
@@ -145,11 +157,12 @@ impl Network {
     /// The abandoned message keeps its sequence number, because a gap would block all later messages.
     pub(super) fn give_up_link(&mut self, held: usize, machines: &Machines) -> Option<Message> {
         let Packet { connection: id, source: sender, to_server, position, .. } = *self.held[held];
-        let life = machines[sender].incarnation;
+        let incarnation = machines[sender].incarnation;
         let end = self.end_of_link(id, to_server);
         end.given_up = end.given_up.min(position);
-        let is_in = |state| self.direction_from((sender, life), id, state).is_some();
-        (is_in(State::Open) || is_in(State::Opening)).then(|| self.control(id, !to_server, Kind::GaveUp))
+        let is_in = |state| self.direction_from((sender, incarnation), id, state).is_some();
+        (is_in(ConnectionState::Open) || is_in(ConnectionState::Opening))
+            .then(|| self.control(id, !to_server, PacketKind::GaveUp))
     }
 
     /// Removes the links of a machine that lost power. Nobody is told.
@@ -158,7 +171,7 @@ impl Network {
             let id = self.links[index];
             let Connection { client, server, .. } = self.connections[id];
             if client == process || server == process {
-                self.end_of_link(id, client == process).state = State::Closed;
+                self.end_of_link(id, client == process).state = ConnectionState::Closed;
             }
         }
     }

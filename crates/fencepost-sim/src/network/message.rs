@@ -1,6 +1,6 @@
 //! The messages of streams, and how a machine's kernel handles one before any process sees it.
 
-use super::{Connection, Network, State};
+use super::{Connection, ConnectionState, Network};
 use crate::exchange::{Exchange, MessageCause};
 use crate::machine::Process;
 use crate::server::ServerInput;
@@ -10,7 +10,7 @@ use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Kind {
+pub(crate) enum PacketKind {
     Open,
     Accept,
     Data,
@@ -31,7 +31,7 @@ pub(crate) struct Packet {
     pub source: ProcessId,
     pub target: ProcessId,
     pub to_server: bool,
-    pub kind: Kind,
+    pub kind: PacketKind,
     pub label: &'static str,
     pub body: Option<Box<dyn Any>>,
     pub bytes: u32,
@@ -68,15 +68,14 @@ pub(crate) struct Content {
 pub(crate) enum Received {
     Nothing,
     /// The machine replies with a control message of this kind.
-    Reply(Kind),
+    Reply(PacketKind),
     /// The machine accepts a link, and its server is told.
     Accept(ServerInput),
     /// The handshake is complete, so the request that waited for it can be sent.
     Send(Message),
     /// The client's connection is gone.
     Reset,
-
-    /// A server has to handle it.
+    /// The server has to handle this input.
     ForServer(ServerInput),
 }
 
@@ -85,11 +84,11 @@ impl Network {
     #[inline(always)]
     pub fn message(&mut self, slot: usize, to_server: bool, content: Content) -> Message {
         let Content { label, body, bytes, exchange } = content;
-        let Connection { client, server, under_way, .. } = &mut self.connections[slot];
+        let Connection { client, server, in_flight, .. } = &mut self.connections[slot];
         let (source, target) = if to_server { (*client, *server) } else { (*server, *client) };
-        *under_way += 1;
+        *in_flight += 1;
         self.bytes += u64::from(bytes);
-        let (connection, kind, sent, position) = (slot, Kind::Data, Instant::START, 0);
+        let (connection, kind, sent, position) = (slot, PacketKind::Data, Instant::START, 0);
         // Allocating first lets the compiler write the fields straight into the box.
         let packet = Box::new_uninit();
         Box::write(
@@ -111,10 +110,10 @@ impl Network {
     }
 
     /// Creates a kernel-level control message, such as the one that closes a connection.
-    pub fn control(&mut self, slot: usize, to_server: bool, kind: Kind) -> Message {
+    pub fn control(&mut self, slot: usize, to_server: bool, kind: PacketKind) -> Message {
         let label = match kind {
-            Kind::Open => "open",
-            Kind::Accept => "accept",
+            PacketKind::Open => "open",
+            PacketKind::Accept => "accept",
             _ => "close",
         };
         let mut message =
@@ -128,7 +127,7 @@ impl Network {
     pub fn retire(&mut self, message: &Packet) -> &mut Connection {
         self.bytes -= u64::from(message.bytes);
         let connection = &mut self.connections[message.connection];
-        connection.under_way -= 1;
+        connection.in_flight -= 1;
         connection
     }
 
@@ -147,7 +146,7 @@ impl Network {
     pub fn receive_answer(&mut self, message: &Packet, exchange: &Rc<Exchange>) -> bool {
         let connection = self.retire(message);
         if !connection.carries(exchange) {
-            self.forget_if_over(message.connection);
+            self.forget_if_finished(message.connection);
             return false;
         }
         connection.current = None;
@@ -163,22 +162,22 @@ impl Connection {
     /// Whether this incarnation of the server accepted the connection. A restart forgets all connections.
     #[inline]
     pub fn is_known_to(&self, server: &Process) -> bool {
-        server.alive && self.server_life == server.incarnation
+        server.alive && self.server_incarnation == server.incarnation
     }
 
-    fn receive_control(&mut self, kind: Kind, to_server: bool, target: &Process) -> Received {
+    fn receive_control(&mut self, kind: PacketKind, to_server: bool, target: &Process) -> Received {
         match kind {
-            Kind::Open if target.alive => {
-                self.server_life = target.incarnation;
-                Received::Reply(Kind::Accept)
+            PacketKind::Open if target.alive => {
+                self.server_incarnation = target.incarnation;
+                Received::Reply(PacketKind::Accept)
             }
-            Kind::Open => Received::Reply(Kind::Close),
-            Kind::Accept if self.state == State::Opening => {
-                self.state = State::Open;
+            PacketKind::Open => Received::Reply(PacketKind::Close),
+            PacketKind::Accept if self.state == ConnectionState::Opening => {
+                self.state = ConnectionState::Open;
                 self.waiting.take().map_or(Received::Nothing, Received::Send)
             }
-            Kind::Close if !to_server => Received::Reset,
-            Kind::Close if self.is_known_to(target) => {
+            PacketKind::Close if !to_server => Received::Reset,
+            PacketKind::Close if self.is_known_to(target) => {
                 Received::ForServer(ServerInput::Disconnected(self.client, self.id))
             }
             _ => Received::Nothing,

@@ -11,20 +11,18 @@
 //! server may process them later.
 
 mod connection;
-
 mod datagram;
 mod disturbance;
 mod link;
 mod message;
-
 mod retransmission;
 
 pub use connection::ConnectionId;
-pub(crate) use connection::{Abandoned, Connection, State};
+pub(crate) use connection::{Abandoned, Connection, ConnectionState};
 pub(crate) use datagram::{Body, Datagram, DatagramRole};
 pub(crate) use disturbance::{DatagramEffect, DatagramFault, LinkDelay, Partition};
 pub use link::LinkId;
-pub(crate) use message::{Content, Kind, Message, Packet, Received};
+pub(crate) use message::{Content, Message, Packet, PacketKind, Received};
 pub(crate) use retransmission::{Arrival, GivenUp};
 
 use connection::Pool;
@@ -48,7 +46,7 @@ pub(crate) struct Network {
     /// Messages that a partition holds back.
     held: Vec<Message>,
     /// Messages that arrived out of order and wait for earlier ones.
-    early: Vec<Message>,
+    out_of_order: Vec<Message>,
     /// The size of all messages that are under way or waiting.
     pub bytes: u64,
     pub delivered: u64,
@@ -56,7 +54,7 @@ pub(crate) struct Network {
 
 /// The array index of a direction.
 #[inline]
-fn way(to_server: bool) -> usize {
+fn direction_index(to_server: bool) -> usize {
     usize::from(to_server)
 }
 
@@ -74,7 +72,7 @@ impl Network {
             datagrams,
             disturbances,
             held,
-            early,
+            out_of_order,
             bytes,
             delivered,
         } = self;
@@ -84,7 +82,7 @@ impl Network {
         datagrams.clear();
         disturbances.clear();
         held.clear();
-        early.clear();
+        out_of_order.clear();
         (*opened, *bytes, *delivered) = (0, 0, 0);
     }
 
@@ -98,7 +96,7 @@ impl Network {
             return (n, 8 + u8::from(to_server));
         }
         connection.draws += 1;
-        (connection.of_client << 10 | connection.draws, 2)
+        (connection.number_in_client << 10 | connection.draws, 2)
     }
 
     /// Adds all state that affects future messages to the digest. `what` looks up a fault by its index, so
@@ -116,8 +114,8 @@ impl Network {
         }
         for slot in self.connections_in_order() {
             let connection = &self.connections[slot];
-            (connection.id, connection.last, connection.sent, connection.arrived).hash(digest);
+            (connection.id, connection.last_arrival, connection.sent, connection.arrived).hash(digest);
         }
-        (&self.held, &self.early).hash(digest);
+        (&self.held, &self.out_of_order).hash(digest);
     }
 }

@@ -1,25 +1,26 @@
 //! How the messages of a stream arrive: in order, and late if a partition held them back.
 
-use super::{Message, Network, Packet, way};
+use super::{Message, Network, Packet, direction_index};
 use crate::machine::Machines;
 use fencepost_model::{Instant, Span};
 
 /// The result of a message's arrival at its machine.
 pub(crate) enum Arrival {
     /// The message is delivered. Holds the next message of the stream, if that one arrived early.
-    InTurn(Option<Message>),
+    InOrder(Option<Message>),
     /// The message arrived out of order and waits for earlier ones.
-    BeforeItsTurn,
+    OutOfOrder,
     /// The sender had already timed out and closed the connection.
     GivenUp,
     /// A partition blocked the message.
     HeldBack,
 }
 
-/// A message that was retransmitted for too long.
+/// The side that stopped retransmitting a message after its time limit.
 pub(crate) enum GivenUp {
     /// The message was a request, so its client learns that the connection is broken.
     ByClient,
+    /// The message was an answer. The server is not told.
     ByServer,
     /// The message was sent on a link between servers. Holds the notification for its sender.
     OnLink(Message),
@@ -30,15 +31,15 @@ impl Network {
     /// Returns when it arrives; `None` if a partition is in the way.
     #[inline(always)]
     pub fn depart(&mut self, message: &mut Packet, arrival: Instant) -> Option<Instant> {
-        let way = way(message.to_server);
+        let direction = direction_index(message.to_server);
         let connection = &mut self.connections[message.connection];
-        message.position = connection.sent[way];
-        connection.sent[way] += 1;
-        if self.disturbances.separate(message.source, message.target) {
+        message.position = connection.sent[direction];
+        connection.sent[direction] += 1;
+        if self.disturbances.blocks(message.source, message.target) {
             return None;
         }
-        connection.last[way] = connection.last[way].max(arrival);
-        Some(connection.last[way])
+        connection.last_arrival[direction] = connection.last_arrival[direction].max(arrival);
+        Some(connection.last_arrival[direction])
     }
 
     /// Holds a message back until the partition ends.
@@ -48,26 +49,26 @@ impl Network {
 
     /// Stores a message that arrived out of order, until the earlier ones have arrived.
     #[cold]
-    pub fn keep_until_its_turn(&mut self, message: Message) {
-        self.early.push(message);
+    pub fn buffer_out_of_order(&mut self, message: Message) {
+        self.out_of_order.push(message);
     }
 
     /// Determines what happens to a message that reaches its machine.
     #[inline(always)]
     pub fn arrive(&mut self, message: &Packet) -> Arrival {
-        let (id, way) = (message.connection, way(message.to_server));
+        let (id, direction) = (message.connection, direction_index(message.to_server));
         let connection = &mut self.connections[id];
-        if self.disturbances.separate(message.source, message.target) {
+        if self.disturbances.blocks(message.source, message.target) {
             return Arrival::HeldBack;
         }
-        if message.position > connection.arrived[way] {
-            return Arrival::BeforeItsTurn;
+        if message.position > connection.arrived[direction] {
+            return Arrival::OutOfOrder;
         }
-        if message.position < connection.arrived[way] {
+        if message.position < connection.arrived[direction] {
             return Arrival::GivenUp;
         }
-        connection.arrived[way] += 1;
-        Arrival::InTurn(if self.early.is_empty() { None } else { self.take_next(id, way) })
+        connection.arrived[direction] += 1;
+        Arrival::InOrder(if self.out_of_order.is_empty() { None } else { self.take_next(id, direction) })
     }
 
     /// Removes and returns the next message of a stream, if it arrived early.
@@ -75,10 +76,11 @@ impl Network {
     fn take_next(&mut self, id: usize, direction: usize) -> Option<Message> {
         let next = self.connections[id].arrived[direction];
         let is_next = |message: &Message| {
-            (message.connection, way(message.to_server), message.position) == (id, direction, next)
+            (message.connection, direction_index(message.to_server), message.position)
+                == (id, direction, next)
         };
-        let index = self.early.iter().position(is_next)?;
-        Some(self.early.remove(index))
+        let index = self.out_of_order.iter().position(is_next)?;
+        Some(self.out_of_order.remove(index))
     }
 
     /// Takes out the messages that no partition holds back any more, in the order of their streams.
@@ -91,29 +93,23 @@ impl Network {
             (connection.id, message.to_server, message.position)
         });
         let (still_held, released) =
-            held.into_iter().partition(|message| self.disturbances.separate(message.source, message.target));
+            held.into_iter().partition(|message| self.disturbances.blocks(message.source, message.target));
         self.held = still_held;
         released
     }
 
     /// Retransmits a held-back message, and returns when it arrives. `first` is the sender's initial
-    /// retransmission time-out, and `travel` is the latency.
-    pub fn retransmit(&mut self, message: &Packet, now: Instant, first: Span, travel: Span) -> Instant {
-        let last = &mut self.connections[message.connection].last[way(message.to_server)];
-        *last = (next_try(message.sent, first, now) + travel).max(*last);
+    /// retransmission time-out, and `latency` is the latency.
+    pub fn retransmit(&mut self, message: &Packet, now: Instant, first: Span, latency: Span) -> Instant {
+        let last = &mut self.connections[message.connection].last_arrival[direction_index(message.to_server)];
+        *last = (next_try(message.sent, first, now) + latency).max(*last);
         *last
     }
 
     /// Stops retransmitting a connection's first message that a partition has blocked for at least
-    /// `patience`, if there is one.
-    pub fn give_up(
-        &mut self,
-        id: usize,
-        now: Instant,
-        patience: Span,
-        machines: &Machines,
-    ) -> Option<GivenUp> {
-        let is_held = |message: &Message| message.connection == id && message.sent + patience <= now;
+    /// `limit`, if there is one.
+    pub fn give_up(&mut self, id: usize, now: Instant, limit: Span, machines: &Machines) -> Option<GivenUp> {
+        let is_held = |message: &Message| message.connection == id && message.sent + limit <= now;
         let index = self.held.iter().position(is_held)?;
         if self.connections[id].link.is_some() {
             return self.give_up_link(index, machines).map(GivenUp::OnLink);
@@ -128,7 +124,7 @@ impl Network {
             self.retire(&message);
         }
         let connection = &mut self.connections[id];
-        connection.arrived[way(to_server)] = connection.sent[way(to_server)];
+        connection.arrived[direction_index(to_server)] = connection.sent[direction_index(to_server)];
         Some(if to_server { GivenUp::ByClient } else { GivenUp::ByServer })
     }
 }

@@ -62,7 +62,7 @@ impl EventLog {
 
     /// Adds an event to the digest, and passes it to the judge.
     #[inline(always)]
-    pub fn tell(&mut self, event: &Event) {
+    pub fn publish(&mut self, event: &Event) {
         if self.needs_digest {
             self.digest = self.digest.with(event);
         }
@@ -144,7 +144,7 @@ impl EventLog {
         self.inputs.value()
     }
 
-    /// Judges a branch that is over.  This is cheaper than collecting a full result.
+    /// Judges a branch that is over. This is cheaper than collecting a full result.
     pub fn conclude_branch(&mut self, end: EndOfRun, ended_at: Instant) -> BranchResult {
         let (fingerprint, smallest_gap) = self.behaviour.take().unwrap_or_default().into_parts();
         let all_hold = self.judge.as_mut().is_some_and(|judge| judge.all_hold_at_end(end, ended_at));

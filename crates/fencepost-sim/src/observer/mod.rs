@@ -116,7 +116,7 @@ impl Observer {
     pub fn emit(&mut self, moment: Moment<'_>, kind: EventKind) {
         let event = Event { n: self.log.next_number(), at: moment.now, kind };
         let is_plain = is_plain_data(&event.kind);
-        self.log.tell(&event);
+        self.log.publish(&event);
         if self.collects_triggers {
             self.note_trigger(&event.kind);
         }
@@ -142,7 +142,7 @@ impl Observer {
             let wall = move |node| moment.machines.clock_of(node).wall(moment.now);
             self.projection.project(event, &wall, &mut self.changes);
         }
-        self.log.tell(&event);
+        self.log.publish(&event);
         if !self.changes.is_empty() {
             self.report_changes(moment);
         }
@@ -182,12 +182,12 @@ impl Observer {
                 TenureEvent::WaitsNoMore { tag, lock, node }
             }
             TenureChange::Extended { node, created_by, promised } => {
-                let tenure = self.tenures.tenure_kept(created_by, node);
+                let tenure = self.tenures.tenure_stored(created_by, node);
                 self.promise(moment, tenure, node, promised);
                 TenureEvent::Extended { tenure, node, promised }
             }
             TenureChange::Gone { node, created_by, reason } => {
-                let tenure = self.tenures.tenure_kept(created_by, node);
+                let tenure = self.tenures.tenure_stored(created_by, node);
                 let may_trigger = self.collects_triggers && reason == EndReason::Expired;
                 let leases = may_trigger.then(|| self.tenures.running_leases(tenure));
                 self.tenures.gone(tenure, node, self.rightful_ends.contains(&reason));
@@ -268,7 +268,7 @@ impl Observer {
         deadline: Option<Mono>,
         started: ClientEvent,
     ) {
-        let timer = self.tenures.believes(tenure, process, deadline);
+        let timer = self.tenures.start_belief(tenure, process, deadline);
         self.emit(moment, EventKind::Client(started));
         if let Some(timer) = timer {
             self.schedule(moment, timer);

@@ -9,15 +9,15 @@ use std::collections::BinaryHeap;
 
 /// The number of an owner's latest tenures that can be looked up by their acquire. If a late message from an
 /// older acquire still takes the lock, it starts a new tenure.
-const REMEMBERED: usize = 64;
+const MAX_TRACKED: usize = 64;
 
 /// A timer for the expiry of a grant or of an owner's deadline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum ObserverTimer {
     /// A node's grant runs out on the node's oscillator.
-    Promise { tenure: TenureId, node: NodeId, armed: u32 },
+    Promise { tenure: TenureId, node: NodeId, generation: u32 },
     /// An owner's deadline passes on the owner's monotonic clock.
-    Deadline { tenure: TenureId, armed: u32 },
+    Deadline { tenure: TenureId, generation: u32 },
 }
 
 /// The reading, on one of the machine's clocks, at which a timer is due.
@@ -32,7 +32,7 @@ struct LeaseTimer {
     /// When the grant expires on the node's hardware clock. `None` if it lasts until the lock is released.
     until: Option<u64>,
     /// The number of times that the timer was set. Only the latest one may fire.
-    armed: u32,
+    generation: u32,
 }
 
 pub(crate) struct Belief {
@@ -41,7 +41,7 @@ pub(crate) struct Belief {
     /// Set if the owner will stop thinking that it holds the lock as soon as its paused process resumes.
     /// Holds the reason.
     pub ends_on_resume: Option<BeliefEnd>,
-    armed: u32,
+    generation: u32,
 }
 
 struct Tenure {
@@ -57,34 +57,34 @@ struct Tenure {
 struct Attempts {
     known: Vec<(OpTag, TenureId)>,
     /// Whether the tenures began out of the order of their acquires. If not, a lookup can stop early.
-    is_mixed: bool,
+    is_out_of_order: bool,
 }
 
 impl Attempts {
     fn clear(&mut self) {
-        let Attempts { known, is_mixed } = self;
+        let Attempts { known, is_out_of_order } = self;
         known.clear();
-        *is_mixed = false;
+        *is_out_of_order = false;
     }
 
     fn add(&mut self, tag: OpTag, tenure: TenureId) {
-        self.is_mixed |= self.known.last().is_some_and(|(last, _)| *last > tag);
-        if self.known.len() == 2 * REMEMBERED {
-            self.known.drain(..REMEMBERED);
+        self.is_out_of_order |= self.known.last().is_some_and(|(last, _)| *last > tag);
+        if self.known.len() == 2 * MAX_TRACKED {
+            self.known.drain(..MAX_TRACKED);
         }
         self.known.push((tag, tenure));
     }
 
     /// The tenures of an operation, newest first.
     fn tenures_of(&self, tag: OpTag) -> impl Iterator<Item = TenureId> + '_ {
-        let mut recent = self.known[self.known.len().saturating_sub(REMEMBERED)..].iter();
+        let mut recent = self.known[self.known.len().saturating_sub(MAX_TRACKED)..].iter();
         std::iter::from_fn(move || {
             loop {
                 let (of, tenure) = recent.next_back()?;
                 if *of == tag {
                     return Some(*tenure);
                 }
-                if !self.is_mixed && (of.incarnation, of.attempt) < (tag.incarnation, tag.attempt) {
+                if !self.is_out_of_order && (of.incarnation, of.attempt) < (tag.incarnation, tag.attempt) {
                     return None;
                 }
             }
@@ -134,10 +134,10 @@ impl Tenures {
     /// The tenure that a successful acquire obtained. If retries created several, picks the one stored on the
     /// most nodes, then the newest. The newest alone could stem from a delayed message of an earlier try.
     pub fn tenure_won(&mut self, tag: OpTag) -> TenureId {
-        let keepers = |tenure: &TenureId| self.tenures[tenure.index()].promises.nodes_with_state();
+        let copies = |tenure: &TenureId| self.tenures[tenure.index()].promises.nodes_with_state();
         let won = self
             .tenures_of(tag)
-            .reduce(|newer, older| if keepers(&older) > keepers(&newer) { older } else { newer });
+            .reduce(|newer, older| if copies(&older) > copies(&newer) { older } else { newer });
         won.unwrap_or_else(|| self.new_tenure(tag, 0))
     }
 
@@ -148,7 +148,7 @@ impl Tenures {
     /// an entry and receive it again.
     pub fn tenure_created(&mut self, created_by: OpTag, node: NodeId, state: u64) -> TenureId {
         let newest = self.tenures_of(created_by).find(|tenure| self.tenures[tenure.index()].state == state);
-        let was_there = |tenure: TenureId| {
+        let was_lost = |tenure: TenureId| {
             let promises = &self.tenures[tenure.index()].promises;
             if self.roles.is_one_enough {
                 promises.iter().next().is_some() && promises.nodes_with_state() == 0
@@ -157,14 +157,14 @@ impl Tenures {
             }
         };
         match newest {
-            Some(tenure) if state != 0 || !was_there(tenure) => tenure,
+            Some(tenure) if state != 0 || !was_lost(tenure) => tenure,
             _ => self.new_tenure(created_by, state),
         }
     }
 
     /// Returns the tenure of the operation's lock entry on a node. Prefers the one that the node currently
     /// grants, then one that it took over from another server, then the last one that it had.
-    pub fn tenure_kept(&mut self, created_by: OpTag, node: NodeId) -> TenureId {
+    pub fn tenure_stored(&mut self, created_by: OpTag, node: NodeId) -> TenureId {
         let newest = |wanted: &dyn Fn(&NodePromise<LeaseTimer>) -> bool| {
             let has = |tenure: &TenureId| self.tenures[tenure.index()].promises.iter().any(wanted);
             self.tenures_of(created_by).find(has)
@@ -176,7 +176,7 @@ impl Tenures {
     }
 
     /// The tenure that the owner obtained from this acquire, even if the lock entry has since been recreated.
-    pub fn tenure_guarded(&mut self, attempt: OpTag) -> TenureId {
+    pub fn tenure_held(&mut self, attempt: OpTag) -> TenureId {
         let believed = self.tenures_of(attempt).find(|tenure| self.belief(*tenure).is_some());
         believed.unwrap_or_else(|| self.tenure_of(attempt))
     }
@@ -196,21 +196,21 @@ impl Tenures {
     /// Notes that a node granted a lock or extended its grant. Returns the timer to schedule.
     pub fn promised(&mut self, tenure: TenureId, node: NodeId, until: Option<u64>) -> Option<ObserverTimer> {
         let timer = self.tenures[tenure.index()].promises.granted(node);
-        *timer = LeaseTimer { until, armed: timer.armed + 1 };
-        until.map(|_| ObserverTimer::Promise { tenure, node, armed: timer.armed })
+        *timer = LeaseTimer { until, generation: timer.generation + 1 };
+        until.map(|_| ObserverTimer::Promise { tenure, node, generation: timer.generation })
     }
 
     /// Starts an owner's belief that it holds the lock. Returns the timer to schedule.
-    pub fn believes(
+    pub fn start_belief(
         &mut self,
         tenure: TenureId,
         process: ProcessId,
         deadline: Option<Mono>,
     ) -> Option<ObserverTimer> {
         self.tenures[tenure.index()].belief =
-            Some(Belief { process, deadline, ends_on_resume: None, armed: 1 });
+            Some(Belief { process, deadline, ends_on_resume: None, generation: 1 });
         self.believed.push(tenure);
-        deadline.map(|_| ObserverTimer::Deadline { tenure, armed: 1 })
+        deadline.map(|_| ObserverTimer::Deadline { tenure, generation: 1 })
     }
 
     pub fn belief(&self, tenure: TenureId) -> Option<&Belief> {
@@ -223,8 +223,8 @@ impl Tenures {
         let belief = self.tenures[tenure.index()].belief.as_mut()?;
         belief.deadline = deadline;
         belief.ends_on_resume = None;
-        belief.armed += 1;
-        Some(deadline.map(|_| ObserverTimer::Deadline { tenure, armed: belief.armed }))
+        belief.generation += 1;
+        Some(deadline.map(|_| ObserverTimer::Deadline { tenure, generation: belief.generation }))
     }
 
     /// Records that the owner no longer thinks it holds the lock.
@@ -269,14 +269,16 @@ impl Tenures {
     /// out of date.
     pub fn reading(&self, timer: ObserverTimer) -> Option<(MachineId, Reading)> {
         match timer {
-            ObserverTimer::Promise { tenure, node, armed } => {
+            ObserverTimer::Promise { tenure, node, generation } => {
                 let promise = self.tenures[tenure.index()].promises.get(node)?;
-                let until =
-                    promise.details.until.filter(|_| promise.stands && promise.details.armed == armed);
+                let until = promise
+                    .details
+                    .until
+                    .filter(|_| promise.stands && promise.details.generation == generation);
                 until.map(|until| (machine_of(node), Reading::Oscillator(until)))
             }
-            ObserverTimer::Deadline { tenure, armed } => {
-                let belief = self.belief(tenure).filter(|belief| belief.armed == armed)?;
+            ObserverTimer::Deadline { tenure, generation } => {
+                let belief = self.belief(tenure).filter(|belief| belief.generation == generation)?;
                 belief.deadline.map(|deadline| (machine_of(belief.process), Reading::Mono(deadline)))
             }
         }
@@ -301,7 +303,7 @@ impl Tenures {
     /// Invalidates the timer for the owner's deadline.
     pub fn disarm_deadline(&mut self, tenure: TenureId) {
         if let Some(belief) = &mut self.tenures[tenure.index()].belief {
-            belief.armed += 1;
+            belief.generation += 1;
         }
     }
 
@@ -377,6 +379,6 @@ mod tests {
         let first = created(&mut tenures, 1, 7);
         tenures.gone(first, ProcessId(1), false);
         assert_eq!(created(&mut tenures, 1, 7), first);
-        assert_eq!(tenures.tenure_kept(OpTag::default(), ProcessId(1)), first, "and it is there again");
+        assert_eq!(tenures.tenure_stored(OpTag::default(), ProcessId(1)), first, "and it is there again");
     }
 }

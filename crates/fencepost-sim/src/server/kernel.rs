@@ -33,7 +33,7 @@ impl ServerContext<'_> {
     /// is off, suspended or cut off. A pause of the process does not stop its kernel.
     pub fn delay_from_kernel(&self, host: ProcessId) -> Option<Span> {
         let network = &self.state.network.disturbances;
-        let is_cut = network.separate(host, self.process) || network.separate(self.process, host);
+        let is_cut = network.blocks(host, self.process) || network.blocks(self.process, host);
         let sleeps = self.state.faults.suspensions(&self.state.plan, machine_of(host)) > 0;
         (!is_cut && !sleeps).then(|| network.delay(host, self.process))
     }

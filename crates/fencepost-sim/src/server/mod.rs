@@ -8,7 +8,7 @@ pub use kernel::Pid;
 pub(crate) use resource::{ResourceServer, label_of};
 
 use crate::exchange::{MessageCause, ReplyTo};
-use crate::machine::{Disk, Due, machine_of};
+use crate::machine::{Disk, TimerAction, machine_of};
 use crate::network::{Body, ConnectionId, Datagram, LinkId};
 use crate::world::WorldState;
 use fencepost_model::{
@@ -144,7 +144,7 @@ impl<'a> ServerContext<'a> {
 
     /// Sets a timer: [`Server::timer`] is called when the machine's monotonic clock reads `at`.
     pub fn timer(&mut self, at: Mono, timer: u32) {
-        self.state.set_timer(self.process, at, Due::Server(timer));
+        self.state.set_timer(self.process, at, TimerAction::Server(timer));
     }
 
     pub fn disk(&mut self) -> &mut Disk {
@@ -168,8 +168,8 @@ impl<'a> ServerContext<'a> {
         let WorldState { network, faults, plan, .. } = &*self.state;
         network.connection(connection).is_some_and(|open| {
             network.is_usable(connection)
-                && !network.disturbances.separate(self.process, open.client)
-                && !network.disturbances.separate(open.client, self.process)
+                && !network.disturbances.blocks(self.process, open.client)
+                && !network.disturbances.blocks(open.client, self.process)
                 && faults.suspensions(plan, machine_of(open.client)) == 0
         })
     }

@@ -23,7 +23,7 @@ pub(crate) const fn label_of(act: ResourceOperation) -> MessageLabel {
 }
 
 /// The range of the delay between the token check and the write, if the resource does not do both atomically.
-const BETWEEN_STEPS: (Span, Span) = (Span::from_millis(1), Span::from_millis(20));
+const CHECK_TO_WRITE: (Span, Span) = (Span::from_millis(1), Span::from_millis(20));
 
 /// Runs the resource or the provider. Its state is durable, so only faults of links and pauses
 /// affect it.
@@ -36,7 +36,7 @@ const BETWEEN_STEPS: (Span, Span) = (Span::from_millis(1), Span::from_millis(20)
 pub(crate) struct ResourceServer {
     resource: Resource,
     /// Writes that passed the gate's check but have not been applied yet, by timer id.
-    let_through: BTreeMap<u32, (ReplyTo, ResourceRequest)>,
+    pending_writes: BTreeMap<u32, (ReplyTo, ResourceRequest)>,
     timers: u32,
     /// The requests that are blocked on a row lock.
     waiting: BTreeMap<Ticket, ReplyTo>,
@@ -48,14 +48,14 @@ impl ResourceServer {
     pub fn new(gate: Gate, locks: usize) -> ResourceServer {
         ResourceServer {
             resource: Resource::new(gate, locks),
-            let_through: BTreeMap::new(),
+            pending_writes: BTreeMap::new(),
             timers: 0,
             waiting: BTreeMap::new(),
             transactions: BTreeMap::new(),
         }
     }
 
-    fn carry_out(
+    fn execute(
         &mut self,
         world: &mut ServerContext<'_>,
         from: ReplyTo,
@@ -63,7 +63,7 @@ impl ResourceServer {
         checked: CheckResult,
     ) {
         match checked {
-            CheckResult::Ruled(ruling) => decide(world, &from, request, ruling),
+            CheckResult::Ruled(result) => decide(world, &from, request, result),
             CheckResult::LetThrough => self.write_later(world, from, request),
             CheckResult::Waits(ticket) => drop(self.waiting.insert(ticket, from)),
         }
@@ -72,19 +72,19 @@ impl ResourceServer {
     /// Answers the requests that are no longer blocked on a row lock.
     fn wake(&mut self, world: &mut ServerContext<'_>) {
         while let Some((ticket, request, checked)) = self.resource.next_ready() {
-            let from = self.waiting.remove(&ticket).expect("who waits is kept until it is woken");
+            let from = self.waiting.remove(&ticket).expect("every blocked request is in `waiting`");
             world.on_behalf_of(&from);
-            self.carry_out(world, from, request, checked);
+            self.execute(world, from, request, checked);
         }
     }
 
     fn write_later(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, request: ResourceRequest) {
-        let (least, most) = BETWEEN_STEPS;
-        let width = u128::from(most.saturating_sub(least).0) + 1;
+        let (min, max) = CHECK_TO_WRITE;
+        let width = u128::from(max.saturating_sub(min).0) + 1;
         let drawn = (u128::from(world.random()) * width) >> 64;
         self.timers += 1;
-        self.let_through.insert(self.timers, (from, request));
-        let at = world.mono() + least + Span(drawn as u64);
+        self.pending_writes.insert(self.timers, (from, request));
+        let at = world.mono() + min + Span(drawn as u64);
         world.timer(at, self.timers);
     }
 }
@@ -93,20 +93,21 @@ impl Server for ResourceServer {
     fn start(&mut self, _world: &mut ServerContext<'_>, _boot: StartKind) {}
 
     fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>) {
-        let request: ResourceRequest = *body.downcast().expect("the resource is asked in its own type");
+        let request: ResourceRequest =
+            *body.downcast().expect("clients send only `ResourceRequest`s to the resource");
         if let (Some(connection), Some(transaction)) = (from.connection(), request.transaction) {
             self.transactions.insert(connection, transaction);
         }
         let checked = self.resource.check(request);
-        self.carry_out(world, from, request, checked);
+        self.execute(world, from, request, checked);
         self.wake(world);
     }
 
     fn timer(&mut self, world: &mut ServerContext<'_>, timer: u32) {
-        if let Some((from, request)) = self.let_through.remove(&timer) {
-            let ruling = self.resource.write(request);
+        if let Some((from, request)) = self.pending_writes.remove(&timer) {
+            let result = self.resource.write(request);
             world.on_behalf_of(&from);
-            decide(world, &from, request, ruling);
+            decide(world, &from, request, result);
         }
     }
 
@@ -118,7 +119,7 @@ impl Server for ResourceServer {
     }
 
     fn died(&mut self, _world: &mut ServerContext<'_>, _death: DeathCause) {
-        self.let_through.clear();
+        self.pending_writes.clear();
         self.waiting.clear();
         let open = std::mem::take(&mut self.transactions);
         open.into_values().for_each(|transaction| self.resource.connection_closed(transaction));
@@ -126,22 +127,22 @@ impl Server for ResourceServer {
 }
 
 /// Reports the gate's decision and sends the answer. A repeat of an earlier answer is not reported.
-fn decide(world: &mut ServerContext<'_>, from: &ReplyTo, request: ResourceRequest, ruling: ResourceResult) {
-    if let Some(Decision { access, accepted }) = ruling.decided
+fn decide(world: &mut ServerContext<'_>, from: &ReplyTo, request: ResourceRequest, result: ResourceResult) {
+    if let Some(Decision { access, accepted }) = result.decided
         && let Some(cause) = world.cause()
         && let Some(tag) = cause.tag
     {
         let event = ResourceEvent::Decided {
             tag,
-            tenure: cause.tenure.expect("operations at the resource are opened with a guard"),
+            tenure: cause.tenure.expect("only lock holders send requests to the resource"),
             lock: request.lock,
             access,
             token: request.token,
             sequence: request.sequence,
             accepted,
-            sent: cause.sent.expect("the resource is asked by messages"),
+            sent: cause.sent.expect("every request has a send time"),
         };
         world.emit(EventKind::Resource(event));
     }
-    world.reply_without_effect(from, ruling.reply);
+    world.reply_without_effect(from, result.reply);
 }

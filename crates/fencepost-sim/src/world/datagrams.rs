@@ -19,25 +19,25 @@ impl WorldState {
         let incarnation = self.machines[source].incarnation;
         let origin = datagram.origin(&self.draws.origins, incarnation, false);
         let draw = |purpose| self.draws.draw(purpose, origin, datagram.cause.n);
-        let mut fate = self.network.disturbances.fate_of_datagram(source, target, draw);
+        let mut outcome = self.network.disturbances.outcome_of_datagram(source, target, draw);
         match self.choose_message(source, target, label) {
-            Some(PacketFault::Delay(by)) => fate.delay += by,
-            Some(PacketFault::Lose) => fate.is_lost = true,
-            Some(PacketFault::Duplicate) => fate.is_doubled = true,
+            Some(PacketFault::Delay(by)) => outcome.delay += by,
+            Some(PacketFault::Lose) => outcome.is_lost = true,
+            Some(PacketFault::Duplicate) => outcome.is_duplicated = true,
             None => {}
         }
-        if fate.is_lost {
+        if outcome.is_lost {
             self.trace(|| TraceEvent::HeldUp { source, target, label, by: "lost" });
             return;
         }
-        if fate.is_doubled {
+        if outcome.is_duplicated {
             let origin = datagram.origin(&self.draws.origins, incarnation, true);
-            self.launch(datagram.twin(), origin, fate.delay);
+            self.schedule_datagram(datagram.duplicate(), origin, outcome.delay);
         }
-        self.launch(datagram, origin, fate.delay);
+        self.schedule_datagram(datagram, origin, outcome.delay);
     }
 
-    fn launch(&mut self, datagram: Datagram, origin: Origin, delay: Span) {
+    fn schedule_datagram(&mut self, datagram: Datagram, origin: Origin, delay: Span) {
         let rank = self.draws.draw(DrawPurpose::Latency, origin, datagram.cause.n);
         let arrival = self.now + self.plan.network.latency.quantile(rank) + delay;
         self.network.bytes += u64::from(datagram.body.bytes);
@@ -60,7 +60,7 @@ impl WorldState {
             self.point(PointKind::Deliver, target, cause.tag.map(|tag| tag.owner), Some(label));
         }
         let process = &mut self.machines[target];
-        if !process.alive || self.network.disturbances.separate(source, target) {
+        if !process.alive || self.network.disturbances.blocks(source, target) {
             self.take_datagram(slot);
             self.trace(|| TraceEvent::HeldUp { source, target, label, by: "lost" });
             return false;
@@ -73,7 +73,7 @@ impl WorldState {
     }
 
     /// Delivers a datagram to its process. Returns the input for a server to handle, if any.
-    pub fn hand_over_datagram(&mut self, slot: u32) -> Option<(ProcessId, ServerInput)> {
+    pub fn receive_datagram(&mut self, slot: u32) -> Option<(ProcessId, ServerInput)> {
         let Datagram { source, target, role, label, body, sent, .. } = self.take_datagram(slot);
         self.observer.log.fold(self.now.0 ^ u64::from(target.0) << 32);
         self.network.delivered += 1;

@@ -1,7 +1,7 @@
 //! Streams between servers.
 
 use super::WorldState;
-use crate::network::{Content, Kind, LinkId};
+use crate::network::{Content, LinkId, PacketKind};
 use fencepost_model::ProcessId;
 use std::any::Any;
 
@@ -14,7 +14,7 @@ impl WorldState {
 
     pub fn open_link(&mut self, opener: ProcessId, acceptor: ProcessId) -> LinkId {
         let link = self.network.add_link(opener, acceptor, self.machines[opener].incarnation);
-        self.control(link.0.slot(), true, Kind::Open);
+        self.control(link.0.slot(), true, PacketKind::Open);
         link
     }
 
@@ -38,7 +38,7 @@ impl WorldState {
     pub fn close_link(&mut self, process: ProcessId, link: LinkId) {
         let link = link.0.slot();
         if let Some(to_server) = self.network.close_link(self.as_link_end(process), link) {
-            self.control(link, to_server, Kind::Close);
+            self.control(link, to_server, PacketKind::Close);
         }
     }
 

@@ -5,7 +5,7 @@ use super::servers::Servers;
 use super::tasks::{StartClient, Tasks};
 use super::{Notification, ScheduledStep};
 use crate::client::{Shared, SimEnv};
-use crate::panics::{contain, quiet_panics};
+use crate::panics::{catch_finding, quiet_panics};
 use crate::runtime::RuntimeClock;
 use crate::server::{Server, ServerContext, StartKind};
 use crate::waker;
@@ -40,7 +40,7 @@ impl<'a> World<'a> {
 
     /// Starts the processes that are waiting to start, without advancing time.
     pub fn begin(&mut self) {
-        self.settle(&self.shared.clone());
+        self.run_until_idle(&self.shared.clone());
     }
 
     /// Runs until the step count reaches `steps`. Returns how the run ended if it finishes or uses up its
@@ -61,7 +61,7 @@ impl<'a> World<'a> {
             state.now = at;
             state.steps += 1;
             if state.steps > state.budget.steps || state.network.bytes > state.budget.bytes {
-                state.flooded();
+                state.report_flood();
                 return Some(EndOfRun::OutOfBudget);
             }
             match state.queue.pop() {
@@ -69,7 +69,7 @@ impl<'a> World<'a> {
                 Some(step) => self.servers.step(&mut state, step),
             }
             drop(state);
-            self.settle(shared);
+            self.run_until_idle(shared);
             if self.tasks.is_empty() && self.ends_without_tasks() {
                 return Some(EndOfRun::Complete);
             }
@@ -83,7 +83,7 @@ impl<'a> World<'a> {
         let mut state = self.shared.state.borrow_mut();
         let in_tail = state.in_tail;
         if !in_tail && self.has_early_tail && !state.network.has_requests() {
-            state.calm();
+            state.begin_tail();
             drop(state);
             self.begin();
         }
@@ -93,7 +93,7 @@ impl<'a> World<'a> {
     /// Does everything that is left to do at this instant: delivers notifications, and polls the
     /// tasks that are ready.
     #[inline(always)]
-    fn settle(&mut self, shared: &Shared) {
+    fn run_until_idle(&mut self, shared: &Shared) {
         loop {
             let mut state = shared.state.borrow_mut();
             if state.faults.are_due() {
@@ -147,7 +147,7 @@ impl<'a> World<'a> {
             ProcessRole::Client | ProcessRole::Probe => {
                 let env = SimEnv { shared: self.shared.clone(), process, incarnation };
                 let start = self.start_client;
-                if let Err(finding) = contain(|| start(&env, role)) {
+                if let Err(finding) = catch_finding(|| start(&env, role)) {
                     self.shared.state.borrow_mut().misbehaved(None, finding);
                 }
             }

@@ -6,12 +6,12 @@
 //! | `main_loop.rs` | takes one step after the other |
 //! | `servers.rs`, `tasks.rs` | run the code of servers, and the tasks of clients |
 //! | `queue.rs` | the queue of scheduled steps |
-//! | `state.rs` | the parts of the world, and how they hear of events and timers |
-//! | `streams.rs`, `links.rs`, `datagrams.rs` | the way of a message from one process to another |
-//! | `life.rs`, `syncs.rs` | how processes die and start again; disk syncs |
+//! | `state.rs` | the parts of the world, and how events and timers reach them |
+//! | `streams.rs`, `links.rs`, `datagrams.rs` | the path of a message from one process to another |
+//! | `lifecycle.rs`, `syncs.rs` | how processes die and start again; disk syncs |
 
 mod datagrams;
-mod life;
+mod lifecycle;
 mod links;
 mod main_loop;
 mod queue;

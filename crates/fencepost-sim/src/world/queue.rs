@@ -5,7 +5,7 @@ use fencepost_model::Instant;
 use std::collections::BTreeMap;
 
 /// The number of steps that the sorted list of a [`Queue`] can hold.
-const NEAR: usize = 32;
+const MAX_NEAR: usize = 32;
 
 #[derive(Hash)]
 pub(crate) enum ScheduledStep {
@@ -55,7 +55,7 @@ pub(crate) struct Queue {
 impl Queue {
     #[inline(always)]
     pub fn push(&mut self, at: Instant, step: ScheduledStep) {
-        if self.near.len() < NEAR && self.far.is_empty() {
+        if self.near.len() < MAX_NEAR && self.far.is_empty() {
             self.insert_near(at, step);
         } else {
             self.push_with_overflow(at, step);
@@ -87,7 +87,7 @@ impl Queue {
             return;
         }
         self.insert_near(at, step);
-        if self.near.len() > NEAR {
+        if self.near.len() > MAX_NEAR {
             // A negative number keeps this step ahead of those for the same instant that are already in the tree.
             let (at, latest) = self.near.remove(0);
             self.far.insert((at, -self.sequence), latest);
@@ -122,7 +122,7 @@ impl Queue {
     #[cold]
     fn refill(&mut self) {
         self.near.extend(
-            std::iter::from_fn(|| self.far.pop_first()).take(NEAR / 2).map(|((at, _), step)| (at, step)),
+            std::iter::from_fn(|| self.far.pop_first()).take(MAX_NEAR / 2).map(|((at, _), step)| (at, step)),
         );
         self.near.reverse();
     }

@@ -3,9 +3,9 @@
 
 use super::{Notification, ScheduledStep, WorldState};
 use crate::exchange::{ReplyTo, WaitStatus};
-use crate::machine::Due;
+use crate::machine::TimerAction;
 use crate::network::{Message, Packet};
-use crate::panics::contain;
+use crate::panics::catch_finding;
 use crate::server::{Server, ServerContext, ServerInput};
 use fencepost_model::{DrawPurpose, Finding, MachineId, ProcessId, ProcessRole};
 
@@ -23,7 +23,7 @@ impl Servers {
             }
             ScheduledStep::Wake { process, epoch } => {
                 let process = ProcessId(process);
-                if state.machines[process].is_woken(epoch) {
+                if state.machines[process].accepts_wake_up(epoch) {
                     self.fire_timers(state, process);
                 }
             }
@@ -38,12 +38,12 @@ impl Servers {
                 let process = ProcessId(process);
                 let in_time = !state.in_tail || state.machines[process].role == ProcessRole::Server;
                 if in_time && state.machines[process].incarnation == incarnation {
-                    state.start_again(process);
+                    state.restart(process);
                 }
             }
             ScheduledStep::Synced { machine, number } => state.synced(MachineId(machine), number),
             ScheduledStep::GiveUp(connection) => state.give_up(connection),
-            ScheduledStep::CalmTail => state.calm(),
+            ScheduledStep::CalmTail => state.begin_tail(),
             ScheduledStep::End => {}
         }
     }
@@ -53,7 +53,7 @@ impl Servers {
         let (Some(exchange), Some(_)) = (&message.exchange, &message.body) else {
             return self.deliver_other(state, *message);
         };
-        if state.hand_over_exchange(&message, exchange)
+        if state.receive_exchange(&message, exchange)
             && let Packet { exchange: Some(exchange), body: Some(body), to_server, target, .. } = *message
         {
             match to_server {
@@ -66,14 +66,14 @@ impl Servers {
     #[inline(never)]
     fn deliver_other(&mut self, state: &mut WorldState, message: Packet) {
         let target = message.target;
-        if let Some(input) = state.hand_over(message) {
+        if let Some(input) = state.receive_other(message) {
             self.input(state, target, input);
         }
     }
 
     #[inline(never)]
     fn deliver_datagram(&mut self, state: &mut WorldState, slot: u32) {
-        if let Some((target, input)) = state.hand_over_datagram(slot) {
+        if let Some((target, input)) = state.receive_datagram(slot) {
             self.input(state, target, input);
         }
     }
@@ -108,11 +108,10 @@ impl Servers {
         &mut self,
         state: &mut WorldState,
         process: ProcessId,
-
         handler: impl FnOnce(&mut dyn Server, &mut ServerContext<'_>),
     ) {
         let Some(server) = &mut self.0[process.index()] else { return };
-        let result = contain(|| handler(&mut **server, &mut ServerContext::new(state, process)));
+        let result = catch_finding(|| handler(&mut **server, &mut ServerContext::new(state, process)));
         if let Err(finding) = result {
             self.crash(state, process, finding);
         }
@@ -126,7 +125,7 @@ impl Servers {
             other => format!("{other:?}"),
         };
         state.misbehaved(None, Finding::ServerPanicked(text));
-        state.machines[process].broken = true;
+        state.machines[process].has_panicked = true;
         state.kill(process);
     }
 
@@ -135,10 +134,10 @@ impl Servers {
         let reading = state.machines.clock_of(process).mono(state.now);
         while let Some(due) = state.machines[process].timers.pop_due(reading) {
             match due {
-                Due::Sleep(wait) if state.stops_before_waking(process, &wait) => break,
-                Due::Sleep(wait) => state.clients.end_wait(&wait, WaitStatus::Unanswered),
-                Due::TimeOut(exchange) => state.time_out(&exchange),
-                Due::Server(timer) => {
+                TimerAction::Sleep(wait) if state.stops_before_waking(process, &wait) => break,
+                TimerAction::Sleep(wait) => state.clients.end_wait(&wait, WaitStatus::Unanswered),
+                TimerAction::TimeOut(exchange) => state.time_out(&exchange),
+                TimerAction::Server(timer) => {
                     self.serve(state, process, |server, world| server.timer(world, timer));
                 }
             }
@@ -166,7 +165,9 @@ impl Servers {
                 state.machines[message.target].waiting.messages.push(message);
             }
             Notification::Local(message) => self.deliver(state, message),
-            Notification::Died(..) | Notification::Started(_) => unreachable!("they concern tasks, too"),
+            Notification::Died(..) | Notification::Started(_) => {
+                unreachable!("the main loop handles these itself")
+            }
         }
     }
 

@@ -6,7 +6,7 @@ use crate::buffers::WorldBuffers;
 use crate::client::Clients;
 use crate::draws::Draws;
 use crate::fault::Faults;
-use crate::machine::{Due, Machines, WakeUp};
+use crate::machine::{Machines, TimerAction, WakeUp};
 use crate::network::{Message, Network};
 use crate::observer::{EventLog, Moment, Observer};
 use crate::server::DeathCause;
@@ -188,7 +188,7 @@ impl WorldState {
                 Some(tenure)
             }
             Outcome::Extended { deadline } => {
-                let tenure = self.observer.tenures.tenure_guarded(tag.of_attempt());
+                let tenure = self.observer.tenures.tenure_held(tag.of_attempt());
                 self.extend_belief(tenure, deadline);
                 Some(tenure)
             }
@@ -216,7 +216,7 @@ impl WorldState {
 
     /// Reports that the run has used up its budget.
     #[cold]
-    pub fn flooded(&mut self) {
+    pub fn report_flood(&mut self) {
         let (steps, bytes, now) = (self.steps, self.network.bytes, self.now.in_seconds());
         self.misbehaved(
             None,
@@ -227,7 +227,7 @@ impl WorldState {
     // Timers.
 
     #[inline(always)]
-    pub fn set_timer(&mut self, process: ProcessId, at: Mono, due: Due) {
+    pub fn set_timer(&mut self, process: ProcessId, at: Mono, due: TimerAction) {
         let wake_up = self.machines.set_timer(process, at, due);
         self.schedule(wake_up);
     }

@@ -4,8 +4,8 @@ use super::{Notification, ScheduledStep, WorldState};
 use crate::exchange::{Exchange, MessageCause, WaitStatus};
 use crate::machine::machine_of;
 use crate::network::{
-    Abandoned, Arrival, Body, Connection, ConnectionId, Content, GivenUp, Kind, Message, Packet, Received,
-    State,
+    Abandoned, Arrival, Body, Connection, ConnectionId, ConnectionState, Content, GivenUp, Message, Packet,
+    PacketKind, Received,
 };
 use crate::server::ServerInput;
 use fencepost_model::{DrawPurpose, Instant, PacketFault, PointKind, ProcessId, Span, TraceEvent};
@@ -16,7 +16,7 @@ impl WorldState {
     /// Starts the handshake of a new connection.
     pub fn connect(&mut self, client: ProcessId, server: ProcessId, is_dedicated: bool) -> ConnectionId {
         let id = self.network.add_connection(client, server, is_dedicated);
-        self.control(id.slot(), true, Kind::Open);
+        self.control(id.slot(), true, PacketKind::Open);
         id
     }
 
@@ -29,7 +29,7 @@ impl WorldState {
         let connection = &mut self.network.connections[id.slot()];
         assert!(connection.current.is_none(), "one request at a time on a dedicated connection");
         connection.current = Some(exchange.clone());
-        if connection.state == State::Open {
+        if connection.state == ConnectionState::Open {
             self.send(message);
         } else {
             connection.waiting = Some(message);
@@ -38,8 +38,12 @@ impl WorldState {
 
     /// Sends an answer, unless its connection is gone.
     pub fn reply(&mut self, id: ConnectionId, exchange: &Rc<Exchange>, body: Box<dyn Any>, bytes: u32) {
-        let life = self.machines[exchange.server].incarnation;
-        if self.network.connection(id).is_some_and(|it| it.state == State::Open && it.server_life == life) {
+        let incarnation = self.machines[exchange.server].incarnation;
+        if self
+            .network
+            .connection(id)
+            .is_some_and(|it| it.state == ConnectionState::Open && it.server_incarnation == incarnation)
+        {
             let (label, exchange) = (exchange.answer_label, Some(exchange.clone()));
             let message =
                 self.network.message(id.slot(), false, Content { label, body: Some(body), bytes, exchange });
@@ -49,7 +53,7 @@ impl WorldState {
 
     /// Sends a kernel-level control message, such as the one that closes a connection.
     #[inline(never)]
-    pub fn control(&mut self, connection: usize, to_server: bool, kind: Kind) {
+    pub fn control(&mut self, connection: usize, to_server: bool, kind: PacketKind) {
         let message = self.network.control(connection, to_server, kind);
         self.send(message);
     }
@@ -57,7 +61,7 @@ impl WorldState {
     #[inline(always)]
     pub fn send(&mut self, mut message: Message) {
         message.sent = self.now;
-        let arrival = self.now + self.travel_time(&message);
+        let arrival = self.now + self.draw_latency(&message);
         if self.observer.log.is_detailed()
             || self.faults.wait_for_events()
             || self.faults.wait_for_messages()
@@ -75,7 +79,7 @@ impl WorldState {
         let Packet { connection, source, target, to_server, kind, label, .. } = *message;
         self.trace(|| TraceEvent::Sent { source, target, label });
         self.list_sending(source, target, label, false);
-        if self.faults.wait_for_events() && to_server && kind == Kind::Data {
+        if self.faults.wait_for_events() && to_server && kind == PacketKind::Data {
             self.request_left(target, label, message.cause());
         }
         arrival += self.network.disturbances.delay(source, target);
@@ -85,8 +89,8 @@ impl WorldState {
             Some(PacketFault::Lose) => {
                 self.network.retire(&message);
                 self.trace(|| TraceEvent::HeldUp { source, target, label, by: "lost" });
-                self.control(connection, true, Kind::Close);
-                return self.control(connection, false, Kind::Close);
+                self.control(connection, true, PacketKind::Close);
+                return self.control(connection, false, PacketKind::Close);
             }
             Some(PacketFault::Duplicate) | None => {}
         }
@@ -108,12 +112,12 @@ impl WorldState {
 
     /// Draws the latency of a message.
     #[inline(always)]
-    fn travel_time(&mut self, message: &Packet) -> Span {
+    fn draw_latency(&mut self, message: &Packet) -> Span {
         if let Some(constant) = self.plan.network.latency.constant_value() {
             return constant;
         }
         let rank = match message.cause() {
-            MessageCause { tag: Some(tag), n, .. } if message.kind == Kind::Data => {
+            MessageCause { tag: Some(tag), n, .. } if message.kind == PacketKind::Data => {
                 let origin = self.draws.origins.operation(tag, u8::from(!message.to_server));
                 self.draws.draw(DrawPurpose::Latency, origin, n)
             }
@@ -147,10 +151,10 @@ impl WorldState {
             if self.machines[machine_of(message.source)].lost_power.is_some_and(|at| message.sent <= at) {
                 // The sender has lost power since it sent the message, so the content cannot be
                 // retransmitted.
-                (message.kind, message.body) = (Kind::Lost, None);
+                (message.kind, message.body) = (PacketKind::Lost, None);
             }
-            let travel = self.travel_time(&message);
-            let arrival = self.network.retransmit(&message, self.now, self.plan.network.retransmit, travel);
+            let latency = self.draw_latency(&message);
+            let arrival = self.network.retransmit(&message, self.now, self.plan.network.retransmit, latency);
             self.queue.push(arrival, ScheduledStep::Deliver(message));
         }
     }
@@ -167,7 +171,7 @@ impl WorldState {
             Some(GivenUp::ByClient) => self.connection_broke(id.slot(), "timed out"),
             Some(GivenUp::ByServer) | None => {}
         }
-        self.network.forget_if_over(id.slot());
+        self.network.forget_if_finished(id.slot());
     }
 
     /// Handles the arrival of a message at its machine. Returns the message if its process has to handle it
@@ -179,7 +183,7 @@ impl WorldState {
             self.point(PointKind::Deliver, message.target, owner, Some(message.label));
         }
         match self.network.arrive(&message) {
-            Arrival::InTurn(next) => {
+            Arrival::InOrder(next) => {
                 if let Some(next) = next {
                     self.queue.push(self.now, ScheduledStep::Deliver(next));
                 }
@@ -189,11 +193,11 @@ impl WorldState {
                 }
                 process.waiting.messages.push(message);
             }
-            Arrival::BeforeItsTurn => self.network.keep_until_its_turn(message),
+            Arrival::OutOfOrder => self.network.buffer_out_of_order(message),
             Arrival::HeldBack => self.hold(message),
             Arrival::GivenUp => {
                 self.network.retire(&message);
-                self.network.forget_if_over(message.connection);
+                self.network.forget_if_finished(message.connection);
             }
         }
         None
@@ -204,7 +208,7 @@ impl WorldState {
         self.observer
             .log
             .fold(self.now.0 ^ u64::from(connection.number) << 32 ^ u64::from(message.to_server));
-        if !matches!(message.kind, Kind::GaveUp | Kind::Lost) {
+        if !matches!(message.kind, PacketKind::GaveUp | PacketKind::Lost) {
             self.network.delivered += 1;
             self.trace(|| {
                 let Packet { source, target, label, sent, .. } = *message;
@@ -215,18 +219,18 @@ impl WorldState {
 
     /// Handles a request or an answer at the kernel level. Returns whether its process gets to see it.
     #[inline(always)]
-    pub fn hand_over_exchange(&mut self, message: &Packet, exchange: &Rc<Exchange>) -> bool {
+    pub fn receive_exchange(&mut self, message: &Packet, exchange: &Rc<Exchange>) -> bool {
         self.log_delivery(message, exchange.connection.expect("a stream has a connection"));
         if !message.to_server {
             return self.network.receive_answer(message, exchange);
         }
         let connection = self.network.retire(message);
         if !connection.is_known_to(&self.machines[message.target]) {
-            self.control(message.connection, false, Kind::Close);
+            self.control(message.connection, false, PacketKind::Close);
             return false;
         }
-        if connection.is_over() {
-            self.network.forget_if_over(message.connection);
+        if connection.is_finished() {
+            self.network.forget_if_finished(message.connection);
         }
         exchange.sent.set(message.sent);
         true
@@ -234,7 +238,7 @@ impl WorldState {
 
     /// Handles a control message or a message between servers at the kernel level. Returns the input for a server to
     /// handle, if any.
-    pub fn hand_over(&mut self, message: Packet) -> Option<ServerInput> {
+    pub fn receive_other(&mut self, message: Packet) -> Option<ServerInput> {
         let Packet { connection: slot, source, target, to_server, kind, .. } = message;
         self.log_delivery(&message, self.network.connections[slot].id);
         let mut input = None;
@@ -242,20 +246,20 @@ impl WorldState {
             Received::Nothing => {}
             Received::Reply(kind) => self.control(slot, !to_server, kind),
             Received::Accept(accepted) => {
-                self.control(slot, !to_server, Kind::Accept);
+                self.control(slot, !to_server, PacketKind::Accept);
                 input = Some(accepted);
             }
             Received::Send(request) => self.send(request),
             Received::Reset => self.connection_broke(slot, "reset"),
             Received::ForServer(received) => {
                 if matches!(received, ServerInput::LinkBroke(_)) {
-                    let how = if kind == Kind::GaveUp { "timed out" } else { "reset" };
+                    let how = if kind == PacketKind::GaveUp { "timed out" } else { "reset" };
                     self.trace(|| TraceEvent::Broken { at: target, peer: source, how });
                 }
                 input = Some(received);
             }
         }
-        self.network.forget_if_over(slot);
+        self.network.forget_if_finished(slot);
         input
     }
 
@@ -295,20 +299,20 @@ impl WorldState {
     pub fn abandon(&mut self, slot: usize) -> bool {
         let Abandoned { was_sent, was_open } = self.network.abandon(slot);
         if was_open {
-            self.control(slot, true, Kind::Close);
+            self.control(slot, true, PacketKind::Close);
         }
-        self.network.forget_if_over(slot);
+        self.network.forget_if_finished(slot);
         was_sent
     }
 
     /// Drops a message whose process died before reading it. If it was a connection request, the client is
     /// refused, unless the machine has no power.
-    pub fn drop_unseen(&mut self, message: &Packet) {
+    pub fn drop_unread(&mut self, message: &Packet) {
         self.network.retire(message);
-        if message.kind == Kind::Open && self.machines[machine_of(message.target)].powered {
-            self.control(message.connection, false, Kind::Close);
+        if message.kind == PacketKind::Open && self.machines[machine_of(message.target)].powered {
+            self.control(message.connection, false, PacketKind::Close);
         }
-        self.network.forget_if_over(message.connection);
+        self.network.forget_if_finished(message.connection);
     }
 
     /// Closes the connections of a process that died. Its peers are told after everything that it
@@ -316,13 +320,13 @@ impl WorldState {
     pub fn close_connections_of(&mut self, process: ProcessId) {
         for slot in self.network.connections_in_order() {
             let Connection { client, server, state, .. } = self.network.connections[slot];
-            if state == State::Closed {
+            if state == ConnectionState::Closed {
                 continue;
             }
             if client == process {
                 self.abandon(slot);
-            } else if server == process && state == State::Open {
-                self.control(slot, false, Kind::Close);
+            } else if server == process && state == ConnectionState::Open {
+                self.control(slot, false, PacketKind::Close);
             }
         }
     }

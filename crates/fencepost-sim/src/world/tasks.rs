@@ -4,7 +4,7 @@
 use super::{World, WorldState};
 use crate::client::{SimEnv, Spinning, Task};
 use crate::machine::InstantCounter;
-use crate::panics::contain;
+use crate::panics::catch_finding;
 use crate::waker;
 use fencepost_model::{ClientEvent, EventKind, Finding, ProcessId, ProcessRole};
 use std::cell::RefMut;
@@ -38,7 +38,7 @@ impl World<'_> {
     pub(super) fn poll(&mut self, mut borrowed: RefMut<'_, WorldState>, slot: u32) {
         let Some(task) = self.tasks.get_mut(slot as usize) else { return };
         let state = &mut *borrowed;
-        if state.holds_back(slot, task.owner) {
+        if state.defers_task(slot, task.owner) {
             return;
         }
         let process = &mut state.machines[task.process];
@@ -54,7 +54,7 @@ impl World<'_> {
             self.remove(slot);
         } else {
             let waker = waker::waker(self.run, slot);
-            let polled = contain(|| {
+            let polled = catch_finding(|| {
                 if spins {
                     panic_any(Spinning);
                 }
@@ -89,7 +89,7 @@ impl World<'_> {
         let task = self.tasks.remove(slot as usize);
         task.handle.slot.set(None);
         self.shared.state.borrow_mut().clients.reset_calls();
-        if let Err(finding) = contain(|| drop(task.future)) {
+        if let Err(finding) = catch_finding(|| drop(task.future)) {
             self.shared.state.borrow_mut().misbehaved(task.owner, finding);
         }
     }

@@ -43,7 +43,7 @@ impl WorldState {
         self.emit(EventKind::World(WorldEvent::Killed { process }));
         self.end_hangs_in(process);
         let waiting = std::mem::take(&mut self.machines[process].waiting);
-        waiting.messages.iter().for_each(|message| self.drop_unseen(message));
+        waiting.messages.iter().for_each(|message| self.drop_unread(message));
         waiting.datagrams.into_iter().for_each(|slot| drop(self.take_datagram(slot)));
         let machine = machine_of(process);
         self.faults.forget_pauses(&self.plan, machine);
@@ -81,11 +81,11 @@ impl WorldState {
     }
 
     /// Starts a dead process again. On a suspended machine, this waits until the machine wakes up.
-    pub fn start_again(&mut self, process: ProcessId) {
+    pub fn restart(&mut self, process: ProcessId) {
         let state = &mut self.machines[process];
         if self.faults.suspensions(&self.plan, machine_of(process)) > 0 {
             state.starts_at_wake = true;
-        } else if !state.alive && !state.broken {
+        } else if !state.alive && !state.has_panicked {
             state.incarnation += 1;
             self.restore_power(machine_of(process));
             self.start(process);
@@ -121,8 +121,8 @@ impl WorldState {
         for (index, _) in cast.processes.iter().enumerate().filter(|(_, it)| it.role == ProcessRole::Probe) {
             let process = ProcessId(index as u32);
             self.start(process);
-            let theirs = cast.owners.iter().enumerate().filter(|(_, owner)| owner.process == process);
-            for (lock, (index, _)) in theirs.enumerate() {
+            let of_process = cast.owners.iter().enumerate().filter(|(_, owner)| owner.process == process);
+            for (lock, (index, _)) in of_process.enumerate() {
                 let (owner, lock) = (OwnerId(index as u32), LockId(lock as u16));
                 self.emit(EventKind::World(WorldEvent::Probing { owner, lock }));
             }
