@@ -1,11 +1,8 @@
-//! `cargo xtask bench` measures what the simulator costs, in time and in instructions.
+//! `cargo xtask bench` measures what the simulator costs in time, instructions and memory.
 //!
-//! Criterion measures times, which are only shown. Callgrind counts instructions, which vary by
-//! less than a percent between runs, and the result is compared with limits.
-//!
-//! The benchmarks are in the catalogue crate's example `cells`. Without an argument it lists their names, in
-//! the form `<engine>/<clients>`. With a name, it runs that benchmark once and prints `messages <count>`.
-//! Each is compared with the minimal event loop `heap` at the same number of clients.
+//! Criterion measures times, which depend on the machine and are only shown. Instructions and memory hardly
+//! vary between runs, so they are compared with limits. They are measured on the catalogue's example
+//! `benchmark`, which describes the benchmarks and their names.
 
 use crate::programs::tools::Tools;
 use std::fs;
@@ -24,21 +21,26 @@ pub enum Measurement {
     Times,
     /// Instructions per message, counted by callgrind
     Instructions,
+    /// Peak memory of a run with 10,000 clients
+    Memory,
 }
 
 const PACKAGE: &str = "fencepost-catalogue";
-const CELLS: &str = "cells";
+const EXAMPLE: &str = "benchmark";
 const BASELINE: &str = "heap";
 
 /// The maximum instructions per message for each simulator configuration, as a multiple of those of the
 /// minimal event loop `heap`.
 const LIMITS: [(&str, f64); 2] = [("bare", 6.0), ("judged", 7.5)];
+/// The benchmark whose peak memory is measured, and its limit in MB.
+const MEMORY_LIMIT: (&str, u64) = ("judged/10000", 64);
 
 pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
     let wanted = |part: &Measurement| only.is_none_or(|only| only == *part);
     let run = |part: Measurement| match part {
         Measurement::Times => (part, times(root)),
         Measurement::Instructions => (part, instructions(root)),
+        Measurement::Memory => (part, memory(root)),
     };
     let outcomes: Vec<(Measurement, TaskOutcome)> =
         Measurement::value_variants().iter().copied().filter(wanted).map(run).collect();
@@ -51,7 +53,7 @@ pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
 }
 
 fn times(root: &Path) -> TaskOutcome {
-    let command = process::cargo(root, BuildRuntime::Madsim, &["bench", "-p", PACKAGE]);
+    let command = process::cargo(root, BuildRuntime::Madsim, &["bench", "-p", PACKAGE, "--bench", "engine"]);
     let mut measured = 0;
     match process::stream(command, |line| measured += u32::from(is_measurement(line))) {
         Ok(status) if !status.success() => TaskOutcome::failed(),
@@ -72,55 +74,84 @@ fn instructions(root: &Path) -> TaskOutcome {
         return TaskOutcome::NotRun(problem);
     }
     match count_all(root) {
-        Ok(cells) => {
-            print!("\n{}", table(&cells));
-            judge(&cells)
+        Ok(results) => {
+            print!("\n{}", table(&results));
+            judge(&results)
         }
         Err(error) => TaskOutcome::Failed(error.to_string()),
     }
 }
 
-#[derive(Clone, Debug, PartialEq)]
-struct Cell {
-    name: String,
-    instructions: u64,
-    messages: u64,
+fn memory(root: &Path) -> TaskOutcome {
+    match build(root).and_then(|program| process::output_of(Command::new(program).arg(MEMORY_LIMIT.0))) {
+        Ok(output) => judge_memory(&output),
+        Err(error) => TaskOutcome::Failed(error.to_string()),
+    }
 }
 
-impl Cell {
+/// Prints the peak memory from a benchmark's output, and fails if it exceeds the limit.
+fn judge_memory(output: &str) -> TaskOutcome {
+    let (name, limit) = MEMORY_LIMIT;
+    let Some(kibibytes) = number_after("peak ", output) else {
+        return TaskOutcome::NotRun("peak memory is only measured on Linux".into());
+    };
+    let megabytes = (kibibytes * 1024).div_ceil(1_000_000);
+    println!("\n{name} takes {megabytes} MB (limit: {limit} MB)");
+    if megabytes > limit {
+        TaskOutcome::Failed(format!("over the limit: {name}"))
+    } else {
+        TaskOutcome::Passed
+    }
+}
+
+/// The instructions that one benchmark took.
+#[derive(Clone, Debug, PartialEq)]
+struct InstructionCount {
+    name: String,
+    instructions: u64,
+    /// The number of messages, runs or plans.
+    count: u64,
+}
+
+impl InstructionCount {
     fn engine(&self) -> &str {
         self.name.split('/').next().unwrap_or_default()
     }
 
-    fn per_message(&self) -> f64 {
-        self.instructions as f64 / self.messages as f64
+    fn each(&self) -> f64 {
+        self.instructions as f64 / self.count as f64
     }
 
     /// This benchmark's instructions per message, relative to the minimal event loop `heap` with the same
     /// number of clients.
-    fn ratio(&self, cells: &[Cell]) -> Option<f64> {
+    fn ratio(&self, results: &[InstructionCount]) -> Option<f64> {
         let (_, clients) = self.name.split_once('/')?;
-        let yardstick = cells.iter().find(|cell| cell.name == format!("{BASELINE}/{clients}"))?;
-        Some(self.per_message() / yardstick.per_message())
+        let baseline = results.iter().find(|result| result.name == format!("{BASELINE}/{clients}"))?;
+        Some(self.each() / baseline.each())
     }
 
-    fn bar(&self) -> Option<f64> {
-        LIMITS.iter().find(|(engine, _)| *engine == self.engine()).map(|(_, bar)| *bar)
+    fn limit(&self) -> Option<f64> {
+        LIMITS.iter().find(|(engine, _)| *engine == self.engine()).map(|(_, limit)| *limit)
     }
 }
 
-fn count_all(root: &Path) -> io::Result<Vec<Cell>> {
-    let build = ["build", "--profile", "bench", "-p", PACKAGE, "--example", CELLS];
-    process::run(process::cargo(root, BuildRuntime::Madsim, &build))?;
-    let program = process::target(root).join("release/examples").join(CELLS);
+/// Builds the program that runs single benchmarks, and returns its path.
+fn build(root: &Path) -> io::Result<PathBuf> {
+    let args = ["build", "--profile", "bench", "-p", PACKAGE, "--example", EXAMPLE];
+    process::run(process::cargo(root, BuildRuntime::Madsim, &args))?;
+    Ok(process::target(root).join("release/examples").join(EXAMPLE))
+}
+
+fn count_all(root: &Path) -> io::Result<Vec<InstructionCount>> {
+    let program = build(root)?;
     let profiles = process::target(root).join("callgrind");
     fs::create_dir_all(&profiles)?;
     let names = process::output_of(&mut Command::new(&program))?;
-    names.lines().map(|name| count(&program, &profiles, name)).collect()
+    names.lines().map(|name| count_instructions(&program, &profiles, name)).collect()
 }
 
 /// Runs one benchmark under callgrind and counts its instructions. The profile is kept for inspection.
-fn count(program: &PathBuf, profiles: &Path, name: &str) -> io::Result<Cell> {
+fn count_instructions(program: &Path, profiles: &Path, name: &str) -> io::Result<InstructionCount> {
     let profile = profiles.join(name.replace('/', "-")).with_extension("out");
     println!("callgrind {name}");
     let run = Command::new("valgrind")
@@ -129,57 +160,49 @@ fn count(program: &PathBuf, profiles: &Path, name: &str) -> io::Result<Cell> {
         .arg(program)
         .arg(name)
         .output()?;
-    let (said, counted) = (String::from_utf8_lossy(&run.stdout), String::from_utf8_lossy(&run.stderr));
-    match (collected(&counted), messages(&said)) {
-        (Some(instructions), Some(messages)) if run.status.success() && instructions > 0 => {
-            Ok(Cell { name: name.to_owned(), instructions, messages })
+    let (stdout, stderr) = (String::from_utf8_lossy(&run.stdout), String::from_utf8_lossy(&run.stderr));
+    match (number_after("Collected : ", &stderr), number_after("count ", &stdout)) {
+        (Some(instructions), Some(count)) if run.status.success() => {
+            Ok(InstructionCount { name: name.to_owned(), instructions, count })
         }
-        _ => Err(io::Error::other(format!("cell {name} gave no count:\n{said}{counted}"))),
+        _ => Err(io::Error::other(format!("{name} gave no count:\n{stdout}{stderr}"))),
     }
 }
 
-/// Parses the instruction count from callgrind's line `==7== Collected : 123`.
-fn collected(stderr: &str) -> Option<u64> {
-    let line = stderr.lines().find(|line| line.contains("Collected :"))?;
-    line.rsplit(' ').next()?.parse().ok()
+/// Parses the number that follows `label` in a program's output; `None` if it is missing or zero.
+fn number_after(label: &str, output: &str) -> Option<u64> {
+    let (_, rest) = output.split_once(label)?;
+    rest.split_whitespace().next()?.parse().ok().filter(|number| *number > 0)
 }
 
-/// Parses the count from a benchmark's output line `messages 123` or `plans 123`; `None` if it is missing or
-/// zero.
-fn messages(stdout: &str) -> Option<u64> {
-    let counted = |line: &'_ str| {
-        ["messages ", "plans "].iter().find_map(|word| line.strip_prefix(word)).map(str::to_owned)
-    };
-    let count = stdout.lines().find_map(counted)?.trim().parse().ok()?;
-    (count > 0).then_some(count)
-}
-
-fn table(cells: &[Cell]) -> String {
+fn table(results: &[InstructionCount]) -> String {
     let head = format!(
         "{:<16} {:>15} {:>11} {:>10} {:>8} {:>5}\n",
-        "cell", "instructions", "counted", "each", "to heap", "bar"
+        "benchmark", "instructions", "counted", "each", "to heap", "limit"
     );
-    let row = |cell: &Cell| {
-        let ratio = cell.ratio(cells).map_or_else(String::new, |ratio| format!("{ratio:.2}"));
-        let bar = cell.bar().map_or_else(String::new, |bar| format!("{bar:.1}"));
-        let Cell { name, instructions, messages } = cell;
+    let row = |result: &InstructionCount| {
+        let ratio = result.ratio(results).map_or_else(String::new, |ratio| format!("{ratio:.2}"));
+        let limit = result.limit().map_or_else(String::new, |limit| format!("{limit:.1}"));
+        let InstructionCount { name, instructions, count } = result;
         let line = format!(
-            "{name:<16} {instructions:>15} {messages:>11} {:>10.0} {ratio:>8} {bar:>5}",
-            cell.per_message()
+            "{name:<16} {instructions:>15} {count:>11} {:>10.0} {ratio:>8} {limit:>5}",
+            result.each()
         );
         line.trim_end().to_owned() + "\n"
     };
-    head + &cells.iter().map(row).collect::<String>()
+    head + &results.iter().map(row).collect::<String>()
 }
 
 /// Fails if a benchmark exceeds its limit, or has a limit but no `heap` benchmark to compare with.
-fn judge(cells: &[Cell]) -> TaskOutcome {
-    let over = |cell: &&Cell| cell.bar().is_some_and(|bar| cell.ratio(cells).is_none_or(|ratio| ratio > bar));
-    let names: Vec<&str> = cells.iter().filter(over).map(|cell| cell.name.as_str()).collect();
-    match (cells.is_empty(), names.is_empty()) {
-        (true, _) => TaskOutcome::Failed(format!("the example `{CELLS}` names no cell")),
+fn judge(results: &[InstructionCount]) -> TaskOutcome {
+    let over = |result: &&InstructionCount| {
+        result.limit().is_some_and(|limit| result.ratio(results).is_none_or(|ratio| ratio > limit))
+    };
+    let names: Vec<&str> = results.iter().filter(over).map(|result| result.name.as_str()).collect();
+    match (results.is_empty(), names.is_empty()) {
+        (true, _) => TaskOutcome::Failed(format!("the example `{EXAMPLE}` lists no benchmark")),
         (false, true) => TaskOutcome::Passed,
-        (false, false) => TaskOutcome::Failed(format!("over the bar: {}", names.join(", "))),
+        (false, false) => TaskOutcome::Failed(format!("over the limit: {}", names.join(", "))),
     }
 }
 
@@ -187,8 +210,8 @@ fn judge(cells: &[Cell]) -> TaskOutcome {
 mod tests {
     use super::*;
 
-    fn cell(name: &str, instructions: u64) -> Cell {
-        Cell { name: name.into(), instructions, messages: 10 }
+    fn result(name: &str, instructions: u64) -> InstructionCount {
+        InstructionCount { name: name.into(), instructions, count: 10 }
     }
 
     #[test]
@@ -200,34 +223,48 @@ mod tests {
 
     #[test]
     fn counts_are_read() {
-        assert_eq!(collected("==7== Events    : Ir\n==7== Collected : 14890123\n==7==\n"), Some(14_890_123));
-        assert_eq!(collected("==7== refused"), None);
-        assert_eq!(messages("digest 7\nmessages 42\n"), Some(42));
-        assert_eq!(messages("plans 7\n"), Some(7));
-        assert_eq!(messages("messages 0\n"), None);
+        let callgrind = "==7== Events    : Ir\n==7== Collected : 14890123\n==7==\n";
+        assert_eq!(number_after("Collected : ", callgrind), Some(14_890_123));
+        assert_eq!(number_after("Collected : ", "==7== refused"), None);
+        assert_eq!(number_after("count ", "count 0\n"), None);
     }
 
     #[test]
-    fn ratios_stand_against_as_many_clients() {
-        let cells =
-            [cell("heap/5", 4_000), cell("bare/5", 10_000), cell("heap/100", 6_000), cell("bare/100", 9_000)];
+    fn memory_is_compared_with_its_limit_and_never_assumed() {
+        assert_eq!(judge_memory("count 7\npeak 62500 kB\n"), TaskOutcome::Passed);
+        assert!(matches!(judge_memory("count 7\npeak 62501 kB\n"), TaskOutcome::Failed(_)));
+        assert!(matches!(judge_memory("count 7\n"), TaskOutcome::NotRun(_)));
+    }
+
+    #[test]
+    fn ratios_use_the_baseline_with_as_many_clients() {
+        let results = [
+            result("heap/5", 4_000),
+            result("bare/5", 10_000),
+            result("heap/100", 6_000),
+            result("bare/100", 9_000),
+        ];
         let expected = "\
-cell                instructions     counted       each  to heap   bar
+benchmark           instructions     counted       each  to heap limit
 heap/5                      4000          10        400     1.00
 bare/5                     10000          10       1000     2.50   6.0
 heap/100                    6000          10        600     1.00
 bare/100                    9000          10        900     1.50   6.0
 ";
-        assert_eq!(table(&cells), expected);
-        assert_eq!(judge(&cells), TaskOutcome::Passed);
+        assert_eq!(table(&results), expected);
+        assert_eq!(judge(&results), TaskOutcome::Passed);
     }
 
     #[test]
-    fn over_the_bar_is_a_failure() {
-        let cells =
-            [cell("heap/5", 1_000), cell("bare/5", 6_001), cell("judged/5", 7_500), cell("tasks/5", 9_000)];
-        assert_eq!(judge(&cells), TaskOutcome::Failed("over the bar: bare/5".into()));
-        assert_ne!(judge(&cells[1..2]), TaskOutcome::Passed, "a bar without a yardstick");
+    fn over_the_limit_is_a_failure() {
+        let results = [
+            result("heap/5", 1_000),
+            result("bare/5", 6_001),
+            result("judged/5", 7_500),
+            result("tasks/5", 9_000),
+        ];
+        assert_eq!(judge(&results), TaskOutcome::Failed("over the limit: bare/5".into()));
+        assert_ne!(judge(&results[1..2]), TaskOutcome::Passed, "a limit without a baseline");
         assert_ne!(judge(&[]), TaskOutcome::Passed);
     }
 }

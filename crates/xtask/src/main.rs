@@ -55,10 +55,9 @@ enum Chore {
     },
     /// Recreate the example report in reports/gallery
     Gallery,
-    /// Measure times with criterion and instructions with callgrind; fail if an instruction count
-    /// exceeds its limit
+    /// Measure times, instructions and memory; fail if instructions or memory exceed their limits
     Bench {
-        /// Measure only one of the two
+        /// Measure only one of the three
         #[arg(long, value_enum)]
         only: Option<bench::Measurement>,
     },

@@ -2,7 +2,6 @@
 
 use fencepost_catalogue::catalogue;
 use fencepost_explore::SeedRunner;
-use fencepost_scenario::parse;
 use fencepost_sim::RunOptions;
 
 const TEXT: &str = r#"
@@ -28,9 +27,7 @@ pub struct Tiny {
 impl Tiny {
     pub fn new() -> Tiny {
         let catalogue = Box::leak(Box::new(catalogue()));
-        let scenario = parse("tiny", "tiny.toml", TEXT, &catalogue.vocabulary());
-        let scenario =
-            Box::leak(Box::new(scenario.unwrap_or_else(|errors| panic!("{}", errors.render(false)))));
+        let scenario = Box::leak(Box::new(super::parse("tiny", TEXT, catalogue)));
         Tiny { runner: SeedRunner::new(catalogue, scenario.plans("redis")), seed: 0 }
     }
 

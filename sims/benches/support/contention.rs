@@ -4,7 +4,6 @@
 use fencepost_catalogue::catalogue;
 use fencepost_lock::{LocalBoxFuture, ObservedEnv, Owner, Workload};
 use fencepost_model::{LockId, Mode, Plan, Span, WorkloadSpec};
-use fencepost_scenario::parse;
 use fencepost_sim::{RunOptions, SimSystem, run};
 
 /// A workload whose owners take the lock, hold it and release it until the time is over.
@@ -31,18 +30,18 @@ impl<E: ObservedEnv> Workload<E> for HoldOnly {
     }
 }
 
-/// One benchmark run, ready to start.
-pub struct Cell {
+/// A run in which clients contend for one lock, ready to start.
+pub struct Contention {
     plan: Plan,
     catalogue: fencepost_explore::Catalogue,
 }
 
-impl Cell {
+impl Contention {
     /// Prepares a run with this many clients and virtual seconds.
-    pub fn new(clients: usize, seconds: u64) -> Cell {
+    pub fn new(clients: usize, seconds: u64) -> Contention {
         let text = format!(
             r#"
-            title = "the yardstick's workload"
+            title = "the baseline's workload"
             length = "{seconds}s"
             clients = {{ count = {clients} }}
             network = {{ latency = {{ min = "500us", max = "2ms" }} }}
@@ -54,15 +53,13 @@ impl Cell {
             "#
         );
         let catalogue = catalogue().with_workload(HoldOnly);
-        let scenario = parse("yardstick", "yardstick.toml", &text, &catalogue.vocabulary());
-        let plan =
-            scenario.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false))).plan("redis", 0);
-        Cell { plan, catalogue }
+        let plan = super::parse("contention", &text, &catalogue).plan("redis", 0);
+        Contention { plan, catalogue }
     }
 
     /// Runs the benchmark and returns the number of delivered messages.
     pub fn run(&self, judge: bool) -> u64 {
-        let system: &dyn SimSystem = self.catalogue.system("redis").expect("it ships");
+        let system: &dyn SimSystem = self.catalogue.system("redis").expect("the Redis lock is built in");
         let options = RunOptions { judge, ..RunOptions::default() };
         run(&self.plan, system, &HoldOnly, options).messages
     }

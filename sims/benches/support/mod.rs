@@ -1,0 +1,27 @@
+//! The benchmarks, which criterion times and callgrind counts.
+
+pub mod contention;
+pub mod heap_loop;
+pub mod plans;
+pub mod tiny;
+
+use fencepost_explore::Catalogue;
+use fencepost_scenario::Scenario;
+
+/// The same allocator as in the `fencepost` binary.
+#[global_allocator]
+static ALLOCATOR: fencepost_sim::RunAllocator = fencepost_sim::RunAllocator;
+
+/// The number of clients and the seconds of virtual time in each benchmark of messages. Each is long enough
+/// to make the cost of starting a run negligible.
+pub const SIZES: [(usize, u64); 3] = [(5, 20), (100, 4), (10_000, 1)];
+
+/// Runs the baseline, and returns the number of delivered messages.
+pub fn run_baseline(clients: usize, seconds: u64) -> u64 {
+    heap_loop::run(clients, seconds * 1_000_000_000, 7).messages
+}
+
+fn parse(name: &str, text: &str, catalogue: &Catalogue) -> Scenario {
+    let scenario = fencepost_scenario::parse(name, &format!("{name}.toml"), text, &catalogue.vocabulary());
+    scenario.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false)))
+}
