@@ -1,13 +1,13 @@
 //! Replacements for parts of the algorithm, used when certain defects are switched on.
 
 use super::PaxosLock;
-use super::lock::{AttemptResult, PaxosProof, ReadResult};
+use super::lock::{PaxosProof, status_of};
 use super::proposal::ProposalHistory;
 use super::round::Failure;
 use crate::polling::UndoOnDrop;
 use crate::stores::Purpose;
 use crate::stores::register::{RegisterAnswer, RegisterRequest, Registers};
-use fencepost_lock::{Env, Reply, Status};
+use fencepost_lock::{Env, Grant, Reply, Status};
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -19,17 +19,10 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         &self,
         proposals: &Rc<ProposalHistory>,
         clean_up: &mut Option<UndoOnDrop>,
-    ) -> AttemptResult<PaxosProof> {
-        let (look, newest) = self.look(proposals).await;
-        match look {
-            ReadResult::Held { certain } => return AttemptResult::Held { certain },
-            ReadResult::Silent => return AttemptResult::Failed(Failure::Silent),
-            ReadResult::Try => {}
-        }
-        match self.prepare(Purpose::Acquire, &proposals.key, |_| true).await {
-            Ok(promised) => self.take(proposals, clean_up, &promised, newest).await,
-            Err(failure) => AttemptResult::Failed(failure),
-        }
+    ) -> Result<Grant<PaxosProof>, Failure> {
+        let newest = self.read_if_free(proposals).await?;
+        let promised = self.prepare(Purpose::Acquire, &proposals.key, |_| true).await?;
+        self.take(proposals, clean_up, &promised, newest).await
     }
 }
 
@@ -44,9 +37,6 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
             Reply::Done(RegisterAnswer::State(Some(accepted))) => accepted.version.content,
             _ => None,
         };
-        match content {
-            None => Status::Free,
-            content => Status::Held { by_me: proof.is_some_and(|proof| proof.is_of(content)) },
-        }
+        status_of(content, proof)
     }
 }

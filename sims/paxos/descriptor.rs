@@ -42,7 +42,7 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
     let settings = PaxosSettings::of(settings);
     // The longest time for a read, and for each of the two phases of a proposal.
     let round = settings.command_timeout;
-    let pause = settings.longest_possible_pause();
+    let pause = settings.longest_pause(u32::MAX);
     // Contenders may outbid each other a few times, until their random pauses differ enough.
     let hand_over = pause.saturating_mul(4) + round.saturating_mul(6);
     let lease = settings.lease_expiry_wait();

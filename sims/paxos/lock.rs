@@ -1,8 +1,8 @@
 //! Acquire, extend, release and status of the Paxos lock.
 
 use super::observed_versions::{LeaseJudgement, ObservedVersions};
-use super::proposal::{GiveUpResult, Promised, ProposalHistory};
-use super::round::{Failure, NOTHING, RetryMode, Seen};
+use super::proposal::{Promised, ProposalHistory};
+use super::round::{Failure, Seen};
 use super::{PaxosDefect, PaxosSettings};
 use crate::polling::UndoOnDrop;
 use crate::stores::Purpose;
@@ -34,40 +34,11 @@ pub struct PaxosProof {
     content: StoreValue,
 }
 
-/// The result of one attempt.
-pub(super) enum AttemptResult<P> {
-    Granted(Grant<P>),
-    /// Somebody else holds the lock. `certain` means that a majority of nodes confirmed this.
-    Held {
-        certain: bool,
-    },
-    /// A majority accepted the proposal, but only after the lease was over.
-    Late,
-    Failed(Failure),
-}
-
-/// The result of reading the register without a proposal.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum ReadResult {
-    /// The lock may be free, so an attempt is worthwhile.
-    Try,
-    /// Somebody else holds the lock. `certain` means that a majority of nodes confirmed this.
-    Held {
-        certain: bool,
-    },
-    Silent,
-}
-
-/// The refusal to report after seeing another holder: `Held` only if a majority of nodes confirmed that
-/// holder.
-const fn held(certain: bool) -> Refusal {
-    if certain { Refusal::Held } else { Refusal::TimedOut }
-}
-
-impl PaxosProof {
-    /// Whether this register value was written by this tenure.
-    pub(super) fn is_of(&self, content: Option<StoreValue>) -> bool {
-        content == Some(self.content)
+/// The status of a lock whose register has this content.
+pub(super) fn status_of(content: Option<StoreValue>, proof: Option<&PaxosProof>) -> Status {
+    match content {
+        None => Status::Free,
+        Some(content) => Status::Held { by_me: proof.is_some_and(|proof| proof.content == content) },
     }
 }
 
@@ -88,20 +59,17 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         &self,
         proposals: &Rc<ProposalHistory>,
         clean_up: &mut Option<UndoOnDrop>,
-    ) -> AttemptResult<PaxosProof> {
-        let promised = match self.prepare(Purpose::Acquire, &proposals.key, |_| true).await {
-            Ok(promised) => promised,
-            Err(failure) => return AttemptResult::Failed(failure),
-        };
+    ) -> Result<Grant<PaxosProof>, Failure> {
+        let promised = self.prepare(Purpose::Acquire, &proposals.key, |_| true).await?;
         let newest = promised.seen.version();
         if newest.content.is_some() && !proposals.is_mine(newest.content) {
             // A majority now rejects older ballots, so it is safe to start timing this version's lease.
             let now = self.env.mono();
             let verdict = self.observed.borrow_mut().settled(&proposals.key, newest, now, &self.settings);
             if verdict != LeaseJudgement::Over {
-                return AttemptResult::Held {
+                return Err(Failure::Held {
                     certain: promised.seen.showing(newest) >= self.settings.majority(),
-                };
+                });
             }
         }
         self.take(proposals, clean_up, &promised, newest).await
@@ -114,7 +82,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         clean_up: &mut Option<UndoOnDrop>,
         promised: &Promised,
         newest: Version,
-    ) -> AttemptResult<PaxosProof> {
+    ) -> Result<Grant<PaxosProof>, Failure> {
         let content = match newest.content {
             Some(content) if proposals.is_mine(newest.content) => content,
             _ => self.fresh_content(proposals),
@@ -122,29 +90,24 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         let version = proposals.next_version(newest, Some(content));
         clean_up.get_or_insert_with(|| self.give_up_on_drop(proposals));
         let until = self.env.mono() + self.settings.validity();
-        let (ballot, once) = (promised.ballot, RetryMode::Once);
-        if let Err(failure) = self.propose(Purpose::Acquire, &proposals.key, ballot, version, once).await {
-            return AttemptResult::Failed(failure);
-        }
+        self.propose(Purpose::Acquire, &proposals.key, promised.ballot, version, None).await?;
         if self.env.mono() >= until {
-            return AttemptResult::Late;
+            return Err(Failure::Late);
         }
         let proof = PaxosProof { proposals: proposals.clone(), content };
-        let token = Some(Token(version.number));
-        AttemptResult::Granted(Grant::new(proof, Lease::until(Some(until)), token))
+        Ok(Grant::new(proof, Lease::until(Some(until)), Some(Token(version.number))))
     }
 
-    /// Reads what nodes have accepted, without asking for promises. That disturbs nobody's proposal
-    /// and costs no sync.
-    pub(super) async fn look(&self, proposals: &ProposalHistory) -> (ReadResult, Version) {
+    /// Reads the register, and returns its newest version if the lock may be free. Unlike a prepare, a read
+    /// disturbs nobody's proposal and costs no disk sync.
+    pub(super) async fn read_if_free(&self, proposals: &ProposalHistory) -> Result<Version, Failure> {
         let majority = self.settings.majority();
         let agree = |seen: &Seen| seen.showing(seen.version()) >= majority;
         let read = RegisterRequest::Read { key: proposals.key.clone() };
-        let seen = self.read_state(Purpose::Acquire, read, agree).await;
-        let Ok(seen) = seen else { return (ReadResult::Silent, NOTHING) };
+        let seen = self.round(Purpose::Acquire, read, None, agree).await?;
         let newest = seen.version();
         if newest.content.is_none() || proposals.is_mine(newest.content) {
-            return (ReadResult::Try, newest);
+            return Ok(newest);
         }
         let (now, mut observed) = (self.env.mono(), self.observed.borrow_mut());
         let certain = agree(&seen);
@@ -153,7 +116,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         } else {
             observed.seen_on_minority(&proposals.key, newest, now, &self.settings)
         };
-        (if verdict == LeaseJudgement::Wait { ReadResult::Held { certain } } else { ReadResult::Try }, newest)
+        if verdict == LeaseJudgement::Wait { Err(Failure::Held { certain }) } else { Ok(newest) }
     }
 
     /// Draws a random pause, so that contenders do not retry in lockstep. The more proposals have failed in a
@@ -162,26 +125,26 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         self.env.random_span(self.settings.retry_min, self.settings.longest_pause(failures))
     }
 
-    /// Polls the register until the lock may be free, and keeps the reason for a refusal up to date. Returns
-    /// an error if the caller's deadline would pass first.
+    /// Polls the register after a failed attempt, until the lock may be free. Returns the latest reason for a
+    /// refusal if the caller's deadline would pass first.
     async fn wait(
         &self,
         proposals: &ProposalHistory,
         until: Mono,
         mut failures: u32,
-        refusal: &mut Refusal,
-    ) -> Result<(), ()> {
+        mut last: Failure,
+    ) -> Result<(), Refusal> {
         loop {
             let next = self.env.mono() + self.pause(failures);
             if next >= until {
-                return Err(());
+                return Err(last.refusal());
             }
             self.env.sleep_until(next).await;
-            match self.look(proposals).await.0 {
-                ReadResult::Try => return Ok(()),
-                ReadResult::Held { certain } => (*refusal, failures) = (held(certain), 0),
-                ReadResult::Silent => *refusal = Refusal::NoMajority,
+            let Err(failure) = self.read_if_free(proposals).await else { return Ok(()) };
+            if matches!(failure, Failure::Held { .. }) {
+                failures = 0;
             }
+            last = failure;
         }
     }
 
@@ -190,14 +153,14 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         let key = &proof.proposals.key;
         let Promised { ballot, seen } = self.prepare(Purpose::Extend, key, |_| true).await?;
         let newest = seen.version();
-        if !proof.is_of(newest.content) {
+        if newest.content != Some(proof.content) {
             // The lock is lost. Propose the newer version again, so that our old one cannot reappear.
-            self.propose(Purpose::Extend, key, ballot, newest, RetryMode::Once).await?;
+            self.propose(Purpose::Extend, key, ballot, newest, None).await?;
             return Ok(Extended::NotHeld);
         }
         let version = proof.proposals.next_version(newest, Some(proof.content));
         let until = self.env.mono() + self.settings.validity();
-        self.propose(Purpose::Extend, key, ballot, version, RetryMode::Once).await?;
+        self.propose(Purpose::Extend, key, ballot, version, None).await?;
         Ok(if self.env.mono() < until { Extended::Until(Some(until)) } else { Extended::Unknown })
     }
 }
@@ -214,17 +177,15 @@ impl<E: Env, P: Registers> Lock for PaxosLock<E, P> {
             } else {
                 self.try_acquire(&proposals, &mut clean_up).await
             };
-            failures = if matches!(tried, AttemptResult::Failed(Failure::Outbid)) { failures + 1 } else { 0 };
-            let mut refusal = match tried {
-                AttemptResult::Granted(grant) => {
+            let failure = match tried {
+                Ok(grant) => {
                     clean_up.into_iter().for_each(UndoOnDrop::settled);
                     return Acquired::Granted(grant);
                 }
-                AttemptResult::Held { certain } => held(certain),
-                AttemptResult::Late | AttemptResult::Failed(Failure::Outbid) => Refusal::TimedOut,
-                AttemptResult::Failed(Failure::Silent) => Refusal::NoMajority,
+                Err(failure) => failure,
             };
-            if self.wait(&proposals, ask.wait_until, failures, &mut refusal).await.is_err() {
+            failures = if failure == Failure::Outbid { failures + 1 } else { 0 };
+            if let Err(refusal) = self.wait(&proposals, ask.wait_until, failures, failure).await {
                 // A proposal of ours may have been accepted, or may still arrive.
                 return if clean_up.is_some() { Acquired::Unknown } else { Acquired::Refused(refusal) };
             }
@@ -232,13 +193,12 @@ impl<E: Env, P: Registers> Lock for PaxosLock<E, P> {
     }
 
     async fn extend(&self, proof: &PaxosProof) -> Extended {
-        let give_up = self.env.mono() + self.settings.command_timeout;
+        let until = self.env.mono() + self.settings.command_timeout;
         for failures in 1.. {
             match self.renew(proof).await {
                 Ok(extended) => return extended,
-                Err(Failure::Silent) => return Extended::Unknown,
-                Err(Failure::Outbid) if self.env.mono() >= give_up => return Extended::Unknown,
-                Err(Failure::Outbid) => self.env.sleep(self.pause(failures)).await,
+                Err(Failure::Outbid) if self.env.mono() < until => self.env.sleep(self.pause(failures)).await,
+                Err(_) => break,
             }
         }
         Extended::Unknown
@@ -246,23 +206,15 @@ impl<E: Env, P: Registers> Lock for PaxosLock<E, P> {
 
     async fn release(&self, proof: &PaxosProof) -> Released {
         let clean_up = self.give_up_on_drop(&proof.proposals);
-        let give_up = self.env.mono() + self.settings.command_timeout;
+        let until = self.env.mono() + self.settings.command_timeout;
         for failures in 1.. {
-            let outdated = Rc::new(Cell::new(false));
-            match self.give_up(&proof.proposals, &outdated).await {
-                Ok(given_up) => {
+            match self.give_up(&proof.proposals).await {
+                Ok(released) => {
                     clean_up.settled();
-                    let released = given_up == GiveUpResult::Released;
-                    return if released { Released::Released } else { Released::NotHeld };
+                    return released;
                 }
-                Err(Failure::Outbid) if self.env.mono() < give_up => {
-                    outdated.set(true);
-                    self.env.sleep(self.pause(failures)).await;
-                }
-                Err(_) => {
-                    outdated.set(true);
-                    break;
-                }
+                Err(Failure::Outbid) if self.env.mono() < until => self.env.sleep(self.pause(failures)).await,
+                Err(_) => break,
             }
         }
         Released::Unknown
@@ -272,16 +224,10 @@ impl<E: Env, P: Registers> Lock for PaxosLock<E, P> {
         if self.settings.has(PaxosDefect::OwnershipReadOneNode) {
             return self.status_of_one_node(name, proof).await;
         }
-        let majority = self.settings.majority();
-        let same = |seen: &Seen| seen.count(|content| content == seen.version().content) >= majority;
-        let Ok(seen) = self.read_state(Purpose::Status, RegisterRequest::Read { key: name }, same).await
-        else {
-            return Status::Unknown;
-        };
-        match seen.version().content {
-            _ if !same(&seen) => Status::Unknown,
-            None => Status::Free,
-            content => Status::Held { by_me: proof.is_some_and(|proof| proof.is_of(content)) },
+        let agree = |seen: &Seen| seen.agreeing() >= self.settings.majority();
+        match self.round(Purpose::Status, RegisterRequest::Read { key: name }, None, agree).await {
+            Ok(seen) if agree(&seen) => status_of(seen.version().content, proof),
+            _ => Status::Unknown,
         }
     }
 }

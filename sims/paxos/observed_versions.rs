@@ -8,7 +8,7 @@
 
 use super::{PaxosDefect, PaxosSettings};
 use crate::stores::register::Version;
-use fencepost_model::{Mono, StoreValue};
+use fencepost_model::Mono;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -76,20 +76,16 @@ impl ObservedVersions {
     fn entry(&mut self, key: &Arc<str>, version: Version, settings: &PaxosSettings) -> &mut ObservedVersion {
         let observed = self.of.entry(key.clone()).or_default();
         let same = |entry: &ObservedVersion| {
-            let holder: fn(Version) -> Option<StoreValue> = |version| version.content;
             entry.version == version
-                || settings.has(PaxosDefect::RenewalNotNoticed) && holder(entry.version) == holder(version)
+                || settings.has(PaxosDefect::RenewalNotNoticed) && entry.version.content == version.content
         };
-        let index = match observed.iter().position(same) {
-            Some(index) => index,
-            None => {
-                if observed.len() == REMEMBERED {
-                    observed.remove(0);
-                }
-                observed.push(ObservedVersion { version, since: None, minority_reads: 0 });
-                observed.len() - 1
+        let index = observed.iter().position(same).unwrap_or_else(|| {
+            if observed.len() == REMEMBERED {
+                observed.remove(0);
             }
-        };
+            observed.push(ObservedVersion { version, since: None, minority_reads: 0 });
+            observed.len() - 1
+        });
         &mut observed[index]
     }
 }
@@ -98,7 +94,7 @@ impl ObservedVersions {
 mod tests {
     use super::super::PaxosDefect;
     use super::*;
-    use fencepost_model::{Settings, Span};
+    use fencepost_model::{Settings, Span, StoreValue};
 
     fn settings() -> PaxosSettings {
         let mut settings = Settings::default();

@@ -1,11 +1,11 @@
 //! The two phases of a proposal: ask for promises under a ballot, then write once under it.
 
 use super::PaxosLock;
-use super::round::{Failure, RetryMode, Seen};
+use super::round::{Failure, Seen, StopRetries};
 use crate::polling::UndoOnDrop;
 use crate::stores::Purpose;
 use crate::stores::register::{Ballot, RegisterRequest, Registers, Version};
-use fencepost_lock::Env;
+use fencepost_lock::{Env, Released};
 use fencepost_model::StoreValue;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -44,15 +44,6 @@ pub(super) struct Promised {
     pub seen: Seen,
 }
 
-/// The result of withdrawing an acquire's proposals.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum GiveUpResult {
-    /// A majority stored this acquire's value. The register is now empty.
-    Released,
-    /// No majority stored this acquire's value.
-    NotHeld,
-}
-
 impl<E: Env, P: Registers> PaxosLock<E, P> {
     /// Remembers the number of a ballot, so that our next ballot is larger.
     pub(super) fn heard_of(&self, ballot: Ballot) {
@@ -76,8 +67,8 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
     ) -> Result<Promised, Failure> {
         let ballot = Ballot { number: self.largest_number.get() + 1, tie_breaker: self.env.random() };
         self.heard_of(ballot);
-        let seen =
-            self.read_state(purpose, RegisterRequest::Prepare { key: key.clone(), ballot }, enough).await?;
+        let request = RegisterRequest::Prepare { key: key.clone(), ballot };
+        let seen = self.round(purpose, request, None, enough).await?;
         Ok(Promised { ballot, seen })
     }
 
@@ -88,10 +79,10 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         key: &Arc<str>,
         ballot: Ballot,
         version: Version,
-        persistence: RetryMode,
+        retries: Option<&StopRetries>,
     ) -> Result<(), Failure> {
         let request = RegisterRequest::Accept { key: key.clone(), ballot, version };
-        self.send_accept(purpose, request, persistence).await
+        self.round(purpose, request, retries, |_| true).await.map(drop)
     }
 
     /// Returns a guard that withdraws the proposals in the background until that succeeds. The higher ballot
@@ -100,11 +91,9 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         let (lock, proposals) = (self.clone(), proposals.clone());
         UndoOnDrop::spawning(&self.env, async move {
             for failures in 1.. {
-                let outdated = Rc::new(Cell::new(false));
-                if lock.give_up(&proposals, &outdated).await.is_ok() {
+                if lock.give_up(&proposals).await.is_ok() {
                     return;
                 }
-                outdated.set(true);
                 lock.env.sleep(lock.pause(failures)).await;
             }
         })
@@ -112,14 +101,9 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
 
     /// Withdraws an acquire's proposals by writing an empty version. If the newest version is another
     /// client's, proposes that one again instead, so that no node keeps ours. Retries in the background until
-    /// each node has answered or `outdated` is set.
-    pub(super) async fn give_up(
-        &self,
-        proposals: &ProposalHistory,
-        outdated: &Rc<Cell<bool>>,
-    ) -> Result<GiveUpResult, Failure> {
-        let majority = self.settings.majority();
-        let agree = |seen: &Seen| seen.count(|content| content == seen.version().content) >= majority;
+    /// each node has answered, unless the round fails.
+    pub(super) async fn give_up(&self, proposals: &ProposalHistory) -> Result<Released, Failure> {
+        let agree = |seen: &Seen| seen.agreeing() >= self.settings.majority();
         let none_mine = |seen: &Seen| seen.count(|content| proposals.is_mine(content)) == 0;
         let clear = |seen: &Seen| none_mine(seen) || agree(seen);
         let Promised { ballot, seen } = self.prepare(Purpose::Release, &proposals.key, clear).await?;
@@ -129,9 +113,9 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
             Some(_) if !is_mine => newest,
             _ => proposals.next_version(newest, None),
         };
-        let persistence = RetryMode::UntilAnswered(outdated.clone());
-        self.propose(Purpose::Release, &proposals.key, ballot, version, persistence).await?;
-        let was_held = is_mine && agree(&seen);
-        Ok(if was_held { GiveUpResult::Released } else { GiveUpResult::NotHeld })
+        let stop = StopRetries::default();
+        let proposed = self.propose(Purpose::Release, &proposals.key, ballot, version, Some(&stop)).await;
+        proposed.inspect_err(|_| stop.set(true))?;
+        Ok(if is_mine && agree(&seen) { Released::Released } else { Released::NotHeld })
     }
 }

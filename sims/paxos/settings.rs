@@ -71,8 +71,4 @@ impl PaxosSettings {
     pub fn longest_pause(&self, failures: u32) -> Span {
         self.retry_max.saturating_mul(1 << failures.min(DOUBLINGS))
     }
-
-    pub fn longest_possible_pause(&self) -> Span {
-        self.longest_pause(DOUBLINGS)
-    }
 }

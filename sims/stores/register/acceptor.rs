@@ -43,11 +43,10 @@ impl Acceptor {
 
     /// Executes a request. Returns the answer, and the register if it has changed.
     pub fn execute(&mut self, request: &RegisterRequest) -> (RegisterAnswer, Option<RegisterState>) {
-        let ballots = self.ballots;
         match request {
             RegisterRequest::Read { key } => (RegisterAnswer::State(self.register(key).accepted), None),
             RegisterRequest::Prepare { key, ballot } => {
-                let register = self.register_mut(key);
+                let register = self.registers.entry(key.clone()).or_default();
                 if *ballot < register.promised {
                     return (RegisterAnswer::Outbid(register.promised), None);
                 }
@@ -56,8 +55,8 @@ impl Acceptor {
                 (RegisterAnswer::State(register.accepted), changed.then_some(*register))
             }
             RegisterRequest::Accept { key, ballot, version } => {
-                let register = self.register_mut(key);
-                if *ballot < register.promised && ballots == BallotCheck::Enforced {
+                let register = self.registers.entry(key.clone()).or_default();
+                if *ballot < register.promised && self.ballots == BallotCheck::Enforced {
                     return (RegisterAnswer::Outbid(register.promised), None);
                 }
                 let changed = register.accepted_under() != Some(*ballot);
@@ -80,13 +79,6 @@ impl Acceptor {
     /// Sets a register to the state that was found on disk.
     pub(super) fn set(&mut self, key: &Arc<str>, register: RegisterState) {
         self.registers.insert(key.clone(), register);
-    }
-
-    fn register_mut(&mut self, key: &Arc<str>) -> &mut RegisterState {
-        if !self.registers.contains_key(key) {
-            self.registers.insert(key.clone(), RegisterState::default());
-        }
-        self.registers.get_mut(key).expect("it was put in")
     }
 }
 

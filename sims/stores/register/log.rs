@@ -2,7 +2,7 @@
 //! torn record at the end is detected and dropped.
 
 use super::{AcceptedVersion, Acceptor, Ballot, RegisterState, Version};
-use crate::stores::log_file::{complete_length, frames, number};
+use crate::stores::log_file::{frames, number};
 use fencepost_model::StoreValue;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -41,10 +41,9 @@ pub(super) fn rewritten(acceptor: &Acceptor) -> Vec<u8> {
     log
 }
 
-/// Loads a log. Also returns the length of its complete records, in bytes.
-pub(super) fn load(log: &[u8]) -> (BTreeMap<Arc<str>, RegisterState>, usize) {
-    let records = frames(log).map_while(read).map(|(key, register)| (Arc::from(key), register));
-    (records.collect(), complete_length(log))
+/// Restores the registers from the complete records of a log.
+pub(super) fn load(log: &[u8]) -> BTreeMap<Arc<str>, RegisterState> {
+    frames(log).map_while(read).map(|(key, register)| (Arc::from(key), register)).collect()
 }
 
 /// Parses one record whose length prefix has been removed.
@@ -68,6 +67,7 @@ fn read(record: &[u8]) -> Option<(&str, RegisterState)> {
 mod tests {
     use super::super::{BallotCheck, RegisterRequest};
     use super::*;
+    use crate::stores::log_file::complete_length;
     use proptest::prelude::*;
 
     fn request() -> impl Strategy<Value = RegisterRequest> {
@@ -104,12 +104,12 @@ mod tests {
                 }
             }
             let last = states.last().unwrap();
-            prop_assert_eq!(load(&log), (last.1.clone(), last.0));
+            prop_assert_eq!((load(&log), complete_length(&log)), (last.1.clone(), last.0));
             let cut = cut % (log.len() + 1);
-            let (registers, whole) = load(&log[..cut]);
+            let (registers, whole) = (load(&log[..cut]), complete_length(&log[..cut]));
             let then = states.iter().rfind(|(end, _)| *end <= cut).unwrap();
             prop_assert_eq!((registers, whole), (then.1.clone(), then.0));
-            prop_assert_eq!(load(&rewritten(&acceptor)).0.len(), acceptor.iter().count());
+            prop_assert_eq!(load(&rewritten(&acceptor)).len(), acceptor.iter().count());
         }
     }
 }

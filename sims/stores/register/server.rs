@@ -171,8 +171,8 @@ fn version_row(key: &str) -> Arc<str> {
 
 impl Server for RegisterServer {
     fn start(&mut self, world: &mut ServerContext<'_>, boot: StartKind) {
-        let (registers, whole) = log::load(world.disk().read(FILE));
-        drop_torn_tail(world, FILE);
+        let registers = log::load(world.disk().read(FILE));
+        let whole = drop_torn_tail(world, FILE);
         (self.log_length, self.log_length_rewritten) = (whole, whole);
         world.report_up(boot == StartKind::Again && std::mem::take(&mut self.lost));
         self.acceptor = Acceptor::new(self.ballots);
@@ -214,7 +214,7 @@ impl Server for RegisterServer {
     }
 
     fn died(&mut self, world: &mut ServerContext<'_>, _death: DeathCause) {
-        let (registers, _) = log::load(world.disk().read(FILE));
+        let registers = log::load(world.disk().read(FILE));
         let on_disk = |key: &str| registers.get(key).copied().unwrap_or_default();
         let mut lost = Vec::new();
         for (key, reported) in self.visible.iter() {
