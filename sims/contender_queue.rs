@@ -1,7 +1,7 @@
 //! Derives tenures for queue locks, in which each contender creates a key and the oldest key holds the lock.
 
-use crate::stores::log::{FirstReports, ReportedRow};
-use crate::stores::{granted, removed};
+use crate::stores::log::FirstReports;
+use crate::stores::{ReportedRow, granted, locks_of, removed};
 use fencepost_model::{Cast, LockId, Mode, NodeId, OpTag, RowChange, StoreEvent, StoreValue, Token};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
@@ -51,9 +51,9 @@ impl ContenderQueue {
     }
 
     pub fn admitting(cast: &Cast, admission: Admission) -> ContenderQueue {
-        let watched = cast.locks.iter().enumerate().map(|(index, lock)| Watched {
-            lock: LockId(index as u16),
-            prefix: prefix_of(&lock.name),
+        let watched = locks_of(cast).map(|(lock, name)| Watched {
+            lock,
+            prefix: prefix_of(name),
             keys: Vec::new(),
             holders: 0,
             admission,

@@ -1,7 +1,7 @@
 //! Derives tenures (who held which lock, and when) for stores that keep one row per lock holder.
 
-use crate::stores::log::{FirstReports, ReportedRow};
-use crate::stores::{granted, removed};
+use crate::stores::log::FirstReports;
+use crate::stores::{ReportedRow, granted, removed};
 use fencepost_model::{Cast, EndReason, LockId, Mode, OpTag, RowChange, Span, StoreEvent, StoreValue, Token};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
@@ -73,15 +73,9 @@ impl HolderRows {
 
 impl Projection for HolderRows {
     fn project(&mut self, event: &StoreEvent, _wall: &WallClocks<'_>, changes: &mut Vec<TenureChange>) {
-        let row = match (&mut self.reports, event) {
-            (Some(reports), _) => reports.row(event),
-            (None, StoreEvent::Row { node, key, change, tag, .. }) => Some(ReportedRow {
-                node: *node,
-                key,
-                change: *change,
-                by: tag.as_ref().map(OpTag::of_attempt),
-            }),
-            (None, _) => None,
+        let row = match &mut self.reports {
+            Some(reports) => reports.row(event),
+            None => ReportedRow::of(event),
         };
         let Some(row) = row else { return };
         if let Some(lock) = self.locks.iter().position(|name| row.key.split('#').next() == Some(name)) {

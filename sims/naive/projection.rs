@@ -1,6 +1,6 @@
 //! Derives tenures from the client names that the nodes store.
 
-use crate::stores::{granted, removed};
+use crate::stores::{ReportedRow, gone, granted, locks_of, removed};
 use fencepost_model::{Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, StoreEvent, StoreValue};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::VecDeque;
@@ -39,9 +39,9 @@ struct Present {
 
 impl NaiveProjection {
     pub fn new(cast: &Cast) -> NaiveProjection {
-        let watched = cast.locks.iter().enumerate().map(|(index, lock)| Watched {
-            lock: LockId(index as u16),
-            key: lock.name.clone(),
+        let watched = locks_of(cast).map(|(lock, name)| Watched {
+            lock,
+            key: name.clone(),
             present: Vec::new(),
             makers: VecDeque::new(),
             states: 0,
@@ -52,10 +52,9 @@ impl NaiveProjection {
 
 impl Projection for NaiveProjection {
     fn project(&mut self, event: &StoreEvent, _wall: &WallClocks<'_>, changes: &mut Vec<TenureChange>) {
-        let StoreEvent::Row { node, key, change, tag, .. } = event else { return };
-        let by = tag.as_ref().map(OpTag::of_attempt);
-        for watched in self.locks.iter_mut().filter(|watched| *watched.key == **key) {
-            watched.changed(*node, *change, by, changes);
+        let Some(row) = ReportedRow::of(event) else { return };
+        for watched in self.locks.iter_mut().filter(|watched| *watched.key == *row.key) {
+            watched.changed(row, changes);
         }
     }
 
@@ -67,13 +66,8 @@ impl Projection for NaiveProjection {
 }
 
 impl Watched {
-    fn changed(
-        &mut self,
-        node: NodeId,
-        change: RowChange,
-        by: Option<OpTag>,
-        changes: &mut Vec<TenureChange>,
-    ) {
+    fn changed(&mut self, row: ReportedRow<'_>, changes: &mut Vec<TenureChange>) {
+        let ReportedRow { node, change, by, .. } = row;
         let before = self.present.iter().position(|at| at.node == node);
         match change {
             RowChange::Created { value, .. } | RowChange::Changed { value, .. } => {
@@ -85,10 +79,7 @@ impl Watched {
                 // writer.
                 let Some(maker) = by.or_else(|| self.maker_of(value)) else { return };
                 self.present.retain(|at| at.node != node);
-                if let Some(Present { maker, .. }) = before {
-                    let reason = EndReason::Overwritten;
-                    changes.push(TenureChange::Gone { node, created_by: maker, reason });
-                }
+                changes.extend(before.map(|before| gone(node, before.maker, EndReason::Overwritten)));
                 changes.push(self.granted(node, maker, value));
             }
             RowChange::Removed { reason } => {

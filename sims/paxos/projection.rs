@@ -1,7 +1,7 @@
 //! Derives tenures from the versions that nodes accepted.
 
 use super::PaxosSettings;
-use crate::stores::granted;
+use crate::stores::{ReportedRow, gone, granted, locks_of};
 use fencepost_model::{
     Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, Span, StoreEvent, StoreValue,
 };
@@ -58,10 +58,10 @@ struct KnownContent {
 
 impl PaxosProjection {
     pub fn new(cast: &Cast, settings: &PaxosSettings) -> PaxosProjection {
-        let watched = cast.locks.iter().enumerate().map(|(index, lock)| Watched {
-            lock: LockId(index as u16),
-            key: lock.name.clone(),
-            number_key: format!("version:{}", lock.name),
+        let watched = locks_of(cast).map(|(lock, name)| Watched {
+            lock,
+            key: name.clone(),
+            number_key: format!("version:{name}"),
             promised: settings.ttl,
             majority: settings.majority(),
             nodes: Vec::new(),
@@ -73,13 +73,12 @@ impl PaxosProjection {
 
 impl Projection for PaxosProjection {
     fn project(&mut self, event: &StoreEvent, _wall: &WallClocks<'_>, changes: &mut Vec<TenureChange>) {
-        let StoreEvent::Row { node, key, change, tag, .. } = event else { return };
-        let by = tag.as_ref().map(OpTag::of_attempt);
+        let Some(row) = ReportedRow::of(event) else { return };
         for watched in &mut self.locks {
-            if *watched.number_key == **key {
-                watched.number_told(*node, *change);
-            } else if *watched.key == **key {
-                watched.content_told(*node, *change, by, changes);
+            if *watched.number_key == *row.key {
+                watched.number_told(row.node, row.change);
+            } else if *watched.key == *row.key {
+                watched.content_told(row, changes);
             }
         }
     }
@@ -96,13 +95,10 @@ impl Projection for PaxosProjection {
 
 impl Watched {
     fn at(&mut self, node: NodeId) -> &mut NodeState {
-        let index = match self.nodes.iter().position(|at| at.node == node) {
-            Some(index) => index,
-            None => {
-                self.nodes.push(NodeState { node, number: 0, is_new: false, holds: None });
-                self.nodes.len() - 1
-            }
-        };
+        let index = self.nodes.iter().position(|at| at.node == node).unwrap_or_else(|| {
+            self.nodes.push(NodeState { node, number: 0, is_new: false, holds: None });
+            self.nodes.len() - 1
+        });
         &mut self.nodes[index]
     }
 
@@ -117,27 +113,22 @@ impl Watched {
         }
     }
 
-    fn content_told(
-        &mut self,
-        node: NodeId,
-        change: RowChange,
-        by: Option<OpTag>,
-        changes: &mut Vec<TenureChange>,
-    ) {
+    fn content_told(&mut self, row: ReportedRow<'_>, changes: &mut Vec<TenureChange>) {
+        let ReportedRow { node, change, by, .. } = row;
         let at = self.at(node);
         let (number, is_new) = (at.number, std::mem::take(&mut at.is_new));
         match change {
             RowChange::Created { value, .. } | RowChange::Changed { value, .. } => {
-                self.accepted(node, number, value, by, changes);
+                self.accepted(row, value, changes);
             }
             RowChange::Removed { reason: EndReason::Deleted } => {
                 self.released(number, by);
                 let left = self.at(node).holds.take();
-                changes.extend(left.map(|held| self.gone(node, held, number, by)));
+                changes.extend(left.map(|held| self.replaced(node, held, number, by)));
             }
             RowChange::Removed { reason } => {
                 let left = self.at(node).holds.take();
-                changes.extend(left.map(|held| TenureChange::Gone { node, created_by: held.maker, reason }));
+                changes.extend(left.map(|held| gone(node, held.maker, reason)));
             }
             RowChange::Attempted if is_new => self.released(number, by),
             RowChange::Attempted => {}
@@ -145,14 +136,8 @@ impl Watched {
     }
 
     /// Handles a node's report that it accepted a non-empty version.
-    fn accepted(
-        &mut self,
-        node: NodeId,
-        number: u64,
-        content: StoreValue,
-        by: Option<OpTag>,
-        changes: &mut Vec<TenureChange>,
-    ) {
+    fn accepted(&mut self, row: ReportedRow<'_>, content: StoreValue, changes: &mut Vec<TenureChange>) {
+        let (node, by, number) = (row.node, row.by, self.at(row.node).number);
         let Some(maker) = self.maker_of(content).or(by) else { return };
         let by_maker = by == Some(maker);
         let adds = by_maker && !self.is_chosen(number, content);
@@ -163,7 +148,7 @@ impl Watched {
         let stays = before.is_some_and(|held| held.content == content);
         self.at(node).holds = Some(Held { content, maker, number });
         if let Some(held) = before.filter(|held| held.content != content) {
-            changes.push(self.gone(node, held, number, by));
+            changes.push(self.replaced(node, held, number, by));
         }
         let promised = Some(if adds { self.promised } else { Span::ZERO });
         match stays {
@@ -218,7 +203,7 @@ impl Watched {
     }
 
     /// Returns the event that ends a node's grant, after the node replaced `held` with version `number`.
-    fn gone(&self, node: NodeId, held: Held, number: u64, by: Option<OpTag>) -> TenureChange {
+    fn replaced(&self, node: NodeId, held: Held, number: u64, by: Option<OpTag>) -> TenureChange {
         let made = self.made.iter().rev().find(|made| made.content == held.content);
         let reason = match made {
             _ if by == Some(held.maker) => EndReason::Released,
@@ -230,7 +215,7 @@ impl Watched {
             Some(_) => EndReason::Overwritten,
             None => EndReason::NeverPromised,
         };
-        TenureChange::Gone { node, created_by: held.maker, reason }
+        gone(node, held.maker, reason)
     }
 }
 

@@ -1,11 +1,9 @@
 //! Derives tenures from the changes that the servers make to their lock tables.
 
 use super::table::{place_row, token_row};
-use crate::stores::log::{FirstReports, ReportedRow};
-use crate::stores::{granted, removed};
-use fencepost_model::{
-    Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, StoreEvent, StoreValue, Token,
-};
+use crate::stores::log::FirstReports;
+use crate::stores::{ReportedRow, granted, locks_of, removed};
+use fencepost_model::{Cast, EndReason, LockId, Mode, OpTag, RowChange, StoreEvent, StoreValue, Token};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
 
@@ -27,11 +25,11 @@ struct Watched {
 
 impl RaftProjection {
     pub fn new(cast: &Cast) -> RaftProjection {
-        let watched = cast.locks.iter().enumerate().map(|(index, lock)| Watched {
-            lock: LockId(index as u16),
-            row: lock.name.clone(),
-            token_row: token_row(&lock.name),
-            place_row: place_row(&lock.name),
+        let watched = locks_of(cast).map(|(lock, name)| Watched {
+            lock,
+            row: name.clone(),
+            token_row: token_row(name),
+            place_row: place_row(name),
             token: None,
             present: Vec::new(),
         });
@@ -41,14 +39,14 @@ impl RaftProjection {
 
 impl Projection for RaftProjection {
     fn project(&mut self, event: &StoreEvent, _wall: &WallClocks<'_>, changes: &mut Vec<TenureChange>) {
-        let Some(ReportedRow { node, key, change, by }) = self.reports.row(event) else { return };
+        let Some(row) = self.reports.row(event) else { return };
         for watched in &mut self.locks {
-            if *watched.place_row == *key {
-                changes.extend(by.and_then(|by| watched.waits(node, change, by)));
-            } else if *watched.row == *key {
-                watched.changed(node, change, by, changes);
-            } else if let RowChange::Changed { value: StoreValue::Integer(token), .. } = change
-                && *watched.token_row == *key
+            if *watched.place_row == *row.key {
+                changes.extend(watched.waits(row));
+            } else if *watched.row == *row.key {
+                watched.changed(row, changes);
+            } else if let RowChange::Changed { value: StoreValue::Integer(token), .. } = row.change
+                && *watched.token_row == *row.key
             {
                 watched.token = Some(Token(token as u64));
             }
@@ -57,14 +55,9 @@ impl Projection for RaftProjection {
 }
 
 impl Watched {
-    fn changed(
-        &mut self,
-        node: NodeId,
-        change: RowChange,
-        by: Option<OpTag>,
-        changes: &mut Vec<TenureChange>,
-    ) {
-        match (change, by) {
+    fn changed(&mut self, row: ReportedRow<'_>, changes: &mut Vec<TenureChange>) {
+        let node = row.node;
+        match (row.change, row.by) {
             (RowChange::Created { lives, .. }, Some(by)) => {
                 self.present.push(by);
                 changes.push(granted(node, by, self.lock, Mode::Exclusive, lives, self.token));
@@ -83,9 +76,9 @@ impl Watched {
         }
     }
 
-    fn waits(&self, node: NodeId, change: RowChange, created_by: OpTag) -> Option<TenureChange> {
-        let lock = self.lock;
-        match change {
+    fn waits(&self, row: ReportedRow<'_>) -> Option<TenureChange> {
+        let (node, created_by, lock) = (row.node, row.by?, self.lock);
+        match row.change {
             RowChange::Created { .. } => Some(TenureChange::Waits { node, created_by, lock }),
             RowChange::Removed { .. } => Some(TenureChange::WaitsNoMore { node, created_by, lock }),
             _ => None,

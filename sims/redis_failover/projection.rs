@@ -7,7 +7,7 @@
 
 use super::{FailoverSettings, processes_of};
 use crate::redis::Keys;
-use crate::stores::{granted, removed};
+use crate::stores::{gone, granted, locks_of, removed};
 use fencepost_model::{
     Cast, EndReason, Instant, LockId, Mode, NodeId, OpTag, Plan, RowChange, Span, StoreEvent, StoreValue,
     Token,
@@ -55,6 +55,16 @@ struct Watched {
 /// A client's message: the operation, and when it was sent.
 type Message = (OpTag, Instant);
 
+/// The origin of a change to a key on a server that acts as the primary.
+#[derive(Clone, Copy)]
+struct Write {
+    node: NodeId,
+    /// Whether the server is still the primary; `false` if another one has been promoted since.
+    is_current: bool,
+    /// The client's request; `None` if the server made the change by itself.
+    by: Option<Message>,
+}
+
 /// The key on one server.
 #[derive(Clone, Copy)]
 struct Held {
@@ -88,9 +98,8 @@ impl FailoverProjection {
 
     /// Watches the key of each mutex.
     pub fn watching(mut self, cast: &Cast, keys: Keys) -> FailoverProjection {
-        for (index, lock) in cast.locks.iter().enumerate() {
-            let (key, counter) = ((keys.lock)(&lock.name).into(), keys.counter_of(&lock.name));
-            self.watch(LockId(index as u16), Mode::Exclusive, key, counter);
+        for (lock, name) in locks_of(cast) {
+            self.watch(lock, Mode::Exclusive, (keys.lock)(name).into(), keys.counter_of(name));
         }
         self
     }
@@ -105,12 +114,12 @@ impl Projection for FailoverProjection {
     fn project(&mut self, event: &StoreEvent, _wall: &WallClocks<'_>, changes: &mut Vec<TenureChange>) {
         match event {
             StoreEvent::Row { node, key, change, tag, primary, sent } => {
-                let message = tag.zip(*sent);
+                let write = Write { node: *node, is_current: *node == self.primary, by: tag.zip(*sent) };
                 for watched in &mut self.locks {
                     if *watched.counter == **key {
                         watched.counter_changed(*node, *change, *tag);
                     } else if *watched.key == **key && *primary {
-                        watched.applied(*node, *node == self.primary, *change, message, changes);
+                        watched.applied(write, *change, changes);
                     } else if *watched.key == **key {
                         watched.copied(*node, *change);
                     }
@@ -170,21 +179,13 @@ impl Watched {
         self.has.insert(node, Held { value, lives, unanswered: by, lost: None });
     }
 
-    /// Handles a key change on a server that acts as the primary. `counts` is `false` if that server has been
-    /// replaced.
-    fn applied(
-        &mut self,
-        node: NodeId,
-        counts: bool,
-        change: RowChange,
-        by: Option<Message>,
-        changes: &mut Vec<TenureChange>,
-    ) {
+    /// Handles a key change on a server that acts as the primary, even if it has been replaced.
+    fn applied(&mut self, write: Write, change: RowChange, changes: &mut Vec<TenureChange>) {
         match change {
-            RowChange::Created { value, lives } => self.created(node, counts, (value, lives), by, changes),
-            RowChange::Changed { value, lives } => self.changed(node, counts, (value, lives), by, changes),
-            RowChange::Removed { reason } => self.removed(node, counts, reason, by, changes),
-            RowChange::Attempted if self.resends => self.found_again(node, by),
+            RowChange::Created { value, lives } => self.created(write, value, lives, changes),
+            RowChange::Changed { value, lives } => self.changed(write, value, lives, changes),
+            RowChange::Removed { reason } => self.removed(write, reason, changes),
+            RowChange::Attempted if self.resends => self.found_again(write.node, write.by),
             RowChange::Attempted => {}
         }
     }
@@ -202,28 +203,28 @@ impl Watched {
 
     fn created(
         &mut self,
-        node: NodeId,
-        counts: bool,
-        (value, lives): (StoreValue, Option<Span>),
-        by: Option<Message>,
+        write: Write,
+        value: StoreValue,
+        ttl: Option<Span>,
         changes: &mut Vec<TenureChange>,
     ) {
+        let Write { node, is_current, by } = write;
         self.set(node, value, None);
         let Some(message) = by else {
             // A restart restored the key from the log. It belongs to its original acquire, and gets no new
             // token.
-            let maker = self.maker_of(value).map(|maker| maker.attempt).filter(|_| counts);
-            changes.extend(maker.map(|attempt| granted(node, attempt, self.lock, self.mode, lives, None)));
+            let maker = self.maker_of(value).map(|maker| maker.attempt).filter(|_| is_current);
+            changes.extend(maker.map(|attempt| granted(node, attempt, self.lock, self.mode, ttl, None)));
             return;
         };
         let attempt = message.0.of_attempt();
         let token = self.counted.get(&node).filter(|(by, _)| *by == attempt).map(|(_, token)| *token);
-        let granted = granted(node, attempt, self.lock, self.mode, lives, token);
+        let granted = granted(node, attempt, self.lock, self.mode, ttl, token);
         self.makers.push_back(Maker { value, attempt, message, promised: false, granted });
         if self.makers.len() > REMEMBERED {
             self.makers.pop_front();
         }
-        if counts {
+        if is_current {
             changes.push(granted);
         } else {
             self.awaited = Some((node, message, granted));
@@ -232,21 +233,21 @@ impl Watched {
 
     fn changed(
         &mut self,
-        node: NodeId,
-        counts: bool,
-        (value, lives): (StoreValue, Option<Span>),
-        by: Option<Message>,
+        write: Write,
+        value: StoreValue,
+        ttl: Option<Span>,
         changes: &mut Vec<TenureChange>,
     ) {
+        let Write { node, is_current, by } = write;
         let Some(created_by) = self.maker_of(value).map(|maker| maker.attempt) else { return };
         if by.is_some() {
             self.set(node, value, by);
         }
-        let extended = |node| TenureChange::Extended { node, created_by, promised: lives };
-        if !counts {
+        let extended = |node| TenureChange::Extended { node, created_by, promised: ttl };
+        if !is_current {
             changes.extend([extended(node), gone(node, created_by, EndReason::RolledBack)]);
         } else if by.is_none() && std::mem::take(&mut self.comes_back) {
-            changes.push(granted(node, created_by, self.lock, self.mode, lives, None));
+            changes.push(granted(node, created_by, self.lock, self.mode, ttl, None));
         } else {
             // The primary extended the key, or the promoted server has taken it over.
             changes.push(extended(node));
@@ -254,14 +255,8 @@ impl Watched {
         }
     }
 
-    fn removed(
-        &mut self,
-        node: NodeId,
-        counts: bool,
-        reason: EndReason,
-        by: Option<Message>,
-        changes: &mut Vec<TenureChange>,
-    ) {
+    fn removed(&mut self, write: Write, reason: EndReason, changes: &mut Vec<TenureChange>) {
+        let Write { node, is_current, by } = write;
         if matches!(reason, EndReason::LostInRestart | EndReason::NeverPromised) {
             if let Some(held) = self.has.get_mut(&node) {
                 held.lost = Some(reason);
@@ -272,7 +267,7 @@ impl Watched {
         let Some(held) = self.has.remove(&node) else { return };
         let Some(created_by) = self.maker_of(held.value).map(|maker| maker.attempt) else { return };
         let awaited = self.awaited.take_if(|(server, (operation, _), _)| {
-            !counts && *server == node && operation.of_attempt() == created_by
+            !is_current && *server == node && operation.of_attempt() == created_by
         });
         if let Some(before) = self.shortened.take() {
             // End the old primary's grant now: without its unreplicated, unacknowledged extension, the lease
@@ -359,8 +354,4 @@ impl Maker {
             _ => None,
         }
     }
-}
-
-fn gone(node: NodeId, created_by: OpTag, reason: EndReason) -> TenureChange {
-    TenureChange::Gone { node, created_by, reason }
 }

@@ -2,7 +2,7 @@
 
 use super::settings::{ExpiryClock, Setup};
 use crate::stores::sql::VERSION_SUFFIX;
-use crate::stores::{granted, removed};
+use crate::stores::{granted, locks_of, removed};
 use fencepost_model::{
     Cast, EndReason, LockId, Mode, NodeId, OpTag, ProcessId, RowChange, Span, StoreEvent, StoreValue, Token,
 };
@@ -47,9 +47,9 @@ type Promised<'a> = dyn Fn(Write) -> Option<Span> + 'a;
 
 impl TableProjection {
     pub fn new(cast: &Cast, setup: Setup) -> TableProjection {
-        let locks = cast.locks.iter().enumerate().map(|(index, lock)| Watched {
-            lock: LockId(index as u16),
-            name: lock.name.clone(),
+        let locks = locks_of(cast).map(|(lock, name)| Watched {
+            lock,
+            name: name.clone(),
             held: [None; 2],
             granted: Vec::new(),
             inherited: None,

@@ -1,7 +1,33 @@
-//! The two changes to a tenure that every projection reports.
+//! The parts that projections share: the changed key that a store event reports, and changes to tenures.
 
-use fencepost_model::{EndReason, LockId, Mode, NodeId, OpTag, Slot, Span, Token};
+use fencepost_model::{
+    Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, Slot, Span, StoreEvent, Token,
+};
 use fencepost_sim::TenureChange;
+use std::sync::Arc;
+
+/// A change to a key, as a server has reported it.
+#[derive(Clone, Copy)]
+pub(crate) struct ReportedRow<'a> {
+    pub node: NodeId,
+    pub key: &'a str,
+    pub change: RowChange,
+    /// The acquire whose tenure caused the change; `None` if a server made it by itself.
+    pub by: Option<OpTag>,
+}
+
+impl ReportedRow<'_> {
+    /// Returns `None` if the event is not about a key.
+    pub fn of(event: &StoreEvent) -> Option<ReportedRow<'_>> {
+        let StoreEvent::Row { node, key, change, tag, .. } = event else { return None };
+        Some(ReportedRow { node: *node, key, change: *change, by: tag.as_ref().map(OpTag::of_attempt) })
+    }
+}
+
+/// The id and the name of each lock in a run.
+pub(crate) fn locks_of(cast: &Cast) -> impl Iterator<Item = (LockId, &Arc<str>)> {
+    (0..).map(LockId).zip(cast.locks.iter().map(|lock| &lock.name))
+}
 
 pub(crate) fn granted(
     node: NodeId,
@@ -21,5 +47,9 @@ pub(crate) fn removed(node: NodeId, created_by: OpTag, reason: EndReason, by: Op
         EndReason::Deleted => EndReason::RemovedByOther,
         reason => reason,
     };
+    gone(node, created_by, reason)
+}
+
+pub(crate) fn gone(node: NodeId, created_by: OpTag, reason: EndReason) -> TenureChange {
     TenureChange::Gone { node, created_by, reason }
 }

@@ -3,7 +3,7 @@
 
 use super::HOLDERS;
 use crate::stores::log::FirstReports;
-use crate::stores::{granted, removed};
+use crate::stores::{gone, granted, removed};
 use fencepost_model::{Cast, EndReason, LockEntry, LockId, Mode, OpTag, RowChange, StoreEvent};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 
@@ -33,9 +33,7 @@ impl ListedSessions {
                     Some(place) => self.contenders[place].1 = row.by,
                     // The session ended before it was listed as a holder, which Consul allows. End its grant
                     // immediately.
-                    None => {
-                        changes.push(TenureChange::Gone { node, created_by, reason: EndReason::SessionEnded })
-                    }
+                    None => changes.push(gone(node, created_by, EndReason::SessionEnded)),
                 }
             }
             RowChange::Created { .. } => self.contenders.push((session.to_owned(), None)),

@@ -28,6 +28,6 @@ pub use machine::{AppliedEntry, Name, RowChanges, StateMachine};
 pub(crate) use machine::{from_snapshot, to_bytes};
 pub(crate) use port::connect;
 pub use port::{Members, SimMembers};
-pub(crate) use reports::{FirstReports, ReportedRow};
+pub(crate) use reports::FirstReports;
 pub use server::LogServer;
 pub use settings::{LogDefects, LogSettings, ReadMode};

@@ -4,17 +4,9 @@
 //! different entry at the same index, its state has diverged. That report is kept too, so that its grants are
 //! checked.
 
-use fencepost_model::{Cast, LogChange, NodeId, OpTag, RowChange, StoreEvent};
+use crate::stores::ReportedRow;
+use fencepost_model::{Cast, LogChange, StoreEvent};
 use std::collections::BTreeSet;
-
-/// A change to a key of the replicated store.
-pub(crate) struct ReportedRow<'a> {
-    pub node: NodeId,
-    pub key: &'a str,
-    pub change: RowChange,
-    /// The acquire whose tenure caused the change; `None` if a server made it by itself.
-    pub by: Option<OpTag>,
-}
 
 /// Filters store events, keeping only the changes from the first member that applies each log entry.
 pub(crate) struct FirstReports {
@@ -42,11 +34,7 @@ impl FirstReports {
                 self.first[node.index()] = self.is_first(*index, *digest);
                 None
             }
-            StoreEvent::Row { node, key, change, tag, .. } if self.first[node.index()] => {
-                let by = tag.as_ref().map(OpTag::of_attempt);
-                Some(ReportedRow { node: *node, key, change: *change, by })
-            }
-            _ => None,
+            _ => ReportedRow::of(event).filter(|row| self.first[row.node.index()]),
         }
     }
 
