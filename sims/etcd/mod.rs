@@ -42,7 +42,9 @@ pub fn shipped() -> SystemParts {
     SystemParts::on_a_log(
         DESCRIPTOR,
         |plan, index| {
-            LogServer::boxed(EtcdSettings::of_plan(plan).log(), plan, index, EtcdKeyspace::default())
+            let settings = EtcdSettings::of_plan(plan);
+            let keys = EtcdKeyspace::new(settings.has(EtcdDefect::SessionIdReuse));
+            LogServer::boxed(settings.log(), plan, index, keys)
         },
         |client| connect(client, EtcdSettings::of_plan, EtcdLock::new),
     )

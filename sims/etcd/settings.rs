@@ -109,7 +109,6 @@ impl EtcdSettings {
             defects: LogDefects {
                 deposed_goes_on: self.has(EtcdDefect::DeposedLeaderRevokes),
                 renews_while_stuck: self.has(EtcdDefect::StuckLeaderRenews),
-                reuses_numbers: self.has(EtcdDefect::SessionIdReuse),
                 ..LogDefects::default()
             },
         }

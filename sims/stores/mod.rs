@@ -16,4 +16,4 @@ mod tenure_change;
 pub mod zookeeper;
 
 pub use purpose::Purpose;
-pub(crate) use tenure_change::{ReportedRow, gone, granted, locks_of, removed};
+pub(crate) use tenure_change::{ReportedRow, gone, granted, locks_of, removed, written};

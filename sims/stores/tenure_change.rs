@@ -1,7 +1,7 @@
-//! The parts that projections share: the changed key that a store event reports, and changes to tenures.
+//! Helpers for the changes to keys that servers report, and the changes to tenures that projections derive.
 
 use fencepost_model::{
-    Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, Slot, Span, StoreEvent, Token,
+    Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, Slot, Span, StoreEvent, StoreValue, Token,
 };
 use fencepost_sim::TenureChange;
 use std::sync::Arc;
@@ -21,6 +21,15 @@ impl ReportedRow<'_> {
     pub fn of(event: &StoreEvent) -> Option<ReportedRow<'_>> {
         let StoreEvent::Row { node, key, change, tag, .. } = event else { return None };
         Some(ReportedRow { node: *node, key, change: *change, by: tag.as_ref().map(OpTag::of_attempt) })
+    }
+}
+
+/// The change that a server reports after writing a key without an expiry.
+pub(crate) fn written(value: StoreValue, existed: bool) -> RowChange {
+    if existed {
+        RowChange::Changed { value, lives: None }
+    } else {
+        RowChange::Created { value, lives: None }
     }
 }
 

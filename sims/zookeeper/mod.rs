@@ -43,7 +43,11 @@ pub fn system<L: Lock>(
 pub fn shipped() -> SystemParts {
     SystemParts::on_a_log(
         DESCRIPTOR,
-        |plan, index| LogServer::boxed(ZooKeeperSettings::of_plan(plan).log(), plan, index, Tree::default()),
+        |plan, index| {
+            let settings = ZooKeeperSettings::of_plan(plan);
+            let tree = Tree::new(settings.has(ZooKeeperDefect::DeleteAfterParentReset));
+            LogServer::boxed(settings.log(), plan, index, tree)
+        },
         |client| connect(client, ZooKeeperSettings::of_plan, ZooKeeperLock::new),
     )
 }

@@ -87,10 +87,7 @@ impl ZooKeeperSettings {
             watch_timeout: Span(self.command_timeout.0 / 2),
             drift_allowance: self.drift_allowance,
             snapshot_every: self.snapshot_every,
-            defects: LogDefects {
-                reuses_numbers: self.has(ZooKeeperDefect::DeleteAfterParentReset),
-                ..LogDefects::default()
-            },
+            defects: LogDefects::default(),
         }
     }
 }

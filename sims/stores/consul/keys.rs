@@ -5,6 +5,7 @@ use super::command::{
     ConsulView, KeyChange, SessionOptions,
 };
 use crate::stores::log::{AppliedEntry, RowChanges, StateMachine, from_snapshot, to_bytes};
+use crate::stores::written;
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -116,10 +117,7 @@ impl ConsulState {
             changes.row(&row_of(&key, *gone), RowChange::Removed { reason: EndReason::Deleted });
         }
         for new in list.iter().filter(|session| !old.contains(session)) {
-            changes.row(
-                &row_of(&key, *new),
-                RowChange::Created { value: StoreValue::Opaque(*new), lives: None },
-            );
+            changes.row(&row_of(&key, *new), written(StoreValue::Opaque(*new), false));
         }
         self.keys.entry(key.clone()).or_default().modified = index;
         self.lists.push((key, list));

@@ -5,6 +5,7 @@ use super::command::{
     KeyOperation, KeySelection, LeaseId, Revision,
 };
 use crate::stores::log::{AppliedEntry, RowChanges, StateMachine, from_snapshot, to_bytes};
+use crate::stores::written;
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -23,6 +24,10 @@ pub struct EtcdKeyspace {
 }
 
 impl EtcdKeyspace {
+    pub fn new(reuses_numbers: bool) -> EtcdKeyspace {
+        EtcdKeyspace { reuses_numbers, ..EtcdKeyspace::default() }
+    }
+
     fn transact(&mut self, transaction: EtcdTransaction, changes: &mut RowChanges) -> EtcdAnswer {
         let EtcdTransaction { when, then, otherwise } = transaction;
         let held = self.holds(&when);
@@ -61,13 +66,7 @@ impl EtcdKeyspace {
     fn put(&mut self, key: Arc<str>, lease: LeaseId, revision: Revision, changes: &mut RowChanges) {
         let created = self.keys.get(&key).map_or(revision, |entry| entry.created);
         let value = StoreValue::Integer(created as i64);
-        changes.row(
-            &key,
-            match created == revision {
-                true => RowChange::Created { value, lives: None },
-                false => RowChange::Changed { value, lives: None },
-            },
-        );
+        changes.row(&key, written(value, created != revision));
         self.keys.insert(key.clone(), EtcdKey { key, created, lease });
         self.revision = revision;
     }
@@ -167,16 +166,12 @@ impl StateMachine for EtcdKeyspace {
         EtcdCommand::Expire { lease }
     }
 
-    fn reuse_numbers(&mut self) {
-        self.reuses_numbers = true;
-    }
-
     fn snapshot(&self) -> Vec<u8> {
         to_bytes(self)
     }
 
     fn restore(&mut self, snapshot: &[u8]) {
-        *self = from_snapshot(snapshot);
+        *self = EtcdKeyspace { reuses_numbers: self.reuses_numbers, ..from_snapshot(snapshot) };
     }
 }
 

@@ -1,6 +1,7 @@
 //! The state machine: objects that are updated only if nobody has changed them since they were read.
 
 use crate::stores::log::{AppliedEntry, RowChanges, StateMachine, from_snapshot, to_bytes};
+use crate::stores::written;
 use fencepost_model::{RowChange, Span, StoreValue, Wall};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -72,13 +73,7 @@ impl StateMachine for LeaseObjects {
             return LeaseAnswer::Conflict;
         }
         let value = StoreValue::Opaque(record.holder.unwrap_or(0));
-        changes.row(
-            &name,
-            match existing {
-                None => RowChange::Created { value, lives: None },
-                Some(_) => RowChange::Changed { value, lives: None },
-            },
-        );
+        changes.row(&name, written(value, existing.is_some()));
         let version = entry.index;
         self.objects.insert(name, LeaseObject { version, record });
         LeaseAnswer::Written { version }

@@ -62,9 +62,6 @@ impl<M: StateMachine> LogServer<M> {
         };
         let ended = self.machine.ended_by(&command);
         let too_early = ended.and_then(|deadline| self.leading.deadlines.left(deadline, world.mono()));
-        if self.settings.defects.reuses_numbers {
-            self.machine.reuse_numbers();
-        }
         let mut changes = RowChanges::default();
         let answer = self.machine.apply(AppliedEntry { index, name, too_early }, command, &mut changes);
         for (whose, key, change) in changes.rows {

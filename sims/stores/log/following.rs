@@ -63,7 +63,7 @@ impl<M: StateMachine> LogServer<M> {
         renewal: Renewal<M::Deadline>,
     ) {
         match renewal {
-            Renewal::Passed { deadline, sent } if self.serves() => {
+            Renewal::Passed { deadline, sent } if self.core().serves() => {
                 self.leading.deadlines.renew(deadline, world.mono());
                 world.send(from, "pong", Renewal::<M::Deadline>::Confirmed { sent });
             }

@@ -13,7 +13,7 @@ const FILE: &str = "raft.log";
 /// Reads the file, and removes a torn record from its end.
 pub(super) fn open(world: &mut ServerContext<'_>) -> Recovered {
     drop_torn_tail(world, FILE);
-    record::load(world.disk().read(FILE)).0
+    record::load(world.disk().read(FILE))
 }
 
 /// Appends the entries first and the commit index after them. In the other order, a file that is
@@ -66,7 +66,7 @@ mod tests {
     }
 
     fn restarted(storage: &LogStorage) -> LogStorage {
-        LogStorage::recovered(vec![1, 2, 3], record::load(&shortest(storage)).0)
+        LogStorage::recovered(vec![1, 2, 3], record::load(&shortest(storage)))
     }
 
     /// A vote survives a compaction and a restart. Otherwise a member could vote twice in one term.

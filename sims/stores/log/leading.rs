@@ -154,12 +154,11 @@ impl<M: StateMachine> LeaderState<M> {
     /// Answers the watches whose event has happened or whose time is over.
     pub fn answer_watches(&mut self, world: &mut ServerContext<'_>, machine: &M, now: Mono) {
         self.watches.retain(|Watcher { from, watch, until }| {
-            let answer = match machine.watch(watch) {
+            let answer: LogAnswerOf<M> = match machine.watch(watch) {
                 Some(view) => LogAnswer::View(view),
                 None if now >= *until => LogAnswer::NotYet,
                 None => return true,
             };
-            let answer: LogAnswerOf<M> = answer;
             world.reply(from, answer);
             false
         });

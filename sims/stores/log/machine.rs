@@ -1,14 +1,12 @@
 //! The state machine that a log drives.
 
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
 /// The unique id of a command, which stays the same across retries: its session and sequence number.
-#[derive(
-    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize,
-)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Name {
     /// The session of one incarnation of a client process.
     pub session: u64,
@@ -94,9 +92,6 @@ pub trait StateMachine: 'static {
 
     /// Restores the state from a snapshot. An empty snapshot gives the initial state.
     fn restore(&mut self, snapshot: &[u8]);
-
-    /// Plants [`reuses_numbers`](super::LogDefects::reuses_numbers), until the next restore.
-    fn reuse_numbers(&mut self) {}
 }
 
 pub(crate) fn to_bytes(value: &impl Serialize) -> Vec<u8> {

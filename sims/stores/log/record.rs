@@ -1,7 +1,7 @@
 //! The records of a member's log file. They are length-prefixed, so a torn record at the end is detected. It
 //! is dropped, because no reply depended on it.
 
-use crate::stores::log_file::{complete_length, framed, frames};
+use crate::stores::log_file::{framed, frames};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,13 +52,13 @@ pub(super) fn append(file: &mut Vec<u8>, record: &Record) {
     framed(file, |file| file.extend(super::to_bytes(record)));
 }
 
-/// Reads a file. Also returns the length of its complete records, in bytes.
-pub(super) fn load(file: &[u8]) -> (Recovered, usize) {
+/// Replays the complete records of a log file.
+pub(super) fn load(file: &[u8]) -> Recovered {
     let mut recovered = Recovered::default();
-    frames(file)
-        .map_while(|bytes| postcard::from_bytes(bytes).ok())
-        .for_each(|record| recovered.take(record));
-    (recovered, complete_length(file))
+    for record in frames(file).map_while(|bytes| postcard::from_bytes(bytes).ok()) {
+        recovered.take(record);
+    }
+    recovered
 }
 
 impl Recovered {
@@ -87,6 +87,7 @@ impl Recovered {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::stores::log_file::complete_length;
     use proptest::prelude::*;
 
     fn entry(index: u64, term: u64) -> Record {
@@ -105,7 +106,7 @@ mod tests {
     #[test]
     fn a_later_entry_takes_the_place_of_what_stood_there_and_behind() {
         let (bytes, _) = file(&[entry(1, 1), entry(2, 1), entry(3, 1), entry(2, 2)]);
-        let (recovered, _) = load(&bytes);
+        let recovered = load(&bytes);
         assert_eq!(
             recovered.entries.iter().map(|it| (it.index, it.term)).collect::<Vec<_>>(),
             [(1, 1), (2, 2)]
@@ -116,7 +117,7 @@ mod tests {
     #[test]
     fn a_log_that_begins_later_keeps_its_places() {
         let (bytes, _) = file(&[entry(1, 1), Record::Start { index: 7, term: 2 }, entry(8, 2), entry(9, 2)]);
-        let (recovered, _) = load(&bytes);
+        let recovered = load(&bytes);
         assert_eq!((recovered.start, recovered.last(), recovered.entries.len()), ((7, 2), 9, 2));
     }
 
@@ -127,7 +128,7 @@ mod tests {
             let records: Vec<_> = (1..=entries as u64).map(|index| entry(index, index / 3)).collect();
             let (bytes, ends) = file(&records);
             let cut = cut % (bytes.len() + 1);
-            let (recovered, whole) = load(&bytes[..cut]);
+            let (recovered, whole) = (load(&bytes[..cut]), complete_length(&bytes[..cut]));
             let done = ends.iter().rposition(|end| *end == whole).expect("whole records");
             prop_assert!(whole <= cut && ends.get(done + 1).is_none_or(|next| *next > cut));
             prop_assert_eq!(recovered.entries.len(), done);

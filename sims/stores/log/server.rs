@@ -171,10 +171,6 @@ impl<M: StateMachine> LogServer<M> {
         world.reply(from, LogAnswerOf::<M>::NotLeader { hint });
     }
 
-    pub(super) fn serves(&mut self) -> bool {
-        self.core().serves()
-    }
-
     /// The leader; `None` if there is none or it is this member.
     pub(super) fn leader(&mut self) -> Option<ProcessId> {
         self.hint().map(|place| self.members[place])
@@ -204,11 +200,8 @@ impl<M: StateMachine> LogServer<M> {
                 self.core().propose_own(to_bytes(&proposal));
             }
         }
-        if serves
-            && self.settings.reads == ReadMode::Lease
-            && let Some(context) = self.leading.begin_round(clocks(world), true)
-        {
-            self.core().confirm(context);
+        if self.settings.reads == ReadMode::Lease {
+            self.confirm_leadership(world, true);
         }
     }
 
@@ -230,7 +223,7 @@ impl<M: StateMachine> LogServer<M> {
     /// Does all pending work, until the loop has to wait for the disk.
     fn go_on(&mut self, world: &mut ServerContext<'_>) {
         while self.writing.is_none() {
-            self.ask_majority(world);
+            self.confirm_leadership(world, false);
             let Some(ready) = self.core().ready() else { break };
             self.carry_out(world, ready);
         }
@@ -257,12 +250,12 @@ impl<M: StateMachine> LogServer<M> {
         }
     }
 
-    fn ask_majority(&mut self, world: &mut ServerContext<'_>) {
-        if self.core().serves() {
-            let now = clocks(world);
-            if let Some(context) = self.leading.begin_round(now, false) {
-                self.core().confirm(context);
-            }
+    /// Starts a leadership check if reads wait for one, or if `for_lease` asks for a new leader lease.
+    fn confirm_leadership(&mut self, world: &mut ServerContext<'_>, for_lease: bool) {
+        if self.core().serves()
+            && let Some(context) = self.leading.begin_round(clocks(world), for_lease)
+        {
+            self.core().confirm(context);
         }
     }
 

@@ -48,8 +48,6 @@ pub struct LogDefects {
     /// A leader renews deadlines while it waits for its disk, although another leader may have been
     /// elected.
     pub renews_while_stuck: bool,
-    /// The state machine hands out a number again once it is free: the id of a session, or the number of a node.
-    pub reuses_numbers: bool,
 }
 
 impl LogSettings {
@@ -62,15 +60,11 @@ impl LogSettings {
         ((self.election_timeout.0 / self.tick().0) as usize).max(4)
     }
 
-    /// Time for which a follower that has heard from its leader elects nobody else, by its own
-    /// clock. This is one tick less than the time-out, because the first tick may come at once.
-    pub fn follower_patience(&self) -> Span {
-        self.tick().saturating_mul(self.election_ticks() as u64 - 1)
-    }
-
-    /// Time for which a leader may rely on [`LogSettings::follower_patience`], by its own clock.
+    /// The length of a leader lease: the time for which a follower that has heard from its leader elects nobody
+    /// else, less the drift allowance. It is one tick shorter than the time-out, because the first tick may come
+    /// at once.
     pub fn lease(&self) -> Span {
-        let patience = self.follower_patience();
-        patience.saturating_sub(patience.millionths(self.drift_allowance))
+        let promised = self.tick().saturating_mul(self.election_ticks() as u64 - 1);
+        promised.saturating_sub(promised.millionths(self.drift_allowance))
     }
 }

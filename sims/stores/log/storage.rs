@@ -18,12 +18,11 @@ pub(super) struct LogStorage {
 impl LogStorage {
     /// Creates the log of a member from what was found on its disk.
     pub fn recovered(voters: Vec<u64>, found: Recovered) -> LogStorage {
-        let mut state = HardState::default();
-        state.term = found.state.term;
-        state.vote = found.state.vote;
         // The commit index is not always synced, but everything that a snapshot covers is
         // committed.
-        state.commit = found.state.commit.min(found.last()).max(found.snapshot.index);
+        let commit = found.state.commit.min(found.last()).max(found.snapshot.index);
+        let state =
+            HardState { term: found.state.term, vote: found.state.vote, commit, ..HardState::default() };
         let entries = found.entries.into_iter().map(entry_of).collect();
         LogStorage { voters, state, start: found.start, entries, snapshot: found.snapshot }
     }

@@ -2,6 +2,7 @@
 
 use super::{AcceptedVersion, Acceptor, BallotCheck, RegisterAnswer, RegisterRequest, RegisterState, log};
 use crate::stores::log_file::drop_torn_tail;
+use crate::stores::written;
 use fencepost_model::{EndReason, RowChange, StoreValue};
 use fencepost_sim::{DeathCause, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
@@ -150,15 +151,10 @@ fn tell_accepted(
 ) {
     let Some(AcceptedVersion { version, .. }) = accepted else { return };
     let value = StoreValue::Integer(version.number as i64);
-    let number = match before.accepted {
-        None => RowChange::Created { value, lives: None },
-        Some(_) => RowChange::Changed { value, lives: None },
-    };
-    world.report_row(&version_row(key), number);
+    world.report_row(&version_row(key), written(value, before.accepted.is_some()));
     let had_content = before.accepted.is_some_and(|accepted| accepted.version.content.is_some());
     let change = match (had_content, version.content) {
-        (false, Some(value)) => RowChange::Created { value, lives: None },
-        (true, Some(value)) => RowChange::Changed { value, lives: None },
+        (_, Some(value)) => written(value, had_content),
         (true, None) => RowChange::Removed { reason: EndReason::Deleted },
         (false, None) => RowChange::Attempted,
     };

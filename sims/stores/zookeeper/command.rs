@@ -122,6 +122,18 @@ pub enum ZooKeeperQuery {
     },
 }
 
+impl ZooKeeperQuery {
+    /// The session that this query keeps alive, if any.
+    pub(super) fn session(&self) -> Option<ZooKeeperSessionId> {
+        match *self {
+            Self::Ping { session } | Self::Place { session, .. } | Self::Children { session, .. } => {
+                Some(session)
+            }
+            Self::First { .. } => None,
+        }
+    }
+}
+
 /// The answer to a query or to a watch.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ZooKeeperView {

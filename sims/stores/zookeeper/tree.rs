@@ -45,6 +45,10 @@ const fn value_of(node: &Znode) -> StoreValue {
 }
 
 impl Tree {
+    pub fn new(reuses_numbers: bool) -> Tree {
+        Tree { reuses_numbers, ..Tree::default() }
+    }
+
     /// Records a request as its session's latest. Fails if the session has ended or a newer request has
     /// overtaken it.
     fn accept(&mut self, request: RequestId) -> Result<(), ZooKeeperAnswer> {
@@ -163,11 +167,7 @@ impl StateMachine for Tree {
 
     fn query(&self, query: &ZooKeeperQuery) -> ZooKeeperView {
         match query {
-            ZooKeeperQuery::Ping { session }
-            | ZooKeeperQuery::Place { session, .. }
-            | ZooKeeperQuery::Children { session, .. }
-                if !self.sessions.contains_key(session) =>
-            {
+            _ if query.session().is_some_and(|id| !self.sessions.contains_key(&id)) => {
                 ZooKeeperView::SessionExpired
             }
             ZooKeeperQuery::Ping { .. } => ZooKeeperView::Alive,
@@ -193,13 +193,7 @@ impl StateMachine for Tree {
     }
 
     fn renewed_by(&self, query: &ZooKeeperQuery) -> Option<ZooKeeperSessionId> {
-        let (ZooKeeperQuery::Ping { session }
-        | ZooKeeperQuery::Place { session, .. }
-        | ZooKeeperQuery::Children { session, .. }) = query
-        else {
-            return None;
-        };
-        self.sessions.contains_key(session).then_some(*session)
+        query.session().filter(|session| self.sessions.contains_key(session))
     }
 
     fn renewed_by_command(&self, command: &ZooKeeperCommand) -> Option<ZooKeeperSessionId> {
@@ -222,16 +216,12 @@ impl StateMachine for Tree {
         ZooKeeperCommand::Expire { session }
     }
 
-    fn reuse_numbers(&mut self) {
-        self.reuses_numbers = true;
-    }
-
     fn snapshot(&self) -> Vec<u8> {
         to_bytes(self)
     }
 
     fn restore(&mut self, snapshot: &[u8]) {
-        *self = from_snapshot(snapshot);
+        *self = Tree { reuses_numbers: self.reuses_numbers, ..from_snapshot(snapshot) };
     }
 }
 

@@ -39,7 +39,7 @@ impl Property for LeaderCompleteness {
 
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         let Some((node, change)) = change_of(event) else { return };
-        self.logs.take(node, change);
+        self.logs.apply(node, change);
         let lacking = match change {
             LogChange::Elected { term } => self.elected(node, term),
             LogChange::Applied { index, within, .. } => self.applied(node, index, within),
@@ -67,7 +67,7 @@ impl LeaderCompleteness {
     /// Checks that the leaders of later terms have the entry that `node` has applied. If one lacks it,
     /// returns `node`, that leader, and the index.
     fn applied(&mut self, node: NodeId, index: u64, within: u64) -> Option<(NodeId, NodeId, u64)> {
-        let chain = self.logs.of(node)?.at(index)?.chain?;
+        let chain = self.logs.of(node)?.at(index)??;
         let committed =
             self.committed.entry(index).or_insert(Committed { chain, within: u64::MAX, by: node });
         if within >= committed.within {
@@ -81,5 +81,5 @@ impl LeaderCompleteness {
 }
 
 fn has(log: &Log, index: u64, chain: u64) -> bool {
-    log.covers(index) || log.at(index).is_some_and(|link| link.chain.is_none_or(|it| it == chain))
+    log.covers(index) || log.at(index).is_some_and(|known| known.is_none_or(|it| it == chain))
 }

@@ -24,7 +24,7 @@ impl Property for LogMatching {
 
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         let Some((node, change)) = change_of(event) else { return };
-        let differs = self.logs.take(node, change).is_some();
+        let differs = self.logs.apply(node, change);
         let LogChange::Appended { index, term, .. } = change else { return };
         let first = *self.first.entry((index, term)).or_insert(node);
         if differs {

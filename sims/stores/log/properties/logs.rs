@@ -11,14 +11,8 @@ pub(super) fn change_of(event: &Event) -> Option<(NodeId, LogChange)> {
     }
 }
 
-/// An entry, with a digest of everything before it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Link {
-    pub term: u64,
-    /// Digest of the entry and all before it; `None` if part of them is only in a snapshot and
-    /// unknown.
-    pub chain: Option<u64>,
-}
+/// The digest of an entry and all entries before it; `None` if some of them are in an unknown snapshot.
+pub(super) type Chain = Option<u64>;
 
 /// A member's log. Entries up to `start` are covered by its snapshot.
 #[derive(Clone, Debug, Default)]
@@ -27,12 +21,12 @@ pub(super) struct Log {
     start: u64,
     /// Digest of everything up to `start`, if it is known.
     before: Option<u64>,
-    links: Vec<Link>,
+    links: Vec<Chain>,
 }
 
 impl Log {
     /// The entry at an index; `None` if the log does not have it or a snapshot covers it.
-    pub fn at(&self, index: u64) -> Option<Link> {
+    pub fn at(&self, index: u64) -> Option<Chain> {
         let place = index.checked_sub(self.start + 1)?;
         self.links.get(place as usize).copied()
     }
@@ -42,17 +36,17 @@ impl Log {
         index <= self.start
     }
 
-    fn append(&mut self, index: u64, term: u64, digest: u64) -> Option<Link> {
+    fn append(&mut self, index: u64, term: u64, digest: u64) -> Chain {
         let place = index.checked_sub(self.start + 1)? as usize;
         self.links.truncate(place);
         let before = match self.links.last() {
-            Some(link) => link.chain,
+            Some(chain) => *chain,
             None if self.start == 0 => Some(0),
             None => self.before,
         };
-        let link = Link { term, chain: before.map(|before| chained(before, term, digest)) };
-        self.links.push(link);
-        Some(link)
+        let chain = before.map(|before| chained(before, term, digest));
+        self.links.push(chain);
+        chain
     }
 }
 
@@ -70,16 +64,14 @@ pub(super) struct Logs {
 }
 
 impl Logs {
-    /// Applies a change to a member's log. If this adds an entry whose history differs from the one
-    /// first seen with the same index and term, returns the entry and the first digest.
-    pub fn take(&mut self, node: NodeId, change: LogChange) -> Option<(Link, u64)> {
+    /// Applies a change to a member's log. Returns whether this adds an entry whose history differs from the one
+    /// first seen with the same index and term.
+    pub fn apply(&mut self, node: NodeId, change: LogChange) -> bool {
         let log = self.logs.entry(node).or_default();
         match change {
             LogChange::Appended { index, term, digest } => {
-                let link = log.append(index, term, digest)?;
-                let chain = link.chain?;
-                let known = *self.known.entry((index, term)).or_insert(chain);
-                return (known != chain).then_some((link, known));
+                let chain = log.append(index, term, digest);
+                return chain.is_some_and(|chain| *self.known.entry((index, term)).or_insert(chain) != chain);
             }
             LogChange::Found { index, term } | LogChange::Installed { index, term } => {
                 let before = self.known.get(&(index, term)).copied();
@@ -87,7 +79,7 @@ impl Logs {
             }
             LogChange::Elected { .. } | LogChange::Applied { .. } => {}
         }
-        None
+        false
     }
 
     pub fn of(&self, node: NodeId) -> Option<&Log> {
