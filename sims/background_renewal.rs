@@ -10,14 +10,17 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 /// Wraps `lock` so that each lease is extended at the interval `every`, until it is released or lost. With
-/// `loss_notice`, the owner is notified of a loss. Returns `lock` unchanged if `every` is `None`.
+/// `loss_notice`, the owner is notified of a loss. With `retries`, the owner gets no deadline. Returns `lock`
+/// unchanged if `every` is `None`.
 pub(crate) fn renewed(
     lock: Rc<dyn AnyLock>,
     env: SimEnv,
     every: Option<Span>,
     loss_notice: bool,
+    retries: Option<RenewalRetries>,
 ) -> Rc<dyn AnyLock> {
-    renewed_with_retries(lock, env, every, loss_notice, None)
+    let Some(every) = every else { return lock };
+    ErasedLock::boxed(RenewedLock { lock, env, every, loss_notice, retries })
 }
 
 /// Renewal as in node-redlock: the owner gets no deadline, and only a failed renewal tells it of a loss.
@@ -27,20 +30,6 @@ pub(crate) struct RenewalRetries {
     pub lead: Span,
     /// The pause before each retry.
     pub pauses: Vec<Span>,
-}
-
-/// Like [`renewed`], but `retries` take the place of the deadline and its timer, if there are any.
-pub(crate) fn renewed_with_retries(
-    lock: Rc<dyn AnyLock>,
-    env: SimEnv,
-    every: Option<Span>,
-    loss_notice: bool,
-    retries: Option<RenewalRetries>,
-) -> Rc<dyn AnyLock> {
-    match every {
-        Some(every) => ErasedLock::boxed(RenewedLock { lock, env, every, loss_notice, retries }),
-        None => lock,
-    }
 }
 
 #[derive(Clone)]
@@ -53,9 +42,9 @@ struct RenewedLock {
 }
 
 /// A background task that is cancelled on drop.
-pub(crate) struct OwnedTask(pub SimTask);
+pub(crate) struct OwnedTask<T: TaskHandle = SimTask>(pub T);
 
-impl Drop for OwnedTask {
+impl<T: TaskHandle> Drop for OwnedTask<T> {
     fn drop(&mut self) {
         self.0.cancel();
     }
@@ -127,19 +116,14 @@ impl Lock for RenewedLock {
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<Self::Proof> {
         match self.lock.acquire(ask).await {
             Acquired::Granted(Grant { proof, mut lease, token, slot }) => {
-                let renewal =
-                    OwnedTask(if let Some((end, retries)) = lease.deadline().zip(self.retries.clone()) {
-                        lease = Lease::until(None);
-                        self.env.spawn(self.clone().renew_without_timer(
-                            proof.clone(),
-                            lease.clone(),
-                            end,
-                            retries,
-                        ))
-                    } else {
-                        self.env.spawn(self.clone().renew(proof.clone(), lease.clone()))
-                    });
-                Acquired::Granted(Grant { proof: (proof, renewal), lease, token, slot })
+                let (lock, held) = (self.clone(), proof.clone());
+                let renewal = if let Some((end, retries)) = lease.deadline().zip(self.retries.clone()) {
+                    lease = Lease::until(None);
+                    self.env.spawn(lock.renew_without_timer(held, lease.clone(), end, retries))
+                } else {
+                    self.env.spawn(lock.renew(held, lease.clone()))
+                };
+                Acquired::Granted(Grant { proof: (proof, OwnedTask(renewal)), lease, token, slot })
             }
             Acquired::Refused(refusal) => Acquired::Refused(refusal),
             Acquired::Unknown => Acquired::Unknown,

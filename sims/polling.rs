@@ -1,7 +1,7 @@
 //! The pause between two attempts of an acquire, and the clean-up after an attempt.
 
-use fencepost_lock::Env;
-use fencepost_model::{Mono, Span};
+use fencepost_lock::{Acquired, Env};
+use fencepost_model::{Mono, Refusal, Span};
 
 /// Sleeps for a random time before a retry. Returns `false` immediately if the retry would miss the deadline
 /// `until`.
@@ -11,6 +11,26 @@ pub(crate) async fn pause_before_retry(env: &impl Env, (least, most): (Span, Spa
         env.sleep_until(next).await;
     }
     next < until
+}
+
+/// Repeats an attempt to acquire a lock until it returns `Ok`, or until the next one would begin after `until`.
+pub(crate) async fn repeat_attempts<T>(
+    env: &impl Env,
+    pause: impl Fn() -> Span,
+    until: Mono,
+    attempt: impl AsyncFn() -> Result<Acquired<T>, Refusal>,
+) -> Acquired<T> {
+    loop {
+        let refusal = match attempt().await {
+            Ok(acquired) => return acquired,
+            Err(refusal) => refusal,
+        };
+        let next = env.mono() + pause();
+        if next >= until {
+            return Acquired::Refused(refusal);
+        }
+        env.sleep_until(next).await;
+    }
 }
 
 /// Starts a clean-up when dropped, unless [settled](UndoOnDrop::settled) was called. This covers unknown

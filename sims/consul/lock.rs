@@ -2,8 +2,9 @@
 
 use super::monitor::{Monitor, show_life};
 use super::{ConsulDefect, ConsulSettings};
-use crate::polling::UndoOnDrop;
-use crate::session::{Session, SessionRules, repeat_attempts};
+use crate::background_renewal::OwnedTask;
+use crate::polling::{UndoOnDrop, repeat_attempts};
+use crate::session::{Session, SessionRules};
 use crate::stores::Purpose;
 use crate::stores::consul::{
     ConsulAnswer, ConsulCommand, ConsulKey, ConsulQuery, ConsulState, ConsulView, KeyChange,
@@ -34,16 +35,10 @@ pub struct ConsulLock<E: Env, P> {
 
 /// The session that holds the key, and the task that monitors the key.
 pub struct ConsulProof<E: Env, P: Members<ConsulState>> {
+    pub(super) monitor: OwnedTask<E::Task>,
     pub(super) session: Rc<ConsulSession<E, P>>,
     pub(super) name: Arc<str>,
     pub(super) key: ConsulKey,
-    pub(super) monitor: E::Task,
-}
-
-impl<E: Env, P: Members<ConsulState>> Drop for ConsulProof<E, P> {
-    fn drop(&mut self) {
-        self.monitor.cancel();
-    }
 }
 
 impl<E: Env, P: Members<ConsulState>> ConsulLock<E, P> {
@@ -128,10 +123,10 @@ impl<E: Env, P: Members<ConsulState>> ConsulLock<E, P> {
         Err(Refusal::TimedOut)
     }
 
-    pub(super) fn monitor(&self, name: &Arc<str>, key: ConsulKey, guard: &Lease) -> E::Task {
+    pub(super) fn monitor(&self, name: &Arc<str>, key: ConsulKey, guard: &Lease) -> OwnedTask<E::Task> {
         let (env, log, settings) = (self.env.clone(), self.log.clone(), self.settings.clone());
         let (monitor, guard) = (Monitor { env, log, settings, name: name.clone(), key }, guard.clone());
-        self.env.spawn(async move { monitor.run(guard).await })
+        OwnedTask(self.env.spawn(monitor.run(guard)))
     }
 }
 
@@ -140,7 +135,7 @@ impl<E: Env, P: Members<ConsulState>> Lock for ConsulLock<E, P> {
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<ConsulProof<E, P>> {
         let attempt = async || self.try_acquire(&ask).await;
-        repeat_attempts(&self.env, self.settings.retry, ask.wait_until, attempt).await
+        repeat_attempts(&self.env, || self.settings.retry, ask.wait_until, attempt).await
     }
 
     async fn extend(&self, proof: &ConsulProof<E, P>) -> Extended {
@@ -148,15 +143,13 @@ impl<E: Env, P: Members<ConsulState>> Lock for ConsulLock<E, P> {
     }
 
     async fn release(&self, proof: &ConsulProof<E, P>) -> Released {
-        proof.monitor.cancel();
+        proof.monitor.0.cancel();
         // Close the session afterwards, whether or not the release succeeds.
         let _clean_up = (!self.shares_session()).then(|| proof.session.close_on_drop());
         let until = self.env.mono() + self.settings.call_timeout;
         let release = ConsulCommand::Release { key: proof.name.clone(), session: proof.session.id };
-        self.log
-            .send(Purpose::Release, release, until)
-            .await
-            .released_if(|answer| answer == ConsulAnswer::Released)
+        let reply = self.log.send(Purpose::Release, release, until).await;
+        reply.released_if(|answer| answer == ConsulAnswer::Released)
     }
 
     async fn status(&self, name: Arc<str>, proof: Option<&ConsulProof<E, P>>) -> Status {

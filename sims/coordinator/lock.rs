@@ -24,11 +24,8 @@ const fn deletion(value: u64) -> Swap {
 impl CoordinatorLock {
     pub fn new(client: &ClientContext) -> CoordinatorLock {
         let settings = CoordinatorSettings::of_plan(&client.plan);
-        CoordinatorLock {
-            env: client.env.clone(),
-            items: Items::new(client, settings.command_timeout),
-            settings,
-        }
+        let items = Items::new(client, settings.command_timeout);
+        CoordinatorLock { env: client.env.clone(), items, settings }
     }
 
     fn lease(&self, expected: Expected, value: u64) -> Swap {
@@ -97,10 +94,8 @@ impl Lock for CoordinatorLock {
     }
 
     async fn release(&self, (key, value): &Self::Proof) -> Released {
-        self.items
-            .swap(Purpose::Release, key, deletion(*value))
-            .await
-            .released_if(|revision| revision.is_some())
+        let reply = self.items.swap(Purpose::Release, key, deletion(*value)).await;
+        reply.released_if(|revision| revision.is_some())
     }
 
     async fn status(&self, name: Arc<str>, proof: Option<&Self::Proof>) -> Status {

@@ -28,7 +28,7 @@ pub fn shipped() -> SystemParts {
         lock: |client| {
             let lock = CoordinatorLock::new(&client);
             let CoordinatorSettings { renew, loss_notice, .. } = lock.settings;
-            renewed(ErasedLock::boxed(lock), client.env, renew, loss_notice)
+            renewed(ErasedLock::boxed(lock), client.env, renew, loss_notice, None)
         },
         projection: |_, cast| Box::new(HolderRows::on_one_server(cast, None)),
         properties: Vec::new,

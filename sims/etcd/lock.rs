@@ -2,7 +2,8 @@
 
 use super::commands::{self, Place};
 use super::{EtcdDefect, EtcdSettings, read_write};
-use crate::session::{Session, SessionRules, repeat_attempts};
+use crate::polling::repeat_attempts;
+use crate::session::{Session, SessionRules};
 use crate::stores::Purpose;
 use crate::stores::etcd::{
     EtcdCommand, EtcdKeyspace, EtcdQuery, EtcdView, KeyDeletion, KeySelection, Revision,
@@ -166,7 +167,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> Lock for EtcdLock<E, P> {
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<EtcdProof<E, P>> {
         let attempt = async || self.try_acquire(&ask).await;
-        repeat_attempts(&self.env, self.settings.retry, ask.wait_until, attempt).await
+        repeat_attempts(&self.env, || self.settings.retry, ask.wait_until, attempt).await
     }
 
     async fn extend(&self, proof: &EtcdProof<E, P>) -> Extended {

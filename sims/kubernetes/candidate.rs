@@ -6,7 +6,7 @@ use crate::stores::kubernetes::{
     LeaseAnswer, LeaseObject, LeaseObjects, LeaseQuery, LeaseRecord, LeaseUpdate,
 };
 use crate::stores::log::{LogClient, Members};
-use fencepost_lock::{Env, Lease, Reply};
+use fencepost_lock::{Env, Lease, Released, Reply};
 use fencepost_model::{Mono, Span};
 use std::cell::Cell;
 use std::rc::Rc;
@@ -58,18 +58,18 @@ impl<E: Env, P: Members<LeaseObjects>> Candidate<E, P> {
         self.write(purpose, self.record(), until).await
     }
 
-    /// Releases the lease. Returns whether this candidate still held it; `None` if that is unknown.
-    pub async fn give_back(&self, until: Mono) -> Option<bool> {
+    /// Clears the holder of the lease, retrying after conflicts until the deadline `until`.
+    pub async fn give_back(&self, until: Mono) -> Released {
         let free = || LeaseRecord { holder: None, duration: Span::from_secs(1), renewed: self.env.wall() };
         while self.env.mono() < until && self.read(Purpose::Release, until).await {
             if !self.leads() {
-                return Some(false);
+                return Released::NotHeld;
             }
             if self.write(Purpose::Release, free(), until).await {
-                return Some(true);
+                return Released::Released;
             }
         }
-        None
+        Released::Unknown
     }
 
     fn record(&self) -> LeaseRecord {

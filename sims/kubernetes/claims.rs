@@ -27,8 +27,6 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
 /// settings do not ensure this.
 fn ways_to_stop_in_time(settings: &KubernetesSettings) -> Vec<StopsInTime> {
     let silence = settings.longest_without_update();
-    StopsInTime::by_silence(settings.ttl, silence, settings.drift_allowance)
-        .into_iter()
-        .filter(|_| settings.stops_at_once())
-        .collect()
+    let way = StopsInTime::by_silence(settings.ttl, silence, settings.drift_allowance);
+    way.filter(|_| settings.stops_at_once()).into_iter().collect()
 }

@@ -2,6 +2,7 @@
 
 use super::KubernetesSettings;
 use super::candidate::{Candidate, Observed};
+use crate::background_renewal::OwnedTask;
 use crate::polling::pause_before_retry;
 use crate::stores::Purpose;
 use crate::stores::kubernetes::{LeaseObjects, LeaseQuery};
@@ -28,14 +29,8 @@ pub struct KubernetesLock<E, P> {
 
 /// The candidate that has the lease, and the task that renews it.
 pub struct LeaderProof<E: Env, P> {
+    renewal: OwnedTask<E::Task>,
     candidate: Rc<Candidate<E, P>>,
-    renewal: E::Task,
-}
-
-impl<E: Env, P> Drop for LeaderProof<E, P> {
-    fn drop(&mut self) {
-        self.renewal.cancel();
-    }
 }
 
 impl<E: Env, P: Members<LeaseObjects>> KubernetesLock<E, P> {
@@ -59,7 +54,7 @@ impl<E: Env, P: Members<LeaseObjects>> Lock for KubernetesLock<E, P> {
         let (lease, leader) = (Lease::until(None), candidate.clone());
         let guard = lease.clone();
         let renewal = self.env.spawn(async move { leader.keep_leading(guard).await });
-        let proof = LeaderProof { candidate, renewal };
+        let proof = LeaderProof { renewal: OwnedTask(renewal), candidate };
         Acquired::Granted(Grant::new(proof, lease, None))
     }
 
@@ -72,15 +67,11 @@ impl<E: Env, P: Members<LeaseObjects>> Lock for KubernetesLock<E, P> {
     }
 
     async fn release(&self, proof: &LeaderProof<E, P>) -> Released {
-        proof.renewal.cancel();
+        proof.renewal.0.cancel();
         if !self.settings.release {
             return Released::Unreachable;
         }
-        match proof.candidate.give_back(self.env.mono() + self.settings.renew_deadline).await {
-            Some(true) => Released::Released,
-            Some(false) => Released::NotHeld,
-            None => Released::Unknown,
-        }
+        proof.candidate.give_back(self.env.mono() + self.settings.renew_deadline).await
     }
 
     async fn status(&self, name: Arc<str>, proof: Option<&LeaderProof<E, P>>) -> Status {

@@ -74,5 +74,5 @@ fn lock<L: Lock>(
     let nodes = client.servers.iter().map(node).collect();
     let (every, loss_notice) = (settings.renew, settings.loss_notice);
     let lock = ErasedLock::boxed(make(client.env.clone(), nodes, settings));
-    renewed(lock, client.env, every, loss_notice)
+    renewed(lock, client.env, every, loss_notice, None)
 }

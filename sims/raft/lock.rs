@@ -3,7 +3,7 @@
 use super::commands::{HolderQuery, LockView, RaftCommand, RaftOutcome, TurnWatch};
 use super::settings::{RaftSettings, Waiting};
 use super::table::LockTable;
-use crate::polling::{UndoOnDrop, pause_before_retry};
+use crate::polling::{UndoOnDrop, repeat_attempts};
 use crate::stores::Purpose;
 use crate::stores::log::{CommandOutcome, LogClient, Members, PendingCommand};
 use fencepost_lock::{
@@ -25,6 +25,9 @@ pub struct RaftLock<E, P> {
     pub(super) log: LogClient<E, P, LockTable>,
     pub(super) settings: Rc<RaftSettings>,
 }
+
+/// The result of one attempt to acquire the lock. After an error, the caller pauses and retries.
+type Attempt = Result<Acquired<RaftProof>, Refusal>;
 
 /// Placeholder for an unknown hold count. It is mid-range, so that it can still be incremented and
 /// decremented.
@@ -77,17 +80,17 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
         })
     }
 
-    fn granted(&self, proof: RaftProof, token: u64, until: Option<Mono>) -> Acquired<RaftProof> {
-        let lease = Lease::until(until);
-        Acquired::Granted(Grant::new(proof, lease, Some(Token(token))))
+    /// Completes an acquire whose command was sent at `sent_at`. Fails if the answer took as long as the lease.
+    fn granted(&self, proof: RaftProof, token: u64, sent_at: Mono, clean_up: UndoOnDrop) -> Attempt {
+        let until = self.settings.deadline(sent_at);
+        if until.is_some_and(|until| self.env.mono() >= until) {
+            return Err(Refusal::TimedOut);
+        }
+        clean_up.settled();
+        Ok(Acquired::Granted(Grant::new(proof, Lease::until(until), Some(Token(token)))))
     }
 
-    fn is_past(&self, deadline: Option<Mono>) -> bool {
-        deadline.is_some_and(|deadline| self.env.mono() >= deadline)
-    }
-
-    /// Tries once to acquire the lock. Returns an error if the caller should pause and retry.
-    async fn try_acquire(&self, ask: &AcquireRequest) -> Result<Acquired<RaftProof>, Refusal> {
+    async fn try_acquire(&self, ask: &AcquireRequest) -> Attempt {
         let tenure = match self.log.begin_command(Purpose::Acquire, ask.wait_until).await {
             Reply::Done(calls) => Rc::new(calls),
             Reply::Refused | Reply::Unknown => return Ok(Acquired::Refused(Refusal::Unreachable)),
@@ -100,13 +103,7 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
         let proof = RaftProof { lock: ask.name.clone(), tenure, holds: Cell::new(1) };
         match called {
             Reply::Done(CommandOutcome::Done(RaftOutcome::Granted { token })) => {
-                let until = self.settings.deadline(sent_at);
-                if self.is_past(until) {
-                    // The answer took as long as the lease, so the grant is already worthless.
-                    return Err(Refusal::TimedOut);
-                }
-                clean_up.settled();
-                Ok(self.granted(proof, token, until))
+                self.granted(proof, token, sent_at, clean_up)
             }
             Reply::Done(CommandOutcome::Done(RaftOutcome::Queued)) => self.wait(ask, proof, clean_up).await,
             Reply::Done(CommandOutcome::Done(_)) => {
@@ -127,20 +124,15 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
 
     /// Waits in the queue. The exact time of the grant is unknown, so this then extends the lease to get a
     /// reliable deadline.
-    async fn wait(
-        &self,
-        ask: &AcquireRequest,
-        proof: RaftProof,
-        clean_up: UndoOnDrop,
-    ) -> Result<Acquired<RaftProof>, Refusal> {
+    async fn wait(&self, ask: &AcquireRequest, proof: RaftProof, clean_up: UndoOnDrop) -> Attempt {
         let (sent_at, token) = loop {
             let watch = TurnWatch { lock: ask.name.clone(), tenure: proof.tenure.name() };
             if !matches!(self.log.watch(Purpose::Acquire, watch, ask.wait_until).await, Reply::Done(_)) {
                 return Ok(Acquired::Refused(Refusal::TimedOut));
             }
             let sent_at = self.env.mono();
-            let command = RaftCommand::Extend { lock: ask.name.clone(), tenure: proof.tenure.name() };
             let until = ask.wait_until.max(sent_at + self.settings.command_timeout);
+            let command = RaftCommand::Extend { lock: ask.name.clone(), tenure: proof.tenure.name() };
             match self.call(Purpose::Acquire, command, until).await {
                 Reply::Done(CommandOutcome::Done(RaftOutcome::Granted { token })) => break (sent_at, token),
                 Reply::Done(CommandOutcome::Done(RaftOutcome::Queued)) => {}
@@ -148,12 +140,7 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
                 Reply::Refused | Reply::Unknown => return Ok(Acquired::Unknown),
             }
         };
-        let until = self.settings.deadline(sent_at);
-        if self.is_past(until) {
-            return Err(Refusal::TimedOut);
-        }
-        clean_up.settled();
-        Ok(self.granted(proof, token, until))
+        self.granted(proof, token, sent_at, clean_up)
     }
 
     /// Sends a command that changes the number of holds by `by`, which is 1 or -1.
@@ -180,16 +167,8 @@ impl<E: Env, P: Members<LockTable>> Lock for RaftLock<E, P> {
     type Proof = RaftProof;
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<RaftProof> {
-        loop {
-            let refusal = match self.try_acquire(&ask).await {
-                Ok(acquired) => return acquired,
-                Err(refusal) => refusal,
-            };
-            let pause = (self.settings.retry_min, self.settings.retry_max);
-            if !pause_before_retry(&self.env, pause, ask.wait_until).await {
-                return Acquired::Refused(refusal);
-            }
-        }
+        let pause = || self.env.random_span(self.settings.retry_min, self.settings.retry_max);
+        repeat_attempts(&self.env, pause, ask.wait_until, async || self.try_acquire(&ask).await).await
     }
 
     async fn extend(&self, proof: &RaftProof) -> Extended {

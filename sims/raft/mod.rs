@@ -60,5 +60,5 @@ fn lock<L: Lock>(
 ) -> Rc<dyn AnyLock> {
     let RaftSettings { renew, loss_notice, .. } = RaftSettings::of_plan(&client.plan);
     let lock = connect(client.clone(), RaftSettings::of_plan, make);
-    renewed(lock, client.env, renew, loss_notice)
+    renewed(lock, client.env, renew, loss_notice, None)
 }

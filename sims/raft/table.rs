@@ -97,13 +97,14 @@ impl LockTable {
         self.locks.entry(lock.clone()).or_default().holder = Some(holder);
     }
 
-    /// Grants the free lock to the first waiter in its queue.
+    /// Ends the holder's tenure, and grants the lock to the first waiter in its queue.
     fn hand_over(&mut self, index: u64, lock: &Arc<str>, changes: &mut RowChanges) {
-        if self.settings.has(RaftDefect::NewcomerBarges) {
-            return; // The first is woken up, and asks for it like everybody else.
-        }
-        let next = self.locks.get_mut(lock).and_then(|state| state.queue.pop_front());
-        if let Some(tenure) = next {
+        let Some(state) = self.locks.get_mut(lock) else { return };
+        state.holder = None;
+        // With the defect `newcomer-barges`, the first waiter is only woken, and asks like everybody else.
+        if !self.settings.has(RaftDefect::NewcomerBarges)
+            && let Some(tenure) = state.queue.pop_front()
+        {
             self.grant(index, lock, tenure, changes);
         }
     }
@@ -153,7 +154,6 @@ impl LockTable {
                 RaftOutcome::Released
             }
             Some(holder) if holder.tenure == tenure => {
-                state.holder = None;
                 changes.row(lock, RowChange::Removed { reason: EndReason::Deleted });
                 self.hand_over(index, lock, changes);
                 RaftOutcome::Released
@@ -181,9 +181,6 @@ impl LockTable {
             |holder: &Holder| holder.tenure == tenure && (holder.extended == extended || any_extension);
         let held = self.locks.iter().find(|(_, state)| state.holder.as_ref().is_some_and(is_meant));
         let Some(lock) = held.map(|(lock, _)| lock.clone()) else { return RaftOutcome::NotHeld };
-        if let Some(state) = self.locks.get_mut(&lock) {
-            state.holder = None;
-        }
         changes.row(&lock, RowChange::Removed { reason: EndReason::Expired });
         self.hand_over(index, &lock, changes);
         RaftOutcome::Released
@@ -198,9 +195,6 @@ impl LockTable {
         };
         let over: Vec<(Arc<str>, Name)> = self.locks.iter().filter_map(over).collect();
         for (lock, tenure) in over {
-            if let Some(state) = self.locks.get_mut(&lock) {
-                state.holder = None;
-            }
             changes.row_of(tenure, &lock, RowChange::Removed { reason: EndReason::Expired });
             self.hand_over(index, &lock, changes);
         }
@@ -263,14 +257,12 @@ impl StateMachine for LockTable {
         let (lease, patience) = (self.settings.server_lease(), self.settings.waiter_timeout);
         let mut deadlines = Vec::new();
         for state in self.locks.values() {
-            let by_time = state.holder.iter().filter(|_| self.settings.lease_entries().is_none());
-            let leases = by_time.map(|holder| {
-                let Holder { tenure, extended, .. } = *holder;
-                (Deadline::Lease { tenure, extended }, lease)
-            });
-            let places = state.queue.iter();
-            let places = places.map(|tenure| (Deadline::Place { tenure: *tenure }, patience));
-            deadlines.extend(leases.chain(places));
+            if let (Some(Holder { tenure, extended, .. }), None) =
+                (state.holder, self.settings.lease_entries())
+            {
+                deadlines.push((Deadline::Lease { tenure, extended }, lease));
+            }
+            deadlines.extend(state.queue.iter().map(|&tenure| (Deadline::Place { tenure }, patience)));
         }
         deadlines
     }

@@ -1,7 +1,7 @@
 //! The data sheet of the lock on a Redis with replicas: its features, settings, servers and claims.
 
 use super::claims::claims;
-use super::settings::{FailoverSettings, Promotion};
+use super::settings::{FailoverSettings, PromotedBy};
 use super::tolerance::tolerances;
 use crate::redis;
 use fencepost_model::{Descriptor, EndReason, MachineSpec, Settings};
@@ -43,9 +43,9 @@ fn machines(settings: &Settings) -> Vec<MachineSpec> {
     let machine = |name: String, role| MachineSpec { name, role };
     let servers = (1..=settings.replicas.servers())
         .map(|number| machine(format!("redis-{number}"), if number == 1 { "store" } else { "replica" }));
-    let guides = match settings.replicas.promotion() {
-        Promotion::Sentinel(_) => MachineSpec::numbered("sentinel", "sentinel", 3),
-        Promotion::Managed(_) => vec![machine("manager".to_owned(), "manager")],
+    let guides = match settings.replicas.promotion {
+        PromotedBy::Sentinel => MachineSpec::numbered("sentinel", "sentinel", 3),
+        PromotedBy::Managed => vec![machine("manager".to_owned(), "manager")],
     };
     servers.chain(guides).collect()
 }

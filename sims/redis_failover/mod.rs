@@ -8,7 +8,7 @@ mod settings;
 mod tolerance;
 
 pub use descriptor::DESCRIPTOR;
-pub use settings::{FailoverSettings, PromotedBy, Promotion, ReplicaSettings};
+pub use settings::{FailoverSettings, PromotedBy, ReplicaSettings};
 
 use crate::ExternalSystem;
 use crate::redis::{Keys, RedisLock, RedisSettings};
@@ -55,11 +55,13 @@ fn server(plan: &Plan, index: usize) -> Box<dyn Server> {
     let machines = processes_of(plan);
     let (servers, guides) = machines.split_at(settings.replicas.servers());
     if let Some(index) = index.checked_sub(servers.len()) {
-        return match settings.replicas.promotion() {
-            Promotion::Managed(times) => Box::new(FailoverManager::new(times, servers)),
-            Promotion::Sentinel(times) => {
+        return match settings.replicas.promotion {
+            PromotedBy::Managed => {
+                Box::new(FailoverManager::new(settings.replicas.failover_times(), servers))
+            }
+            PromotedBy::Sentinel => {
                 let others: Vec<_> = guides.iter().filter(|it| **it != guides[index]).copied().collect();
-                Box::new(Sentinel::new(times, servers, &others))
+                Box::new(Sentinel::new(settings.replicas.sentinel(), servers, &others))
             }
         };
     }

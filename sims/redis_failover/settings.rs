@@ -54,15 +54,6 @@ pub struct FailoverSettings {
     pub replicas: ReplicaSettings,
 }
 
-/// The process that promotes a replica, with its settings.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Promotion {
-    /// Three sentinels.
-    Sentinel(SentinelSettings),
-    /// A hosted service.
-    Managed(FailoverTimes),
-}
-
 impl FailoverSettings {
     /// The settings for scenario files: those of the single-Redis lock, followed by those for replication and
     /// failover.
@@ -78,19 +69,13 @@ impl FailoverSettings {
 }
 
 impl ReplicaSettings {
-    pub fn promotion(&self) -> Promotion {
-        match self.promotion {
-            PromotedBy::Sentinel => Promotion::Sentinel(SentinelSettings {
-                down_after: self.down_after,
-                failover_timeout: self.failover_timeout,
-                quorum: self.sentinel_quorum,
-            }),
-            PromotedBy::Managed => Promotion::Managed(FailoverTimes {
-                detect: self.detect,
-                promote: self.promote,
-                redirect: self.redirect,
-            }),
-        }
+    pub fn sentinel(&self) -> SentinelSettings {
+        let ReplicaSettings { down_after, failover_timeout, sentinel_quorum, .. } = *self;
+        SentinelSettings { down_after, failover_timeout, quorum: sentinel_quorum }
+    }
+
+    pub fn failover_times(&self) -> FailoverTimes {
+        FailoverTimes { detect: self.detect, promote: self.promote, redirect: self.redirect }
     }
 
     /// Replicas that have to confirm a grant or an extension; `None` if it does not wait for any.

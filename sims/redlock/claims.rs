@@ -16,7 +16,9 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     claims.extend(of_owners_with(Tokens::None, way.as_slice(), context));
     claims.extend([
         always(OWNERSHIP),
-        claim(TRUTHFUL, answers_in_time(&settings)),
+        // If the owner underestimates how long the acquire took, the first key may expire before the last node
+        // votes, and a reported grant is false.
+        claim(TRUTHFUL, counts_right(&settings).to_vec()),
         always(WELL_BEHAVED),
         claim(PROGRESS, comes_free(&settings)),
     ]);
@@ -38,12 +40,6 @@ fn promise_kept(settings: &RedlockSettings) -> Alternative {
 /// Assumptions under which a lease that the owner measures ends before the nodes' leases do.
 fn counts_right(settings: &RedlockSettings) -> [Bound; 2] {
     [at_most(Assumption::MonotonicCountsSuspension, settings.reserve), drift_within(settings.drift_allowance)]
-}
-
-/// Assumptions under which the lock's replies are true. If the owner underestimates how long the acquire
-/// took, the first key may expire before the last node votes.
-fn answers_in_time(settings: &RedlockSettings) -> Alternative {
-    counts_right(settings).to_vec()
 }
 
 fn belief_kept(settings: &RedlockSettings) -> Alternative {

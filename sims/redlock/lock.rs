@@ -5,8 +5,8 @@ use super::votes::{Count, Vote};
 use super::{RedlockDefect, RedlockSettings};
 use crate::stores::Purpose;
 use crate::stores::kv::{CleanUp, Command, Entry, KeyValue};
-use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Notify, Released, Status};
-use fencepost_model::{Mono, Refusal, Span, StoreValue};
+use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Notify, Released};
+use fencepost_model::{Mono, Refusal, StoreValue};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -117,11 +117,7 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
         if self.settings.has(RedlockDefect::SynchronisedRetryLivelock) {
             return began + self.settings.retry_max;
         }
-        self.env.mono() + self.pause()
-    }
-
-    fn pause(&self) -> Span {
-        self.env.random_span(self.settings.retry_min, self.settings.retry_max)
+        self.env.mono() + self.env.random_span(self.settings.retry_min, self.settings.retry_max)
     }
 
     /// Deletes the key on one node. If a delayed acquire may still arrive there, the reply proves nothing and
@@ -191,6 +187,7 @@ fn grant<E: Env, P: KeyValue>(
     Grant::new(proof, Lease::until(Some(until)), None)
 }
 
+/// Redlock has no status query: replies from different nodes at different times do not show who holds the lock.
 impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
     type Proof = RedlockProof;
 
@@ -258,11 +255,5 @@ impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
             count if count.is_unasked(&self.settings) => Released::Unreachable,
             _ => Released::Unknown,
         }
-    }
-
-    /// Always returns `Unknown`. Redlock defines no status query, and replies from different nodes at
-    /// different times do not show who holds the lock.
-    async fn status(&self, _name: Arc<str>, _proof: Option<&RedlockProof>) -> Status {
-        Status::Unknown
     }
 }

@@ -17,7 +17,7 @@ pub use lock::{RedlockLock, RedlockProof};
 pub use settings::{NodePersistence, RedlockSettings, RequestOrder};
 
 use crate::ExternalSystem;
-use crate::background_renewal::renewed_with_retries;
+use crate::background_renewal::renewed;
 use crate::redis::Keys;
 use crate::stores::kv::{Eviction, KvServer, SimKeyValue};
 use crate::system_parts::{SystemParts, Systems};
@@ -70,7 +70,7 @@ fn lock<L: Lock>(
     let ports = client.servers.iter().map(|node| SimKeyValue::new(client.env.clone(), *node)).collect();
     let (every, loss_notice, retries) = (settings.renew, settings.loss_notice, settings.retries());
     let lock = ErasedLock::boxed(make(client.env.clone(), ports, settings));
-    renewed_with_retries(lock, client.env, every, loss_notice, retries)
+    renewed(lock, client.env, every, loss_notice, retries)
 }
 
 fn projection(_plan: &Plan, cast: &Cast, keys: Keys) -> Box<dyn Projection> {

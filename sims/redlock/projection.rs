@@ -18,10 +18,6 @@ impl RedlockProjection {
             nodes: servers.map(|(node, _)| (node, RedisProjection::of_keys(cast, keys))).collect(),
         }
     }
-
-    fn of(&self, node: NodeId) -> Option<&RedisProjection> {
-        self.nodes.iter().find(|(id, _)| *id == node).map(|(_, projection)| projection)
-    }
 }
 
 impl Projection for RedlockProjection {
@@ -33,6 +29,7 @@ impl Projection for RedlockProjection {
     }
 
     fn state(&self, node: NodeId, created_by: OpTag) -> u64 {
-        self.of(node).and_then(|projection| projection.value_of(created_by)).unwrap_or_default()
+        let at_node = self.nodes.iter().find(|(id, _)| *id == node);
+        at_node.and_then(|(_, projection)| projection.value_of(created_by)).unwrap_or_default()
     }
 }

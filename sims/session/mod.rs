@@ -1,13 +1,11 @@
 //! The client's side of a session: the store ends it, with all keys that belong to it, unless the client
 //! keeps it alive.
 
-mod attempts;
 mod bounds;
 mod rules;
 mod store;
 mod tolerance;
 
-pub(crate) use attempts::repeat_attempts;
 pub(crate) use bounds::progress_bounds;
 pub(crate) use rules::{SessionRules, SilenceLimit};
 pub(crate) use store::{SessionId, SessionStore};
@@ -53,28 +51,23 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
         until: Mono,
     ) -> Reply<Rc<Session<E, P, M>>> {
         let sent_at = env.mono();
-        let opened = log.send(Purpose::Acquire, opening, until).await;
-        let (env, log, rules) = (env.clone(), log.clone(), rules.clone());
-        let renewals = renewals.clone();
-        match opened {
-            Reply::Done(answer) => match M::opened(&answer) {
-                Some(id) => Reply::Done(Rc::new(Session {
-                    renewed: Cell::new(sent_at),
-                    answered: Cell::new(env.mono()),
-                    env,
-                    log,
-                    renewals,
-                    rules,
-                    id,
-                    guards: RefCell::default(),
-                    task: RefCell::default(),
-                    has_ended: Cell::default(),
-                })),
-                None => Reply::Unknown,
-            },
-            Reply::Unknown => Reply::Unknown,
-            Reply::Refused => Reply::Refused,
-        }
+        let id = match log.send(Purpose::Acquire, opening, until).await.map(|answer| M::opened(&answer)) {
+            Reply::Done(Some(id)) => id,
+            Reply::Done(None) | Reply::Unknown => return Reply::Unknown,
+            Reply::Refused => return Reply::Refused,
+        };
+        Reply::Done(Rc::new(Session {
+            env: env.clone(),
+            log: log.clone(),
+            renewals: renewals.clone(),
+            rules: rules.clone(),
+            id,
+            renewed: Cell::new(sent_at),
+            answered: Cell::new(env.mono()),
+            guards: RefCell::default(),
+            task: RefCell::default(),
+            has_ended: Cell::default(),
+        }))
     }
 
     /// End of the session, less the safety margins. It counts from before the last renewal was sent,

@@ -4,7 +4,7 @@ use super::clean_up::UnusedNode;
 use super::client::{Client, ZooKeeperSession};
 use super::contender::{Contender, Queued};
 use super::{ZooKeeperDefect, ZooKeeperSettings};
-use crate::session::repeat_attempts;
+use crate::polling::repeat_attempts;
 use crate::stores::Purpose;
 use crate::stores::log::Members;
 use crate::stores::zookeeper::{
@@ -112,7 +112,7 @@ impl<E: Env, P: Members<Tree>> Lock for ZooKeeperLock<E, P> {
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<ZooKeeperProof<E, P>> {
         let attempt = async || self.try_acquire(&ask).await;
-        repeat_attempts(&self.client.env, self.client.settings.retry, ask.wait_until, attempt).await
+        repeat_attempts(&self.client.env, || self.client.settings.retry, ask.wait_until, attempt).await
     }
 
     async fn extend(&self, proof: &ZooKeeperProof<E, P>) -> Extended {

@@ -4,8 +4,9 @@
 use super::HOLDERS;
 use crate::consul::{ConsulLock, ConsulProof, ConsulSettings};
 use crate::contender_queue::prefix_of;
+use crate::polling::repeat_attempts;
 use crate::recipe::permits;
-use crate::session::{SessionId, repeat_attempts};
+use crate::session::SessionId;
 use crate::stores::Purpose;
 use crate::stores::consul::{ConsulAnswer, ConsulCommand, ConsulFolder, ConsulQuery, ConsulView, KeyChange};
 use crate::stores::log::SimMembers;
@@ -100,7 +101,7 @@ impl Lock for Semaphore {
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<Proof> {
         let attempt = async || self.try_acquire(&ask).await.ok_or(Refusal::TimedOut);
-        repeat_attempts(&self.mutex.env, self.mutex.settings.retry, ask.wait_until, attempt).await
+        repeat_attempts(&self.mutex.env, || self.mutex.settings.retry, ask.wait_until, attempt).await
     }
 
     async fn extend(&self, proof: &Proof) -> Extended {
@@ -108,7 +109,7 @@ impl Lock for Semaphore {
     }
 
     async fn release(&self, proof: &Proof) -> Released {
-        proof.monitor.cancel();
+        proof.monitor.0.cancel();
         let _closes_session = proof.session.close_on_drop();
         self.give_back(&proof.name, proof.session.id).await.unwrap_or(Released::Unknown)
     }
