@@ -1,9 +1,8 @@
 //! The parts from which locks build their claims, above all that owners never overlap or write late.
 
 use crate::stores::log::properties;
-use fencepost_model::{
-    Alternative, Assumption, Bound, Claim, ClaimContext, Gate, Quantity, Span, property_name,
-};
+use fencepost_model::property_name::*;
+use fencepost_model::{Alternative, Assumption, Bound, Claim, ClaimContext, Gate, Quantity, Span};
 
 /// A set of assumptions under which an owner stops working before somebody else gets the lock.
 pub(crate) struct StopsInTime {
@@ -60,14 +59,7 @@ impl StopsInTime {
 
 /// The claims of a session-based lock service on a replicated log. They need no assumptions.
 pub(crate) fn of_service() -> Vec<Claim> {
-    let of_service = [
-        property_name::EXCLUSIVE_GRANT,
-        property_name::TRUTHFUL,
-        property_name::FENCING,
-        property_name::OWNERSHIP,
-        property_name::PROGRESS,
-        property_name::WELL_BEHAVED,
-    ];
+    let of_service = [EXCLUSIVE_GRANT, TRUTHFUL, FENCING, OWNERSHIP, PROGRESS, WELL_BEHAVED];
     of_service.into_iter().chain(properties::NAMES).map(always).collect()
 }
 
@@ -134,9 +126,9 @@ pub(crate) fn of_owners_with(
         _ => effects.iter().map(once).collect(),
     };
     let claims = [
-        (property_name::EXCLUSIVE_BELIEF, ways.iter().map(|way| way.assumptions.clone()).collect()),
-        (property_name::EXCLUSIVE_EFFECT, effects),
-        (property_name::NO_LOST_UPDATE, updates),
+        (EXCLUSIVE_BELIEF, ways.iter().map(|way| way.assumptions.clone()).collect()),
+        (EXCLUSIVE_EFFECT, effects),
+        (NO_LOST_UPDATE, updates),
     ];
     let claims = claims.into_iter().map(|(property, alternatives)| Claim { property, alternatives });
     claims.filter(|claim| !claim.alternatives.is_empty()).collect()

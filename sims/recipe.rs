@@ -29,25 +29,18 @@ pub(crate) fn settings_with(
 }
 
 pub(crate) fn semaphore_features(mutex: &Descriptor, settings: &Settings) -> Features {
-    Features {
-        permits: Some(permits(settings)),
-        tokens: false,
-        status: false,
-        fair: false,
-        ..(mutex.features)(settings)
-    }
+    let permits = Some(permits(settings));
+    Features { permits, tokens: false, status: false, fair: false, ..(mutex.features)(settings) }
 }
 
 /// Derives a semaphore's claims from those of the underlying mutex. `exclusive-belief` becomes `capacity`;
 /// claims about data, fairness and fencing are dropped.
-pub(crate) fn semaphore_claims(mut of_mutex: Vec<Claim>) -> Vec<Claim> {
-    of_mutex
-        .retain(|claim| !is_operation_property(claim.property) && ![FAIR, FENCING].contains(&claim.property));
-    of_mutex
-        .iter_mut()
-        .filter(|claim| claim.property == EXCLUSIVE_BELIEF)
-        .for_each(|claim| claim.property = CAPACITY);
-    of_mutex
+pub(crate) fn semaphore_claims(mut claims: Vec<Claim>) -> Vec<Claim> {
+    claims.retain(|it| !is_operation_property(it.property) && ![FAIR, FENCING].contains(&it.property));
+    for claim in claims.iter_mut().filter(|claim| claim.property == EXCLUSIVE_BELIEF) {
+        claim.property = CAPACITY;
+    }
+    claims
 }
 
 pub(crate) fn read_write_features(mutex: &Descriptor, settings: &Settings) -> Features {

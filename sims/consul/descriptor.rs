@@ -21,43 +21,35 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     quorum: |_| 1,
     rightful_ends: &[EndReason::Released, EndReason::SessionEnded],
     claims,
-    bounds,
+    bounds: |settings| Some(bounds(&ConsulSettings::of(settings))),
     tolerances,
 };
 
 fn features(settings: &Settings) -> Features {
+    let settings = ConsulSettings::of(settings);
+    let lease = settings.ttl.min(settings.node_check);
+    let level =
+        ServiceLevel::of_lease(lease, bounds(&settings).hand_over).renewed_every(lease.millionths(500_000));
     Features {
         tokens: true,
         extend: true,
-        service_level: service_level(settings),
+        // The client reports a loss as soon as its query of the key fails.
+        service_level: Some(ServiceLevel { after_outage: AfterOutage::MayGiveUp, ..level }),
         status: true,
-        loss_notice: ConsulSettings::of(settings).loss_notice,
+        loss_notice: settings.loss_notice,
         keep_alive: true,
         datagrams: true,
         ..Features::default()
     }
 }
 
-fn bounds(settings: &Settings) -> Option<Bounds> {
-    let settings = ConsulSettings::of(settings);
-    let (log, rules) = (settings.log(), settings.session_rules());
+fn bounds(settings: &ConsulSettings) -> Bounds {
+    let failed_try = settings.command_timeout + settings.retry;
     let Bounds { hand_over, dead_holder, orphan } =
-        progress_bounds(&log, &rules, settings.members, settings.command_timeout);
-    // Worst case: a contender is refused just before the lock-delay ends, and then waits a full retry
-    // interval.
+        progress_bounds(&settings.log(), settings.ttl, settings.members, failed_try);
+    // Worst case: a contender is refused just before the lock-delay ends, and then waits a full retry interval.
     let delayed = settings.lock_delay + settings.lock_delay.millionths(10_000) + settings.delayed_retry;
-    Some(Bounds {
-        hand_over: hand_over + delayed,
-        // Add another TTL, because Consul expires a session only after twice its TTL.
-        dead_holder: dead_holder + rules.ttl + delayed,
-        orphan: orphan + delayed,
-    })
-}
-
-fn service_level(settings: &Settings) -> Option<ServiceLevel> {
-    let (recovery, settings) = (bounds(settings)?.hand_over, ConsulSettings::of(settings));
-    let lease = settings.ttl.min(settings.node_check);
-    let level = ServiceLevel::of_lease(lease, recovery).renewed_every(lease.millionths(500_000));
-    // The client reports a loss as soon as its query of the key fails.
-    Some(ServiceLevel { after_outage: AfterOutage::MayGiveUp, ..level })
+    // Add another TTL, because Consul expires a session only after twice its TTL.
+    let dead_holder = dead_holder + settings.ttl + delayed;
+    Bounds { hand_over: hand_over + delayed, dead_holder, orphan: orphan + delayed }
 }

@@ -106,7 +106,6 @@ impl ConsulSettings {
         let silence =
             SilenceLimit { warning: None, end: self.ttl, renewal_checks: Span(1), end_checks: Span(1) };
         SessionRules {
-            ttl: self.ttl,
             validity: self.ttl,
             tells_deadline: false,
             tells_loss: false,

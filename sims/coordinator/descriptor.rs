@@ -16,38 +16,28 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     settings: CoordinatorSettings::SPECS,
     defects: CoordinatorDefect::SPECS,
     claims,
-    bounds,
+    bounds: |settings| Some(bounds(&CoordinatorSettings::of(settings))),
     tolerances,
     ..Descriptor::EMPTY
 };
 
 fn features(settings: &Settings) -> Features {
-    let service_level = service_level(settings);
     let settings = CoordinatorSettings::of(settings);
-    let loss_notice = settings.renew.is_some() && settings.loss_notice;
+    let level = ServiceLevel::of_lease(settings.validity(), settings.command_timeout);
     Features {
         tokens: true,
         deadline: true,
         extend: true,
         status: true,
-        service_level,
-        loss_notice,
+        service_level: Some(ServiceLevel { renewal: settings.renew, ..level }),
+        loss_notice: settings.renew.is_some() && settings.loss_notice,
         ..Features::default()
     }
 }
 
-fn bounds(settings: &Settings) -> Option<Bounds> {
-    let settings = CoordinatorSettings::of(settings);
+fn bounds(settings: &CoordinatorSettings) -> Bounds {
     let hand_over = (settings.poll().1 + settings.command_timeout).saturating_mul(2) + Span::from_secs(1);
     // Allow for two leases, because a delayed extension may restart the lease.
     let run_out = (settings.ttl + settings.ttl.millionths(10_000)).saturating_mul(2) + hand_over;
-    Some(Bounds { hand_over, dead_holder: run_out, orphan: run_out })
-}
-
-fn service_level(settings: &Settings) -> Option<ServiceLevel> {
-    let settings = CoordinatorSettings::of(settings);
-    Some(ServiceLevel {
-        renewal: settings.renew,
-        ..ServiceLevel::of_lease(settings.validity(), settings.command_timeout)
-    })
+    Bounds { hand_over, dead_holder: run_out, orphan: run_out }
 }

@@ -19,18 +19,18 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     quorum: |_| 1,
     rightful_ends: &[EndReason::Released, EndReason::SessionEnded],
     claims,
-    bounds,
+    bounds: |settings| Some(bounds(&EtcdSettings::of(settings))),
     tolerances,
 };
 
 fn features(settings: &Settings) -> Features {
-    let service_level = service_level(settings);
     let settings = EtcdSettings::of(settings);
+    let level = ServiceLevel::of_lease(settings.validity(), bounds(&settings).hand_over);
     Features {
         tokens: true,
         deadline: settings.deadline,
         extend: true,
-        service_level,
+        service_level: Some(level.renewed_every(settings.longest_renewal())),
         status: true,
         loss_notice: settings.loss_notice,
         fair: true,
@@ -40,13 +40,7 @@ fn features(settings: &Settings) -> Features {
     }
 }
 
-fn bounds(settings: &Settings) -> Option<Bounds> {
-    let settings = EtcdSettings::of(settings);
-    let (log, rules) = (settings.log(), settings.session_rules());
-    Some(progress_bounds(&log, &rules, settings.members, settings.command_timeout))
-}
-
-fn service_level(settings: &Settings) -> Option<ServiceLevel> {
-    let (recovery, settings) = (bounds(settings)?.hand_over, EtcdSettings::of(settings));
-    Some(ServiceLevel::of_lease(settings.validity(), recovery).renewed_every(settings.longest_renewal()))
+fn bounds(settings: &EtcdSettings) -> Bounds {
+    let failed_try = settings.command_timeout + settings.retry;
+    progress_bounds(&settings.log(), settings.ttl, settings.members, failed_try)
 }

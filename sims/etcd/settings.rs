@@ -86,7 +86,6 @@ impl EtcdSettings {
             end_checks: LOOKS_FOR_END,
         };
         SessionRules {
-            ttl: self.ttl,
             validity: self.validity(),
             tells_deadline: self.deadline,
             tells_loss: self.loss_notice,

@@ -20,42 +20,36 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     // expired earlier.
     rightful_ends: &[EndReason::Released, EndReason::ReleasedElsewhere],
     claims,
-    bounds,
+    bounds: |settings| Some(bounds(&PaxosSettings::of(settings))),
     tolerances: |_| Vec::new(),
 };
 
 fn features(settings: &Settings) -> Features {
-    let service_level = service_level(settings);
     let settings = PaxosSettings::of(settings);
+    let level = ServiceLevel::of_lease(settings.validity(), bounds(&settings).hand_over);
     Features {
         tokens: true,
         deadline: true,
         extend: true,
-        service_level,
+        service_level: Some(ServiceLevel { renewal: settings.renew, ..level }),
         loss_notice: settings.renew.is_some() && settings.loss_notice,
         status: true,
         ..Features::default()
     }
 }
 
-fn bounds(settings: &Settings) -> Option<Bounds> {
-    let settings = PaxosSettings::of(settings);
+fn bounds(settings: &PaxosSettings) -> Bounds {
     // The longest time for a read, and for each of the two phases of a proposal.
     let round = settings.command_timeout;
     let pause = settings.longest_pause(u32::MAX);
     // Contenders may outbid each other a few times, until their random pauses differ enough.
     let hand_over = pause.saturating_mul(4) + round.saturating_mul(6);
     let lease = settings.lease_expiry_wait();
-    Some(Bounds {
+    Bounds {
         hand_over,
         // A contender waits out the lease on a slow clock, and then makes its proposal.
         dead_holder: lease + lease.millionths(10_000) + Span::from_secs(1) + hand_over,
         // Allows for a few retries of the release.
         orphan: pause.saturating_mul(2) + round.saturating_mul(6),
-    })
-}
-
-fn service_level(settings: &Settings) -> Option<ServiceLevel> {
-    let (recovery, settings) = (bounds(settings)?.hand_over, PaxosSettings::of(settings));
-    Some(ServiceLevel { renewal: settings.renew, ..ServiceLevel::of_lease(settings.validity(), recovery) })
+    }
 }

@@ -3,7 +3,8 @@
 use super::claims::claims;
 use super::settings::Waiting;
 use super::{RaftDefect, RaftSettings};
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span};
+use crate::session::progress_bounds;
+use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "raft",
@@ -28,13 +29,13 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
 };
 
 fn features(settings: &Settings) -> Features {
-    let service_level = service_level(settings);
-    let settings = RaftSettings::of(settings);
+    let (bounds, settings) = (bounds(settings), RaftSettings::of(settings));
+    let level = bounds.map(|bounds| ServiceLevel::of_lease(settings.validity(), bounds.hand_over));
     Features {
         tokens: true,
         deadline: settings.lease_entries().is_none(),
         extend: true,
-        service_level,
+        service_level: level.map(|level| ServiceLevel { renewal: settings.renew, ..level }),
         loss_notice: settings.renew.is_some() && settings.loss_notice,
         status: true,
         fair: settings.waiting == Waiting::Queue,
@@ -46,22 +47,9 @@ fn features(settings: &Settings) -> Features {
 
 fn bounds(settings: &Settings) -> Option<Bounds> {
     let settings = RaftSettings::of(settings);
-    // Worst case: a split vote forces a second election, and both take the longest time-out.
-    let election = settings.election_timeout.saturating_mul(4);
-    // Worst case for finding the leader: one failed request to every member.
-    let found = (settings.command_timeout + settings.retry_max).saturating_mul(settings.members);
-    let second = Span::from_secs(1);
+    let failed_try = settings.command_timeout + settings.retry_max;
+    let mut bounds = progress_bounds(&settings.log(), settings.ttl, settings.members, failed_try);
+    bounds.dead_holder += settings.ttl.millionths(settings.drift_allowance);
     // Progress has no time limit if leases are counted in log entries: nobody knows how soon entries come.
-    settings.lease_entries().is_none().then(|| Bounds {
-        hand_over: election + found + second,
-        // A new leader restarts the lease's timer.
-        dead_holder: election + settings.server_lease() + settings.ttl.millionths(10_000) + second,
-        // Allows for one retry of the clean-up.
-        orphan: election + found.saturating_mul(2) + second,
-    })
-}
-
-fn service_level(settings: &Settings) -> Option<ServiceLevel> {
-    let (recovery, settings) = (bounds(settings)?.hand_over, RaftSettings::of(settings));
-    Some(ServiceLevel { renewal: settings.renew, ..ServiceLevel::of_lease(settings.validity(), recovery) })
+    settings.lease_entries().is_none().then_some(bounds)
 }

@@ -25,14 +25,15 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
 };
 
 fn features(settings: &Settings) -> Features {
-    let service_level = service_level(settings);
     let settings = RedlockSettings::of(settings);
-    let loss_notice = settings.renew.is_some() && settings.loss_notice;
+    let recovery = settings.longest_acquire() + settings.silence().unwrap_or_default();
+    let recovery = recovery + if settings.has_deadline() { Span::ZERO } else { settings.retry_max };
+    let level = ServiceLevel::of_lease(settings.validity(), recovery);
     Features {
         deadline: settings.has_deadline(),
         extend: true,
-        service_level,
-        loss_notice,
+        service_level: Some(ServiceLevel { renewal: settings.renew, ..level }),
+        loss_notice: settings.renew.is_some() && settings.loss_notice,
         ..Features::default()
     }
 }
@@ -55,11 +56,4 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
         // Worst case: a clean-up fails just before its node comes back, and waits for its next retry.
         orphan: settings.pace().slowest + exchange.saturating_mul(2),
     })
-}
-
-fn service_level(settings: &Settings) -> Option<ServiceLevel> {
-    let settings = RedlockSettings::of(settings);
-    let recovery = settings.longest_acquire() + settings.silence().unwrap_or_default();
-    let recovery = recovery + if settings.has_deadline() { Span::ZERO } else { settings.retry_max };
-    Some(ServiceLevel { renewal: settings.renew, ..ServiceLevel::of_lease(settings.validity(), recovery) })
 }

@@ -4,7 +4,8 @@ use super::{NodePersistence, RedlockSettings};
 use crate::background_renewal::RenewalRetries;
 use crate::lease::{LeaseTiming, Renewals};
 use crate::redis::FailedRenewal;
-use fencepost_model::{Hazard, Span, Tolerance, ToleranceContext, ToleratedAmount};
+use fencepost_model::ToleratedAmount::{Everything, Nothing};
+use fencepost_model::{Hazard, Span, Tolerance, ToleranceContext};
 
 pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let settings = RedlockSettings::of(around.context.settings);
@@ -39,35 +40,27 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let mut tolerances = lease.tolerances();
     // A holder with a bare majority needs each of its nodes for a renewal.
     let downtime = Tolerance { uncounted: Span::LONGEST, ..lease.downtime() };
-    let needs_nodes = !settings.has_deadline() && downtime.limit != ToleratedAmount::Everything;
+    let needs_nodes = !settings.has_deadline() && downtime.limit != Everything;
+    let restart = |limit, why| Tolerance::exact(Hazard::Failover, limit, why);
     tolerances.push(match settings.persistence {
         NodePersistence::Always if needs_nodes => downtime,
         NodePersistence::Silent if needs_nodes => Tolerance {
-            limit: ToleratedAmount::Nothing,
+            limit: Nothing,
             arithmetic: "a node that starts again has lost the key, and cannot renew it".to_owned(),
             ..downtime
         },
-        other => restart(other),
-    });
-    tolerances
-}
-
-/// Whether a node still knows its vote after a restart.
-fn restart(durability: NodePersistence) -> Tolerance {
-    let (limit, why) = match durability {
         NodePersistence::None => {
-            (ToleratedAmount::Nothing, "persistence none: a node that starts again votes a second time")
+            restart(Nothing, "persistence none: a node that starts again votes a second time")
         }
-        NodePersistence::EverySecond => (
-            ToleratedAmount::Nothing,
-            "persistence aof-everysec: after a power cut a node may vote a second time",
-        ),
+        NodePersistence::EverySecond => {
+            restart(Nothing, "persistence aof-everysec: after a power cut a node may vote a second time")
+        }
         NodePersistence::Always => {
-            (ToleratedAmount::Everything, "persistence aof-always: a node that starts again knows its vote")
+            restart(Everything, "persistence aof-always: a node that starts again knows its vote")
         }
         NodePersistence::Silent => {
-            (ToleratedAmount::Everything, "a node that starts again is silent until its votes are over")
+            restart(Everything, "a node that starts again is silent until its votes are over")
         }
-    };
-    Tolerance::exact(Hazard::Failover, limit, why)
+    });
+    tolerances
 }

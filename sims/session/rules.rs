@@ -5,8 +5,6 @@ use fencepost_model::{Mono, Span};
 /// How a client keeps its sessions alive, and when it considers them lost.
 #[derive(Clone, Debug)]
 pub(crate) struct SessionRules {
-    /// How long the servers keep a session after it was last kept alive.
-    pub ttl: Span,
     /// Time from sending a renewal to the deadline that owners are told.
     pub validity: Span,
     pub tells_deadline: bool,

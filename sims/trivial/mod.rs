@@ -7,6 +7,7 @@ mod none;
 
 pub use none::none;
 
+use crate::owner_claims::always;
 use crate::system_parts::Systems;
 use fencepost_model::{Claim, ClaimContext, property_name};
 
@@ -14,5 +15,5 @@ pub(crate) const SYSTEMS: Systems = &[none, fixed_answer::always, fixed_answer::
 
 /// The trivial locks claim only `well-behaved`: their code does not panic, hang or spin.
 fn claims(_context: &ClaimContext<'_>) -> Vec<Claim> {
-    vec![Claim { property: property_name::WELL_BEHAVED, alternatives: vec![vec![]] }]
+    vec![always(property_name::WELL_BEHAVED)]
 }

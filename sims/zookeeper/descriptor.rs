@@ -20,35 +20,28 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     quorum: |_| 1,
     rightful_ends: &[EndReason::Released, EndReason::SessionEnded],
     claims,
-    bounds,
+    bounds: |settings| Some(bounds(&ZooKeeperSettings::of(settings))),
     tolerances,
 };
 
 fn features(settings: &Settings) -> Features {
+    let settings = ZooKeeperSettings::of(settings);
+    let level = ServiceLevel::of_lease(settings.read_timeout(), bounds(&settings).hand_over);
     Features {
         tokens: true,
         extend: true,
-        service_level: service_level(settings),
+        service_level: Some(level.renewed_every(settings.session_rules().renewal)),
         status: true,
-        loss_notice: ZooKeeperSettings::of(settings).stop_at != StopAt::Never,
+        loss_notice: settings.stop_at != StopAt::Never,
         fair: true,
-        reentrant: ZooKeeperSettings::of(settings).reentrant,
+        reentrant: settings.reentrant,
         keep_alive: true,
         datagrams: true,
         ..Features::default()
     }
 }
 
-fn bounds(settings: &Settings) -> Option<Bounds> {
-    let settings = ZooKeeperSettings::of(settings);
-    let (log, rules) = (settings.log(), settings.session_rules());
-    Some(progress_bounds(&log, &rules, settings.members, settings.command_timeout))
-}
-
-fn service_level(settings: &Settings) -> Option<ServiceLevel> {
-    let (recovery, settings) = (bounds(settings)?.hand_over, ZooKeeperSettings::of(settings));
-    Some(
-        ServiceLevel::of_lease(settings.read_timeout(), recovery)
-            .renewed_every(settings.session_rules().renewal),
-    )
+fn bounds(settings: &ZooKeeperSettings) -> Bounds {
+    let failed_try = settings.command_timeout + settings.retry;
+    progress_bounds(&settings.log(), settings.ttl, settings.members, failed_try)
 }

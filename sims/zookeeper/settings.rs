@@ -67,7 +67,6 @@ impl ZooKeeperSettings {
             end_checks: Span(1),
         };
         SessionRules {
-            ttl: self.ttl,
             validity: self.ttl,
             tells_deadline: false,
             tells_loss: self.stop_at != StopAt::Never,
