@@ -183,7 +183,7 @@ impl SqlEngine {
             Statement::Ping => Ok(SqlAnswer::Done),
             Statement::Lock(lock, scope) => self.lock(id, lock, *scope),
             Statement::Unlock(lock) => {
-                let of = Lockable::of(lock);
+                let of = Lockable::named(lock.key, lock.mode);
                 let was_held = self.unlock(id, LockScope::Session, Some(&of), EndReason::Deleted);
                 Ok(if was_held { SqlAnswer::Done } else { SqlAnswer::Nothing })
             }
@@ -199,7 +199,7 @@ impl SqlEngine {
         if self.rules.one_lock_per_session {
             self.unlock(id, scope, None, EndReason::Deleted);
         }
-        let lockable = Lockable::of(lock);
+        let lockable = Lockable::named(lock.key, lock.mode);
         if self.locks.blocker(&lockable, id).is_some() {
             return Err(lockable);
         }
@@ -342,7 +342,7 @@ impl SqlEngine {
         };
         let is_postgres = self.rules.dialect == Dialect::Postgres;
         let wanted = running.waits_for.clone().expect("a waiter has a lock to wait for");
-        let is_get_lock = !is_postgres && matches!(wanted, Lockable::Named(_));
+        let is_get_lock = !is_postgres && wanted.is_exclusive_named();
         running.checks = is_get_lock.then(|| self.mono + CHECK_AFTER);
         let is_over = running.gives_up <= self.mono;
         if is_get_lock && (is_over || *is_abandoned) {

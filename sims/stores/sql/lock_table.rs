@@ -1,40 +1,38 @@
 //! The server's own locks on rows and names: who holds them, and who waits.
 
-use super::{LockScope, NamedLock, SqlSessionId};
+use super::{LockScope, SqlSessionId};
 use fencepost_model::Mode;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-#[derive(Clone)]
-pub(super) enum Lockable {
+#[derive(Clone, PartialEq)]
+enum Target {
     Named(u64),
-    /// The named lock with this key, in the shared mode.
-    Shared(u64),
     Row(Arc<str>),
-    SharedRow(Arc<str>),
+}
+
+/// A named lock or a row lock, with the mode in which a session wants it.
+#[derive(Clone)]
+pub(super) struct Lockable {
+    target: Target,
+    is_shared: bool,
 }
 
 impl Lockable {
-    pub fn of(lock: &NamedLock) -> Lockable {
-        if lock.mode == Mode::Shared { Lockable::Shared(lock.key) } else { Lockable::Named(lock.key) }
+    pub fn named(key: u64, mode: Mode) -> Lockable {
+        Lockable { target: Target::Named(key), is_shared: mode == Mode::Shared }
     }
 
-    fn is_shared(&self) -> bool {
-        matches!(self, Lockable::Shared(_) | Lockable::SharedRow(_))
+    pub fn row(key: &Arc<str>, mode: Mode) -> Lockable {
+        Lockable { target: Target::Row(key.clone()), is_shared: mode == Mode::Shared }
     }
 
     pub fn is_row(&self) -> bool {
-        matches!(self, Lockable::Row(_) | Lockable::SharedRow(_))
+        matches!(self.target, Target::Row(_))
     }
 
-    /// Whether both are the same lock, in any mode.
-    fn is_same(&self, other: &Lockable) -> bool {
-        use Lockable::{Named, Row, Shared, SharedRow};
-        match (self, other) {
-            (Named(a) | Shared(a), Named(b) | Shared(b)) => a == b,
-            (Row(a) | SharedRow(a), Row(b) | SharedRow(b)) => a == b,
-            _ => false,
-        }
+    pub fn is_exclusive_named(&self) -> bool {
+        !self.is_row() && !self.is_shared
     }
 }
 
@@ -49,7 +47,7 @@ pub(super) struct Hold {
 type User = (SqlSessionId, bool);
 
 struct Entry {
-    lockable: Lockable,
+    target: Target,
     holds: Vec<(User, Hold)>,
     /// The waiter that was just woken. The lock is reserved for it until its statement takes the lock or no
     /// longer needs it.
@@ -77,11 +75,8 @@ pub(super) struct LockTable {
 impl LockTable {
     /// The sessions that keep `session` from taking the lock: holders, or else the first waiter.
     pub fn blockers(&self, lockable: &Lockable, session: SqlSessionId) -> Vec<SqlSessionId> {
-        let Some(entry) = self.entries.iter().find(|entry| entry.lockable.is_same(lockable)) else {
-            return Vec::new();
-        };
-        let holders =
-            entry.holds.iter().filter(|(user, _)| conflicts(*user, (session, lockable.is_shared())));
+        let Some(entry) = self.find(lockable) else { return Vec::new() };
+        let holders = entry.holds.iter().filter(|(user, _)| conflicts(*user, (session, lockable.is_shared)));
         let mut blockers: Vec<_> = holders.map(|(user, _)| user.0).collect();
         if blockers.is_empty() && entry.woken != Some(session) && !entry.is_held_by(session) {
             blockers.extend(entry.waiters.front().map(|waiter| waiter.0).filter(|waiter| *waiter != session));
@@ -95,43 +90,43 @@ impl LockTable {
     }
 
     pub fn has_exclusive_holder(&self, lockable: &Lockable) -> bool {
-        let entry = self.entries.iter().find(|entry| entry.lockable.is_same(lockable));
-        entry.is_some_and(|it| it.holds.iter().any(|((_, is_shared), _)| !is_shared))
+        self.find(lockable).is_some_and(|it| it.holds.iter().any(|((_, is_shared), _)| !is_shared))
     }
 
     pub fn waits_behind(&self, lockable: &Lockable, later: SqlSessionId, earlier: SqlSessionId) -> bool {
-        let entry = self.entries.iter().find(|entry| entry.lockable.is_same(lockable));
-        entry.is_some_and(|it| {
+        self.find(lockable).is_some_and(|it| {
             it.waiters.iter().skip_while(|waiter| waiter.0 != earlier).any(|waiter| waiter.0 == later)
         })
     }
 
-    fn entry(&mut self, lockable: &Lockable) -> Option<&mut Entry> {
-        self.entries.iter_mut().find(|entry| entry.lockable.is_same(lockable))
+    fn find(&self, lockable: &Lockable) -> Option<&Entry> {
+        self.entries.iter().find(|entry| entry.target == lockable.target)
+    }
+
+    fn find_mut(&mut self, lockable: &Lockable) -> Option<&mut Entry> {
+        self.entries.iter_mut().find(|entry| entry.target == lockable.target)
     }
 
     /// Grants a lock to `holder`. The caller must have checked that no other session blocks it.
     pub fn take(&mut self, lockable: Lockable, holder: SqlSessionId, hold: Hold) {
-        let hold = ((holder, lockable.is_shared()), hold);
-        match self.entry(&lockable) {
+        let hold = ((holder, lockable.is_shared), hold);
+        match self.find_mut(&lockable) {
             Some(entry) => entry.holds.push(hold),
-            None => self.entries.push(Entry {
-                lockable,
-                holds: vec![hold],
-                woken: None,
-                waiters: VecDeque::new(),
-            }),
+            None => {
+                let (target, waiters) = (lockable.target, VecDeque::new());
+                self.entries.push(Entry { target, holds: vec![hold], woken: None, waiters });
+            }
         }
     }
 
     pub fn enqueue(&mut self, lockable: &Lockable, session: SqlSessionId) {
-        let entry = self.entry(lockable).expect("the lock has a blocker");
+        let entry = self.find_mut(lockable).expect("the lock has a blocker");
         let place = if entry.is_held_by(session) { 0 } else { entry.waiters.len() };
-        entry.waiters.insert(place, (session, lockable.is_shared()));
+        entry.waiters.insert(place, (session, lockable.is_shared));
     }
 
     pub fn dequeue(&mut self, lockable: &Lockable, session: SqlSessionId) {
-        if let Some(Entry { waiters, .. }) = self.entry(lockable)
+        if let Some(Entry { waiters, .. }) = self.find_mut(lockable)
             && let Some(place) = waiters.iter().position(|waiter| waiter.0 == session)
         {
             waiters.remove(place);
@@ -146,14 +141,14 @@ impl LockTable {
         of: Option<&Lockable>,
     ) -> Option<Hold> {
         let fits = |((holder, is_shared), hold): &(User, Hold)| {
-            *holder == session && hold.scope == scope && of.is_none_or(|of| of.is_shared() == *is_shared)
+            *holder == session && hold.scope == scope && of.is_none_or(|of| of.is_shared == *is_shared)
         };
-        self.entries.iter_mut().filter(|entry| of.is_none_or(|of| entry.lockable.is_same(of))).find_map(
-            |entry| {
-                let place = entry.holds.iter().position(fits)?;
-                Some(entry.holds.swap_remove(place).1)
-            },
-        )
+        let mut entries =
+            self.entries.iter_mut().filter(|entry| of.is_none_or(|of| entry.target == of.target));
+        entries.find_map(|entry| {
+            let place = entry.holds.iter().position(fits)?;
+            Some(entry.holds.swap_remove(place).1)
+        })
     }
 
     /// Wakes the first waiter for a lock that has no conflicting holder, and returns that session.
@@ -163,10 +158,8 @@ impl LockTable {
             !entry.holds.is_empty() || !entry.waiters.is_empty()
         });
         let is_due = |entry: &&mut Entry| {
-            entry
-                .waiters
-                .front()
-                .is_some_and(|next| entry.holds.iter().all(|(user, _)| !conflicts(*user, *next)))
+            let next = entry.waiters.front();
+            next.is_some_and(|next| entry.holds.iter().all(|(user, _)| !conflicts(*user, *next)))
         };
         let entry = self.entries.iter_mut().find(is_due)?;
         entry.woken = entry.waiters.pop_front().map(|waiter| waiter.0);
@@ -182,7 +175,8 @@ mod tests {
     /// PostgreSQL 15.18.
     #[test]
     fn a_new_reader_waits_behind_a_writer_but_a_holder_does_not() {
-        let (mut table, read, write) = (LockTable::default(), Lockable::Shared(1), Lockable::Named(1));
+        let (mut table, read, write) =
+            (LockTable::default(), Lockable::named(1, Mode::Shared), Lockable::named(1, Mode::Exclusive));
         let (reader, writer, newcomer, scope) = (0, 1, 2, LockScope::Session);
         table.take(read.clone(), reader, Hold { scope, name: None });
         assert_eq!(table.blocker(&read, newcomer), None);

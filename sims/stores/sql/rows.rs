@@ -80,7 +80,10 @@ impl SqlEngine {
 
     /// Whether a write of this session would have to wait for several readers of the row.
     pub fn has_several_readers(&self, id: SqlSessionId, key: &Arc<str>) -> bool {
-        self.locks.blockers(&Lockable::Row(key.clone()), id).windows(2).any(|pair| pair[0] != pair[1])
+        self.locks
+            .blockers(&Lockable::row(key, Mode::Exclusive), id)
+            .windows(2)
+            .any(|pair| pair[0] != pair[1])
     }
 
     /// The version that a plain `SELECT` of this session returns.
@@ -112,7 +115,7 @@ impl SqlEngine {
         let Some(mode) = self.lock_mode(id, statement, latest.is_some()) else {
             return Ok(running.seen.map_or(SqlAnswer::Nothing, |seen| SqlAnswer::Row(seen.row)));
         };
-        let lockable = if mode == Mode::Shared { Lockable::SharedRow } else { Lockable::Row }(key.clone());
+        let lockable = Lockable::row(key, mode);
         let mut blocker = self.locks.blocker(&lockable, id);
         if self.rules.dialect == Dialect::Postgres {
             // A new reader joins the readers of a row even if a writer waits.
