@@ -70,11 +70,8 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         return Err(conflict("SessionTTL", why, "write a time in between, such as \"15s\""));
     }
     if delay > Span::from_secs(60) {
-        return Err(conflict(
-            "LockDelay",
-            "Consul accepts at most 60s",
-            "write a shorter time, such as \"15s\"",
-        ));
+        let why = "Consul accepts at most 60s";
+        return Err(conflict("LockDelay", why, "write a shorter time, such as \"15s\""));
     }
     let pause = options.span("MonitorRetryTime");
     if pause > Span::from_secs(3600) || pause < Span::from_millis(1) {

@@ -98,18 +98,12 @@ fn sync_time(options: &Settings) -> Span {
 fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let tick = options.span("tickTime");
     if !(Span::from_millis(4)..=Span::from_secs(100)).contains(&tick) {
-        return Err(conflict(
-            "tickTime",
-            "it has to be from 4ms to 100s here",
-            "write a time such as \"2s\"",
-        ));
+        let why = "it has to be from 4ms to 100s here";
+        return Err(conflict("tickTime", why, "write a time such as \"2s\""));
     }
     if sync_time(options) > Span::from_secs(3600) {
-        return Err(conflict(
-            "syncLimit",
-            "the servers would need more than an hour",
-            "lower it, or `tickTime`",
-        ));
+        let why = "the servers would need more than an hour";
+        return Err(conflict("syncLimit", why, "lower it, or `tickTime`"));
     }
     let ttl = negotiated(options);
     // The read time-out runs from the last reply, so subtract the time until the next ping is sent.

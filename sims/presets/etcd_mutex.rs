@@ -82,11 +82,8 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     const SECOND: u64 = Span::from_secs(1).0;
     let (ttl, election) = (options.span("WithTTL"), options.span("election-timeout"));
     if ttl.0 % SECOND != 0 || ttl.0 == 0 {
-        return Err(conflict(
-            "WithTTL",
-            "it has to be in whole seconds",
-            "write whole seconds, such as \"10s\"",
-        ));
+        let why = "it has to be in whole seconds";
+        return Err(conflict("WithTTL", why, "write whole seconds, such as \"10s\""));
     }
     if !(Span::from_millis(10)..=Span::from_secs(50)).contains(&election) {
         let why = "etcd accepts 10ms to 50s";

@@ -1,10 +1,8 @@
 //! The lock tables of ShedLock and of Spring Integration.
 
 use super::database::{REPLICATION, on_database};
-use super::option::{FLAG, TIME, as_timeout, conflict, millis};
+use super::option::{FLAG, TIME, conflict, millis, polls_every};
 use fencepost_model::{MappedSettings, OptionConflict, Preset, SettingValue, Settings, Span};
-
-const MILLISECOND: Span = Span::from_millis(1);
 
 pub(super) const SHEDLOCK: Preset = Preset {
     name: "shedlock",
@@ -95,11 +93,8 @@ const CLIENT_CLOCKS: &str = "each client compares the expiry with its own clock,
 fn shedlock(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let (ttl, renews) = (options.span("lockAtMostFor"), options.flag("KeepAliveLockProvider"));
     if options.span("lockAtLeastFor") > ttl {
-        return Err(conflict(
-            "lockAtLeastFor",
-            "it is longer than `lockAtMostFor`",
-            "lower it, or raise `lockAtMostFor`",
-        ));
+        let why = "it is longer than `lockAtMostFor`";
+        return Err(conflict("lockAtLeastFor", why, "lower it, or raise `lockAtMostFor`"));
     }
     if renews && ttl < Span::from_secs(30) {
         return Err(conflict("lockAtMostFor", "`KeepAliveLockProvider` demands at least 30 s", "raise it"));
@@ -119,15 +114,11 @@ fn lease(
     retry: Span,
     mut settings: Vec<(&'static str, SettingValue)>,
 ) -> Result<MappedSettings, OptionConflict> {
-    if options.span(ttl) < MILLISECOND {
+    if options.span(ttl) < Span::from_millis(1) {
         return Err(conflict(ttl, "it must be greater than zero", "write a time such as \"30s\""));
     }
     settings.push(("ttl", options.span(ttl).into()));
-    for name in ["retry-min", "retry-max"] {
-        settings.push((name, as_timeout(retry)));
-    }
-    for name in ["deadline", "clean-up", "renew-after-error"] {
-        settings.push((name, false.into()));
-    }
+    settings.extend(polls_every(retry));
+    settings.extend(["deadline", "clean-up", "renew-after-error"].map(|name| (name, false.into())));
     Ok(on_database("sql-lease", options, settings))
 }

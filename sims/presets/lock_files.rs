@@ -1,6 +1,6 @@
 //! Lock files: `FileLock` of Python's filelock, and `Lockfile` of nightlyone/lockfile for Go.
 
-use super::option::{NO_TIMEOUT, TIME, seconds};
+use super::option::{TIME, polls_every, seconds};
 use crate::declare::SettingType;
 use crate::stores::files::Mount;
 use fencepost_model::{MappedSettings, Preset, PresetOption, Settings, Span};
@@ -22,8 +22,7 @@ pub(super) const FILELOCK: Preset = Preset {
     older_defaults: &[],
     convert: |options| {
         let mut mapped = mounted("flock", options);
-        let poll = options.span("poll_interval").clamp(Span::from_millis(1), NO_TIMEOUT);
-        mapped.settings.extend(["retry-min", "retry-max"].map(|name| (name, poll.into())));
+        mapped.settings.extend(polls_every(options.span("poll_interval")));
         Ok(mapped)
     },
     code: |options, option| {

@@ -72,6 +72,7 @@ const MARGIN: Span = Span::from_millis(100);
 
 fn code(options: &Settings, option: &str) -> Option<String> {
     let duration = millis(options.span("duration"));
+    let constructor = |value| format!("const redlock = new Redlock([client], {{ {option}: {value} }});");
     Some(match option {
         "duration" | "using" if options.flag("using") => {
             format!("await redlock.using([\"orders\"], {duration}, async (signal) => {{ /* the work */ }});")
@@ -81,14 +82,9 @@ fn code(options: &Settings, option: &str) -> Option<String> {
         }
         "duration" | "using" => format!("const lock = await redlock.acquire([\"orders\"], {duration});"),
         "automaticExtensionThreshold" | "retryDelay" | "retryJitter" => {
-            format!(
-                "const redlock = new Redlock([client], {{ {option}: {} }});",
-                millis(options.span(option))
-            )
+            constructor(millis(options.span(option)))
         }
-        "retryCount" => {
-            format!("const redlock = new Redlock([client], {{ {option}: {} }});", options.number(option))
-        }
+        "retryCount" => constructor(options.number(option)),
         "commandTimeout" => {
             format!("const client = new Redis({{ commandTimeout: {} }});", millis(options.span(option)))
         }
@@ -114,11 +110,8 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let timeout = as_timeout(time_if_set(options, "commandTimeout").unwrap_or(NO_TIMEOUT));
     let using = options.flag("using");
     if using && options.word(VERSION) == "4" {
-        return Err(conflict(
-            "using",
-            "redlock 4 has no such function",
-            "leave it out, or write `version = \"5\"`",
-        ));
+        let why = "redlock 4 has no such function";
+        return Err(conflict("using", why, "leave it out, or write `version = \"5\"`"));
     }
     if using {
         let threshold = options.span("automaticExtensionThreshold");

@@ -45,6 +45,11 @@ pub(super) fn as_timeout(span: Span) -> SettingValue {
     span.clamp(Span::from_millis(1), NO_TIMEOUT).into()
 }
 
+/// The settings of a lock that always pauses for `interval` between two attempts.
+pub(super) fn polls_every(interval: Span) -> [(&'static str, SettingValue); 2] {
+    [("retry-min", as_timeout(interval)), ("retry-max", as_timeout(interval))]
+}
+
 /// The option for the version of the library. `versions` begins with the newest one.
 pub(super) const fn version(
     versions: &'static [(&'static str, &'static str)],
@@ -66,7 +71,7 @@ pub(super) fn time_if_set(options: &Settings, name: &str) -> Option<Span> {
 
 /// Formats a duration in seconds for a code snippet: `30` or `0.5`.
 pub(super) fn seconds(span: Span) -> String {
-    let millis = span.0.div_ceil(1_000_000);
+    let millis = millis(span);
     match millis % 1_000 {
         0 => (millis / 1_000).to_string(),
         part => format!("{}.{}", millis / 1_000, format!("{part:03}").trim_end_matches('0')),

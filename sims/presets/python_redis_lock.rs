@@ -78,11 +78,8 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let renews = options.flag("auto_renewal");
     match time_if_set(options, "expire") {
         Some(expire) if expire.0 % Span::from_secs(1).0 != 0 => {
-            return Err(conflict(
-                "expire",
-                "it counts whole seconds",
-                "write whole seconds, such as \"10s\"",
-            ));
+            let why = "it counts whole seconds";
+            return Err(conflict("expire", why, "write whole seconds, such as \"10s\""));
         }
         Some(expire) => settings.push(("ttl", expire.into())),
         None if renews => {

@@ -1,7 +1,7 @@
 //! `redis.lock.Lock` of redis-py.
 
 use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed, deployment_code};
-use super::option::{FLAG, NO_TIMEOUT, TIME, conflict, seconds, time_if_set, version};
+use super::option::{FLAG, NO_TIMEOUT, TIME, conflict, polls_every, seconds, time_if_set, version};
 use super::{AFTER_UNKNOWN, OWN_KEY};
 use crate::declare::number;
 use fencepost_model::{
@@ -141,11 +141,9 @@ pub(super) fn client(options: &Settings) -> Vec<(&'static str, SettingValue)> {
     // The library doubles `base` even for the first pause.
     let first = quarter(options.span("base").saturating_mul(2));
     let connects_again = matches!(options.word(VERSION), "8" | "7.2");
+    let timeout = time_if_set(options, "socket_timeout").unwrap_or(NO_TIMEOUT);
     vec![
-        (
-            "command-timeout",
-            time_if_set(options, "socket_timeout").unwrap_or(NO_TIMEOUT).min(NO_TIMEOUT).into(),
-        ),
+        ("command-timeout", timeout.min(NO_TIMEOUT).into()),
         ("command-retries", options.number("retries").into()),
         ("command-retry-first", first.min(NO_TIMEOUT).into()),
         ("command-retry-interval", quarter(options.span("cap")).min(NO_TIMEOUT).into()),
@@ -173,8 +171,7 @@ pub(super) fn without_expiry() -> [(&'static str, SettingValue); 2] {
 
 fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let mut settings = client(options);
-    let sleep = options.span("sleep").clamp(Span::from_millis(1), NO_TIMEOUT);
-    settings.extend([("retry-min", sleep.into()), ("retry-max", sleep.into())]);
+    settings.extend(polls_every(options.span("sleep")));
     match time_if_set(options, "timeout") {
         Some(timeout) if timeout < Span::from_millis(1) => {
             return Err(conflict("timeout", "it is cut to whole milliseconds", "write at least \"1ms\""));

@@ -1,6 +1,7 @@
 //! The lock row of yoyo-migrations.
 
 use super::database::{REPLICATION, on_database};
+use super::option::polls_every;
 use fencepost_model::{Preset, Span};
 
 pub(super) const PRESET: Preset = Preset {
@@ -10,12 +11,9 @@ pub(super) const PRESET: Preset = Preset {
     options: &[REPLICATION],
     older_defaults: &[],
     convert: |options| {
-        let poll = || Span::from_millis(500).into();
-        Ok(on_database(
-            "sql-row",
-            options,
-            vec![("retry-min", poll()), ("retry-max", poll()), ("clean-up", false.into())],
-        ))
+        let mut settings = polls_every(Span::from_millis(500)).to_vec();
+        settings.push(("clean-up", false.into()));
+        Ok(on_database("sql-row", options, settings))
     },
     code: |_, _| None,
     for_long_work: "the row stays until it is deleted",
