@@ -46,11 +46,7 @@ struct Contender {
 }
 
 impl ContenderQueue {
-    pub fn new(cast: &Cast) -> ContenderQueue {
-        ContenderQueue::admitting(cast, Admission::First)
-    }
-
-    pub fn admitting(cast: &Cast, admission: Admission) -> ContenderQueue {
+    pub fn new(cast: &Cast, admission: Admission) -> ContenderQueue {
         let watched = locks_of(cast).map(|(lock, name)| Watched {
             lock,
             prefix: prefix_of(name),

@@ -1,6 +1,6 @@
 //! The shortest way to connect a lock to the simulator.
 
-use crate::contender_queue::ContenderQueue;
+use crate::contender_queue::{Admission, ContenderQueue};
 use crate::stores::log::properties;
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
@@ -29,7 +29,7 @@ impl SystemParts {
         server: fn(&Plan, usize) -> Box<dyn Server>,
         lock: fn(ClientContext) -> Rc<dyn AnyLock>,
     ) -> SystemParts {
-        let projection = |_: &Plan, cast: &Cast| Box::new(ContenderQueue::new(cast)) as _;
+        let projection = |_: &Plan, cast: &Cast| Box::new(ContenderQueue::new(cast, Admission::First)) as _;
         SystemParts {
             descriptor,
             server,

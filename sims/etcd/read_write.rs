@@ -37,7 +37,7 @@ pub(crate) fn system() -> SystemParts {
         projection: |_, cast| {
             let mode =
                 |key: &str| (if key.contains("/read/") { Mode::Shared } else { Mode::Exclusive }, false);
-            Box::new(ContenderQueue::admitting(cast, Admission::ReadWrite(mode)))
+            Box::new(ContenderQueue::new(cast, Admission::ReadWrite(mode)))
         },
         ..super::shipped()
     }

@@ -2,7 +2,7 @@
 
 use super::commands::{Deadline, HolderQuery, LockView, RaftCommand, RaftOutcome, TurnWatch};
 use super::{RaftDefect, RaftSettings};
-use crate::stores::log::{AppliedEntry, Name, RowChanges, StateMachine, from_snapshot, to_bytes};
+use crate::stores::log::{AppliedEntry, Name, StateMachine, from_snapshot, to_bytes};
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
 use serde::{Deserialize, Serialize};
 use std::cell::OnceCell;
@@ -57,13 +57,7 @@ impl LockTable {
         LockTable { settings, locks: Locks::new(), waiters: OnceCell::new() }
     }
 
-    fn acquire(
-        &mut self,
-        entry: AppliedEntry,
-        lock: Arc<str>,
-        wait: bool,
-        changes: &mut RowChanges,
-    ) -> RaftOutcome {
+    fn acquire(&mut self, lock: Arc<str>, wait: bool, entry: &mut AppliedEntry) -> RaftOutcome {
         let Some(tenure) = entry.name else { return RaftOutcome::NotHeld };
         let state = self.locks.entry(lock.clone()).or_default();
         match &mut state.holder {
@@ -73,63 +67,63 @@ impl LockTable {
                 RaftOutcome::Granted { token: holder.token }
             }
             Some(_) if wait => {
-                changes.row(&place_row(&lock), RowChange::Created { value: value_of(tenure), lives: None });
+                entry.row(&place_row(&lock), RowChange::Created { value: value_of(tenure), lives: None });
                 state.queue.push_back(tenure);
                 RaftOutcome::Queued
             }
             Some(_) => {
-                changes.row(&lock, RowChange::Attempted);
+                entry.row(&lock, RowChange::Attempted);
                 RaftOutcome::Held
             }
             None => {
-                self.grant(entry.index, &lock, tenure, changes);
+                self.grant(&lock, tenure, entry);
                 RaftOutcome::Granted { token: entry.index }
             }
         }
     }
 
-    fn grant(&mut self, index: u64, lock: &Arc<str>, tenure: Name, changes: &mut RowChanges) {
-        let token = RowChange::Changed { value: StoreValue::Integer(index as i64), lives: None };
-        changes.row_of(tenure, &token_row(lock), token);
+    fn grant(&mut self, lock: &Arc<str>, tenure: Name, entry: &mut AppliedEntry) {
+        let token = RowChange::Changed { value: StoreValue::Integer(entry.index as i64), lives: None };
+        entry.row_of(tenure, &token_row(lock), token);
         let lives = self.settings.promised_ttl();
-        changes.row_of(tenure, lock, RowChange::Created { value: value_of(tenure), lives });
-        let holder = Holder { tenure, token: index, extended: index, holds: 1 };
+        entry.row_of(tenure, lock, RowChange::Created { value: value_of(tenure), lives });
+        let holder = Holder { tenure, token: entry.index, extended: entry.index, holds: 1 };
         self.locks.entry(lock.clone()).or_default().holder = Some(holder);
     }
 
     /// Ends the holder's tenure, and grants the lock to the first waiter in its queue.
-    fn hand_over(&mut self, index: u64, lock: &Arc<str>, changes: &mut RowChanges) {
+    fn hand_over(&mut self, lock: &Arc<str>, entry: &mut AppliedEntry) {
         let Some(state) = self.locks.get_mut(lock) else { return };
         state.holder = None;
         // With the defect `newcomer-barges`, the first waiter is only woken, and asks like everybody else.
         if !self.settings.has(RaftDefect::NewcomerBarges)
             && let Some(tenure) = state.queue.pop_front()
         {
-            self.grant(index, lock, tenure, changes);
+            self.grant(lock, tenure, entry);
         }
     }
 
-    fn extend(&mut self, index: u64, lock: &Arc<str>, tenure: Name, changes: &mut RowChanges) -> RaftOutcome {
+    fn extend(&mut self, lock: &Arc<str>, tenure: Name, entry: &mut AppliedEntry) -> RaftOutcome {
         let state = self.locks.entry(lock.clone()).or_default();
         if state.holder.is_none() && state.queue.front() == Some(&tenure) {
             // The first waiter takes the lock itself. This happens only with the defect `newcomer-barges`,
             // where a release merely wakes it.
             state.queue.pop_front();
-            self.grant(index, lock, tenure, changes);
-            return RaftOutcome::Granted { token: index };
+            self.grant(lock, tenure, entry);
+            return RaftOutcome::Granted { token: entry.index };
         }
         let Some(holder) = state.holder.as_mut().filter(|holder| holder.tenure == tenure) else {
-            changes.row(lock, RowChange::Attempted);
+            entry.row(lock, RowChange::Attempted);
             return if state.queue.contains(&tenure) { RaftOutcome::Queued } else { RaftOutcome::NotHeld };
         };
-        holder.extended = index;
+        holder.extended = entry.index;
         let lives = self.settings.promised_ttl();
-        changes.row(lock, RowChange::Changed { value: value_of(tenure), lives });
+        entry.row(lock, RowChange::Changed { value: value_of(tenure), lives });
         RaftOutcome::Granted { token: holder.token }
     }
 
-    fn count(&mut self, lock: &Arc<str>, tenure: Name, up: bool, changes: &mut RowChanges) -> RaftOutcome {
-        changes.row(lock, RowChange::Attempted);
+    fn count(&mut self, lock: &Arc<str>, tenure: Name, up: bool, entry: &mut AppliedEntry) -> RaftOutcome {
+        entry.row(lock, RowChange::Attempted);
         let holder = self.locks.get_mut(lock).and_then(|state| state.holder.as_mut());
         match holder.filter(|holder| holder.tenure == tenure) {
             Some(holder) => {
@@ -142,10 +136,10 @@ impl LockTable {
 
     fn release(
         &mut self,
-        index: u64,
         lock: &Arc<str>,
-        (tenure, holds): (Name, u32),
-        changes: &mut RowChanges,
+        tenure: Name,
+        holds: u32,
+        entry: &mut AppliedEntry,
     ) -> RaftOutcome {
         let Some(state) = self.locks.get_mut(lock) else { return RaftOutcome::NotHeld };
         match &mut state.holder {
@@ -154,56 +148,56 @@ impl LockTable {
                 RaftOutcome::Released
             }
             Some(holder) if holder.tenure == tenure => {
-                changes.row(lock, RowChange::Removed { reason: EndReason::Deleted });
-                self.hand_over(index, lock, changes);
+                entry.row(lock, RowChange::Removed { reason: EndReason::Deleted });
+                self.hand_over(lock, entry);
                 RaftOutcome::Released
             }
-            _ => self.leave_queue(lock, tenure, changes),
+            _ => self.leave_queue(lock, tenure, entry),
         }
     }
 
-    fn leave_queue(&mut self, lock: &Arc<str>, tenure: Name, changes: &mut RowChanges) -> RaftOutcome {
+    fn leave_queue(&mut self, lock: &Arc<str>, tenure: Name, entry: &mut AppliedEntry) -> RaftOutcome {
         let place = self.locks.get_mut(lock).and_then(|state| {
             let place = state.queue.iter().position(|waiter| *waiter == tenure)?;
             state.queue.remove(place)
         });
         if place.is_none() {
-            changes.row(lock, RowChange::Attempted);
+            entry.row(lock, RowChange::Attempted);
             return RaftOutcome::NotHeld;
         }
-        changes.row_of(tenure, &place_row(lock), RowChange::Removed { reason: EndReason::Deleted });
+        entry.row_of(tenure, &place_row(lock), RowChange::Removed { reason: EndReason::Deleted });
         RaftOutcome::Released
     }
 
-    fn expire(&mut self, index: u64, tenure: Name, extended: u64, changes: &mut RowChanges) -> RaftOutcome {
+    fn expire(&mut self, tenure: Name, extended: u64, entry: &mut AppliedEntry) -> RaftOutcome {
         let any_extension = self.settings.has(RaftDefect::DeposedLeaderRevokes);
         let is_meant =
             |holder: &Holder| holder.tenure == tenure && (holder.extended == extended || any_extension);
         let held = self.locks.iter().find(|(_, state)| state.holder.as_ref().is_some_and(is_meant));
         let Some(lock) = held.map(|(lock, _)| lock.clone()) else { return RaftOutcome::NotHeld };
-        changes.row(&lock, RowChange::Removed { reason: EndReason::Expired });
-        self.hand_over(index, &lock, changes);
+        entry.row(&lock, RowChange::Removed { reason: EndReason::Expired });
+        self.hand_over(&lock, entry);
         RaftOutcome::Released
     }
 
     /// If leases are counted in log entries, ends those that are over at this entry.
-    fn expire_by_entries(&mut self, index: u64, changes: &mut RowChanges) {
+    fn expire_by_entries(&mut self, entry: &mut AppliedEntry) {
         let Some(entries) = self.settings.lease_entries() else { return };
-        let is_over = |holder: &&Holder| holder.extended + entries <= index;
+        let is_over = |holder: &&Holder| holder.extended + entries <= entry.index;
         let over = |(lock, state): (&Arc<str>, &Lock)| {
             state.holder.as_ref().filter(is_over).map(|holder| (lock.clone(), holder.tenure))
         };
         let over: Vec<(Arc<str>, Name)> = self.locks.iter().filter_map(over).collect();
         for (lock, tenure) in over {
-            changes.row_of(tenure, &lock, RowChange::Removed { reason: EndReason::Expired });
-            self.hand_over(index, &lock, changes);
+            entry.row_of(tenure, &lock, RowChange::Removed { reason: EndReason::Expired });
+            self.hand_over(&lock, entry);
         }
     }
 
-    fn forget(&mut self, tenure: Name, changes: &mut RowChanges) -> RaftOutcome {
+    fn forget(&mut self, tenure: Name, entry: &mut AppliedEntry) -> RaftOutcome {
         let waits = |state: &Lock| state.queue.contains(&tenure);
         let queue = self.locks.iter().find(|(_, state)| waits(state)).map(|(lock, _)| lock.clone());
-        queue.map_or(RaftOutcome::NotHeld, |lock| self.leave_queue(&lock, tenure, changes))
+        queue.map_or(RaftOutcome::NotHeld, |lock| self.leave_queue(&lock, tenure, entry))
     }
 }
 
@@ -215,19 +209,17 @@ impl StateMachine for LockTable {
     type View = LockView;
     type Deadline = Deadline;
 
-    fn apply(&mut self, entry: AppliedEntry, command: RaftCommand, changes: &mut RowChanges) -> RaftOutcome {
+    fn apply(&mut self, command: RaftCommand, entry: &mut AppliedEntry) -> RaftOutcome {
         self.waiters.take();
-        self.expire_by_entries(entry.index, changes);
+        self.expire_by_entries(entry);
         match command {
-            RaftCommand::Acquire { lock, wait } => self.acquire(entry, lock, wait, changes),
-            RaftCommand::Extend { lock, tenure } => self.extend(entry.index, &lock, tenure, changes),
-            RaftCommand::Enter { lock, tenure } => self.count(&lock, tenure, true, changes),
-            RaftCommand::Leave { lock, tenure } => self.count(&lock, tenure, false, changes),
-            RaftCommand::Release { lock, tenure, holds } => {
-                self.release(entry.index, &lock, (tenure, holds), changes)
-            }
-            RaftCommand::Expire { tenure, extended } => self.expire(entry.index, tenure, extended, changes),
-            RaftCommand::Forget { tenure } => self.forget(tenure, changes),
+            RaftCommand::Acquire { lock, wait } => self.acquire(lock, wait, entry),
+            RaftCommand::Extend { lock, tenure } => self.extend(&lock, tenure, entry),
+            RaftCommand::Enter { lock, tenure } => self.count(&lock, tenure, true, entry),
+            RaftCommand::Leave { lock, tenure } => self.count(&lock, tenure, false, entry),
+            RaftCommand::Release { lock, tenure, holds } => self.release(&lock, tenure, holds, entry),
+            RaftCommand::Expire { tenure, extended } => self.expire(tenure, extended, entry),
+            RaftCommand::Forget { tenure } => self.forget(tenure, entry),
         }
     }
 
@@ -255,11 +247,10 @@ impl StateMachine for LockTable {
 
     fn deadlines(&self) -> Vec<(Deadline, Span)> {
         let (lease, patience) = (self.settings.server_lease(), self.settings.waiter_timeout);
+        let is_timed = self.settings.lease_entries().is_none();
         let mut deadlines = Vec::new();
         for state in self.locks.values() {
-            if let (Some(Holder { tenure, extended, .. }), None) =
-                (state.holder, self.settings.lease_entries())
-            {
+            if let Some(Holder { tenure, extended, .. }) = state.holder.filter(|_| is_timed) {
                 deadlines.push((Deadline::Lease { tenure, extended }, lease));
             }
             deadlines.extend(state.queue.iter().map(|&tenure| (Deadline::Place { tenure }, patience)));

@@ -4,7 +4,7 @@ use super::command::{
     ConsulAnswer, ConsulCommand, ConsulDeadline, ConsulFolder, ConsulKey, ConsulQuery, ConsulSessionId,
     ConsulView, KeyChange, SessionOptions,
 };
-use crate::stores::log::{AppliedEntry, RowChanges, StateMachine, from_snapshot, to_bytes};
+use crate::stores::log::{AppliedEntry, StateMachine, from_snapshot, to_bytes};
 use crate::stores::written;
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
 use serde::{Deserialize, Serialize};
@@ -29,64 +29,48 @@ fn row_of(key: &str, session: ConsulSessionId) -> Arc<str> {
 }
 
 impl ConsulState {
-    fn acquire(
-        &mut self,
-        index: u64,
-        key: Arc<str>,
-        session: ConsulSessionId,
-        changes: &mut RowChanges,
-    ) -> ConsulAnswer {
+    fn acquire(&mut self, key: Arc<str>, session: ConsulSessionId, entry: &mut AppliedEntry) -> ConsulAnswer {
         if !self.sessions.contains_key(&session) {
             return ConsulAnswer::NoSession;
         }
         if self.delays.values().any(|(delayed, _)| *delayed == key) {
             return ConsulAnswer::Delayed;
         }
-        let entry = self.keys.entry(key.clone()).or_default();
-        match entry.session {
-            Some(holder) if holder == session => ConsulAnswer::Acquired(*entry),
+        let state = self.keys.entry(key.clone()).or_default();
+        match state.session {
+            Some(holder) if holder == session => ConsulAnswer::Acquired(*state),
             Some(_) => ConsulAnswer::Held,
             None => {
-                *entry =
-                    ConsulKey { session: Some(session), lock_index: entry.lock_index + 1, modified: index };
-                let value = StoreValue::Integer(entry.lock_index as i64);
-                changes.row(&row_of(&key, session), RowChange::Created { value, lives: None });
-                ConsulAnswer::Acquired(*entry)
+                let lock_index = state.lock_index + 1;
+                *state = ConsulKey { session: Some(session), lock_index, modified: entry.index };
+                let value = StoreValue::Integer(lock_index as i64);
+                entry.row(&row_of(&key, session), RowChange::Created { value, lives: None });
+                ConsulAnswer::Acquired(*state)
             }
         }
     }
 
-    fn release(
-        &mut self,
-        index: u64,
-        key: &str,
-        session: ConsulSessionId,
-        changes: &mut RowChanges,
-    ) -> ConsulAnswer {
-        match self.keys.get_mut(key).filter(|entry| entry.session == Some(session)) {
-            Some(entry) => {
-                *entry = ConsulKey { session: None, modified: index, ..*entry };
-                changes.row(&row_of(key, session), RowChange::Removed { reason: EndReason::Deleted });
+    fn release(&mut self, key: &str, session: ConsulSessionId, entry: &mut AppliedEntry) -> ConsulAnswer {
+        match self.keys.get_mut(key).filter(|state| state.session == Some(session)) {
+            Some(state) => {
+                *state = ConsulKey { session: None, modified: entry.index, ..*state };
+                entry.row(&row_of(key, session), RowChange::Removed { reason: EndReason::Deleted });
                 ConsulAnswer::Released
             }
             None => ConsulAnswer::NotHeld,
         }
     }
 
-    /// Ends a session, and releases or deletes its keys. `tell` reports each of them.
-    fn end(
-        &mut self,
-        index: u64,
-        session: ConsulSessionId,
-        mut tell: impl FnMut(&Arc<str>, StoreValue),
-    ) -> ConsulAnswer {
+    /// Ends a session, and releases or deletes its keys.
+    fn end(&mut self, session: ConsulSessionId, reason: EndReason, entry: &mut AppliedEntry) -> ConsulAnswer {
         let Some(options) = self.sessions.remove(&session) else { return ConsulAnswer::NoSession };
-        for (key, entry) in self.keys.iter_mut().filter(|(_, entry)| entry.session == Some(session)) {
-            tell(&row_of(key, session), StoreValue::Integer(entry.lock_index as i64));
-            let lock_index = if options.deletes { 0 } else { entry.lock_index };
-            *entry = ConsulKey { session: None, lock_index, modified: index };
+        for (key, state) in self.keys.iter_mut().filter(|(_, state)| state.session == Some(session)) {
+            let value = StoreValue::Integer(state.lock_index as i64);
+            entry.ended_with_session(&row_of(key, session), value, reason);
+            let lock_index = if options.deletes { 0 } else { state.lock_index };
+            *state = ConsulKey { session: None, lock_index, modified: entry.index };
             if options.lock_delay > Span::ZERO {
-                self.delays.insert(index, (key.clone(), options.lock_delay));
+                self.delays.insert(entry.index, (key.clone(), options.lock_delay));
             }
         }
         ConsulAnswer::Ended
@@ -95,31 +79,25 @@ impl ConsulState {
     /// Ends a lock-delay, and marks the key as changed to wake blocking queries.
     fn end_delay(&mut self, index: u64, began: u64) -> ConsulAnswer {
         if let Some((key, _)) = self.delays.remove(&began)
-            && let Some(entry) = self.keys.get_mut(&key)
+            && let Some(state) = self.keys.get_mut(&key)
         {
-            entry.modified = index;
+            state.modified = index;
         }
         ConsulAnswer::Ended
     }
 
     /// Replaces the list of sessions stored in `key`. Each added or removed session is reported as a separate
     /// store event.
-    fn swap(
-        &mut self,
-        index: u64,
-        key: Arc<str>,
-        list: Vec<ConsulSessionId>,
-        changes: &mut RowChanges,
-    ) -> ConsulAnswer {
+    fn swap(&mut self, key: Arc<str>, list: Vec<ConsulSessionId>, entry: &mut AppliedEntry) -> ConsulAnswer {
         let place = self.lists.iter().position(|(other, _)| *other == key);
         let old = place.map(|place| self.lists.remove(place).1).unwrap_or_default();
         for gone in old.iter().filter(|session| !list.contains(session)) {
-            changes.row(&row_of(&key, *gone), RowChange::Removed { reason: EndReason::Deleted });
+            entry.row(&row_of(&key, *gone), RowChange::Removed { reason: EndReason::Deleted });
         }
         for new in list.iter().filter(|session| !old.contains(session)) {
-            changes.row(&row_of(&key, *new), written(StoreValue::Opaque(*new), false));
+            entry.row(&row_of(&key, *new), written(StoreValue::Opaque(*new), false));
         }
-        self.keys.entry(key.clone()).or_default().modified = index;
+        self.keys.entry(key.clone()).or_default().modified = entry.index;
         self.lists.push((key, list));
         ConsulAnswer::Swapped(true)
     }
@@ -149,31 +127,23 @@ impl StateMachine for ConsulState {
     type View = ConsulView;
     type Deadline = ConsulDeadline;
 
-    fn apply(
-        &mut self,
-        entry: AppliedEntry,
-        command: ConsulCommand,
-        changes: &mut RowChanges,
-    ) -> ConsulAnswer {
-        let index = entry.index;
+    fn apply(&mut self, command: ConsulCommand, entry: &mut AppliedEntry) -> ConsulAnswer {
         match command {
             ConsulCommand::Open(options) => {
-                self.sessions.insert(index, options);
-                ConsulAnswer::Opened { session: index }
+                self.sessions.insert(entry.index, options);
+                ConsulAnswer::Opened { session: entry.index }
             }
-            ConsulCommand::Destroy { session } => self.end(index, session, |row, _| {
-                changes.row(row, RowChange::Removed { reason: EndReason::Deleted });
-            }),
+            ConsulCommand::Destroy { session } => self.end(session, EndReason::Deleted, entry),
             ConsulCommand::End(ConsulDeadline::Ttl(session) | ConsulDeadline::Check(session)) => {
-                self.end(index, session, |row, value| changes.ended_with_session(row, value, entry.too_early))
+                self.end(session, EndReason::SessionEnded, entry)
             }
-            ConsulCommand::End(ConsulDeadline::Delay(began)) => self.end_delay(index, began),
+            ConsulCommand::End(ConsulDeadline::Delay(began)) => self.end_delay(entry.index, began),
             ConsulCommand::Swap { key, modified, .. } if self.key(&key).modified != modified => {
                 ConsulAnswer::Swapped(false)
             }
-            ConsulCommand::Swap { key, list, .. } => self.swap(index, key, list, changes),
-            ConsulCommand::Acquire { key, session } => self.acquire(index, key, session, changes),
-            ConsulCommand::Release { key, session } => self.release(index, &key, session, changes),
+            ConsulCommand::Swap { key, list, .. } => self.swap(key, list, entry),
+            ConsulCommand::Acquire { key, session } => self.acquire(key, session, entry),
+            ConsulCommand::Release { key, session } => self.release(&key, session, entry),
         }
     }
 
@@ -245,7 +215,7 @@ mod tests {
     use super::*;
 
     fn apply(keys: &mut ConsulState, index: u64, command: ConsulCommand) -> ConsulAnswer {
-        keys.apply(AppliedEntry { index, name: None, too_early: None }, command, &mut RowChanges::default())
+        keys.apply(command, &mut AppliedEntry::at(index))
     }
 
     fn open(deletes: bool) -> ConsulCommand {

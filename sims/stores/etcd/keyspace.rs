@@ -4,7 +4,7 @@ use super::command::{
     EtcdAnswer, EtcdCommand, EtcdKey, EtcdQuery, EtcdTransaction, EtcdView, KeyCondition, KeyDeletion,
     KeyOperation, KeySelection, LeaseId, Revision,
 };
-use crate::stores::log::{AppliedEntry, RowChanges, StateMachine, from_snapshot, to_bytes};
+use crate::stores::log::{AppliedEntry, StateMachine, from_snapshot, to_bytes};
 use crate::stores::written;
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
 use serde::{Deserialize, Serialize};
@@ -28,7 +28,7 @@ impl EtcdKeyspace {
         EtcdKeyspace { reuses_numbers, ..EtcdKeyspace::default() }
     }
 
-    fn transact(&mut self, transaction: EtcdTransaction, changes: &mut RowChanges) -> EtcdAnswer {
+    fn transact(&mut self, transaction: EtcdTransaction, entry: &mut AppliedEntry) -> EtcdAnswer {
         let EtcdTransaction { when, then, otherwise } = transaction;
         let held = self.holds(&when);
         let operations = if held { then } else { otherwise };
@@ -42,13 +42,13 @@ impl EtcdKeyspace {
         let (revision, mut found) = (self.revision + 1, Vec::new());
         for operation in operations {
             match operation {
-                KeyOperation::Put { key, lease } => self.put(key, lease, revision, changes),
+                KeyOperation::Put { key, lease } => self.put(key, lease, revision, entry),
                 KeyOperation::Delete { key } => match self.keys.remove(&key) {
                     Some(_) => {
-                        changes.row(&key, RowChange::Removed { reason: EndReason::Deleted });
+                        entry.row(&key, RowChange::Removed { reason: EndReason::Deleted });
                         self.revision = revision;
                     }
-                    None => changes.row(&key, RowChange::Attempted),
+                    None => entry.row(&key, RowChange::Attempted),
                 },
                 KeyOperation::Get(selection) => found.push(self.find(&selection).cloned()),
             }
@@ -59,42 +59,43 @@ impl EtcdKeyspace {
     fn holds(&self, condition: &KeyCondition) -> bool {
         match condition {
             KeyCondition::Always => true,
-            KeyCondition::Created { key, at } => self.keys.get(key).map_or(0, |entry| entry.created) == *at,
+            KeyCondition::Created { key, at } => self.keys.get(key).map_or(0, |stored| stored.created) == *at,
         }
     }
 
-    fn put(&mut self, key: Arc<str>, lease: LeaseId, revision: Revision, changes: &mut RowChanges) {
-        let created = self.keys.get(&key).map_or(revision, |entry| entry.created);
+    fn put(&mut self, key: Arc<str>, lease: LeaseId, revision: Revision, entry: &mut AppliedEntry) {
+        let created = self.keys.get(&key).map_or(revision, |stored| stored.created);
         let value = StoreValue::Integer(created as i64);
-        changes.row(&key, written(value, created != revision));
+        entry.row(&key, written(value, created != revision));
         self.keys.insert(key.clone(), EtcdKey { key, created, lease });
         self.revision = revision;
     }
 
     fn find(&self, selection: &KeySelection) -> Option<&EtcdKey> {
         let below = |prefix: &Arc<str>| {
-            let from = self.keys.range(prefix.clone()..).map(|(_, entry)| entry);
+            let from = self.keys.range(prefix.clone()..).map(|(_, stored)| stored);
             let prefix = prefix.clone();
-            from.take_while(move |entry| entry.key.starts_with(&*prefix))
+            from.take_while(move |stored| stored.key.starts_with(&*prefix))
         };
         match selection {
             KeySelection::Key(key) => self.keys.get(key),
-            KeySelection::First { prefix } => below(prefix).min_by_key(|entry| entry.created),
+            KeySelection::First { prefix } => below(prefix).min_by_key(|stored| stored.created),
             KeySelection::LastBefore { prefix, revision } => {
-                below(prefix).filter(|entry| entry.created < *revision).max_by_key(|entry| entry.created)
+                below(prefix).filter(|stored| stored.created < *revision).max_by_key(|stored| stored.created)
             }
         }
     }
 
-    /// Ends a lease, and deletes its keys. `tell` reports each of them.
-    fn end(&mut self, lease: LeaseId, mut tell: impl FnMut(&Arc<str>, StoreValue)) -> EtcdAnswer {
+    /// Ends a lease, and deletes its keys.
+    fn end(&mut self, lease: LeaseId, reason: EndReason, entry: &mut AppliedEntry) -> EtcdAnswer {
         if self.leases.remove(&lease).is_none() {
             return EtcdAnswer::NoLease;
         }
-        let theirs: Vec<EtcdKey> = self.keys.values().filter(|entry| entry.lease == lease).cloned().collect();
+        let theirs: Vec<EtcdKey> =
+            self.keys.values().filter(|stored| stored.lease == lease).cloned().collect();
         self.revision += u64::from(!theirs.is_empty());
         for EtcdKey { key, created, .. } in theirs {
-            tell(&key, StoreValue::Integer(created as i64));
+            entry.ended_with_session(&key, StoreValue::Integer(created as i64), reason);
             self.keys.remove(&key);
         }
         EtcdAnswer::Revoked
@@ -109,7 +110,7 @@ impl StateMachine for EtcdKeyspace {
     type View = EtcdView;
     type Deadline = LeaseId;
 
-    fn apply(&mut self, entry: AppliedEntry, command: EtcdCommand, changes: &mut RowChanges) -> EtcdAnswer {
+    fn apply(&mut self, command: EtcdCommand, entry: &mut AppliedEntry) -> EtcdAnswer {
         match command {
             EtcdCommand::Grant { ttl } => {
                 let mut lease = if self.reuses_numbers { 1 } else { entry.index };
@@ -119,13 +120,9 @@ impl StateMachine for EtcdKeyspace {
                 self.leases.insert(lease, ttl);
                 EtcdAnswer::Granted { lease }
             }
-            EtcdCommand::Revoke { lease } => {
-                self.end(lease, |key, _| changes.row(key, RowChange::Removed { reason: EndReason::Deleted }))
-            }
-            EtcdCommand::Expire { lease } => {
-                self.end(lease, |key, value| changes.ended_with_session(key, value, entry.too_early))
-            }
-            EtcdCommand::Transact(transaction) => self.transact(transaction, changes),
+            EtcdCommand::Revoke { lease } => self.end(lease, EndReason::Deleted, entry),
+            EtcdCommand::Expire { lease } => self.end(lease, EndReason::SessionEnded, entry),
+            EtcdCommand::Transact(transaction) => self.transact(transaction, entry),
         }
     }
 
@@ -140,7 +137,7 @@ impl StateMachine for EtcdKeyspace {
     fn watch(&self, watch: &KeyDeletion) -> Option<EtcdView> {
         // A lagging member that has not yet created the key must not report it as deleted.
         let is_known = self.revision >= watch.created;
-        let exists = self.keys.get(&watch.key).is_some_and(|entry| entry.created == watch.created);
+        let exists = self.keys.get(&watch.key).is_some_and(|stored| stored.created == watch.created);
         (is_known && !exists).then_some(EtcdView::Deleted)
     }
 
@@ -192,7 +189,7 @@ mod tests {
     }
 
     fn apply(store: &mut EtcdKeyspace, index: u64, command: EtcdCommand) -> EtcdAnswer {
-        store.apply(AppliedEntry { index, name: None, too_early: None }, command, &mut RowChanges::default())
+        store.apply(command, &mut AppliedEntry::at(index))
     }
 
     fn put(key: &str, lease: LeaseId) -> EtcdCommand {
@@ -201,7 +198,7 @@ mod tests {
     }
 
     fn name(store: &EtcdKeyspace, selection: KeySelection) -> Option<String> {
-        store.find(&selection).map(|entry| entry.key.to_string())
+        store.find(&selection).map(|stored| stored.key.to_string())
     }
 
     #[test]

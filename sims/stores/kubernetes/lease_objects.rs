@@ -1,6 +1,6 @@
 //! The state machine: objects that are updated only if nobody has changed them since they were read.
 
-use crate::stores::log::{AppliedEntry, RowChanges, StateMachine, from_snapshot, to_bytes};
+use crate::stores::log::{AppliedEntry, StateMachine, from_snapshot, to_bytes};
 use crate::stores::written;
 use fencepost_model::{RowChange, Span, StoreValue, Wall};
 use serde::{Deserialize, Serialize};
@@ -65,15 +65,15 @@ impl StateMachine for LeaseObjects {
     type View = Option<LeaseObject>;
     type Deadline = Infallible;
 
-    fn apply(&mut self, entry: AppliedEntry, update: LeaseUpdate, changes: &mut RowChanges) -> LeaseAnswer {
+    fn apply(&mut self, update: LeaseUpdate, entry: &mut AppliedEntry) -> LeaseAnswer {
         let LeaseUpdate { name, replaces, record } = update;
         let existing = self.objects.get(&name).map(|object| object.version);
         if existing != replaces {
-            changes.row(&name, RowChange::Attempted);
+            entry.row(&name, RowChange::Attempted);
             return LeaseAnswer::Conflict;
         }
         let value = StoreValue::Opaque(record.holder.unwrap_or(0));
-        changes.row(&name, written(value, existing.is_some()));
+        entry.row(&name, written(value, existing.is_some()));
         let version = entry.index;
         self.objects.insert(name, LeaseObject { version, record });
         LeaseAnswer::Written { version }
@@ -113,9 +113,8 @@ mod tests {
         let mut objects = LeaseObjects::default();
         let mut write = |index, replaces| {
             let record = LeaseRecord { holder: Some(index), duration: Span::ZERO, renewed: Wall(0) };
-            let entry = AppliedEntry { index, name: None, too_early: None };
             let update = LeaseUpdate { name: "x".into(), replaces, record };
-            objects.apply(entry, update, &mut RowChanges::default())
+            objects.apply(update, &mut AppliedEntry::at(index))
         };
         assert_eq!(write(3, None), LeaseAnswer::Written { version: 3 });
         assert_eq!(write(4, None), LeaseAnswer::Conflict);

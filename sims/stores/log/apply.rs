@@ -2,11 +2,10 @@
 
 use super::ask::{LogAnswer, LogAnswerOf, Proposal};
 use super::journal;
-use super::machine::ChangedBy;
 use super::record::Taken;
 use super::server::digest_of;
 use super::sessions::CommandDecision;
-use super::{AppliedEntry, LogServer, RowChanges, StateMachine, from_snapshot, to_bytes};
+use super::{AppliedEntry, LogServer, StateMachine, from_snapshot, to_bytes};
 use fencepost_model::LogChange;
 use fencepost_sim::ServerContext;
 use raft::Ready;
@@ -62,14 +61,12 @@ impl<M: StateMachine> LogServer<M> {
         };
         let ended = self.machine.ended_by(&command);
         let too_early = ended.and_then(|deadline| self.leading.deadlines.left(deadline, world.mono()));
-        let mut changes = RowChanges::default();
-        let answer = self.machine.apply(AppliedEntry { index, name, too_early }, command, &mut changes);
-        for (whose, key, change) in changes.rows {
-            match (whose, name) {
-                (ChangedBy::Earlier(name), _) | (ChangedBy::Current, Some(name)) => {
-                    world.on_behalf_of_named((name.session, name.sequence));
-                }
-                (ChangedBy::Current, None) => world.by_itself(),
+        let mut entry = AppliedEntry { index, name, too_early, rows: Vec::new() };
+        let answer = self.machine.apply(command, &mut entry);
+        for (cause, key, change) in entry.rows {
+            match cause {
+                Some(name) => world.on_behalf_of_named((name.session, name.sequence)),
+                None => world.by_itself(),
             }
             world.report_row(&key, change);
         }

@@ -14,8 +14,8 @@ pub struct Name {
     pub sequence: u64,
 }
 
-/// The log entry of the command that is being applied.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// The log entry that is being applied. It collects the changes that its command makes to keys.
+#[derive(Debug, Default)]
 pub struct AppliedEntry {
     pub index: u64,
     /// The command's id; `None` if a leader proposed it itself.
@@ -23,6 +23,8 @@ pub struct AppliedEntry {
     /// If the command expires something early: the time left on this member's timer. It differs between
     /// members, so it must not affect the replicated state.
     pub too_early: Option<Span>,
+    /// The changes to report as store events, each with the command that it is attributed to.
+    pub(super) rows: Vec<(Option<Name>, Arc<str>, RowChange)>,
 }
 
 /// A deterministic state machine: members that apply the same commands in the same order have the
@@ -40,13 +42,8 @@ pub trait StateMachine: 'static {
     /// Something that ends after a time, such as a lease.
     type Deadline: Copy + Ord + 'static;
 
-    /// Applies a command, and records the changes to keys in `changes`.
-    fn apply(
-        &mut self,
-        entry: AppliedEntry,
-        command: Self::Command,
-        changes: &mut RowChanges,
-    ) -> Self::Answer;
+    /// Applies a command, and records the changes to keys in `entry`.
+    fn apply(&mut self, command: Self::Command, entry: &mut AppliedEntry) -> Self::Answer;
 
     fn query(&self, query: &Self::Query) -> Self::View;
 
@@ -106,40 +103,28 @@ pub(crate) fn from_snapshot<T: DeserializeOwned + Default>(snapshot: &[u8]) -> T
     }
 }
 
-/// The changes that a command made to keys, to be reported as store events.
-#[derive(Debug, Default)]
-pub struct RowChanges {
-    pub(super) rows: Vec<(ChangedBy, Arc<str>, RowChange)>,
-}
-
-/// The command that a change to a key is attributed to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum ChangedBy {
-    /// The command that is being applied.
-    Current,
-    /// An earlier command that takes effect only now, such as a queued acquire.
-    Earlier(Name),
-}
-
-impl RowChanges {
-    /// Records a change that the current command made to a key.
-    pub fn row(&mut self, key: &Arc<str>, change: RowChange) {
-        self.rows.push((ChangedBy::Current, key.clone(), change));
+impl AppliedEntry {
+    pub fn at(index: u64) -> AppliedEntry {
+        AppliedEntry { index, ..AppliedEntry::default() }
     }
 
-    /// Records that a key was deleted because its session ended. `too_early` is the time left on the
-    /// session's timer; `None` if it had run out or the client closed the session.
-    pub fn ended_with_session(&mut self, key: &Arc<str>, value: StoreValue, too_early: Option<Span>) {
-        if too_early.is_some() {
-            self.row(key, RowChange::Changed { value, lives: too_early });
+    /// Records a change that the current command made to a key.
+    pub fn row(&mut self, key: &Arc<str>, change: RowChange) {
+        self.rows.push((self.name, key.clone(), change));
+    }
+
+    /// Records that a key was deleted because its session or lease ended.
+    pub fn ended_with_session(&mut self, key: &Arc<str>, value: StoreValue, mut reason: EndReason) {
+        if self.too_early.is_some() {
+            self.row(key, RowChange::Changed { value, lives: self.too_early });
+            // Report a premature end as `Expired`, so that it does not count as a legitimate end of the grant.
+            reason = EndReason::Expired;
         }
-        // Report a premature end as `Expired`, so that it does not count as a legitimate end of the grant.
-        let reason = too_early.map_or(EndReason::SessionEnded, |_| EndReason::Expired);
         self.row(key, RowChange::Removed { reason });
     }
 
-    /// Records a change to a key, attributed to the earlier command `name`.
+    /// Records a change to a key, attributed to the earlier command `name`, such as a queued acquire.
     pub fn row_of(&mut self, name: Name, key: &Arc<str>, change: RowChange) {
-        self.rows.push((ChangedBy::Earlier(name), key.clone(), change));
+        self.rows.push((Some(name), key.clone(), change));
     }
 }

@@ -24,7 +24,7 @@ mod storage;
 
 pub use ask::{LogAnswer, LogRequest, Proposal};
 pub use client::{CommandOutcome, LogClient, PendingCommand};
-pub use machine::{AppliedEntry, Name, RowChanges, StateMachine};
+pub use machine::{AppliedEntry, Name, StateMachine};
 pub(crate) use machine::{from_snapshot, to_bytes};
 pub(crate) use port::connect;
 pub use port::{Members, SimMembers};

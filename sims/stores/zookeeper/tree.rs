@@ -2,9 +2,9 @@
 
 use super::command::{
     NodePath, RequestId, Znode, ZooKeeperAnswer, ZooKeeperCommand, ZooKeeperQuery, ZooKeeperSessionId,
-    ZooKeeperView, Zxid,
+    ZooKeeperView,
 };
-use crate::stores::log::{AppliedEntry, RowChanges, StateMachine, from_snapshot, to_bytes};
+use crate::stores::log::{AppliedEntry, StateMachine, from_snapshot, to_bytes};
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -62,40 +62,35 @@ impl Tree {
 
     fn create(
         &mut self,
-        (owner, created): (ZooKeeperSessionId, Zxid),
+        owner: ZooKeeperSessionId,
         parent: Arc<str>,
         id: u64,
-        changes: &mut RowChanges,
+        entry: &mut AppliedEntry,
     ) -> ZooKeeperAnswer {
         let siblings = self.parents.entry(parent.clone()).or_default();
         if self.reuses_numbers && siblings.children.is_empty() {
             siblings.next = 0;
         }
         let path = NodePath { parent, sequence: siblings.next };
-        let node = Znode { path, id, created, owner };
+        let node = Znode { path, id, created: entry.index, owner };
         siblings.next += 1;
         siblings.children.insert(node.path.sequence, node.clone());
-        changes.row(&name_of(&node), RowChange::Created { value: value_of(&node), lives: None });
+        entry.row(&name_of(&node), RowChange::Created { value: value_of(&node), lives: None });
         ZooKeeperAnswer::Created(node)
     }
 
-    fn delete(&mut self, path: &NodePath, changes: &mut RowChanges) -> ZooKeeperAnswer {
+    fn delete(&mut self, path: &NodePath, entry: &mut AppliedEntry) -> ZooKeeperAnswer {
         match self.parents.get_mut(&path.parent).and_then(|parent| parent.children.remove(&path.sequence)) {
             Some(node) => {
-                changes.row(&name_of(&node), RowChange::Removed { reason: EndReason::Deleted });
+                entry.row(&name_of(&node), RowChange::Removed { reason: EndReason::Deleted });
                 ZooKeeperAnswer::Deleted
             }
             None => ZooKeeperAnswer::NoNode,
         }
     }
 
-    /// Ends a session, and deletes its nodes. `too_early` is the time that the session still had.
-    fn end(
-        &mut self,
-        session: ZooKeeperSessionId,
-        too_early: Option<Span>,
-        changes: &mut RowChanges,
-    ) -> ZooKeeperAnswer {
+    /// Ends a session, and deletes its nodes.
+    fn end(&mut self, session: ZooKeeperSessionId, entry: &mut AppliedEntry) -> ZooKeeperAnswer {
         if self.sessions.remove(&session).is_none() {
             return ZooKeeperAnswer::SessionExpired;
         }
@@ -103,7 +98,7 @@ impl Tree {
             parent.children.retain(|_, node| {
                 let is_kept = node.owner != session;
                 if !is_kept {
-                    changes.ended_with_session(&name_of(node), value_of(node), too_early);
+                    entry.ended_with_session(&name_of(node), value_of(node), EndReason::SessionEnded);
                 }
                 is_kept
             });
@@ -136,12 +131,7 @@ impl StateMachine for Tree {
     type View = ZooKeeperView;
     type Deadline = ZooKeeperSessionId;
 
-    fn apply(
-        &mut self,
-        entry: AppliedEntry,
-        command: ZooKeeperCommand,
-        changes: &mut RowChanges,
-    ) -> ZooKeeperAnswer {
+    fn apply(&mut self, command: ZooKeeperCommand, entry: &mut AppliedEntry) -> ZooKeeperAnswer {
         if let Some(request) = command.request()
             && let Err(refusal) = self.accept(request)
         {
@@ -152,16 +142,17 @@ impl StateMachine for Tree {
                 self.sessions.insert(entry.index, OpenSession { timeout, last: 0 });
                 ZooKeeperAnswer::Opened { session: entry.index }
             }
-            ZooKeeperCommand::Close { session } => self.end(session, None, changes),
-            ZooKeeperCommand::Expire { session } => self.end(session, entry.too_early, changes),
+            ZooKeeperCommand::Close { session } | ZooKeeperCommand::Expire { session } => {
+                self.end(session, entry)
+            }
             ZooKeeperCommand::Create { request, parent, id } => {
-                self.create((request.session, entry.index), parent, id, changes)
+                self.create(request.session, parent, id, entry)
             }
             ZooKeeperCommand::Find { parent, id, .. } => {
                 let mut children = self.children(&parent).into_iter().flat_map(BTreeMap::values);
                 ZooKeeperAnswer::Found(children.find(|node| node.id == id).cloned())
             }
-            ZooKeeperCommand::Delete { path, .. } => self.delete(&path, changes),
+            ZooKeeperCommand::Delete { path, .. } => self.delete(&path, entry),
         }
     }
 
@@ -230,7 +221,7 @@ mod tests {
     use super::*;
 
     fn apply(tree: &mut Tree, index: u64, command: ZooKeeperCommand) -> ZooKeeperAnswer {
-        tree.apply(AppliedEntry { index, name: None, too_early: None }, command, &mut RowChanges::default())
+        tree.apply(command, &mut AppliedEntry::at(index))
     }
 
     fn create(session: ZooKeeperSessionId, xid: u64, id: u64) -> ZooKeeperCommand {

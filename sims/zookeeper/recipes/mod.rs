@@ -43,7 +43,7 @@ pub(crate) fn semaphore() -> SystemParts {
     };
     SystemParts {
         projection: |plan, cast| {
-            Box::new(ContenderQueue::admitting(cast, Admission::Permits(permits(&plan.variant.settings))))
+            Box::new(ContenderQueue::new(cast, Admission::Permits(permits(&plan.variant.settings))))
         },
         ..SystemParts::on_a_log(descriptor, server, |client| {
             SharedLock::boxed(Some(permits(&client.plan.variant.settings)), client)
@@ -64,9 +64,7 @@ pub(crate) fn read_write() -> SystemParts {
         ..DESCRIPTOR
     };
     SystemParts {
-        projection: |_, cast| {
-            Box::new(ContenderQueue::admitting(cast, Admission::ReadWrite(node_name::of_row)))
-        },
+        projection: |_, cast| Box::new(ContenderQueue::new(cast, Admission::ReadWrite(node_name::of_row))),
         ..SystemParts::on_a_log(descriptor, server, |client| SharedLock::boxed(None, client))
     }
 }
