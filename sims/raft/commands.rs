@@ -40,11 +40,10 @@ pub enum RaftCommand {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RaftOutcome {
     /// The tenure has the lock, under this fencing token: the index of the entry that granted it.
-    Granted {
-        token: u64,
-    },
+    Granted { token: u64 },
     /// The tenure's new hold count.
     Holds(u32),
+    /// The acquire waits in the lock's queue.
     Queued,
     /// Another tenure has the lock.
     Held,

@@ -32,29 +32,18 @@ pub struct ConsulKey {
 /// A request that goes through the log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ConsulCommand {
+    /// Create a session. Its id is the index of the log entry.
     Open(SessionOptions),
     /// End a session, on its client's request.
-    Destroy {
-        session: ConsulSessionId,
-    },
+    Destroy { session: ConsulSessionId },
     /// End the session or lock-delay whose deadline has passed. Only leaders propose this.
     End(ConsulDeadline),
     /// Lock the key for a session (`?acquire=`).
-    Acquire {
-        key: Arc<str>,
-        session: ConsulSessionId,
-    },
+    Acquire { key: Arc<str>, session: ConsulSessionId },
     /// Unlock the key, if this session has it (`?release=`).
-    Release {
-        key: Arc<str>,
-        session: ConsulSessionId,
-    },
+    Release { key: Arc<str>, session: ConsulSessionId },
     /// Store a list of sessions in the key, if its `ModifyIndex` still equals `modified` (`?cas=`).
-    Swap {
-        key: Arc<str>,
-        modified: u64,
-        list: Vec<ConsulSessionId>,
-    },
+    Swap { key: Arc<str>, modified: u64, list: Vec<ConsulSessionId> },
 }
 
 /// A timer that ends a session or a lock-delay.
@@ -71,9 +60,8 @@ pub enum ConsulDeadline {
 /// The answer to a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ConsulAnswer {
-    Opened {
-        session: ConsulSessionId,
-    },
+    /// A session was created with this id.
+    Opened { session: ConsulSessionId },
     /// A session or a lock-delay has ended.
     Ended,
     /// The session does not exist or has ended. Nothing was changed.
@@ -84,6 +72,7 @@ pub enum ConsulAnswer {
     Held,
     /// The lock-delay of the last session is not over.
     Delayed,
+    /// The session held the key, and has unlocked it.
     Released,
     /// The session does not have the key.
     NotHeld,
@@ -94,16 +83,14 @@ pub enum ConsulAnswer {
 /// A request that does not go through the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ConsulQuery {
+    /// Read the lock fields of one key.
     Key(Arc<str>),
     /// Read all keys with this prefix (`?recurse`).
     Folder(Arc<str>),
-    Renew {
-        session: ConsulSessionId,
-    },
+    /// Restart the session's TTL.
+    Renew { session: ConsulSessionId },
     /// A heartbeat from the session's node.
-    Alive {
-        session: ConsulSessionId,
-    },
+    Alive { session: ConsulSessionId },
 }
 
 /// A blocking query: it is answered when the key has changed.

@@ -13,17 +13,12 @@ pub type LeaseId = u64;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum EtcdCommand {
     /// Create a lease that ends `ttl` after it was last kept alive.
-    Grant {
-        ttl: Span,
-    },
+    Grant { ttl: Span },
     /// End a lease, and delete its keys.
-    Revoke {
-        lease: LeaseId,
-    },
+    Revoke { lease: LeaseId },
     /// End a lease that was not kept alive, and delete its keys. Only leaders propose this.
-    Expire {
-        lease: LeaseId,
-    },
+    Expire { lease: LeaseId },
+    /// Check a condition, and read or change keys in the same step.
     Transact(EtcdTransaction),
 }
 
@@ -39,40 +34,31 @@ pub struct EtcdTransaction {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum KeyCondition {
+    /// The transaction has no condition.
     Always,
     /// The key was created at this revision; 0 if it must not exist.
-    Created {
-        key: Arc<str>,
-        at: Revision,
-    },
+    Created { key: Arc<str>, at: Revision },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum KeyOperation {
     /// Create a key that is deleted when the lease ends.
-    Put {
-        key: Arc<str>,
-        lease: LeaseId,
-    },
-    Delete {
-        key: Arc<str>,
-    },
+    Put { key: Arc<str>, lease: LeaseId },
+    /// Delete a key, if it exists.
+    Delete { key: Arc<str> },
+    /// Read a key, and add it to the transaction's answer.
     Get(KeySelection),
 }
 
 /// Selects at most one key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum KeySelection {
+    /// The key with exactly this name.
     Key(Arc<str>),
     /// The key with this prefix that was created first.
-    First {
-        prefix: Arc<str>,
-    },
+    First { prefix: Arc<str> },
     /// The key with this prefix that was created last before a revision.
-    LastBefore {
-        prefix: Arc<str>,
-        revision: Revision,
-    },
+    LastBefore { prefix: Arc<str>, revision: Revision },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -105,11 +91,10 @@ pub enum EtcdAnswer {
 /// A request that does not go through the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EtcdQuery {
+    /// Read a key from the newest state.
     Get(KeySelection),
     /// Restart the lease's TTL.
-    KeepAlive {
-        lease: LeaseId,
-    },
+    KeepAlive { lease: LeaseId },
 }
 
 /// A watch that is answered when a key is deleted.

@@ -29,13 +29,12 @@ pub(crate) enum FileCall {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum CallResult {
+    /// The system call succeeded.
     Done,
+    /// The system call returned an error, or `close` found no lock to release.
     Failed,
     /// The process that created the file, and whether it did so through the caller's handle.
-    Creator {
-        pid: Pid,
-        is_caller: bool,
-    },
+    Creator { pid: Pid, is_caller: bool },
 }
 
 #[derive(Clone)]

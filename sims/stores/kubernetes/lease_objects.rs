@@ -38,9 +38,8 @@ pub struct LeaseUpdate {
 /// The answer to a [`LeaseUpdate`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LeaseAnswer {
-    Written {
-        version: u64,
-    },
+    /// The object was written, and now has this `resourceVersion`.
+    Written { version: u64 },
     /// The object has another version, or exists already. Nothing was written.
     Conflict,
 }

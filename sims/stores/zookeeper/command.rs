@@ -39,34 +39,18 @@ pub struct Znode {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ZooKeeperCommand {
     /// Open a session that expires `timeout` after the client was last heard from.
-    Open {
-        timeout: Span,
-    },
+    Open { timeout: Span },
     /// End a session, and delete its nodes.
-    Close {
-        session: ZooKeeperSessionId,
-    },
+    Close { session: ZooKeeperSessionId },
     /// End a session that has timed out, and delete its nodes. Only leaders propose this.
-    Expire {
-        session: ZooKeeperSessionId,
-    },
+    Expire { session: ZooKeeperSessionId },
     /// Create an ephemeral sequential node with `id` in its name.
-    Create {
-        request: RequestId,
-        parent: Arc<str>,
-        id: u64,
-    },
+    Create { request: RequestId, parent: Arc<str>, id: u64 },
     /// Find the child with `id` in its name, after all earlier requests of the session: `sync` and
     /// `getChildren`.
-    Find {
-        request: RequestId,
-        parent: Arc<str>,
-        id: u64,
-    },
-    Delete {
-        request: RequestId,
-        path: NodePath,
-    },
+    Find { request: RequestId, parent: Arc<str>, id: u64 },
+    /// Delete a node, whichever session has created it.
+    Delete { request: RequestId, path: NodePath },
 }
 
 impl ZooKeeperCommand {
@@ -84,12 +68,15 @@ impl ZooKeeperCommand {
 /// The answer to a command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ZooKeeperAnswer {
-    Opened {
-        session: ZooKeeperSessionId,
-    },
+    /// A session was opened with this id.
+    Opened { session: ZooKeeperSessionId },
+    /// The session has ended, and its nodes are deleted.
     Closed,
+    /// The new node, with the sequence number that the server gave it.
     Created(Znode),
+    /// The child with the requested id; `None` if there is none.
     Found(Option<Znode>),
+    /// The node existed, and was deleted.
     Deleted,
     /// The node to delete does not exist.
     NoNode,
@@ -103,23 +90,14 @@ pub enum ZooKeeperAnswer {
 /// A request that does not go through the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ZooKeeperQuery {
-    Ping {
-        session: ZooKeeperSessionId,
-    },
+    /// Keep the session alive. Followers answer this too.
+    Ping { session: ZooKeeperSessionId },
     /// Find a znode's position among its siblings (`getChildren`). This also keeps the session alive.
-    Place {
-        session: ZooKeeperSessionId,
-        path: NodePath,
-    },
+    Place { session: ZooKeeperSessionId, path: NodePath },
     /// List all children (`getChildren`). This also keeps the session alive.
-    Children {
-        session: ZooKeeperSessionId,
-        parent: Arc<str>,
-    },
+    Children { session: ZooKeeperSessionId, parent: Arc<str> },
     /// Get the child with the lowest sequence number.
-    First {
-        parent: Arc<str>,
-    },
+    First { parent: Arc<str> },
 }
 
 impl ZooKeeperQuery {
