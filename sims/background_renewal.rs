@@ -91,7 +91,7 @@ impl RenewedLock {
     }
 
     async fn renew(self, proof: AnyProof, lease: Lease) {
-        let until_gone = async {
+        let until_lost = async {
             loop {
                 self.env.sleep(self.every).await;
                 match self.lock.extend(proof.clone()).await {
@@ -103,7 +103,7 @@ impl RenewedLock {
                 }
             }
         };
-        race(until_expired(&self.env, &lease), until_gone).await;
+        race(until_expired(&self.env, &lease), until_lost).await;
         if self.loss_notice {
             lease.lose();
         }

@@ -14,11 +14,11 @@ pub(crate) fn prefix_of(lock: &str) -> Arc<str> {
 /// Treats the oldest key as the lock's holder, and the other keys as waiters. A key's value is its fencing
 /// token. Grants have no fixed length, because they last as long as the session.
 pub(crate) struct ContenderQueue {
-    locks: Vec<Watched>,
+    locks: Vec<TrackedLock>,
     reports: FirstReports,
 }
 
-struct Watched {
+struct TrackedLock {
     lock: LockId,
     prefix: Arc<str>,
     /// The existing keys, in the order in which they were created.
@@ -47,7 +47,7 @@ struct Contender {
 
 impl ContenderQueue {
     pub fn new(cast: &Cast, admission: Admission) -> ContenderQueue {
-        let watched = locks_of(cast).map(|(lock, name)| Watched {
+        let watched = locks_of(cast).map(|(lock, name)| TrackedLock {
             lock,
             prefix: prefix_of(name),
             keys: Vec::new(),
@@ -67,7 +67,7 @@ impl Projection for ContenderQueue {
     }
 }
 
-impl Watched {
+impl TrackedLock {
     fn changed(&mut self, row: &ReportedRow<'_>, changes: &mut Vec<TenureChange>) {
         let (node, lock) = (row.node, self.lock);
         match (row.change, row.by) {

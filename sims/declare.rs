@@ -298,7 +298,7 @@ mod tests {
 
     settings! {
         /// Settings of each type.
-        pub struct Example with Bug {
+        pub struct TestSettings with Bug {
             /// the shortest pause
             retry_min: Span = Span(7), super::TIMEOUT;
             /// its colour
@@ -306,38 +306,38 @@ mod tests {
             /// how often it is renewed
             renew: Option<Span> = None;
         }
-        adjust Example::adjusted
+        adjust TestSettings::adjusted
     }
 
-    impl Example {
-        fn adjusted(self) -> Example {
-            Example { retry_min: self.retry_min.max(Span(5)), ..self }
+    impl TestSettings {
+        fn adjusted(self) -> TestSettings {
+            TestSettings { retry_min: self.retry_min.max(Span(5)), ..self }
         }
     }
 
     #[test]
     fn a_declaration_gives_the_data_sheet_and_reads_the_settings() {
-        let [pause, colour, _] = Example::SPECS else { panic!("three settings") };
+        let [pause, colour, _] = TestSettings::SPECS else { panic!("three settings") };
         assert_eq!(
             (pause.name, pause.kind, pause.about),
             ("retry-min", super::TIMEOUT, "the shortest pause")
         );
         assert_eq!(colour.kind, SettingKind::Word(&[("green", "like grass"), ("red", "like blood")]));
 
-        let defaults = Example::of(&Settings::default());
+        let defaults = TestSettings::of(&Settings::default());
         assert_eq!((defaults.retry_min, defaults.colour, defaults.renew), (Span(7), Colour::Red, None));
         let mut changed = Settings::default();
         changed.set("retry-min", SettingValue::Span(Span(1)));
         changed.set("colour", SettingValue::Word("green".to_owned()));
         changed.set("renew", SettingValue::Span(Span(9)));
-        let read = Example::of(&changed);
+        let read = TestSettings::of(&changed);
         assert_eq!((read.retry_min, read.colour, read.renew), (Span(5), Colour::Green, Some(Span(9))));
     }
 
     #[test]
     fn a_defect_is_switched_on_by_its_name() {
         assert_eq!(Bug::SPECS[Bug::Lies as usize].about, "it lies, and twice");
-        let lies = Example::of(&Settings::default()).with(Bug::switches(&["lies".to_owned()]));
+        let lies = TestSettings::of(&Settings::default()).with(Bug::switches(&["lies".to_owned()]));
         assert!(lies.has(Bug::Lies) && !lies.has(Bug::Forgets));
     }
 }

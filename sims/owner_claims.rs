@@ -58,9 +58,9 @@ impl StopsInTime {
 }
 
 /// The claims of a session-based lock service on a replicated log. They need no assumptions.
-pub(crate) fn of_service() -> Vec<Claim> {
-    let of_service = [EXCLUSIVE_GRANT, TRUTHFUL, FENCING, OWNERSHIP, PROGRESS, WELL_BEHAVED];
-    of_service.into_iter().chain(properties::NAMES).map(always).collect()
+pub(crate) fn service_claims() -> Vec<Claim> {
+    let service_claims = [EXCLUSIVE_GRANT, TRUTHFUL, FENCING, OWNERSHIP, PROGRESS, WELL_BEHAVED];
+    service_claims.into_iter().chain(properties::NAMES).map(always).collect()
 }
 
 /// The claim that a property holds without any assumption.
@@ -95,14 +95,14 @@ pub(crate) enum Tokens<'a> {
     Assuming(&'a Alternative),
 }
 
-/// Like [`of_owners_with`], for a store that never loses data.
-pub(crate) fn of_owners(ways: &[StopsInTime], context: &ClaimContext<'_>) -> Vec<Claim> {
-    of_owners_with(Tokens::Always, ways, context)
+/// Like [`owner_claims_with`], for a store that never loses data.
+pub(crate) fn owner_claims(ways: &[StopsInTime], context: &ClaimContext<'_>) -> Vec<Claim> {
+    owner_claims_with(Tokens::Always, ways, context)
 }
 
 /// Returns the claims about owners' beliefs and their operations at the resource. If `ways` is empty, returns
 /// only what the resource's gate ensures by itself.
-pub(crate) fn of_owners_with(
+pub(crate) fn owner_claims_with(
     tokens: Tokens<'_>,
     ways: &[StopsInTime],
     context: &ClaimContext<'_>,

@@ -1,17 +1,17 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::ConsulSettings;
-use crate::owner_claims::{StopsInTime, of_owners, of_service};
+use crate::owner_claims::{StopsInTime, owner_claims, service_claims};
 use fencepost_model::property_name::*;
 use fencepost_model::{Claim, ClaimContext, Gate};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = ConsulSettings::of(context.settings);
-    let mut claims = of_service();
+    let mut claims = service_claims();
     // Deleting a key resets its fencing tokens, so a gate that compares tokens gives no protection.
     let gate = if settings.deletes() && context.gate.needs_tokens() { Gate::None } else { context.gate };
     claims.retain(|claim| !settings.deletes() || claim.property != FENCING);
-    claims.extend(of_owners(&ways_to_stop_in_time(&settings), &ClaimContext { gate, ..*context }));
+    claims.extend(owner_claims(&ways_to_stop_in_time(&settings), &ClaimContext { gate, ..*context }));
     claims
 }
 

@@ -1,6 +1,6 @@
 //! Acquire, extend, release and status of the lock.
 
-use super::monitor::{Monitor, show_life};
+use super::monitor::{Monitor, send_node_heartbeats};
 use super::{ConsulDefect, ConsulSettings};
 use crate::background_renewal::OwnedTask;
 use crate::polling::{UndoOnDrop, repeat_attempts};
@@ -64,7 +64,7 @@ impl<E: Env, P: Members<ConsulState>> ConsulLock<E, P> {
         if let Reply::Done(session) = &opened {
             session.keep_alive();
             let (env, log, settings) = (self.env.clone(), self.log.clone(), self.settings.clone());
-            self.env.spawn(show_life(env, log, settings, session.id));
+            self.env.spawn(send_node_heartbeats(env, log, settings, session.id));
             if self.shares_session() {
                 self.shared.replace(Some(session.clone()));
             }
@@ -123,10 +123,10 @@ impl<E: Env, P: Members<ConsulState>> ConsulLock<E, P> {
         Err(Refusal::TimedOut)
     }
 
-    pub(super) fn monitor(&self, name: &Arc<str>, key: ConsulKey, guard: &Lease) -> OwnedTask<E::Task> {
+    pub(super) fn monitor(&self, name: &Arc<str>, key: ConsulKey, lease: &Lease) -> OwnedTask<E::Task> {
         let (env, log, settings) = (self.env.clone(), self.log.clone(), self.settings.clone());
-        let (monitor, guard) = (Monitor { env, log, settings, name: name.clone(), key }, guard.clone());
-        OwnedTask(self.env.spawn(monitor.run(guard)))
+        let (monitor, lease) = (Monitor { env, log, settings, name: name.clone(), key }, lease.clone());
+        OwnedTask(self.env.spawn(monitor.run(lease)))
     }
 }
 

@@ -12,14 +12,14 @@ use std::sync::Arc;
 
 /// Sends heartbeats for the session's node until the session ends. In a real cluster, the node's agent does
 /// this.
-pub(super) async fn show_life<E: Env, P: Members<ConsulState>>(
+pub(super) async fn send_node_heartbeats<E: Env, P: Members<ConsulState>>(
     env: E,
     log: LogClient<E, P, ConsulState>,
     settings: Rc<ConsulSettings>,
     session: SessionId,
 ) {
     loop {
-        env.sleep(settings.life_interval()).await;
+        env.sleep(settings.node_heartbeat_interval()).await;
         let until = env.mono() + settings.command_timeout;
         let alive = log.query(Purpose::Extend, ConsulQuery::Alive { session }, until).await;
         if alive == Reply::Done(ConsulView::NoSession) {
@@ -40,7 +40,7 @@ pub(super) struct Monitor<E, P> {
 }
 
 impl<E: Env, P: Members<ConsulState>> Monitor<E, P> {
-    pub async fn run(mut self, guard: Lease) {
+    pub async fn run(mut self, lease: Lease) {
         let mut retries = self.settings.monitor_retries;
         loop {
             let until = self.env.mono() + self.settings.monitor_timeout;
@@ -50,7 +50,7 @@ impl<E: Env, P: Members<ConsulState>> Monitor<E, P> {
                     retries -= 1;
                     self.env.sleep(self.settings.monitor_retry_time).await;
                 }
-                _ if self.settings.loss_notice => return guard.lose(),
+                _ if self.settings.loss_notice => return lease.lose(),
                 _ => return,
             }
         }

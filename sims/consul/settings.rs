@@ -65,22 +65,22 @@ impl ConsulSettings {
     }
 
     /// Time between two heartbeats of a node.
-    pub fn life_interval(&self) -> Span {
+    pub fn node_heartbeat_interval(&self) -> Span {
         Span((self.node_check.0 / 3).max(1))
     }
 
     /// The interval of node heartbeats or of session renewals, whichever would time out first if the client
     /// went silent.
-    pub(super) fn decisive_interval(&self) -> Span {
+    pub(super) fn critical_interval(&self) -> Span {
         if self.node_check <= self.ttl.saturating_mul(2) {
-            self.life_interval()
+            self.node_heartbeat_interval()
         } else {
             Span(self.ttl.0 / 2)
         }
     }
 
     /// Shortest time from the last heartbeat of an owner to the end of its session.
-    pub fn session_lasts(&self) -> Span {
+    pub fn session_lifetime(&self) -> Span {
         self.ttl.saturating_mul(2).min(self.node_check)
     }
 

@@ -5,39 +5,40 @@ use crate::lease::{LeaseTiming, Renewals};
 use crate::session::{delay_takeover, session_tolerances};
 use fencepost_model::{Hazard, Quantity, Tolerance, ToleranceContext, ToleratedAmount};
 
-pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
-    let settings = ConsulSettings::of(around.context.settings);
+pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
+    let settings = ConsulSettings::of(inputs.context.settings);
     // Add the lock-delay to the session's lifetime, because nobody else can get the lock during it.
-    let lasts = settings.session_lasts() + settings.lock_delay;
-    let of = |ttl, timing: LeaseTiming| {
+    let lifetime = settings.session_lifetime() + settings.lock_delay;
+    let with_ttl = |ttl, timing: LeaseTiming| {
         let timing = LeaseTiming { ttl: Some(ttl), ..timing };
-        session_tolerances(&timing, lasts, settings.decisive_interval(), settings.heartbeat)
+        session_tolerances(&timing, lifetime, settings.critical_interval(), settings.heartbeat)
     };
-    let renewed = || timing(&settings, around);
+    let renewed = || timing(&settings, inputs);
     // A session that has ended cannot be renewed. So the lock-delay helps only an owner that is told of the
     // loss, or whose work is done before the delay is over.
-    let mut tolerances = of(if settings.loss_notice { lasts } else { settings.session_lasts() }, renewed());
+    let mut tolerances =
+        with_ttl(if settings.loss_notice { lifetime } else { settings.session_lifetime() }, renewed());
     for pause in tolerances.iter_mut().filter(|tolerance| tolerance.hazard == Hazard::Pause) {
         // Subtract one interval: a heartbeat that times out during the pause is not retried until the next
         // one is due.
         if let ToleratedAmount::UpTo(Quantity::Span(limit)) = &mut pause.limit {
-            *limit = limit.saturating_sub(settings.decisive_interval());
-            pause.arithmetic += &format!(" − {} for a skipped renewal", settings.decisive_interval());
-            pause.uncounted += settings.decisive_interval();
+            *limit = limit.saturating_sub(settings.critical_interval());
+            pause.arithmetic += &format!(" − {} for a skipped renewal", settings.critical_interval());
+            pause.uncounted += settings.critical_interval();
         }
     }
     // The client stops renewing after one `ttl` without an answer, although the servers wait for two.
-    if settings.ttl < settings.session_lasts() {
-        for (tolerance, other) in tolerances.iter_mut().zip(of(settings.ttl, renewed())) {
+    if settings.ttl < settings.session_lifetime() {
+        for (tolerance, other) in tolerances.iter_mut().zip(with_ttl(settings.ttl, renewed())) {
             if matches!(other.hazard, Hazard::Unreachable | Hazard::LostReply)
                 && other.limit < tolerance.limit
             {
-                *tolerance = Tolerance { uncounted: other.uncounted + lasts, ..other };
+                *tolerance = Tolerance { uncounted: other.uncounted + lifetime, ..other };
             }
         }
     }
-    if renewed().longest_work() <= lasts {
-        let unrenewed = of(lasts, LeaseTiming { renewals: None, ..renewed() });
+    if renewed().longest_work() <= lifetime {
+        let unrenewed = with_ttl(lifetime, LeaseTiming { renewals: None, ..renewed() });
         for (tolerance, other) in tolerances.iter_mut().zip(unrenewed) {
             if other.limit > tolerance.limit {
                 *tolerance = other;
@@ -53,12 +54,12 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     tolerances
 }
 
-fn timing(settings: &ConsulSettings, around: &ToleranceContext<'_>) -> LeaseTiming {
-    let (interval, timeout) = (settings.decisive_interval(), settings.command_timeout);
+fn timing(settings: &ConsulSettings, inputs: &ToleranceContext<'_>) -> LeaseTiming {
+    let (interval, timeout) = (settings.critical_interval(), settings.command_timeout);
     LeaseTiming {
         has_expiry_timer: settings.loss_notice && settings.longest_silence() < settings.lock_delay,
-        renewals: Some(Renewals::repeated(interval, timeout, settings.retry, around.retransmit)),
+        renewals: Some(Renewals::repeated(interval, timeout, settings.retry, inputs.retransmit)),
         acquire_round_trips: 3,
-        ..LeaseTiming::plain(around, timeout, settings.retry)
+        ..LeaseTiming::plain(inputs, timeout, settings.retry)
     }
 }

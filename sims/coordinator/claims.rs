@@ -1,7 +1,7 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::CoordinatorSettings;
-use crate::owner_claims::{StopsInTime, always, of_owners};
+use crate::owner_claims::{StopsInTime, always, owner_claims};
 use fencepost_model::property_name::*;
 use fencepost_model::{Claim, ClaimContext};
 
@@ -10,6 +10,6 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let mut claims =
         [EXCLUSIVE_GRANT, FENCING, OWNERSHIP, TRUTHFUL, PROGRESS, WELL_BEHAVED].map(always).to_vec();
     let stops = StopsInTime::by_deadline(settings.reserve, settings.drift_allowance);
-    claims.extend(of_owners(&[stops], context));
+    claims.extend(owner_claims(&[stops], context));
     claims
 }

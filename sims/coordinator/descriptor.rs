@@ -38,6 +38,6 @@ fn features(settings: &Settings) -> Features {
 fn bounds(settings: &CoordinatorSettings) -> Bounds {
     let hand_over = (settings.poll().1 + settings.command_timeout).saturating_mul(2) + Span::from_secs(1);
     // Allow for two leases, because a delayed extension may restart the lease.
-    let run_out = (settings.ttl + settings.ttl.millionths(10_000)).saturating_mul(2) + hand_over;
-    Bounds { hand_over, dead_holder: run_out, orphan: run_out }
+    let expiry = (settings.ttl + settings.ttl.millionths(10_000)).saturating_mul(2) + hand_over;
+    Bounds { hand_over, dead_holder: expiry, orphan: expiry }
 }

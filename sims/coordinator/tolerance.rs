@@ -4,17 +4,17 @@ use super::CoordinatorSettings;
 use crate::lease::{LeaseTiming, Renewals};
 use fencepost_model::{Tolerance, ToleranceContext};
 
-pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
-    let settings = CoordinatorSettings::of(around.context.settings);
+pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
+    let settings = CoordinatorSettings::of(inputs.context.settings);
     let lease = LeaseTiming {
         ttl: Some(settings.ttl),
-        validity: LeaseTiming::validity(around, Some(settings.validity())),
+        validity: LeaseTiming::validity(inputs, Some(settings.validity())),
         renewals: settings
             .renew
-            .map(|every| Renewals::plain(every, settings.command_timeout, around.retransmit)),
+            .map(|every| Renewals::plain(every, settings.command_timeout, inputs.retransmit)),
         has_expiry_timer: settings.renew.is_some() && settings.loss_notice,
         acquire_timeout: settings.command_timeout.min(settings.validity()),
-        ..LeaseTiming::plain(around, settings.command_timeout, settings.poll().1)
+        ..LeaseTiming::plain(inputs, settings.command_timeout, settings.poll().1)
     };
     lease.tolerances_without_wall_clocks()
 }

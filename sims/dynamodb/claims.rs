@@ -1,7 +1,7 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::DynamoDbSettings;
-use crate::owner_claims::{StopsInTime, always, claim, drift_within, of_owners};
+use crate::owner_claims::{StopsInTime, always, claim, drift_within, owner_claims};
 use fencepost_model::property_name::*;
 use fencepost_model::{Claim, ClaimContext};
 
@@ -14,6 +14,6 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         claims.push(Claim { property: USABLE_LEASE, alternatives: Vec::new() });
     }
     let stops = StopsInTime::by_deadline(settings.reserve, settings.drift_allowance);
-    claims.extend(of_owners(&[stops], context));
+    claims.extend(owner_claims(&[stops], context));
     claims
 }

@@ -43,15 +43,15 @@ impl DynamoDbLock {
 
     /// Reads the lock's item, and returns the write condition for acquiring it. `None` if it cannot be
     /// acquired now.
-    async fn look(&self, key: &Arc<str>) -> Option<Expected> {
-        let asked = self.env.mono();
+    async fn write_condition(&self, key: &Arc<str>) -> Option<Expected> {
+        let read_at = self.env.mono();
         let Reply::Done(found) = self.items.read(Purpose::Acquire, key).await else { return None };
         let Some(version) = found else { return Some(Expected::Absent) };
         let (now, mut observed) = (self.env.mono(), self.observed.borrow_mut());
         if let Some((_, since)) = observed.get(key).filter(|(known, _)| *known == version) {
             return (now > *since + self.settings.takeover_wait()).then_some(Expected::Value(version));
         }
-        let since = if self.settings.has(DynamoDbDefect::LookupTimeBeforeRead) { asked } else { now };
+        let since = if self.settings.has(DynamoDbDefect::LookupTimeBeforeRead) { read_at } else { now };
         observed.insert(key.clone(), (version, since));
         None
     }
@@ -70,7 +70,7 @@ impl DynamoDbLock {
         let mut grant = Grant::until(deadline, DynamoDbProof { item: item.clone(), tasks: Vec::new() });
         if let Some(period) = self.settings.renew {
             let lease = grant.lease.clone();
-            let heartbeats = async move { item.keep_beating(period, &lease).await };
+            let heartbeats = async move { item.send_heartbeats(period, &lease).await };
             grant.proof.tasks.push(OwnedTask(self.env.spawn(heartbeats)));
         }
         if self.settings.loss_notice {
@@ -92,7 +92,7 @@ impl Lock for DynamoDbLock {
             self.observed.borrow_mut().remove(&ask.name);
         }
         loop {
-            if let Some(expected) = self.look(&ask.name).await {
+            if let Some(expected) = self.write_condition(&ask.name).await {
                 let (version, deadline) =
                     (new_version(&self.env), self.env.mono() + self.settings.validity());
                 let swap = Swap { expected, value: Some(version), lives: None };

@@ -22,9 +22,9 @@ pub(super) struct LockItem {
 }
 
 /// A guard that serialises requests for the lock's item. A concurrent request would carry a stale version.
-pub(super) struct Turn<'a>(&'a LockItem);
+pub(super) struct Permit<'a>(&'a LockItem);
 
-impl Drop for Turn<'_> {
+impl Drop for Permit<'_> {
     fn drop(&mut self) {
         self.0.is_busy.set(false);
         self.0.idle.notify_all();
@@ -37,15 +37,15 @@ pub(super) fn new_version(env: &SimEnv) -> u64 {
 }
 
 impl LockItem {
-    pub async fn turn(&self) -> Turn<'_> {
+    pub async fn turn(&self) -> Permit<'_> {
         while self.is_busy.replace(true) {
             self.idle.notified().await;
         }
-        Turn(self)
+        Permit(self)
     }
 
     /// Writes another version, or deletes the item. Returns whether the item was still the holder's.
-    pub async fn replace(&self, _turn: Turn<'_>, purpose: Purpose, value: Option<u64>) -> Reply<bool> {
+    pub async fn replace(&self, _turn: Permit<'_>, purpose: Purpose, value: Option<u64>) -> Reply<bool> {
         let swap = Swap { expected: Expected::Value(self.version.get()), value, lives: None };
         let was_in_doubt = self.is_in_doubt.replace(true);
         match self.items.swap(purpose, &self.key, swap).await {
@@ -74,7 +74,7 @@ impl LockItem {
     }
 
     /// Sends heartbeats at a fixed rate until the lease has run out or is lost. The owner is not told.
-    pub async fn keep_beating(&self, period: Span, lease: &Lease) {
+    pub async fn send_heartbeats(&self, period: Span, lease: &Lease) {
         let mut last = self.env.mono();
         loop {
             self.env.sleep_until(last + period).await;

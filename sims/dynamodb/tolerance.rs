@@ -4,13 +4,13 @@ use super::DynamoDbSettings;
 use crate::lease::{LeaseTiming, Renewals, transmissions};
 use fencepost_model::{Hazard, Quantity, Span, Tolerance, ToleranceContext, ToleratedAmount};
 
-pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
-    let settings = DynamoDbSettings::of(around.context.settings);
+pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
+    let settings = DynamoDbSettings::of(inputs.context.settings);
     let (poll, timeout) = (settings.poll().1, settings.command_timeout);
     let up_to = |span| ToleratedAmount::UpTo(Quantity::Span(span));
-    let answered = transmissions(around.retransmit).take_while(|after| *after < timeout).last();
-    let answered = up_to(answered.unwrap_or_default().saturating_sub(around.round_trip));
-    let mut tolerances = timing(&settings, around).tolerances_without_wall_clocks();
+    let answered = transmissions(inputs.retransmit).take_while(|after| *after < timeout).last();
+    let answered = up_to(answered.unwrap_or_default().saturating_sub(inputs.round_trip));
+    let mut tolerances = timing(&settings, inputs).tolerances_without_wall_clocks();
     for tolerance in tolerances.iter_mut().filter(|it| it.limit != ToleratedAmount::Everything) {
         tolerance.uncounted += poll + settings.takeover_wait().saturating_sub(settings.validity());
         (tolerance.limit, tolerance.arithmetic) = match tolerance.hazard {
@@ -24,7 +24,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
             ),
             Hazard::Death => {
                 let late =
-                    (poll + around.round_trip.saturating_mul(3)).saturating_mul(2) + Span::from_millis(50);
+                    (poll + inputs.round_trip.saturating_mul(3)).saturating_mul(2) + Span::from_millis(50);
                 tolerance.uncounted = late;
                 let arithmetic = format!("ttl {} + two polls after {poll} each", settings.ttl);
                 (up_to(settings.takeover_wait() + late), arithmetic)
@@ -35,17 +35,17 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     tolerances
 }
 
-fn timing(settings: &DynamoDbSettings, around: &ToleranceContext<'_>) -> LeaseTiming {
-    let stops = settings.checks_expiry(around.context.workload);
+fn timing(settings: &DynamoDbSettings, inputs: &ToleranceContext<'_>) -> LeaseTiming {
+    let stops = settings.checks_expiry(inputs.context.workload);
     LeaseTiming {
         ttl: Some(settings.ttl),
         validity: stops.then(|| settings.validity()),
         renewals: settings
             .renew
-            .map(|every| Renewals::plain(every, settings.command_timeout, around.retransmit)),
+            .map(|every| Renewals::plain(every, settings.command_timeout, inputs.retransmit)),
         has_expiry_timer: settings.loss_notice,
         cleans_up: false,
         acquire_round_trips: 2,
-        ..LeaseTiming::plain(around, settings.command_timeout, settings.poll().1)
+        ..LeaseTiming::plain(inputs, settings.command_timeout, settings.poll().1)
     }
 }

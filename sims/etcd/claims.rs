@@ -1,20 +1,20 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::EtcdSettings;
-use crate::owner_claims::{StopsInTime, always, of_owners, of_service};
+use crate::owner_claims::{StopsInTime, always, owner_claims, service_claims};
 use fencepost_model::property_name::*;
 use fencepost_model::{Claim, ClaimContext};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = EtcdSettings::of(context.settings);
-    let mut claims = of_service();
+    let mut claims = service_claims();
     claims.push(always(FAIR));
-    claims.extend(of_owners(&ways_to_stop_in_time(&settings), context));
+    claims.extend(owner_claims(&ways_to_stop_in_time(&settings), context));
     if settings.campaign && !settings.deadline {
         // Drop the claims that `Campaign` breaks: it reports success, with a stale token, even if the session
         // expired during the wait.
-        let spoilt = [TRUTHFUL, FENCING, EXCLUSIVE_EFFECT];
-        claims.retain(|claim| !spoilt.contains(&claim.property));
+        let broken = [TRUTHFUL, FENCING, EXCLUSIVE_EFFECT];
+        claims.retain(|claim| !broken.contains(&claim.property));
     }
     claims
 }

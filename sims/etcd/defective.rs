@@ -33,9 +33,9 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
     /// and repeats the deletion later. By then the session may have taken the lock again, with a key
     /// of the same name.
     pub(super) async fn unlock_by_name(&self, proof: &EtcdProof<E, P>) -> Released {
-        let (delete, patience) = (commands::delete_by_name(&proof.key), self.settings.call_timeout);
-        let reply = self.log.send(Purpose::Release, delete.clone(), self.env.mono() + patience).await;
-        self.give_back(&proof.session);
+        let (delete, timeout) = (commands::delete_by_name(&proof.key), self.settings.call_timeout);
+        let reply = self.log.send(Purpose::Release, delete.clone(), self.env.mono() + timeout).await;
+        self.return_to_pool(&proof.session);
         match reply {
             Reply::Done(_) => return Released::Released,
             Reply::Refused => return Released::Unreachable,
@@ -45,7 +45,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         self.env.spawn(async move {
             loop {
                 lock.env.sleep(lock.settings.command_timeout).await;
-                let until = lock.env.mono() + patience;
+                let until = lock.env.mono() + timeout;
                 if let Reply::Done(_) = lock.log.send(Purpose::Release, delete.clone(), until).await {
                     return;
                 }

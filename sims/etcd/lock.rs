@@ -47,7 +47,7 @@ pub struct EtcdProof<E: Env, P: Members<EtcdKeyspace>> {
 impl<E: Env, P: Members<EtcdKeyspace>> Drop for EtcdProof<E, P> {
     fn drop(&mut self) {
         if self.is_held.get() {
-            self.session.rest();
+            self.session.stop_keep_alive();
         }
     }
 }
@@ -80,10 +80,10 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         Session::open(&self.env, (&self.log, &self.log), &self.rules, grant, ask.wait_until).await
     }
 
-    pub(super) fn give_back(&self, session: &Rc<EtcdSession<E, P>>) {
+    pub(super) fn return_to_pool(&self, session: &Rc<EtcdSession<E, P>>) {
         // Keep a shared session alive, because it may hold another lock. It is still in `idle`.
         if !self.settings.has(EtcdDefect::IdentityPerSession) {
-            session.rest();
+            session.stop_keep_alive();
             self.idle.borrow_mut().push(session.clone());
         }
     }
@@ -118,7 +118,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         }
         clean_up.settled();
         let lease = Lease::until(session.deadline());
-        session.protect(created, &lease);
+        session.register_lease(created, &lease);
         let proof = EtcdProof { session, key, created, is_held: Cell::new(true) };
         let token = (!self.has_readers).then_some(Token(created));
         Ok(Acquired::Granted(Grant::new(proof, lease, token)))
@@ -185,7 +185,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> Lock for EtcdLock<E, P> {
         match self.log.send(Purpose::Release, delete, until).await {
             Reply::Done(answer) if commands::was_deleted(&answer) => {
                 clean_up.settled();
-                self.give_back(&proof.session);
+                self.return_to_pool(&proof.session);
                 Released::Released
             }
             Reply::Done(_) => Released::NotHeld,

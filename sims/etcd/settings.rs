@@ -55,9 +55,9 @@ settings! {
 }
 
 /// Interval at which etcd's Go client checks whether a keep-alive is due.
-const LOOKS_FOR_DUE: Span = Span::from_millis(500);
+const KEEP_ALIVE_CHECK_INTERVAL: Span = Span::from_millis(500);
 /// Interval at which etcd's Go client checks whether a lease has expired.
-const LOOKS_FOR_END: Span = Span::from_secs(1);
+const EXPIRY_CHECK_INTERVAL: Span = Span::from_secs(1);
 
 impl EtcdSettings {
     /// Time from sending a renewal to the deadline.
@@ -74,7 +74,7 @@ impl EtcdSettings {
     pub fn longest_renewal(&self) -> Span {
         match self.timing {
             SessionTiming::Exact => self.renewal(),
-            SessionTiming::GoClient => self.renewal() + LOOKS_FOR_DUE,
+            SessionTiming::GoClient => self.renewal() + KEEP_ALIVE_CHECK_INTERVAL,
         }
     }
 
@@ -82,8 +82,8 @@ impl EtcdSettings {
         let go_client = || SilenceLimit {
             warning: None,
             end: self.ttl,
-            renewal_checks: LOOKS_FOR_DUE,
-            end_checks: LOOKS_FOR_END,
+            renewal_checks: KEEP_ALIVE_CHECK_INTERVAL,
+            end_checks: EXPIRY_CHECK_INTERVAL,
         };
         SessionRules {
             validity: self.validity(),
@@ -106,7 +106,7 @@ impl EtcdSettings {
             drift_allowance: self.drift_allowance,
             snapshot_every: self.snapshot_every,
             defects: LogDefects {
-                deposed_goes_on: self.has(EtcdDefect::DeposedLeaderRevokes),
+                deposed_keeps_timers: self.has(EtcdDefect::DeposedLeaderRevokes),
                 renews_while_stuck: self.has(EtcdDefect::StuckLeaderRenews),
                 ..LogDefects::default()
             },

@@ -62,7 +62,7 @@ KIND = { who = "TARGET", restart-after = "8s" }
 
 /// The server role to kill, and the locks that it applies to: the leader or primary, or any of several equal
 /// servers.
-const DYING: [(&str, &[&str]); 3] = [
+const FAULT_TARGETS: [(&str, &[&str]); 3] = [
     ("store", &["redis", "redis-failover"]),
     ("node", &["redlock", "naive-quorum", "paxos"]),
     ("leader", &["raft"]),
@@ -71,8 +71,8 @@ const DYING: [(&str, &[&str]); 3] = [
 fn main() {
     for clients in [1, 5] {
         println!("{clients} clients, calm");
-        let everybody: Vec<&str> = DYING.iter().flat_map(|(_, locks)| *locks).copied().collect();
-        for Played { name, results, took } in play(clients, "", &everybody) {
+        let everybody: Vec<&str> = FAULT_TARGETS.iter().flat_map(|(_, locks)| *locks).copied().collect();
+        for VariantRuns { name, results, took } in run_variants(clients, "", &everybody) {
             let all = |of: fn(&RunResult) -> u64| results.iter().map(of).sum::<u64>();
             let waits: Vec<Span> = results.iter().flat_map(acquires).collect();
             let per_grant =
@@ -89,9 +89,9 @@ fn main() {
     }
     for kind in ["kill", "power-cut"] {
         println!("5 clients, {kind} of a server, which is back after 8 s");
-        for (target, locks) in DYING {
+        for (target, locks) in FAULT_TARGETS {
             let fault = FAULT.replace("KIND", kind).replace("TARGET", target);
-            for Played { name, results, .. } in play(5, &fault, locks) {
+            for VariantRuns { name, results, .. } in run_variants(5, &fault, locks) {
                 let taken_over: Vec<Span> = results.iter().filter_map(take_over).collect();
                 println!("  {name:20} {target:6} next grant after {}", quartiles(taken_over));
             }
@@ -100,7 +100,7 @@ fn main() {
 }
 
 /// The runs of one variant.
-struct Played {
+struct VariantRuns {
     name: String,
     /// The results of recorded runs.
     results: Vec<RunResult>,
@@ -109,7 +109,7 @@ struct Played {
 }
 
 /// Runs each variant of these locks.
-fn play(clients: u32, fault: &str, locks: &[&str]) -> Vec<Played> {
+fn run_variants(clients: u32, fault: &str, locks: &[&str]) -> Vec<VariantRuns> {
     let catalogue = catalogue();
     let text = SCENARIO.replace("CLIENTS", &clients.to_string()).replace("FAULT", fault);
     let scenario = parse("costs", "costs.toml", &text, &catalogue.vocabulary());
@@ -124,12 +124,12 @@ fn play(clients: u32, fault: &str, locks: &[&str]) -> Vec<Played> {
         };
         (0..SEEDS).map(one).collect()
     };
-    let played = variants.map(|variant| {
+    let runs = variants.map(|variant| {
         let name = variant.name.clone();
         let took = timed(|| all(&name, false));
-        Played { results: all(&name, true), took, name }
+        VariantRuns { results: all(&name, true), took, name }
     });
-    played.collect()
+    runs.collect()
 }
 
 /// Measures the real time that `work` takes. The runs themselves only know virtual time.

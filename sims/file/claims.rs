@@ -2,7 +2,7 @@
 
 use super::FileSettings;
 use super::settings::FileMethod;
-use crate::owner_claims::{StopsInTime, always, at_most, drift_within, of_owners};
+use crate::owner_claims::{StopsInTime, always, at_most, drift_within, owner_claims};
 use fencepost_model::property_name::*;
 use fencepost_model::{Assumption, Claim, ClaimContext, Span};
 
@@ -16,13 +16,13 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     if excludes {
         claims.extend([EXCLUSIVE_GRANT, OWNERSHIP, TRUTHFUL].map(always));
     }
-    claims.extend(of_owners(excludes.then(|| keeps_lock(&settings)).as_slice(), context));
+    claims.extend(owner_claims(excludes.then(|| lock_file_assumptions(&settings)).as_slice(), context));
     claims
 }
 
 /// The assumptions under which a lock file is safe. A live holder must never lose the lock, because it would
 /// not be told. A dead holder's last writes must arrive before its lock is freed.
-fn keeps_lock(settings: &FileSettings) -> StopsInTime {
+fn lock_file_assumptions(settings: &FileSettings) -> StopsInTime {
     if settings.has_lease() {
         let tenth = Span(settings.ttl.0 / 10);
         let renewed = at_most(Assumption::RenewalsGetThrough, tenth.saturating_mul(7));

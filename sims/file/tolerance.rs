@@ -7,19 +7,19 @@ use crate::stores::files::RESEND_AFTER;
 use fencepost_model::ToleratedAmount::{self, Everything, Nothing, UpTo};
 use fencepost_model::{Gate, Hazard, Quantity, Span, Tolerance, ToleranceContext};
 
-pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
-    let settings = FileSettings::of(around.context.settings);
-    let needs_no_lock = matches!(around.context.gate, Gate::IfVersion | Gate::OncePerKey);
-    let work = around.context.workload.hold.max() + RESEND_AFTER + around.round_trip.saturating_mul(4);
+pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
+    let settings = FileSettings::of(inputs.context.settings);
+    let needs_no_lock = matches!(inputs.context.gate, Gate::IfVersion | Gate::OncePerKey);
+    let work = inputs.context.workload.hold.max() + RESEND_AFTER + inputs.round_trip.saturating_mul(4);
     let of = |hazard| {
         let (limit, arithmetic) = match hazard {
-            Hazard::Death => death(&settings, around, needs_no_lock),
+            Hazard::Death => death(&settings, inputs, needs_no_lock),
             _ if settings.ignores_other_machines() && !needs_no_lock => (
                 Nothing,
                 "nothing has to go wrong: a machine does not see the holders on other machines".to_owned(),
             ),
             Hazard::Unreachable if settings.has_lease() && work > settings.ttl => {
-                last_renewal(&settings, around)
+                last_renewal(&settings, inputs)
             }
             Hazard::Unreachable if settings.has_lease() => {
                 (Everything, "the work ends before the lease".to_owned())
@@ -37,10 +37,10 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     Hazard::ALL.iter().map(|(hazard, ..)| of(*hazard)).collect()
 }
 
-fn last_renewal(settings: &FileSettings, around: &ToleranceContext<'_>) -> (ToleratedAmount, String) {
-    let (ttl, renewal) = (settings.ttl, settings.file_system(around.retransmit).renewal());
+fn last_renewal(settings: &FileSettings, inputs: &ToleranceContext<'_>) -> (ToleratedAmount, String) {
+    let (ttl, renewal) = (settings.ttl, settings.file_system(inputs.retransmit).renewal());
     let in_time =
-        transmissions(around.retransmit).take_while(|after| renewal + *after + around.round_trip < ttl);
+        transmissions(inputs.retransmit).take_while(|after| renewal + *after + inputs.round_trip < ttl);
     let last = in_time.last().unwrap_or_default();
     let text =
         format!("the kernel renews after two thirds of ttl {ttl}; its last retry in time comes {last} later");
@@ -49,11 +49,11 @@ fn last_renewal(settings: &FileSettings, around: &ToleranceContext<'_>) -> (Tole
 
 fn death(
     settings: &FileSettings,
-    around: &ToleranceContext<'_>,
+    inputs: &ToleranceContext<'_>,
     needs_no_lock: bool,
 ) -> (ToleratedAmount, String) {
     let poll = settings.poll().1;
-    let wait: Span = settings.close_after + poll.saturating_mul(2) + around.round_trip.saturating_mul(8);
+    let wait: Span = settings.close_after + poll.saturating_mul(2) + inputs.round_trip.saturating_mul(8);
     match settings.method {
         FileMethod::Exclusive => (Nothing, "nobody deletes the file of a dead holder".to_owned()),
         FileMethod::Pid if !needs_no_lock => {

@@ -59,7 +59,7 @@ impl<E: Env, P: Members<LeaseObjects>> Candidate<E, P> {
     }
 
     /// Clears the holder of the lease, retrying after conflicts until the deadline `until`.
-    pub async fn give_back(&self, until: Mono) -> Released {
+    pub async fn release(&self, until: Mono) -> Released {
         let free = || LeaseRecord { holder: None, duration: Span::from_secs(1), renewed: self.env.wall() };
         while self.env.mono() < until && self.read(Purpose::Release, until).await {
             if !self.leads() {
@@ -114,7 +114,7 @@ impl<E: Env, P: Members<LeaseObjects>> Candidate<E, P> {
     }
 
     /// Renews the lease until that has failed for `renew-deadline`, and then tells the owner.
-    pub async fn keep_leading(&self, guard: Lease) {
+    pub async fn keep_leading(&self, lease: Lease) {
         loop {
             self.env.sleep(self.settings.renew).await;
             let until = self.env.mono() + self.settings.renew_deadline;
@@ -127,10 +127,10 @@ impl<E: Env, P: Members<LeaseObjects>> Candidate<E, P> {
                 } else {
                     self.env.sleep_until(until).await;
                     if self.settings.release_first {
-                        self.give_back(until + self.settings.renew_deadline).await;
+                        self.release(until + self.settings.renew_deadline).await;
                     }
                     if self.settings.loss_notice {
-                        guard.lose();
+                        lease.lose();
                     }
                     return;
                 }

@@ -1,7 +1,7 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::KubernetesSettings;
-use crate::owner_claims::{StopsInTime, always, claim, drift_within, of_owners};
+use crate::owner_claims::{StopsInTime, always, claim, drift_within, owner_claims};
 use crate::stores::log::properties;
 use fencepost_model::property_name::*;
 use fencepost_model::{Claim, ClaimContext};
@@ -19,7 +19,7 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     // Replies are truthful only if the holder stops in time. Otherwise a renewal may silently re-acquire a
     // lost lease, and the release then ends a tenure that the owner does not know about.
     claims.extend(ways.iter().map(|way| claim(TRUTHFUL, way.assumptions.clone())));
-    claims.extend(of_owners(&ways, context));
+    claims.extend(owner_claims(&ways, context));
     claims
 }
 

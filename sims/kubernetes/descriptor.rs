@@ -40,8 +40,8 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
     // Worst case for noticing a change: a candidate just misses it, and its next request fails.
     let noticed = settings.poll().1.saturating_mul(3) + settings.command_timeout.saturating_mul(2) + election;
     // Others have to see the lease unchanged for its whole length.
-    let run_out = noticed + settings.ttl + settings.ttl.millionths(10_000) + Span::from_secs(1);
-    Some(Bounds { hand_over: noticed + Span::from_secs(1), dead_holder: run_out, orphan: run_out })
+    let expiry = noticed + settings.ttl + settings.ttl.millionths(10_000) + Span::from_secs(1);
+    Some(Bounds { hand_over: noticed + Span::from_secs(1), dead_holder: expiry, orphan: expiry })
 }
 
 fn service_level(settings: &Settings) -> Option<ServiceLevel> {

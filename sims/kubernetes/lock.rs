@@ -52,8 +52,8 @@ impl<E: Env, P: Members<LeaseObjects>> Lock for KubernetesLock<E, P> {
             }
         }
         let (lease, leader) = (Lease::until(None), candidate.clone());
-        let guard = lease.clone();
-        let renewal = self.env.spawn(async move { leader.keep_leading(guard).await });
+        let renewed = lease.clone();
+        let renewal = self.env.spawn(async move { leader.keep_leading(renewed).await });
         let proof = LeaderProof { renewal: OwnedTask(renewal), candidate };
         Acquired::Granted(Grant::new(proof, lease, None))
     }
@@ -71,7 +71,7 @@ impl<E: Env, P: Members<LeaseObjects>> Lock for KubernetesLock<E, P> {
         if !self.settings.release {
             return Released::Unreachable;
         }
-        proof.candidate.give_back(self.env.mono() + self.settings.renew_deadline).await
+        proof.candidate.release(self.env.mono() + self.settings.renew_deadline).await
     }
 
     async fn status(&self, name: Arc<str>, proof: Option<&LeaderProof<E, P>>) -> Status {

@@ -4,11 +4,11 @@ use super::KubernetesSettings;
 use crate::lease::{LeaseTiming, Renewals};
 use fencepost_model::{Hazard, Quantity, Span, Tolerance, ToleranceContext, ToleratedAmount};
 
-pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
-    let settings = KubernetesSettings::of(around.context.settings);
+pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
+    let settings = KubernetesSettings::of(inputs.context.settings);
     let (_, poll) = settings.poll();
     let everything = |why: &str| (ToleratedAmount::Everything, why.to_owned());
-    let mut tolerances = timing(&settings, around).tolerances();
+    let mut tolerances = timing(&settings, inputs).tolerances();
     for tolerance in &mut tolerances {
         tolerance.uncounted += poll;
         match tolerance.hazard {
@@ -19,7 +19,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
             Hazard::Unreachable | Hazard::LostReply
                 if !settings.stops_at_once() && tolerance.limit != ToleratedAmount::Everything =>
             {
-                let limit = before_giving_up(&settings, tolerance.hazard);
+                let limit = limit_within_renew_deadline(&settings, tolerance.hazard);
                 if limit < tolerance.limit {
                     tolerance.limit = limit;
                     tolerance.arithmetic = format!(
@@ -41,7 +41,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
             Hazard::Death => {
                 // Allow two poll intervals: one to see the last update, and one to notice the expiry.
                 let late =
-                    poll.saturating_mul(2) + around.round_trip.saturating_mul(8) + Span::from_millis(200);
+                    poll.saturating_mul(2) + inputs.round_trip.saturating_mul(8) + Span::from_millis(200);
                 tolerance.limit = ToleratedAmount::UpTo(Quantity::Span(settings.ttl + late));
                 tolerance.arithmetic = format!("ttl {} + two attempts after {poll} each", settings.ttl);
                 tolerance.uncounted = late;
@@ -56,7 +56,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
 
 /// The longest outage, or the most lost replies, that still leaves time for one more renewal before the renew
 /// deadline.
-fn before_giving_up(settings: &KubernetesSettings, hazard: Hazard) -> ToleratedAmount {
+fn limit_within_renew_deadline(settings: &KubernetesSettings, hazard: Hazard) -> ToleratedAmount {
     let left = settings.renew_deadline.saturating_sub(settings.renew);
     ToleratedAmount::UpTo(match hazard {
         Hazard::LostReply => Quantity::Times(left.0 / settings.renew.0),
@@ -64,16 +64,16 @@ fn before_giving_up(settings: &KubernetesSettings, hazard: Hazard) -> ToleratedA
     })
 }
 
-fn timing(settings: &KubernetesSettings, around: &ToleranceContext<'_>) -> LeaseTiming {
+fn timing(settings: &KubernetesSettings, inputs: &ToleranceContext<'_>) -> LeaseTiming {
     let (interval, timeout) = (settings.renew, settings.command_timeout);
     LeaseTiming {
         ttl: Some(settings.ttl),
         // The holder stops before the lease is over, if it cannot renew it.
         has_expiry_timer: settings.stops_at_once()
-            && settings.renew + settings.renew_deadline + around.round_trip < settings.ttl,
-        renewals: Some(Renewals::repeated(interval, timeout, settings.renew, around.retransmit)),
+            && settings.renew + settings.renew_deadline + inputs.round_trip < settings.ttl,
+        renewals: Some(Renewals::repeated(interval, timeout, settings.renew, inputs.retransmit)),
         is_told_late: true,
         acquire_round_trips: 2,
-        ..LeaseTiming::plain(around, timeout, settings.poll().1)
+        ..LeaseTiming::plain(inputs, timeout, settings.poll().1)
     }
 }

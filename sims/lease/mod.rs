@@ -28,9 +28,9 @@ pub(crate) struct LeaseTiming {
     /// Longest time from first sending an acquire to its grant. A later answer counts as a failure.
     pub acquire_timeout: Span,
     /// Time-out of a single acquire request.
-    pub copy_timeout: Span,
+    pub request_timeout: Span,
     /// The pause before each retry of an acquire request; empty if there are no retries.
-    pub copy_pauses: Vec<Span>,
+    pub retry_pauses: Vec<Span>,
     /// Whether an acquire of unknown outcome is undone in the background.
     pub cleans_up: bool,
     /// The longest time that the owner works while it holds the lock.
@@ -53,7 +53,7 @@ pub(crate) struct LeaseTiming {
 impl LeaseTiming {
     /// The simplest lock, from which others state their differences: one server, one request for each
     /// acquire, and neither expiry nor renewal.
-    pub fn plain(around: &ToleranceContext<'_>, command_timeout: Span, retry: Span) -> LeaseTiming {
+    pub fn plain(inputs: &ToleranceContext<'_>, command_timeout: Span, retry: Span) -> LeaseTiming {
         LeaseTiming {
             ttl: None,
             validity: None,
@@ -61,12 +61,12 @@ impl LeaseTiming {
             has_expiry_timer: false,
             is_told_late: false,
             acquire_timeout: command_timeout,
-            copy_timeout: command_timeout,
-            copy_pauses: Vec::new(),
+            request_timeout: command_timeout,
+            retry_pauses: Vec::new(),
             cleans_up: true,
-            hold: around.context.workload.hold.max(),
-            round_trip: around.round_trip,
-            retransmit: around.retransmit,
+            hold: inputs.context.workload.hold.max(),
+            round_trip: inputs.round_trip,
+            retransmit: inputs.retransmit,
             has_single_clock: true,
             acquire_round_trips: 1,
             renewal_round_trips: 1,
@@ -75,8 +75,8 @@ impl LeaseTiming {
     }
 
     /// Returns `validity` if the workload's owners obey their deadline, and `None` otherwise.
-    pub fn validity(around: &ToleranceContext<'_>, validity: Option<Span>) -> Option<Span> {
-        validity.filter(|_| around.context.workload.obeys_deadline)
+    pub fn validity(inputs: &ToleranceContext<'_>, validity: Option<Span>) -> Option<Span> {
+        validity.filter(|_| inputs.context.workload.obeys_deadline)
     }
 
     /// The longest time from sending the acquire until the work is done.
@@ -151,7 +151,7 @@ impl LeaseTiming {
         });
         let stopped = self.validity.map(|validity| (validity, format!("deadline after {validity}")));
         let all = [Some(worked), renewed, stopped].into_iter().flatten();
-        all.min_by_key(|(stretch, _)| *stretch).expect("work takes some time")
+        all.min_by_key(|(duration, _)| *duration).expect("work takes some time")
     }
 
     /// The longest pause of the owner, or forward step of the server's clock, that does not make the lease
@@ -194,13 +194,13 @@ impl LeaseTiming {
     /// The times at which a delayed reply to an acquire can arrive, measured from the first request. Each is
     /// the time of a retry or of a TCP retransmission.
     fn answer_times(&self) -> Vec<Span> {
-        let next_copy = |sent: &mut Span, pause: &Span| {
-            *sent = *sent + self.copy_timeout + *pause;
+        let next_send = |sent: &mut Span, pause: &Span| {
+            *sent = *sent + self.request_timeout + *pause;
             Some(*sent)
         };
-        let copies = [Span::ZERO].into_iter().chain(self.copy_pauses.iter().scan(Span::ZERO, next_copy));
+        let attempts = [Span::ZERO].into_iter().chain(self.retry_pauses.iter().scan(Span::ZERO, next_send));
         let mut tries: Vec<Span> =
-            copies.flat_map(|sent| self.transmission_times().map(move |after| sent + after)).collect();
+            attempts.flat_map(|sent| self.transmission_times().map(move |after| sent + after)).collect();
         tries.retain(|after| *after < self.acquire_timeout);
         tries.sort_unstable();
         tries
@@ -208,7 +208,7 @@ impl LeaseTiming {
 
     /// The times at which a connection transmits and retransmits one acquire request, until it times out.
     fn transmission_times(&self) -> impl Iterator<Item = Span> {
-        let fails_in = self.copy_timeout;
+        let fails_in = self.request_timeout;
         transmissions(self.retransmit).take_while(move |after| *after < fails_in)
     }
 
@@ -294,8 +294,8 @@ impl LeaseTiming {
     }
 
     fn drift(&self, ttl: Span) -> (ToleratedAmount, String) {
-        let (stretch, parts) = self.longest_unrenewed();
-        let slack = u128::from(ttl.saturating_sub(stretch).0) * 1_000_000;
+        let (duration, parts) = self.longest_unrenewed();
+        let slack = u128::from(ttl.saturating_sub(duration).0) * 1_000_000;
         // The owner's clock may run slow by this much: a slow clock stretches the times that the
         // owner measures.
         let ppm = (slack / u128::from(ttl.0.max(1))) as u64;

@@ -10,7 +10,7 @@ pub(crate) struct Renewals {
     /// The client's reaction when a renewal and all its retries have failed.
     pub failed: FailedRenewal,
     /// Time-out of a single renewal request.
-    pub copy_timeout: Span,
+    pub request_timeout: Span,
     /// The pause before each retry of a renewal; empty if there are no retries.
     pub pauses: Vec<Span>,
     /// Whether the client retries after a failure to connect.
@@ -41,15 +41,15 @@ pub(crate) struct Attempts {
 
 impl Renewals {
     /// Renewals that are sent once. After a failure, the next one follows as planned.
-    pub fn plain(interval: Span, copy_timeout: Span, retransmit: Span) -> Renewals {
+    pub fn plain(interval: Span, request_timeout: Span, retransmit: Span) -> Renewals {
         let (failed, pauses) = (FailedRenewal::Next, Vec::new());
-        Renewals { interval, failed, copy_timeout, pauses, retries_refused: false, retransmit }
+        Renewals { interval, failed, request_timeout, pauses, retries_refused: false, retransmit }
     }
 
     /// Renewals that are repeated after `pause` until one succeeds.
-    pub fn repeated(interval: Span, copy_timeout: Span, pause: Span, retransmit: Span) -> Renewals {
+    pub fn repeated(interval: Span, request_timeout: Span, pause: Span, retransmit: Span) -> Renewals {
         let (failed, pauses) = (FailedRenewal::Repeat, vec![pause]);
-        Renewals { interval, failed, copy_timeout, pauses, retries_refused: true, retransmit }
+        Renewals { interval, failed, request_timeout, pauses, retries_refused: true, retransmit }
     }
 
     /// Returns the attempts within `window` after the first attempt of a failed renewal.
@@ -57,20 +57,20 @@ impl Renewals {
         if outage == Outage::Refused && !self.retries_refused && !self.pauses.is_empty() {
             return Renewals { pauses: Vec::new(), ..self.clone() }.tries(window, outage);
         }
-        let beat = self.cycle(outage);
+        let cycle = self.cycle(outage);
         let whole = match self.failed {
             FailedRenewal::Stop => 0,
-            _ => (window.0 / beat.0).saturating_sub(1),
+            _ => (window.0 / cycle.0).saturating_sub(1),
         };
         // Subtract the first request, which is not a retry.
         let further = (whole * (self.pauses.len() as u64 + 1)).saturating_sub(1);
         let mut tries = Attempts { last: Span::ZERO, retries: further };
-        let mut begins = beat.saturating_mul(whole);
+        let mut begins = cycle.saturating_mul(whole);
         while begins <= window {
             let mut sent = begins;
-            for copy in 0..=self.pauses.len() {
-                if copy > 0 {
-                    sent = sent + self.fails_in(outage) + self.pauses[copy - 1];
+            for retry in 0..=self.pauses.len() {
+                if retry > 0 {
+                    sent = sent + self.fails_in(outage) + self.pauses[retry - 1];
                 }
                 if sent > window {
                     break;
@@ -81,25 +81,25 @@ impl Renewals {
             if self.failed == FailedRenewal::Stop {
                 break;
             }
-            begins += beat;
+            begins += cycle;
         }
         tries
     }
 
     /// Time from the start of a failed renewal to the start of the next one.
     fn cycle(&self, outage: Outage) -> Span {
-        let copies = self.fails_in(outage).saturating_mul(self.pauses.len() as u64 + 1);
+        let attempts = self.fails_in(outage).saturating_mul(self.pauses.len() as u64 + 1);
         let rest = match self.failed {
             FailedRenewal::Next => self.interval,
             FailedRenewal::Repeat | FailedRenewal::Stop => Span::ZERO,
         };
-        let beat = self.pauses.iter().fold(copies + rest, |sum, pause| sum + *pause);
-        beat.max(Span::from_millis(1))
+        let cycle = self.pauses.iter().fold(attempts + rest, |sum, pause| sum + *pause);
+        cycle.max(Span::from_millis(1))
     }
 
     fn fails_in(&self, outage: Outage) -> Span {
         match outage {
-            Outage::Silent => self.copy_timeout,
+            Outage::Silent => self.request_timeout,
             Outage::Refused | Outage::Broken => Span::ZERO,
         }
     }
@@ -111,8 +111,8 @@ impl Renewals {
             let pauses = self.pauses.iter().map(|pause| Span(pause.0 / 4 * parts)).collect();
             Renewals { pauses, ..self.clone() }.tries(window, Outage::Refused).last
         };
-        let drawn = (5..=8).map(slower).min().unwrap_or_default();
-        drawn.min(self.tries(window, Outage::Refused).last)
+        let jittered = (5..=8).map(slower).min().unwrap_or_default();
+        jittered.min(self.tries(window, Outage::Refused).last)
     }
 
     /// Time of the last transmission, within `window`, of a request sent at `sent`. If packets are dropped
@@ -121,7 +121,7 @@ impl Renewals {
         if outage != Outage::Silent {
             return sent;
         }
-        let until = window.min(sent + self.copy_timeout);
+        let until = window.min(sent + self.request_timeout);
         transmissions(self.retransmit)
             .map(|after| sent + after)
             .take_while(|at| *at < until)
@@ -145,7 +145,7 @@ mod tests {
         Renewals {
             interval: Span::from_secs(10),
             failed,
-            copy_timeout: Span::from_millis(times_out_in),
+            request_timeout: Span::from_millis(times_out_in),
             pauses: pauses.iter().map(|pause| Span::from_millis(*pause)).collect(),
             retries_refused: true,
             retransmit: Span::from_millis(200),
@@ -159,7 +159,7 @@ mod tests {
     /// Redisson makes five attempts of 3 s with pauses of 1 s. The last one begins after 16 s, and its
     /// connection retransmits 1.4 s later.
     #[test]
-    fn copies_and_their_retransmissions_count() {
+    fn retries_and_their_retransmissions_count() {
         let next = renewals(FailedRenewal::Next, 3_000, &[1_000; 4]);
         assert_eq!(last(&next, Outage::Silent), 17_400);
         // If connections are refused, all attempts have failed after 4 s, and the next renewal begins 10 s
@@ -169,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn a_renewal_that_stops_has_only_its_own_copies() {
+    fn a_renewal_that_stops_has_only_its_own_retries() {
         let stop = renewals(FailedRenewal::Stop, 3_000, &[1_500; 3]);
         assert_eq!(last(&stop, Outage::Refused), 4_500);
         let once = renewals(FailedRenewal::Stop, 3_000, &[]);
@@ -179,7 +179,7 @@ mod tests {
     /// Measured with Redisson 3.52, a lease of 15 s and a server that refused connections: an
     /// outage of 4 s did no harm, and one of 8 s did.
     #[test]
-    fn copies_may_be_used_up_too_late_for_the_next_renewal() {
+    fn retries_may_delay_the_next_renewal_beyond_the_lease() {
         let next =
             Renewals { interval: Span::from_secs(5), ..renewals(FailedRenewal::Next, 3_000, &[1_000; 4]) };
         assert_eq!(next.last_refused(Span::from_millis(9_995)), Span::from_secs(5));
@@ -194,7 +194,7 @@ mod tests {
 
     /// The cost of this calculation must not grow with the number of renewals in a lease of a year.
     #[test]
-    fn long_leases_are_not_counted_beat_by_beat() {
+    fn long_leases_are_not_counted_renewal_by_renewal() {
         let next = renewals(FailedRenewal::Next, 3_000, &[]);
         let tries = next.tries(Span::from_secs(366 * 24 * 3600), Outage::Refused);
         assert_eq!((tries.last, tries.retries), (Span::from_secs(31_622_400), 3_162_240));

@@ -2,7 +2,7 @@
 //! `well-behaved`.
 
 use super::{NaiveSettings, VoteMethod};
-use crate::owner_claims::{StopsInTime, Tokens, always, claim, never, of_owners_with};
+use crate::owner_claims::{StopsInTime, Tokens, always, claim, never, owner_claims_with};
 use crate::stores::kv::Persistence;
 use fencepost_model::property_name::*;
 use fencepost_model::{Assumption, Claim, ClaimContext};
@@ -24,7 +24,7 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         return claims;
     }
     let way = StopsInTime { assumptions: durable.clone(), delay: context.workload.resource_timeout };
-    claims.extend(of_owners_with(Tokens::None, &[way], context));
+    claims.extend(owner_claims_with(Tokens::None, &[way], context));
     claims.push(claim(TRUTHFUL, durable));
     claims
 }

@@ -32,7 +32,7 @@ impl<E: Env, P: KeyValue> NaiveLock<E, P> {
         let Entry { key, value } = name.clone();
         let set = Script::SetIfAbsentOrEqual { key, value, lives: None, counter: None };
         let answers = self.ask_all(Purpose::Acquire, Command::Eval(set)).await;
-        if answers.count(Answer::Ok) >= self.settings.majority() { Ok(()) } else { Err(too_few(&answers)) }
+        if answers.count(Answer::Ok) >= self.settings.majority() { Ok(()) } else { Err(refusal_of(&answers)) }
     }
 
     /// Checks whether any client has a majority. If not, writes this client's name to all nodes and reads it
@@ -40,16 +40,16 @@ impl<E: Env, P: KeyValue> NaiveLock<E, P> {
     async fn write_and_read_back(&self, name: &Entry) -> Result<(), Refusal> {
         let majority = self.settings.majority();
         let before = self.ask_all(Purpose::Acquire, Command::Get { key: name.key.clone() }).await;
-        if before.heard() < majority {
+        if before.answer_count() < majority {
             return Err(Refusal::NoMajority);
         }
-        if before.elected(majority).is_some_and(|elected| elected != name.value) {
+        if before.majority_value(majority).is_some_and(|majority_value| majority_value != name.value) {
             return Err(Refusal::Held);
         }
         let overwrite = Command::Set { key: name.key.clone(), value: name.value, lives: None };
         self.ask_all(Purpose::Acquire, overwrite).await;
         let after = self.ask_all(Purpose::Acquire, Command::Get { key: name.key.clone() }).await;
-        if after.elected(majority) == Some(name.value) { Ok(()) } else { Err(too_few(&after)) }
+        if after.majority_value(majority) == Some(name.value) { Ok(()) } else { Err(refusal_of(&after)) }
     }
 
     async fn vote(&self, name: &Entry) -> Result<(), Refusal> {
@@ -62,7 +62,7 @@ impl<E: Env, P: KeyValue> NaiveLock<E, P> {
 
 /// The reason for a refusal after too few votes. It is never `Held`, because the votes of others do
 /// not prove that one of them has a majority.
-fn too_few(answers: &Answers) -> Refusal {
+fn refusal_of(answers: &Answers) -> Refusal {
     if answers.are_all_refused() { Refusal::Unreachable } else { Refusal::NoMajority }
 }
 
@@ -114,8 +114,8 @@ impl<E: Env, P: KeyValue> Lock for NaiveLock<E, P> {
     async fn status(&self, name: Arc<str>, proof: Option<&Entry>) -> Status {
         let majority = self.settings.majority();
         let answers = self.ask_all(Purpose::Status, Command::Get { key: name }).await;
-        match answers.elected(majority) {
-            Some(elected) => Status::Held { by_me: proof.is_some_and(|proof| proof.value == elected) },
+        match answers.majority_value(majority) {
+            Some(value) => Status::Held { by_me: proof.is_some_and(|proof| proof.value == value) },
             None if answers.count(Answer::Nil) >= majority => Status::Free,
             None => Status::Unknown,
         }

@@ -8,29 +8,29 @@ use std::sync::Arc;
 
 /// The number of past values of each lock's key to remember, with the acquires that wrote them. A restart may
 /// restore one from the log.
-const REMEMBERED: usize = 64;
+const HISTORY_LIMIT: usize = 64;
 
 /// Treats a client name stored on a node as that node's grant to the acquire that wrote it, until the name is
 /// removed.
 pub(super) struct NaiveProjection {
-    locks: Vec<Watched>,
+    locks: Vec<TrackedLock>,
 }
 
-struct Watched {
+struct TrackedLock {
     lock: LockId,
     key: Arc<str>,
-    present: Vec<Present>,
-    makers: VecDeque<(StoreValue, OpTag)>,
+    present: Vec<StoredName>,
+    creators: VecDeque<(StoreValue, OpTag)>,
     /// The last id used to group nodes that store the same value. It is incremented when a node stores a
     /// value that no other node has.
-    states: u64,
+    last_state: u64,
 }
 
 /// The client name that a node stores, and the acquire that wrote it.
 #[derive(Clone, Copy)]
-struct Present {
+struct StoredName {
     node: NodeId,
-    maker: OpTag,
+    creator: OpTag,
     value: StoreValue,
     /// Groups the nodes that store the same value. A value that disappears from all nodes gets a new number
     /// if it is written again.
@@ -39,12 +39,12 @@ struct Present {
 
 impl NaiveProjection {
     pub fn new(cast: &Cast) -> NaiveProjection {
-        let watched = locks_of(cast).map(|(lock, name)| Watched {
+        let watched = locks_of(cast).map(|(lock, name)| TrackedLock {
             lock,
             key: name.clone(),
             present: Vec::new(),
-            makers: VecDeque::new(),
-            states: 0,
+            creators: VecDeque::new(),
+            last_state: 0,
         });
         NaiveProjection { locks: watched.collect() }
     }
@@ -60,12 +60,12 @@ impl Projection for NaiveProjection {
 
     fn state(&self, node: NodeId, created_by: OpTag) -> u64 {
         let mut present = self.locks.iter().flat_map(|watched| &watched.present);
-        let state = present.find(|at| (at.node, at.maker) == (node, created_by));
+        let state = present.find(|at| (at.node, at.creator) == (node, created_by));
         state.map_or(0, |present| present.state)
     }
 }
 
-impl Watched {
+impl TrackedLock {
     fn changed(&mut self, row: ReportedRow<'_>, changes: &mut Vec<TenureChange>) {
         let ReportedRow { node, change, by, .. } = row;
         let before = self.present.iter().position(|at| at.node == node);
@@ -77,14 +77,14 @@ impl Watched {
                 }
                 // If no command wrote the value, a restart restored it from the log. Look up its original
                 // writer.
-                let Some(maker) = by.or_else(|| self.maker_of(value)) else { return };
+                let Some(creator) = by.or_else(|| self.creator_of(value)) else { return };
                 self.present.retain(|at| at.node != node);
-                changes.extend(before.map(|before| gone(node, before.maker, EndReason::Overwritten)));
-                changes.push(self.granted(node, maker, value));
+                changes.extend(before.map(|before| gone(node, before.creator, EndReason::Overwritten)));
+                changes.push(self.granted(node, creator, value));
             }
             RowChange::Removed { reason } => {
                 let Some(index) = before else { return };
-                let created_by = self.present.swap_remove(index).maker;
+                let created_by = self.present.swap_remove(index).creator;
                 changes.push(removed(node, created_by, reason, by));
             }
             RowChange::Attempted => {}
@@ -92,24 +92,24 @@ impl Watched {
     }
 
     fn granted(&mut self, node: NodeId, created_by: OpTag, value: StoreValue) -> TenureChange {
-        let elsewhere = self.present.iter().find(|at| (at.maker, at.value) == (created_by, value));
+        let elsewhere = self.present.iter().find(|at| (at.creator, at.value) == (created_by, value));
         let state = match elsewhere {
             Some(present) => present.state,
             None => {
-                self.states += 1;
-                self.states
+                self.last_state += 1;
+                self.last_state
             }
         };
-        self.present.push(Present { node, maker: created_by, value, state });
-        self.makers.push_back((value, created_by));
-        if self.makers.len() > REMEMBERED {
-            self.makers.pop_front();
+        self.present.push(StoredName { node, creator: created_by, value, state });
+        self.creators.push_back((value, created_by));
+        if self.creators.len() > HISTORY_LIMIT {
+            self.creators.pop_front();
         }
 
         granted(node, created_by, self.lock, Mode::Exclusive, None, None)
     }
 
-    fn maker_of(&self, value: StoreValue) -> Option<OpTag> {
-        self.makers.iter().rev().find(|(made, _)| *made == value).map(|(_, maker)| *maker)
+    fn creator_of(&self, value: StoreValue) -> Option<OpTag> {
+        self.creators.iter().rev().find(|(made, _)| *made == value).map(|(_, creator)| *creator)
     }
 }

@@ -18,7 +18,7 @@ impl Answers {
     }
 
     /// Number of nodes that answered at all.
-    pub fn heard(&self) -> usize {
+    pub fn answer_count(&self) -> usize {
         self.0.iter().filter(|reply| matches!(reply, Reply::Done(_))).count()
     }
 
@@ -27,7 +27,7 @@ impl Answers {
     }
 
     /// The client name that at least `majority` nodes store, if any.
-    pub fn elected(&self, majority: usize) -> Option<StoreValue> {
+    pub fn majority_value(&self, majority: usize) -> Option<StoreValue> {
         let values = self.0.iter().filter_map(|reply| match reply {
             Reply::Done(Answer::Value(value)) => Some(*value),
             _ => None,

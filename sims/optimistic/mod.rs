@@ -1,6 +1,6 @@
 //! Optimistic concurrency: no lock, and a resource that refuses updates of an old version.
 
-use crate::owner_claims::{always, of_owners};
+use crate::owner_claims::{always, owner_claims};
 use crate::system_parts::{SystemParts, Systems};
 use crate::trivial::none;
 use fencepost_model::property_name::{PROGRESS, WELL_BEHAVED};
@@ -27,5 +27,5 @@ pub fn shipped() -> SystemParts {
 }
 
 fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
-    [of_owners(&[], context), vec![always(PROGRESS), always(WELL_BEHAVED)]].concat()
+    [owner_claims(&[], context), vec![always(PROGRESS), always(WELL_BEHAVED)]].concat()
 }

@@ -1,19 +1,21 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::settings::{Durability, PaxosSettings};
-use crate::owner_claims::{StopsInTime, Tokens, always, at_most, claim, drift_within, never, of_owners_with};
+use crate::owner_claims::{
+    StopsInTime, Tokens, always, at_most, claim, drift_within, never, owner_claims_with,
+};
 use fencepost_model::property_name::*;
 use fencepost_model::{Assumption, Claim, ClaimContext};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = PaxosSettings::of(context.settings);
     // A node that forgets what it promised votes again, and then two majorities may know nothing of each other.
-    let remembered = match settings.durability {
+    let durable = match settings.durability {
         Durability::Always => vec![],
         Durability::None => vec![never(Assumption::DurableNodes)],
     };
     // A contender's clock, not a node's, decides when a lease is over, so their rates must be close.
-    let granted_once = [remembered.clone(), vec![drift_within(settings.drift_allowance)]].concat();
+    let granted_once = [durable.clone(), vec![drift_within(settings.drift_allowance)]].concat();
     let stops = vec![
         at_most(Assumption::BoundedPause, settings.reserve),
         at_most(Assumption::MonotonicCountsSuspension, settings.reserve),
@@ -21,8 +23,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     ];
     let way = StopsInTime { assumptions: [granted_once.clone(), stops].concat(), delay: settings.reserve };
     let mut claims = vec![claim(EXCLUSIVE_GRANT, granted_once)];
-    claims.extend(of_owners_with(Tokens::Assuming(&remembered), &[way], context));
-    claims.extend([FENCING, OWNERSHIP, TRUTHFUL].map(|property| claim(property, remembered.clone())));
+    claims.extend(owner_claims_with(Tokens::Assuming(&durable), &[way], context));
+    claims.extend([FENCING, OWNERSHIP, TRUTHFUL].map(|property| claim(property, durable.clone())));
     claims.extend([PROGRESS, WELL_BEHAVED].map(always));
     claims
 }

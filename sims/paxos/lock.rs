@@ -2,7 +2,7 @@
 
 use super::observed_versions::{LeaseJudgement, ObservedVersions};
 use super::proposal::{Promised, ProposalHistory};
-use super::round::{Failure, Seen};
+use super::round::{Failure, NodeReports};
 use super::{PaxosDefect, PaxosSettings};
 use crate::polling::UndoOnDrop;
 use crate::stores::Purpose;
@@ -65,10 +65,11 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         if newest.content.is_some() && !proposals.is_mine(newest.content) {
             // A majority now rejects older ballots, so it is safe to start timing this version's lease.
             let now = self.env.mono();
-            let verdict = self.observed.borrow_mut().settled(&proposals.key, newest, now, &self.settings);
+            let verdict =
+                self.observed.borrow_mut().seen_on_majority(&proposals.key, newest, now, &self.settings);
             if verdict != LeaseJudgement::Over {
                 return Err(Failure::Held {
-                    certain: promised.seen.showing(newest) >= self.settings.majority(),
+                    certain: promised.seen.count_version(newest) >= self.settings.majority(),
                 });
             }
         }
@@ -88,7 +89,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
             _ => self.fresh_content(proposals),
         };
         let version = proposals.next_version(newest, Some(content));
-        clean_up.get_or_insert_with(|| self.give_up_on_drop(proposals));
+        clean_up.get_or_insert_with(|| self.withdraw_on_drop(proposals));
         let until = self.env.mono() + self.settings.validity();
         self.propose(Purpose::Acquire, &proposals.key, promised.ballot, version, None).await?;
         if self.env.mono() >= until {
@@ -102,7 +103,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
     /// disturbs nobody's proposal and costs no disk sync.
     pub(super) async fn read_if_free(&self, proposals: &ProposalHistory) -> Result<Version, Failure> {
         let majority = self.settings.majority();
-        let agree = |seen: &Seen| seen.showing(seen.version()) >= majority;
+        let agree = |seen: &NodeReports| seen.count_version(seen.version()) >= majority;
         let read = RegisterRequest::Read { key: proposals.key.clone() };
         let seen = self.round(Purpose::Acquire, read, None, agree).await?;
         let newest = seen.version();
@@ -112,7 +113,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         let (now, mut observed) = (self.env.mono(), self.observed.borrow_mut());
         let certain = agree(&seen);
         let verdict = if certain {
-            observed.settled(&proposals.key, newest, now, &self.settings)
+            observed.seen_on_majority(&proposals.key, newest, now, &self.settings)
         } else {
             observed.seen_on_minority(&proposals.key, newest, now, &self.settings)
         };
@@ -205,10 +206,10 @@ impl<E: Env, P: Registers> Lock for PaxosLock<E, P> {
     }
 
     async fn release(&self, proof: &PaxosProof) -> Released {
-        let clean_up = self.give_up_on_drop(&proof.proposals);
+        let clean_up = self.withdraw_on_drop(&proof.proposals);
         let until = self.env.mono() + self.settings.command_timeout;
         for failures in 1.. {
-            match self.give_up(&proof.proposals).await {
+            match self.withdraw(&proof.proposals).await {
                 Ok(released) => {
                     clean_up.settled();
                     return released;
@@ -224,7 +225,7 @@ impl<E: Env, P: Registers> Lock for PaxosLock<E, P> {
         if self.settings.has(PaxosDefect::OwnershipReadOneNode) {
             return self.status_of_one_node(name, proof).await;
         }
-        let agree = |seen: &Seen| seen.agreeing() >= self.settings.majority();
+        let agree = |seen: &NodeReports| seen.agreeing() >= self.settings.majority();
         match self.round(Purpose::Status, RegisterRequest::Read { key: name }, None, agree).await {
             Ok(seen) if agree(&seen) => status_of(seen.version().content, proof),
             _ => Status::Unknown,

@@ -13,12 +13,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The number of recent versions to remember for each register.
-const REMEMBERED: usize = 8;
+const HISTORY_LIMIT: usize = 8;
 
 /// The versions of other holders that a client has seen.
 #[derive(Default)]
 pub(super) struct ObservedVersions {
-    of: BTreeMap<Arc<str>, Vec<ObservedVersion>>,
+    by_key: BTreeMap<Arc<str>, Vec<ObservedVersion>>,
 }
 
 #[derive(Clone, Copy)]
@@ -45,16 +45,16 @@ pub(super) enum LeaseJudgement {
 
 impl ObservedVersions {
     /// Records that a majority has confirmed a version, and returns whether its lease has expired.
-    pub fn settled(
+    pub fn seen_on_majority(
         &mut self,
         key: &Arc<str>,
         version: Version,
         now: Mono,
-        lease: &PaxosSettings,
+        settings: &PaxosSettings,
     ) -> LeaseJudgement {
-        let entry = self.entry(key, version, lease);
+        let entry = self.entry(key, version, settings);
         let since = *entry.since.get_or_insert(now);
-        if now >= since + lease.lease_expiry_wait() { LeaseJudgement::Over } else { LeaseJudgement::Wait }
+        if now >= since + settings.lease_expiry_wait() { LeaseJudgement::Over } else { LeaseJudgement::Wait }
     }
 
     /// Records that only a minority of nodes reported a version, and returns whether its lease has expired.
@@ -63,24 +63,24 @@ impl ObservedVersions {
         key: &Arc<str>,
         version: Version,
         now: Mono,
-        lease: &PaxosSettings,
+        settings: &PaxosSettings,
     ) -> LeaseJudgement {
-        let entry = self.entry(key, version, lease);
+        let entry = self.entry(key, version, settings);
         if entry.since.is_some() {
-            return self.settled(key, version, now, lease);
+            return self.seen_on_majority(key, version, now, settings);
         }
         entry.minority_reads += 1;
         if entry.minority_reads > 1 { LeaseJudgement::Unsettled } else { LeaseJudgement::Wait }
     }
 
     fn entry(&mut self, key: &Arc<str>, version: Version, settings: &PaxosSettings) -> &mut ObservedVersion {
-        let observed = self.of.entry(key.clone()).or_default();
+        let observed = self.by_key.entry(key.clone()).or_default();
         let same = |entry: &ObservedVersion| {
             entry.version == version
                 || settings.has(PaxosDefect::RenewalNotNoticed) && entry.version.content == version.content
         };
         let index = observed.iter().position(same).unwrap_or_else(|| {
-            if observed.len() == REMEMBERED {
+            if observed.len() == HISTORY_LIMIT {
                 observed.remove(0);
             }
             observed.push(ObservedVersion { version, since: None, minority_reads: 0 });
@@ -111,9 +111,10 @@ mod tests {
     }
 
     #[test]
-    fn a_lease_is_over_when_its_version_was_in_sight_for_all_of_it() {
+    fn a_lease_expires_when_its_version_stays_unchanged_for_a_full_ttl() {
         let (mut observed, key) = (ObservedVersions::default(), Arc::from("orders"));
-        let mut see = |number, millis| observed.settled(&key, version(number), at(millis), &settings());
+        let mut see =
+            |number, millis| observed.seen_on_majority(&key, version(number), at(millis), &settings());
         assert_eq!(see(1, 10_000), LeaseJudgement::Wait);
         assert_eq!(see(1, 12_003), LeaseJudgement::Wait, "the allowance counts twice");
         assert_eq!(see(1, 12_004), LeaseJudgement::Over);
@@ -126,7 +127,7 @@ mod tests {
         let lease = settings();
         assert_eq!(observed.seen_on_minority(&key, version(1), at(0), &lease), LeaseJudgement::Wait);
         assert_eq!(observed.seen_on_minority(&key, version(1), at(5_000), &lease), LeaseJudgement::Unsettled);
-        assert_eq!(observed.settled(&key, version(1), at(5_001), &lease), LeaseJudgement::Wait);
+        assert_eq!(observed.seen_on_majority(&key, version(1), at(5_001), &lease), LeaseJudgement::Wait);
         assert_eq!(observed.seen_on_minority(&key, version(1), at(8_000), &lease), LeaseJudgement::Over);
     }
 
@@ -135,7 +136,7 @@ mod tests {
     fn a_contender_that_looks_at_the_holder_does_not_notice_renewals() {
         let (mut observed, key) = (ObservedVersions::default(), Arc::from("orders"));
         let lease = settings().with(PaxosDefect::switches(&["renewal-not-noticed".to_owned()]));
-        assert_eq!(observed.settled(&key, version(1), at(0), &lease), LeaseJudgement::Wait);
-        assert_eq!(observed.settled(&key, version(2), at(3_000), &lease), LeaseJudgement::Over);
+        assert_eq!(observed.seen_on_majority(&key, version(1), at(0), &lease), LeaseJudgement::Wait);
+        assert_eq!(observed.seen_on_majority(&key, version(2), at(3_000), &lease), LeaseJudgement::Over);
     }
 }

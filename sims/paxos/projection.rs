@@ -10,22 +10,22 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// The number of past values of a register to remember, with the acquires that wrote them.
-const REMEMBERED: usize = 256;
+const HISTORY_LIMIT: usize = 256;
 
 /// Derives grants from accepted versions. A node that accepts a value from its original proposer grants a
 /// full lease on its own clock. A value that another client proposes again adds no lease time.
 pub(super) struct PaxosProjection {
-    locks: Vec<Watched>,
+    locks: Vec<TrackedLock>,
 }
 
-struct Watched {
+struct TrackedLock {
     lock: LockId,
     key: Arc<str>,
     number_key: String,
     promised: Span,
     majority: usize,
     nodes: Vec<NodeState>,
-    made: VecDeque<KnownContent>,
+    known: VecDeque<KnownContent>,
 }
 
 struct NodeState {
@@ -39,14 +39,14 @@ struct NodeState {
 #[derive(Clone, Copy)]
 struct Held {
     content: StoreValue,
-    maker: OpTag,
+    creator: OpTag,
     number: u64,
 }
 
 /// A register value, and the acquire that first proposed it.
 struct KnownContent {
     content: StoreValue,
-    maker: OpTag,
+    creator: OpTag,
     /// The newest accepted version number with this value, and the nodes that accepted it.
     number: u64,
     accepted_by: Vec<NodeId>,
@@ -58,14 +58,14 @@ struct KnownContent {
 
 impl PaxosProjection {
     pub fn new(cast: &Cast, settings: &PaxosSettings) -> PaxosProjection {
-        let watched = locks_of(cast).map(|(lock, name)| Watched {
+        let watched = locks_of(cast).map(|(lock, name)| TrackedLock {
             lock,
             key: name.clone(),
             number_key: format!("version:{name}"),
             promised: settings.ttl,
             majority: settings.majority(),
             nodes: Vec::new(),
-            made: VecDeque::new(),
+            known: VecDeque::new(),
         });
         PaxosProjection { locks: watched.collect() }
     }
@@ -76,16 +76,16 @@ impl Projection for PaxosProjection {
         let Some(row) = ReportedRow::of(event) else { return };
         for watched in &mut self.locks {
             if *watched.number_key == *row.key {
-                watched.number_told(row.node, row.change);
+                watched.number_changed(row.node, row.change);
             } else if *watched.key == *row.key {
-                watched.content_told(row, changes);
+                watched.content_changed(row, changes);
             }
         }
     }
 
     fn state(&self, node: NodeId, created_by: OpTag) -> u64 {
         let at_node = self.locks.iter().flat_map(|watched| &watched.nodes).filter(|at| at.node == node);
-        let mut held = at_node.filter_map(|at| at.holds).filter(|held| held.maker == created_by);
+        let mut held = at_node.filter_map(|at| at.holds).filter(|held| held.creator == created_by);
         held.next().map_or(0, |held| match held.content {
             StoreValue::Opaque(bits) => bits.max(1),
             StoreValue::Integer(number) => number as u64,
@@ -93,7 +93,7 @@ impl Projection for PaxosProjection {
     }
 }
 
-impl Watched {
+impl TrackedLock {
     fn at(&mut self, node: NodeId) -> &mut NodeState {
         let index = self.nodes.iter().position(|at| at.node == node).unwrap_or_else(|| {
             self.nodes.push(NodeState { node, number: 0, is_new: false, holds: None });
@@ -102,7 +102,7 @@ impl Watched {
         &mut self.nodes[index]
     }
 
-    fn number_told(&mut self, node: NodeId, change: RowChange) {
+    fn number_changed(&mut self, node: NodeId, change: RowChange) {
         let at = self.at(node);
         match change {
             RowChange::Created { value: StoreValue::Integer(number), .. }
@@ -113,7 +113,7 @@ impl Watched {
         }
     }
 
-    fn content_told(&mut self, row: ReportedRow<'_>, changes: &mut Vec<TenureChange>) {
+    fn content_changed(&mut self, row: ReportedRow<'_>, changes: &mut Vec<TenureChange>) {
         let ReportedRow { node, change, by, .. } = row;
         let at = self.at(node);
         let (number, is_new) = (at.number, std::mem::take(&mut at.is_new));
@@ -128,7 +128,7 @@ impl Watched {
             }
             RowChange::Removed { reason } => {
                 let left = self.at(node).holds.take();
-                changes.extend(left.map(|held| gone(node, held.maker, reason)));
+                changes.extend(left.map(|held| gone(node, held.creator, reason)));
             }
             RowChange::Attempted if is_new => self.released(number, by),
             RowChange::Attempted => {}
@@ -138,44 +138,44 @@ impl Watched {
     /// Handles a node's report that it accepted a non-empty version.
     fn accepted(&mut self, row: ReportedRow<'_>, content: StoreValue, changes: &mut Vec<TenureChange>) {
         let (node, by, number) = (row.node, row.by, self.at(row.node).number);
-        let Some(maker) = self.maker_of(content).or(by) else { return };
-        let by_maker = by == Some(maker);
-        let adds = by_maker && !self.is_chosen(number, content);
-        if by_maker {
-            self.note_accepted(node, number, content, maker);
+        let Some(creator) = self.creator_of(content).or(by) else { return };
+        let by_creator = by == Some(creator);
+        let extends = by_creator && !self.is_chosen(number, content);
+        if by_creator {
+            self.note_accepted(node, number, content, creator);
         }
         let before = self.at(node).holds;
-        let stays = before.is_some_and(|held| held.content == content);
-        self.at(node).holds = Some(Held { content, maker, number });
+        let is_unchanged = before.is_some_and(|held| held.content == content);
+        self.at(node).holds = Some(Held { content, creator, number });
         if let Some(held) = before.filter(|held| held.content != content) {
             changes.push(self.replaced(node, held, number, by));
         }
-        let promised = Some(if adds { self.promised } else { Span::ZERO });
-        match stays {
-            true if adds => changes.push(TenureChange::Extended { node, created_by: maker, promised }),
+        let promised = Some(if extends { self.promised } else { Span::ZERO });
+        match is_unchanged {
+            true if extends => changes.push(TenureChange::Extended { node, created_by: creator, promised }),
             true => {}
-            false => changes.push(granted(node, maker, self.lock, Mode::Exclusive, promised, None)),
+            false => changes.push(granted(node, creator, self.lock, Mode::Exclusive, promised, None)),
         }
     }
 
-    fn maker_of(&self, content: StoreValue) -> Option<OpTag> {
-        self.made.iter().rev().find(|made| made.content == content).map(|made| made.maker)
+    fn creator_of(&self, content: StoreValue) -> Option<OpTag> {
+        self.known.iter().rev().find(|known| known.content == content).map(|known| known.creator)
     }
 
     /// Whether a majority has accepted this version from its original proposer. Contenders time the lease
     /// from then, so later votes do not extend it.
     fn is_chosen(&self, number: u64, content: StoreValue) -> bool {
-        self.made.iter().any(|made| made.content == content && made.chosen == Some(number))
+        self.known.iter().any(|known| known.content == content && known.chosen == Some(number))
     }
 
-    fn note_accepted(&mut self, node: NodeId, number: u64, content: StoreValue, maker: OpTag) {
-        if self.maker_of(content).is_none() {
-            if self.made.len() == REMEMBERED {
-                self.made.pop_front();
+    fn note_accepted(&mut self, node: NodeId, number: u64, content: StoreValue, creator: OpTag) {
+        if self.creator_of(content).is_none() {
+            if self.known.len() == HISTORY_LIMIT {
+                self.known.pop_front();
             }
-            self.made.push_back(KnownContent {
+            self.known.push_back(KnownContent {
                 content,
-                maker,
+                creator,
                 number,
                 accepted_by: Vec::new(),
                 chosen: None,
@@ -183,39 +183,39 @@ impl Watched {
             });
         }
         let majority = self.majority;
-        let Some(made) = self.made.iter_mut().rev().find(|made| made.content == content) else { return };
-        if made.number < number {
-            (made.number, made.accepted_by) = (number, Vec::new());
+        let Some(known) = self.known.iter_mut().rev().find(|known| known.content == content) else { return };
+        if known.number < number {
+            (known.number, known.accepted_by) = (number, Vec::new());
         }
-        if made.number == number && !made.accepted_by.contains(&node) {
-            made.accepted_by.push(node);
+        if known.number == number && !known.accepted_by.contains(&node) {
+            known.accepted_by.push(node);
         }
-        if made.accepted_by.len() >= majority {
-            made.chosen = Some(made.number);
+        if known.accepted_by.len() >= majority {
+            known.chosen = Some(known.number);
         }
     }
 
     /// Handles a node's report that it accepted an empty version. This is a release only if the holder itself
     /// proposed it.
     fn released(&mut self, number: u64, by: Option<OpTag>) {
-        let theirs = self.made.iter_mut().filter(|made| Some(made.maker) == by);
-        theirs.for_each(|made| made.released_by = made.released_by.or(Some(number)));
+        let theirs = self.known.iter_mut().filter(|known| Some(known.creator) == by);
+        theirs.for_each(|known| known.released_by = known.released_by.or(Some(number)));
     }
 
     /// Returns the event that ends a node's grant, after the node replaced `held` with version `number`.
     fn replaced(&self, node: NodeId, held: Held, number: u64, by: Option<OpTag>) -> TenureChange {
-        let made = self.made.iter().rev().find(|made| made.content == held.content);
-        let reason = match made {
-            _ if by == Some(held.maker) => EndReason::Released,
-            Some(made) if made.chosen.is_none() => EndReason::NeverPromised,
-            Some(made) if made.released_by.is_some_and(|by| by <= number) => EndReason::ReleasedElsewhere,
+        let known = self.known.iter().rev().find(|known| known.content == held.content);
+        let reason = match known {
+            _ if by == Some(held.creator) => EndReason::Released,
+            Some(known) if known.chosen.is_none() => EndReason::NeverPromised,
+            Some(known) if known.released_by.is_some_and(|by| by <= number) => EndReason::ReleasedElsewhere,
             // Report an expiry: the proposer replaced the holder's version, so it considered the lease over.
             // If it missed a renewal, it will not win a majority.
-            Some(made) if made.chosen < Some(number) || held.number < number => EndReason::Expired,
+            Some(known) if known.chosen < Some(number) || held.number < number => EndReason::Expired,
             Some(_) => EndReason::Overwritten,
             None => EndReason::NeverPromised,
         };
-        gone(node, held.maker, reason)
+        gone(node, held.creator, reason)
     }
 }
 
@@ -276,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_maker_had_accepted_is_promised_and_prolonged_and_released() {
+    fn versions_from_the_creator_grant_extend_and_release() {
         let mut nodes = Nodes::new();
         assert_eq!(nodes.accepts(1, 7, 1, 7), ["1+7"]);
         assert_eq!(nodes.accepts(2, 7, 1, 7), ["2+7"]);
@@ -285,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn a_copy_promises_nothing() {
+    fn a_version_proposed_by_another_client_adds_no_lease_time() {
         let mut nodes = Nodes::new();
         nodes.accepts(1, 7, 1, 7);
         assert_eq!(nodes.accepts(2, 7, 1, 8), ["2+7 copied"]);
@@ -294,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn what_no_majority_accepted_was_promised_to_nobody() {
+    fn a_value_without_a_majority_ends_as_never_promised() {
         let mut nodes = Nodes::new();
         nodes.accepts(1, 7, 1, 7);
         nodes.accepts(2, 7, 2, 7);
@@ -302,7 +302,7 @@ mod tests {
     }
 
     #[test]
-    fn a_newer_version_says_that_the_lease_is_over_and_an_older_one_writes_over_it() {
+    fn a_newer_version_expires_a_grant_and_an_older_one_overwrites_it() {
         let chosen = || {
             let mut nodes = Nodes::new();
             nodes.accepts(1, 7, 5, 7);
@@ -323,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn what_follows_a_release_ends_what_other_nodes_kept() {
+    fn a_version_after_a_release_ends_the_grants_of_other_nodes() {
         let mut nodes = Nodes::new();
         nodes.accepts(1, 7, 5, 7);
         nodes.accepts(2, 7, 5, 7);

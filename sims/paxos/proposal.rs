@@ -1,7 +1,7 @@
 //! The two phases of a proposal: ask for promises under a ballot, then write once under it.
 
 use super::PaxosLock;
-use super::round::{Failure, Seen, StopRetries};
+use super::round::{Failure, NodeReports, StopRetries};
 use crate::polling::UndoOnDrop;
 use crate::stores::Purpose;
 use crate::stores::register::{Ballot, RegisterRequest, Registers, Version};
@@ -41,12 +41,12 @@ impl ProposalHistory {
 /// A ballot that a majority has promised to respect, and what these nodes have accepted.
 pub(super) struct Promised {
     pub ballot: Ballot,
-    pub seen: Seen,
+    pub seen: NodeReports,
 }
 
 impl<E: Env, P: Registers> PaxosLock<E, P> {
     /// Remembers the number of a ballot, so that our next ballot is larger.
-    pub(super) fn heard_of(&self, ballot: Ballot) {
+    pub(super) fn observe_ballot(&self, ballot: Ballot) {
         self.largest_number.set(self.largest_number.get().max(ballot.number));
     }
 
@@ -63,10 +63,10 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         &self,
         purpose: Purpose,
         key: &Arc<str>,
-        enough: impl Fn(&Seen) -> bool,
+        enough: impl Fn(&NodeReports) -> bool,
     ) -> Result<Promised, Failure> {
         let ballot = Ballot { number: self.largest_number.get() + 1, tie_breaker: self.env.random() };
-        self.heard_of(ballot);
+        self.observe_ballot(ballot);
         let request = RegisterRequest::Prepare { key: key.clone(), ballot };
         let seen = self.round(purpose, request, None, enough).await?;
         Ok(Promised { ballot, seen })
@@ -87,11 +87,11 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
 
     /// Returns a guard that withdraws the proposals in the background until that succeeds. The higher ballot
     /// makes nodes reject any of them that are still in flight.
-    pub(super) fn give_up_on_drop(&self, proposals: &Rc<ProposalHistory>) -> UndoOnDrop {
+    pub(super) fn withdraw_on_drop(&self, proposals: &Rc<ProposalHistory>) -> UndoOnDrop {
         let (lock, proposals) = (self.clone(), proposals.clone());
         UndoOnDrop::spawning(&self.env, async move {
             for failures in 1.. {
-                if lock.give_up(&proposals).await.is_ok() {
+                if lock.withdraw(&proposals).await.is_ok() {
                     return;
                 }
                 lock.env.sleep(lock.pause(failures)).await;
@@ -102,10 +102,10 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
     /// Withdraws an acquire's proposals by writing an empty version. If the newest version is another
     /// client's, proposes that one again instead, so that no node keeps ours. Retries in the background until
     /// each node has answered, unless the round fails.
-    pub(super) async fn give_up(&self, proposals: &ProposalHistory) -> Result<Released, Failure> {
-        let agree = |seen: &Seen| seen.agreeing() >= self.settings.majority();
-        let none_mine = |seen: &Seen| seen.count(|content| proposals.is_mine(content)) == 0;
-        let clear = |seen: &Seen| none_mine(seen) || agree(seen);
+    pub(super) async fn withdraw(&self, proposals: &ProposalHistory) -> Result<Released, Failure> {
+        let agree = |seen: &NodeReports| seen.agreeing() >= self.settings.majority();
+        let none_mine = |seen: &NodeReports| seen.count(|content| proposals.is_mine(content)) == 0;
+        let clear = |seen: &NodeReports| none_mine(seen) || agree(seen);
         let Promised { ballot, seen } = self.prepare(Purpose::Release, &proposals.key, clear).await?;
         let newest = seen.version();
         let is_mine = proposals.is_mine(newest.content);

@@ -32,25 +32,25 @@ impl Failure {
 }
 
 /// The version of a register that was never written.
-pub(super) const NOTHING: Version = Version { number: 0, content: None };
+pub(super) const UNWRITTEN: Version = Version { number: 0, content: None };
 
 /// The accepted versions that nodes have reported.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Seen {
+pub(super) struct NodeReports {
     answers: Vec<Option<AcceptedVersion>>,
 }
 
-impl Seen {
+impl NodeReports {
     /// The newest version that the nodes reported, on which the next proposal must build.
     pub fn version(&self) -> Version {
         let highest = self.answers.iter().flatten().max_by_key(|accepted| accepted.ballot);
-        highest.map_or(NOTHING, |accepted| accepted.version)
+        highest.map_or(UNWRITTEN, |accepted| accepted.version)
     }
 
     /// Number of nodes whose content meets the condition. An empty register has the content `None`.
-    pub fn count(&self, is_so: impl Fn(Option<StoreValue>) -> bool) -> usize {
+    pub fn count(&self, matches: impl Fn(Option<StoreValue>) -> bool) -> usize {
         let content = |answer: &Option<AcceptedVersion>| answer.and_then(|accepted| accepted.version.content);
-        self.answers.iter().filter(|answer| is_so(content(answer))).count()
+        self.answers.iter().filter(|answer| matches(content(answer))).count()
     }
 
     /// Number of nodes that have the same content as the newest version.
@@ -60,7 +60,7 @@ impl Seen {
     }
 
     /// Number of nodes that have exactly this version.
-    pub fn showing(&self, version: Version) -> usize {
+    pub fn count_version(&self, version: Version) -> usize {
         let shows = |answer: &&AcceptedVersion| answer.version == version;
         self.answers.iter().flatten().filter(shows).count()
     }
@@ -109,19 +109,19 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         purpose: Purpose,
         request: RegisterRequest,
         retries: Option<&StopRetries>,
-        enough: impl Fn(&Seen) -> bool,
-    ) -> Result<Seen, Failure> {
+        enough: impl Fn(&NodeReports) -> bool,
+    ) -> Result<NodeReports, Failure> {
         let mut answers = self.ask_all(purpose, &request, retries);
-        let (mut seen, mut outbid, mut silent) = (Seen::default(), 0, 0);
+        let (mut seen, mut outbid, mut silent) = (NodeReports::default(), 0, 0);
         while seen.answers.len() + outbid + silent < self.nodes.len() {
             match answers.receive().await {
                 Some(Reply::Done(RegisterAnswer::State(accepted))) => {
-                    accepted.iter().for_each(|accepted| self.heard_of(accepted.ballot));
+                    accepted.iter().for_each(|accepted| self.observe_ballot(accepted.ballot));
                     seen.answers.push(accepted);
                 }
                 Some(Reply::Done(RegisterAnswer::Accepted)) => seen.answers.push(None),
                 Some(Reply::Done(RegisterAnswer::Outbid(by))) => {
-                    self.heard_of(by);
+                    self.observe_ballot(by);
                     outbid += 1;
                 }
                 _ => silent += 1,

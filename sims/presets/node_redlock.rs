@@ -119,7 +119,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
             let why = "it has to be 100 ms shorter than `duration`".to_owned();
             return Err(conflict("automaticExtensionThreshold", why, "write a shorter time"));
         }
-        settings.push(("renew", valid(options).saturating_sub(threshold).max(least).into()));
+        settings.push(("renew", validity(options).saturating_sub(threshold).max(least).into()));
     }
     let retries = options.number("retryCount").into();
     if options.number("servers") > 1 {
@@ -145,7 +145,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
 }
 
 /// Time for which the library considers a lock valid.
-fn valid(options: &Settings) -> Span {
+fn validity(options: &Settings) -> Span {
     let duration = options.span("duration");
     duration.saturating_sub(duration.millionths(options.number("driftFactor"))).saturating_sub(PRECISION)
 }
@@ -166,7 +166,7 @@ fn warnings(options: &Settings) -> Vec<String> {
     }
     let longest = options.span("retryDelay") + options.span("retryJitter");
     let waits = longest.saturating_mul(options.number("retryCount"));
-    if waits < valid(options) {
+    if waits < validity(options) {
         return warnings;
     }
     warnings.push(format!(
@@ -174,7 +174,7 @@ fn warnings(options: &Settings) -> Vec<String> {
          as it \
          has it, and these options wait up to {waits}. Make retryCount × (retryDelay + retryJitter) shorter than \
          `duration`",
-        Span(valid(options).0 / 1_000_000 * 1_000_000)
+        Span(validity(options).0 / 1_000_000 * 1_000_000)
     ));
     warnings
 }

@@ -4,7 +4,7 @@ use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed};
 use super::option::{FLAG, TIME, conflict, seconds, time_if_set};
 use super::redis_py::{
     BASE, CAP, CLIENT_VERSION, OLDER_CLIENTS, PAUSES_GROW, RETRIES, SOCKET_TIMEOUT, client, client_code,
-    without_end, without_expiry,
+    expiry_warning, without_expiry,
 };
 use super::{AFTER_UNKNOWN, OWN_KEY};
 use fencepost_model::{MappedSettings, OptionConflict, Preset, Settings, Span};
@@ -69,7 +69,7 @@ fn warnings(options: &Settings) -> Vec<String> {
     if options.flag("auto_renewal") {
         return vec![ends.to_owned()];
     }
-    without_end(options, "expire", "redis_lock.Lock(client, \"orders\", expire=60, auto_renewal=True)")
+    expiry_warning(options, "expire", "redis_lock.Lock(client, \"orders\", expire=60, auto_renewal=True)")
 }
 
 fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {

@@ -40,7 +40,7 @@ pub(super) const PRESET: Preset = Preset {
     convert,
     code,
     for_long_work: "redis-py does not renew the lease: call `lock.reacquire()` from your work before `timeout` ends",
-    warnings: |options| without_end(options, "timeout", "client.lock(\"orders\", timeout=60)"),
+    warnings: |options| expiry_warning(options, "timeout", "client.lock(\"orders\", timeout=60)"),
     not_modelled: &[
         "an outage that also cuts off the protected data, as when they are in the same Redis. It delays the write as \
          a pause does, and the real library then lost an update",
@@ -155,7 +155,7 @@ pub(super) fn client(options: &Settings) -> Vec<(&'static str, SettingValue)> {
 }
 
 /// Warns about a lock without an expiry. `code` shows one with an expiry.
-pub(super) fn without_end(options: &Settings, option: &str, code: &str) -> Vec<String> {
+pub(super) fn expiry_warning(options: &Settings, option: &str, code: &str) -> Vec<String> {
     let why = format!(
         "without `{option}` a dead holder keeps the lock for ever: write `{code}`, and choose a longer time than \
          the work takes"

@@ -5,7 +5,7 @@ use proptest::prelude::*;
 use proptest::sample::Index;
 
 /// Checks that the preset maps these options to a known lock, with settings that this lock accepts.
-fn fits(preset: &Preset, options: &Settings) -> Result<(), String> {
+fn check_mapping(preset: &Preset, options: &Settings) -> Result<(), String> {
     let catalogue = catalogue();
     let mapped = match (preset.convert)(options) {
         Ok(mapped) => mapped,
@@ -29,10 +29,10 @@ fn defaults(preset: &Preset) -> Settings {
 }
 
 #[test]
-fn the_defaults_of_every_preset_are_a_lock() {
+fn the_defaults_of_every_preset_map_to_valid_settings() {
     for preset in ALL {
         assert!((preset.convert)(&defaults(preset)).is_ok(), "{}", preset.name);
-        assert_eq!(fits(preset, &defaults(preset)), Ok(()), "{}", preset.name);
+        assert_eq!(check_mapping(preset, &defaults(preset)), Ok(()), "{}", preset.name);
     }
 }
 
@@ -49,7 +49,7 @@ fn every_option_has_a_default_within_its_bounds_and_a_name_of_its_own() {
 }
 
 /// Picks a valid value: the minimum, the maximum, the default, or one in between.
-fn drawn(kind: SettingKind, default: SettingValue, place: u64, which: Index) -> SettingValue {
+fn pick_value(kind: SettingKind, default: SettingValue, place: u64, which: Index) -> SettingValue {
     let within = |min: u64, max: u64| match which.index(4) {
         0 => min,
         1 => max,
@@ -68,14 +68,14 @@ fn drawn(kind: SettingKind, default: SettingValue, place: u64, which: Index) -> 
 
 proptest! {
     #[test]
-    fn drawn_options_are_a_lock_too(draws in proptest::collection::vec(any::<(u64, Index)>(), 16)) {
+    fn random_options_map_to_valid_settings(draws in proptest::collection::vec(any::<(u64, Index)>(), 16)) {
         for preset in ALL {
             let mut options = defaults(preset);
             for (option, (place, which)) in preset.options.iter().zip(&draws) {
-                let value = drawn(option.spec.kind, (option.spec.default)(), *place, *which);
+                let value = pick_value(option.spec.kind, (option.spec.default)(), *place, *which);
                 options.set(option.spec.name, value);
             }
-            prop_assert_eq!(fits(preset, &options), Ok(()), "{}: {:?}", preset.name, options);
+            prop_assert_eq!(check_mapping(preset, &options), Ok(()), "{}: {:?}", preset.name, options);
         }
     }
 }

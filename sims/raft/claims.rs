@@ -1,7 +1,7 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::RaftSettings;
-use crate::owner_claims::{StopsInTime, always, claim, drift_within, of_owners};
+use crate::owner_claims::{StopsInTime, always, claim, drift_within, owner_claims};
 use crate::stores::log::{ReadMode, properties};
 use fencepost_model::property_name::*;
 use fencepost_model::{Claim, ClaimContext};
@@ -24,6 +24,6 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         claims.extend([claim(EXCLUSIVE_GRANT, vec![rates]), always(PROGRESS)]);
         ways.push(StopsInTime::by_deadline(settings.reserve, settings.drift_allowance));
     }
-    claims.extend(of_owners(&ways, context));
+    claims.extend(owner_claims(&ways, context));
     claims
 }

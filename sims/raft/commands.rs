@@ -1,10 +1,10 @@
 //! The lock's commands and their replies, and the queries that bypass the log.
 
-use crate::stores::log::Name;
+use crate::stores::log::CommandId;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// A command in the log. A tenure is identified by the `Name` of its acquire command.
+/// A command in the log. A tenure is identified by the `CommandId` of its acquire command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RaftCommand {
     /// Take the lock, or a place in its queue.
@@ -14,26 +14,26 @@ pub enum RaftCommand {
         wait: bool,
     },
     /// Renew the lease.
-    Extend { lock: Arc<str>, tenure: Name },
+    Extend { lock: Arc<str>, tenure: CommandId },
     /// Re-enter a lock that is already held, incrementing its hold count.
-    Enter { lock: Arc<str>, tenure: Name },
+    Enter { lock: Arc<str>, tenure: CommandId },
     /// Undo one `Enter`.
-    Leave { lock: Arc<str>, tenure: Name },
+    Leave { lock: Arc<str>, tenure: CommandId },
     /// Release the lock, or leave its queue.
     Release {
         lock: Arc<str>,
-        tenure: Name,
+        tenure: CommandId,
         /// How much to decrease the hold count. Any number above the count releases the lock completely.
         holds: u32,
     },
     /// End the lease of a tenure, unless it was extended since.
     Expire {
-        tenure: Name,
+        tenure: CommandId,
         /// Index of the entry that granted the tenure or extended it last.
         extended: u64,
     },
     /// Remove a waiter that has been silent for too long.
-    Forget { tenure: Name },
+    Forget { tenure: CommandId },
 }
 
 /// The answer to a command.
@@ -63,14 +63,14 @@ pub struct HolderQuery {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TurnWatch {
     pub lock: Arc<str>,
-    pub tenure: Name,
+    pub tenure: CommandId,
 }
 
 /// The answer to a query or a watch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LockView {
     /// The tenure that holds the lock; `None` if the lock is free.
-    Holder(Option<Name>),
+    Holder(Option<CommandId>),
     /// The tenure no longer waits: it has the lock, or has lost its place.
     WaitsNoMore,
 }
@@ -80,10 +80,10 @@ pub enum LockView {
 pub enum Deadline {
     /// The lease of a tenure.
     Lease {
-        tenure: Name,
+        tenure: CommandId,
         /// Index of the entry that granted the tenure or extended it last.
         extended: u64,
     },
     /// A place in a queue.
-    Place { tenure: Name },
+    Place { tenure: CommandId },
 }

@@ -56,7 +56,7 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
         until: Mono,
     ) -> Reply<CommandOutcome<RaftOutcome>> {
         match self.log.begin_command(purpose, until).await {
-            Reply::Done(calls) => self.log.call(purpose, &calls, None, command, until).await,
+            Reply::Done(pending) => self.log.call(purpose, &pending, None, command, until).await,
             // Opening the session failed, so the command was never sent and cannot have affected the lock.
             Reply::Refused | Reply::Unknown => Reply::Refused,
         }
@@ -69,10 +69,10 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
         let release = RaftCommand::Release { lock: name.clone(), tenure: tenure.name(), holds: u32::MAX };
         UndoOnDrop::spawning(&self.env, async move {
             loop {
-                let (until, void) = (env.mono() + settings.call_timeout, Some(tenure.name()));
-                if let Reply::Done(calls) = log.begin_command(Purpose::Release, until).await
+                let (until, cancels) = (env.mono() + settings.call_timeout, Some(tenure.name()));
+                if let Reply::Done(pending) = log.begin_command(Purpose::Release, until).await
                     && let Reply::Done(_) =
-                        log.call(Purpose::Release, &calls, void, release.clone(), until).await
+                        log.call(Purpose::Release, &pending, cancels, release.clone(), until).await
                 {
                     return;
                 }
@@ -92,7 +92,7 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
 
     async fn try_acquire(&self, ask: &AcquireRequest) -> Attempt {
         let tenure = match self.log.begin_command(Purpose::Acquire, ask.wait_until).await {
-            Reply::Done(calls) => Rc::new(calls),
+            Reply::Done(pending) => Rc::new(pending),
             Reply::Refused | Reply::Unknown => return Ok(Acquired::Refused(Refusal::Unreachable)),
         };
         let clean_up = self.release_on_drop(&ask.name, &tenure);

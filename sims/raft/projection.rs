@@ -9,11 +9,11 @@ use std::sync::Arc;
 
 /// Treats each held lock in the lock table as a tenure of the acquire that it was granted to.
 pub(super) struct RaftProjection {
-    locks: Vec<Watched>,
+    locks: Vec<TrackedLock>,
     reports: FirstReports,
 }
 
-struct Watched {
+struct TrackedLock {
     lock: LockId,
     row: Arc<str>,
     token_row: Arc<str>,
@@ -25,7 +25,7 @@ struct Watched {
 
 impl RaftProjection {
     pub fn new(cast: &Cast) -> RaftProjection {
-        let watched = locks_of(cast).map(|(lock, name)| Watched {
+        let watched = locks_of(cast).map(|(lock, name)| TrackedLock {
             lock,
             row: name.clone(),
             token_row: token_row(name),
@@ -54,7 +54,7 @@ impl Projection for RaftProjection {
     }
 }
 
-impl Watched {
+impl TrackedLock {
     fn changed(&mut self, row: ReportedRow<'_>, changes: &mut Vec<TenureChange>) {
         let node = row.node;
         match (row.change, row.by) {

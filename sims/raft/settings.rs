@@ -116,7 +116,7 @@ impl RaftSettings {
                 vote_not_durable: self.has(RaftDefect::VoteNotDurable),
                 reads_from_memory: self.has(RaftDefect::LeaderLeaseStaleRead),
                 forgets_sessions: self.has(RaftDefect::ReentryDoubleCount),
-                deposed_goes_on: self.has(RaftDefect::DeposedLeaderRevokes),
+                deposed_keeps_timers: self.has(RaftDefect::DeposedLeaderRevokes),
                 ..LogDefects::default()
             },
         }

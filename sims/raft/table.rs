@@ -2,7 +2,7 @@
 
 use super::commands::{Deadline, HolderQuery, LockView, RaftCommand, RaftOutcome, TurnWatch};
 use super::{RaftDefect, RaftSettings};
-use crate::stores::log::{AppliedEntry, Name, StateMachine, from_snapshot, to_bytes};
+use crate::stores::log::{AppliedEntry, CommandId, StateMachine, from_snapshot, to_bytes};
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
 use serde::{Deserialize, Serialize};
 use std::cell::OnceCell;
@@ -15,7 +15,7 @@ pub struct LockTable {
     settings: Rc<RaftSettings>,
     locks: Locks,
     /// An index of all queues, so that thousands of watches do not each search one. Every change clears it.
-    waiters: OnceCell<BTreeSet<Name>>,
+    waiters: OnceCell<BTreeSet<CommandId>>,
 }
 
 type Locks = BTreeMap<Arc<str>, Lock>;
@@ -24,12 +24,12 @@ type Locks = BTreeMap<Arc<str>, Lock>;
 struct Lock {
     holder: Option<Holder>,
     /// The waiters, in order of arrival.
-    queue: VecDeque<Name>,
+    queue: VecDeque<CommandId>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Holder {
-    tenure: Name,
+    tenure: CommandId,
     /// Index of the entry that granted the lock.
     token: u64,
     /// Index of the entry that granted the lock or extended it last.
@@ -48,7 +48,7 @@ pub(super) fn place_row(lock: &str) -> Arc<str> {
     Arc::from(format!("place:{lock}"))
 }
 
-fn value_of(tenure: Name) -> StoreValue {
+fn value_of(tenure: CommandId) -> StoreValue {
     StoreValue::Opaque(tenure.session << 24 ^ tenure.sequence)
 }
 
@@ -82,7 +82,7 @@ impl LockTable {
         }
     }
 
-    fn grant(&mut self, lock: &Arc<str>, tenure: Name, entry: &mut AppliedEntry) {
+    fn grant(&mut self, lock: &Arc<str>, tenure: CommandId, entry: &mut AppliedEntry) {
         let token = RowChange::Changed { value: StoreValue::Integer(entry.index as i64), lives: None };
         entry.row_of(tenure, &token_row(lock), token);
         let lives = self.settings.promised_ttl();
@@ -103,7 +103,7 @@ impl LockTable {
         }
     }
 
-    fn extend(&mut self, lock: &Arc<str>, tenure: Name, entry: &mut AppliedEntry) -> RaftOutcome {
+    fn extend(&mut self, lock: &Arc<str>, tenure: CommandId, entry: &mut AppliedEntry) -> RaftOutcome {
         let state = self.locks.entry(lock.clone()).or_default();
         if state.holder.is_none() && state.queue.front() == Some(&tenure) {
             // The first waiter takes the lock itself. This happens only with the defect `newcomer-barges`,
@@ -122,7 +122,13 @@ impl LockTable {
         RaftOutcome::Granted { token: holder.token }
     }
 
-    fn count(&mut self, lock: &Arc<str>, tenure: Name, up: bool, entry: &mut AppliedEntry) -> RaftOutcome {
+    fn change_holds(
+        &mut self,
+        lock: &Arc<str>,
+        tenure: CommandId,
+        up: bool,
+        entry: &mut AppliedEntry,
+    ) -> RaftOutcome {
         entry.row(lock, RowChange::Attempted);
         let holder = self.locks.get_mut(lock).and_then(|state| state.holder.as_mut());
         match holder.filter(|holder| holder.tenure == tenure) {
@@ -137,7 +143,7 @@ impl LockTable {
     fn release(
         &mut self,
         lock: &Arc<str>,
-        tenure: Name,
+        tenure: CommandId,
         holds: u32,
         entry: &mut AppliedEntry,
     ) -> RaftOutcome {
@@ -156,7 +162,7 @@ impl LockTable {
         }
     }
 
-    fn leave_queue(&mut self, lock: &Arc<str>, tenure: Name, entry: &mut AppliedEntry) -> RaftOutcome {
+    fn leave_queue(&mut self, lock: &Arc<str>, tenure: CommandId, entry: &mut AppliedEntry) -> RaftOutcome {
         let place = self.locks.get_mut(lock).and_then(|state| {
             let place = state.queue.iter().position(|waiter| *waiter == tenure)?;
             state.queue.remove(place)
@@ -169,11 +175,11 @@ impl LockTable {
         RaftOutcome::Released
     }
 
-    fn expire(&mut self, tenure: Name, extended: u64, entry: &mut AppliedEntry) -> RaftOutcome {
+    fn expire(&mut self, tenure: CommandId, extended: u64, entry: &mut AppliedEntry) -> RaftOutcome {
         let any_extension = self.settings.has(RaftDefect::DeposedLeaderRevokes);
-        let is_meant =
+        let is_target =
             |holder: &Holder| holder.tenure == tenure && (holder.extended == extended || any_extension);
-        let held = self.locks.iter().find(|(_, state)| state.holder.as_ref().is_some_and(is_meant));
+        let held = self.locks.iter().find(|(_, state)| state.holder.as_ref().is_some_and(is_target));
         let Some(lock) = held.map(|(lock, _)| lock.clone()) else { return RaftOutcome::NotHeld };
         entry.row(&lock, RowChange::Removed { reason: EndReason::Expired });
         self.hand_over(&lock, entry);
@@ -187,14 +193,14 @@ impl LockTable {
         let over = |(lock, state): (&Arc<str>, &Lock)| {
             state.holder.as_ref().filter(is_over).map(|holder| (lock.clone(), holder.tenure))
         };
-        let over: Vec<(Arc<str>, Name)> = self.locks.iter().filter_map(over).collect();
+        let over: Vec<(Arc<str>, CommandId)> = self.locks.iter().filter_map(over).collect();
         for (lock, tenure) in over {
             entry.row_of(tenure, &lock, RowChange::Removed { reason: EndReason::Expired });
             self.hand_over(&lock, entry);
         }
     }
 
-    fn forget(&mut self, tenure: Name, entry: &mut AppliedEntry) -> RaftOutcome {
+    fn forget(&mut self, tenure: CommandId, entry: &mut AppliedEntry) -> RaftOutcome {
         let waits = |state: &Lock| state.queue.contains(&tenure);
         let queue = self.locks.iter().find(|(_, state)| waits(state)).map(|(lock, _)| lock.clone());
         queue.map_or(RaftOutcome::NotHeld, |lock| self.leave_queue(&lock, tenure, entry))
@@ -215,8 +221,8 @@ impl StateMachine for LockTable {
         match command {
             RaftCommand::Acquire { lock, wait } => self.acquire(lock, wait, entry),
             RaftCommand::Extend { lock, tenure } => self.extend(&lock, tenure, entry),
-            RaftCommand::Enter { lock, tenure } => self.count(&lock, tenure, true, entry),
-            RaftCommand::Leave { lock, tenure } => self.count(&lock, tenure, false, entry),
+            RaftCommand::Enter { lock, tenure } => self.change_holds(&lock, tenure, true, entry),
+            RaftCommand::Leave { lock, tenure } => self.change_holds(&lock, tenure, false, entry),
             RaftCommand::Release { lock, tenure, holds } => self.release(&lock, tenure, holds, entry),
             RaftCommand::Expire { tenure, extended } => self.expire(tenure, extended, entry),
             RaftCommand::Forget { tenure } => self.forget(tenure, entry),
@@ -231,14 +237,14 @@ impl StateMachine for LockTable {
     fn watch(&self, watch: &TurnWatch) -> Option<LockView> {
         let waiters =
             self.waiters.get_or_init(|| self.locks.values().flat_map(|it| &it.queue).copied().collect());
-        let still = self.locks.get(&watch.lock).is_some_and(|state| {
+        let still_waits = self.locks.get(&watch.lock).is_some_and(|state| {
             let is_first = state.queue.front() == Some(&watch.tenure);
             let woken = state.holder.is_none() && is_first;
             let is_unaware = self.settings.has(RaftDefect::DropsLiveWaiter)
                 && state.holder.is_none_or(|holder| holder.tenure != watch.tenure);
             (waiters.contains(&watch.tenure) && !woken) || is_unaware
         });
-        (!still).then_some(LockView::WaitsNoMore)
+        (!still_waits).then_some(LockView::WaitsNoMore)
     }
 
     fn deadline_restarted_by(&self, watch: &TurnWatch) -> Option<Deadline> {
@@ -246,14 +252,14 @@ impl StateMachine for LockTable {
     }
 
     fn deadlines(&self) -> Vec<(Deadline, Span)> {
-        let (lease, patience) = (self.settings.server_lease(), self.settings.waiter_timeout);
+        let (lease, timeout) = (self.settings.server_lease(), self.settings.waiter_timeout);
         let is_timed = self.settings.lease_entries().is_none();
         let mut deadlines = Vec::new();
         for state in self.locks.values() {
             if let Some(Holder { tenure, extended, .. }) = state.holder.filter(|_| is_timed) {
                 deadlines.push((Deadline::Lease { tenure, extended }, lease));
             }
-            deadlines.extend(state.queue.iter().map(|&tenure| (Deadline::Place { tenure }, patience)));
+            deadlines.extend(state.queue.iter().map(|&tenure| (Deadline::Place { tenure }, timeout)));
         }
         deadlines
     }

@@ -1,7 +1,9 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::{FailedRenewal, RedisSettings};
-use crate::owner_claims::{StopsInTime, Tokens, always, at_most, claim, drift_within, never, of_owners_with};
+use crate::owner_claims::{
+    StopsInTime, Tokens, always, at_most, claim, drift_within, never, owner_claims_with,
+};
 use crate::stores::kv::{Eviction, Persistence};
 use fencepost_model::property_name::*;
 use fencepost_model::{Alternative, Assumption, Claim, ClaimContext, Span};
@@ -11,7 +13,7 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let store = StoreAssumptions { forgets_nothing: durable(&settings), expires_on_time: vec![], settings };
     let mut claims = store.claims(context);
     if store.settings.expiry {
-        claims.push(claim(PROGRESS, comes_free(&store.settings)));
+        claims.push(claim(PROGRESS, progress_assumptions(&store.settings)));
     }
     claims
 }
@@ -31,10 +33,10 @@ impl StoreAssumptions {
         let tokens =
             if self.settings.fencing { Tokens::Assuming(&self.forgets_nothing) } else { Tokens::None };
         let with_store =
-            |(way, delay)| StopsInTime { assumptions: [self.promise_kept(), way].concat(), delay };
+            |(way, delay)| StopsInTime { assumptions: [self.grant_assumptions(), way].concat(), delay };
         let ways: Vec<_> = ways_to_stop_in_time(&self.settings).into_iter().map(with_store).collect();
-        let mut claims = vec![claim(EXCLUSIVE_GRANT, self.promise_kept())];
-        claims.extend(of_owners_with(tokens, &ways, context));
+        let mut claims = vec![claim(EXCLUSIVE_GRANT, self.grant_assumptions())];
+        claims.extend(owner_claims_with(tokens, &ways, context));
         claims.extend([OWNERSHIP, TRUTHFUL, WELL_BEHAVED].map(always));
         if self.settings.reentrant {
             // Re-entrancy assumes no data loss: a server that loses the hold count frees the lock too early.
@@ -46,7 +48,7 @@ impl StoreAssumptions {
         claims
     }
 
-    fn promise_kept(&self) -> Alternative {
+    fn grant_assumptions(&self) -> Alternative {
         let mut bounds = self.forgets_nothing.clone();
         if self.settings.expiry {
             bounds.push(never(Assumption::NoWallStep));
@@ -71,7 +73,7 @@ pub(crate) fn durable(settings: &RedisSettings) -> Alternative {
 /// Assumptions under which the lock of a dead holder becomes free. A key outlives its lease if the server's
 /// clock is set back or if a restart restores it from the log. So does a key that a delayed acquire sets
 /// after its clean-up has ended.
-fn comes_free(settings: &RedisSettings) -> Alternative {
+fn progress_assumptions(settings: &RedisSettings) -> Alternative {
     let mut bounds = durable(settings);
     bounds.extend([never(Assumption::NoWallStep), at_most(Assumption::BoundedDelay, settings.ttl)]);
     bounds

@@ -11,14 +11,14 @@ use std::sync::Arc;
 
 /// Number of past values that are remembered for each lock, with the acquires that wrote them. A
 /// power cut may bring some of them back.
-const REMEMBERED: usize = 64;
+const HISTORY_LIMIT: usize = 64;
 
 /// Treats each existing lock key as a tenure of the acquire that created it.
 pub(crate) struct RedisProjection {
-    locks: Vec<Watched>,
+    locks: Vec<TrackedLock>,
 }
 
-struct Watched {
+struct TrackedLock {
     lock: LockId,
     key: Arc<str>,
     counter: Arc<str>,
@@ -31,11 +31,11 @@ struct Watched {
     tokens: VecDeque<(OpTag, Token)>,
     /// Whether a restart lost unacknowledged increments of the token counter. Its next value shows which
     /// tokens were lost.
-    fell_back: bool,
+    counter_rolled_back: bool,
     /// The acquire that set the existing key, and the key's value; `None` if there is no key.
     present: Option<(OpTag, StoreValue)>,
     /// Past values and the acquires that wrote them, newest last. A restart may restore one from the log.
-    makers: VecDeque<(StoreValue, OpTag)>,
+    creators: VecDeque<(StoreValue, OpTag)>,
 }
 
 impl RedisProjection {
@@ -47,16 +47,16 @@ impl RedisProjection {
     /// Creates the projection for locks whose clients enforce the expiry themselves. `agreed` is the lease
     /// duration for keys without a TTL.
     pub fn with_agreed_lease(cast: &Cast, keys: Keys, agreed: Option<Span>) -> RedisProjection {
-        let watched = cast.locks.iter().enumerate().map(|(index, lock)| Watched {
+        let watched = cast.locks.iter().enumerate().map(|(index, lock)| TrackedLock {
             lock: LockId(index as u16),
             key: (keys.lock)(&lock.name).into(),
             counter: keys.counter_of(&lock.name),
             agreed,
             counted: None,
             tokens: VecDeque::new(),
-            fell_back: false,
+            counter_rolled_back: false,
             present: None,
-            makers: VecDeque::new(),
+            creators: VecDeque::new(),
         });
         RedisProjection { locks: watched.collect() }
     }
@@ -102,7 +102,7 @@ impl Projection for RedisProjection {
     }
 }
 
-impl Watched {
+impl TrackedLock {
     fn counter_changed(
         &mut self,
         node: NodeId,
@@ -114,23 +114,23 @@ impl Watched {
             RowChange::Created { value: StoreValue::Integer(count), .. }
             | RowChange::Changed { value: StoreValue::Integer(count), .. } => {
                 let found = Token(count as u64);
-                if std::mem::take(&mut self.fell_back) {
+                if std::mem::take(&mut self.counter_rolled_back) {
                     let last_kept = if by.is_some() { Token(found.0.saturating_sub(1)) } else { found };
-                    self.take_back(node, last_kept, changes);
+                    self.revoke_tokens_after(node, last_kept, changes);
                 }
                 if let Some(by) = by {
                     self.counted = Some((by, found));
                     remember(&mut self.tokens, (by, found));
                 }
             }
-            RowChange::Removed { reason: EndReason::NeverPromised } => self.fell_back = true,
+            RowChange::Removed { reason: EndReason::NeverPromised } => self.counter_rolled_back = true,
             _ => {}
         }
     }
 
     /// Ends the tenures of all tokens after `last_kept`, which a power cut lost before any client received
     /// them. This also covers tenures whose key was already gone.
-    fn take_back(&mut self, node: NodeId, last_kept: Token, changes: &mut Vec<TenureChange>) {
+    fn revoke_tokens_after(&mut self, node: NodeId, last_kept: Token, changes: &mut Vec<TenureChange>) {
         while let Some((created_by, _)) = self.tokens.back().filter(|(_, token)| *token > last_kept).copied()
         {
             changes.push(TenureChange::Gone { node, created_by, reason: EndReason::NeverPromised });
@@ -149,11 +149,11 @@ impl Watched {
             RowChange::Created { value, lives } => {
                 if let Some(by) = by {
                     changes.push(self.granted(node, by, value, lives));
-                } else if let Some(maker) = self.maker_of(value) {
+                } else if let Some(creator) = self.creator_of(value) {
                     // A restart restored the key from the log. It belongs to its original acquire, and gets
                     // no new token.
                     self.counted = None;
-                    changes.push(self.granted(node, maker, value, lives));
+                    changes.push(self.granted(node, creator, value, lives));
                 }
             }
             RowChange::Changed { value, lives } => match (self.present, by) {
@@ -185,19 +185,19 @@ impl Watched {
         lives: Option<Span>,
     ) -> TenureChange {
         self.present = Some((created_by, value));
-        remember(&mut self.makers, (value, created_by));
+        remember(&mut self.creators, (value, created_by));
         let token = self.counted.and_then(|(by, token)| (by == created_by).then_some(token));
         granted(node, created_by, self.lock, Mode::Exclusive, lives.or(self.agreed), token)
     }
 
-    fn maker_of(&self, value: StoreValue) -> Option<OpTag> {
-        self.makers.iter().rev().find(|(made, _)| *made == value).map(|(_, maker)| *maker)
+    fn creator_of(&self, value: StoreValue) -> Option<OpTag> {
+        self.creators.iter().rev().find(|(made, _)| *made == value).map(|(_, creator)| *creator)
     }
 }
 
 fn remember<T>(all: &mut VecDeque<T>, newest: T) {
     all.push_back(newest);
-    if all.len() > REMEMBERED {
+    if all.len() > HISTORY_LIMIT {
         all.pop_front();
     }
 }

@@ -112,17 +112,17 @@ impl RedisSettings {
     }
 
     fn longest(&self, retries: u64) -> Span {
-        let again = (1..=retries).map(|copy| self.pause_before(copy) + self.command_timeout);
-        again.fold(self.command_timeout, |sum, copy| sum + copy)
+        let again = (1..=retries).map(|retry| self.pause_before(retry) + self.command_timeout);
+        again.fold(self.command_timeout, |sum, retry| sum + retry)
     }
 
-    /// The pause before retry number `copy`, starting at 1.
-    pub fn pause_before(&self, copy: u64) -> Span {
+    /// The pause before retry number `retry`, starting at 1.
+    pub fn pause_before(&self, retry: u64) -> Span {
         let longest = self.command_retry_interval;
         if self.command_retry_first == Span::ZERO {
             return longest;
         }
-        let doubled = 1_u64.checked_shl(copy.saturating_sub(1).min(63) as u32).unwrap_or(u64::MAX);
+        let doubled = 1_u64.checked_shl(retry.saturating_sub(1).min(63) as u32).unwrap_or(u64::MAX);
         self.command_retry_first.saturating_mul(doubled).min(longest)
     }
 

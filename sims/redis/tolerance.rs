@@ -5,29 +5,29 @@ use crate::lease::{LeaseTiming, Renewals};
 use crate::stores::kv::Persistence;
 use fencepost_model::{Hazard, Tolerance, ToleranceContext, ToleratedAmount};
 
-pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
-    let settings = RedisSettings::of(around.context.settings);
-    let lease = lease(&settings, around);
+pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
+    let settings = RedisSettings::of(inputs.context.settings);
+    let lease = lease(&settings, inputs);
     let mut tolerances = lease.tolerances();
     tolerances.push(restart(settings.persistence, &lease));
     tolerances
 }
 
 /// The timing of the lease on one server, or on the current primary.
-pub(crate) fn lease(settings: &RedisSettings, around: &ToleranceContext<'_>) -> LeaseTiming {
+pub(crate) fn lease(settings: &RedisSettings, inputs: &ToleranceContext<'_>) -> LeaseTiming {
     // Ignore renewals if the work may outlast `max-hold`, after which they stop.
-    let lasts = settings.max_hold.is_none_or(|limit| around.context.workload.hold.max() < limit);
+    let lasts = settings.max_hold.is_none_or(|limit| inputs.context.workload.hold.max() < limit);
     let renewals = settings.renew.filter(|_| lasts).map(|every| Renewals {
         interval: every,
         failed: settings.failed_renewal,
-        copy_timeout: settings.command_timeout,
-        pauses: (1..=settings.command_retries).map(|copy| settings.pause_before(copy)).collect(),
+        request_timeout: settings.command_timeout,
+        pauses: (1..=settings.command_retries).map(|retry| settings.pause_before(retry)).collect(),
         retries_refused: settings.refused_again,
-        retransmit: around.retransmit,
+        retransmit: inputs.retransmit,
     });
     LeaseTiming {
         ttl: settings.key_ttl(),
-        validity: LeaseTiming::validity(around, settings.deadline.then(|| settings.validity())),
+        validity: LeaseTiming::validity(inputs, settings.deadline.then(|| settings.validity())),
         has_expiry_timer: settings.loss_notice
             && renewals.is_some()
             && settings.failed_renewal == FailedRenewal::Next,
@@ -37,9 +37,9 @@ pub(crate) fn lease(settings: &RedisSettings, around: &ToleranceContext<'_>) -> 
             && settings.command_timeout < settings.ttl,
         renewals,
         acquire_timeout: settings.longest_acquire().min(settings.validity()),
-        copy_pauses: (1..=settings.acquire_retries()).map(|copy| settings.pause_before(copy)).collect(),
+        retry_pauses: (1..=settings.acquire_retries()).map(|retry| settings.pause_before(retry)).collect(),
         cleans_up: settings.clean_up,
-        ..LeaseTiming::plain(around, settings.command_timeout, settings.retry_max)
+        ..LeaseTiming::plain(inputs, settings.command_timeout, settings.retry_max)
     }
 }
 

@@ -62,7 +62,7 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
     ///
     /// Source: `RedissonLock.lock` and `tryLock` of Redisson.
     async fn await_notices(&self, ask: &AcquireRequest) -> Acquired<RedisProof<E>> {
-        let line = self.store.subscription_connection();
+        let connection = self.store.subscription_connection();
         let mut message: Option<NextMessage> = None;
         let mut refusal = Refusal::Held;
         loop {
@@ -71,14 +71,14 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
                 Err(denied) => denied,
             };
             refusal = denied.after(refusal);
-            let goes_on = match &mut message {
+            let should_retry = match &mut message {
                 None => {
-                    message = self.subscribe(ask, &line).await;
+                    message = self.subscribe(ask, &connection).await;
                     if self.settings.has(RedisDefect::LostWakeup)
                         && let Some(next) = &mut message
                     {
                         next.as_mut().await;
-                        *next = next_message(&line, ask);
+                        *next = next_message(&connection, ask);
                     }
                     message.is_some() || self.pause_within(ask).await
                 }
@@ -86,7 +86,7 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
                 Some(next) => {
                     let heard = self.wait_for_message(ask, denied, next).await;
                     match heard {
-                        Some(Reply::Done(Answer::Ok)) => message = Some(next_message(&line, ask)),
+                        Some(Reply::Done(Answer::Ok)) => message = Some(next_message(&connection, ask)),
                         // The connection broke. Messages are lost until there is a new
                         // subscription.
                         Some(_) => message = None,
@@ -95,7 +95,7 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
                     self.env.mono() < ask.wait_until
                 }
             };
-            if !goes_on {
+            if !should_retry {
                 return Acquired::Refused(refusal);
             }
         }
@@ -103,11 +103,11 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
 
     /// Subscribes to releases and asks for the first message. Returns `None` if the subscription
     /// failed.
-    async fn subscribe(&self, ask: &AcquireRequest, line: &P::Subscription) -> Option<NextMessage> {
+    async fn subscribe(&self, ask: &AcquireRequest, connection: &P::Subscription) -> Option<NextMessage> {
         let until = ask.wait_until.min(self.env.mono() + self.settings.command_timeout);
         let channel = commands::channel_of(&ask.name);
-        let subscribed = line.ask(SubscriptionRequest::Subscribe { channel }, until).await;
-        (subscribed == Reply::Done(Answer::Ok)).then(|| next_message(line, ask))
+        let subscribed = connection.ask(SubscriptionRequest::Subscribe { channel }, until).await;
+        (subscribed == Reply::Done(Answer::Ok)).then(|| next_message(connection, ask))
     }
 
     /// Waits for a message. Returns `None` if the key expires or the caller's time is up before one
@@ -127,6 +127,6 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
     }
 }
 
-fn next_message<L: SubscriptionConnection>(line: &L, ask: &AcquireRequest) -> NextMessage {
-    Box::pin(line.ask(SubscriptionRequest::Next, ask.wait_until))
+fn next_message<L: SubscriptionConnection>(connection: &L, ask: &AcquireRequest) -> NextMessage {
+    Box::pin(connection.ask(SubscriptionRequest::Next, ask.wait_until))
 }

@@ -96,7 +96,7 @@ impl<E: Env, P: KeyValue> Renewal<E, P> {
                     // node-redlock treats "not held" like any other failure, and retries it as
                     // often.
                     Extended::NotHeld => {
-                        let pauses = (1..=settings.command_retries).map(|copy| settings.pause_before(copy));
+                        let pauses = (1..=settings.command_retries).map(|retry| settings.pause_before(retry));
                         self.lock.env.sleep(pauses.fold(Span::ZERO, |sum, pause| sum + pause)).await;
                         return self.lease.lose();
                     }

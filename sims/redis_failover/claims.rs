@@ -9,11 +9,11 @@ use fencepost_model::{Assumption, Claim, ClaimContext, Span};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = FailoverSettings::of(context.settings).redis;
-    let remembers = [vec![never(Assumption::SynchronousReplication)], durable(&settings)].concat();
+    let loses_nothing = [vec![never(Assumption::SynchronousReplication)], durable(&settings)].concat();
     // Assume that the servers' clocks agree, because after a failover the promoted replica's clock expires
     // the key.
-    let one_clock = vec![at_most(Assumption::BoundedSkew, Span::ZERO), drift_within(0)];
-    let store = StoreAssumptions { settings, forgets_nothing: remembers, expires_on_time: one_clock };
+    let clocks_agree = vec![at_most(Assumption::BoundedSkew, Span::ZERO), drift_within(0)];
+    let store = StoreAssumptions { settings, forgets_nothing: loses_nothing, expires_on_time: clocks_agree };
     let mut claims = store.claims(context);
     for claim in claims.iter_mut().filter(|claim| claim.property == TRUTHFUL) {
         // Replies are truthful only if a failover loses nothing, because a deposed primary may still answer

@@ -43,9 +43,9 @@ fn machines(settings: &Settings) -> Vec<MachineSpec> {
     let machine = |name: String, role| MachineSpec { name, role };
     let servers = (1..=settings.replicas.servers())
         .map(|number| machine(format!("redis-{number}"), if number == 1 { "store" } else { "replica" }));
-    let guides = match settings.replicas.promotion {
+    let monitors = match settings.replicas.promotion {
         PromotedBy::Sentinel => MachineSpec::numbered("sentinel", "sentinel", 3),
         PromotedBy::Managed => vec![machine("manager".to_owned(), "manager")],
     };
-    servers.chain(guides).collect()
+    servers.chain(monitors).collect()
 }

@@ -53,14 +53,14 @@ pub fn shipped() -> SystemParts {
 fn server(plan: &Plan, index: usize) -> Box<dyn Server> {
     let settings = FailoverSettings::of_plan(plan);
     let machines = processes_of(plan);
-    let (servers, guides) = machines.split_at(settings.replicas.servers());
+    let (servers, monitors) = machines.split_at(settings.replicas.servers());
     if let Some(index) = index.checked_sub(servers.len()) {
         return match settings.replicas.promotion {
             PromotedBy::Managed => {
                 Box::new(FailoverManager::new(settings.replicas.failover_times(), servers))
             }
             PromotedBy::Sentinel => {
-                let others: Vec<_> = guides.iter().filter(|it| **it != guides[index]).copied().collect();
+                let others: Vec<_> = monitors.iter().filter(|it| **it != monitors[index]).copied().collect();
                 Box::new(Sentinel::new(settings.replicas.sentinel(), servers, &others))
             }
         };
@@ -85,8 +85,8 @@ fn projection(plan: &Plan, cast: &Cast, keys: Keys) -> Box<dyn Projection> {
 /// Creates a client's connection to whichever server is the primary.
 pub(crate) fn connect(client: &ClientContext) -> SimFailoverKeyValue {
     let replicas = FailoverSettings::of_plan(&client.plan).replicas;
-    let guides = client.servers[replicas.servers()..].into();
-    SimFailoverKeyValue::new(client.env.clone(), guides, replicas.required_copies())
+    let monitors = client.servers[replicas.servers()..].into();
+    SimFailoverKeyValue::new(client.env.clone(), monitors, replicas.required_copies())
 }
 
 /// The system's processes, in the order of `Descriptor::machines`.

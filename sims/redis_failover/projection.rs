@@ -18,17 +18,17 @@ use std::sync::Arc;
 
 /// Number of past values that are remembered for each lock, with the acquires that wrote them. A
 /// failover may bring some of them back.
-const REMEMBERED: usize = 64;
+const HISTORY_LIMIT: usize = 64;
 
 pub(crate) struct FailoverProjection {
     /// Whether clients retry an unanswered acquire.
     resends: bool,
-    locks: Vec<Watched>,
+    locks: Vec<TrackedLock>,
     primary: NodeId,
 }
 
 #[derive(Default)]
-struct Watched {
+struct TrackedLock {
     lock: LockId,
     mode: Mode,
     key: Arc<str>,
@@ -36,10 +36,10 @@ struct Watched {
     resends: bool,
     counter: Arc<str>,
     /// The state of the lock's key on each server.
-    has: BTreeMap<NodeId, Held>,
+    keys: BTreeMap<NodeId, KeyState>,
     /// For each server, the last acquire that incremented the counter, and its token.
     counted: BTreeMap<NodeId, (OpTag, Token)>,
-    makers: VecDeque<Maker>,
+    creators: VecDeque<Creator>,
     /// The current value of each server's counter.
     counters: BTreeMap<NodeId, Token>,
     /// A grant that takes effect only when the server replies: the server, the pending request, and the
@@ -47,7 +47,7 @@ struct Watched {
     awaited: Option<(NodeId, Message, TenureChange)>,
     /// Whether the promoted server has a key that the old primary did not. The next event for that key is
     /// reported as a new grant.
-    comes_back: bool,
+    is_restored: bool,
     /// The old primary, if its last lease extension was neither replicated nor acknowledged to the client.
     shortened: Option<NodeId>,
 }
@@ -67,10 +67,10 @@ struct Write {
 
 /// The key on one server.
 #[derive(Clone, Copy)]
-struct Held {
+struct KeyState {
     value: StoreValue,
     /// Number of times that the key's expiry was set.
-    lives: u32,
+    expiry_updates: u32,
     /// The extension request that the server has applied but not yet answered, if any.
     unanswered: Option<Message>,
     /// Set when the server's process died with the key in its memory.
@@ -78,7 +78,7 @@ struct Held {
 }
 
 /// An acquire that set a key.
-struct Maker {
+struct Creator {
     value: StoreValue,
     /// The acquire that created the tenure.
     attempt: OpTag,
@@ -106,7 +106,8 @@ impl FailoverProjection {
 
     /// Treats a key as a grant of `lock` in this mode. `counter` is the key that counts its tokens.
     pub fn watch(&mut self, lock: LockId, mode: Mode, key: Arc<str>, counter: Arc<str>) {
-        self.locks.push(Watched { lock, mode, key, resends: self.resends, counter, ..Watched::default() });
+        let resends = self.resends;
+        self.locks.push(TrackedLock { lock, mode, key, resends, counter, ..TrackedLock::default() });
     }
 }
 
@@ -141,7 +142,7 @@ impl Projection for FailoverProjection {
     }
 }
 
-impl Watched {
+impl TrackedLock {
     fn counter_changed(&mut self, node: NodeId, change: RowChange, tag: Option<OpTag>) {
         match change {
             RowChange::Created { value: StoreValue::Integer(count), .. }
@@ -166,7 +167,7 @@ impl Watched {
                 self.set(node, value, None)
             }
             RowChange::Removed { .. } => {
-                self.has.remove(&node);
+                self.keys.remove(&node);
             }
             RowChange::Attempted => {}
         }
@@ -174,9 +175,9 @@ impl Watched {
 
     /// Records the value of the key, and that its expiry was set once more.
     fn set(&mut self, node: NodeId, value: StoreValue, by: Option<Message>) {
-        let before = self.has.get(&node).filter(|held| held.value == value);
-        let lives = before.map_or(0, |held| held.lives) + 1;
-        self.has.insert(node, Held { value, lives, unanswered: by, lost: None });
+        let before = self.keys.get(&node).filter(|held| held.value == value);
+        let expiry_updates = before.map_or(0, |held| held.expiry_updates) + 1;
+        self.keys.insert(node, KeyState { value, expiry_updates, unanswered: by, lost: None });
     }
 
     /// Handles a key change on a server that acts as the primary, even if it has been replaced.
@@ -185,19 +186,20 @@ impl Watched {
             RowChange::Created { value, lives } => self.created(write, value, lives, changes),
             RowChange::Changed { value, lives } => self.changed(write, value, lives, changes),
             RowChange::Removed { reason } => self.removed(write, reason, changes),
-            RowChange::Attempted if self.resends => self.found_again(write.node, write.by),
+            RowChange::Attempted if self.resends => self.retry_found_key(write.node, write.by),
             RowChange::Attempted => {}
         }
     }
 
     /// Handles a command that changed nothing. If it is a retry of the acquire that set the key, its reply
     /// also counts as the grant.
-    fn found_again(&mut self, node: NodeId, by: Option<Message>) {
-        let (Some(message), Some(held)) = (by, self.has.get(&node)) else { return };
+    fn retry_found_key(&mut self, node: NodeId, by: Option<Message>) {
+        let (Some(message), Some(held)) = (by, self.keys.get(&node)) else { return };
         let attempt = message.0.of_attempt();
-        let theirs = |maker: &&mut Maker| maker.value == held.value && maker.attempt == attempt;
-        if let Some(maker) = self.makers.iter_mut().rev().find(theirs).filter(|maker| !maker.promised) {
-            maker.message = message;
+        let theirs = |creator: &&mut Creator| creator.value == held.value && creator.attempt == attempt;
+        if let Some(creator) = self.creators.iter_mut().rev().find(theirs).filter(|creator| !creator.promised)
+        {
+            creator.message = message;
         }
     }
 
@@ -213,16 +215,16 @@ impl Watched {
         let Some(message) = by else {
             // A restart restored the key from the log. It belongs to its original acquire, and gets no new
             // token.
-            let maker = self.maker_of(value).map(|maker| maker.attempt).filter(|_| is_current);
-            changes.extend(maker.map(|attempt| granted(node, attempt, self.lock, self.mode, ttl, None)));
+            let creator = self.creator_of(value).map(|creator| creator.attempt).filter(|_| is_current);
+            changes.extend(creator.map(|attempt| granted(node, attempt, self.lock, self.mode, ttl, None)));
             return;
         };
         let attempt = message.0.of_attempt();
         let token = self.counted.get(&node).filter(|(by, _)| *by == attempt).map(|(_, token)| *token);
         let granted = granted(node, attempt, self.lock, self.mode, ttl, token);
-        self.makers.push_back(Maker { value, attempt, message, promised: false, granted });
-        if self.makers.len() > REMEMBERED {
-            self.makers.pop_front();
+        self.creators.push_back(Creator { value, attempt, message, promised: false, granted });
+        if self.creators.len() > HISTORY_LIMIT {
+            self.creators.pop_front();
         }
         if is_current {
             changes.push(granted);
@@ -239,14 +241,14 @@ impl Watched {
         changes: &mut Vec<TenureChange>,
     ) {
         let Write { node, is_current, by } = write;
-        let Some(created_by) = self.maker_of(value).map(|maker| maker.attempt) else { return };
+        let Some(created_by) = self.creator_of(value).map(|creator| creator.attempt) else { return };
         if by.is_some() {
             self.set(node, value, by);
         }
         let extended = |node| TenureChange::Extended { node, created_by, promised: ttl };
         if !is_current {
             changes.extend([extended(node), gone(node, created_by, EndReason::RolledBack)]);
-        } else if by.is_none() && std::mem::take(&mut self.comes_back) {
+        } else if by.is_none() && std::mem::take(&mut self.is_restored) {
             changes.push(granted(node, created_by, self.lock, self.mode, ttl, None));
         } else {
             // The primary extended the key, or the promoted server has taken it over.
@@ -258,14 +260,14 @@ impl Watched {
     fn removed(&mut self, write: Write, reason: EndReason, changes: &mut Vec<TenureChange>) {
         let Write { node, is_current, by } = write;
         if matches!(reason, EndReason::LostInRestart | EndReason::NeverPromised) {
-            if let Some(held) = self.has.get_mut(&node) {
+            if let Some(held) = self.keys.get_mut(&node) {
                 held.lost = Some(reason);
             }
             return;
         }
-        self.comes_back = false;
-        let Some(held) = self.has.remove(&node) else { return };
-        let Some(created_by) = self.maker_of(held.value).map(|maker| maker.attempt) else { return };
+        self.is_restored = false;
+        let Some(held) = self.keys.remove(&node) else { return };
+        let Some(created_by) = self.creator_of(held.value).map(|creator| creator.attempt) else { return };
         let awaited = self.awaited.take_if(|(server, (operation, _), _)| {
             !is_current && *server == node && operation.of_attempt() == created_by
         });
@@ -283,10 +285,10 @@ impl Watched {
 
     /// Handles a server's reply. From now on, the client may rely on the grant or extension that it confirms.
     fn answered(&mut self, node: NodeId, message: Message, changes: &mut Vec<TenureChange>) {
-        for maker in self.makers.iter_mut().filter(|maker| maker.message == message) {
-            maker.promised = true;
+        for creator in self.creators.iter_mut().filter(|creator| creator.message == message) {
+            creator.promised = true;
         }
-        for held in self.has.values_mut().filter(|held| held.unanswered == Some(message)) {
+        for held in self.keys.values_mut().filter(|held| held.unanswered == Some(message)) {
             held.unanswered = None;
         }
         let awaited = self.awaited.take_if(|(by, asked, _)| (*by, *asked) == (node, message));
@@ -297,35 +299,37 @@ impl Watched {
 
     /// Handles a promotion: the promoted server's state becomes authoritative, and whatever it lacks is lost.
     fn promoted(&mut self, before: NodeId, node: NodeId, changes: &mut Vec<TenureChange>) {
-        let (had, has) = (self.has.get(&before).copied(), self.has.get(&node).copied());
-        self.comes_back = has.is_some();
+        let (had, has) = (self.keys.get(&before).copied(), self.keys.get(&node).copied());
+        self.is_restored = has.is_some();
         self.shortened = None;
         // Tokens beyond the promoted server's counter will be issued again.
         let counted = self.counters.get(&node).copied().unwrap_or(Token(0));
-        let beyond = |maker: &&Maker| maker.token().is_some_and(|token| token > counted);
-        let forgotten = self.makers.iter().filter(beyond);
-        changes.extend(forgotten.map(|maker| gone(before, maker.attempt, EndReason::RolledBack)));
+        let beyond = |creator: &&Creator| creator.token().is_some_and(|token| token > counted);
+        let forgotten = self.creators.iter().filter(beyond);
+        changes.extend(forgotten.map(|creator| gone(before, creator.attempt, EndReason::RolledBack)));
         if let Some(has) = has.filter(|has| had.is_none_or(|had| had.value != has.value)) {
             // The old primary had removed or replaced this key, but that change was not replicated.
-            let maker = self.maker_of(has.value);
-            changes.extend(maker.map(|maker| gone(before, maker.attempt, EndReason::RolledBack)));
+            let creator = self.creator_of(has.value);
+            changes.extend(creator.map(|creator| gone(before, creator.attempt, EndReason::RolledBack)));
         }
         let Some(had) = had else { return };
-        let Some(maker) = self.makers.iter().rev().find(|maker| maker.value == had.value) else { return };
-        let created_by = maker.attempt;
+        let Some(creator) = self.creators.iter().rev().find(|creator| creator.value == had.value) else {
+            return;
+        };
+        let created_by = creator.attempt;
         match has.filter(|has| has.value == had.value) {
             Some(has) => {
-                self.comes_back = false;
-                if has.lives < had.lives && had.unanswered.is_some() {
+                self.is_restored = false;
+                if has.expiry_updates < had.expiry_updates && had.unanswered.is_some() {
                     self.shortened = Some(before);
-                } else if has.lives < had.lives {
+                } else if has.expiry_updates < had.expiry_updates {
                     // An extension is lost, so the key expires earlier than promised.
                     changes.push(gone(before, created_by, EndReason::RolledBack));
                 }
             }
-            None if maker.promised => changes.push(gone(node, created_by, EndReason::LostInFailover)),
+            None if creator.promised => changes.push(gone(node, created_by, EndReason::LostInFailover)),
             None => {
-                self.awaited = Some((before, maker.message, maker.granted));
+                self.awaited = Some((before, creator.message, creator.granted));
                 changes.push(gone(node, created_by, EndReason::NeverPromised));
             }
         }
@@ -334,20 +338,20 @@ impl Watched {
     /// Handles the restart of a server. If it is still the primary, what it had in memory is lost
     /// for good.
     fn came_up(&mut self, node: NodeId, is_primary: bool, changes: &mut Vec<TenureChange>) {
-        let Some(Held { value, lost: Some(reason), .. }) = self.has.get(&node).copied() else { return };
-        self.has.remove(&node);
-        if let Some(maker) = self.maker_of(value).filter(|_| is_primary) {
-            let reason = if maker.promised { reason } else { EndReason::NeverPromised };
-            changes.push(gone(node, maker.attempt, reason));
+        let Some(KeyState { value, lost: Some(reason), .. }) = self.keys.get(&node).copied() else { return };
+        self.keys.remove(&node);
+        if let Some(creator) = self.creator_of(value).filter(|_| is_primary) {
+            let reason = if creator.promised { reason } else { EndReason::NeverPromised };
+            changes.push(gone(node, creator.attempt, reason));
         }
     }
 
-    fn maker_of(&self, value: StoreValue) -> Option<&Maker> {
-        self.makers.iter().rev().find(|maker| maker.value == value)
+    fn creator_of(&self, value: StoreValue) -> Option<&Creator> {
+        self.creators.iter().rev().find(|creator| creator.value == value)
     }
 }
 
-impl Maker {
+impl Creator {
     fn token(&self) -> Option<Token> {
         match self.granted {
             TenureChange::Granted { token, .. } => token,

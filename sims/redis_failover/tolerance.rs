@@ -6,8 +6,8 @@ use crate::redis::tolerance::lease;
 use fencepost_model::{Hazard, Tolerance, ToleranceContext, ToleratedAmount};
 
 /// Returns the same tolerances as for a single Redis, except that any failover can break the lock.
-pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
-    let settings = FailoverSettings::of(around.context.settings);
+pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
+    let settings = FailoverSettings::of(inputs.context.settings);
     let why = match settings.replicas.required_copies() {
         None => "replication is asynchronous: a replica that has not the key yet may be promoted",
         Some(_) => {
@@ -16,7 +16,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     };
     // With `WAIT`, an answer comes only after a replica has the key, which takes another round trip.
     let trips = if settings.replicas.required_copies().is_some() { 2 } else { 1 };
-    let lease = lease(&settings.redis, around);
+    let lease = lease(&settings.redis, inputs);
     let lease = LeaseTiming { acquire_round_trips: trips, renewal_round_trips: trips, ..lease };
     let mut tolerances = lease.tolerances();
     tolerances.push(Tolerance::exact(Hazard::Failover, ToleratedAmount::Nothing, why));

@@ -1,7 +1,9 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::{NodePersistence, RedlockSettings};
-use crate::owner_claims::{StopsInTime, Tokens, always, at_most, claim, drift_within, never, of_owners_with};
+use crate::owner_claims::{
+    StopsInTime, Tokens, always, at_most, claim, drift_within, never, owner_claims_with,
+};
 use fencepost_model::property_name::*;
 use fencepost_model::{Alternative, Assumption, Bound, Claim, ClaimContext};
 
@@ -11,16 +13,16 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     // Without a deadline, the owner may learn of a loss at any time after it.
     let way = settings
         .has_deadline()
-        .then(|| StopsInTime { assumptions: belief_kept(&settings), delay: settings.reserve });
-    let mut claims = vec![claim(EXCLUSIVE_GRANT, promise_kept(&settings))];
-    claims.extend(of_owners_with(Tokens::None, way.as_slice(), context));
+        .then(|| StopsInTime { assumptions: belief_assumptions(&settings), delay: settings.reserve });
+    let mut claims = vec![claim(EXCLUSIVE_GRANT, grant_assumptions(&settings))];
+    claims.extend(owner_claims_with(Tokens::None, way.as_slice(), context));
     claims.extend([
         always(OWNERSHIP),
         // If the owner underestimates how long the acquire took, the first key may expire before the last node
         // votes, and a reported grant is false.
-        claim(TRUTHFUL, counts_right(&settings).to_vec()),
+        claim(TRUTHFUL, clock_assumptions(&settings).to_vec()),
         always(WELL_BEHAVED),
-        claim(PROGRESS, comes_free(&settings)),
+        claim(PROGRESS, progress_assumptions(&settings)),
     ]);
     claims
 }
@@ -28,7 +30,7 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
 /// Assumptions under which no lock is granted twice. Two majorities have a node in common. That
 /// node votes twice only if it forgets its first vote and is back before the first lease is over,
 /// or if its clock is wrong.
-fn promise_kept(settings: &RedlockSettings) -> Alternative {
+fn grant_assumptions(settings: &RedlockSettings) -> Alternative {
     let mut bounds = match settings.persistence {
         NodePersistence::Always | NodePersistence::Silent => vec![],
         NodePersistence::None | NodePersistence::EverySecond => vec![never(Assumption::DurableNodes)],
@@ -38,19 +40,19 @@ fn promise_kept(settings: &RedlockSettings) -> Alternative {
 }
 
 /// Assumptions under which a lease that the owner measures ends before the nodes' leases do.
-fn counts_right(settings: &RedlockSettings) -> [Bound; 2] {
+fn clock_assumptions(settings: &RedlockSettings) -> [Bound; 2] {
     [at_most(Assumption::MonotonicCountsSuspension, settings.reserve), drift_within(settings.drift_allowance)]
 }
 
-fn belief_kept(settings: &RedlockSettings) -> Alternative {
+fn belief_assumptions(settings: &RedlockSettings) -> Alternative {
     let stops = [at_most(Assumption::BoundedPause, settings.reserve), never(Assumption::OwnerObeysDeadline)];
-    [promise_kept(settings), stops.to_vec(), counts_right(settings).to_vec()].concat()
+    [grant_assumptions(settings), stops.to_vec(), clock_assumptions(settings).to_vec()].concat()
 }
 
 /// Assumptions under which the lock of a dead holder becomes free. A key outlives its lease if the node's
 /// clock is set back or if a restart restores it from the log. So does a key that a delayed acquire sets
 /// after its clean-up has ended.
-fn comes_free(settings: &RedlockSettings) -> Alternative {
+fn progress_assumptions(settings: &RedlockSettings) -> Alternative {
     let mut bounds = match settings.persistence {
         NodePersistence::EverySecond => vec![never(Assumption::DurableNodes)],
         NodePersistence::None | NodePersistence::Always | NodePersistence::Silent => vec![],

@@ -1,7 +1,7 @@
 //! Acquire, extend and release of Redlock.
 
 use super::broadcast::ask_all;
-use super::votes::{Count, Vote};
+use super::votes::{Vote, VoteCount};
 use super::{RedlockDefect, RedlockSettings};
 use crate::stores::Purpose;
 use crate::stores::kv::{CleanUp, Command, Entry, KeyValue};
@@ -77,7 +77,7 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
         match vote {
             Vote::Yes | Vote::No => clean_up.answered(),
             Vote::Silent => {}
-            Vote::Unasked => clean_up.forget(),
+            Vote::NotSent => clean_up.forget(),
         }
         NodeOutcome { vote, sent_at, clean_up }
     }
@@ -85,19 +85,19 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
     /// Makes one attempt, with a fresh random value: the clean-up of a failed attempt must not delete the
     /// keys that the next one sets. An error means that the attempt won no majority or took too long. Its
     /// keys are then deleted on all nodes that were asked, including those that refused or did not answer.
-    async fn try_acquire(&self, key: &Arc<str>) -> Result<Grant<RedlockProof>, Count> {
+    async fn try_acquire(&self, key: &Arc<str>) -> Result<Grant<RedlockProof>, VoteCount> {
         let entry = Entry { key: key.clone(), value: StoreValue::Opaque(self.env.random()) };
         let began = self.env.mono();
-        let questions = self.nodes.iter().map(|node| self.cast_vote(node, &entry));
-        let ballots = ask_all(self.settings.asks, questions).await;
-        let count = Count::of(ballots.iter().map(|ballot| ballot.vote));
+        let requests = self.nodes.iter().map(|node| self.cast_vote(node, &entry));
+        let outcomes = ask_all(self.settings.asks, requests).await;
+        let count = VoteCount::of(outcomes.iter().map(|outcome| outcome.vote));
         if count.wins(&self.settings)
             && let Some(until) = self.valid_until(began)
         {
-            return Ok(grant(entry, ballots, until));
+            return Ok(grant(entry, outcomes, until));
         }
         if self.settings.has(RedlockDefect::AcquireNoRollback) {
-            ballots.into_iter().for_each(|ballot| ballot.clean_up.settled());
+            outcomes.into_iter().for_each(|outcome| outcome.clean_up.settled());
         }
         Err(count)
     }
@@ -122,7 +122,7 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
 
     /// Deletes the key on one node. If a delayed acquire may still arrive there, the reply proves nothing and
     /// counts as `Vote::Silent`.
-    async fn give_back(&self, node: &P, entry: &Entry, state: NodeState) -> Vote {
+    async fn release_on_node(&self, node: &P, entry: &Entry, state: NodeState) -> Vote {
         let sent_at = if let NodeState::Unanswered(sent_at) = state { sent_at } else { self.env.mono() };
         let mut clean_up = self.clean_up(node, entry, sent_at);
         match state {
@@ -153,7 +153,7 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
             });
         }
         let assuming = |open| Vec::from_iter(tally.0.borrow().iter().map(|vote| vote.unwrap_or(open)));
-        let wins_if = |open| Count::of(assuming(open)).is_majority(&self.settings);
+        let wins_if = |open| VoteCount::of(assuming(open)).is_majority(&self.settings);
         while wins_if(Vote::Yes) && !wins_if(Vote::No) {
             tally.1.notified().await;
         }
@@ -171,18 +171,18 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
 
 fn grant<E: Env, P: KeyValue>(
     entry: Entry,
-    ballots: Vec<NodeOutcome<E, P>>,
+    outcomes: Vec<NodeOutcome<E, P>>,
     until: Mono,
 ) -> Grant<RedlockProof> {
-    let settle = |ballot: NodeOutcome<E, P>| {
-        ballot.clean_up.settled();
-        match ballot.vote {
+    let settle = |outcome: NodeOutcome<E, P>| {
+        outcome.clean_up.settled();
+        match outcome.vote {
             Vote::Yes => NodeState::Key,
-            Vote::No | Vote::Unasked => NodeState::Nothing,
-            Vote::Silent => NodeState::Unanswered(ballot.sent_at),
+            Vote::No | Vote::NotSent => NodeState::Nothing,
+            Vote::Silent => NodeState::Unanswered(outcome.sent_at),
         }
     };
-    let states = ballots.into_iter().map(settle).collect();
+    let states = outcomes.into_iter().map(settle).collect();
     let proof = RedlockProof { entry, states, extended: Cell::new(0) };
     Grant::new(proof, Lease::until(Some(until)), None)
 }
@@ -201,7 +201,7 @@ impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
             let next = self.next_try(began);
             if next >= ask.wait_until {
                 return match count {
-                    count if count.is_unasked(&self.settings) => Acquired::Refused(Refusal::Unreachable),
+                    count if count.is_unreachable(&self.settings) => Acquired::Refused(Refusal::Unreachable),
                     count if count.may_be_majority(&self.settings) => Acquired::Unknown,
                     _ => Acquired::Refused(Refusal::NoMajority),
                 };
@@ -216,12 +216,12 @@ impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
         }
         let began = self.env.mono();
         let keep = || proof.entry.keep(self.settings.ttl);
-        let questions = self.nodes.iter().map(|node| self.vote(node, Purpose::Extend, keep()));
+        let requests = self.nodes.iter().map(|node| self.vote(node, Purpose::Extend, keep()));
         let votes = match self.settings.has_deadline() {
-            true => ask_all(self.settings.asks, questions).await,
+            true => ask_all(self.settings.asks, requests).await,
             false => self.extend_on_majority(&proof.entry).await,
         };
-        let count = Count::of(votes.iter().copied());
+        let count = VoteCount::of(votes.iter().copied());
         if self.settings.has(RedlockDefect::ExtendFailureReleases)
             && count.yes + count.no < self.settings.nodes
         {
@@ -239,20 +239,20 @@ impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
             (Vote::No, NodeState::Unanswered(_)) => Vote::Silent,
             _ => *vote,
         });
-        match Count::of(reported) {
+        match VoteCount::of(reported) {
             count if count.is_denied(&self.settings) => Extended::NotHeld,
-            count if count.is_unasked(&self.settings) => Extended::Unreachable,
+            count if count.is_unreachable(&self.settings) => Extended::Unreachable,
             _ => Extended::Unknown,
         }
     }
 
     async fn release(&self, proof: &RedlockProof) -> Released {
         let nodes = self.nodes.iter().zip(&proof.states);
-        let questions = nodes.map(|(node, state)| self.give_back(node, &proof.entry, *state));
-        match Count::of(ask_all(self.settings.asks, questions).await) {
+        let requests = nodes.map(|(node, state)| self.release_on_node(node, &proof.entry, *state));
+        match VoteCount::of(ask_all(self.settings.asks, requests).await) {
             count if count.is_majority(&self.settings) => Released::Released,
             count if count.is_denied(&self.settings) => Released::NotHeld,
-            count if count.is_unasked(&self.settings) => Released::Unreachable,
+            count if count.is_unreachable(&self.settings) => Released::Unreachable,
             _ => Released::Unknown,
         }
     }

@@ -7,10 +7,10 @@ use crate::redis::FailedRenewal;
 use fencepost_model::ToleratedAmount::{Everything, Nothing};
 use fencepost_model::{Hazard, Span, Tolerance, ToleranceContext};
 
-pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
-    let settings = RedlockSettings::of(around.context.settings);
+pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
+    let settings = RedlockSettings::of(inputs.context.settings);
     let renewals = settings.renew.map(|every| {
-        let plain = Renewals::plain(every, settings.node_timeout, around.retransmit);
+        let plain = Renewals::plain(every, settings.node_timeout, inputs.retransmit);
         match settings.retries() {
             Some(RenewalRetries { pauses, .. }) => {
                 Renewals { failed: FailedRenewal::Repeat, pauses, retries_refused: true, ..plain }
@@ -21,7 +21,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let is_told = renewals.is_some() && settings.loss_notice;
     let lease = LeaseTiming {
         ttl: Some(settings.ttl),
-        validity: LeaseTiming::validity(around, settings.has_deadline().then(|| settings.validity())),
+        validity: LeaseTiming::validity(inputs, settings.has_deadline().then(|| settings.validity())),
         renewals,
         has_expiry_timer: is_told && settings.timer,
         is_told_late: is_told && !settings.timer && settings.node_timeout < settings.ttl,
@@ -31,11 +31,11 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
             false => Span::ZERO,
         },
         // Model sequential requests to the nodes as retries without pauses.
-        copy_pauses: (1..settings.sequential_requests()).map(|_| Span::ZERO).collect(),
+        retry_pauses: (1..settings.sequential_requests()).map(|_| Span::ZERO).collect(),
         has_single_clock: settings.nodes < 3,
         acquire_round_trips: settings.sequential_requests(),
         renewal_round_trips: settings.sequential_requests(),
-        ..LeaseTiming::plain(around, settings.node_timeout, settings.retry_max)
+        ..LeaseTiming::plain(inputs, settings.node_timeout, settings.retry_max)
     };
     let mut tolerances = lease.tolerances();
     // A holder with a bare majority needs each of its nodes for a renewal.

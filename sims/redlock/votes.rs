@@ -14,7 +14,7 @@ pub(super) enum Vote {
     /// The node did not answer, so the outcome is unknown.
     Silent,
     /// The request was not sent, because there was no connection.
-    Unasked,
+    NotSent,
 }
 
 impl Vote {
@@ -23,29 +23,29 @@ impl Vote {
         match reply {
             Reply::Done(Answer::Ok | Answer::Integer(1)) => Vote::Yes,
             Reply::Done(_) => Vote::No,
-            Reply::Refused => Vote::Unasked,
+            Reply::Refused => Vote::NotSent,
             Reply::Unknown => Vote::Silent,
         }
     }
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Count {
+pub(super) struct VoteCount {
     pub yes: u64,
     pub no: u64,
     pub silent: u64,
-    pub unasked: u64,
+    pub not_sent: u64,
 }
 
-impl Count {
-    pub fn of(votes: impl IntoIterator<Item = Vote>) -> Count {
-        let mut count = Count::default();
+impl VoteCount {
+    pub fn of(votes: impl IntoIterator<Item = Vote>) -> VoteCount {
+        let mut count = VoteCount::default();
         for vote in votes {
             *match vote {
                 Vote::Yes => &mut count.yes,
                 Vote::No => &mut count.no,
                 Vote::Silent => &mut count.silent,
-                Vote::Unasked => &mut count.unasked,
+                Vote::NotSent => &mut count.not_sent,
             } += 1;
         }
         count
@@ -77,15 +77,15 @@ impl Count {
     }
 
     /// Whether no node could be asked.
-    pub const fn is_unasked(&self, settings: &RedlockSettings) -> bool {
-        self.unasked == settings.nodes
+    pub const fn is_unreachable(&self, settings: &RedlockSettings) -> bool {
+        self.not_sent == settings.nodes
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use Vote::{No, Silent, Unasked, Yes};
+    use Vote::{No, NotSent, Silent, Yes};
     use fencepost_model::Settings;
 
     fn settings(nodes: u64) -> RedlockSettings {
@@ -99,22 +99,22 @@ mod tests {
 
     /// An acquire needs a majority of all configured nodes, not only of those that answered.
     #[test]
-    fn a_majority_is_one_of_all_that_are_configured() {
-        let two_of_three = Count::of([Yes, Yes, No, Silent, Unasked]);
+    fn a_majority_counts_all_configured_nodes() {
+        let two_of_three = VoteCount::of([Yes, Yes, No, Silent, NotSent]);
         assert!(!two_of_three.wins(&settings(5)));
         assert!(two_of_three.wins(&with("majority-of-reachable")));
         assert!(two_of_three.wins(&with("majority-off-by-one")));
         assert!(two_of_three.may_be_majority(&settings(5)), "the silent one may have done it");
         for (nodes, enough) in [(3, 2), (5, 3), (7, 4)] {
-            assert!(Count::of(vec![Yes; enough]).wins(&settings(nodes)), "{enough} of {nodes}");
-            assert!(!Count::of(vec![Yes; enough - 1]).wins(&settings(nodes)), "{enough} of {nodes}");
+            assert!(VoteCount::of(vec![Yes; enough]).wins(&settings(nodes)), "{enough} of {nodes}");
+            assert!(!VoteCount::of(vec![Yes; enough - 1]).wins(&settings(nodes)), "{enough} of {nodes}");
         }
     }
 
     #[test]
     fn a_denial_leaves_no_majority() {
-        assert!(Count::of([No, No, No]).is_denied(&settings(5)));
-        assert!(!Count::of([No, No, Silent, Silent, Silent]).is_denied(&settings(5)));
-        assert!(!Count::of([Unasked, Unasked, Silent]).is_unasked(&settings(3)));
+        assert!(VoteCount::of([No, No, No]).is_denied(&settings(5)));
+        assert!(!VoteCount::of([No, No, Silent, Silent, Silent]).is_denied(&settings(5)));
+        assert!(!VoteCount::of([NotSent, NotSent, Silent]).is_unreachable(&settings(3)));
     }
 }

@@ -34,7 +34,7 @@ pub(crate) struct Session<E: Env, P, M: SessionStore> {
     answered: Cell<Mono>,
     /// The leases of the locks held in this session, by fencing token. They are notified of renewals and of a
     /// loss.
-    guards: RefCell<BTreeMap<u64, Lease>>,
+    leases: RefCell<BTreeMap<u64, Lease>>,
     /// The task that keeps the session alive.
     task: RefCell<Option<E::Task>>,
     has_ended: Cell<bool>,
@@ -64,7 +64,7 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
             id,
             renewed: Cell::new(sent_at),
             answered: Cell::new(env.mono()),
-            guards: RefCell::default(),
+            leases: RefCell::default(),
             task: RefCell::default(),
             has_ended: Cell::default(),
         }))
@@ -72,25 +72,25 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
 
     /// End of the session, less the safety margins. It counts from before the last renewal was sent,
     /// so the servers end the session later.
-    pub fn until(&self) -> Mono {
+    fn valid_until(&self) -> Mono {
         self.renewed.get() + self.rules.validity
     }
 
     /// The deadline given to owners; `None` if the lock gives them none.
     pub fn deadline(&self) -> Option<Mono> {
-        self.rules.tells_deadline.then(|| self.until())
+        self.rules.tells_deadline.then(|| self.valid_until())
     }
 
     /// Whether the session may have run out.
     pub fn is_over(&self) -> bool {
-        self.env.mono() >= self.until()
+        self.env.mono() >= self.valid_until()
     }
 
     /// Whether the client has given up on the session. Always `false` for a client that times out on missing
     /// replies but does not notify its owners.
     pub fn is_given_up(&self) -> bool {
-        let heeds = self.rules.silence.is_none() || self.rules.tells_loss;
-        heeds && self.env.mono() >= self.gives_up_at()
+        let acts_on_timeout = self.rules.silence.is_none() || self.rules.tells_loss;
+        acts_on_timeout && self.env.mono() >= self.gives_up_at()
     }
 
     /// Whether the client considers the session lost and has stopped renewing it.
@@ -99,10 +99,10 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
     }
 
     /// Records that the servers reported the session as expired.
-    pub fn expired(&self) {
+    pub fn mark_expired(&self) {
         self.has_ended.set(true);
-        self.tell_loss();
-        self.rest();
+        self.notify_loss();
+        self.stop_keep_alive();
     }
 
     /// Starts sending keep-alives in the background. They are attributed to the caller's current operation.
@@ -113,41 +113,41 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
     }
 
     /// Stops the keep-alives. The session expires unless they are restarted in time.
-    pub fn rest(&self) {
-        self.guards.take();
+    pub fn stop_keep_alive(&self) {
+        self.leases.take();
         self.task.take().iter().for_each(TaskHandle::cancel);
     }
 
     /// Registers a held lock's lease, to be notified when the session is renewed or lost.
-    pub fn protect(&self, token: u64, guard: &Lease) {
-        self.guards.borrow_mut().insert(token, guard.clone());
+    pub fn register_lease(&self, token: u64, lease: &Lease) {
+        self.leases.borrow_mut().insert(token, lease.clone());
     }
 
-    /// Unregisters a lease that [`protect`](Session::protect) registered.
-    pub fn forget(&self, token: u64) {
-        self.guards.borrow_mut().remove(&token);
+    /// Unregisters a lease that [`register_lease`](Session::register_lease) registered.
+    pub fn unregister_lease(&self, token: u64) {
+        self.leases.borrow_mut().remove(&token);
     }
 
     async fn renew_until_over(&self) {
         loop {
             self.env.sleep_until(self.next_renewal()).await;
-            match self.renew(self.waits_until()).await {
+            match self.renew(self.renewal_deadline()).await {
                 Extended::Until(deadline) => {
-                    self.guards.borrow().values().for_each(|guard| guard.renew(deadline));
+                    self.leases.borrow().values().for_each(|lease| lease.renew(deadline));
                 }
                 Extended::NotHeld => break,
                 _ if self.env.mono() >= self.gives_up_at() => break,
-                _ if self.is_silent() => self.tell_loss(),
+                _ if self.is_silent() => self.notify_loss(),
                 _ => {}
             }
         }
         self.has_ended.set(true);
-        self.tell_loss();
+        self.notify_loss();
     }
 
-    fn tell_loss(&self) {
+    fn notify_loss(&self) {
         if self.rules.tells_loss {
-            self.guards.borrow().values().for_each(Lease::lose);
+            self.leases.borrow().values().for_each(Lease::lose);
         }
     }
 
@@ -156,7 +156,7 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
         let sent_at = self.env.mono();
         match self.renewals.query(Purpose::Extend, M::keep_alive(self.id), until).await {
             Reply::Done(view) if M::is_alive(&view) => {
-                self.heard(sent_at);
+                self.record_renewal(sent_at);
                 Extended::Until(self.deadline())
             }
             Reply::Done(_) => Extended::NotHeld,
@@ -166,7 +166,7 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
     }
 
     /// Records that a request which was sent at `sent_at` has kept the session alive.
-    pub fn heard(&self, sent_at: Mono) {
+    pub fn record_renewal(&self, sent_at: Mono) {
         self.renewed.set(sent_at);
         self.answered.set(self.env.mono());
     }
@@ -181,7 +181,7 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
     /// When the client stops retrying and considers the session lost.
     fn gives_up_at(&self) -> Mono {
         match &self.rules.silence {
-            None => self.until(),
+            None => self.valid_until(),
             Some(limit) => limit.ends(self.answered.get()),
         }
     }
@@ -198,7 +198,7 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
     }
 
     /// The deadline for a renewal: the time to warn the owners or, after that, to give up the session.
-    fn waits_until(&self) -> Mono {
+    fn renewal_deadline(&self) -> Mono {
         self.silent_at().filter(|at| self.env.mono() < *at).unwrap_or_else(|| self.gives_up_at())
     }
 
@@ -206,7 +206,7 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
     pub fn close_on_drop(self: &Rc<Self>) -> UndoOnDrop {
         let session = self.clone();
         UndoOnDrop::new(move || {
-            session.rest();
+            session.stop_keep_alive();
             session.env.clone().spawn(async move { session.close().await });
         })
     }

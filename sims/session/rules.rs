@@ -38,16 +38,16 @@ pub(crate) struct SilenceLimit {
 impl SilenceLimit {
     /// When the client's periodic check notices a renewal that is due at `due`.
     pub fn next_check(&self, due: Mono) -> Mono {
-        beat_after(due, self.renewal_checks)
+        next_tick_after(due, self.renewal_checks)
     }
 
     /// When a session is considered lost if its last reply arrived at `answered`.
     pub fn ends(&self, answered: Mono) -> Mono {
-        beat_after(answered + self.end, self.end_checks)
+        next_tick_after(answered + self.end, self.end_checks)
     }
 }
 
 /// The first multiple of `every` after `at`.
-const fn beat_after(at: Mono, every: Span) -> Mono {
+const fn next_tick_after(at: Mono, every: Span) -> Mono {
     Mono((at.0 / every.0 + 1) * every.0)
 }

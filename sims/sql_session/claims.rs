@@ -1,7 +1,7 @@
 //! The properties that the locks claim, and under which assumptions.
 
 use super::settings::Setup;
-use crate::owner_claims::{StopsInTime, always, claim, never, of_owners};
+use crate::owner_claims::{StopsInTime, always, claim, never, owner_claims};
 use fencepost_model::property_name::*;
 use fencepost_model::{Assumption, Claim, ClaimContext};
 
@@ -9,7 +9,7 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let setup = Setup::of(context.settings);
     let mut claims = vec![always(WELL_BEHAVED)];
     if setup.shares_sessions() {
-        claims.extend(of_owners(&[], context));
+        claims.extend(owner_claims(&[], context));
         return claims;
     }
     // With a standby, assume that no failover loses a lock. Session locks live in memory, so even a
@@ -24,6 +24,6 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     claims.push(claim(EXCLUSIVE_GRANT, one_primary));
     claims.extend([OWNERSHIP, TRUTHFUL, PROGRESS].map(always));
     claims.extend(setup.client.uses_one_connection().then(|| always(REENTRANT)));
-    claims.extend(of_owners(&[way], context));
+    claims.extend(owner_claims(&[way], context));
     claims
 }

@@ -11,12 +11,12 @@ const UNNOTICED: &str =
     "the lock ends with its connection, and the next holder begins before the owner knows";
 const NO_TIME: ToleratedAmount = UpTo(Quantity::Span(Span::ZERO));
 
-pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
-    let setup = Setup::of(around.context.settings);
+pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
+    let setup = Setup::of(inputs.context.settings);
     let hazards = Hazard::ALL.iter().map(|(hazard, ..)| *hazard);
     let stated = hazards.filter(|hazard| *hazard != Hazard::Death || !setup.shares_sessions());
     let tolerance = |hazard| {
-        let (limit, arithmetic) = limit(&setup, around, hazard);
+        let (limit, arithmetic) = limit(&setup, inputs, hazard);
         // Simulations may tolerate more than the formula, because short work can finish before the next
         // client reconnects.
         let uncounted = if hazard == Hazard::Pause { setup.client.lock_delay } else { Span::LONGEST };
@@ -25,22 +25,22 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
     stated.map(tolerance).collect()
 }
 
-fn limit(setup: &Setup, around: &ToleranceContext<'_>, hazard: Hazard) -> (ToleratedAmount, String) {
+fn limit(setup: &Setup, inputs: &ToleranceContext<'_>, hazard: Hazard) -> (ToleratedAmount, String) {
     let Setup { client, server } = setup;
-    let is_noticed =
-        setup.longest_unnoticed().is_some_and(|time| time + around.round_trip < client.lock_delay);
+    let notices_in_time =
+        setup.longest_unnoticed().is_some_and(|time| time + inputs.round_trip < client.lock_delay);
     let (limit, why) = match hazard {
         _ if setup.shares_sessions() => (Nothing, SHARED),
-        Hazard::Death => return death(setup, around.round_trip),
+        Hazard::Death => return death(setup, inputs.round_trip),
         Hazard::ClockStep if server.dialect == Dialect::Mysql => (Everything, "no wall clock ends a session"),
         Hazard::Pause | Hazard::Drift | Hazard::ClockStep => match server.idle_timeout {
-            Some(timeout) => return idleness(setup, around, timeout, hazard),
+            Some(timeout) => return idle_tolerance(setup, inputs, timeout, hazard),
             None => (Everything, "the lock has no expiry, and the server ends no idle session"),
         },
         Hazard::Failover if server.has_standby() => {
             (NO_TIME, "a standby does not have the locks of the primary")
         }
-        _ if is_noticed => (Everything, "the owner notices a broken connection within the lock-delay"),
+        _ if notices_in_time => (Everything, "the owner notices a broken connection within the lock-delay"),
         Hazard::LostReply if client.renew.is_none() => {
             (Everything, "the connection is not used during the work")
         }
@@ -52,13 +52,13 @@ fn limit(setup: &Setup, around: &ToleranceContext<'_>, hazard: Hazard) -> (Toler
 
 /// The tolerated pause or clock step: the server's idle time-out minus the session's normal idle time. Clock
 /// steps matter because PostgreSQL's time-outs use the wall clock.
-fn idleness(
+fn idle_tolerance(
     setup: &Setup,
-    around: &ToleranceContext<'_>,
+    inputs: &ToleranceContext<'_>,
     timeout: Span,
     hazard: Hazard,
 ) -> (ToleratedAmount, String) {
-    let (hold, round_trip) = (around.context.workload.hold.max(), around.round_trip);
+    let (hold, round_trip) = (inputs.context.workload.hold.max(), inputs.round_trip);
     let (idle, what) = match setup.client.renew.filter(|every| *every < hold) {
         Some(every) => (every, "a statement every"),
         None => (hold, "longest hold"),

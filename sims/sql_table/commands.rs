@@ -61,8 +61,8 @@ impl LockRows {
         }
         let (_, values) = self.lease(owner, values.increment);
         let inserted = self.run(Purpose::Acquire, name, RowStatement::Insert(values)).await;
-        let stays = !client.delete_row && !server.has_standby();
-        if stays && inserted == Reply::Done(SqlAnswer::Failed(SqlError::DuplicateKey)) {
+        let row_stays = !client.delete_row && !server.has_standby();
+        if row_stays && inserted == Reply::Done(SqlAnswer::Failed(SqlError::DuplicateKey)) {
             self.existing.borrow_mut().push(name.clone());
         }
         inserted
@@ -90,7 +90,7 @@ impl LockRows {
         self.run(Purpose::Extend, name, RowStatement::Update(condition, self.lease(owner, 0).1)).await
     }
 
-    pub async fn free(&self, name: &Arc<str>, condition: RowCondition) -> Reply<SqlAnswer> {
+    pub async fn clear_row(&self, name: &Arc<str>, condition: RowCondition) -> Reply<SqlAnswer> {
         let statement = match self.setup.client.delete_row {
             true => RowStatement::Delete(condition),
             false => RowStatement::Update(condition, RowValues::EMPTY),

@@ -30,9 +30,9 @@ pub(super) struct TableProof {
 }
 
 /// A guard that frees the lock's row in the background if an acquire ends with an unknown outcome.
-struct Undecided(Option<Rc<OwnRow>>);
+struct UnknownOutcome(Option<Rc<OwnRow>>);
 
-impl Drop for Undecided {
+impl Drop for UnknownOutcome {
     fn drop(&mut self) {
         let Some(row) = self.0.take() else { return };
         let client = &row.rows.setup.client;
@@ -48,18 +48,18 @@ impl OwnRow {
     }
 
     /// Frees the lock's row in the background, retrying on failure. If the row is not found, keeps trying for
-    /// `patience`, because a delayed acquire may still write it.
-    fn clean_up(self: &Rc<Self>, patience: Span) {
+    /// `retry_for`, because a delayed acquire may still write it.
+    fn clean_up(self: &Rc<Self>, retry_for: Span) {
         if !self.rows.setup.client.clean_up {
             return;
         }
         let row = self.clone();
         self.rows.driver.env.spawn(async move {
             let (env, client) = (&row.rows.driver.env, &row.rows.setup.client);
-            let (end, mut pause) = (env.mono() + patience, client.retry_min);
+            let (end, mut pause) = (env.mono() + retry_for, client.retry_min);
             loop {
                 let is_last = env.mono() >= end;
-                match row.rows.free(&row.name, RowCondition::Owner(row.owner)).await {
+                match row.rows.clear_row(&row.name, RowCondition::Owner(row.owner)).await {
                     Reply::Done(SqlAnswer::Row(_)) => return,
                     Reply::Done(SqlAnswer::Nothing) if is_last => return,
                     _ => env.sleep(pause).await,
@@ -128,7 +128,7 @@ impl Lock for TableLock {
         let owner = env.random() | 1;
         let row = Rc::new(OwnRow { rows: self.0.clone(), name: ask.name, owner, until: Cell::new(Mono(0)) });
         loop {
-            let (sent, mut undecided) = (env.mono(), Undecided(Some(row.clone())));
+            let (sent, mut unknown) = (env.mono(), UnknownOutcome(Some(row.clone())));
             row.until.set(sent + lease.validity());
             let reply = self.0.take(&row.name, owner).await;
             let now = env.mono();
@@ -136,11 +136,11 @@ impl Lock for TableLock {
             let is_late = has_expired || lease.expiry && now > sent + lease.command_timeout;
             match reply {
                 Reply::Done(SqlAnswer::Row(taken)) if !is_late => {
-                    undecided.0 = None;
+                    unknown.0 = None;
                     return Acquired::Granted(row.grant(taken.version));
                 }
                 Reply::Done(SqlAnswer::Row(_)) | Reply::Unknown => return Acquired::Unknown,
-                Reply::Done(_) | Reply::Refused => undecided.0 = None,
+                Reply::Done(_) | Reply::Refused => unknown.0 = None,
             }
             let next = now + env.random_span(lease.retry_min, lease.retry_max);
             if next >= ask.wait_until {
@@ -158,7 +158,7 @@ impl Lock for TableLock {
         proof.renewal.iter().for_each(|task| task.0.cancel());
         let is_blind = self.0.setup.client.has(SqlTableDefect::ReleaseNoOwnerCheck);
         let condition = if is_blind { RowCondition::Always } else { RowCondition::Owner(proof.row.owner) };
-        match self.0.free(&proof.row.name, condition).await {
+        match self.0.clear_row(&proof.row.name, condition).await {
             Reply::Done(SqlAnswer::Row(_)) => Released::Released,
             Reply::Done(SqlAnswer::Nothing) => Released::NotHeld,
             _ => {

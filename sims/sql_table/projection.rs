@@ -18,7 +18,7 @@ pub(super) struct TableProjection {
     is_promoted: bool,
     /// The fencing token for the next row event. The server reports a row's version just before the row.
     token: Option<Token>,
-    locks: Vec<Watched>,
+    locks: Vec<TrackedLock>,
 }
 
 /// A committed write of a row.
@@ -31,7 +31,7 @@ struct Write {
     token: Option<Token>,
 }
 
-struct Watched {
+struct TrackedLock {
     lock: LockId,
     name: Arc<str>,
     /// The current holder's last write on the original primary (index 0) and on the standby (index 1).
@@ -47,7 +47,7 @@ type Promised<'a> = dyn Fn(Write) -> Option<Span> + 'a;
 
 impl TableProjection {
     pub fn new(cast: &Cast, setup: Setup) -> TableProjection {
-        let locks = locks_of(cast).map(|(lock, name)| Watched {
+        let locks = locks_of(cast).map(|(lock, name)| TrackedLock {
             lock,
             name: name.clone(),
             held: [None; 2],
@@ -112,7 +112,7 @@ impl Projection for TableProjection {
     }
 }
 
-impl Watched {
+impl TrackedLock {
     fn written(
         &mut self,
         server: usize,

@@ -5,8 +5,8 @@ use crate::lease::LeaseTiming;
 use crate::stores::sql::{LONGEST_COMMIT, StandbyMode};
 use fencepost_model::{Hazard, Quantity, Span, Tolerance, ToleranceContext, ToleratedAmount};
 
-pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
-    let Setup { client, server, lease } = Setup::of(around.context.settings);
+pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
+    let Setup { client, server, lease } = Setup::of(inputs.context.settings);
     let commits = if server.replication == StandbyMode::Sync { 2 } else { 1 };
     let timing = LeaseTiming {
         ttl: lease.expiry.then_some(client.ttl),
@@ -19,7 +19,7 @@ pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
         // Add one round trip for opening the connection.
         acquire_round_trips: commits + 1,
         renewal_round_trips: commits + 1,
-        ..crate::redis::tolerance::lease(&lease, around)
+        ..crate::redis::tolerance::lease(&lease, inputs)
     };
     let mut tolerances = timing.tolerances();
     // Allow for the disk syncs of two commits: one starts the lease, and one renews or releases it.

@@ -55,7 +55,7 @@ enum Request {
 struct FixedAnswerServer {
     grants: bool,
     tickets: u64,
-    out: BTreeMap<u64, Arc<str>>,
+    issued: BTreeMap<u64, Arc<str>>,
 }
 
 impl Server for FixedAnswerServer {
@@ -73,11 +73,11 @@ impl Server for FixedAnswerServer {
                     &key,
                     RowChange::Created { value: StoreValue::Integer(self.tickets as i64), lives: None },
                 );
-                self.out.insert(self.tickets, key);
+                self.issued.insert(self.tickets, key);
                 Some(self.tickets)
             }
             Request::Ticket(_) => None,
-            Request::Return(ticket) => self.out.remove(&ticket).map(|key| {
+            Request::Return(ticket) => self.issued.remove(&ticket).map(|key| {
                 world.report_row(&key, RowChange::Removed { reason: EndReason::Released });
                 ticket
             }),
@@ -86,7 +86,7 @@ impl Server for FixedAnswerServer {
     }
 
     fn died(&mut self, world: &mut ServerContext<'_>, _death: DeathCause) {
-        for (_, key) in std::mem::take(&mut self.out) {
+        for (_, key) in std::mem::take(&mut self.issued) {
             world.report_row(&key, RowChange::Removed { reason: EndReason::LostInRestart });
         }
     }

@@ -2,13 +2,13 @@
 
 use super::ZooKeeperSettings;
 use super::settings::StopAt;
-use crate::owner_claims::{StopsInTime, always, of_owners, of_service};
+use crate::owner_claims::{StopsInTime, always, owner_claims, service_claims};
 use fencepost_model::property_name::*;
 use fencepost_model::{Claim, ClaimContext};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = ZooKeeperSettings::of(context.settings);
-    let mut claims = of_service();
+    let mut claims = service_claims();
     claims.push(always(FAIR));
     if settings.reentrant {
         // Do not claim truthful replies: re-entry contacts no server, so it succeeds even if the lock is
@@ -16,7 +16,7 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         claims.retain(|claim| claim.property != TRUTHFUL);
         claims.push(always(REENTRANT));
     }
-    claims.extend(of_owners(&ways_to_stop_in_time(&settings), context));
+    claims.extend(owner_claims(&ways_to_stop_in_time(&settings), context));
     claims
 }
 

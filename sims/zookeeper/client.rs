@@ -70,7 +70,7 @@ impl<E: Env, P: Members<Tree>> Client<E, P> {
             match self.log.send(purpose, command(request), until).await {
                 Reply::Done(ZooKeeperAnswer::SessionMoved) if self.env.mono() < until => {}
                 Reply::Done(ZooKeeperAnswer::SessionExpired) => {
-                    session.expired();
+                    session.mark_expired();
                     return Reply::Done(ZooKeeperAnswer::SessionExpired);
                 }
                 reply => return reply,

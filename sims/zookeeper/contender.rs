@@ -19,7 +19,7 @@ pub(super) struct Contender<E: Env, P: Members<Tree>> {
     /// The number in the node's name, by which the contender recognises its node (`withProtection`).
     pub id: u64,
     /// The only session in which the node may be created; `None` if a new one will do.
-    pub only_in: Option<u64>,
+    pub required_session: Option<u64>,
     /// Whether an earlier request may have created the node.
     may_exist: bool,
     /// The session in which the node was last created, and the guard that deletes it.
@@ -38,7 +38,7 @@ impl<E: Env, P: Members<Tree>> Contender<E, P> {
             client: client.clone(),
             parent,
             id: client.env.random(),
-            only_in: None,
+            required_session: None,
             may_exist: false,
             clean_up: None,
         }
@@ -53,7 +53,7 @@ impl<E: Env, P: Members<Tree>> Contender<E, P> {
     pub async fn queue_up(&mut self, until: Mono) -> Reply<Queued<E, P>> {
         while self.client.env.mono() < until {
             let Reply::Done(session) = self.client.session(until).await else { continue };
-            if self.only_in.is_some_and(|id| id != session.id) {
+            if self.required_session.is_some_and(|id| id != session.id) {
                 break;
             }
             // Wait no longer than the read time-out. The connection then counts as lost, and the session may

@@ -57,7 +57,7 @@ impl<E: Env, P: Members<Tree>> ZooKeeperLock<E, P> {
 
     pub(super) fn grant(Queued { session, node }: Queued<E, P>) -> Grant<ZooKeeperProof<E, P>> {
         let lease = Lease::until(None);
-        session.protect(node.created, &lease);
+        session.register_lease(node.created, &lease);
         let token = Some(Token(node.created));
         Grant::new(ZooKeeperProof { session, node, holds: Cell::new(1) }, lease, token)
     }
@@ -83,7 +83,7 @@ impl<E: Env, P: Members<Tree>> ZooKeeperLock<E, P> {
             let place = ZooKeeperQuery::Place { session: session.id, path: node.path.clone() };
             let found = log.query(Purpose::Acquire, place, ask.wait_until).await;
             let Reply::Done(ZooKeeperView::After(before)) = found else { return Err(Refusal::TimedOut) };
-            session.heard(sent_at);
+            session.record_renewal(sent_at);
             let Some(mut before) = before else { return Ok(()) };
             // Overflow sequence numbers at 8 bits instead of ZooKeeper's 32, so that a short run triggers the
             // defect.
@@ -132,7 +132,7 @@ impl<E: Env, P: Members<Tree>> Lock for ZooKeeperLock<E, P> {
 
     async fn release(&self, proof: &ZooKeeperProof<E, P>) -> Released {
         let ZooKeeperProof { session, node, .. } = proof;
-        session.forget(node.created);
+        session.unregister_lease(node.created);
         let (client, parent) = (self.client.clone(), node.path.parent.clone());
         let clean_up = UnusedNode { client, session: session.clone(), parent, id: node.id }.delete_on_drop();
         let until = self.client.env.mono() + self.client.settings.call_timeout;

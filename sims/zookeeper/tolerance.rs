@@ -6,23 +6,23 @@ use crate::lease::{LeaseTiming, Renewals};
 use crate::session::{delay_takeover, session_tolerances};
 use fencepost_model::{Span, Tolerance, ToleranceContext};
 
-pub(super) fn tolerances(around: &ToleranceContext<'_>) -> Vec<Tolerance> {
-    let settings = ZooKeeperSettings::of(around.context.settings);
+pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
+    let settings = ZooKeeperSettings::of(inputs.context.settings);
     let mut tolerances =
-        session_tolerances(&timing(&settings, around), settings.ttl, Span::ZERO, settings.heartbeat);
+        session_tolerances(&timing(&settings, inputs), settings.ttl, Span::ZERO, settings.heartbeat);
     // A real server rounds the end of a session up to its next tick.
     delay_takeover(&mut tolerances, settings.heartbeat.saturating_mul(2), "the next tick");
     tolerances
 }
 
-fn timing(settings: &ZooKeeperSettings, around: &ToleranceContext<'_>) -> LeaseTiming {
+fn timing(settings: &ZooKeeperSettings, inputs: &ToleranceContext<'_>) -> LeaseTiming {
     let (interval, timeout) = (ping_interval(settings.ttl), settings.command_timeout);
     LeaseTiming {
         ttl: Some(settings.ttl),
         has_expiry_timer: settings.stop_at == StopAt::Suspended && settings.longest_silence() < settings.ttl,
-        renewals: Some(Renewals::repeated(interval, timeout, settings.retry, around.retransmit)),
+        renewals: Some(Renewals::repeated(interval, timeout, settings.retry, inputs.retransmit)),
         is_told_late: settings.stop_at == StopAt::Suspended,
         acquire_round_trips: 2,
-        ..LeaseTiming::plain(around, timeout, settings.retry)
+        ..LeaseTiming::plain(inputs, timeout, settings.retry)
     }
 }

@@ -66,7 +66,7 @@ impl Semaphore {
     }
 
     /// Removes the session from the list of permit holders. `None` if the outcome is unknown.
-    async fn give_back(&self, name: &Arc<str>, session: SessionId) -> Option<Released> {
+    async fn release_permit(&self, name: &Arc<str>, session: SessionId) -> Option<Released> {
         let until = self.mutex.env.mono() + self.mutex.settings.call_timeout;
         loop {
             let mut folder = self.read(Purpose::Release, name, until).await?;
@@ -111,6 +111,6 @@ impl Lock for Semaphore {
     async fn release(&self, proof: &Proof) -> Released {
         proof.monitor.0.cancel();
         let _closes_session = proof.session.close_on_drop();
-        self.give_back(&proof.name, proof.session.id).await.unwrap_or(Released::Unknown)
+        self.release_permit(&proof.name, proof.session.id).await.unwrap_or(Released::Unknown)
     }
 }

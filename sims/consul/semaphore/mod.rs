@@ -4,7 +4,7 @@ mod lock;
 mod projection;
 
 use super::DESCRIPTOR;
-use crate::owner_claims::of_service;
+use crate::owner_claims::service_claims;
 use crate::recipe::{SemaphoreSettings, semaphore_claims, semaphore_features, settings_with};
 use crate::system_parts::SystemParts;
 use fencepost_model::{ClaimContext, Descriptor, SettingValue, Span, ToleranceContext};
@@ -22,12 +22,12 @@ pub(crate) fn system() -> SystemParts {
         defects: &[],
         // `capacity` is not claimed: no lock-delay protects an expired session's permit, so it can be
         // reassigned while its holder still works.
-        claims: |_| semaphore_claims(of_service()),
-        tolerances: |around| {
-            let mut settings = around.context.settings.clone();
+        claims: |_| semaphore_claims(service_claims()),
+        tolerances: |inputs| {
+            let mut settings = inputs.context.settings.clone();
             settings.set("lock-delay", SettingValue::Span(Span::ZERO));
-            let context = ClaimContext { settings: &settings, ..around.context };
-            (DESCRIPTOR.tolerances)(&ToleranceContext { context, ..*around })
+            let context = ClaimContext { settings: &settings, ..inputs.context };
+            (DESCRIPTOR.tolerances)(&ToleranceContext { context, ..*inputs })
         },
         ..DESCRIPTOR
     };

@@ -12,14 +12,14 @@ pub(super) struct HolderKeys {
     locks: Vec<LockEntry>,
     /// The acquire that created each key. Entries outlive their keys, because a restart may restore a deleted
     /// key.
-    makers: BTreeMap<Arc<str>, OpTag>,
+    creators: BTreeMap<Arc<str>, OpTag>,
     /// Follows the keys through failovers; `None` if there are no replicas.
     replicated: Option<FailoverProjection>,
 }
 
 impl HolderKeys {
     pub fn new(cast: &Cast, replicated: Option<FailoverProjection>) -> HolderKeys {
-        HolderKeys { locks: cast.locks.clone(), makers: BTreeMap::new(), replicated }
+        HolderKeys { locks: cast.locks.clone(), creators: BTreeMap::new(), replicated }
     }
 
     fn change(&mut self, event: &StoreEvent) -> Option<TenureChange> {
@@ -35,12 +35,12 @@ impl HolderKeys {
             _ => Mode::Exclusive,
         };
         if let (RowChange::Created { .. }, Some(by)) = (change, by) {
-            let is_new_holder = self.makers.insert(key.clone(), by).is_none() && kind != WAITS;
+            let is_new_holder = self.creators.insert(key.clone(), by).is_none() && kind != WAITS;
             if let Some(replicated) = self.replicated.as_mut().filter(|_| is_new_holder) {
                 replicated.watch(lock, mode, key.clone(), Arc::default());
             }
         }
-        let created_by = *self.makers.get(key)?;
+        let created_by = *self.creators.get(key)?;
         Some(match (kind, change) {
             (WAITS, RowChange::Created { .. }) => TenureChange::Waits { node, created_by, lock },
             (WAITS, RowChange::Removed { .. }) => TenureChange::WaitsNoMore { node, created_by, lock },

@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lease_takes_its_keys_along() {
+    fn revoking_a_lease_deletes_its_keys() {
         let mut store = store();
         assert_eq!(apply(&mut store, 5, EtcdCommand::Revoke { lease: 1 }), EtcdAnswer::Revoked);
         assert_eq!(name(&store, KeySelection::Key("x/b".into())), None);
@@ -226,7 +226,7 @@ mod tests {
 
     /// A watch reports a key's deletion even if a key of the same name has been created since.
     #[test]
-    fn a_watch_is_about_one_life_of_a_key() {
+    fn a_watch_reports_the_deletion_of_a_recreated_key() {
         let mut store = store();
         let watch = KeyDeletion { key: "x/b".into(), created: 1 };
         assert_eq!(store.watch(&watch), None);

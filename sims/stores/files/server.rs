@@ -158,7 +158,7 @@ impl FileServer {
     }
 
     /// Renews leases, and removes the locks of dead processes and of silent machines.
-    fn keep_house(&mut self, world: &mut ServerContext<'_>) {
+    fn sweep_flocks(&mut self, world: &mut ServerContext<'_>) {
         world.by_itself();
         self.flocks.retain_mut(|flock| {
             let survives = flock.survives(world, &self.rules);
@@ -181,12 +181,12 @@ impl Server for FileServer {
             self.grace_ends = world.mono() + self.rules.lease;
         }
         self.flocks.iter_mut().for_each(|flock| flock.start(world, &self.rules, Span::ZERO));
-        self.keep_house(world);
+        self.sweep_flocks(world);
     }
 
     fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>) {
         let request: FileRequest = *body.downcast().expect("clients use the port");
-        self.keep_house(world);
+        self.sweep_flocks(world);
         let state = self.handles.entry(request.handle).or_default();
         if request.sequence < state.sequence || !world.is_running(request.pid) {
             return;
@@ -200,11 +200,11 @@ impl Server for FileServer {
     }
 
     fn timer(&mut self, world: &mut ServerContext<'_>, _timer: u32) {
-        self.keep_house(world);
+        self.sweep_flocks(world);
     }
 
     fn disconnected(&mut self, world: &mut ServerContext<'_>, _client: ProcessId, _connection: ConnectionId) {
-        self.keep_house(world);
+        self.sweep_flocks(world);
     }
 
     /// A crash loses nothing: files are on disk, and clients reclaim their locks during the NFS grace period.

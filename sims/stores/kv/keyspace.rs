@@ -12,10 +12,10 @@ use fencepost_resp::{Value, is_expired};
 use std::ops::Bound;
 use std::sync::Arc;
 
-/// The expiry cycle samples this many keys at once, and goes on if at least `GO_ON_AT` of them had
+/// The expiry cycle samples this many keys at once, and goes on if at least `REPEAT_THRESHOLD` of them had
 /// expired (`ACTIVE_EXPIRE_CYCLE_KEYS_PER_LOOP` and its 25 % in Redis).
 const SAMPLE: usize = 20;
-const GO_ON_AT: usize = 5;
+const REPEAT_THRESHOLD: usize = 5;
 
 #[derive(Clone, Debug, Default)]
 pub struct Keyspace {
@@ -110,7 +110,7 @@ impl Keyspace {
                     counter: counter.clone(),
                 };
                 match self.eval(&again, now) {
-                    Answer::Nil => Answer::TimeToLive(self.life(key, now)),
+                    Answer::Nil => Answer::TimeToLive(self.remaining_ttl(key, now)),
                     taken => taken,
                 }
             }
@@ -204,17 +204,17 @@ impl Keyspace {
             if sampled.len() == SAMPLE {
                 self.cursor = sampled.last().map(|(key, _)| key.clone());
             }
-            if expired.len() < GO_ON_AT || self.cursor.is_none() {
+            if expired.len() < REPEAT_THRESHOLD || self.cursor.is_none() {
                 return;
             }
         }
     }
 
-    /// Removes one of the keys that have an expiry, chosen by the random bits `drawn`.
-    pub fn evict(&mut self, drawn: u64) {
-        let rank = (u128::from(drawn) * self.expiring as u128) >> 64;
-        let mut mortal = self.rows.iter().filter(|(_, row)| row.expires_at.is_some());
-        if let Some(key) = mortal.nth(rank as usize).map(|(key, _)| key.clone()) {
+    /// Removes one of the keys that have an expiry, chosen by the random bits `random`.
+    pub fn evict(&mut self, random: u64) {
+        let rank = (u128::from(random) * self.expiring as u128) >> 64;
+        let mut expiring = self.rows.iter().filter(|(_, row)| row.expires_at.is_some());
+        if let Some(key) = expiring.nth(rank as usize).map(|(key, _)| key.clone()) {
             self.remove(&key, EndReason::Evicted);
         }
     }
@@ -303,7 +303,7 @@ impl Keyspace {
     }
 
     /// The remaining time to live of a key; `None` if it does not expire.
-    fn life(&self, key: &Arc<str>, now: i64) -> Option<Span> {
+    fn remaining_ttl(&self, key: &Arc<str>, now: i64) -> Option<Span> {
         let expires_at = self.rows.get(key)?.expires_at?;
         Some(Span::from_millis(expires_at.saturating_sub(now).max(0) as u64))
     }
@@ -456,7 +456,7 @@ mod tests {
     }
 
     #[test]
-    fn the_cycle_removes_what_nobody_touches_and_tells_of_it() {
+    fn the_expiry_cycle_removes_and_reports_untouched_keys() {
         let mut keys = Keyspace::default();
         for n in 0..50 {
             let (key, value) = (Arc::from(format!("k{n:02}")), StoreValue::Opaque(n));
@@ -541,7 +541,7 @@ mod tests {
     }
 
     #[test]
-    fn what_memory_had_and_the_disk_has_not_is_lost() {
+    fn a_crash_loses_keys_that_are_not_on_disk() {
         let mut keys = Keyspace::default();
         keys.execute(&set(1, 100), 0);
         let disk = keys.rows().clone();

@@ -18,7 +18,7 @@ const GONE: u8 = 0;
 const INTEGER: u8 = 1;
 const OPAQUE: u8 = 2;
 /// Typical size in bytes of a transaction that changes one short key.
-const USUAL: usize = 64;
+const TYPICAL_TRANSACTION_BYTES: usize = 64;
 /// Flag in a record's type byte: a hold count other than 1 follows the expiry.
 const COUNTED: u8 = 16;
 /// Flag in a record's type byte: the value is a text or a collection, whose strings follow.
@@ -29,7 +29,7 @@ const FULL: u8 = 32;
 pub(super) fn append<'a>(log: &mut Vec<u8>, rows: impl Iterator<Item = (&'a str, Option<&'a KeyState>)>) {
     let start = log.len();
     // Allocate once for a typical command, instead of once per record.
-    log.reserve(USUAL);
+    log.reserve(TYPICAL_TRANSACTION_BYTES);
     framed(log, |log| rows.for_each(|(key, row)| framed(log, |log| record(log, key, row))));
     if log.len() == start + 4 {
         log.truncate(start);
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn an_expiry_stays_the_instant_that_it_was() {
+    fn an_expiry_is_logged_as_an_absolute_time() {
         let (keys, log, _) = play(&[Command::Get { key: "x".into() }, set(1)]);
         assert_eq!(load(&log).0["orders"].expires_at, Some(1_001));
         assert_eq!(&load(&log).0, keys.rows());

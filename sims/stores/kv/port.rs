@@ -75,8 +75,8 @@ impl PubSub for SimKeyValue {
 pub struct SimSubscription(sim::DedicatedConnection);
 
 impl SimSubscription {
-    pub fn new(line: sim::DedicatedConnection) -> SimSubscription {
-        SimSubscription(line)
+    pub fn new(connection: sim::DedicatedConnection) -> SimSubscription {
+        SimSubscription(connection)
     }
 }
 

@@ -1,8 +1,8 @@
 //! Applies committed entries to the state machine, and takes and restores snapshots.
 
-use super::ask::{LogAnswer, LogAnswerOf, Proposal};
 use super::journal;
-use super::record::Taken;
+use super::message::{LogAnswer, LogAnswerOf, Proposal};
+use super::record::StoredSnapshot;
 use super::server::digest_of;
 use super::sessions::CommandDecision;
 use super::{AppliedEntry, LogServer, StateMachine, from_snapshot, to_bytes};
@@ -14,7 +14,7 @@ impl<M: StateMachine> LogServer<M> {
     /// Applies entries in order, reports the row changes, and replies to the clients that wait.
     pub(super) fn apply(&mut self, world: &mut ServerContext<'_>, entries: Vec<raft::eraftpb::Entry>) {
         for entry in entries {
-            let within = self.core().term();
+            let within = self.raft_node().term();
             self.applied = entry.index;
             world.by_itself();
             world.report_log_change(LogChange::Applied {
@@ -41,14 +41,14 @@ impl<M: StateMachine> LogServer<M> {
         index: u64,
         proposal: Proposal<M::Command>,
     ) -> LogAnswerOf<M> {
-        let due = match self.settings.defects.forgets_sessions {
+        let decision = match self.settings.defects.forgets_sessions {
             true => CommandDecision::Apply,
             false => self.sessions.decide(index, &proposal),
         };
-        match due {
+        match decision {
             CommandDecision::Apply => {}
             CommandDecision::AlreadyApplied(answer) => return LogAnswer::Done(answer),
-            CommandDecision::Void => return LogAnswer::Void,
+            CommandDecision::Cancelled => return LogAnswer::Cancelled,
             CommandDecision::NoSession => return LogAnswer::NoSession,
         }
         let (name, command) = match proposal {
@@ -60,7 +60,7 @@ impl<M: StateMachine> LogServer<M> {
             Proposal::Own(command) => (None, command),
         };
         let ended = self.machine.ended_by(&command);
-        let too_early = ended.and_then(|deadline| self.leading.deadlines.left(deadline, world.mono()));
+        let too_early = ended.and_then(|deadline| self.leading.deadlines.remaining(deadline, world.mono()));
         let mut entry = AppliedEntry { index, name, too_early, rows: Vec::new() };
         let answer = self.machine.apply(command, &mut entry);
         for (cause, key, change) in entry.rows {
@@ -81,12 +81,12 @@ impl<M: StateMachine> LogServer<M> {
     /// log before it. A few entries are kept, for members that lag a little.
     pub(super) fn compact(&mut self, world: &mut ServerContext<'_>) {
         let (applied, every) = (self.applied, self.settings.snapshot_every);
-        if applied < self.core().storage().taken().index + every {
+        if applied < self.raft_node().storage().stored_snapshot().index + every {
             return;
         }
         let data = to_bytes(&(&self.sessions, self.machine.snapshot()));
-        self.core().storage().compact(applied, data, every / 4);
-        journal::rewrite(world, self.core().storage());
+        self.raft_node().storage().compact(applied, data, every / 4);
+        journal::rewrite(world, self.raft_node().storage());
     }
 
     /// Installs the snapshot that a leader sent because it no longer has the entries that this
@@ -97,7 +97,7 @@ impl<M: StateMachine> LogServer<M> {
         let data = ready.snapshot().data.to_vec();
         self.restore(&data);
         self.applied = index;
-        self.core().storage().install(Taken { index, term, data });
+        self.raft_node().storage().install(StoredSnapshot { index, term, data });
         world.report_log_change(LogChange::Installed { index, term });
     }
 

@@ -1,8 +1,8 @@
 //! The client of a replicated log. It finds the leader, and retries commands without applying them twice.
 
-use super::ask::{LogAnswer, LogAnswerOf, LogRequest, LogRequestOf, Proposal};
+use super::message::{LogAnswer, LogAnswerOf, LogRequest, LogRequestOf, Proposal};
 use super::port::Members;
-use super::{Name, StateMachine};
+use super::{CommandId, StateMachine};
 use crate::stores::Purpose;
 use fencepost_lock::{Env, Reply};
 use fencepost_model::{Mono, Span};
@@ -46,13 +46,13 @@ struct State {
 /// The sequence number of a command that may still be retried. Dropping this allows the servers to discard
 /// the cached reply.
 pub struct PendingCommand {
-    name: Name,
+    name: CommandId,
     state: Rc<State>,
 }
 
 impl PendingCommand {
     /// The command's unique id: its session and sequence number.
-    pub fn name(&self) -> Name {
+    pub fn name(&self) -> CommandId {
         self.name
     }
 }
@@ -96,7 +96,7 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
         let sequence = self.state.last.get() + 1;
         self.state.last.set(sequence);
         self.state.open.borrow_mut().insert(sequence);
-        Reply::Done(PendingCommand { name: Name { session, sequence }, state: self.state.clone() })
+        Reply::Done(PendingCommand { name: CommandId { session, sequence }, state: self.state.clone() })
     }
 
     /// Sends a command, and retries until the result is known or `until` has passed. It is applied at most
@@ -104,15 +104,16 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
     pub async fn call(
         &self,
         purpose: Purpose,
-        calls: &PendingCommand,
-        void: Option<Name>,
+        pending: &PendingCommand,
+        cancels: Option<CommandId>,
         command: M::Command,
         until: Mono,
     ) -> Reply<CommandOutcome<M::Answer>> {
-        let name = calls.name;
+        let name = pending.name;
         let acked = self.state.open.borrow().first().copied().unwrap_or(name.sequence);
-        let void = void.filter(|void| void.session == name.session).map(|void| void.sequence);
-        let ask = LogRequest::Propose(Proposal::Call { name, acked, void, command });
+        let cancels =
+            cancels.filter(|cancels| cancels.session == name.session).map(|cancels| cancels.sequence);
+        let ask = LogRequest::Propose(Proposal::Call { name, acked, cancels, command });
         let mut was_sent = false;
         match self.ask_leader(purpose, &ask, until, &mut was_sent).await {
             Reply::Done(LogAnswer::Done(answer)) => Reply::Done(CommandOutcome::Done(answer)),
@@ -132,7 +133,7 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
     /// Sends a command without a session. It is not retried if a member may have acted on it, so it is
     /// applied at most once. After `Unknown`, it may have been applied, or may still be.
     pub async fn send(&self, purpose: Purpose, command: M::Command, until: Mono) -> Reply<M::Answer> {
-        let name = Name { session: self.env.random(), sequence: 0 };
+        let name = CommandId { session: self.env.random(), sequence: 0 };
         match self.ask(purpose, &LogRequest::Propose(Proposal::Plain { name, command }), until).await {
             Reply::Done(LogAnswer::Done(answer)) => Reply::Done(answer),
             Reply::Done(_) | Reply::Unknown => Reply::Unknown,

@@ -11,19 +11,19 @@ use raft::{Config, RawNode, Ready, SnapshotStatus, StateRole};
 
 pub(super) struct Consensus {
     node: RawNode<LogStorage>,
-    drawn: u64,
+    seed: u64,
     election_ticks: usize,
 }
 
 impl Consensus {
-    /// Creates the Raft node of member `id` from its log. `drawn` seeds its election time-outs.
-    pub fn new(id: u64, storage: LogStorage, settings: &LogSettings, drawn: u64) -> Consensus {
+    /// Creates the Raft node of member `id` from its log. `seed` seeds its election time-outs.
+    pub fn new(id: u64, storage: LogStorage, settings: &LogSettings, seed: u64) -> Consensus {
         let election_ticks = settings.election_ticks();
         let config = Config {
             id,
             election_tick: election_ticks,
             heartbeat_tick: 2,
-            applied: storage.taken().index,
+            applied: storage.stored_snapshot().index,
             max_size_per_msg: 64 * 1024,
             check_quorum: true,
             pre_vote: true,
@@ -31,15 +31,15 @@ impl Consensus {
         };
         let quiet = slog::Logger::root(slog::Discard, slog::o!());
         let node = RawNode::new(&config, storage, &quiet).expect("the set-up is sound, and so is the log");
-        let mut core = Consensus { node, drawn, election_ticks };
-        core.set_election_timeout();
-        core
+        let mut raft_node = Consensus { node, seed, election_ticks };
+        raft_node.set_election_timeout();
+        raft_node
     }
 
     /// Sets the election time-out to a value between one and two times the setting.
     fn set_election_timeout(&mut self) {
         let mut digest = Digest::default();
-        digest.fold(self.drawn);
+        digest.fold(self.seed);
         digest.fold(self.node.raft.term);
         let rank = (u128::from(digest.value()) * self.election_ticks as u128) >> 64;
         self.node.raft.set_randomized_election_timeout(self.election_ticks + rank as usize);
@@ -47,19 +47,19 @@ impl Consensus {
 
     /// Calls the Raft node, and then restores the deterministic election time-out, which the call may have
     /// randomised.
-    fn then<T>(&mut self, act: impl FnOnce(&mut RawNode<LogStorage>) -> T) -> T {
+    fn with_node<T>(&mut self, act: impl FnOnce(&mut RawNode<LogStorage>) -> T) -> T {
         let result = act(&mut self.node);
         self.set_election_timeout();
         result
     }
 
     pub fn tick(&mut self) {
-        self.then(|node| node.tick());
+        self.with_node(|node| node.tick());
     }
 
     /// Handles a message from another member. Errors are ignored: such a message is out of date.
     pub fn step(&mut self, message: Message) {
-        let _ = self.then(|node| node.step(message));
+        let _ = self.with_node(|node| node.step(message));
     }
 
     /// Appends an entry to the log. Returns its index and term, or `None` if this member may not
@@ -68,19 +68,19 @@ impl Consensus {
         if !self.leads() {
             return None;
         }
-        self.then(|node| node.propose(vec![], data)).ok()?;
+        self.with_node(|node| node.propose(vec![], data)).ok()?;
         Some((self.node.raft.raft_log.last_index(), self.node.raft.term))
     }
 
     /// Appends an entry to the log, or sends it to the leader.
     pub fn propose_own(&mut self, data: Vec<u8>) {
-        let _ = self.then(|node| node.propose(vec![], data));
+        let _ = self.with_node(|node| node.propose(vec![], data));
     }
 
     /// Asks a majority whether this member still leads. The answer comes as a read state with this
     /// context.
     pub fn confirm(&mut self, context: Vec<u8>) {
-        self.then(|node| node.read_index(context));
+        self.with_node(|node| node.read_index(context));
     }
 
     /// Raft's pending messages, writes and committed entries; `None` if there are none.
@@ -90,16 +90,16 @@ impl Consensus {
 
     /// Tells Raft that `ready` has been processed and, where required, synced to disk.
     pub fn advance(&mut self, ready: Ready) -> raft::LightReady {
-        self.then(|node| node.advance_append(ready))
+        self.with_node(|node| node.advance_append(ready))
     }
 
     /// Reports that all committed entries so far were applied.
     pub fn applied(&mut self) {
-        self.then(|node| node.advance_apply());
+        self.with_node(|node| node.advance_apply());
     }
 
     pub fn snapshot_lost(&mut self, to: u64) {
-        self.then(|node| node.report_snapshot(to, SnapshotStatus::Failure));
+        self.with_node(|node| node.report_snapshot(to, SnapshotStatus::Failure));
     }
 
     /// The members that have been sent a snapshot and have not answered yet.

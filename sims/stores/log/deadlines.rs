@@ -29,7 +29,7 @@ impl<D: Copy + Ord> Deadlines<D> {
 
     /// Syncs the timers with the state machine's deadlines: starts new ones at `now`, and drops those not in
     /// `wanted`.
-    pub fn see(&mut self, wanted: Vec<(D, Span)>, now: Mono) {
+    pub fn sync_with(&mut self, wanted: Vec<(D, Span)>, now: Mono) {
         let mut before = std::mem::take(&mut self.running);
         let fresh = |lasts| Running { since: now, lasts, proposed: None };
         let running = wanted
@@ -48,7 +48,7 @@ impl<D: Copy + Ord> Deadlines<D> {
     /// Restarts a timer at `now`. Returns `false` if it has run out, because its expiry may already have been
     /// proposed.
     pub fn renew(&mut self, deadline: D, now: Mono) -> bool {
-        let runs = self.left(deadline, now).is_some();
+        let runs = self.remaining(deadline, now).is_some();
         if runs {
             self.restart(deadline, now);
         }
@@ -56,17 +56,17 @@ impl<D: Copy + Ord> Deadlines<D> {
     }
 
     /// The time until a deadline passes; `None` if it has passed or has no timer here.
-    pub fn left(&self, deadline: D, now: Mono) -> Option<Span> {
+    pub fn remaining(&self, deadline: D, now: Mono) -> Option<Span> {
         let running = self.running.get(&deadline)?;
         let ends = running.since + running.lasts;
         (now < ends).then(|| ends.since(now))
     }
 
     /// Returns the passed deadlines whose expiry should be proposed now. Each is returned again only after
-    /// `patience`.
-    pub fn take_expired(&mut self, now: Mono, patience: Span) -> Vec<D> {
+    /// `retry_after`.
+    pub fn take_expired(&mut self, now: Mono, retry_after: Span) -> Vec<D> {
         let due = |running: &Running| {
-            now >= running.since + running.lasts && running.proposed.is_none_or(|at| now >= at + patience)
+            now >= running.since + running.lasts && running.proposed.is_none_or(|at| now >= at + retry_after)
         };
         let over = self.running.iter_mut().filter(|(_, running)| due(running));
         over.map(|(deadline, running)| {
@@ -96,8 +96,8 @@ mod tests {
     #[test]
     fn a_deadline_runs_from_when_it_was_first_seen() {
         let mut deadlines = Deadlines::new();
-        deadlines.see(vec![(1, SECOND)], at(1));
-        deadlines.see(vec![(1, SECOND), (2, SECOND)], at(2));
+        deadlines.sync_with(vec![(1, SECOND)], at(1));
+        deadlines.sync_with(vec![(1, SECOND), (2, SECOND)], at(2));
         assert_eq!(deadlines.take_expired(at(2), SECOND), [1]);
         assert!(deadlines.take_expired(at(2), SECOND).is_empty(), "proposed a moment ago");
         assert_eq!(deadlines.take_expired(at(3), SECOND), [1, 2], "and proposed again");
@@ -106,10 +106,10 @@ mod tests {
     #[test]
     fn a_deadline_that_is_gone_ends_nothing() {
         let mut deadlines = Deadlines::new();
-        deadlines.see(vec![(1, SECOND)], at(1));
-        deadlines.see(vec![], at(1));
+        deadlines.sync_with(vec![(1, SECOND)], at(1));
+        deadlines.sync_with(vec![], at(1));
         assert!(deadlines.take_expired(at(9), SECOND).is_empty());
-        deadlines.see(vec![(1, SECOND)], at(9));
+        deadlines.sync_with(vec![(1, SECOND)], at(9));
         deadlines.restart(1, at(11));
         assert!(deadlines.take_expired(at(11), SECOND).is_empty(), "it began anew, and was put off");
     }
@@ -118,9 +118,9 @@ mod tests {
     #[test]
     fn a_deadline_that_has_passed_is_not_renewed() {
         let mut deadlines = Deadlines::new();
-        deadlines.see(vec![(1, SECOND)], at(1));
+        deadlines.sync_with(vec![(1, SECOND)], at(1));
         assert!(deadlines.renew(1, Mono(at(2).0 - 1)));
-        assert_eq!(deadlines.left(1, at(2)), Some(Span(SECOND.0 - 1)));
+        assert_eq!(deadlines.remaining(1, at(2)), Some(Span(SECOND.0 - 1)));
         assert!(!deadlines.renew(1, at(3)));
         assert!(!deadlines.renew(2, at(3)), "nobody counts it");
         assert_eq!(deadlines.take_expired(at(3), SECOND), [1]);

@@ -4,7 +4,7 @@
 //! answering for one election time-out after the leader's last confirmation. Meanwhile the leader may expire
 //! a session that the client believes renewed.
 
-use super::ask::LogAnswerOf;
+use super::message::LogAnswerOf;
 use super::{LogServer, StateMachine};
 use fencepost_model::{Mono, ProcessId};
 use fencepost_sim::{ReplyTo, ServerContext};
@@ -47,8 +47,8 @@ impl<M: StateMachine> LogServer<M> {
         let (Some(deadline), Some(leader)) = (deadline, self.leader()) else { return false };
         let now = world.mono();
         world.send(leader, "ping", Renewal::Passed { deadline, sent: now });
-        let patience = self.settings.election_timeout;
-        if self.following.confirmed.is_some_and(|sent| now < sent + patience) {
+        let timeout = self.settings.election_timeout;
+        if self.following.confirmed.is_some_and(|sent| now < sent + timeout) {
             world.reply(from, LogAnswerOf::<M>::View(self.machine.query(query)));
         } else {
             self.following.waiting.push((from.clone(), query.clone()));
@@ -56,14 +56,14 @@ impl<M: StateMachine> LogServer<M> {
         true
     }
 
-    pub(super) fn heard_of_renewal(
+    pub(super) fn handle_renewal(
         &mut self,
         world: &mut ServerContext<'_>,
         from: ProcessId,
         renewal: Renewal<M::Deadline>,
     ) {
         match renewal {
-            Renewal::Passed { deadline, sent } if self.core().serves() => {
+            Renewal::Passed { deadline, sent } if self.raft_node().serves() => {
                 self.leading.deadlines.renew(deadline, world.mono());
                 world.send(from, "pong", Renewal::<M::Deadline>::Confirmed { sent });
             }

@@ -1,6 +1,6 @@
 //! The log file of a member: appending to it, and rewriting it.
 
-use super::record::{self, Record, Recovered, State};
+use super::record::{self, Record, Recovered, StoredState};
 use super::storage::{LogStorage, stored};
 use crate::stores::log_file::drop_torn_tail;
 use fencepost_sim::ServerContext;
@@ -32,27 +32,27 @@ pub(super) fn write(world: &mut ServerContext<'_>, state: Option<&HardState>, en
 
 /// Rewrites the log file in compacted form.
 pub(super) fn rewrite(world: &mut ServerContext<'_>, storage: &LogStorage) {
-    world.disk().replace(FILE, shortest(storage));
+    world.disk().replace(FILE, compacted(storage));
 }
 
 /// The shortest file from which this log can be recovered.
-fn shortest(storage: &LogStorage) -> Vec<u8> {
+fn compacted(storage: &LogStorage) -> Vec<u8> {
     let (index, term) = storage.start();
     let mut bytes = Vec::new();
     record::append(&mut bytes, &Record::State(state_of(storage.state())));
-    record::append(&mut bytes, &Record::Snapshot(storage.taken().clone()));
+    record::append(&mut bytes, &Record::Snapshot(storage.stored_snapshot().clone()));
     record::append(&mut bytes, &Record::Start { index, term });
     storage.all().iter().for_each(|entry| record::append(&mut bytes, &Record::Entry(stored(entry))));
     bytes
 }
 
-fn state_of(state: &HardState) -> State {
-    State { term: state.term, vote: state.vote, commit: state.commit }
+fn state_of(state: &HardState) -> StoredState {
+    StoredState { term: state.term, vote: state.vote, commit: state.commit }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::record::Taken;
+    use super::super::record::StoredSnapshot;
     use super::*;
     use raft::Storage;
 
@@ -66,7 +66,7 @@ mod tests {
     }
 
     fn restarted(storage: &LogStorage) -> LogStorage {
-        LogStorage::recovered(vec![1, 2, 3], record::load(&shortest(storage)))
+        LogStorage::recovered(vec![1, 2, 3], record::load(&compacted(storage)))
     }
 
     /// A vote survives a compaction and a restart. Otherwise a member could vote twice in one term.
@@ -77,13 +77,13 @@ mod tests {
         let storage = restarted(&storage);
         assert_eq!((storage.state().term, storage.state().vote, storage.state().commit), (7, 3, 4));
         assert_eq!((storage.first_index(), storage.last_index()), (Ok(5), Ok(5)));
-        assert_eq!(storage.taken(), &Taken { index: 4, term: 2, data: vec![9] });
+        assert_eq!(storage.stored_snapshot(), &StoredSnapshot { index: 4, term: 2, data: vec![9] });
     }
 
     #[test]
     fn an_installed_snapshot_is_all_that_a_restart_finds() {
         let mut storage = voted();
-        storage.install(Taken { index: 20, term: 6, data: vec![9] });
+        storage.install(StoredSnapshot { index: 20, term: 6, data: vec![9] });
         let storage = restarted(&storage);
         assert_eq!((storage.first_index(), storage.last_index()), (Ok(21), Ok(20)));
         assert_eq!((storage.state().vote, storage.state().commit), (3, 20));

@@ -1,7 +1,7 @@
 //! State that a member keeps only while it leads: waiting clients, deadlines and the lease.
 
-use super::ask::{LogAnswer, LogAnswerOf};
 use super::deadlines::Deadlines;
+use super::message::{LogAnswer, LogAnswerOf};
 use super::{LogSettings, StateMachine};
 use fencepost_model::{Mono, Span, Wall};
 use fencepost_sim::{ReplyTo, ServerContext};
@@ -12,7 +12,7 @@ pub(super) struct LeaderState<M: StateMachine> {
     /// By log index: the term of the proposal, and the client that waits for it.
     proposals: BTreeMap<u64, (u64, ReplyTo)>,
     /// Reads that wait for the next leadership check to begin.
-    early: Vec<(ReplyTo, M::Query)>,
+    unconfirmed: Vec<(ReplyTo, M::Query)>,
     /// Leadership checks that await a majority's confirmation, by number.
     rounds: BTreeMap<u64, Round<M::Query>>,
     rounds_begun: u64,
@@ -68,7 +68,7 @@ impl<M: StateMachine> LeaderState<M> {
     pub fn new() -> LeaderState<M> {
         LeaderState {
             proposals: BTreeMap::new(),
-            early: Vec::new(),
+            unconfirmed: Vec::new(),
             rounds: BTreeMap::new(),
             rounds_begun: 0,
             confirmed: Vec::new(),
@@ -99,18 +99,18 @@ impl<M: StateMachine> LeaderState<M> {
     }
 
     /// Queues a read until a majority confirms that this member is still the leader.
-    pub fn reads(&mut self, from: ReplyTo, query: M::Query) {
-        self.early.push((from, query));
+    pub fn queue_read(&mut self, from: ReplyTo, query: M::Query) {
+        self.unconfirmed.push((from, query));
     }
 
     /// Begins a leadership check for the waiting reads, or just to renew the leader lease. Returns the
     /// context for Raft's read index request; `None` if no check is needed.
     pub fn begin_round(&mut self, now: Clocks, for_lease: bool) -> Option<Vec<u8>> {
-        if self.early.is_empty() && !for_lease {
+        if self.unconfirmed.is_empty() && !for_lease {
             return None;
         }
         self.rounds_begun += 1;
-        let round = Round { begun: now, reads: std::mem::take(&mut self.early) };
+        let round = Round { begun: now, reads: std::mem::take(&mut self.unconfirmed) };
         self.rounds.insert(self.rounds_begun, round);
         Some(self.rounds_begun.to_le_bytes().to_vec())
     }
@@ -147,7 +147,7 @@ impl<M: StateMachine> LeaderState<M> {
         }
     }
 
-    pub fn watches(&mut self, from: ReplyTo, watch: M::Watch, until: Mono) {
+    pub fn add_watch(&mut self, from: ReplyTo, watch: M::Watch, until: Mono) {
         self.watches.push(Watcher { from, watch, until });
     }
 
@@ -165,12 +165,12 @@ impl<M: StateMachine> LeaderState<M> {
     }
 
     /// Clears the state, and tells the waiting clients that this member no longer leads. With
-    /// `goes_on`, a planted defect, the deadlines keep running.
-    pub fn step_down(&mut self, world: &mut ServerContext<'_>, hint: Option<usize>, goes_on: bool) {
+    /// `keeps_timers`, a planted defect, the deadlines keep running.
+    pub fn step_down(&mut self, world: &mut ServerContext<'_>, hint: Option<usize>, keeps_timers: bool) {
         for (_, (_, from)) in std::mem::take(&mut self.proposals) {
             world.reply(&from, LogAnswerOf::<M>::Deposed);
         }
-        let mut waiting: Vec<ReplyTo> = self.early.drain(..).map(|(from, _)| from).collect();
+        let mut waiting: Vec<ReplyTo> = self.unconfirmed.drain(..).map(|(from, _)| from).collect();
         let rounds = std::mem::take(&mut self.rounds).into_values();
         waiting.extend(rounds.flat_map(|round| round.reads).map(|(from, _)| from));
         waiting.extend(self.confirmed.drain(..).map(|(_, from, _)| from));
@@ -178,7 +178,7 @@ impl<M: StateMachine> LeaderState<M> {
         for from in waiting {
             world.reply(&from, LogAnswerOf::<M>::NotLeader { hint });
         }
-        if !goes_on {
+        if !keeps_timers {
             self.deadlines.forget();
         }
         self.lease = None;

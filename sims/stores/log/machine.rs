@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 /// The unique id of a command, which stays the same across retries: its session and sequence number.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct Name {
+pub struct CommandId {
     /// The session of one incarnation of a client process.
     pub session: u64,
     /// The command's number in the session, starting at 1.
@@ -19,12 +19,12 @@ pub struct Name {
 pub struct AppliedEntry {
     pub index: u64,
     /// The command's id; `None` if a leader proposed it itself.
-    pub name: Option<Name>,
+    pub name: Option<CommandId>,
     /// If the command expires something early: the time left on this member's timer. It differs between
     /// members, so it must not affect the replicated state.
     pub too_early: Option<Span>,
     /// The changes to report as store events, each with the command that it is attributed to.
-    pub(super) rows: Vec<(Option<Name>, Arc<str>, RowChange)>,
+    pub(super) rows: Vec<(Option<CommandId>, Arc<str>, RowChange)>,
 }
 
 /// A deterministic state machine: members that apply the same commands in the same order have the
@@ -124,7 +124,7 @@ impl AppliedEntry {
     }
 
     /// Records a change to a key, attributed to the earlier command `name`, such as a queued acquire.
-    pub fn row_of(&mut self, name: Name, key: &Arc<str>, change: RowChange) {
+    pub fn row_of(&mut self, name: CommandId, key: &Arc<str>, change: RowChange) {
         self.rows.push((Some(name), key.clone(), change));
     }
 }

@@ -5,7 +5,6 @@
 //! which messages arrive, and what a power cut leaves on its disk.
 
 mod apply;
-mod ask;
 mod client;
 mod consensus;
 mod deadlines;
@@ -13,6 +12,7 @@ mod following;
 mod journal;
 mod leading;
 mod machine;
+mod message;
 mod port;
 pub mod properties;
 mod record;
@@ -22,10 +22,10 @@ mod sessions;
 mod settings;
 mod storage;
 
-pub use ask::{LogAnswer, LogRequest, Proposal};
 pub use client::{CommandOutcome, LogClient, PendingCommand};
-pub use machine::{AppliedEntry, Name, StateMachine};
+pub use machine::{AppliedEntry, CommandId, StateMachine};
 pub(crate) use machine::{from_snapshot, to_bytes};
+pub use message::{LogAnswer, LogRequest, Proposal};
 pub(crate) use port::connect;
 pub use port::{Members, SimMembers};
 pub(crate) use reports::FirstReports;

@@ -1,7 +1,7 @@
 //! The interface through which a client talks to the members of a log.
 
 use super::StateMachine;
-use super::ask::{LogAnswerOf, LogRequestOf};
+use super::message::{LogAnswerOf, LogRequestOf};
 use crate::stores::Purpose;
 use fencepost_lock::{AnyLock, ErasedLock, Lock, Reply};
 use fencepost_model::{Mono, Plan, ProcessId};

@@ -7,25 +7,25 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Record {
     /// Sets term, vote and commit index.
-    State(State),
+    State(StoredState),
     /// Adds an entry. Existing entries at or after its index are dropped.
-    Entry(Stored),
+    Entry(StoredEntry),
     /// A snapshot of the state machine at one log index.
-    Snapshot(Taken),
+    Snapshot(StoredSnapshot),
     /// The log begins after this index. Everything up to there is gone.
     Start { index: u64, term: u64 },
 }
 
 /// Term and vote, which a member must never forget, and how far it knows the log to be committed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct State {
+pub(super) struct StoredState {
     pub term: u64,
     pub vote: u64,
     pub commit: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Stored {
+pub(super) struct StoredEntry {
     pub index: u64,
     pub term: u64,
     pub data: Vec<u8>,
@@ -33,7 +33,7 @@ pub(super) struct Stored {
 
 /// A snapshot, with the index and term of the last entry that it covers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Taken {
+pub(super) struct StoredSnapshot {
     pub index: u64,
     pub term: u64,
     pub data: Vec<u8>,
@@ -41,11 +41,11 @@ pub(super) struct Taken {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Recovered {
-    pub state: State,
-    pub snapshot: Taken,
+    pub state: StoredState,
+    pub snapshot: StoredSnapshot,
     /// Index and term of the last entry that compaction has dropped.
     pub start: (u64, u64),
-    pub entries: Vec<Stored>,
+    pub entries: Vec<StoredEntry>,
 }
 
 pub(super) fn append(file: &mut Vec<u8>, record: &Record) {
@@ -56,13 +56,13 @@ pub(super) fn append(file: &mut Vec<u8>, record: &Record) {
 pub(super) fn load(file: &[u8]) -> Recovered {
     let mut recovered = Recovered::default();
     for record in frames(file).map_while(|bytes| postcard::from_bytes(bytes).ok()) {
-        recovered.take(record);
+        recovered.apply(record);
     }
     recovered
 }
 
 impl Recovered {
-    fn take(&mut self, record: Record) {
+    fn apply(&mut self, record: Record) {
         match record {
             Record::State(state) => self.state = state,
             Record::Snapshot(snapshot) => self.snapshot = snapshot,
@@ -91,7 +91,7 @@ mod tests {
     use proptest::prelude::*;
 
     fn entry(index: u64, term: u64) -> Record {
-        Record::Entry(Stored { index, term, data: vec![index as u8; 3] })
+        Record::Entry(StoredEntry { index, term, data: vec![index as u8; 3] })
     }
 
     fn file(records: &[Record]) -> (Vec<u8>, Vec<usize>) {
@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn a_later_entry_takes_the_place_of_what_stood_there_and_behind() {
+    fn an_entry_replaces_those_from_its_index_on() {
         let (bytes, _) = file(&[entry(1, 1), entry(2, 1), entry(3, 1), entry(2, 2)]);
         let recovered = load(&bytes);
         assert_eq!(
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn a_log_that_begins_later_keeps_its_places() {
+    fn a_compacted_log_keeps_its_indexes() {
         let (bytes, _) = file(&[entry(1, 1), Record::Start { index: 7, term: 2 }, entry(8, 2), entry(9, 2)]);
         let recovered = load(&bytes);
         assert_eq!((recovered.start, recovered.last(), recovered.entries.len()), ((7, 2), 9, 2));

@@ -5,11 +5,11 @@
 //! new one. A leader may send entries to its followers before its own sync is done (Ongaro's dissertation,
 //! section 10.2.1).
 
-use super::ask::{LogAnswerOf, LogRequest, LogRequestOf, Proposal};
 use super::consensus::Consensus;
 use super::following::{FollowerState, Renewal};
 use super::journal;
 use super::leading::{Clocks, LeaderState};
+use super::message::{LogAnswerOf, LogRequest, LogRequestOf, Proposal};
 use super::sessions::Sessions;
 use super::storage::LogStorage;
 use super::{LogSettings, ReadMode, StateMachine, to_bytes};
@@ -24,7 +24,7 @@ use std::collections::{BTreeMap, VecDeque};
 const TICK: u32 = 0;
 
 enum Input<M: StateMachine> {
-    Asked(ReplyTo, LogRequestOf<M>),
+    Client(ReplyTo, LogRequestOf<M>),
     Message(Message),
     Renewal(ProcessId, Renewal<M::Deadline>),
     Tick,
@@ -39,7 +39,7 @@ pub struct LogServer<M: StateMachine> {
     pub(super) machine: M,
     pub(super) sessions: Sessions<M::Answer>,
     /// The Raft node; `None` while the process is down.
-    core: Option<Consensus>,
+    raft_node: Option<Consensus>,
     /// The Raft output that is being synced to disk. Meanwhile, inputs are queued.
     writing: Option<Ready>,
     inputs: VecDeque<Input<M>>,
@@ -65,7 +65,7 @@ impl<M: StateMachine> LogServer<M> {
             place,
             machine,
             sessions: Sessions::default(),
-            core: None,
+            raft_node: None,
             writing: None,
             inputs: VecDeque::new(),
             leading: LeaderState::new(),
@@ -77,16 +77,16 @@ impl<M: StateMachine> LogServer<M> {
         })
     }
 
-    pub(super) fn core(&mut self) -> &mut Consensus {
-        self.core.as_mut().expect("a member that is up has a core")
+    pub(super) fn raft_node(&mut self) -> &mut Consensus {
+        self.raft_node.as_mut().expect("a member that is up has a core")
     }
 
     /// Handles an input, or queues it while the loop waits for the disk. At most one tick is
     /// queued.
-    fn take(&mut self, world: &mut ServerContext<'_>, input: Input<M>) {
+    fn receive(&mut self, world: &mut ServerContext<'_>, input: Input<M>) {
         if self.writing.is_none() {
             self.handle(world, input);
-            return self.go_on(world);
+            return self.process_pending(world);
         }
         if self.settings.defects.renews_while_stuck && self.renews_unconfirmed(world, &input) {
             return;
@@ -99,15 +99,15 @@ impl<M: StateMachine> LogServer<M> {
 
     fn handle(&mut self, world: &mut ServerContext<'_>, input: Input<M>) {
         match input {
-            Input::Asked(from, LogRequest::Propose(proposal)) => self.asked_to_propose(world, from, proposal),
-            Input::Asked(from, LogRequest::Query(query)) => self.asked(world, from, query),
-            Input::Asked(from, LogRequest::Watch(watch)) => self.asked_to_watch(world, from, watch),
+            Input::Client(from, LogRequest::Propose(proposal)) => self.handle_proposal(world, from, proposal),
+            Input::Client(from, LogRequest::Query(query)) => self.handle_query(world, from, query),
+            Input::Client(from, LogRequest::Watch(watch)) => self.handle_watch(world, from, watch),
             Input::Message(message) => {
                 if !self.ignores_vote_request(world, &message) {
-                    self.core().step(message);
+                    self.raft_node().step(message);
                 }
             }
-            Input::Renewal(from, renewal) => self.heard_of_renewal(world, from, renewal),
+            Input::Renewal(from, renewal) => self.handle_renewal(world, from, renewal),
             Input::Tick => self.tick(world),
         }
     }
@@ -115,16 +115,16 @@ impl<M: StateMachine> LogServer<M> {
     /// Renews a deadline without asking the other members, if the input asks for a renewal. Returns
     /// whether it did. Only a planted defect calls this.
     fn renews_unconfirmed(&mut self, world: &mut ServerContext<'_>, input: &Input<M>) -> bool {
-        let Input::Asked(from, LogRequest::Query(query)) = input else { return false };
+        let Input::Client(from, LogRequest::Query(query)) = input else { return false };
         let Some(deadline) = self.machine.renewed_by(query) else { return false };
-        let renewed = self.core().leads() && self.leading.deadlines.renew(deadline, world.mono());
+        let renewed = self.raft_node().leads() && self.leading.deadlines.renew(deadline, world.mono());
         if renewed {
             world.reply(from, LogAnswerOf::<M>::View(self.machine.query(query)));
         }
         renewed
     }
 
-    fn asked_to_propose(
+    fn handle_proposal(
         &mut self,
         world: &mut ServerContext<'_>,
         from: ReplyTo,
@@ -136,34 +136,34 @@ impl<M: StateMachine> LogServer<M> {
             }
             world.name_request((name.session, name.sequence), &from);
         }
-        match self.core().propose(to_bytes(&proposal)) {
+        match self.raft_node().propose(to_bytes(&proposal)) {
             Some(place) => self.leading.proposed(place, from),
             None => self.redirect(world, &from),
         }
     }
 
-    fn asked(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, query: M::Query) {
+    fn handle_query(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, query: M::Query) {
         let now = clocks(world);
-        let (leads, serves) = (self.core().leads(), self.core().serves());
+        let (leads, serves) = (self.raft_node().leads(), self.raft_node().serves());
         let by_lease = self.settings.reads == ReadMode::Lease && serves && self.leading.has_lease(now);
         if leads && (by_lease || self.settings.defects.reads_from_memory) {
             world.reply(&from, LogAnswerOf::<M>::View(self.machine.query(&query)));
         } else if leads {
-            self.leading.reads(from, query);
+            self.leading.queue_read(from, query);
         } else if !self.renewed_at_follower(world, &from, &query) {
             self.redirect(world, &from);
         }
     }
 
-    fn asked_to_watch(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, watch: M::Watch) {
-        if !self.core().leads() {
+    fn handle_watch(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, watch: M::Watch) {
+        if !self.raft_node().leads() {
             return self.redirect(world, &from);
         }
         let now = world.mono();
         if let Some(deadline) = self.machine.deadline_restarted_by(&watch) {
             self.leading.deadlines.restart(deadline, now);
         }
-        self.leading.watches(from, watch, now + self.settings.watch_timeout);
+        self.leading.add_watch(from, watch, now + self.settings.watch_timeout);
     }
 
     fn redirect(&mut self, world: &mut ServerContext<'_>, from: &ReplyTo) {
@@ -178,7 +178,7 @@ impl<M: StateMachine> LogServer<M> {
 
     /// Index of the leader; `None` if there is none or it is this member.
     fn hint(&mut self) -> Option<usize> {
-        let place = (self.core().leader() as usize).checked_sub(1);
+        let place = (self.raft_node().leader() as usize).checked_sub(1);
         place.filter(|place| *place != self.place)
     }
 
@@ -191,13 +191,13 @@ impl<M: StateMachine> LogServer<M> {
     }
 
     fn tick(&mut self, world: &mut ServerContext<'_>) {
-        self.core().tick();
+        self.raft_node().tick();
         self.report_lost_snapshots();
-        let (now, serves) = (world.mono(), self.core().serves());
-        if serves || self.settings.defects.deposed_goes_on {
+        let (now, serves) = (world.mono(), self.raft_node().serves());
+        if serves || self.settings.defects.deposed_keeps_timers {
             for deadline in self.leading.deadlines.take_expired(now, self.settings.election_timeout) {
                 let proposal = Proposal::Own(self.machine.command_at_deadline(deadline));
-                self.core().propose_own(to_bytes(&proposal));
+                self.raft_node().propose_own(to_bytes(&proposal));
             }
         }
         if self.settings.reads == ReadMode::Lease {
@@ -208,60 +208,60 @@ impl<M: StateMachine> LogServer<M> {
     /// Tells Raft which snapshots have probably been lost. Otherwise it would wait forever for their
     /// acknowledgement.
     fn report_lost_snapshots(&mut self) {
-        let awaiting = self.core().awaiting_snapshot();
+        let awaiting = self.raft_node().awaiting_snapshot();
         self.snapshots_sent.retain(|member, _| awaiting.contains(member));
         for member in awaiting {
             let ticks = self.snapshots_sent.entry(member).or_insert(0);
             *ticks += 1;
             if *ticks > 2 * self.settings.election_ticks() {
                 self.snapshots_sent.remove(&member);
-                self.core().snapshot_lost(member);
+                self.raft_node().snapshot_lost(member);
             }
         }
     }
 
     /// Does all pending work, until the loop has to wait for the disk.
-    fn go_on(&mut self, world: &mut ServerContext<'_>) {
+    fn process_pending(&mut self, world: &mut ServerContext<'_>) {
         while self.writing.is_none() {
             self.confirm_leadership(world, false);
-            let Some(ready) = self.core().ready() else { break };
-            self.carry_out(world, ready);
+            let Some(ready) = self.raft_node().ready() else { break };
+            self.handle_ready(world, ready);
         }
-        if !self.core().leads() {
+        if !self.raft_node().leads() {
             let hint = self.hint();
-            self.leading.step_down(world, hint, self.settings.defects.deposed_goes_on);
+            self.leading.step_down(world, hint, self.settings.defects.deposed_keeps_timers);
             return;
         }
         let now = world.mono();
-        if self.core().serves() {
-            self.count_deadlines(now);
+        if self.raft_node().serves() {
+            self.update_timers(now);
             self.leading.answer_reads(world, &self.machine, self.applied, now);
             self.leading.answer_watches(world, &self.machine, now);
         }
     }
 
     /// Updates the timers from the state machine's deadlines, if new entries have been applied.
-    fn count_deadlines(&mut self, now: Mono) {
+    fn update_timers(&mut self, now: Mono) {
         let deadlines = &mut self.leading.deadlines;
         match deadlines.counted.replace(self.applied) {
             Some(counted) if counted == self.applied => {}
-            Some(_) => deadlines.see(self.machine.deadlines(), now),
-            None => deadlines.see(self.machine.deadlines(), now + self.settings.takeover_grace),
+            Some(_) => deadlines.sync_with(self.machine.deadlines(), now),
+            None => deadlines.sync_with(self.machine.deadlines(), now + self.settings.takeover_grace),
         }
     }
 
     /// Starts a leadership check if reads wait for one, or if `for_lease` asks for a new leader lease.
     fn confirm_leadership(&mut self, world: &mut ServerContext<'_>, for_lease: bool) {
-        if self.core().serves()
+        if self.raft_node().serves()
             && let Some(context) = self.leading.begin_round(clocks(world), for_lease)
         {
-            self.core().confirm(context);
+            self.raft_node().confirm(context);
         }
     }
 
     /// Does the work in `ready`, in the order that the protocol requires.
-    fn carry_out(&mut self, world: &mut ServerContext<'_>, mut ready: Ready) {
-        self.tell_election(world);
+    fn handle_ready(&mut self, world: &mut ServerContext<'_>, mut ready: Ready) {
+        self.report_election(world);
         self.send(world, ready.take_messages());
         for state in ready.take_read_states() {
             self.leading.round_confirmed(&state.request_ctx, state.index, &self.settings);
@@ -270,15 +270,15 @@ impl<M: StateMachine> LogServer<M> {
             self.install(world, &ready);
         }
         self.apply(world, ready.take_committed_entries());
-        ready.entries().iter().for_each(|entry| tell_entry(world, entry));
-        self.core().storage().append(ready.entries());
+        ready.entries().iter().for_each(|entry| report_entry(world, entry));
+        self.raft_node().storage().append(ready.entries());
         if let Some(state) = ready.hs() {
-            self.core().storage().set_state(state.clone());
+            self.raft_node().storage().set_state(state.clone());
         }
         if ready.snapshot().is_empty() {
             journal::write(world, ready.hs(), ready.entries());
         } else {
-            journal::rewrite(world, self.core().storage());
+            journal::rewrite(world, self.raft_node().storage());
         }
         let only_vote = ready.entries().is_empty() && ready.snapshot().is_empty();
         if ready.must_sync() && !(only_vote && self.settings.defects.vote_not_durable) {
@@ -291,15 +291,15 @@ impl<M: StateMachine> LogServer<M> {
     /// Continues once `ready` is on disk, by sending the messages that had to wait for the sync.
     fn written(&mut self, world: &mut ServerContext<'_>, mut ready: Ready) {
         self.send(world, ready.take_persisted_messages());
-        let mut light = self.core().advance(ready);
+        let mut light = self.raft_node().advance(ready);
         if let Some(commit) = light.commit_index() {
-            self.core().storage().set_commit(commit);
-            let state = self.core().storage().state().clone();
+            self.raft_node().storage().set_commit(commit);
+            let state = self.raft_node().storage().state().clone();
             journal::write(world, Some(&state), &[]);
         }
         self.send(world, light.take_messages());
         self.apply(world, light.take_committed_entries());
-        self.core().applied();
+        self.raft_node().applied();
         self.compact(world);
     }
 
@@ -312,14 +312,14 @@ impl<M: StateMachine> LogServer<M> {
 
     /// Reports the log that was found on the disk. All of it is reported again, because a power cut
     /// may have brought back entries that had been replaced.
-    fn tell_log(&mut self, world: &mut ServerContext<'_>) {
-        let (index, term) = self.core().storage().start();
+    fn report_log(&mut self, world: &mut ServerContext<'_>) {
+        let (index, term) = self.raft_node().storage().start();
         world.report_log_change(LogChange::Found { index, term });
-        self.core().storage().all().iter().for_each(|entry| tell_entry(world, entry));
+        self.raft_node().storage().all().iter().for_each(|entry| report_entry(world, entry));
     }
 
-    fn tell_election(&mut self, world: &mut ServerContext<'_>) {
-        let (leads, term) = (self.core().leads(), self.core().term());
+    fn report_election(&mut self, world: &mut ServerContext<'_>) {
+        let (leads, term) = (self.raft_node().leads(), self.raft_node().term());
         if leads && term != self.elected {
             self.elected = term;
             world.report_log_change(LogChange::Elected { term });
@@ -327,7 +327,7 @@ impl<M: StateMachine> LogServer<M> {
     }
 }
 
-fn tell_entry(world: &mut ServerContext<'_>, entry: &Entry) {
+fn report_entry(world: &mut ServerContext<'_>, entry: &Entry) {
     world.report_log_change(LogChange::Appended {
         index: entry.index,
         term: entry.term,
@@ -369,23 +369,23 @@ impl<M: StateMachine> Server for LogServer<M> {
         let recovered = journal::open(world);
         let voters = (1..=self.members.len() as u64).collect();
         let storage = LogStorage::recovered(voters, recovered);
-        self.applied = storage.taken().index;
-        self.restore(&storage.taken().data.clone());
-        self.core = Some(Consensus::new(self.place as u64 + 1, storage, &self.settings, world.random()));
+        self.applied = storage.stored_snapshot().index;
+        self.restore(&storage.stored_snapshot().data.clone());
+        self.raft_node = Some(Consensus::new(self.place as u64 + 1, storage, &self.settings, world.random()));
         if boot == StartKind::Again {
-            self.tell_log(world);
+            self.report_log(world);
             let promised = self.settings.reads == ReadMode::Lease;
             self.no_vote_until = promised.then(|| world.mono() + self.settings.election_timeout);
         }
         world.report_up(false);
         arm(world, self.settings.tick(), TICK);
-        self.go_on(world);
+        self.process_pending(world);
     }
 
     fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>) {
         let ask = *body.downcast().expect("a member is asked in its log's type");
         world.by_itself();
-        self.take(world, Input::Asked(from, ask));
+        self.receive(world, Input::Client(from, ask));
     }
 
     fn datagram(&mut self, world: &mut ServerContext<'_>, from: ProcessId, body: Box<dyn Any>) {
@@ -393,12 +393,12 @@ impl<M: StateMachine> Server for LogServer<M> {
             Ok(renewal) => Input::Renewal(from, *renewal),
             Err(body) => Input::Message(*body.downcast().expect("members speak the protocol's type")),
         };
-        self.take(world, input);
+        self.receive(world, input);
     }
 
     fn timer(&mut self, world: &mut ServerContext<'_>, _timer: u32) {
         arm(world, self.settings.tick(), TICK);
-        self.take(world, Input::Tick);
+        self.receive(world, Input::Tick);
     }
 
     fn synced(&mut self, world: &mut ServerContext<'_>, _ticket: u32) {
@@ -409,11 +409,11 @@ impl<M: StateMachine> Server for LogServer<M> {
         for input in std::mem::take(&mut self.inputs) {
             self.handle(world, input);
         }
-        self.go_on(world);
+        self.process_pending(world);
     }
 
     fn died(&mut self, _world: &mut ServerContext<'_>, _death: DeathCause) {
-        self.core = None;
+        self.raft_node = None;
         self.writing = None;
         self.inputs.clear();
         self.leading = LeaderState::new();

@@ -5,8 +5,8 @@
 //! of sessions is limited: the one that was used longest ago is dropped, and every member drops the
 //! same one.
 
-use super::Name;
-use super::ask::Proposal;
+use super::CommandId;
+use super::message::Proposal;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -39,7 +39,7 @@ pub(super) enum CommandDecision<A> {
     /// The command was applied before, with this answer.
     AlreadyApplied(A),
     /// The command was cancelled, or its client no longer waits for it.
-    Void,
+    Cancelled,
     NoSession,
 }
 
@@ -61,7 +61,7 @@ impl<A: Clone> Sessions<A> {
 
     /// Decides whether the command of the entry at `index` is to be applied.
     pub fn decide<C>(&mut self, index: u64, proposal: &Proposal<C>) -> CommandDecision<A> {
-        let Proposal::Call { name, acked, void, .. } = proposal else { return CommandDecision::Apply };
+        let Proposal::Call { name, acked, cancels, .. } = proposal else { return CommandDecision::Apply };
         let Some(session) = self.open.get_mut(&name.session) else { return CommandDecision::NoSession };
         session.used = index;
         session.settled = session.settled.max(*acked);
@@ -71,20 +71,20 @@ impl<A: Clone> Sessions<A> {
         }
         let settled = session.settled;
         session.answers.retain(|sequence, _| *sequence >= settled);
-        if let Some(void) = void.filter(|void| *void >= settled) {
-            session.answers.entry(void).or_insert(None);
+        if let Some(cancels) = cancels.filter(|cancels| *cancels >= settled) {
+            session.answers.entry(cancels).or_insert(None);
         }
         match session.answers.get(&name.sequence) {
             Some(Some(answer)) => CommandDecision::AlreadyApplied(answer.clone()),
-            Some(None) => CommandDecision::Void,
+            Some(None) => CommandDecision::Cancelled,
             // A late duplicate of a command that the client has already completed or abandoned.
-            None if name.sequence < settled => CommandDecision::Void,
+            None if name.sequence < settled => CommandDecision::Cancelled,
             None => CommandDecision::Apply,
         }
     }
 
     /// Keeps the answer to a command that was applied.
-    pub fn answered(&mut self, name: Name, answer: A) {
+    pub fn answered(&mut self, name: CommandId, answer: A) {
         if let Some(session) = self.open.get_mut(&name.session) {
             session.answers.insert(name.sequence, Some(answer));
         }
@@ -95,8 +95,8 @@ impl<A: Clone> Sessions<A> {
 mod tests {
     use super::*;
 
-    fn call(sequence: u64, acked: u64, void: Option<u64>) -> Proposal<()> {
-        Proposal::Call { name: Name { session: 1, sequence }, acked, void, command: () }
+    fn call(sequence: u64, acked: u64, cancels: Option<u64>) -> Proposal<()> {
+        Proposal::Call { name: CommandId { session: 1, sequence }, acked, cancels, command: () }
     }
 
     fn opened() -> Sessions<u8> {
@@ -109,18 +109,22 @@ mod tests {
     fn a_command_that_comes_again_is_answered_from_memory() {
         let mut sessions = opened();
         assert_eq!(sessions.decide(2, &call(1, 1, None)), CommandDecision::Apply);
-        sessions.answered(Name { session: 1, sequence: 1 }, 7);
+        sessions.answered(CommandId { session: 1, sequence: 1 }, 7);
         assert_eq!(sessions.decide(3, &call(1, 1, None)), CommandDecision::AlreadyApplied(7));
         assert_eq!(sessions.decide(4, &call(2, 2, None)), CommandDecision::Apply);
-        assert_eq!(sessions.decide(5, &call(1, 1, None)), CommandDecision::Void, "its client has the answer");
+        assert_eq!(
+            sessions.decide(5, &call(1, 1, None)),
+            CommandDecision::Cancelled,
+            "its client has the answer"
+        );
     }
 
     #[test]
-    fn what_was_made_void_is_never_carried_out() {
+    fn a_cancelled_command_is_never_applied() {
         let mut sessions = opened();
         assert_eq!(sessions.decide(2, &call(2, 1, Some(1))), CommandDecision::Apply);
-        assert_eq!(sessions.decide(3, &call(1, 1, None)), CommandDecision::Void);
-        sessions.answered(Name { session: 1, sequence: 2 }, 7);
+        assert_eq!(sessions.decide(3, &call(1, 1, None)), CommandDecision::Cancelled);
+        sessions.answered(CommandId { session: 1, sequence: 2 }, 7);
         assert_eq!(sessions.decide(4, &call(3, 1, Some(2))), CommandDecision::Apply);
         assert_eq!(
             sessions.decide(5, &call(2, 1, None)),
@@ -134,7 +138,7 @@ mod tests {
         let mut sessions = opened();
         for sequence in 1..1000 {
             assert_eq!(sessions.decide(sequence + 1, &call(sequence, 0, None)), CommandDecision::Apply);
-            sessions.answered(Name { session: 1, sequence }, 0);
+            sessions.answered(CommandId { session: 1, sequence }, 0);
         }
         assert!(sessions.open[&1].answers.len() <= ANSWERS + 1);
         (2000..2000 + SESSIONS as u64).for_each(|index| sessions.open(index));

@@ -44,7 +44,7 @@ pub struct LogDefects {
     /// A command that was sent again is applied again.
     pub forgets_sessions: bool,
     /// A deposed leader keeps its timers running, and proposes expiries to the new leader.
-    pub deposed_goes_on: bool,
+    pub deposed_keeps_timers: bool,
     /// A leader renews deadlines while it waits for its disk, although another leader may have been
     /// elected.
     pub renews_while_stuck: bool,

@@ -1,6 +1,6 @@
 //! A member's log in memory, as the `raft` crate reads it. It mirrors the log on disk.
 
-use super::record::{Recovered, Stored, Taken};
+use super::record::{Recovered, StoredEntry, StoredSnapshot};
 use raft::eraftpb::{ConfState, Entry, HardState, Snapshot};
 use raft::{Error, GetEntriesContext, RaftState, Result, Storage, StorageError};
 
@@ -12,7 +12,7 @@ pub(super) struct LogStorage {
     /// Index and term of the last entry that compaction has dropped.
     start: (u64, u64),
     entries: Vec<Entry>,
-    snapshot: Taken,
+    snapshot: StoredSnapshot,
 }
 
 impl LogStorage {
@@ -52,7 +52,7 @@ impl LogStorage {
     }
 
     /// Replaces the whole log with a snapshot.
-    pub fn install(&mut self, snapshot: Taken) {
+    pub fn install(&mut self, snapshot: StoredSnapshot) {
         self.start = (snapshot.index, snapshot.term);
         self.entries.clear();
         self.state.commit = self.state.commit.max(snapshot.index);
@@ -62,7 +62,7 @@ impl LogStorage {
     /// Keeps a snapshot of the state at `index`, and drops all but `keep` entries before it.
     pub fn compact(&mut self, index: u64, data: Vec<u8>, keep: u64) {
         let term = self.term(index).expect("a snapshot is of a place in the log");
-        self.snapshot = Taken { index, term, data };
+        self.snapshot = StoredSnapshot { index, term, data };
         let start = index.saturating_sub(keep).max(self.start.0);
         if start > self.start.0 {
             let term = self.term(start).expect("the log is dropped up to a place in it");
@@ -72,7 +72,7 @@ impl LogStorage {
     }
 
     /// The latest snapshot; its index is 0 if none was taken.
-    pub fn taken(&self) -> &Taken {
+    pub fn stored_snapshot(&self) -> &StoredSnapshot {
         &self.snapshot
     }
 
@@ -90,13 +90,13 @@ impl LogStorage {
     }
 }
 
-fn entry_of(stored: Stored) -> Entry {
-    let Stored { index, term, data } = stored;
+fn entry_of(stored: StoredEntry) -> Entry {
+    let StoredEntry { index, term, data } = stored;
     Entry { index, term, data: data.into(), ..Entry::default() }
 }
 
-pub(super) fn stored(entry: &Entry) -> Stored {
-    Stored { index: entry.index, term: entry.term, data: entry.data.to_vec() }
+pub(super) fn stored(entry: &Entry) -> StoredEntry {
+    StoredEntry { index: entry.index, term: entry.term, data: entry.data.to_vec() }
 }
 
 impl Storage for LogStorage {

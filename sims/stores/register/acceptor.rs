@@ -15,7 +15,7 @@ pub struct RegisterState {
 
 impl RegisterState {
     /// The ballot under which a version was accepted last.
-    pub(super) fn accepted_under(&self) -> Option<Ballot> {
+    pub(super) fn accepted_ballot(&self) -> Option<Ballot> {
         self.accepted.map(|accepted| accepted.ballot)
     }
 }
@@ -59,7 +59,7 @@ impl Acceptor {
                 if *ballot < register.promised && self.ballots == BallotCheck::Enforced {
                     return (RegisterAnswer::Outbid(register.promised), None);
                 }
-                let changed = register.accepted_under() != Some(*ballot);
+                let changed = register.accepted_ballot() != Some(*ballot);
                 register.promised = register.promised.max(*ballot);
                 register.accepted = Some(AcceptedVersion { ballot: *ballot, version: *version });
                 (RegisterAnswer::Accepted, changed.then_some(*register))
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn what_comes_twice_is_done_once() {
+    fn a_repeated_request_changes_nothing() {
         let mut node = Acceptor::new(BallotCheck::Enforced);
         assert!(node.execute(&prepare(1)).1.is_some());
         assert_eq!(node.execute(&prepare(1)), (RegisterAnswer::State(None), None));
@@ -143,7 +143,7 @@ mod tests {
 
     /// A node that ignores ballots lets a late write replace a newer one.
     #[test]
-    fn a_node_that_ignores_ballots_takes_what_comes() {
+    fn a_node_that_ignores_ballots_accepts_a_stale_write() {
         let mut node = Acceptor::new(BallotCheck::Ignored);
         node.execute(&accept(2, 20));
         assert_eq!(node.execute(&accept(1, 10)).0, RegisterAnswer::Accepted);

@@ -7,28 +7,28 @@ use fencepost_model::StoreValue;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-const NOTHING: u8 = 0;
+const UNWRITTEN: u8 = 0;
 const EMPTY: u8 = 1;
 const INTEGER: u8 = 2;
 const OPAQUE: u8 = 3;
 
 /// Size of a record's header: one type byte and six 8-byte numbers.
-const HEAD: usize = 1 + 6 * 8;
+const HEADER_BYTES: usize = 1 + 6 * 8;
 
 /// Appends the new state of a register.
 pub(super) fn append(log: &mut Vec<u8>, key: &str, register: &RegisterState) {
     let (kind, bits) = match register.accepted.map(|accepted| accepted.version.content) {
-        None => (NOTHING, 0),
+        None => (UNWRITTEN, 0),
         Some(None) => (EMPTY, 0),
         Some(Some(StoreValue::Integer(number))) => (INTEGER, number as u64),
         Some(Some(StoreValue::Opaque(bits))) => (OPAQUE, bits),
     };
-    let under = register.accepted_under().unwrap_or_default();
+    let ballot = register.accepted_ballot().unwrap_or_default();
     let number = register.accepted.map_or(0, |accepted| accepted.version.number);
-    log.extend_from_slice(&((HEAD + key.len()) as u32).to_le_bytes());
+    log.extend_from_slice(&((HEADER_BYTES + key.len()) as u32).to_le_bytes());
     log.push(kind);
     let promised = register.promised;
-    for field in [promised.number, promised.tie_breaker, under.number, under.tie_breaker, number, bits] {
+    for field in [promised.number, promised.tie_breaker, ballot.number, ballot.tie_breaker, number, bits] {
         log.extend_from_slice(&field.to_le_bytes());
     }
     log.extend_from_slice(key.as_bytes());
@@ -58,8 +58,8 @@ fn read(record: &[u8]) -> Option<(&str, RegisterState)> {
     };
     let version = Version { number: field(4)?, content };
     let accepted = AcceptedVersion { ballot: ballot(2)?, version };
-    let accepted = (*record.first()? != NOTHING).then_some(accepted);
-    let key = std::str::from_utf8(record.get(HEAD..)?).ok()?;
+    let accepted = (*record.first()? != UNWRITTEN).then_some(accepted);
+    let key = std::str::from_utf8(record.get(HEADER_BYTES..)?).ok()?;
     Some((key, RegisterState { promised: ballot(0)?, accepted }))
 }
 

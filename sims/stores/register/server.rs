@@ -25,7 +25,7 @@ pub enum SyncPolicy {
 }
 
 /// A request that was executed, and whose answer may have to wait for the disk.
-struct Done {
+struct Executed {
     from: ReplyTo,
     key: Arc<str>,
     answer: RegisterAnswer,
@@ -44,7 +44,7 @@ pub struct RegisterServer {
     acceptor: Acceptor,
     /// The state that clients may have seen, without the changes that are still being synced.
     visible: Acceptor,
-    turn: Vec<Done>,
+    batch: Vec<Executed>,
     waits_for_sync: bool,
     inputs: VecDeque<(ReplyTo, RegisterRequest)>,
     log_length: usize,
@@ -60,7 +60,7 @@ impl RegisterServer {
             ballots,
             acceptor: Acceptor::new(ballots),
             visible: Acceptor::new(ballots),
-            turn: Vec::new(),
+            batch: Vec::new(),
             waits_for_sync: false,
             inputs: VecDeque::new(),
             log_length: 0,
@@ -69,14 +69,14 @@ impl RegisterServer {
         }
     }
 
-    fn carry_out(&mut self, from: ReplyTo, request: &RegisterRequest) {
+    fn execute(&mut self, from: ReplyTo, request: &RegisterRequest) {
         let (answer, register) = self.acceptor.execute(request);
         let accepts = matches!(request, RegisterRequest::Accept { .. });
-        self.turn.push(Done { from, key: request.key().clone(), answer, register, accepts });
+        self.batch.push(Executed { from, key: request.key().clone(), answer, register, accepts });
     }
 
     /// Whether the answer has to wait for a sync.
-    fn must_sync(&self, done: &Done) -> bool {
+    fn must_sync(&self, done: &Executed) -> bool {
         done.register.is_some()
             && match self.durability {
                 SyncPolicy::None => false,
@@ -86,11 +86,11 @@ impl RegisterServer {
     }
 
     /// Ends a batch of requests: writes the log, syncs it if necessary, and replies.
-    fn end_turn(&mut self, world: &mut ServerContext<'_>) {
+    fn end_batch(&mut self, world: &mut ServerContext<'_>) {
         if self.durability != SyncPolicy::None {
             self.write_log(world);
         }
-        if self.turn.iter().any(|done| self.must_sync(done)) {
+        if self.batch.iter().any(|done| self.must_sync(done)) {
             self.waits_for_sync = true;
             world.sync(0);
         } else {
@@ -100,7 +100,7 @@ impl RegisterServer {
 
     fn write_log(&mut self, world: &mut ServerContext<'_>) {
         let mut records = Vec::new();
-        for done in &self.turn {
+        for done in &self.batch {
             if let Some(register) = &done.register {
                 log::append(&mut records, &done.key, register);
             }
@@ -113,9 +113,9 @@ impl RegisterServer {
 
     /// Reports the changes of the current batch of requests, and sends their replies.
     fn answer(&mut self, world: &mut ServerContext<'_>) {
-        for done in std::mem::take(&mut self.turn) {
+        for done in std::mem::take(&mut self.batch) {
             world.on_behalf_of(&done.from);
-            self.tell(world, &done);
+            self.report(world, &done);
             world.reply(&done.from, done.answer);
         }
         if self.log_length > REWRITE_MIN.max(2 * self.log_length_rewritten) {
@@ -125,11 +125,11 @@ impl RegisterServer {
         }
     }
 
-    fn tell(&mut self, world: &mut ServerContext<'_>, done: &Done) {
+    fn report(&mut self, world: &mut ServerContext<'_>, done: &Executed) {
         match done.register {
             Some(register) => {
                 if done.accepts {
-                    tell_accepted(world, &done.key, self.visible.register(&done.key), register.accepted);
+                    report_accepted(world, &done.key, self.visible.register(&done.key), register.accepted);
                 }
                 self.visible.set(&done.key, register);
             }
@@ -143,7 +143,7 @@ impl RegisterServer {
 
 /// Reports a newly accepted version: first its number, under a separate key, and then its value. Clearing an
 /// empty register is reported as `Attempted`.
-fn tell_accepted(
+fn report_accepted(
     world: &mut ServerContext<'_>,
     key: &Arc<str>,
     before: RegisterState,
@@ -175,15 +175,15 @@ impl Server for RegisterServer {
         registers.iter().for_each(|(key, register)| self.acceptor.set(key, *register));
         // Report versions that reached the disk but were not acknowledged before the crash. They are
         // attributed to their original senders.
-        for done in std::mem::take(&mut self.turn) {
+        for done in std::mem::take(&mut self.batch) {
             world.on_behalf_of(&done.from);
-            self.tell(world, &done);
+            self.report(world, &done);
         }
         world.by_itself();
         for (key, register) in &registers {
             let reported = self.visible.register(key);
             if reported.accepted != register.accepted {
-                tell_accepted(world, key, reported, register.accepted);
+                report_accepted(world, key, reported, register.accepted);
             }
         }
         self.visible = self.acceptor.clone();
@@ -194,8 +194,8 @@ impl Server for RegisterServer {
         if self.waits_for_sync {
             return self.inputs.push_back((from, request));
         }
-        self.carry_out(from, &request);
-        self.end_turn(world);
+        self.execute(from, &request);
+        self.end_batch(world);
     }
 
     fn synced(&mut self, world: &mut ServerContext<'_>, _ticket: u32) {
@@ -204,9 +204,9 @@ impl Server for RegisterServer {
         }
         self.answer(world);
         for (from, request) in std::mem::take(&mut self.inputs) {
-            self.carry_out(from, &request);
+            self.execute(from, &request);
         }
-        self.end_turn(world);
+        self.end_batch(world);
     }
 
     fn died(&mut self, world: &mut ServerContext<'_>, _death: DeathCause) {
@@ -216,7 +216,7 @@ impl Server for RegisterServer {
         for (key, reported) in self.visible.iter() {
             let kept = on_disk(key);
             self.lost |= kept.promised < reported.promised;
-            if kept.accepted_under() < reported.accepted_under() {
+            if kept.accepted_ballot() < reported.accepted_ballot() {
                 lost.push((key.clone(), *reported));
             }
         }
@@ -228,9 +228,9 @@ impl Server for RegisterServer {
             }
             self.visible.set(&key, RegisterState::default());
         }
-        self.turn.retain(|done| {
+        self.batch.retain(|done| {
             let survived = |register: RegisterState| {
-                done.accepts && on_disk(&done.key).accepted_under() >= register.accepted_under()
+                done.accepts && on_disk(&done.key).accepted_ballot() >= register.accepted_ballot()
             };
             done.register.is_some_and(survived)
         });

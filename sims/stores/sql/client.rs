@@ -20,9 +20,9 @@ pub(crate) struct SqlConnection {
 }
 
 /// A guard that reserves a connection for one statement.
-struct Turn<'a>(&'a SqlConnection);
+struct StatementGuard<'a>(&'a SqlConnection);
 
-impl Drop for Turn<'_> {
+impl Drop for StatementGuard<'_> {
     fn drop(&mut self) {
         self.0.is_busy.set(false);
         self.0.done.notify_all();
@@ -77,7 +77,7 @@ impl SqlDriver {
                 return Reply::Refused;
             }
         }
-        let _turn = Turn(on);
+        let _turn = StatementGuard(on);
         // Mark the connection as broken until the reply arrives, so that cancelling this call leaves it
         // unusable.
         if on.is_broken.replace(true) {

@@ -57,8 +57,8 @@ pub(super) struct Running {
     /// The row as the statement saw it when it began.
     pub seen: Option<RowVersion>,
     pub waits_for: Option<Lockable>,
-    gives_up: Mono,
-    checks: Option<Mono>,
+    times_out_at: Mono,
+    next_check: Option<Mono>,
 }
 
 enum Activity {
@@ -158,8 +158,8 @@ impl SqlEngine {
         // In PostgreSQL, `now()` stands still during a transaction.
         let now = transaction.began.filter(|_| is_postgres).unwrap_or(self.wall);
         let seen = if let Statement::Row(key, _) = &statement { self.visible(id, key) } else { None };
-        let (gives_up, checks) = (self.mono + wait, Some(self.mono + CHECK_AFTER));
-        self.run(Running { session: id, statement, now, seen, waits_for: None, gives_up, checks });
+        let (times_out_at, next_check) = (self.mono + wait, Some(self.mono + CHECK_AFTER));
+        self.run(Running { session: id, statement, now, seen, waits_for: None, times_out_at, next_check });
     }
 
     fn run(&mut self, running: Running) {
@@ -221,7 +221,7 @@ impl SqlEngine {
 
     fn wait(&mut self, mut running: Running, lockable: Lockable) {
         let (id, is_named) = (running.session, !lockable.is_row());
-        if running.gives_up <= self.mono {
+        if running.times_out_at <= self.mono {
             let timeout = SqlAnswer::Failed(SqlError::LockTimeout);
             return self.finish(id, if is_named { SqlAnswer::Nothing } else { timeout });
         }
@@ -325,7 +325,7 @@ impl SqlEngine {
         match &self.sessions[id].activity {
             Activity::IdleSince(since) => Some(*since + self.rules.idle_timeout?),
             Activity::Waiting(running) => {
-                Some(running.checks.unwrap_or(running.gives_up).min(running.gives_up))
+                Some(running.next_check.unwrap_or(running.times_out_at).min(running.times_out_at))
             }
             Activity::Committing(_) | Activity::Ended => None,
         }
@@ -343,8 +343,8 @@ impl SqlEngine {
         let is_postgres = self.rules.dialect == Dialect::Postgres;
         let wanted = running.waits_for.clone().expect("a waiter has a lock to wait for");
         let is_get_lock = !is_postgres && wanted.is_exclusive_named();
-        running.checks = is_get_lock.then(|| self.mono + CHECK_AFTER);
-        let is_over = running.gives_up <= self.mono;
+        running.next_check = is_get_lock.then(|| self.mono + CHECK_AFTER);
+        let is_over = running.times_out_at <= self.mono;
         if is_get_lock && (is_over || *is_abandoned) {
             self.finish(id, SqlAnswer::Nothing);
         } else if is_over {

@@ -96,7 +96,7 @@ impl WriteAheadLog {
 
     pub fn synced(&mut self, world: &mut ServerContext<'_>, count: usize) {
         self.synced = self.synced.max(count);
-        self.tell_peer(world);
+        self.send_to_peer(world);
     }
 
     /// Returns the next commit that may become visible.
@@ -111,7 +111,7 @@ impl WriteAheadLog {
         Some(commit)
     }
 
-    fn tell_peer(&self, world: &mut ServerContext<'_>) {
+    fn send_to_peer(&self, world: &mut ServerContext<'_>) {
         let Some(peer) = self.peer.filter(|_| self.needs_heartbeats()) else { return };
         if self.role == Role::Standby {
             return world.send(peer, "replicate-ack", LogMessage::Has(self.synced));
@@ -123,7 +123,7 @@ impl WriteAheadLog {
     /// Sends a heartbeat on the primary, or counts a missed one on the standby. Returns whether the standby
     /// takes over now.
     pub fn heartbeat(&mut self, world: &mut ServerContext<'_>) -> bool {
-        self.tell_peer(world);
+        self.send_to_peer(world);
         self.missed_heartbeats += u64::from(self.role == Role::Standby);
         let takes_over = self.missed_heartbeats > HEARTBEATS && self.applied == self.commits.len();
         if takes_over {

@@ -61,7 +61,7 @@ impl SqlServer {
 
     /// Applies the commits that have become durable, and handles the engine's pending replies, lock changes
     /// and commits.
-    fn settle(&mut self, world: &mut ServerContext<'_>) {
+    fn process_effects(&mut self, world: &mut ServerContext<'_>) {
         self.engine.set_time(world.mono(), world.wall());
         let is_primary = self.log.role == Role::Primary;
         while let Some(commit) = self.log.next_durable() {
@@ -73,11 +73,11 @@ impl SqlServer {
             }
         }
         while let Some((session, effect)) = self.engine.next_effect() {
-            self.carry_out(world, session, effect);
+            self.handle_effect(world, session, effect);
         }
     }
 
-    fn carry_out(&mut self, world: &mut ServerContext<'_>, session: SqlSessionId, effect: SessionEffect) {
+    fn handle_effect(&mut self, world: &mut ServerContext<'_>, session: SqlSessionId, effect: SessionEffect) {
         let LastRequest { from, client, .. } = &self.requests[session];
         match effect {
             SessionEffect::Answered(answer) => {
@@ -205,7 +205,7 @@ impl Server for SqlServer {
             None => self.requests.push(LastRequest { from, client, timer: None }),
         }
         self.engine.execute(session, statement, wait);
-        self.settle(world);
+        self.process_effects(world);
         self.set_timer(world, session);
     }
 
@@ -221,13 +221,13 @@ impl Server for SqlServer {
                 self.set_timer(world, session);
             }
         }
-        self.settle(world);
+        self.process_effects(world);
     }
 
     fn disconnected(&mut self, world: &mut ServerContext<'_>, _: ProcessId, connection: ConnectionId) {
         if let Some(client) = self.pooler.client_on(connection) {
             self.pooler.close(client, &mut self.engine);
-            self.settle(world);
+            self.process_effects(world);
         }
     }
 
@@ -236,16 +236,16 @@ impl Server for SqlServer {
             self.engine.shut_down();
             world.demoted();
         }
-        self.settle(world);
+        self.process_effects(world);
     }
 
     fn synced(&mut self, world: &mut ServerContext<'_>, ticket: u32) {
         self.log.synced(world, ticket as usize);
-        self.settle(world);
+        self.process_effects(world);
     }
 
     fn died(&mut self, world: &mut ServerContext<'_>, _: DeathCause) {
         self.engine.shut_down();
-        self.settle(world);
+        self.process_effects(world);
     }
 }

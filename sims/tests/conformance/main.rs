@@ -53,10 +53,10 @@ fn generated_commands_of_several_clients_get_the_same_replies() {
 
 /// Sends the commands of several clients in order. Each line is `client command`.
 #[track_caller]
-fn same_replies(state: &str) {
+fn same_replies(script: &str) {
     let mut pair = RealAndModel::start();
     pair.begin(4);
-    for line in state.lines().map(str::trim).filter(|line| !line.is_empty()) {
+    for line in script.lines().map(str::trim).filter(|line| !line.is_empty()) {
         let (client, command) = line.split_once(' ').expect("a client and its command");
         let words: Vec<&str> = command.split(' ').collect();
         let client = client.parse().expect("the number of a client");

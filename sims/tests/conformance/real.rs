@@ -8,7 +8,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 /// The longest time to wait for a reply.
-const PATIENCE: Duration = Duration::from_secs(10);
+const REPLY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A running `redis-server`, which is killed on drop.
 pub struct RealRedis {
@@ -36,7 +36,7 @@ impl RealRedis {
     pub fn connect(&self) -> Client {
         for _ in 0..1_000 {
             if let Ok(stream) = UnixStream::connect(self.socket()) {
-                stream.set_read_timeout(Some(PATIENCE)).expect("a time-out");
+                stream.set_read_timeout(Some(REPLY_TIMEOUT)).expect("a time-out");
                 return Client { stream, unread: Vec::new() };
             }
             sleep(Duration::from_millis(10));

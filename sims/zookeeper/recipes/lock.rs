@@ -2,7 +2,7 @@
 //! those of the mutex.
 
 use super::ReadWriteDefect;
-use super::node_name::{DOWNGRADED, READS};
+use super::node_name::{DOWNGRADED, READER};
 use crate::stores::Purpose;
 use crate::stores::log::SimMembers;
 use crate::stores::zookeeper::{Znode, ZooKeeperQuery, ZooKeeperView};
@@ -41,7 +41,7 @@ impl SharedLock {
         let reads = self.permits.is_none() && ask.mode == Mode::Shared;
         let held = ask.held.as_ref().and_then(|proof| proof.downcast_ref::<Proof>());
         let writer =
-            held.filter(|held| reads && held.node.path.parent == ask.name && held.node.id & READS == 0);
+            held.filter(|held| reads && held.node.path.parent == ask.name && held.node.id & READER == 0);
         let session = match writer {
             Some(writer) => writer.session.id,
             None => client.session(ask.wait_until).await.done()?.id,
@@ -53,12 +53,12 @@ impl SharedLock {
         }
         let mut contender = Contender::new(client, ask.name.clone());
         let kind = match writer {
-            Some(_) if self.downgrade_keeps_place => READS | DOWNGRADED,
-            _ if reads => READS,
+            Some(_) if self.downgrade_keeps_place => READER | DOWNGRADED,
+            _ if reads => READER,
             _ => 0,
         };
-        contender.id = (contender.id & !(READS | DOWNGRADED)) | kind;
-        contender.only_in = Some(session);
+        contender.id = (contender.id & !(READER | DOWNGRADED)) | kind;
+        contender.required_session = Some(session);
         let queued = contender.queue_up(ask.wait_until).await.done()?;
         self.wait_for_room(ask, &queued, writer.is_some()).await?;
         if queued.session.has_ended() {
@@ -84,7 +84,7 @@ impl SharedLock {
                 return None;
             };
             let blockers = self.blockers(nodes, &own.node)?;
-            own.session.heard(sent_at);
+            own.session.record_renewal(sent_at);
             if downgrades || blockers.is_empty() {
                 return Some(());
             }
@@ -111,7 +111,7 @@ impl SharedLock {
         let blocker = match self.permits {
             Some(permits) if nodes.len() > permits => return Some(nodes),
             Some(_) => None,
-            None if own.id & READS != 0 => before.iter().find(|node| node.id & READS == 0),
+            None if own.id & READER != 0 => before.iter().find(|node| node.id & READER == 0),
             None => before.last(),
         };
         Some(blocker.cloned().into_iter().collect())

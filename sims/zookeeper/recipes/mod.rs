@@ -64,7 +64,9 @@ pub(crate) fn read_write() -> SystemParts {
         ..DESCRIPTOR
     };
     SystemParts {
-        projection: |_, cast| Box::new(ContenderQueue::new(cast, Admission::ReadWrite(node_name::of_row))),
+        projection: |_, cast| {
+            Box::new(ContenderQueue::new(cast, Admission::ReadWrite(node_name::mode_and_downgrade)))
+        },
         ..SystemParts::on_a_log(descriptor, server, |client| SharedLock::boxed(None, client))
     }
 }

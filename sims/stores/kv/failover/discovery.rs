@@ -18,9 +18,9 @@ use std::rc::Rc;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct WhoIsPrimary;
 
-const WHO: MessageLabel = MessageLabel { ask: "locate", answer: "locate-reply" };
+const LOOKUP: MessageLabel = MessageLabel { ask: "locate", answer: "locate-reply" };
 /// Time-out of a request for the primary's address.
-const PATIENCE: Span = Span::from_millis(100);
+const LOOKUP_TIMEOUT: Span = Span::from_millis(100);
 /// Pause before retrying, if no primary was known or the server turned out to be a replica.
 const PAUSE: Span = Span::from_millis(100);
 
@@ -30,17 +30,21 @@ const PAUSE: Span = Span::from_millis(100);
 #[derive(Clone)]
 pub struct SimFailoverKeyValue {
     env: SimEnv,
-    discovery_servers: Rc<[ProcessId]>,
+    monitors: Rc<[ProcessId]>,
     primary: Rc<Cell<Option<ProcessId>>>,
     /// The replica acknowledgements (`WAIT`) that acquires and extensions need; `None` if they do not wait.
     copies: Option<RequiredCopies>,
 }
 
 impl SimFailoverKeyValue {
-    /// Creates a client on the machine of `env`. `guides` are the sentinels or the hosted service. `copies`
+    /// Creates a client on the machine of `env`. `monitors` are the sentinels or the hosted service. `copies`
     /// are the replica acknowledgements that acquires and extensions wait for.
-    pub fn new(env: SimEnv, guides: Rc<[ProcessId]>, copies: Option<RequiredCopies>) -> SimFailoverKeyValue {
-        SimFailoverKeyValue { env, discovery_servers: guides, primary: Rc::default(), copies }
+    pub fn new(
+        env: SimEnv,
+        monitors: Rc<[ProcessId]>,
+        copies: Option<RequiredCopies>,
+    ) -> SimFailoverKeyValue {
+        SimFailoverKeyValue { env, monitors, primary: Rc::default(), copies }
     }
 
     /// Returns the known primary, or asks the sentinels or the hosted service for it. `None` if the deadline
@@ -50,10 +54,10 @@ impl SimFailoverKeyValue {
             if let Some(primary) = self.primary.get() {
                 return Some(primary);
             }
-            for guide in self.discovery_servers.iter() {
-                let until = deadline.min(self.env.mono() + PATIENCE);
+            for server in self.monitors.iter() {
+                let until = deadline.min(self.env.mono() + LOOKUP_TIMEOUT);
                 let reported: Reply<Option<ProcessId>> =
-                    self.env.request(*guide, WHO, WhoIsPrimary, until).await;
+                    self.env.request(*server, LOOKUP, WhoIsPrimary, until).await;
                 if let Reply::Done(Some(primary)) = reported {
                     self.primary.set(Some(primary));
                     return Some(primary);
@@ -133,9 +137,9 @@ impl SubscriptionConnection for SimFailoverSubscription {
                 *at.borrow_mut() =
                     Some(Rc::new(SimSubscription::new(store.env.dedicated_connection(primary))));
             }
-            let line = at.borrow().clone();
-            match line {
-                Some(line) => line.ask(asked, deadline).await,
+            let connection = at.borrow().clone();
+            match connection {
+                Some(connection) => connection.ask(asked, deadline).await,
                 None => Reply::Refused,
             }
         }

@@ -89,30 +89,30 @@ mod tests {
 
     #[test]
     fn a_sentinel_votes_once_in_an_epoch() {
-        let mut ballot = ElectionState::new(ProcessId(0));
-        assert!(ballot.vote_for(A, 1));
-        assert!(!ballot.vote_for(B, 1));
-        assert_eq!(ballot.vote, Some((A, 1)));
-        assert!(ballot.vote_for(B, 2));
-        assert!(!ballot.vote_for(A, 1), "an epoch that is over");
+        let mut election = ElectionState::new(ProcessId(0));
+        assert!(election.vote_for(A, 1));
+        assert!(!election.vote_for(B, 1));
+        assert_eq!(election.vote, Some((A, 1)));
+        assert!(election.vote_for(B, 2));
+        assert!(!election.vote_for(A, 1), "an epoch that is over");
     }
 
     #[test]
     fn the_newer_configuration_wins() {
-        let mut ballot = ElectionState::new(ProcessId(0));
-        assert!(ballot.learn_primary(3, A, 2));
-        assert!(!ballot.learn_primary(3, B, 1));
-        assert_eq!((ballot.primary, ballot.epoch), (A, 3));
-        assert!(!ballot.vote_for(B, 2), "behind the epoch that it knows");
+        let mut election = ElectionState::new(ProcessId(0));
+        assert!(election.learn_primary(3, A, 2));
+        assert!(!election.learn_primary(3, B, 1));
+        assert_eq!((election.primary, election.epoch), (A, 3));
+        assert!(!election.vote_for(B, 2), "behind the epoch that it knows");
     }
 
     #[test]
-    fn the_file_says_what_was_written() {
-        let mut ballot = ElectionState::new(A);
+    fn the_state_survives_serialization() {
+        let mut election = ElectionState::new(A);
         assert_eq!(ElectionState::of_bytes(&[]), None);
-        assert_eq!(ElectionState::of_bytes(&ballot.to_bytes()), Some(ballot));
-        ballot.vote_for(B, 7);
-        assert_eq!(ElectionState::of_bytes(&ballot.to_bytes()), Some(ballot));
+        assert_eq!(ElectionState::of_bytes(&election.to_bytes()), Some(election));
+        election.vote_for(B, 7);
+        assert_eq!(ElectionState::of_bytes(&election.to_bytes()), Some(election));
     }
 
     #[test]

@@ -11,7 +11,7 @@ use fencepost_sim::{DeathCause, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
 
 /// The shortest time between two checks of the servers.
-const BEAT: Span = Span::from_millis(100);
+const CHECK_INTERVAL: Span = Span::from_millis(100);
 /// The number of checks within the time after which the primary counts as dead.
 const CHECKS: u64 = 10;
 /// The file in which the manager stores the primary and the epoch.
@@ -62,8 +62,8 @@ impl FailoverManager {
     }
 
     /// The interval between health checks. It grows with the detection time.
-    fn beat(&self) -> Span {
-        BEAT.max(Span(self.times.detect.0 / CHECKS))
+    fn check_interval(&self) -> Span {
+        CHECK_INTERVAL.max(Span(self.times.detect.0 / CHECKS))
     }
 
     /// The server that all others have to follow; `None` while a new primary is being promoted.
@@ -75,7 +75,7 @@ impl FailoverManager {
         }
     }
 
-    fn look(&mut self, world: &mut ServerContext<'_>) {
+    fn check(&mut self, world: &mut ServerContext<'_>) {
         let now = world.mono();
         match self.step {
             Step::Watching if self.nodes.get(self.primary).is_silent(now, self.times.detect) => {
@@ -133,7 +133,7 @@ impl Server for FailoverManager {
             (self.primary, self.epoch) = (ProcessId(primary as u32), epoch);
         }
         world.report_up(false);
-        arm(world, self.beat(), 0);
+        arm(world, self.check_interval(), 0);
     }
 
     fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>) {
@@ -143,9 +143,9 @@ impl Server for FailoverManager {
     }
 
     fn timer(&mut self, world: &mut ServerContext<'_>, _timer: u32) {
-        self.look(world);
+        self.check(world);
         self.nodes.ping(world);
-        arm(world, self.beat(), 0);
+        arm(world, self.check_interval(), 0);
     }
 
     fn datagram(&mut self, world: &mut ServerContext<'_>, from: ProcessId, body: Box<dyn Any>) {

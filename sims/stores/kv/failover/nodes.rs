@@ -92,10 +92,10 @@ impl Node {
         self.report.is_some() && !self.says_primary() && now > self.role_since + span
     }
 
-    /// Whether the condition `so` has been true in every call for at least `span`. Passing `false` resets the
+    /// Whether the condition `condition` has been true in every call for at least `span`. Passing `false` resets the
     /// timer.
-    pub fn has_lasted(&mut self, so: bool, now: Mono, span: Span) -> bool {
-        if !so {
+    pub fn has_lasted(&mut self, condition: bool, now: Mono, span: Span) -> bool {
+        if !condition {
             self.wrong_since = None;
             return false;
         }

@@ -14,7 +14,7 @@ use std::any::Any;
 use std::cmp::Ordering;
 
 /// The interval of a sentinel's periodic checks (`hz 10`).
-const BEAT: Span = Span::from_millis(100);
+const CHECK_INTERVAL: Span = Span::from_millis(100);
 /// The interval of pings, and of asking other sentinels whether the primary is down (`SENTINEL_PING_PERIOD`,
 /// `SENTINEL_ASK_PERIOD`).
 const PING_EVERY: Span = Span::from_secs(1);
@@ -27,7 +27,7 @@ const WRONG_ROLE_FOR: Span = Span::from_secs(8);
 /// (twice `SENTINEL_INFO_PERIOD`).
 const REPLICA_FOR: Span = Span::from_secs(20);
 /// The time for which another sentinel's report that the primary is down stays valid.
-const OPINION_COUNTS: Span = Span::from_secs(5);
+const OPINION_VALIDITY: Span = Span::from_secs(5);
 /// Largest random delay that is added to the start of a failover, so that not all sentinels try at
 /// once (`SENTINEL_MAX_DESYNC`).
 const DESYNC: Span = Span::from_secs(1);
@@ -52,29 +52,29 @@ pub struct SentinelSettings {
 }
 
 pub struct Sentinel {
-    times: SentinelSettings,
+    settings: SentinelSettings,
     nodes: Nodes,
 
-    others: Vec<Other>,
-    ballot: ElectionState,
+    others: Vec<Peer>,
+    election: ElectionState,
     failover: Option<Failover>,
     /// Earliest time of the next failover. It is postponed when this sentinel tries one or votes for another
     /// sentinel.
     not_before: Mono,
-    beat_at: Mono,
+    checked_at: Mono,
     tilted_until: Mono,
     ping_at: Mono,
     hello_at: Mono,
     /// Answers that wait until the vote is on the disk.
-    unsaid: Vec<(ProcessId, FailoverMessage)>,
+    pending_replies: Vec<(ProcessId, FailoverMessage)>,
     syncs: u32,
 }
 
 /// Another sentinel, as this one sees it.
-struct Other {
+struct Peer {
     id: ProcessId,
     says_down: bool,
-    said: Mono,
+    reported_at: Mono,
     vote: Option<(ProcessId, u64)>,
 }
 
@@ -99,48 +99,49 @@ enum Step {
 impl Sentinel {
     /// Creates a sentinel that watches `servers` together with the sentinels `others`. The first
     /// server is primary.
-    pub fn new(times: SentinelSettings, servers: &[ProcessId], others: &[ProcessId]) -> Sentinel {
-        let other = |id: &ProcessId| Other { id: *id, says_down: false, said: Mono(0), vote: None };
+    pub fn new(settings: SentinelSettings, servers: &[ProcessId], others: &[ProcessId]) -> Sentinel {
+        let other = |id: &ProcessId| Peer { id: *id, says_down: false, reported_at: Mono(0), vote: None };
         Sentinel {
-            times,
+            settings,
             nodes: Nodes::new(servers),
 
             others: others.iter().map(other).collect(),
-            ballot: ElectionState::new(servers[0]),
+            election: ElectionState::new(servers[0]),
             failover: None,
             not_before: Mono(0),
-            beat_at: Mono(0),
+            checked_at: Mono(0),
             tilted_until: Mono(0),
             ping_at: Mono(0),
             hello_at: Mono(0),
-            unsaid: Vec::new(),
+            pending_replies: Vec::new(),
             syncs: 0,
         }
     }
 
     fn ping_every(&self) -> Span {
-        PING_EVERY.min(self.times.down_after)
+        PING_EVERY.min(self.settings.down_after)
     }
 
     /// Whether the primary is *subjectively down*: for too long, it has not answered or has
     /// reported that it is a replica.
-    fn takes_primary_for_down(&self, now: Mono) -> bool {
-        let (primary, down_after) = (self.nodes.get(self.ballot.primary), self.times.down_after);
+    fn is_subjectively_down(&self, now: Mono) -> bool {
+        let (primary, down_after) = (self.nodes.get(self.election.primary), self.settings.down_after);
         primary.is_silent(now, down_after) || primary.has_been_replica_for(down_after + REPLICA_FOR, now)
     }
 
     /// Whether the primary is *objectively down*: enough sentinels see it as down.
-    fn agree_on_down(&self, now: Mono) -> bool {
-        let agree = self.others.iter().filter(|it| it.says_down && now <= it.said + OPINION_COUNTS).count();
-        self.takes_primary_for_down(now) && agree + 1 >= self.times.quorum
+    fn is_objectively_down(&self, now: Mono) -> bool {
+        let agree =
+            self.others.iter().filter(|it| it.says_down && now <= it.reported_at + OPINION_VALIDITY).count();
+        self.is_subjectively_down(now) && agree + 1 >= self.settings.quorum
     }
 
-    fn look(&mut self, world: &mut ServerContext<'_>) {
+    fn check(&mut self, world: &mut ServerContext<'_>) {
         let now = world.mono();
-        if now > self.beat_at + TILT_AT && self.beat_at > Mono(0) {
+        if now > self.checked_at + TILT_AT && self.checked_at > Mono(0) {
             self.tilted_until = now + TILT_FOR;
         }
-        self.beat_at = now;
+        self.checked_at = now;
         if now >= self.ping_at {
             self.ping_at = now + self.ping_every();
             self.nodes.ping(world);
@@ -154,24 +155,24 @@ impl Sentinel {
             return;
         }
         self.begin_failover(world, now);
-        self.go_on(world, now);
+        self.advance_failover(world, now);
         self.correct_roles(world, now);
     }
 
     /// Asks the others whether the primary is down, and for their votes once a failover has begun.
     fn ask_opinions(&mut self, world: &mut ServerContext<'_>, now: Mono) {
-        if !self.takes_primary_for_down(now) {
+        if !self.is_subjectively_down(now) {
             return;
         }
         let candidate = self.failover.is_some().then(|| world.me());
-        let (primary, epoch) = (self.ballot.primary, self.ballot.epoch);
+        let (primary, epoch) = (self.election.primary, self.election.epoch);
         for other in &self.others {
             world.send(other.id, "is-down", FailoverMessage::IsDown { primary, epoch, candidate });
         }
     }
 
     fn say_hello(&mut self, world: &mut ServerContext<'_>) {
-        let ElectionState { epoch, primary, since, .. } = self.ballot;
+        let ElectionState { epoch, primary, since, .. } = self.election;
         // The sentinel that leads a failover announces the new primary as soon as its promotion is confirmed.
         let (primary, since) = match self.failover {
             Some(Failover { step: Step::Reconfigure(to), epoch, .. }) => (to, epoch),
@@ -183,18 +184,18 @@ impl Sentinel {
     }
 
     fn begin_failover(&mut self, world: &mut ServerContext<'_>, now: Mono) {
-        if self.failover.is_some() || now < self.not_before || !self.agree_on_down(now) {
+        if self.failover.is_some() || now < self.not_before || !self.is_objectively_down(now) {
             return;
         }
-        self.ballot.epoch += 1;
-        let began = now + drawn(world, DESYNC);
-        self.failover = Some(Failover { epoch: self.ballot.epoch, began, step: Step::Elect });
-        self.not_before = began + self.times.failover_timeout.saturating_mul(2);
-        self.write_down(world);
+        self.election.epoch += 1;
+        let began = now + random_delay(world, DESYNC);
+        self.failover = Some(Failover { epoch: self.election.epoch, began, step: Step::Elect });
+        self.not_before = began + self.settings.failover_timeout.saturating_mul(2);
+        self.persist(world);
         self.ask_opinions(world, now);
     }
 
-    fn go_on(&mut self, world: &mut ServerContext<'_>, now: Mono) {
+    fn advance_failover(&mut self, world: &mut ServerContext<'_>, now: Mono) {
         let Some(Failover { epoch, began, step }) = self.failover else { return };
         match step {
             Step::Elect if now < began => {}
@@ -203,7 +204,7 @@ impl Sentinel {
                 self.failover = Some(Failover { epoch, began: now, step: Step::Reconfigure(chosen) });
                 self.say_hello(world);
             }
-            Step::Promote(_) if now > began + self.times.failover_timeout => self.failover = None,
+            Step::Promote(_) if now > began + self.settings.failover_timeout => self.failover = None,
             Step::Promote(chosen) => {
                 world.send(chosen, "replicaof", FailoverMessage::ReplicaOf(None, epoch));
                 self.nodes.ping(world);
@@ -223,19 +224,19 @@ impl Sentinel {
         let me = world.me();
         // A candidate that has not voted in this epoch votes for itself. (In Redis it votes for the
         // candidate that is ahead, if there is one.)
-        if self.ballot.vote_for(me, epoch) {
-            self.write_down(world);
+        if self.election.vote_for(me, epoch) {
+            self.persist(world);
         }
-        let votes = self.others.iter().map(|other| other.vote).chain([self.ballot.vote]);
-        let elected = leader(votes, epoch, self.others.len() + 1, self.times.quorum);
+        let votes = self.others.iter().map(|other| other.vote).chain([self.election.vote]);
+        let elected = leader(votes, epoch, self.others.len() + 1, self.settings.quorum);
         if elected != Some(me) {
-            if now > began + ELECTION.min(self.times.failover_timeout) {
+            if now > began + ELECTION.min(self.settings.failover_timeout) {
                 self.failover = None;
             }
             return;
         }
         let heard_within = self.ping_every().saturating_mul(5);
-        self.failover = self.nodes.best_replica(self.ballot.primary, now, heard_within).map(|best| {
+        self.failover = self.nodes.best_replica(self.election.primary, now, heard_within).map(|best| {
             world.send(best, "replicaof", FailoverMessage::ReplicaOf(None, epoch));
             Failover { epoch, began: now, step: Step::Promote(best) }
         });
@@ -243,9 +244,9 @@ impl Sentinel {
 
     /// Makes a server the primary for this sentinel, and for the clients that ask it.
     fn switch_to(&mut self, world: &mut ServerContext<'_>, primary: ProcessId, since: u64) {
-        (self.ballot.primary, self.ballot.since) = (primary, since);
+        (self.election.primary, self.election.since) = (primary, since);
         self.forget_opinions();
-        self.write_down(world);
+        self.persist(world);
     }
 
     fn forget_opinions(&mut self) {
@@ -257,23 +258,24 @@ impl Sentinel {
     /// Reconfigures servers that have had the wrong role or primary for a while, such as an old primary that
     /// has come back. Does nothing unless the primary looks healthy.
     fn correct_roles(&mut self, world: &mut ServerContext<'_>, now: Mono) {
-        let primary = self.nodes.get(self.ballot.primary);
-        if self.failover.is_some() || !primary.says_primary() || self.takes_primary_for_down(now) {
+        let primary = self.nodes.get(self.election.primary);
+        if self.failover.is_some() || !primary.says_primary() || self.is_subjectively_down(now) {
             return;
         }
-        let (primary, epoch, down_after) = (self.ballot.primary, self.ballot.epoch, self.times.down_after);
+        let (primary, epoch, down_after) =
+            (self.election.primary, self.election.epoch, self.settings.down_after);
         for node in self.nodes.others(primary) {
-            let is_odd = node.report.is_some_and(|report| report.follows != Some(primary));
-            let is_there = !node.is_silent(now, down_after);
-            if node.has_lasted(is_odd && is_there, now, WRONG_ROLE_FOR) {
+            let is_misconfigured = node.report.is_some_and(|report| report.follows != Some(primary));
+            let is_up = !node.is_silent(now, down_after);
+            if node.has_lasted(is_misconfigured && is_up, now, WRONG_ROLE_FOR) {
                 world.send(node.id, "replicaof", FailoverMessage::ReplicaOf(Some(primary), epoch));
             }
         }
     }
 
     /// Writes epochs and votes to the disk. Messages that depend on them are sent after the sync.
-    fn write_down(&mut self, world: &mut ServerContext<'_>) {
-        world.disk().replace(FILE, self.ballot.to_bytes());
+    fn persist(&mut self, world: &mut ServerContext<'_>) {
+        world.disk().replace(FILE, self.election.to_bytes());
         self.syncs += 1;
         world.sync(self.syncs);
     }
@@ -287,19 +289,20 @@ impl Sentinel {
         let (primary, epoch, candidate) = asked;
         let now = world.mono();
         let tilted = now < self.tilted_until;
-        let is_down = !tilted && primary == self.ballot.primary && self.takes_primary_for_down(now);
+        let is_down = !tilted && primary == self.election.primary && self.is_subjectively_down(now);
         let mut votes_now = false;
-        if let Some(candidate) = candidate.filter(|_| primary == self.ballot.primary) {
-            votes_now = self.ballot.vote_for(candidate, epoch);
+        if let Some(candidate) = candidate.filter(|_| primary == self.election.primary) {
+            votes_now = self.election.vote_for(candidate, epoch);
             if votes_now {
-                self.not_before = now + drawn(world, DESYNC) + self.times.failover_timeout.saturating_mul(2);
-                self.write_down(world);
+                self.not_before =
+                    now + random_delay(world, DESYNC) + self.settings.failover_timeout.saturating_mul(2);
+                self.persist(world);
             }
         }
-        let vote = candidate.and(self.ballot.vote);
+        let vote = candidate.and(self.election.vote);
         let answer = FailoverMessage::Opinion { primary, is_down, vote };
         if votes_now {
-            self.unsaid.push((from, answer));
+            self.pending_replies.push((from, answer));
         } else {
             world.send(from, "opinion", answer);
         }
@@ -307,32 +310,32 @@ impl Sentinel {
 }
 
 /// A random time from zero to `most`.
-fn drawn(world: &mut ServerContext<'_>, most: Span) -> Span {
+fn random_delay(world: &mut ServerContext<'_>, most: Span) -> Span {
     Span(((u128::from(world.random()) * u128::from(most.0)) >> 64) as u64)
 }
 
 impl Server for Sentinel {
     fn start(&mut self, world: &mut ServerContext<'_>, _boot: StartKind) {
-        if let Some(ballot) = ElectionState::of_bytes(world.disk().read(FILE)) {
-            self.ballot = ballot;
+        if let Some(election) = ElectionState::of_bytes(world.disk().read(FILE)) {
+            self.election = election;
         }
         world.report_up(false);
-        arm(world, BEAT, 0);
+        arm(world, CHECK_INTERVAL, 0);
     }
 
     fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>) {
         if body.is::<WhoIsPrimary>() {
             let primary = match self.failover {
                 Some(Failover { step: Step::Reconfigure(to), .. }) => to,
-                _ => self.ballot.primary,
+                _ => self.election.primary,
             };
             world.reply_without_effect(&from, Some(primary));
         }
     }
 
     fn timer(&mut self, world: &mut ServerContext<'_>, _timer: u32) {
-        self.look(world);
-        arm(world, BEAT, 0);
+        self.check(world);
+        arm(world, CHECK_INTERVAL, 0);
     }
 
     fn datagram(&mut self, world: &mut ServerContext<'_>, from: ProcessId, body: Box<dyn Any>) {
@@ -342,10 +345,10 @@ impl Server for Sentinel {
             FailoverMessage::IsDown { primary, epoch, candidate } => {
                 self.opinion(world, from, (primary, epoch, candidate));
             }
-            FailoverMessage::Opinion { primary, is_down, vote } if primary == self.ballot.primary => {
+            FailoverMessage::Opinion { primary, is_down, vote } if primary == self.election.primary => {
                 let now = world.mono();
                 for other in self.others.iter_mut().filter(|other| other.id == from) {
-                    (other.says_down, other.said) = (is_down, now);
+                    (other.says_down, other.reported_at) = (is_down, now);
                     other.vote = match (other.vote, vote) {
                         (Some(known), Some(reported)) if reported.1.cmp(&known.1) == Ordering::Less => {
                             Some(known)
@@ -355,13 +358,13 @@ impl Server for Sentinel {
                 }
             }
             FailoverMessage::Hello { epoch, primary, since } => {
-                let before = self.ballot;
-                if self.ballot.learn_primary(epoch, primary, since) {
+                let before = self.election;
+                if self.election.learn_primary(epoch, primary, since) {
                     self.failover = None;
                     self.forget_opinions();
                 }
-                if self.ballot != before {
-                    self.write_down(world);
+                if self.election != before {
+                    self.persist(world);
                 }
             }
             _ => {}
@@ -370,14 +373,14 @@ impl Server for Sentinel {
 
     fn synced(&mut self, world: &mut ServerContext<'_>, ticket: u32) {
         if ticket == self.syncs {
-            for (to, said) in std::mem::take(&mut self.unsaid) {
-                world.send(to, "opinion", said);
+            for (to, reply) in std::mem::take(&mut self.pending_replies) {
+                world.send(to, "opinion", reply);
             }
         }
     }
 
     fn died(&mut self, _world: &mut ServerContext<'_>, _death: DeathCause) {
         let others: Vec<_> = self.others.iter().map(|other| other.id).collect();
-        *self = Sentinel::new(self.times, &self.nodes.ids(), &others);
+        *self = Sentinel::new(self.settings, &self.nodes.ids(), &others);
     }
 }

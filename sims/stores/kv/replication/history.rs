@@ -50,7 +50,7 @@ impl ReplicationStream {
     }
 
     /// Continues the primary's stream after a partial resync, possibly under a new id.
-    pub fn go_on_as(&mut self, id: u64) {
+    pub fn continue_as(&mut self, id: u64) {
         if id != self.id {
             self.branch_off(id);
         }
@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn who_was_away_for_a_moment_gets_what_it_lacks() {
+    fn a_partial_resync_sends_the_missing_bytes() {
         let history = stream("abcdef");
         assert_eq!(history.missing(1, 6), Some(vec![]));
         assert_eq!(history.missing(1, 3), Some(b"def".to_vec()));
@@ -100,11 +100,11 @@ mod tests {
     }
 
     #[test]
-    fn a_copy_of_everything_begins_at_its_offset() {
+    fn a_full_resync_restarts_the_stream_at_its_offset() {
         let mut history = stream("abc");
         history.reset(7, 100);
         assert_eq!((history.missing(7, 100), history.missing(7, 99)), (Some(vec![]), None));
-        history.go_on_as(8);
+        history.continue_as(8);
         assert_eq!(history.missing(7, 100), Some(vec![]));
     }
 }

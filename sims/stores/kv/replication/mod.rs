@@ -44,7 +44,7 @@ pub(super) struct Replication {
     outbox: Vec<(LinkId, OutgoingMessage)>,
     waiters: Vec<Waiter>,
     waiters_so_far: u32,
-    beats: u64,
+    cron_ticks: u64,
 }
 
 enum OutgoingMessage {
@@ -87,7 +87,7 @@ impl Replication {
             outbox: Vec::new(),
             waiters: Vec::new(),
             waiters_so_far: 0,
-            beats: 0,
+            cron_ticks: 0,
         }
     }
 

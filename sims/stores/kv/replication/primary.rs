@@ -81,7 +81,7 @@ impl Replication {
 
 impl KvServer {
     /// Handles a replica's acknowledgement or resync request.
-    pub(super) fn hear_replica(&mut self, link: LinkId, message: FromReplica) {
+    pub(super) fn handle_replica_message(&mut self, link: LinkId, message: FromReplica) {
         let Some(replication) = &mut self.replication else { return };
         if replication.follows.is_some() {
             return; // Only a primary has replicas here.

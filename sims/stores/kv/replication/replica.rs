@@ -33,7 +33,7 @@ impl Replication {
     }
 
     /// Runs once a second: reports the replica's offset to the primary, or reconnects.
-    pub(super) fn look_after_upstream(&mut self, world: &mut ServerContext<'_>) {
+    pub(super) fn maintain_upstream(&mut self, world: &mut ServerContext<'_>) {
         if self.upstream.link.is_some() && world.mono() >= self.upstream.heard + TIMEOUT {
             self.leave(world);
         }
@@ -59,13 +59,13 @@ impl Replication {
 
 impl KvServer {
     /// Handles a message from the primary.
-    pub(super) fn hear_primary(&mut self, world: &mut ServerContext<'_>, message: FromPrimary) {
+    pub(super) fn handle_primary_message(&mut self, world: &mut ServerContext<'_>, message: FromPrimary) {
         let Some(replication) = &mut self.replication else { return };
         replication.upstream.heard = world.mono();
         match message {
             FromPrimary::Continue(id, missed) => {
                 replication.upstream.is_synced = true;
-                replication.history.go_on_as(id);
+                replication.history.continue_as(id);
                 self.apply(world, &missed);
             }
             FromPrimary::Full(id, offset, rows) => {

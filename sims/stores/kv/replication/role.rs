@@ -48,21 +48,21 @@ impl KvServer {
             ReplicationEvent::Unlinked(link) => replication.unlinked(link),
             ReplicationEvent::Stream(link, body) if replication.is_upstream(link) => {
                 if let Ok(message) = body.downcast::<FromPrimary>() {
-                    self.hear_primary(world, *message);
+                    self.handle_primary_message(world, *message);
                 }
             }
             ReplicationEvent::Stream(link, body) => {
                 if let Ok(message) = body.downcast::<FromReplica>() {
-                    self.hear_replica(link, *message);
+                    self.handle_replica_message(link, *message);
                 }
             }
-            ReplicationEvent::Message(from, control) => self.obey(world, from, control),
+            ReplicationEvent::Message(from, control) => self.handle_failover(world, from, control),
             ReplicationEvent::Timer(CRON_TIMER) => {
-                replication.beats += 1;
-                if replication.follows.is_none() && replication.beats % PING_EVERY == 0 {
+                replication.cron_ticks += 1;
+                if replication.follows.is_none() && replication.cron_ticks % PING_EVERY == 0 {
                     replication.ping_replicas();
                 }
-                replication.look_after_upstream(world);
+                replication.maintain_upstream(world);
                 arm(world, CRON, CRON_TIMER);
             }
             ReplicationEvent::Timer(timer) => self.end_wait(timer - WAIT_TIMER),
@@ -70,7 +70,7 @@ impl KvServer {
     }
 
     /// Handles a message from a sentinel or a manager, which asks for a report or assigns a role.
-    fn obey(&mut self, world: &mut ServerContext<'_>, from: ProcessId, control: FailoverMessage) {
+    fn handle_failover(&mut self, world: &mut ServerContext<'_>, from: ProcessId, control: FailoverMessage) {
         let Some(replication) = &self.replication else { return };
         match control {
             FailoverMessage::Ping => {

@@ -68,7 +68,7 @@ fn two_histories_behind_one_entry() {
 
 /// Entries that were overwritten or lost no longer count as part of a member's log.
 #[test]
-fn what_was_written_over_or_lost_is_no_history() {
+fn overwritten_or_lost_entries_are_ignored() {
     let reported = [
         (1, appended(1, 1, 7)),
         (1, appended(2, 1, 8)),
@@ -84,7 +84,7 @@ fn what_was_written_over_or_lost_is_no_history() {
 
 /// It is not a violation if a power cut restores an overwritten entry and the next leader builds on it.
 #[test]
-fn what_a_power_cut_brings_back_is_history_again() {
+fn entries_restored_by_a_power_cut_count_again() {
     let ours = [(1, appended(1, 1, 7)), (1, appended(2, 1, 8)), (1, appended(2, 2, 9))];
     let told_anew = [(1, FOUND), (1, appended(1, 1, 7)), (1, appended(2, 1, 8)), (1, appended(3, 3, 5))];
     let others = [(2, appended(1, 1, 7)), (2, appended(2, 1, 8)), (2, appended(3, 3, 5))];
@@ -115,7 +115,7 @@ fn a_leader_without_what_was_committed() {
 /// A new leader must have every committed entry, even if the old leader learns of the commit only after the
 /// election.
 #[test]
-fn what_turns_out_to_be_committed_before_an_election() {
+fn a_commit_that_is_reported_after_an_election_still_counts() {
     let before = [(1, elected(1)), (1, appended(1, 1, 7)), (3, elected(2)), (1, applied(1, 7, 1))];
     breaks(&before, LEADER_COMPLETENESS);
     let known_later = [(1, elected(1)), (1, appended(1, 1, 7)), (3, elected(2)), (1, applied(1, 7, 2))];
@@ -123,7 +123,7 @@ fn what_turns_out_to_be_committed_before_an_election() {
 }
 
 #[test]
-fn two_entries_carried_out_at_one_place() {
+fn two_entries_applied_at_one_index() {
     breaks(&after_commit(&[(2, applied(1, 8, 1))]), STATE_MACHINE_SAFETY);
     breaks(&after_commit(&[(2, applied(1, 7, 1)), (2, applied(1, 7, 5))]), "");
 }

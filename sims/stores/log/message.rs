@@ -1,6 +1,6 @@
 //! Messages between clients and members of a log.
 
-use super::{Name, StateMachine};
+use super::{CommandId, StateMachine};
 use serde::{Deserialize, Serialize};
 
 /// A client's request to a member.
@@ -25,7 +25,7 @@ pub enum LogAnswer<A, V> {
     /// The command was applied, now or on an earlier try.
     Done(A),
     /// The command will not be applied, because the client has cancelled or abandoned it.
-    Void,
+    Cancelled,
     /// The session is unknown or has been dropped.
     NoSession,
     /// The answer to a query or a watch.
@@ -50,11 +50,11 @@ pub enum Proposal<C> {
     Open,
     /// A client's command.
     Call {
-        name: Name,
+        name: CommandId,
         /// The client has the answers to all commands of its session before this number.
         acked: u64,
         /// The sequence number of an earlier command to cancel, unless it has already been applied.
-        void: Option<u64>,
+        cancels: Option<u64>,
         command: C,
     },
     /// A command that a leader proposes itself, because a deadline has passed.
@@ -62,7 +62,7 @@ pub enum Proposal<C> {
     /// A client's command without a session. It is applied each time it arrives.
     Plain {
         /// A unique id, used to attribute the command's effects to its sender.
-        name: Name,
+        name: CommandId,
         command: C,
     },
 }
