@@ -62,7 +62,8 @@ pub(crate) async fn until_expired(env: &SimEnv, lease: &Lease) {
 }
 
 impl RenewedLock {
-    /// Looks at the clock only between two renewals, so the owner works on while one waits for its answer.
+    /// Renews the lease until a renewal and its retries fail past the lease's `end`. There is no expiry
+    /// timer, so the owner keeps working while a renewal waits for its answer.
     async fn renew_without_timer(
         self,
         proof: AnyProof,
@@ -75,7 +76,8 @@ impl RenewedLock {
             if self.env.mono() >= end {
                 break;
             }
-            // The last pause lets time pass even if every attempt fails at once.
+            // Add a final pause of 1 ms, so that this loop cannot spin if every attempt to renew fails
+            // immediately.
             for pause in retries.pauses.iter().chain(&[Span::from_millis(1)]) {
                 if let Extended::Until(Some(deadline)) = self.lock.extend(proof.clone()).await {
                     end = deadline;

@@ -20,7 +20,8 @@ fn main() -> io::Result<()> {
     suites.sort();
     write_list("suites.rs", &suites, r#"("{}", include_dir!("$CARGO_MANIFEST_DIR/../scenarios/{}"))"#)?;
 
-    // A macro could declare and list the modules at once, but rustfmt would no longer find their files.
+    // Find the lock modules by parsing `lib.rs`. A macro could declare and list them, but rustfmt would then
+    // not find their files.
     println!("cargo::rerun-if-changed=lib.rs");
     let root = fs::read_to_string("lib.rs")?;
     let (_, modules) = root.split_once("`build.rs` adds them").expect("a comment in lib.rs marks the locks");
@@ -31,9 +32,10 @@ fn main() -> io::Result<()> {
     write_list("explanations.rs", &locks, explanation)
 }
 
-/// Writes a slice with one `item` for each name, which takes the place of `{}`.
+/// Generates a Rust file with a slice expression. Each element is the template `item`, with `{}` replaced by
+/// one of the names.
 fn write_list(file: &str, names: &[String], item: &str) -> io::Result<()> {
     let items: Vec<String> = names.iter().map(|name| item.replace("{}", name)).collect();
-    let out = env::var("OUT_DIR").expect("cargo runs this");
+    let out = env::var("OUT_DIR").expect("cargo sets OUT_DIR for build scripts");
     fs::write(Path::new(&out).join(file), format!("&[{}]", items.join(",\n")))
 }

@@ -33,8 +33,8 @@ struct TrackedLock {
 pub(crate) enum Admission {
     First,
     Permits(usize),
-    /// The oldest key holds the lock, as do readers with no writer ahead of them. The function parses a key
-    /// name into its mode, and whether a downgrading writer created it.
+    /// A read-write lock: the oldest key holds it, as do readers with no writer ahead of them. The function
+    /// returns a key's mode, and whether a writer created the key to downgrade.
     ReadWrite(fn(&str) -> (Mode, bool)),
 }
 
@@ -90,7 +90,8 @@ impl TrackedLock {
                     changes.push(TenureChange::Waits { node, created_by, lock });
                 }
             }
-            // The holder's session is being ended early. Record that the lock was still promised for `left`.
+            // The server is ending the holder's session too early. Record the time for which the lock was
+            // still promised.
             (RowChange::Changed { lives: Some(left), .. }, _) => {
                 let Some(place) = self.place_of(row.key).filter(|place| *place < self.holders) else {
                     return;

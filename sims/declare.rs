@@ -141,7 +141,7 @@ macro_rules! settings {
         }
 
         impl $Settings {
-            /// The settings as scenario files name them.
+            /// The name, type, default and description of each setting, for checking scenario files.
             pub const SPECS: &'static [fencepost_model::SettingSpec] = &[$(fencepost_model::SettingSpec {
                 name: setting_name!($field),
                 kind: settings!(@kind $type $(, $kind)?),
@@ -182,7 +182,8 @@ macro_rules! settings {
     };
 }
 
-/// Joins the settings of two `settings!` structs, omitting the named ones.
+/// Concatenates the setting declarations of two `settings!` structs at compile time, omitting the named
+/// settings.
 macro_rules! joined_specs {
     ($First:ty, $Second:ty $(; $($name:literal),+)?) => {
         &const {
@@ -260,7 +261,7 @@ macro_rules! defects {
         pub enum $Defect { $($(#[doc = $line])+ $Variant,)+ }
 
         impl $Defect {
-            /// The defects as scenario files name them.
+            /// The name and description of each defect, for checking scenario files.
             pub const SPECS: &'static [fencepost_model::DefectSpec] =
                 &[$(fencepost_model::DefectSpec { name: $name, about: fencepost_model::comment!($($line)+) }),+];
 

@@ -29,13 +29,14 @@ pub struct ExternalSystem {
     descriptor: Descriptor,
     lock: Box<dyn Fn(ClientContext) -> Rc<dyn AnyLock> + Send + Sync>,
     keys: Keys,
-    /// Reads grants from `keys`; `None` if the store is not Redis.
+    /// Creates the projection that derives grants from the lock's Redis keys; `None` if the store is not
+    /// Redis.
     key_projection: Option<KeyProjection>,
 }
 
 impl SystemParts {
-    /// Replaces the client code by a user's. It is held to the same claims until its author states others. It
-    /// has no defects to switch on, because those are part of our algorithm.
+    /// Replaces the built-in client code with a user's lock. That lock has the same claims until its author
+    /// states others. It has no defects, because those are part of the built-in algorithm.
     pub(crate) fn with_own_lock(
         self,
         about: &'static str,

@@ -1,4 +1,5 @@
-//! The parts from which locks build their claims, above all that owners never overlap or write late.
+//! Helpers for building a lock's claims, especially the claims that owners never overlap and never write too
+//! late.
 
 use crate::stores::log::properties;
 use fencepost_model::property_name::*;
@@ -12,8 +13,8 @@ pub(crate) struct StopsInTime {
 }
 
 impl StopsInTime {
-    /// The owner stops at a deadline, which comes `reserve` before the end of the lease. The lease
-    /// allows for clock rates that differ by `drift_allowance` parts per million.
+    /// The assumptions for an owner that stops at a deadline, `reserve` before the end of the lease. Clock
+    /// rates may differ by `drift_allowance` parts per million.
     pub fn by_deadline(reserve: Span, drift_allowance: u64) -> StopsInTime {
         let rates = drift_within(drift_allowance);
         let assumptions = vec![
@@ -25,9 +26,9 @@ impl StopsInTime {
         StopsInTime { assumptions, delay: reserve }
     }
 
-    /// The owner stops at most `silence` after the store last heard from it. Only half of the remaining lease
-    /// is allowed for pauses, because a pause may delay both the last reply and the time-out. `None` if no
-    /// lease time remains.
+    /// The assumptions for an owner that stops at most `silence` after the store last heard from it. Only
+    /// half of the remaining lease is allowed for pauses, because a pause may delay both the last reply and
+    /// the time-out. `None` if no lease time remains.
     pub fn by_silence(ttl: Span, silence: Span, drift_allowance: u64) -> Option<StopsInTime> {
         let lease = ttl.saturating_sub(ttl.millionths(drift_allowance));
         let rest = Span(lease.saturating_sub(silence).0 / 2);
@@ -100,8 +101,9 @@ pub(crate) fn owner_claims(ways: &[StopsInTime], context: &ClaimContext<'_>) -> 
     owner_claims_with(Tokens::Always, ways, context)
 }
 
-/// Returns the claims about owners' beliefs and their operations at the resource. If `ways` is empty, returns
-/// only what the resource's gate ensures by itself.
+/// Returns the claims about owners' beliefs and their operations at the resource. Each of `ways` is a set of
+/// assumptions under which owners stop in time. Without any, only what the resource's gate ensures is
+/// claimed.
 pub(crate) fn owner_claims_with(
     tokens: Tokens<'_>,
     ways: &[StopsInTime],
@@ -109,7 +111,8 @@ pub(crate) fn owner_claims_with(
 ) -> Vec<Claim> {
     let gate = context.gate;
     let in_time = ways.iter().map(|way| way.writes_arrive(context.workload.resource_timeout));
-    // `TokenStrict` is not enough: it ignores reads, so a stale write may follow a newer owner's read.
+    // A gate that compares tokens keeps stale writes out, except for `TokenStrict`: it ignores reads, so a
+    // stale write may follow a newer owner's read.
     let is_fenced = gate.needs_tokens() && gate != Gate::TokenStrict;
     let effects: Vec<Alternative> = match tokens {
         Tokens::Always if is_fenced => vec![vec![]],

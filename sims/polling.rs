@@ -1,4 +1,4 @@
-//! The pause between two attempts of an acquire, and the clean-up after an attempt.
+//! Helpers for acquiring a lock: retrying after a pause, and cleaning up after an abandoned attempt.
 
 use fencepost_lock::{Acquired, Env};
 use fencepost_model::{Mono, Refusal, Span};

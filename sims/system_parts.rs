@@ -1,4 +1,4 @@
-//! The shortest way to connect a lock to the simulator.
+//! Describes a lock to the simulator as a set of plain functions, without a trait implementation of its own.
 
 use crate::contender_queue::{Admission, ContenderQueue};
 use crate::stores::log::properties;
@@ -8,7 +8,8 @@ use fencepost_model::{Cast, Descriptor, Plan};
 use fencepost_sim::{ClientContext, Projection, Server, SimSystem};
 use std::rc::Rc;
 
-/// The locks of one folder. Each folder has a constant `SYSTEMS` of this type, from which the catalogue is built.
+/// The constructors of all locks in one folder. Each folder has a constant `SYSTEMS` of this type, from which
+/// the catalogue is built.
 pub(crate) type Systems = &'static [fn() -> SystemParts];
 
 /// A system that is put together from plain functions, one for each method of [`SimSystem`].

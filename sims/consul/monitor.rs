@@ -28,8 +28,8 @@ pub(super) async fn send_node_heartbeats<E: Env, P: Members<ConsulState>>(
     }
 }
 
-/// Tells the owner when another session has the key, or when the servers do not answer any more
-/// (`monitorLock`).
+/// Watches the lock's key, and notifies the owner if its session loses the key or the servers stop answering
+/// (`monitorLock` in Consul's client).
 pub(super) struct Monitor<E, P> {
     pub env: E,
     pub log: LogClient<E, P, ConsulState>,

@@ -18,7 +18,7 @@ words! {
 }
 
 settings! {
-    /// The settings as scenario files name them.
+    /// The settings of Consul's lock that a scenario file can change.
     pub struct ConsulSettings with ConsulDefect {
         /// number of servers; a majority of them has to be up and connected
         members: u64 = 3, SERVERS;
@@ -69,8 +69,8 @@ impl ConsulSettings {
         Span((self.node_check.0 / 3).max(1))
     }
 
-    /// The interval of node heartbeats or of session renewals, whichever would time out first if the client
-    /// went silent.
+    /// The interval of the messages that keep a session alive: node heartbeats or session renewals, whichever
+    /// has the shorter time-out.
     pub(super) fn critical_interval(&self) -> Span {
         if self.node_check <= self.ttl.saturating_mul(2) {
             self.node_heartbeat_interval()
@@ -100,8 +100,8 @@ impl ConsulSettings {
         }
     }
 
-    /// The client renews a session after half its TTL, and gives up after the full TTL. The owner learns of a
-    /// loss only from the task that monitors the key.
+    /// The client's session timing: it renews after half the TTL, and gives up after the full TTL. Only the
+    /// task that monitors the key tells the owner of a loss.
     pub(super) fn session_rules(&self) -> SessionRules {
         let silence =
             SilenceLimit { warning: None, end: self.ttl, renewal_checks: Span(1), end_checks: Span(1) };

@@ -19,15 +19,16 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let mut tolerances =
         with_ttl(if settings.loss_notice { lifetime } else { settings.session_lifetime() }, renewed());
     for pause in tolerances.iter_mut().filter(|tolerance| tolerance.hazard == Hazard::Pause) {
-        // Subtract one interval: a heartbeat that times out during the pause is not retried until the next
-        // one is due.
+        // Reduce the tolerated pause by one heartbeat interval: a heartbeat that times out during the pause
+        // is not retried until the next one is due.
         if let ToleratedAmount::UpTo(Quantity::Span(limit)) = &mut pause.limit {
             *limit = limit.saturating_sub(settings.critical_interval());
             pause.arithmetic += &format!(" − {} for a skipped renewal", settings.critical_interval());
             pause.uncounted += settings.critical_interval();
         }
     }
-    // The client stops renewing after one `ttl` without an answer, although the servers wait for two.
+    // Consul's client gives a session up after one TTL without an answer, although the servers keep it for
+    // two. That may lower the tolerance of outages.
     if settings.ttl < settings.session_lifetime() {
         for (tolerance, other) in tolerances.iter_mut().zip(with_ttl(settings.ttl, renewed())) {
             if matches!(other.hazard, Hazard::Unreachable | Hazard::LostReply)

@@ -5,7 +5,7 @@ use crate::declare::{DRIFT, LEASE, PART_OF_LEASE, TIMEOUT};
 use fencepost_model::Span;
 
 settings! {
-    /// The settings as scenario files name them.
+    /// The settings of the lock on a coordinator that a scenario file can change.
     pub struct CoordinatorSettings with CoordinatorDefect {
         /// length of the lease after an acquire or an extension
         ttl: Span = Span::from_secs(10), LEASE;

@@ -29,7 +29,7 @@ pub(super) struct DynamoDbLock {
 
 pub(super) struct DynamoDbProof {
     item: Rc<LockItem>,
-    /// The heartbeats and the session monitor.
+    /// The background tasks that send heartbeats and notify the owner when the lease expires.
     tasks: Vec<OwnedTask>,
 }
 
@@ -100,8 +100,8 @@ impl Lock for DynamoDbLock {
                     Reply::Done(Some(_)) if !self.checks_expiry || self.env.mono() < deadline => {
                         return Acquired::Granted(self.grant(ask.name, version, deadline));
                     }
-                    // There is no clean-up. If the write succeeded, all clients, including this one, must
-                    // wait out its lease.
+                    // The library does not undo an unanswered or late acquire. If the write succeeded, all
+                    // clients, including this one, must wait out its lease.
                     Reply::Done(Some(_)) | Reply::Unknown => return Acquired::Unknown,
                     Reply::Done(None) | Reply::Refused => {}
                 }

@@ -44,7 +44,8 @@ impl LockItem {
         Permit(self)
     }
 
-    /// Writes another version, or deletes the item. Returns whether the item was still the holder's.
+    /// Writes `value` as the item's new version, or deletes the item if it is `None`. Returns whether the
+    /// item still had the holder's version.
     pub async fn replace(&self, _turn: Permit<'_>, purpose: Purpose, value: Option<u64>) -> Reply<bool> {
         let swap = Swap { expected: Expected::Value(self.version.get()), value, lives: None };
         let was_in_doubt = self.is_in_doubt.replace(true);

@@ -5,7 +5,7 @@ use crate::declare::{LEASE, PART_OF_LEASE, TIMEOUT, number};
 use fencepost_model::{Span, WorkloadPlan};
 
 settings! {
-    /// The settings as scenario files name them.
+    /// The settings of the DynamoDB lock client that a scenario file can change.
     pub struct DynamoDbSettings with DynamoDbDefect {
         /// `leaseDuration`: how long a contender has to see the same version before it takes over
         ttl: Span = Span::from_secs(20), LEASE;

@@ -59,7 +59,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         EtcdLock { env, log, settings: Rc::new(settings), rules, idle: Rc::default(), has_readers: false }
     }
 
-    /// Returns a session that nobody else uses, and keeps it alive.
+    /// Takes an idle session from the pool or opens a new one, and starts its keep-alives.
     async fn session(&self, ask: &AcquireRequest) -> Reply<Rc<EtcdSession<E, P>>> {
         if self.settings.has(EtcdDefect::IdentityPerSession) {
             return self.shared_session(ask).await;
@@ -81,7 +81,8 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
     }
 
     pub(super) fn return_to_pool(&self, session: &Rc<EtcdSession<E, P>>) {
-        // Keep a shared session alive, because it may hold another lock. It is still in `idle`.
+        // With the defect `identity-per-session`, the session may hold another owner's lock. It stays in the
+        // pool and must be kept alive.
         if !self.settings.has(EtcdDefect::IdentityPerSession) {
             session.stop_keep_alive();
             self.idle.borrow_mut().push(session.clone());
@@ -124,7 +125,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         Ok(Acquired::Granted(Grant::new(proof, lease, token)))
     }
 
-    /// Waits until no key is left that was created before `created`.
+    /// Waits until every key with this prefix that is older than the revision `created` has been deleted.
     async fn wait_for_turn(
         &self,
         ask: &AcquireRequest,
@@ -143,7 +144,8 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         }
     }
 
-    /// Whether the key still exists. The session may have ended while the owner waited.
+    /// Checks that the contender's own key still exists. Its session may have expired while it waited in the
+    /// queue.
     async fn has_key(&self, ask: &AcquireRequest, key: &Arc<str>, created: Revision) -> bool {
         if self.settings.campaign || self.settings.has(EtcdDefect::WaitIgnoresOwnLease) {
             return true;

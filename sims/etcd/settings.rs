@@ -18,7 +18,7 @@ words! {
 }
 
 settings! {
-    /// The settings as scenario files name them.
+    /// The settings of etcd's mutex that a scenario file can change.
     pub struct EtcdSettings with EtcdDefect {
         /// number of servers; a majority of them has to be up and connected
         members: u64 = 3, SERVERS;
@@ -70,7 +70,7 @@ impl EtcdSettings {
         Span(self.ttl.0 / 3).min(self.renew)
     }
 
-    /// Longest time between two renewals, if both are answered at once.
+    /// The longest interval between two keep-alives if the servers answer immediately.
     pub fn longest_renewal(&self) -> Span {
         match self.timing {
             SessionTiming::Exact => self.renewal(),

@@ -118,8 +118,8 @@ fn run_variants(clients: u32, fault: &str, locks: &[&str]) -> Vec<VariantRuns> {
     let all = |name: &str, record| -> Vec<RunResult> {
         let one = |seed| {
             let plan = scenario.plan(name, seed);
-            let system = catalogue.system(&plan.variant.lock).expect("it was parsed");
-            let workload = catalogue.workload(&plan.workload.name).expect("it was parsed");
+            let system = catalogue.system(&plan.variant.lock).expect("the parser has checked the name");
+            let workload = catalogue.workload(&plan.workload.name).expect("the parser has checked the name");
             run(&plan, system, workload, RunOptions { record, ..RunOptions::default() })
         };
         (0..SEEDS).map(one).collect()
@@ -133,10 +133,7 @@ fn run_variants(clients: u32, fault: &str, locks: &[&str]) -> Vec<VariantRuns> {
 }
 
 /// Measures the real time that `work` takes. The runs themselves only know virtual time.
-#[expect(
-    clippy::disallowed_types,
-    reason = "it is measured what the simulator costs, and not what it simulates"
-)]
+#[expect(clippy::disallowed_types, reason = "this measures the real time that the simulator takes")]
 fn timed<T>(work: impl FnOnce() -> T) -> Duration {
     let began = std::time::Instant::now();
     work();

@@ -18,7 +18,7 @@ words! {
 }
 
 settings! {
-    /// The settings as scenario files name them.
+    /// The settings of a lock file that a scenario file can change.
     pub struct FileSettings with FileDefect {
         /// how a process takes the lock
         method: FileMethod = FileMethod::Flock;

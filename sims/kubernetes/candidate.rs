@@ -15,7 +15,7 @@ use std::sync::Arc;
 /// A lease as it was last seen, and when this version was first seen.
 pub(super) type Observed = Cell<Option<(LeaseObject, Mono)>>;
 
-/// One `LeaderElector`, with an identity of its own.
+/// A contender in the leader election with its own random identity (`LeaderElector` in client-go).
 pub(super) struct Candidate<E, P> {
     pub env: E,
     pub log: LogClient<E, P, LeaseObjects>,
@@ -76,8 +76,8 @@ impl<E: Env, P: Members<LeaseObjects>> Candidate<E, P> {
         LeaseRecord { holder: Some(self.identity), duration: self.settings.ttl, renewed: self.env.wall() }
     }
 
-    /// Whether the lease that was last seen still runs. Only the time since it was first seen counts, so
-    /// the clocks of the candidates may differ.
+    /// Whether the last observed lease has not expired yet. It is timed from when this process first saw its
+    /// version, so the candidates' clocks need not agree.
     fn is_valid(&self, now: Mono) -> bool {
         let Some((object, since)) = self.observed.get() else { return false };
         if self.settings.has(KubernetesDefect::ComparesWallClocks) {

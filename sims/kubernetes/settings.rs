@@ -10,7 +10,7 @@ pub(super) const ELECTION_TIMEOUT: Span = Span::from_secs(1);
 const HEARTBEAT: Span = Span::from_millis(100);
 
 settings! {
-    /// The settings as scenario files name them.
+    /// The settings of Kubernetes' leader election that a scenario file can change.
     pub struct KubernetesSettings with KubernetesDefect {
         /// number of etcd servers
         members: u64 = 3, SERVERS;

@@ -68,7 +68,7 @@ fn timing(settings: &KubernetesSettings, inputs: &ToleranceContext<'_>) -> Lease
     let (interval, timeout) = (settings.renew, settings.command_timeout);
     LeaseTiming {
         ttl: Some(settings.ttl),
-        // The holder stops before the lease is over, if it cannot renew it.
+        // The renew deadline acts as an expiry timer if it stops the holder before its lease ends.
         has_expiry_timer: settings.stops_at_once()
             && settings.renew + settings.renew_deadline + inputs.round_trip < settings.ttl,
         renewals: Some(Renewals::repeated(interval, timeout, settings.renew, inputs.retransmit)),

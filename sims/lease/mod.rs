@@ -51,8 +51,8 @@ pub(crate) struct LeaseTiming {
 }
 
 impl LeaseTiming {
-    /// The simplest lock, from which others state their differences: one server, one request for each
-    /// acquire, and neither expiry nor renewal.
+    /// The timing of the simplest lock: one server, one request for each acquire, and neither expiry nor
+    /// renewal. Other locks override its fields.
     pub fn plain(inputs: &ToleranceContext<'_>, command_timeout: Span, retry: Span) -> LeaseTiming {
         LeaseTiming {
             ttl: None,
@@ -110,8 +110,8 @@ impl LeaseTiming {
             (step.limit, step.arithmetic) =
                 (ToleratedAmount::Everything, "only monotonic clocks are used".to_owned());
         }
-        // Longer downtime may be harmless too: the lease starts over after a restart, so the holder may
-        // finish before a takeover.
+        // A simulation may tolerate more server downtime than the formula: leases start over after a restart,
+        // so the holder may finish before a takeover.
         all.push(Tolerance { uncounted: Span::LONGEST, ..self.downtime() });
         all
     }
@@ -120,7 +120,8 @@ impl LeaseTiming {
     /// formula predicts.
     fn uncounted(&self, hazard: Hazard) -> Span {
         match hazard {
-            // The owner may happen to learn of the loss in time, and then any outage is harmless.
+            // An owner that is told of a loss at about the end of its lease may be told in time by chance.
+            // Then an outage of any length is harmless.
             Hazard::Unreachable if self.is_told_late => Span::LONGEST,
             // The formula assumes the longest pauses between retries, but the random ones may be shorter.
             Hazard::Unreachable => self.renewals.as_ref().map_or(Span::ZERO, |renewals| {
@@ -212,7 +213,8 @@ impl LeaseTiming {
         transmissions(self.retransmit).take_while(move |after| *after < fails_in)
     }
 
-    /// Returns the renewals if the owner depends on them, or else the reason why it does not.
+    /// Returns the renewal schedule if safety depends on renewals getting through. Otherwise returns the
+    /// reason why it does not, as text for the report.
     fn needed_renewals(&self, ttl: Span) -> Result<&Renewals, &'static str> {
         let work = self.longest_work();
         let Some(renewals) = self.renewals.as_ref().filter(|_| work > ttl) else {
@@ -255,8 +257,8 @@ impl LeaseTiming {
         ttl.saturating_sub(renewals.interval + self.round_trip.saturating_mul(self.renewal_round_trips))
     }
 
-    /// Time from the first failed renewal to the last retry that still reaches the store in time. A
-    /// silent connection and a refused one fail in different ways, so the worse one counts.
+    /// The longest outage that renewals survive: the time from the first failed renewal to the last retry
+    /// that reaches the store in time. Uses the worse of dropped packets and refused connections.
     fn last_renewal(&self, renewals: &Renewals, ttl: Span) -> (Span, String) {
         let window = self.renewal_window(renewals, ttl);
         let (silent, refused) = (renewals.tries(window, Outage::Silent).last, renewals.last_refused(window));
@@ -274,7 +276,7 @@ impl LeaseTiming {
         (limit, text)
     }
 
-    /// The number of replies in a row that may be lost.
+    /// The number of replies from the store that may be lost in a row without harm.
     fn lost_reply_tolerance(&self, ttl: Span) -> (ToleratedAmount, String) {
         match self.needed_renewals(ttl) {
             Err(_) => {
@@ -296,8 +298,8 @@ impl LeaseTiming {
     fn drift(&self, ttl: Span) -> (ToleratedAmount, String) {
         let (duration, parts) = self.longest_unrenewed();
         let slack = u128::from(ttl.saturating_sub(duration).0) * 1_000_000;
-        // The owner's clock may run slow by this much: a slow clock stretches the times that the
-        // owner measures.
+        // The tolerated drift is the unused share of the lease, because a slow clock stretches every time
+        // that the owner measures.
         let ppm = (slack / u128::from(ttl.0.max(1))) as u64;
         (ToleratedAmount::UpTo(Quantity::Ppm(ppm)), format!("(ttl {ttl} − {parts}) / ttl"))
     }

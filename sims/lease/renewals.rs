@@ -52,7 +52,8 @@ impl Renewals {
         Renewals { interval, failed, request_timeout, pauses, retries_refused: true, retransmit }
     }
 
-    /// Returns the attempts within `window` after the first attempt of a failed renewal.
+    /// Counts the attempts to renew that the client makes during an outage, within `window` after the first
+    /// failed one.
     pub fn tries(&self, window: Span, outage: Outage) -> Attempts {
         if outage == Outage::Refused && !self.retries_refused && !self.pauses.is_empty() {
             return Renewals { pauses: Vec::new(), ..self.clone() }.tries(window, outage);
@@ -62,7 +63,8 @@ impl Renewals {
             FailedRenewal::Stop => 0,
             _ => (window.0 / cycle.0).saturating_sub(1),
         };
-        // Subtract the first request, which is not a retry.
+        // Count the retries in the renewal cycles that the loop below skips. The very first request is not a
+        // retry.
         let further = (whole * (self.pauses.len() as u64 + 1)).saturating_sub(1);
         let mut tries = Attempts { last: Span::ZERO, retries: further };
         let mut begins = cycle.saturating_mul(whole);
@@ -104,8 +106,8 @@ impl Renewals {
         }
     }
 
-    /// Time of the last attempt while connections are refused. Assumes that jitter and reconnecting may
-    /// double each pause, so that the retries may delay the next renewal beyond the lease.
+    /// The time of the last attempt to renew within `window`, if the server refuses connections. Takes the
+    /// worst case of pauses up to twice as long as configured, to allow for jitter and reconnecting.
     pub fn last_refused(&self, window: Span) -> Span {
         let slower = |parts: u64| {
             let pauses = self.pauses.iter().map(|pause| Span(pause.0 / 4 * parts)).collect();

@@ -19,8 +19,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     };
     let mut claims = vec![claim(EXCLUSIVE_GRANT, durable.clone()), always(OWNERSHIP), always(WELL_BEHAVED)];
     if settings.undo && !settings.fresh_name {
-        // Claim nothing more: all attempts write the same value, so one attempt's clean-up may delete the
-        // next one's keys.
+        // With these settings, all attempts of an acquire write the same value, so one attempt's clean-up may
+        // delete the next one's keys. No further property can be claimed.
         return claims;
     }
     let way = StopsInTime { assumptions: durable.clone(), delay: context.workload.resource_timeout };

@@ -21,8 +21,8 @@ struct TrackedLock {
     key: Arc<str>,
     present: Vec<StoredName>,
     creators: VecDeque<(StoreValue, OpTag)>,
-    /// The last id used to group nodes that store the same value. It is incremented when a node stores a
-    /// value that no other node has.
+    /// The last group id that was assigned. Nodes that store the same value share an id, so that their votes
+    /// are counted together.
     last_state: u64,
 }
 
@@ -32,8 +32,8 @@ struct StoredName {
     node: NodeId,
     creator: OpTag,
     value: StoreValue,
-    /// Groups the nodes that store the same value. A value that disappears from all nodes gets a new number
-    /// if it is written again.
+    /// An id shared by all nodes that store this value, so that their votes are counted together. A value
+    /// that disappears from all nodes gets a new id if it is written again.
     state: u64,
 }
 

@@ -21,7 +21,7 @@ words! {
 }
 
 settings! {
-    /// The settings as scenario files name them.
+    /// The settings of the naive majority lock that a scenario file can change.
     pub struct NaiveSettings {
         /// number of servers
         nodes: usize = 3, SERVERS;

@@ -9,7 +9,8 @@ use fencepost_model::{Assumption, Claim, ClaimContext};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = PaxosSettings::of(context.settings);
-    // A node that forgets what it promised votes again, and then two majorities may know nothing of each other.
+    // Without durable storage, a restarted node forgets its promises and votes again, so two majorities can
+    // accept different holders.
     let durable = match settings.durability {
         Durability::Always => vec![],
         Durability::None => vec![never(Assumption::DurableNodes)],

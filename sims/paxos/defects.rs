@@ -1,7 +1,7 @@
 //! Defects that can be switched on to make the lock break its claims.
 
 defects! {
-    /// The README names the code that implements each defect.
+    /// A bug that a scenario can plant in the Paxos lock. The README names the code of each.
     pub enum PaxosDefect {
         /// a server acknowledges an accepted value before it is on disk
         AcceptedNotDurable = "accepted-not-durable",

@@ -155,7 +155,8 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         let Promised { ballot, seen } = self.prepare(Purpose::Extend, key, |_| true).await?;
         let newest = seen.version();
         if newest.content != Some(proof.content) {
-            // The lock is lost. Propose the newer version again, so that our old one cannot reappear.
+            // The register no longer has our value, so the lock is lost. Write the newest version to a
+            // majority, so that our old one cannot reappear.
             self.propose(Purpose::Extend, key, ballot, newest, None).await?;
             return Ok(Extended::NotHeld);
         }

@@ -209,8 +209,8 @@ impl TrackedLock {
             _ if by == Some(held.creator) => EndReason::Released,
             Some(known) if known.chosen.is_none() => EndReason::NeverPromised,
             Some(known) if known.released_by.is_some_and(|by| by <= number) => EndReason::ReleasedElsewhere,
-            // Report an expiry: the proposer replaced the holder's version, so it considered the lease over.
-            // If it missed a renewal, it will not win a majority.
+            // Another client replaced the holder's version because it considered the lease over, so the grant
+            // ends as expired. If that client missed a renewal, it will not win a majority.
             Some(known) if known.chosen < Some(number) || held.number < number => EndReason::Expired,
             Some(_) => EndReason::Overwritten,
             None => EndReason::NeverPromised,
@@ -247,7 +247,8 @@ mod tests {
             changes.iter().map(describe).collect()
         }
 
-        /// A node accepts a version with the content of owner `of`, proposed by owner `by`.
+        /// Simulates that `node` accepts version `number` with the value of owner `of`, proposed by owner
+        /// `by`. Returns the resulting tenure changes.
         fn accepts(&mut self, node: u32, of: u64, number: i64, by: u32) -> Vec<String> {
             self.tell(node, by, number, RowChange::Changed { value: StoreValue::Opaque(of), lives: None })
         }

@@ -70,9 +70,9 @@ impl NodeReports {
 pub(super) type StopRetries = Rc<Cell<bool>>;
 
 impl<E: Env, P: Registers> PaxosLock<E, P> {
-    /// Asks every node. Answers come in the order of their arrival. Requests go on even if nobody
-    /// waits for them any more: a cancelled request costs a connection, and a slow node would never
-    /// catch up.
+    /// Sends a request to every node, and returns a channel with the answers in order of arrival. Requests
+    /// continue after the receiver is dropped: cancelling one would close its connection, and a slow node
+    /// would never catch up.
     fn ask_all(
         &self,
         purpose: Purpose,

@@ -18,7 +18,7 @@ words! {
 }
 
 settings! {
-    /// The settings as scenario files name them.
+    /// The settings of the Paxos lock that a scenario file can change.
     pub struct PaxosSettings with PaxosDefect {
         /// number of servers; a majority of them has to be up
         nodes: usize = 3, SERVERS;
@@ -60,9 +60,8 @@ impl PaxosSettings {
         self.ttl.saturating_sub(self.ttl.millionths(self.drift_allowance)).saturating_sub(self.reserve)
     }
 
-    /// Time for which a contender has to see the same version before it may consider the lease
-    /// over: `ttl` plus twice the drift allowance. The allowance is a share of the *true* rate, and
-    /// the slower of two clocks may itself be slower than that, so it counts twice.
+    /// The time for which a contender must see the same version before it may take the lock over. It is `ttl`
+    /// plus twice the drift allowance, because the holder's clock may be slow while the contender's is fast.
     pub fn lease_expiry_wait(&self) -> Span {
         self.ttl + self.ttl.millionths(2 * self.drift_allowance)
     }

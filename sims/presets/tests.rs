@@ -82,7 +82,7 @@ proptest! {
 
 #[test]
 fn a_watchdog_renews_after_a_third() {
-    let redisson = ALL.iter().find(|preset| preset.name == "redisson-rlock").expect("it ships");
+    let redisson = ALL.iter().find(|preset| preset.name == "redisson-rlock").expect("the preset exists");
     let mapped = (redisson.convert)(&defaults(redisson)).expect("the defaults fit");
     let renew = mapped.settings.iter().find(|(name, _)| *name == "renew").map(|(_, value)| value.clone());
     assert_eq!((mapped.lock, renew), ("redis", Some(SettingValue::Span(Span::from_secs(10)))));
@@ -110,7 +110,7 @@ fn a_change_is_shown_as_code_of_the_library() {
         ),
         ("node-redlock", "duration", fifty, "const lock = await redlock.acquire([\"orders\"], 50000);"),
     ] {
-        let preset = ALL.iter().find(|known| known.name == preset).expect("it ships");
+        let preset = ALL.iter().find(|known| known.name == preset).expect("the preset exists");
         let mut options = defaults(preset);
         options.set(option, SettingValue::Span(value));
         assert_eq!((preset.code)(&options, option).as_deref(), Some(code));

@@ -17,8 +17,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let mut claims = vec![claim(TRUTHFUL, reads_are_new)];
     let certain = [FENCING, OWNERSHIP, REENTRANT, FAIR, WELL_BEHAVED];
     claims.extend(certain.into_iter().chain(properties::NAMES).map(always));
-    // If leases are counted in log entries, nobody can know when they end. The log still orders
-    // everything, so a gate that compares tokens keeps old writes away.
+    // A lease that is counted in log entries has no predictable end, so owners cannot stop in time. Only a
+    // gate that compares tokens protects the resource then.
     let mut ways = Vec::new();
     if settings.lease_entries().is_none() {
         claims.extend([claim(EXCLUSIVE_GRANT, vec![rates]), always(PROGRESS)]);

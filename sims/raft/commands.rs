@@ -47,7 +47,7 @@ pub enum RaftOutcome {
     Queued,
     /// Another tenure has the lock.
     Held,
-    /// The tenure has neither the lock nor a place in its queue, or not any more.
+    /// The tenure neither holds the lock nor waits in its queue.
     NotHeld,
     /// The tenure has released the lock, decreased its hold count, or left the queue.
     Released,

@@ -26,7 +26,7 @@ words! {
 }
 
 settings! {
-    /// The settings as scenario files name them.
+    /// The settings of the lock on a replicated log that a scenario file can change.
     pub struct RaftSettings with RaftDefect {
         /// number of servers; a majority of them has to be up and connected
         members: u64 = 3, SERVERS;

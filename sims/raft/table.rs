@@ -14,7 +14,8 @@ use std::sync::Arc;
 pub struct LockTable {
     settings: Rc<RaftSettings>,
     locks: Locks,
-    /// An index of all queues, so that thousands of watches do not each search one. Every change clears it.
+    /// A cached set of all waiters, so that thousands of watches need not each search a queue. It is rebuilt
+    /// after every command.
     waiters: OnceCell<BTreeSet<CommandId>>,
 }
 

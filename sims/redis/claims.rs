@@ -102,8 +102,8 @@ fn ways_to_stop_in_time(settings: &RedisSettings) -> Vec<(Alternative, Span)> {
             if settings.loss_notice && is_timed && !settings.deadline {
                 ways.push((stops(settings.reserve).to_vec(), settings.reserve));
             }
-            // Allow for one renewal that times out. If the acquire was retried, the lease may have begun with
-            // its first request.
+            // Pauses and outages may use the lease that is left after one renewal interval and the slowest
+            // acquire, whose first request may already have started the lease.
             let rest = every + settings.command_timeout;
             let limit = settings.validity().saturating_sub(every + settings.longest_acquire());
             let mut way = stops(limit).to_vec();

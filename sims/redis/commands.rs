@@ -13,8 +13,8 @@ impl Entry {
         if settings.has(RedisDefect::SetnxThenExpire) || settings.has(RedisDefect::WallClockExpiry) {
             lives = None;
         } else if settings.wait_by == WaitBy::Notice {
-            // Use the retry script even for the first try, because it also returns the holder's remaining
-            // TTL. With a fresh value it acts like `SET NX`.
+            // A client that waits for release messages needs the holder's remaining TTL, which only the retry
+            // script returns. With a fresh value, that script acts like `SET NX`.
             return self.acquire_retry(settings);
         }
         match self.counter(settings) {

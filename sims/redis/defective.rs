@@ -40,9 +40,8 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
 
 /// Implements the defect `watchdog-outlives-unlock`.
 impl<E: Env, P: PubSub> RedisLock<E, P> {
-    /// Runs the acquire, and everything that follows its answer, in a separate task, as libraries with
-    /// callbacks do. A caller that gives up waiting finds no renewal to cancel yet; the answer starts one
-    /// afterwards.
+    /// Runs the acquire in a separate task, as libraries with callbacks do. If the caller stops waiting, the
+    /// task may still get the lock and start a renewal that nobody cancels.
     pub(super) async fn poll_detached(&self, ask: AcquireRequest) -> Acquired<RedisProof<E>> {
         let (answers, mut answer) = channel();
         let lock = self.clone();
@@ -53,7 +52,7 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
 
 /// Implements the defect `wall-clock-expiry`.
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
-    /// Returns a value that says when the lease ends by this client's wall clock.
+    /// Returns the end of a new lease by this client's wall clock, to be stored as the key's value.
     pub(super) fn end_by_wall_clock(&self) -> StoreValue {
         StoreValue::Integer(self.env.wall().0 + self.settings.ttl.0 as i64)
     }

@@ -1,7 +1,7 @@
 //! Defects that can be switched on to make the lock break its claims.
 
 defects! {
-    /// The README names the code that implements each defect.
+    /// A bug that a scenario can plant in the lock on one Redis. The README names the code of each.
     pub enum RedisDefect {
         /// one command creates the key, and a second one sets its expiry
         SetnxThenExpire = "setnx-then-expire",

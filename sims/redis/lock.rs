@@ -54,7 +54,8 @@ impl From<Refusal> for Denied {
 }
 
 impl Denied {
-    /// Combines this refusal with `before`, the reason why the earlier attempts failed.
+    /// Returns the refusal to report, given that earlier attempts failed with `before`. After a time-out,
+    /// `Held` is not reported, because the existing key may be our own.
     pub fn after(self, before: Refusal) -> Refusal {
         match self.refusal {
             // The existing key may be left over from an earlier attempt of ours.

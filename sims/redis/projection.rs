@@ -80,8 +80,8 @@ impl RedisProjection {
         }
     }
 
-    /// The value that this operation put into the existing key, as a number; `None` if the key is
-    /// not there any more.
+    /// The value of the lock key that the acquire `created_by` has set, as a number; `None` if that key no
+    /// longer exists.
     pub fn value_of(&self, created_by: OpTag) -> Option<u64> {
         let mut present = self.locks.iter().filter_map(|watched| watched.present);
         let (_, value) = present.find(|(by, _)| *by == created_by)?;

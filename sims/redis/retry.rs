@@ -43,7 +43,8 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
             match self.send(purpose, command(last_unanswered.is_some())).await {
                 reply @ Reply::Done(_) => return RetryOutcome { reply, sent_at, last_unanswered },
                 Reply::Unknown => last_unanswered = Some(sent_at),
-                // This try was not sent. The outcome of earlier ones remains unknown.
+                // The server refused the connection, so this try was not sent. Earlier tries may still have
+                // been executed.
                 Reply::Refused if !self.settings.refused_again => break,
                 Reply::Refused => {}
             }

@@ -6,7 +6,7 @@ use crate::stores::kv::{Eviction, Persistence};
 use fencepost_model::Span;
 
 words! {
-    /// Reaction to a renewal that was not answered, including all of its copies.
+    /// What the client does when a renewal and all its retries get no answer.
     pub enum FailedRenewal {
         /// the next renewal follows as planned, and a timer tells the owner when the lease has ended
         Next = "next",
@@ -28,7 +28,7 @@ words! {
 }
 
 settings! {
-    /// The settings as scenario files name them.
+    /// The settings of the lock on one Redis that a scenario file can change.
     pub struct RedisSettings with RedisDefect {
         /// length of the lease: how long the key lives after an acquire or an extension
         ttl: Span = Span::from_secs(10), LEASE;

@@ -42,17 +42,17 @@ struct TrackedLock {
     creators: VecDeque<Creator>,
     /// The current value of each server's counter.
     counters: BTreeMap<NodeId, Token>,
-    /// A grant that takes effect only when the server replies: the server, the pending request, and the
-    /// grant.
+    /// A grant by a replaced primary, which counts only once that server replies: the server, the request
+    /// that it must answer, and the grant.
     awaited: Option<(NodeId, Message, TenureChange)>,
-    /// Whether the promoted server has a key that the old primary did not. The next event for that key is
-    /// reported as a new grant.
+    /// Whether a failover has brought back a key that the old primary no longer had. The promoted server's
+    /// next event for that key is reported as a new grant.
     is_restored: bool,
     /// The old primary, if its last lease extension was neither replicated nor acknowledged to the client.
     shortened: Option<NodeId>,
 }
 
-/// A client's message: the operation, and when it was sent.
+/// Identifies a client's request by its operation and the time at which it was sent.
 type Message = (OpTag, Instant);
 
 /// The origin of a change to a key on a server that acts as the primary.
@@ -73,7 +73,7 @@ struct KeyState {
     expiry_updates: u32,
     /// The extension request that the server has applied but not yet answered, if any.
     unanswered: Option<Message>,
-    /// Set when the server's process died with the key in its memory.
+    /// The reason why the key was lost, if the server's process died with the key in memory.
     lost: Option<EndReason>,
 }
 
@@ -82,7 +82,7 @@ struct Creator {
     value: StoreValue,
     /// The acquire that created the tenure.
     attempt: OpTag,
-    /// The message that set the key.
+    /// The request that set the key, or its latest retry.
     message: Message,
     /// Whether the server has answered the request that set the key.
     promised: bool,
@@ -173,7 +173,7 @@ impl TrackedLock {
         }
     }
 
-    /// Records the value of the key, and that its expiry was set once more.
+    /// Records that a server has written the lock's key with this value, and counts the update of its expiry.
     fn set(&mut self, node: NodeId, value: StoreValue, by: Option<Message>) {
         let before = self.keys.get(&node).filter(|held| held.value == value);
         let expiry_updates = before.map_or(0, |held| held.expiry_updates) + 1;
@@ -251,7 +251,8 @@ impl TrackedLock {
         } else if by.is_none() && std::mem::take(&mut self.is_restored) {
             changes.push(granted(node, created_by, self.lock, self.mode, ttl, None));
         } else {
-            // The primary extended the key, or the promoted server has taken it over.
+            // A client has extended the key on the primary, or a newly promoted server has reported the key
+            // with its remaining TTL.
             changes.push(extended(node));
             changes.extend(self.shortened.take().map(extended));
         }
@@ -272,8 +273,8 @@ impl TrackedLock {
             !is_current && *server == node && operation.of_attempt() == created_by
         });
         if let Some(before) = self.shortened.take() {
-            // End the old primary's grant now: without its unreplicated, unacknowledged extension, the lease
-            // had expired by the failover.
+            // The failover lost an extension that was never confirmed to the client, and the key has now been
+            // removed. End the old primary's grant too.
             let promised = Some(Span::ZERO);
             changes.push(TenureChange::Extended { node: before, created_by, promised });
         }
@@ -323,7 +324,8 @@ impl TrackedLock {
                 if has.expiry_updates < had.expiry_updates && had.unanswered.is_some() {
                     self.shortened = Some(before);
                 } else if has.expiry_updates < had.expiry_updates {
-                    // An extension is lost, so the key expires earlier than promised.
+                    // The failover has lost an acknowledged extension, so the key will expire earlier than
+                    // promised.
                     changes.push(gone(before, created_by, EndReason::RolledBack));
                 }
             }

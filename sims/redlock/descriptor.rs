@@ -53,7 +53,8 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
             + settings.silence().unwrap_or_default(),
         // Allows for a slow server clock, Redis' expiry cycle, and messages still in flight.
         dead_holder: settings.ttl + settings.ttl.millionths(10_000) + Span::from_secs(1) + exchange,
-        // Worst case: a clean-up fails just before its node comes back, and waits for its next retry.
+        // The longest that an abandoned key may stay: its clean-up fails just before the node comes back, and
+        // then waits for its next retry.
         orphan: settings.pace().slowest + exchange.saturating_mul(2),
     })
 }

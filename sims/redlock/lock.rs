@@ -120,8 +120,8 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
         self.env.mono() + self.env.random_span(self.settings.retry_min, self.settings.retry_max)
     }
 
-    /// Deletes the key on one node. If a delayed acquire may still arrive there, the reply proves nothing and
-    /// counts as `Vote::Silent`.
+    /// Releases the lock on one node, and returns that node's vote. If a delayed acquire may still arrive
+    /// there, the reply proves nothing and counts as `Vote::Silent`.
     async fn release_on_node(&self, node: &P, entry: &Entry, state: NodeState) -> Vote {
         let sent_at = if let NodeState::Unanswered(sent_at) = state { sent_at } else { self.env.mono() };
         let mut clean_up = self.clean_up(node, entry, sent_at);

@@ -31,7 +31,7 @@ words! {
 }
 
 settings! {
-    /// The settings as scenario files name them.
+    /// The settings of Redlock that a scenario file can change.
     pub struct RedlockSettings with RedlockDefect {
         /// number of independent servers; a majority of all of them is needed, whether they are up or not
         nodes: u64 = 3, SERVERS;
@@ -81,7 +81,7 @@ impl RedlockSettings {
         RedlockSettings { retry_max: self.retry_max.max(self.retry_min), ..self }
     }
 
-    /// `None` if the owner has a deadline instead.
+    /// The retry schedule for renewals without an expiry timer; `None` if the owner has a deadline instead.
     pub(super) fn retries(&self) -> Option<RenewalRetries> {
         let lead = self.validity().saturating_sub(self.renew?);
         let pause = Span((self.retry_min + self.retry_max).0 / 2);
@@ -112,7 +112,7 @@ impl RedlockSettings {
         is_silent.then(|| self.ttl + self.ttl.millionths(1_000) + Span::from_millis(1))
     }
 
-    /// Longest duration of an attempt, in multiples of `node_timeout`.
+    /// The number of requests that an attempt sends one after the other. Each may take up to `node_timeout`.
     pub const fn sequential_requests(&self) -> u64 {
         match self.asks {
             RequestOrder::AtOnce => 1,

@@ -25,7 +25,8 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
         renewals,
         has_expiry_timer: is_told && settings.timer,
         is_told_late: is_told && !settings.timer && settings.node_timeout < settings.ttl,
-        // Without a timer, the first renewal counts from the request, so a late answer does no harm.
+        // An owner without a deadline schedules its first renewal from when it sent the acquire, so a late
+        // answer to the acquire does no harm.
         acquire_timeout: match settings.has_deadline() {
             true => settings.longest_acquire().min(settings.validity()),
             false => Span::ZERO,
@@ -38,7 +39,8 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
         ..LeaseTiming::plain(inputs, settings.node_timeout, settings.retry_max)
     };
     let mut tolerances = lease.tolerances();
-    // A holder with a bare majority needs each of its nodes for a renewal.
+    // A holder may have only a bare majority of the nodes. Then its renewals fail while any one of them is
+    // down.
     let downtime = Tolerance { uncounted: Span::LONGEST, ..lease.downtime() };
     let needs_nodes = !settings.has_deadline() && downtime.limit != Everything;
     let restart = |limit, why| Tolerance::exact(Hazard::Failover, limit, why);

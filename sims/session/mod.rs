@@ -24,7 +24,7 @@ use std::rc::Rc;
 pub(crate) struct Session<E: Env, P, M: SessionStore> {
     env: E,
     log: LogClient<E, P, M>,
-    /// The client that sends the renewals.
+    /// The connection for keep-alives, which may go to another server than the commands do.
     renewals: LogClient<E, P, M>,
     rules: Rc<SessionRules>,
     pub id: SessionId,
@@ -70,8 +70,8 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
         }))
     }
 
-    /// End of the session, less the safety margins. It counts from before the last renewal was sent,
-    /// so the servers end the session later.
+    /// The time until which the session is certain to exist. It counts from when the last renewal was sent,
+    /// and allows for the safety margins.
     fn valid_until(&self) -> Mono {
         self.renewed.get() + self.rules.validity
     }
@@ -86,8 +86,8 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
         self.env.mono() >= self.valid_until()
     }
 
-    /// Whether the client has given up on the session. Always `false` for a client that times out on missing
-    /// replies but does not notify its owners.
+    /// Whether the client considers the session lost because renewals have failed for too long. Always
+    /// `false` for a client that only watches for missing replies and never notifies its owners.
     pub fn is_given_up(&self) -> bool {
         let acts_on_timeout = self.rules.silence.is_none() || self.rules.tells_loss;
         acts_on_timeout && self.env.mono() >= self.gives_up_at()
@@ -197,7 +197,8 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
         self.silent_at().is_some_and(|at| self.env.mono() >= at)
     }
 
-    /// The deadline for a renewal: the time to warn the owners or, after that, to give up the session.
+    /// The deadline for the reply to a keep-alive. It is the time at which owners must be warned or, once
+    /// that has passed, the time at which the session counts as lost.
     fn renewal_deadline(&self) -> Mono {
         self.silent_at().filter(|at| self.env.mono() < *at).unwrap_or_else(|| self.gives_up_at())
     }

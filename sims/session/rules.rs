@@ -5,15 +5,15 @@ use fencepost_model::{Mono, Span};
 /// How a client keeps its sessions alive, and when it considers them lost.
 #[derive(Clone, Debug)]
 pub(crate) struct SessionRules {
-    /// Time from sending a renewal to the deadline that owners are told.
+    /// The time for which owners may rely on the session after a renewal was sent.
     pub validity: Span,
     pub tells_deadline: bool,
     /// Whether owners are told when the session is lost.
     pub tells_loss: bool,
     /// Time after which the next renewal is due.
     pub renewal: Span,
-    /// Time-outs measured from the last reply; `None` if the client instead measures `validity` from the last
-    /// renewal that it sent.
+    /// The limits on the time since the server's last reply; `None` if the client instead times the session
+    /// from the last renewal that it sent.
     pub silence: Option<SilenceLimit>,
     /// Time-out of one attempt to close a session.
     pub call_timeout: Span,

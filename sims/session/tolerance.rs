@@ -44,7 +44,8 @@ pub(crate) fn session_tolerances(
     tolerances
 }
 
-/// Adds a wait of at most `delay` to the time until the lock of a dead holder is taken over.
+/// Adds `delay` to the time until a dead holder's lock is taken over. `until` names what is waited for, for
+/// the report.
 pub(crate) fn delay_takeover(tolerances: &mut [Tolerance], delay: Span, until: &str) {
     for death in tolerances.iter_mut().filter(|tolerance| tolerance.hazard == Hazard::Death) {
         if let ToleratedAmount::UpTo(Quantity::Span(limit)) = &mut death.limit {

@@ -18,7 +18,7 @@ pub(super) const ADVISORY: Descriptor = Descriptor {
     features: |settings| Features {
         extend: true,
         reentrant: Setup::of(settings).client.uses_one_connection(),
-        // Only `GET_LOCK` has this setting.
+        // MySQL's `GET_LOCK` has no shared mode. It is the only lock with the setting `one-lock-per-session`.
         shared: settings.get("one-lock-per-session").is_none(),
         loss_notice: Setup::of(settings).longest_unnoticed().is_some(),
         service_level: bounds(settings).map(|_| ServiceLevel::WITHOUT_LEASE),

@@ -53,7 +53,8 @@ impl SessionLock {
 
     fn named(&self, AcquireRequest { name, mode, .. }: &AcquireRequest) -> NamedLock {
         let key = if self.settings.has(SqlSessionDefect::NameHashCollision) {
-            // Java's `String.hashCode`.
+            // Hash the lock's name to 32 bits as Java's `String.hashCode` does, so that two names can
+            // collide.
             name.bytes().fold(0_u32, |hash, byte| hash.wrapping_mul(31).wrapping_add(byte.into())).into()
         } else {
             let mut digest = Digest::default();
@@ -75,7 +76,8 @@ impl SessionLock {
         self.driver.run(on, purpose, statement, wait, until).await
     }
 
-    /// Waits in the server's queue. Returns whether the connection has the lock.
+    /// Sends the statement that takes the lock, which blocks while another session holds it. Returns whether
+    /// this connection got the lock.
     async fn take(&self, on: &SqlConnection, ask: &AcquireRequest) -> bool {
         let scope = self.settings.scope;
         if scope == LockScope::Transaction

@@ -36,7 +36,7 @@ impl SqlSessionSettings {
     }
 }
 
-/// The settings of client and server.
+/// All settings of a SQL session lock: those of its clients and those of the database server.
 #[derive(Clone)]
 pub(super) struct Setup {
     pub client: SqlSessionSettings,

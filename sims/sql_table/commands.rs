@@ -15,7 +15,8 @@ use std::sync::Arc;
 pub(super) struct LockRows {
     pub driver: SqlDriver,
     pub setup: Setup,
-    /// The rows that are known to exist, if releases do not delete them.
+    /// The names of lock rows that are known to exist, so that no `INSERT` is tried for them. Empty if
+    /// releases delete rows.
     existing: RefCell<Vec<Arc<str>>>,
 }
 

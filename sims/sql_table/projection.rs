@@ -36,13 +36,14 @@ struct TrackedLock {
     name: Arc<str>,
     /// The current holder's last write on the original primary (index 0) and on the standby (index 1).
     held: [Option<Write>; 2],
-    /// The acquires that were granted the lock, if there is a standby.
+    /// All acquires that were granted the lock, in order, to find those that a failover loses. Empty if there
+    /// is no standby.
     granted: Vec<OpTag>,
     /// The last write that the standby had when it took over.
     inherited: Option<Write>,
 }
 
-/// A function that returns the remaining lease time of a write to the lock's row.
+/// Returns how long a write to the lock's row still promises the lock; `None` if the lock has no expiry.
 type Promised<'a> = dyn Fn(Write) -> Option<Span> + 'a;
 
 impl TableProjection {

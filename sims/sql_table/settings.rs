@@ -52,7 +52,7 @@ settings! {
     }
 }
 
-/// The settings of client and server.
+/// All settings of a SQL table lock: those of its clients and those of the database server.
 #[derive(Clone)]
 pub(super) struct Setup {
     pub client: SqlTableSettings,

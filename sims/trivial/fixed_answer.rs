@@ -64,7 +64,7 @@ impl Server for FixedAnswerServer {
     }
 
     fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>) {
-        let request: Request = *body.downcast().expect("the desk is asked in its own type");
+        let request: Request = *body.downcast().expect("clients send a `Request`");
         let answer: Option<u64> = match request {
             Request::Ticket(name) if self.grants => {
                 self.tickets += 1;

@@ -6,7 +6,7 @@ use fencepost_lock::{Guard, LocalBoxFuture, LockLost, Owner, Workload};
 use fencepost_model::{Span, WorkloadSpec};
 use fencepost_sim::SimEnv;
 
-/// A workload that does the same under each lock that an owner takes.
+/// A workload in which owners run the same routine under each lock that they take.
 pub struct BasicWorkload {
     name: &'static str,
     about: &'static str,
@@ -67,8 +67,8 @@ async fn count_up(owner: &Owner<SimEnv>, guard: &mut Guard<'_, SimEnv>) -> Resul
     Ok(())
 }
 
-/// Takes the lock once more for each of two updates, like code that does not know whether its caller has the
-/// lock. If the lock is not reentrant, the updates are done all the same.
+/// Makes two updates, and re-enters the lock for each, like code that does not know whether its caller holds
+/// the lock. If the lock is not re-entrant, the updates are still made.
 async fn update_twice(owner: &Owner<SimEnv>, guard: &mut Guard<'_, SimEnv>) -> Result<(), LockLost> {
     let half = Span(owner.draw_hold().0 / 2);
     for _ in 0..2 {

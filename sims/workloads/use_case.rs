@@ -141,7 +141,8 @@ async fn change_mode(
     Ok(())
 }
 
-/// Waits until the next job is due, and returns its number. Like cron, it skips those that it has missed.
+/// Waits until the next scheduled job is due, and returns its number. Like cron, it skips jobs that it has
+/// missed.
 async fn wait_for_job(owner: &Owner<SimEnv>, last: Option<u64>) -> u64 {
     let (now, period) = (wall_time(owner), owner.plan().period().0);
     let job = (now / period).max(last.map_or(0, |last| last + 1));

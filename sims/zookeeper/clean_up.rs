@@ -41,7 +41,8 @@ impl<E: Env, P: Members<Tree>> UnusedNode<E, P> {
                         return;
                     }
                 }
-                // A node of an earlier session has the same id, and hides this one until it is deleted.
+                // The search found a znode with the same id from an earlier session. Search again later,
+                // because ours may be hidden behind it.
                 Reply::Done(ZooKeeperAnswer::Found(Some(node))) if node.owner < self.session.id => {}
                 Reply::Done(_) => return,
                 _ => {}

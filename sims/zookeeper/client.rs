@@ -22,7 +22,7 @@ pub(super) struct Client<E: Env, P> {
     pub settings: ZooKeeperSettings,
     rules: Rc<SessionRules>,
     session: RefCell<Option<Rc<ZooKeeperSession<E, P>>>>,
-    /// Number of the last request.
+    /// The sequence number (`xid`) of the last request sent.
     last: Cell<u64>,
 }
 
@@ -56,7 +56,8 @@ impl<E: Env, P: Members<Tree>> Client<E, P> {
         self.session.borrow().clone().filter(|session| !session.has_ended())
     }
 
-    /// Sends a request of this session. It is sent again only if a newer request overtook it.
+    /// Sends a command in a session, with the next request number. It is retried only if the server rejects
+    /// it because a later request arrived first.
     pub async fn send(
         &self,
         purpose: Purpose,

@@ -18,7 +18,7 @@ pub(super) struct Contender<E: Env, P: Members<Tree>> {
     parent: Arc<str>,
     /// The number in the node's name, by which the contender recognises its node (`withProtection`).
     pub id: u64,
-    /// The only session in which the node may be created; `None` if a new one will do.
+    /// The id of the session in which the znode must be created; `None` if any session will do.
     pub required_session: Option<u64>,
     /// Whether an earlier request may have created the node.
     may_exist: bool,
@@ -26,7 +26,7 @@ pub(super) struct Contender<E: Env, P: Members<Tree>> {
     clean_up: Option<(u64, UndoOnDrop)>,
 }
 
-/// The node of a contender, and the session that the contender relies on.
+/// A contender's znode in the lock's queue, and the session that keeps it alive.
 pub(super) struct Queued<E: Env, P> {
     pub session: Rc<ZooKeeperSession<E, P>>,
     pub node: Znode,

@@ -19,7 +19,7 @@ words! {
 }
 
 settings! {
-    /// The settings as scenario files name them.
+    /// The settings of Curator's mutex on ZooKeeper that a scenario file can change.
     pub struct ZooKeeperSettings with ZooKeeperDefect {
         /// number of servers; a majority of them has to be up and connected
         members: u64 = 3, SERVERS;

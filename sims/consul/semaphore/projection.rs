@@ -31,8 +31,8 @@ impl ListedSessions {
                 changes.push(granted(node, created_by, lock, Mode::Permit, None, None));
                 match place {
                     Some(place) => self.contenders[place].1 = row.by,
-                    // The session ended before it was listed as a holder, which Consul allows. End its grant
-                    // immediately.
+                    // Consul lets a session be added to the list of holders after it has ended. Such a grant
+                    // ends immediately.
                     None => changes.push(gone(node, created_by, EndReason::SessionEnded)),
                 }
             }

@@ -8,7 +8,8 @@ use fencepost_model::{DefectSpec, Span, StoreValue};
 use fencepost_sim::SimEnv;
 
 defects! {
-    /// The defects of the semaphore come first.
+    /// The defects of the semaphore, followed by those of the read-write lock. `BY_RECIPE` relies on this
+    /// order.
     pub enum RecipeDefect {
         /// a permit has no lease, so a dead holder never gives it back
         PermitLeakOnCrash = "permit-leak-on-crash",

@@ -22,11 +22,12 @@ use fencepost_sim::{ClientContext, SimSystem};
 
 use std::rc::Rc;
 
-/// Settings of `redis-failover` that the recipes lack, or declare with another default.
+/// The settings of `redis-failover` that the semaphore and the read-write lock do not inherit.
 const LEFT_OUT: &[&str] = &["fencing", "fence-epoch", "reentrant", "wait-by", "replicas"];
 
 settings! {
-    /// The setting that chooses between the servers of `redis` and those of `redis-failover`.
+    /// The setting that gives the semaphore and the read-write lock on Redis either one server or a primary
+    /// with replicas.
     pub struct ReplicaCount {
         /// number of replicas; the settings for a failover apply only if there are any
         replicas: usize = 0, number(0, 2);
@@ -101,7 +102,8 @@ fn mutex(settings: &Settings) -> Descriptor {
     if has_replicas(settings) { redis_failover::DESCRIPTOR } else { DESCRIPTOR }
 }
 
-/// Adds the servers, settings and limits of the mutex to a recipe's own data sheet.
+/// Builds a semaphore or read-write lock from its own data sheet, plus the servers, settings and time limits
+/// of the Redis mutex.
 fn recipe(descriptor: Descriptor, lock: fn(ClientContext) -> Rc<dyn AnyLock>) -> SystemParts {
     let own = [descriptor.settings, ReplicaCount::SPECS].concat();
     SystemParts {

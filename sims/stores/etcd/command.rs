@@ -72,7 +72,7 @@ pub struct EtcdKey {
 /// The answer to a command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum EtcdAnswer {
-    /// The lease exists now.
+    /// A lease was created with this id.
     Granted { lease: LeaseId },
     /// The lease and its keys are gone.
     Revoked,

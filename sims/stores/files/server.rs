@@ -157,7 +157,8 @@ impl FileServer {
         true
     }
 
-    /// Renews leases, and removes the locks of dead processes and of silent machines.
+    /// Renews NFS leases that are due, and removes the locks of dead processes and of machines whose lease
+    /// has expired.
     fn sweep_flocks(&mut self, world: &mut ServerContext<'_>) {
         world.by_itself();
         self.flocks.retain_mut(|flock| {
@@ -185,7 +186,7 @@ impl Server for FileServer {
     }
 
     fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>) {
-        let request: FileRequest = *body.downcast().expect("clients use the port");
+        let request: FileRequest = *body.downcast().expect("clients send a `FileRequest`");
         self.sweep_flocks(world);
         let state = self.handles.entry(request.handle).or_default();
         if request.sequence < state.sequence || !world.is_running(request.pid) {

@@ -81,7 +81,7 @@ impl Server for ItemServer {
     }
 
     fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>) {
-        let ItemRequest { key, swap } = *body.downcast().expect("clients use the port");
+        let ItemRequest { key, swap } = *body.downcast().expect("clients send an `ItemRequest`");
         match swap {
             None => world.reply(&from, self.value(&key)),
             Some(swap) if !self.matches(&key, swap.expected) => self.swap(world, &from, &key, swap),

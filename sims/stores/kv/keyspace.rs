@@ -118,7 +118,8 @@ impl Keyspace {
                 None if self.has_room(room, now) => self.set(key, *value, *lives, now),
                 found => self.untouched(key, if found == Some(*value) { Answer::Ok } else { Answer::Nil }),
             },
-            // The server publishes the message, because it knows the subscribers.
+            // Both scripts only delete the key here. The server publishes the release message, because it
+            // knows the subscribers.
             Script::DeleteIfEqual { key, value } | Script::DeleteIfEqualAndPublish { key, value, .. } => {
                 match self.get(key, now) {
                     Some(found) if found == *value => self.delete(key),
@@ -284,7 +285,8 @@ impl Keyspace {
         self.changes.drain(..)
     }
 
-    /// Like [`Keyspace::take_changes`], but cheaper for a caller that does not keep the keys.
+    /// Calls `report` for each change since the last call, in order, and clears them. This is cheaper than
+    /// [`Keyspace::take_changes`].
     #[inline(always)]
     pub(super) fn for_each_change(&mut self, mut report: impl FnMut(&Arc<str>, RowChange)) {
         self.changes.iter().for_each(|(key, change)| report(key, *change));

@@ -209,7 +209,7 @@ mod tests {
             prop_assert_eq!(&load(&rewritten(keys.rows())).0, keys.rows());
             let cut = cut % (log.len() + 1);
             let (rows, whole) = load(&log[..cut]);
-            let done = ends.iter().rposition(|end| *end <= cut).expect("nothing is done at 0");
+            let done = ends.iter().rposition(|end| *end <= cut).expect("the empty log ends at 0");
             prop_assert_eq!(whole, ends[done]);
             let (earlier, ..) = play(&commands[..done]);
             prop_assert_eq!(&rows, earlier.rows());

@@ -171,7 +171,9 @@ impl Twins {
 
     /// Runs a script in Rust and in Lua, and checks that answers, changes and keys are the same.
     fn run(&mut self, script: &Script, now: i64) -> Answer {
-        let Command::Redis(words) = in_lua(script) else { unreachable!("a script in Lua has words") };
+        let Command::Redis(words) = in_lua(script) else {
+            unreachable!("a Lua script is a `Command::Redis`")
+        };
         let answer = as_real(self.rust.keys.execute(&Command::Eval(script.clone()), now));
         let in_lua = self.lua.run_redis(&words, Wall(now * 1_000_000));
         assert_eq!(in_lua, answer, "{script:?} at {now}");
@@ -230,7 +232,7 @@ fn holds_are_counted_the_same_in_rust_and_in_lua() {
     let mut twins = Twins::new();
     twins.rust.keys.execute(&Command::SetIfAbsent { key: key.clone(), value, lives }, 0);
     let Command::Redis(words) = Command::redis(&["HSET", "orders", "0000000000000001", "1"]) else {
-        unreachable!("it has words")
+        unreachable!("it is a `Command::Redis`")
     };
     assert_eq!(twins.lua.run_redis(&words, Wall(0)), Answer::Integer(1));
     let enter = |value| Script::IncrementHolds { key: key.clone(), value, lives };
@@ -242,7 +244,7 @@ fn holds_are_counted_the_same_in_rust_and_in_lua() {
         (leave(1), Answer::Integer(0)),
         (leave(1), Answer::Nil),
     ] {
-        let Command::Redis(words) = in_lua(&script) else { unreachable!("it has words") };
+        let Command::Redis(words) = in_lua(&script) else { unreachable!("it is a `Command::Redis`") };
         assert_eq!(twins.rust.keys.execute(&Command::Eval(script.clone()), 1), answer, "{script:?}");
         assert_eq!(twins.lua.run_redis(&words, Wall(1_000_000)), answer, "{script:?}");
     }

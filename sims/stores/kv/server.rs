@@ -223,7 +223,8 @@ impl KvServer {
         Some((from, answer))
     }
 
-    /// Reports what happened to the keys, and makes records of it for the log and for replicas.
+    /// Reports the changes to keys as store events, and encodes them for the append-only file and for
+    /// replicas.
     #[inline(always)]
     pub(super) fn report_changes(&mut self, world: &mut ServerContext<'_>) {
         if self.is_plain() {
@@ -339,7 +340,8 @@ fn reply(world: &mut ServerContext<'_>, to: &ReplyTo, answer: Answer) {
     }
 }
 
-/// Sets a timer to the next multiple of `every`. Missed ticks are not made up for.
+/// Sets a periodic timer to fire at the next multiple of `every` on the monotonic clock. Missed ticks are
+/// skipped.
 pub(crate) fn arm(world: &mut ServerContext<'_>, every: Span, timer: u32) {
     let beat = world.mono().0 / every.0 + 1;
     world.timer(Mono(beat * every.0), timer);
@@ -383,9 +385,10 @@ impl Server for KvServer {
             Ok(command) => Input::Command(from, command, None),
             Err(body) => match body.downcast::<CommandWithWait>() {
                 Ok(waited) => Input::Command(from, Box::new(waited.command), Some(waited.copies)),
-                Err(body) => {
-                    Input::Listening(from, *body.downcast().expect("the server is asked in its port's types"))
-                }
+                Err(body) => Input::Listening(
+                    from,
+                    *body.downcast().expect("clients send a command or a subscription request"),
+                ),
             },
         };
         self.take(world, input);

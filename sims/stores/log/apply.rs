@@ -22,8 +22,8 @@ impl<M: StateMachine> LogServer<M> {
                 digest: digest_of(&entry.data),
                 within,
             });
-            // The only entry that cannot be read is the empty one with which a new leader commits
-            // everything before it.
+            // The only entry that fails to parse is the empty one that a new Raft leader appends to commit
+            // earlier entries.
             let answer = match postcard::from_bytes(&entry.data) {
                 Ok(proposal) => self.apply_one(world, entry.index, proposal),
                 Err(_) => LogAnswer::Deposed,

@@ -39,7 +39,7 @@ struct State {
     member: Cell<usize>,
     session: Cell<Option<u64>>,
     last: Cell<u64>,
-    /// Numbers of the commands that may still be sent again, so that their answers are needed.
+    /// The sequence numbers of commands that may still be retried, whose answers the servers must keep.
     open: RefCell<BTreeSet<u64>>,
 }
 

@@ -30,7 +30,7 @@ impl Consensus {
             ..Config::default()
         };
         let quiet = slog::Logger::root(slog::Discard, slog::o!());
-        let node = RawNode::new(&config, storage, &quiet).expect("the set-up is sound, and so is the log");
+        let node = RawNode::new(&config, storage, &quiet).expect("the Raft configuration and log are valid");
         let mut raft_node = Consensus { node, seed, election_ticks };
         raft_node.set_election_timeout();
         raft_node
@@ -72,13 +72,13 @@ impl Consensus {
         Some((self.node.raft.raft_log.last_index(), self.node.raft.term))
     }
 
-    /// Appends an entry to the log, or sends it to the leader.
+    /// Proposes an entry that no client waits for. A member that is not the leader forwards it to the leader.
     pub fn propose_own(&mut self, data: Vec<u8>) {
         let _ = self.with_node(|node| node.propose(vec![], data));
     }
 
-    /// Asks a majority whether this member still leads. The answer comes as a read state with this
-    /// context.
+    /// Starts Raft's read index protocol, which asks a majority whether this member still leads. The
+    /// confirmation arrives in a later `Ready`, tagged with `context`.
     pub fn confirm(&mut self, context: Vec<u8>) {
         self.with_node(|node| node.read_index(context));
     }

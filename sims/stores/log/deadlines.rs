@@ -111,7 +111,7 @@ mod tests {
         assert!(deadlines.take_expired(at(9), SECOND).is_empty());
         deadlines.sync_with(vec![(1, SECOND)], at(9));
         deadlines.restart(1, at(11));
-        assert!(deadlines.take_expired(at(11), SECOND).is_empty(), "it began anew, and was put off");
+        assert!(deadlines.take_expired(at(11), SECOND).is_empty(), "the timer was restarted");
     }
 
     /// A passed deadline cannot be renewed, because its expiry may already have been proposed.
@@ -122,7 +122,7 @@ mod tests {
         assert!(deadlines.renew(1, Mono(at(2).0 - 1)));
         assert_eq!(deadlines.remaining(1, at(2)), Some(Span(SECOND.0 - 1)));
         assert!(!deadlines.renew(1, at(3)));
-        assert!(!deadlines.renew(2, at(3)), "nobody counts it");
+        assert!(!deadlines.renew(2, at(3)), "it has no timer");
         assert_eq!(deadlines.take_expired(at(3), SECOND), [1]);
     }
 }

@@ -9,10 +9,10 @@ use super::{LogServer, StateMachine};
 use fencepost_model::{Mono, ProcessId};
 use fencepost_sim::{ReplyTo, ServerContext};
 
-/// What a follower and its leader tell each other about renewals.
+/// The messages by which a follower forwards a session renewal, and the leader confirms it.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Renewal<D> {
-    /// A client has renewed the deadline.
+    /// From a follower to the leader: a client has renewed this deadline. `sent` is by the follower's clock.
     Passed { deadline: D, sent: Mono },
     /// The leader has received this renewal, which was sent at `sent` by the follower's clock.
     Confirmed { sent: Mono },

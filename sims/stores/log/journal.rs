@@ -6,8 +6,8 @@ use crate::stores::log_file::drop_torn_tail;
 use fencepost_sim::ServerContext;
 use raft::eraftpb::{Entry, HardState};
 
-/// The only file of a member. Everything is in it, so a power cut leaves a prefix of all that was
-/// written, and never a log without the vote that was cast before it.
+/// The name of a member's log file. It holds entries, votes and snapshots, so a power cut can never keep an
+/// entry but lose an earlier vote.
 const FILE: &str = "raft.log";
 
 /// Reads the file, and removes a torn record from its end.
@@ -16,9 +16,8 @@ pub(super) fn open(world: &mut ServerContext<'_>) -> Recovered {
     record::load(world.disk().read(FILE))
 }
 
-/// Appends the entries first and the commit index after them. In the other order, a file that is
-/// torn between the two could mark an old entry as committed although another one was to replace
-/// it. The caller begins the sync.
+/// Appends entries to the log file, followed by the term, vote and commit index. In the other order, a torn
+/// write could mark an entry as committed that was about to be replaced. The caller must sync.
 pub(super) fn write(world: &mut ServerContext<'_>, state: Option<&HardState>, entries: &[Entry]) {
     let mut bytes = Vec::new();
     entries.iter().for_each(|entry| record::append(&mut bytes, &Record::Entry(stored(entry))));
@@ -35,7 +34,7 @@ pub(super) fn rewrite(world: &mut ServerContext<'_>, storage: &LogStorage) {
     world.disk().replace(FILE, compacted(storage));
 }
 
-/// The shortest file from which this log can be recovered.
+/// Serializes the current state of the log as a new file, without superseded records.
 fn compacted(storage: &LogStorage) -> Vec<u8> {
     let (index, term) = storage.start();
     let mut bytes = Vec::new();

@@ -164,8 +164,8 @@ impl<M: StateMachine> LeaderState<M> {
         });
     }
 
-    /// Clears the state, and tells the waiting clients that this member no longer leads. With
-    /// `keeps_timers`, a planted defect, the deadlines keep running.
+    /// Clears the leader's state, and tells waiting clients that this member no longer leads. `keeps_timers`
+    /// is a planted defect that leaves the expiry timers running.
     pub fn step_down(&mut self, world: &mut ServerContext<'_>, hint: Option<usize>, keeps_timers: bool) {
         for (_, (_, from)) in std::mem::take(&mut self.proposals) {
             world.reply(&from, LogAnswerOf::<M>::Deposed);

@@ -1,4 +1,4 @@
-//! The state machine that a log drives.
+//! The interface between a replicated log and the state machine that applies its entries.
 
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
 use serde::de::DeserializeOwned;
@@ -20,8 +20,8 @@ pub struct AppliedEntry {
     pub index: u64,
     /// The command's id; `None` if a leader proposed it itself.
     pub name: Option<CommandId>,
-    /// If the command expires something early: the time left on this member's timer. It differs between
-    /// members, so it must not affect the replicated state.
+    /// If this command expires a session or lease before this member's own timer has run out: the time that
+    /// was left. It differs between members, so it must not affect the replicated state.
     pub too_early: Option<Span>,
     /// The changes to report as store events, each with the command that it is attributed to.
     pub(super) rows: Vec<(Option<CommandId>, Arc<str>, RowChange)>,
@@ -92,14 +92,14 @@ pub trait StateMachine: 'static {
 }
 
 pub(crate) fn to_bytes(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_allocvec(value).expect("every sequence has a known length")
+    postcard::to_allocvec(value).expect("postcard can serialize the value")
 }
 
 /// The inverse of [`to_bytes`]. An empty snapshot gives the initial state.
 pub(crate) fn from_snapshot<T: DeserializeOwned + Default>(snapshot: &[u8]) -> T {
     match snapshot {
         [] => T::default(),
-        bytes => postcard::from_bytes(bytes).expect("a snapshot is read as it was written"),
+        bytes => postcard::from_bytes(bytes).expect("the snapshot was written by `to_bytes`"),
     }
 }
 

@@ -51,7 +51,8 @@ pub enum Proposal<C> {
     /// A client's command.
     Call {
         name: CommandId,
-        /// The client has the answers to all commands of its session before this number.
+        /// The lowest sequence number for which the client still needs an answer. Servers may discard cached
+        /// answers below it.
         acked: u64,
         /// The sequence number of an earlier command to cancel, unless it has already been applied.
         cancels: Option<u64>,

@@ -12,7 +12,7 @@ pub(super) enum Record {
     Entry(StoredEntry),
     /// A snapshot of the state machine at one log index.
     Snapshot(StoredSnapshot),
-    /// The log begins after this index. Everything up to there is gone.
+    /// Compaction has dropped all entries up to and including this index.
     Start { index: u64, term: u64 },
 }
 

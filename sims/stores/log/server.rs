@@ -57,7 +57,7 @@ pub struct LogServer<M: StateMachine> {
 }
 
 impl<M: StateMachine> LogServer<M> {
-    /// Creates the member with the index `place` among the servers of the plan.
+    /// Creates one server of the replicated log. `place` is its index among the plan's servers.
     pub fn boxed(settings: LogSettings, plan: &Plan, place: usize, machine: M) -> Box<dyn Server> {
         Box::new(LogServer {
             settings,
@@ -78,7 +78,7 @@ impl<M: StateMachine> LogServer<M> {
     }
 
     pub(super) fn raft_node(&mut self) -> &mut Consensus {
-        self.raft_node.as_mut().expect("a member that is up has a core")
+        self.raft_node.as_mut().expect("a running member has a Raft node")
     }
 
     /// Handles an input, or queues it while the loop waits for the disk. At most one tick is
@@ -112,8 +112,8 @@ impl<M: StateMachine> LogServer<M> {
         }
     }
 
-    /// Renews a deadline without asking the other members, if the input asks for a renewal. Returns
-    /// whether it did. Only a planted defect calls this.
+    /// Implements the defect `stuck-leader-renews`: answers a renewal while the disk is stuck, without
+    /// confirming leadership. Returns whether the input was such a renewal.
     fn renews_unconfirmed(&mut self, world: &mut ServerContext<'_>, input: &Input<M>) -> bool {
         let Input::Client(from, LogRequest::Query(query)) = input else { return false };
         let Some(deadline) = self.machine.renewed_by(query) else { return false };
@@ -220,7 +220,8 @@ impl<M: StateMachine> LogServer<M> {
         }
     }
 
-    /// Does all pending work, until the loop has to wait for the disk.
+    /// Processes Raft's output until there is none left or a disk sync is pending. A leader then answers the
+    /// reads and watches that are due.
     fn process_pending(&mut self, world: &mut ServerContext<'_>) {
         while self.writing.is_none() {
             self.confirm_leadership(world, false);
@@ -259,7 +260,8 @@ impl<M: StateMachine> LogServer<M> {
         }
     }
 
-    /// Does the work in `ready`, in the order that the protocol requires.
+    /// Processes one batch of Raft output in the order that the protocol requires: sends messages, applies
+    /// committed entries, and writes new ones to disk.
     fn handle_ready(&mut self, world: &mut ServerContext<'_>, mut ready: Ready) {
         self.report_election(world);
         self.send(world, ready.take_messages());
@@ -383,7 +385,7 @@ impl<M: StateMachine> Server for LogServer<M> {
     }
 
     fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>) {
-        let ask = *body.downcast().expect("a member is asked in its log's type");
+        let ask = *body.downcast().expect("clients send a `LogRequest`");
         world.by_itself();
         self.receive(world, Input::Client(from, ask));
     }
@@ -391,7 +393,7 @@ impl<M: StateMachine> Server for LogServer<M> {
     fn datagram(&mut self, world: &mut ServerContext<'_>, from: ProcessId, body: Box<dyn Any>) {
         let input = match body.downcast() {
             Ok(renewal) => Input::Renewal(from, *renewal),
-            Err(body) => Input::Message(*body.downcast().expect("members speak the protocol's type")),
+            Err(body) => Input::Message(*body.downcast().expect("members send renewals or Raft messages")),
         };
         self.receive(world, input);
     }

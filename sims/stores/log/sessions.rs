@@ -25,7 +25,8 @@ pub(super) struct Sessions<A> {
 struct Session<A> {
     /// Index of the last entry that used the session.
     used: u64,
-    /// Commands below this number are settled, and their answers are forgotten.
+    /// The client has acknowledged all commands below this sequence number, so their answers are no longer
+    /// cached.
     settled: u64,
     /// Cached replies for retries, by sequence number; `None` for a cancelled command.
     answers: BTreeMap<u64, Option<A>>,
@@ -66,7 +67,7 @@ impl<A: Clone> Sessions<A> {
         session.used = index;
         session.settled = session.settled.max(*acked);
         while session.answers.len() > ANSWERS {
-            let (forgotten, _) = session.answers.pop_first().expect("there are more than enough");
+            let (forgotten, _) = session.answers.pop_first().expect("the session has cached answers");
             session.settled = session.settled.max(forgotten + 1);
         }
         let settled = session.settled;
@@ -112,11 +113,7 @@ mod tests {
         sessions.answered(CommandId { session: 1, sequence: 1 }, 7);
         assert_eq!(sessions.decide(3, &call(1, 1, None)), CommandDecision::AlreadyApplied(7));
         assert_eq!(sessions.decide(4, &call(2, 2, None)), CommandDecision::Apply);
-        assert_eq!(
-            sessions.decide(5, &call(1, 1, None)),
-            CommandDecision::Cancelled,
-            "its client has the answer"
-        );
+        assert_eq!(sessions.decide(5, &call(1, 1, None)), CommandDecision::Cancelled, "acknowledged");
     }
 
     #[test]

@@ -22,9 +22,9 @@ pub struct LogSettings {
     /// follower draws a value between this and twice this.
     pub election_timeout: Span,
     pub reads: ReadMode,
-    /// Additional time that a new leader gives to the deadlines that it takes over.
+    /// Extra time that a new leader adds to the leases and sessions that it inherits.
     pub takeover_grace: Span,
-    /// Longest time that a watch waits here before its client is told to ask again.
+    /// The longest time for which a leader holds a watch open before it tells the client to ask again.
     pub watch_timeout: Span,
     /// Largest difference between the rates of the members' clocks that a lease allows for, in
     /// parts per million.
@@ -51,7 +51,7 @@ pub struct LogDefects {
 }
 
 impl LogSettings {
-    /// The unit in which members count time: half a heartbeat.
+    /// The duration of one Raft tick: half the heartbeat interval.
     pub fn tick(&self) -> Span {
         Span((self.heartbeat.0 / 2).max(1))
     }

@@ -46,7 +46,7 @@ impl LogStorage {
     /// Appends entries. Existing entries at or after the first new index are dropped.
     pub fn append(&mut self, entries: &[Entry]) {
         let Some(first) = entries.first() else { return };
-        assert!(first.index > self.start.0, "an entry before the log");
+        assert!(first.index > self.start.0, "the entry was already compacted");
         self.entries.truncate((first.index - self.start.0 - 1) as usize);
         self.entries.extend_from_slice(entries);
     }
@@ -61,11 +61,11 @@ impl LogStorage {
 
     /// Keeps a snapshot of the state at `index`, and drops all but `keep` entries before it.
     pub fn compact(&mut self, index: u64, data: Vec<u8>, keep: u64) {
-        let term = self.term(index).expect("a snapshot is of a place in the log");
+        let term = self.term(index).expect("the snapshot's index is in the log");
         self.snapshot = StoredSnapshot { index, term, data };
         let start = index.saturating_sub(keep).max(self.start.0);
         if start > self.start.0 {
-            let term = self.term(start).expect("the log is dropped up to a place in it");
+            let term = self.term(start).expect("the new start is in the log");
             self.entries.drain(..(start - self.start.0) as usize);
             self.start = (start, term);
         }
@@ -114,7 +114,11 @@ impl Storage for LogStorage {
         if low <= self.start.0 {
             return Err(Error::Store(StorageError::Compacted));
         }
-        assert!(high <= self.last() + 1, "entries up to {high} are asked of a log up to {}", self.last());
+        assert!(
+            high <= self.last() + 1,
+            "requested entries up to {high}, but the log ends at {}",
+            self.last()
+        );
         let (from, to) = ((low - self.start.0 - 1) as usize, (high - self.start.0 - 1) as usize);
         let mut entries = self.entries[from..to].to_vec();
         raft::util::limit_size(&mut entries, max_size.into());

@@ -14,7 +14,7 @@ pub struct RegisterState {
 }
 
 impl RegisterState {
-    /// The ballot under which a version was accepted last.
+    /// The ballot of the last accepted version; `None` if no version was accepted.
     pub(super) fn accepted_ballot(&self) -> Option<Ballot> {
         self.accepted.map(|accepted| accepted.ballot)
     }

@@ -29,7 +29,7 @@ struct Executed {
     from: ReplyTo,
     key: Arc<str>,
     answer: RegisterAnswer,
-    /// The register, if it has changed.
+    /// The register's new state; `None` if the request did not change it.
     register: Option<RegisterState>,
     /// Whether the request was an `Accept`.
     accepts: bool,
@@ -190,7 +190,7 @@ impl Server for RegisterServer {
     }
 
     fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>) {
-        let request: RegisterRequest = *body.downcast().expect("the server is asked in its port's type");
+        let request: RegisterRequest = *body.downcast().expect("clients send a `RegisterRequest`");
         if self.waits_for_sync {
             return self.inputs.push_back((from, request));
         }

@@ -31,7 +31,7 @@ pub struct SqlRules {
 /// An event in a session that the engine's caller has to handle.
 pub enum SessionEffect {
     Answered(SqlAnswer),
-    /// It got a named lock, or a row by `SELECT … FOR UPDATE` or `FOR SHARE`.
+    /// The session got a named lock, or locked a row with `SELECT … FOR UPDATE` or `FOR SHARE`.
     Locked(Arc<str>),
     Unlocked(Arc<str>, EndReason),
     /// The session is committing these writes. Once they are durable, call [`SqlEngine::apply`] and
@@ -75,7 +75,8 @@ pub(super) struct Session {
     is_abandoned: bool,
 }
 
-/// A database without network and disk. Each call leaves its results for [`SqlEngine::next_effect`].
+/// The state of one database, without network or disk. Callers collect the results of each call from
+/// [`SqlEngine::next_effect`].
 pub struct SqlEngine {
     pub(super) rules: SqlRules,
     pub(super) sessions: Vec<Session>,
@@ -275,7 +276,8 @@ impl SqlEngine {
         if began.is_none() {
             self.end_transaction(id, EndReason::Deleted);
         } else if matches!(answer, SqlAnswer::Failed(_)) && self.rules.dialect == Dialect::Postgres {
-            // The locks are free at once, but the client still has to end the transaction.
+            // After an error, PostgreSQL releases the transaction's locks immediately, but rejects further
+            // statements until the client ends the transaction.
             self.end_transaction(id, EndReason::Deleted);
             self.sessions[id].transaction = Transaction { began, has_failed: true, ..Transaction::default() };
         }

@@ -44,13 +44,16 @@ pub(super) struct WriteAheadLog {
     mode: StandbyMode,
     peer: Option<ProcessId>,
     pub commits: Vec<LoggedCommit>,
-    /// The number of commits synced to disk. The next three fields count those acknowledged by the standby,
-    /// made visible, and recovered at start-up.
+    /// The number of commits synced to the local disk.
     synced: usize,
+    /// The number of commits that the standby has acknowledged.
     acknowledged: usize,
+    /// The number of commits that were made visible.
     applied: usize,
+    /// The number of commits that were found on disk at start-up.
     recovered: usize,
-    /// Whether a primary has restarted, and has not heard yet that it still is the primary.
+    /// Whether this primary has restarted and must hear from its standby before it serves clients, in case
+    /// the standby has taken over.
     is_unconfirmed: bool,
     missed_heartbeats: u64,
 }
@@ -80,7 +83,8 @@ impl WriteAheadLog {
         self.mode != StandbyMode::None && self.role != Role::Replaced
     }
 
-    /// Keeps the commits that are on the disk after a crash, whether or not they were answered.
+    /// Recovers the log after a crash. Keeps all commits that reached the disk, even those that were never
+    /// acknowledged to a client.
     pub fn recover(&mut self, world: &mut ServerContext<'_>) {
         self.commits.truncate(world.disk().read(FILE).len());
         self.recovered = self.commits.len();

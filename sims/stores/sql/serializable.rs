@@ -6,7 +6,7 @@
 
 use super::SqlSessionId;
 
-/// The time of a step that has not happened yet.
+/// The placeholder time of an event that has not happened yet. It is later than every real time.
 const LATER: u64 = u64::MAX;
 
 /// A transaction that can still commit, or has done so. Its times are values of `SerialOrder::clock`.
@@ -14,11 +14,11 @@ struct Member {
     session: SqlSessionId,
     began: u64,
     committed: u64,
-    /// When its writes became visible, which is after the sync of its commit.
+    /// When the transaction's writes became visible, which is after its commit was synced to disk.
     ended: u64,
     has_read: bool,
     has_written: bool,
-    /// The earliest commit of a write that its reads have missed.
+    /// The commit time of the earliest transaction whose write this one did not see when it read.
     missed: u64,
 }
 
@@ -30,7 +30,7 @@ pub(super) enum SerialStep {
     Commit,
 }
 
-/// The open transactions, and the committed ones that overlap them. Readers are in the order of their first reads.
+/// Detects serialization anomalies among the open transactions and the committed ones that overlap them.
 #[derive(Default)]
 pub(super) struct SerialOrder {
     members: Vec<Member>,
@@ -54,7 +54,8 @@ impl SerialOrder {
         });
     }
 
-    /// Records the step, and returns whether it succeeds. It always does for a transaction that was never added.
+    /// Records a transaction's read, write or commit. Returns `false` if the transaction must fail with a
+    /// serialization error. Transactions at lower isolation levels always succeed.
     pub fn allows(&mut self, session: SqlSessionId, step: SerialStep) -> bool {
         if let Some(place) = self.place_of(session).filter(|place| self.members[*place].committed == LATER) {
             self.clock += 1;
@@ -76,7 +77,8 @@ impl SerialOrder {
         !self.doomed.contains(&session)
     }
 
-    /// Ends the session's transaction. Without a commit, it leaves no conflicts behind.
+    /// Ends the session's transaction. If it did not commit, its reads and writes can no longer make other
+    /// transactions fail.
     pub fn end(&mut self, session: SqlSessionId) {
         self.doomed.retain(|doomed| *doomed != session);
         let Some(place) = self.place_of(session) else { return };
@@ -100,7 +102,8 @@ impl SerialOrder {
         }
     }
 
-    /// The place of a pivot, or of its reader if the pivot has already committed.
+    /// The index of a transaction that must fail to prevent an anomaly. It is one that both missed a write
+    /// and had its own write missed or, if that one has committed, the reader that missed it.
     fn victim(&self) -> Option<usize> {
         let members = || self.members.iter().enumerate();
         members().filter(|(_, pivot)| pivot.missed != LATER).find_map(|(place, pivot)| {
@@ -116,7 +119,8 @@ impl Member {
         self.has_read && writer.has_written && writer.ended > self.began
     }
 
-    /// A transaction that committed without a write counts as having run at its snapshot.
+    /// The transaction's position in the serial order: its commit time, or its snapshot time if it committed
+    /// without writing.
     fn serial_time(&self) -> u64 {
         if self.has_written || self.committed == LATER { self.committed } else { self.began }
     }

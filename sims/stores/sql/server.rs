@@ -24,7 +24,8 @@ pub(super) struct Request {
     pub wait: Span,
 }
 
-/// An answer, and the number by which the server knows the client.
+/// A statement's answer, and the client id to send with the next statement; `None` if the server has refused
+/// the connection.
 pub(super) type Response = (SqlAnswer, Option<usize>);
 
 /// The last request that a session has run.

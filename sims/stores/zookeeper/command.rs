@@ -27,7 +27,8 @@ pub struct NodePath {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Znode {
     pub path: NodePath,
-    /// The number that the client put into the name, so that it recognises its node.
+    /// The random id that the client put into the node's name, so that it can find the node after a lost
+    /// reply.
     pub id: u64,
     /// The change that created the node (`czxid`).
     pub created: Zxid,

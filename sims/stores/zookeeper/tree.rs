@@ -268,7 +268,7 @@ mod tests {
         assert_eq!(apply(&mut tree, 5, find(9)), ZooKeeperAnswer::Found(None));
         assert_eq!(apply(&mut tree, 6, create(1, 6, 9)), ZooKeeperAnswer::SessionMoved);
         let ZooKeeperAnswer::Created(node) = apply(&mut tree, 7, create(1, 8, 9)) else {
-            panic!("it is newer")
+            panic!("a newer request must create the node")
         };
         assert_eq!((node.path.sequence, node.created, node.owner), (2, 7, 1));
     }

@@ -27,7 +27,7 @@ impl RealAndModel {
         RealAndModel { real, observer, clients, model: RespServer::new(Wall(0)), connections }
     }
 
-    /// Starts again with empty servers and this many connections.
+    /// Resets the real server and the model, and opens this many client connections to each.
     pub fn begin(&mut self, connections: usize) {
         self.clients.clear();
         for command in [&["SELECT", "0"][..], &["FLUSHALL"], &["SCRIPT", "FLUSH"]] {

@@ -36,7 +36,7 @@ impl RealRedis {
     pub fn connect(&self) -> Client {
         for _ in 0..1_000 {
             if let Ok(stream) = UnixStream::connect(self.socket()) {
-                stream.set_read_timeout(Some(REPLY_TIMEOUT)).expect("a time-out");
+                stream.set_read_timeout(Some(REPLY_TIMEOUT)).expect("the socket accepts a time-out");
                 return Client { stream, unread: Vec::new() };
             }
             sleep(Duration::from_millis(10));
@@ -60,17 +60,17 @@ pub struct Client {
 
 impl Client {
     pub fn send(&mut self, bytes: &[u8]) {
-        self.stream.write_all(bytes).expect("the server reads");
+        self.stream.write_all(bytes).expect("redis-server accepts the command");
     }
 
     /// Takes everything that has arrived and was not read yet.
     pub fn rest(&mut self) -> Vec<u8> {
         let mut buffer = [0; 65_536];
-        self.stream.set_nonblocking(true).expect("a socket");
+        self.stream.set_nonblocking(true).expect("the socket can switch its blocking mode");
         while let Ok(read @ 1..) = self.stream.read(&mut buffer) {
             self.unread.extend_from_slice(&buffer[..read]);
         }
-        self.stream.set_nonblocking(false).expect("a socket");
+        self.stream.set_nonblocking(false).expect("the socket can switch its blocking mode");
         std::mem::take(&mut self.unread)
     }
 

@@ -12,7 +12,7 @@ use std::any::Any;
 
 /// The shortest time between two checks of the servers.
 const CHECK_INTERVAL: Span = Span::from_millis(100);
-/// The number of checks within the time after which the primary counts as dead.
+/// The number of health checks per failure detection time.
 const CHECKS: u64 = 10;
 /// The file in which the manager stores the primary and the epoch.
 const FILE: &str = "topology";
@@ -39,7 +39,7 @@ pub struct FailoverManager {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Step {
-    /// There is no failover.
+    /// No failover is in progress; the manager only checks the primary's health.
     Watching,
     /// The primary is dead. A replica is promoted at this time.
     Promoting(Mono),

@@ -55,7 +55,7 @@ impl Nodes {
     }
 
     pub fn get(&self, id: ProcessId) -> &Node {
-        self.nodes.iter().find(|node| node.id == id).expect("everybody watches the same servers")
+        self.nodes.iter().find(|node| node.id == id).expect("the server is one of those being monitored")
     }
 
     pub fn others(&mut self, than: ProcessId) -> impl Iterator<Item = &mut Node> {
@@ -92,8 +92,7 @@ impl Node {
         self.report.is_some() && !self.says_primary() && now > self.role_since + span
     }
 
-    /// Whether the condition `condition` has been true in every call for at least `span`. Passing `false` resets the
-    /// timer.
+    /// Whether `condition` has been true in every call for at least `span`. Passing `false` resets the timer.
     pub fn has_lasted(&mut self, condition: bool, now: Mono, span: Span) -> bool {
         if !condition {
             self.wrong_since = None;

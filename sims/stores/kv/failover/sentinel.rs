@@ -23,8 +23,8 @@ const HELLO_EVERY: Span = Span::from_secs(2);
 /// Time after which a server that follows the wrong primary is reconfigured (four times
 /// `SENTINEL_PUBLISH_PERIOD`).
 const WRONG_ROLE_FOR: Span = Span::from_secs(8);
-/// A primary counts as down if it has reported for this time plus `down-after` that it is a replica
-/// (twice `SENTINEL_INFO_PERIOD`).
+/// A primary that keeps reporting itself as a replica counts as down after this time plus `down-after` (twice
+/// `SENTINEL_INFO_PERIOD`).
 const REPLICA_FOR: Span = Span::from_secs(20);
 /// The time for which another sentinel's report that the primary is down stays valid.
 const OPINION_VALIDITY: Span = Span::from_secs(5);
@@ -65,7 +65,7 @@ pub struct Sentinel {
     tilted_until: Mono,
     ping_at: Mono,
     hello_at: Mono,
-    /// Answers that wait until the vote is on the disk.
+    /// Replies to vote requests that are held back until the vote has been synced to disk.
     pending_replies: Vec<(ProcessId, FailoverMessage)>,
     syncs: u32,
 }

@@ -13,7 +13,7 @@ pub(in crate::stores::kv) enum FromReplica {
 pub(in crate::stores::kv) enum FromPrimary {
     /// `+CONTINUE id`, with the bytes that the replica has missed.
     Continue(u64, Vec<u8>),
-    /// `+FULLRESYNC id offset`, with all keys.
+    /// `+FULLRESYNC id offset`: a full resync, with the stream's id and offset and a copy of all keys.
     Full(u64, u64, Rows),
     /// The next bytes of the stream.
     Stream(Vec<u8>),

@@ -48,7 +48,7 @@ impl Replication {
         }
     }
 
-    /// Handles a link that is gone. A replica connects again at its next check.
+    /// Forgets a closed link to the primary or to a replica. A replica reconnects at its next periodic check.
     pub(super) fn unlinked(&mut self, link: LinkId) {
         if self.is_upstream(link) {
             self.upstream = Upstream::default();

@@ -14,8 +14,8 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Default)]
 pub struct LeaderCompleteness {
     logs: Logs,
-    /// By index: the digest of the log up to this entry, and the smallest term of a member that has
-    /// applied it.
+    /// The committed entries by index, each with the digest of the log up to it and the earliest term in
+    /// which a member applied it.
     committed: BTreeMap<u64, Committed>,
     /// By term: each leader, with its log at the time of its election.
     leaders: BTreeMap<u64, Vec<(NodeId, Log)>>,

@@ -37,7 +37,7 @@ fn applied(index: u64, digest: u64, within: u64) -> LogChange {
     LogChange::Applied { index, digest, within }
 }
 
-/// One entry that is on a majority and has been applied.
+/// A history in which one entry reaches a majority and is applied.
 const COMMITTED: [(u32, LogChange); 4] = [
     (1, LogChange::Elected { term: 1 }),
     (1, LogChange::Appended { index: 1, term: 1, digest: 7 }),
@@ -55,7 +55,7 @@ fn two_leaders_of_one_term() {
     breaks(&[(1, elected(3)), (1, elected(3)), (2, elected(4))], "");
 }
 
-/// A member starts, and reports its log from the beginning.
+/// The event of a restarted member that has no snapshot, after which it reports its entries again.
 const FOUND: LogChange = LogChange::Found { index: 0, term: 0 };
 
 #[test]
