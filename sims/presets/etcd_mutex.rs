@@ -62,7 +62,7 @@ pub(super) const ELECTION: Preset = Preset {
 };
 
 pub(super) const MEMBERS: PresetOption = option! {
-    /// not an option of the library: number of etcd servers
+    /// not an option of the library: number of servers in the cluster
     "members" = 3, number(1, 9) => "members"
 };
 
