@@ -10,14 +10,17 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 /// Wraps `lock` so that each lease is extended at the interval `every`, until it is released or lost. With
-/// `loss_notice`, the owner is notified of a loss. Returns `lock` unchanged if `every` is `None`.
+/// `loss_notice`, the owner is notified of a loss. With `retries`, the owner gets no deadline. Returns `lock`
+/// unchanged if `every` is `None`.
 pub(crate) fn renewed(
     lock: Rc<dyn AnyLock>,
     env: SimEnv,
     every: Option<Span>,
     loss_notice: bool,
+    retries: Option<RenewalRetries>,
 ) -> Rc<dyn AnyLock> {
-    renewed_with_retries(lock, env, every, loss_notice, None)
+    let Some(every) = every else { return lock };
+    ErasedLock::boxed(RenewedLock { lock, env, every, loss_notice, retries })
 }
 
 /// Renewal as in node-redlock: the owner gets no deadline, and only a failed renewal tells it of a loss.
@@ -27,20 +30,6 @@ pub(crate) struct RenewalRetries {
     pub lead: Span,
     /// The pause before each retry.
     pub pauses: Vec<Span>,
-}
-
-/// Like [`renewed`], but `retries` take the place of the deadline and its timer, if there are any.
-pub(crate) fn renewed_with_retries(
-    lock: Rc<dyn AnyLock>,
-    env: SimEnv,
-    every: Option<Span>,
-    loss_notice: bool,
-    retries: Option<RenewalRetries>,
-) -> Rc<dyn AnyLock> {
-    match every {
-        Some(every) => ErasedLock::boxed(RenewedLock { lock, env, every, loss_notice, retries }),
-        None => lock,
-    }
 }
 
 #[derive(Clone)]
@@ -53,9 +42,9 @@ struct RenewedLock {
 }
 
 /// A background task that is cancelled on drop.
-pub(crate) struct OwnedTask(pub SimTask);
+pub(crate) struct OwnedTask<T: TaskHandle = SimTask>(pub T);
 
-impl Drop for OwnedTask {
+impl<T: TaskHandle> Drop for OwnedTask<T> {
     fn drop(&mut self) {
         self.0.cancel();
     }
@@ -73,7 +62,8 @@ pub(crate) async fn until_expired(env: &SimEnv, lease: &Lease) {
 }
 
 impl RenewedLock {
-    /// Looks at the clock only between two renewals, so the owner works on while one waits for its answer.
+    /// Renews the lease until a renewal and its retries fail past the lease's `end`. There is no expiry
+    /// timer, so the owner keeps working while a renewal waits for its answer.
     async fn renew_without_timer(
         self,
         proof: AnyProof,
@@ -86,7 +76,8 @@ impl RenewedLock {
             if self.env.mono() >= end {
                 break;
             }
-            // The last pause lets time pass even if every attempt fails at once.
+            // Add a final pause of 1 ms, so that this loop cannot spin if every attempt to renew fails
+            // immediately.
             for pause in retries.pauses.iter().chain(&[Span::from_millis(1)]) {
                 if let Extended::Until(Some(deadline)) = self.lock.extend(proof.clone()).await {
                     end = deadline;
@@ -102,7 +93,7 @@ impl RenewedLock {
     }
 
     async fn renew(self, proof: AnyProof, lease: Lease) {
-        let until_gone = async {
+        let until_lost = async {
             loop {
                 self.env.sleep(self.every).await;
                 match self.lock.extend(proof.clone()).await {
@@ -114,7 +105,7 @@ impl RenewedLock {
                 }
             }
         };
-        race(until_expired(&self.env, &lease), until_gone).await;
+        race(until_expired(&self.env, &lease), until_lost).await;
         if self.loss_notice {
             lease.lose();
         }
@@ -127,19 +118,14 @@ impl Lock for RenewedLock {
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<Self::Proof> {
         match self.lock.acquire(ask).await {
             Acquired::Granted(Grant { proof, mut lease, token, slot }) => {
-                let renewal =
-                    OwnedTask(if let Some((end, retries)) = lease.deadline().zip(self.retries.clone()) {
-                        lease = Lease::until(None);
-                        self.env.spawn(self.clone().renew_without_timer(
-                            proof.clone(),
-                            lease.clone(),
-                            end,
-                            retries,
-                        ))
-                    } else {
-                        self.env.spawn(self.clone().renew(proof.clone(), lease.clone()))
-                    });
-                Acquired::Granted(Grant { proof: (proof, renewal), lease, token, slot })
+                let (lock, held) = (self.clone(), proof.clone());
+                let renewal = if let Some((end, retries)) = lease.deadline().zip(self.retries.clone()) {
+                    lease = Lease::until(None);
+                    self.env.spawn(lock.renew_without_timer(held, lease.clone(), end, retries))
+                } else {
+                    self.env.spawn(lock.renew(held, lease.clone()))
+                };
+                Acquired::Granted(Grant { proof: (proof, OwnedTask(renewal)), lease, token, slot })
             }
             Acquired::Refused(refusal) => Acquired::Refused(refusal),
             Acquired::Unknown => Acquired::Unknown,

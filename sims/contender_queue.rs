@@ -1,7 +1,7 @@
 //! Derives tenures for queue locks, in which each contender creates a key and the oldest key holds the lock.
 
-use crate::stores::log::{FirstReports, ReportedRow};
-use crate::stores::{granted, removed};
+use crate::stores::log::FirstReports;
+use crate::stores::{ReportedRow, granted, locks_of, removed};
 use fencepost_model::{Cast, LockId, Mode, NodeId, OpTag, RowChange, StoreEvent, StoreValue, Token};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
@@ -14,11 +14,11 @@ pub(crate) fn prefix_of(lock: &str) -> Arc<str> {
 /// Treats the oldest key as the lock's holder, and the other keys as waiters. A key's value is its fencing
 /// token. Grants have no fixed length, because they last as long as the session.
 pub(crate) struct ContenderQueue {
-    locks: Vec<Watched>,
+    locks: Vec<TrackedLock>,
     reports: FirstReports,
 }
 
-struct Watched {
+struct TrackedLock {
     lock: LockId,
     prefix: Arc<str>,
     /// The existing keys, in the order in which they were created.
@@ -33,8 +33,8 @@ struct Watched {
 pub(crate) enum Admission {
     First,
     Permits(usize),
-    /// The oldest key holds the lock, as do readers with no writer ahead of them. The function parses a key
-    /// name into its mode, and whether a downgrading writer created it.
+    /// A read-write lock: the oldest key holds it, as do readers with no writer ahead of them. The function
+    /// returns a key's mode, and whether a writer created the key to downgrade.
     ReadWrite(fn(&str) -> (Mode, bool)),
 }
 
@@ -46,14 +46,10 @@ struct Contender {
 }
 
 impl ContenderQueue {
-    pub fn new(cast: &Cast) -> ContenderQueue {
-        ContenderQueue::admitting(cast, Admission::First)
-    }
-
-    pub fn admitting(cast: &Cast, admission: Admission) -> ContenderQueue {
-        let watched = cast.locks.iter().enumerate().map(|(index, lock)| Watched {
-            lock: LockId(index as u16),
-            prefix: prefix_of(&lock.name),
+    pub fn new(cast: &Cast, admission: Admission) -> ContenderQueue {
+        let watched = locks_of(cast).map(|(lock, name)| TrackedLock {
+            lock,
+            prefix: prefix_of(name),
             keys: Vec::new(),
             holders: 0,
             admission,
@@ -71,7 +67,7 @@ impl Projection for ContenderQueue {
     }
 }
 
-impl Watched {
+impl TrackedLock {
     fn changed(&mut self, row: &ReportedRow<'_>, changes: &mut Vec<TenureChange>) {
         let (node, lock) = (row.node, self.lock);
         match (row.change, row.by) {
@@ -94,7 +90,8 @@ impl Watched {
                     changes.push(TenureChange::Waits { node, created_by, lock });
                 }
             }
-            // The holder's session is being ended early. Record that the lock was still promised for `left`.
+            // The server is ending the holder's session too early. Record the time for which the lock was
+            // still promised.
             (RowChange::Changed { lives: Some(left), .. }, _) => {
                 let Some(place) = self.place_of(row.key).filter(|place| *place < self.holders) else {
                     return;

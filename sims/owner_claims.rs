@@ -1,9 +1,9 @@
-//! The parts from which locks build their claims, above all that owners never overlap or write late.
+//! Helpers for building a lock's claims, especially the claims that owners never overlap and never write too
+//! late.
 
 use crate::stores::log::properties;
-use fencepost_model::{
-    Alternative, Assumption, Bound, Claim, ClaimContext, Gate, Quantity, Span, property_name,
-};
+use fencepost_model::property_name::*;
+use fencepost_model::{Alternative, Assumption, Bound, Claim, ClaimContext, Gate, Quantity, Span};
 
 /// A set of assumptions under which an owner stops working before somebody else gets the lock.
 pub(crate) struct StopsInTime {
@@ -13,8 +13,8 @@ pub(crate) struct StopsInTime {
 }
 
 impl StopsInTime {
-    /// The owner stops at a deadline, which comes `reserve` before the end of the lease. The lease
-    /// allows for clock rates that differ by `drift_allowance` parts per million.
+    /// The assumptions for an owner that stops at a deadline, `reserve` before the end of the lease. Clock
+    /// rates may differ by `drift_allowance` parts per million.
     pub fn by_deadline(reserve: Span, drift_allowance: u64) -> StopsInTime {
         let rates = drift_within(drift_allowance);
         let assumptions = vec![
@@ -26,9 +26,9 @@ impl StopsInTime {
         StopsInTime { assumptions, delay: reserve }
     }
 
-    /// The owner stops at most `silence` after the store last heard from it. Only half of the remaining lease
-    /// is allowed for pauses, because a pause may delay both the last reply and the time-out. `None` if no
-    /// lease time remains.
+    /// The assumptions for an owner that stops at most `silence` after the store last heard from it. Only
+    /// half of the remaining lease is allowed for pauses, because a pause may delay both the last reply and
+    /// the time-out. `None` if no lease time remains.
     pub fn by_silence(ttl: Span, silence: Span, drift_allowance: u64) -> Option<StopsInTime> {
         let lease = ttl.saturating_sub(ttl.millionths(drift_allowance));
         let rest = Span(lease.saturating_sub(silence).0 / 2);
@@ -59,16 +59,9 @@ impl StopsInTime {
 }
 
 /// The claims of a session-based lock service on a replicated log. They need no assumptions.
-pub(crate) fn of_service() -> Vec<Claim> {
-    let of_service = [
-        property_name::EXCLUSIVE_GRANT,
-        property_name::TRUTHFUL,
-        property_name::FENCING,
-        property_name::OWNERSHIP,
-        property_name::PROGRESS,
-        property_name::WELL_BEHAVED,
-    ];
-    of_service.into_iter().chain(properties::NAMES).map(always).collect()
+pub(crate) fn service_claims() -> Vec<Claim> {
+    let service_claims = [EXCLUSIVE_GRANT, TRUTHFUL, FENCING, OWNERSHIP, PROGRESS, WELL_BEHAVED];
+    service_claims.into_iter().chain(properties::NAMES).map(always).collect()
 }
 
 /// The claim that a property holds without any assumption.
@@ -103,21 +96,23 @@ pub(crate) enum Tokens<'a> {
     Assuming(&'a Alternative),
 }
 
-/// Like [`of_owners_with`], for a store that never loses data.
-pub(crate) fn of_owners(ways: &[StopsInTime], context: &ClaimContext<'_>) -> Vec<Claim> {
-    of_owners_with(Tokens::Always, ways, context)
+/// Like [`owner_claims_with`], for a store that never loses data.
+pub(crate) fn owner_claims(ways: &[StopsInTime], context: &ClaimContext<'_>) -> Vec<Claim> {
+    owner_claims_with(Tokens::Always, ways, context)
 }
 
-/// Returns the claims about owners' beliefs and their operations at the resource. If `ways` is empty, returns
-/// only what the resource's gate ensures by itself.
-pub(crate) fn of_owners_with(
+/// Returns the claims about owners' beliefs and their operations at the resource. Each of `ways` is a set of
+/// assumptions under which owners stop in time. Without any, only what the resource's gate ensures is
+/// claimed.
+pub(crate) fn owner_claims_with(
     tokens: Tokens<'_>,
     ways: &[StopsInTime],
     context: &ClaimContext<'_>,
 ) -> Vec<Claim> {
     let gate = context.gate;
     let in_time = ways.iter().map(|way| way.writes_arrive(context.workload.resource_timeout));
-    // `TokenStrict` is not enough: it ignores reads, so a stale write may follow a newer owner's read.
+    // A gate that compares tokens keeps stale writes out, except for `TokenStrict`: it ignores reads, so a
+    // stale write may follow a newer owner's read.
     let is_fenced = gate.needs_tokens() && gate != Gate::TokenStrict;
     let effects: Vec<Alternative> = match tokens {
         Tokens::Always if is_fenced => vec![vec![]],
@@ -134,9 +129,9 @@ pub(crate) fn of_owners_with(
         _ => effects.iter().map(once).collect(),
     };
     let claims = [
-        (property_name::EXCLUSIVE_BELIEF, ways.iter().map(|way| way.assumptions.clone()).collect()),
-        (property_name::EXCLUSIVE_EFFECT, effects),
-        (property_name::NO_LOST_UPDATE, updates),
+        (EXCLUSIVE_BELIEF, ways.iter().map(|way| way.assumptions.clone()).collect()),
+        (EXCLUSIVE_EFFECT, effects),
+        (NO_LOST_UPDATE, updates),
     ];
     let claims = claims.into_iter().map(|(property, alternatives)| Claim { property, alternatives });
     claims.filter(|claim| !claim.alternatives.is_empty()).collect()

@@ -18,7 +18,7 @@ words! {
 }
 
 settings! {
-    /// The settings as scenario files name them.
+    /// The settings of Consul's lock that a scenario file can change.
     pub struct ConsulSettings with ConsulDefect {
         /// number of servers; a majority of them has to be up and connected
         members: u64 = 3, SERVERS;
@@ -65,22 +65,22 @@ impl ConsulSettings {
     }
 
     /// Time between two heartbeats of a node.
-    pub fn life_interval(&self) -> Span {
+    pub fn node_heartbeat_interval(&self) -> Span {
         Span((self.node_check.0 / 3).max(1))
     }
 
-    /// The interval of node heartbeats or of session renewals, whichever would time out first if the client
-    /// went silent.
-    pub(super) fn decisive_interval(&self) -> Span {
+    /// The interval of the messages that keep a session alive: node heartbeats or session renewals, whichever
+    /// has the shorter time-out.
+    pub(super) fn critical_interval(&self) -> Span {
         if self.node_check <= self.ttl.saturating_mul(2) {
-            self.life_interval()
+            self.node_heartbeat_interval()
         } else {
             Span(self.ttl.0 / 2)
         }
     }
 
     /// Shortest time from the last heartbeat of an owner to the end of its session.
-    pub fn session_lasts(&self) -> Span {
+    pub fn session_lifetime(&self) -> Span {
         self.ttl.saturating_mul(2).min(self.node_check)
     }
 
@@ -100,13 +100,12 @@ impl ConsulSettings {
         }
     }
 
-    /// The client renews a session after half its TTL, and gives up after the full TTL. The owner learns of a
-    /// loss only from the task that monitors the key.
+    /// The client's session timing: it renews after half the TTL, and gives up after the full TTL. Only the
+    /// task that monitors the key tells the owner of a loss.
     pub(super) fn session_rules(&self) -> SessionRules {
         let silence =
             SilenceLimit { warning: None, end: self.ttl, renewal_checks: Span(1), end_checks: Span(1) };
         SessionRules {
-            ttl: self.ttl,
             validity: self.ttl,
             tells_deadline: false,
             tells_loss: false,

@@ -2,7 +2,8 @@
 
 use super::commands::{self, Place};
 use super::{EtcdDefect, EtcdSettings, read_write};
-use crate::session::{Session, SessionRules, repeat_attempts};
+use crate::polling::repeat_attempts;
+use crate::session::{Session, SessionRules};
 use crate::stores::Purpose;
 use crate::stores::etcd::{
     EtcdCommand, EtcdKeyspace, EtcdQuery, EtcdView, KeyDeletion, KeySelection, Revision,
@@ -46,7 +47,7 @@ pub struct EtcdProof<E: Env, P: Members<EtcdKeyspace>> {
 impl<E: Env, P: Members<EtcdKeyspace>> Drop for EtcdProof<E, P> {
     fn drop(&mut self) {
         if self.is_held.get() {
-            self.session.rest();
+            self.session.stop_keep_alive();
         }
     }
 }
@@ -58,7 +59,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         EtcdLock { env, log, settings: Rc::new(settings), rules, idle: Rc::default(), has_readers: false }
     }
 
-    /// Returns a session that nobody else uses, and keeps it alive.
+    /// Takes an idle session from the pool or opens a new one, and starts its keep-alives.
     async fn session(&self, ask: &AcquireRequest) -> Reply<Rc<EtcdSession<E, P>>> {
         if self.settings.has(EtcdDefect::IdentityPerSession) {
             return self.shared_session(ask).await;
@@ -79,10 +80,11 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         Session::open(&self.env, (&self.log, &self.log), &self.rules, grant, ask.wait_until).await
     }
 
-    pub(super) fn give_back(&self, session: &Rc<EtcdSession<E, P>>) {
-        // Keep a shared session alive, because it may hold another lock. It is still in `idle`.
+    pub(super) fn return_to_pool(&self, session: &Rc<EtcdSession<E, P>>) {
+        // With the defect `identity-per-session`, the session may hold another owner's lock. It stays in the
+        // pool and must be kept alive.
         if !self.settings.has(EtcdDefect::IdentityPerSession) {
-            session.rest();
+            session.stop_keep_alive();
             self.idle.borrow_mut().push(session.clone());
         }
     }
@@ -117,13 +119,13 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         }
         clean_up.settled();
         let lease = Lease::until(session.deadline());
-        session.protect(created, &lease);
+        session.register_lease(created, &lease);
         let proof = EtcdProof { session, key, created, is_held: Cell::new(true) };
         let token = (!self.has_readers).then_some(Token(created));
         Ok(Acquired::Granted(Grant::new(proof, lease, token)))
     }
 
-    /// Waits until no key is left that was created before `created`.
+    /// Waits until every key with this prefix that is older than the revision `created` has been deleted.
     async fn wait_for_turn(
         &self,
         ask: &AcquireRequest,
@@ -142,7 +144,8 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         }
     }
 
-    /// Whether the key still exists. The session may have ended while the owner waited.
+    /// Checks that the contender's own key still exists. Its session may have expired while it waited in the
+    /// queue.
     async fn has_key(&self, ask: &AcquireRequest, key: &Arc<str>, created: Revision) -> bool {
         if self.settings.campaign || self.settings.has(EtcdDefect::WaitIgnoresOwnLease) {
             return true;
@@ -166,7 +169,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> Lock for EtcdLock<E, P> {
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<EtcdProof<E, P>> {
         let attempt = async || self.try_acquire(&ask).await;
-        repeat_attempts(&self.env, self.settings.retry, ask.wait_until, attempt).await
+        repeat_attempts(&self.env, || self.settings.retry, ask.wait_until, attempt).await
     }
 
     async fn extend(&self, proof: &EtcdProof<E, P>) -> Extended {
@@ -184,7 +187,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> Lock for EtcdLock<E, P> {
         match self.log.send(Purpose::Release, delete, until).await {
             Reply::Done(answer) if commands::was_deleted(&answer) => {
                 clean_up.settled();
-                self.give_back(&proof.session);
+                self.return_to_pool(&proof.session);
                 Released::Released
             }
             Reply::Done(_) => Released::NotHeld,

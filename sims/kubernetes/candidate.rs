@@ -6,7 +6,7 @@ use crate::stores::kubernetes::{
     LeaseAnswer, LeaseObject, LeaseObjects, LeaseQuery, LeaseRecord, LeaseUpdate,
 };
 use crate::stores::log::{LogClient, Members};
-use fencepost_lock::{Env, Lease, Reply};
+use fencepost_lock::{Env, Lease, Released, Reply};
 use fencepost_model::{Mono, Span};
 use std::cell::Cell;
 use std::rc::Rc;
@@ -15,7 +15,7 @@ use std::sync::Arc;
 /// A lease as it was last seen, and when this version was first seen.
 pub(super) type Observed = Cell<Option<(LeaseObject, Mono)>>;
 
-/// One `LeaderElector`, with an identity of its own.
+/// A contender in the leader election with its own random identity (`LeaderElector` in client-go).
 pub(super) struct Candidate<E, P> {
     pub env: E,
     pub log: LogClient<E, P, LeaseObjects>,
@@ -58,26 +58,26 @@ impl<E: Env, P: Members<LeaseObjects>> Candidate<E, P> {
         self.write(purpose, self.record(), until).await
     }
 
-    /// Releases the lease. Returns whether this candidate still held it; `None` if that is unknown.
-    pub async fn give_back(&self, until: Mono) -> Option<bool> {
+    /// Clears the holder of the lease, retrying after conflicts until the deadline `until`.
+    pub async fn release(&self, until: Mono) -> Released {
         let free = || LeaseRecord { holder: None, duration: Span::from_secs(1), renewed: self.env.wall() };
         while self.env.mono() < until && self.read(Purpose::Release, until).await {
             if !self.leads() {
-                return Some(false);
+                return Released::NotHeld;
             }
             if self.write(Purpose::Release, free(), until).await {
-                return Some(true);
+                return Released::Released;
             }
         }
-        None
+        Released::Unknown
     }
 
     fn record(&self) -> LeaseRecord {
         LeaseRecord { holder: Some(self.identity), duration: self.settings.ttl, renewed: self.env.wall() }
     }
 
-    /// Whether the lease that was last seen still runs. Only the time since it was first seen counts, so
-    /// the clocks of the candidates may differ.
+    /// Whether the last observed lease has not expired yet. It is timed from when this process first saw its
+    /// version, so the candidates' clocks need not agree.
     fn is_valid(&self, now: Mono) -> bool {
         let Some((object, since)) = self.observed.get() else { return false };
         if self.settings.has(KubernetesDefect::ComparesWallClocks) {
@@ -114,7 +114,7 @@ impl<E: Env, P: Members<LeaseObjects>> Candidate<E, P> {
     }
 
     /// Renews the lease until that has failed for `renew-deadline`, and then tells the owner.
-    pub async fn keep_leading(&self, guard: Lease) {
+    pub async fn keep_leading(&self, lease: Lease) {
         loop {
             self.env.sleep(self.settings.renew).await;
             let until = self.env.mono() + self.settings.renew_deadline;
@@ -127,10 +127,10 @@ impl<E: Env, P: Members<LeaseObjects>> Candidate<E, P> {
                 } else {
                     self.env.sleep_until(until).await;
                     if self.settings.release_first {
-                        self.give_back(until + self.settings.renew_deadline).await;
+                        self.release(until + self.settings.renew_deadline).await;
                     }
                     if self.settings.loss_notice {
-                        guard.lose();
+                        lease.lose();
                     }
                     return;
                 }

@@ -2,7 +2,7 @@
 //! `well-behaved`.
 
 use super::{NaiveSettings, VoteMethod};
-use crate::owner_claims::{StopsInTime, Tokens, always, claim, never, of_owners_with};
+use crate::owner_claims::{StopsInTime, Tokens, always, claim, never, owner_claims_with};
 use crate::stores::kv::Persistence;
 use fencepost_model::property_name::*;
 use fencepost_model::{Assumption, Claim, ClaimContext};
@@ -19,12 +19,12 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     };
     let mut claims = vec![claim(EXCLUSIVE_GRANT, durable.clone()), always(OWNERSHIP), always(WELL_BEHAVED)];
     if settings.undo && !settings.fresh_name {
-        // Claim nothing more: all attempts write the same value, so one attempt's clean-up may delete the
-        // next one's keys.
+        // With these settings, all attempts of an acquire write the same value, so one attempt's clean-up may
+        // delete the next one's keys. No further property can be claimed.
         return claims;
     }
     let way = StopsInTime { assumptions: durable.clone(), delay: context.workload.resource_timeout };
-    claims.extend(of_owners_with(Tokens::None, &[way], context));
+    claims.extend(owner_claims_with(Tokens::None, &[way], context));
     claims.push(claim(TRUTHFUL, durable));
     claims
 }

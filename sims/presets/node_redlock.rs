@@ -72,6 +72,7 @@ const MARGIN: Span = Span::from_millis(100);
 
 fn code(options: &Settings, option: &str) -> Option<String> {
     let duration = millis(options.span("duration"));
+    let constructor = |value| format!("const redlock = new Redlock([client], {{ {option}: {value} }});");
     Some(match option {
         "duration" | "using" if options.flag("using") => {
             format!("await redlock.using([\"orders\"], {duration}, async (signal) => {{ /* the work */ }});")
@@ -81,14 +82,9 @@ fn code(options: &Settings, option: &str) -> Option<String> {
         }
         "duration" | "using" => format!("const lock = await redlock.acquire([\"orders\"], {duration});"),
         "automaticExtensionThreshold" | "retryDelay" | "retryJitter" => {
-            format!(
-                "const redlock = new Redlock([client], {{ {option}: {} }});",
-                millis(options.span(option))
-            )
+            constructor(millis(options.span(option)))
         }
-        "retryCount" => {
-            format!("const redlock = new Redlock([client], {{ {option}: {} }});", options.number(option))
-        }
+        "retryCount" => constructor(options.number(option)),
         "commandTimeout" => {
             format!("const client = new Redis({{ commandTimeout: {} }});", millis(options.span(option)))
         }
@@ -114,11 +110,8 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let timeout = as_timeout(time_if_set(options, "commandTimeout").unwrap_or(NO_TIMEOUT));
     let using = options.flag("using");
     if using && options.word(VERSION) == "4" {
-        return Err(conflict(
-            "using",
-            "redlock 4 has no such function",
-            "leave it out, or write `version = \"5\"`",
-        ));
+        let why = "redlock 4 has no such function";
+        return Err(conflict("using", why, "leave it out, or write `version = \"5\"`"));
     }
     if using {
         let threshold = options.span("automaticExtensionThreshold");
@@ -126,7 +119,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
             let why = "it has to be 100 ms shorter than `duration`".to_owned();
             return Err(conflict("automaticExtensionThreshold", why, "write a shorter time"));
         }
-        settings.push(("renew", valid(options).saturating_sub(threshold).max(least).into()));
+        settings.push(("renew", validity(options).saturating_sub(threshold).max(least).into()));
     }
     let retries = options.number("retryCount").into();
     if options.number("servers") > 1 {
@@ -152,7 +145,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
 }
 
 /// Time for which the library considers a lock valid.
-fn valid(options: &Settings) -> Span {
+fn validity(options: &Settings) -> Span {
     let duration = options.span("duration");
     duration.saturating_sub(duration.millionths(options.number("driftFactor"))).saturating_sub(PRECISION)
 }
@@ -173,7 +166,7 @@ fn warnings(options: &Settings) -> Vec<String> {
     }
     let longest = options.span("retryDelay") + options.span("retryJitter");
     let waits = longest.saturating_mul(options.number("retryCount"));
-    if waits < valid(options) {
+    if waits < validity(options) {
         return warnings;
     }
     warnings.push(format!(
@@ -181,7 +174,7 @@ fn warnings(options: &Settings) -> Vec<String> {
          as it \
          has it, and these options wait up to {waits}. Make retryCount × (retryDelay + retryJitter) shorter than \
          `duration`",
-        Span(valid(options).0 / 1_000_000 * 1_000_000)
+        Span(validity(options).0 / 1_000_000 * 1_000_000)
     ));
     warnings
 }

@@ -4,7 +4,7 @@ use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed};
 use super::option::{FLAG, TIME, conflict, seconds, time_if_set};
 use super::redis_py::{
     BASE, CAP, CLIENT_VERSION, OLDER_CLIENTS, PAUSES_GROW, RETRIES, SOCKET_TIMEOUT, client, client_code,
-    without_end, without_expiry,
+    expiry_warning, without_expiry,
 };
 use super::{AFTER_UNKNOWN, OWN_KEY};
 use fencepost_model::{MappedSettings, OptionConflict, Preset, Settings, Span};
@@ -69,7 +69,7 @@ fn warnings(options: &Settings) -> Vec<String> {
     if options.flag("auto_renewal") {
         return vec![ends.to_owned()];
     }
-    without_end(options, "expire", "redis_lock.Lock(client, \"orders\", expire=60, auto_renewal=True)")
+    expiry_warning(options, "expire", "redis_lock.Lock(client, \"orders\", expire=60, auto_renewal=True)")
 }
 
 fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
@@ -78,11 +78,8 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let renews = options.flag("auto_renewal");
     match time_if_set(options, "expire") {
         Some(expire) if expire.0 % Span::from_secs(1).0 != 0 => {
-            return Err(conflict(
-                "expire",
-                "it counts whole seconds",
-                "write whole seconds, such as \"10s\"",
-            ));
+            let why = "it counts whole seconds";
+            return Err(conflict("expire", why, "write whole seconds, such as \"10s\""));
         }
         Some(expire) => settings.push(("ttl", expire.into())),
         None if renews => {

@@ -1,7 +1,7 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::RaftSettings;
-use crate::owner_claims::{StopsInTime, always, claim, drift_within, of_owners};
+use crate::owner_claims::{StopsInTime, always, claim, drift_within, owner_claims};
 use crate::stores::log::{ReadMode, properties};
 use fencepost_model::property_name::*;
 use fencepost_model::{Claim, ClaimContext};
@@ -17,13 +17,13 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let mut claims = vec![claim(TRUTHFUL, reads_are_new)];
     let certain = [FENCING, OWNERSHIP, REENTRANT, FAIR, WELL_BEHAVED];
     claims.extend(certain.into_iter().chain(properties::NAMES).map(always));
-    // If leases are counted in log entries, nobody can know when they end. The log still orders
-    // everything, so a gate that compares tokens keeps old writes away.
+    // A lease that is counted in log entries has no predictable end, so owners cannot stop in time. Only a
+    // gate that compares tokens protects the resource then.
     let mut ways = Vec::new();
     if settings.lease_entries().is_none() {
         claims.extend([claim(EXCLUSIVE_GRANT, vec![rates]), always(PROGRESS)]);
         ways.push(StopsInTime::by_deadline(settings.reserve, settings.drift_allowance));
     }
-    claims.extend(of_owners(&ways, context));
+    claims.extend(owner_claims(&ways, context));
     claims
 }

@@ -26,7 +26,7 @@ words! {
 }
 
 settings! {
-    /// The settings as scenario files name them.
+    /// The settings of the lock on a replicated log that a scenario file can change.
     pub struct RaftSettings with RaftDefect {
         /// number of servers; a majority of them has to be up and connected
         members: u64 = 3, SERVERS;
@@ -116,7 +116,7 @@ impl RaftSettings {
                 vote_not_durable: self.has(RaftDefect::VoteNotDurable),
                 reads_from_memory: self.has(RaftDefect::LeaderLeaseStaleRead),
                 forgets_sessions: self.has(RaftDefect::ReentryDoubleCount),
-                deposed_goes_on: self.has(RaftDefect::DeposedLeaderRevokes),
+                deposed_keeps_timers: self.has(RaftDefect::DeposedLeaderRevokes),
                 ..LogDefects::default()
             },
         }

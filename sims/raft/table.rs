@@ -2,7 +2,7 @@
 
 use super::commands::{Deadline, HolderQuery, LockView, RaftCommand, RaftOutcome, TurnWatch};
 use super::{RaftDefect, RaftSettings};
-use crate::stores::log::{AppliedEntry, Name, RowChanges, StateMachine, from_snapshot, to_bytes};
+use crate::stores::log::{AppliedEntry, CommandId, StateMachine, from_snapshot, to_bytes};
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
 use serde::{Deserialize, Serialize};
 use std::cell::OnceCell;
@@ -14,8 +14,9 @@ use std::sync::Arc;
 pub struct LockTable {
     settings: Rc<RaftSettings>,
     locks: Locks,
-    /// An index of all queues, so that thousands of watches do not each search one. Every change clears it.
-    waiters: OnceCell<BTreeSet<Name>>,
+    /// A cached set of all waiters, so that thousands of watches need not each search a queue. It is rebuilt
+    /// after every command.
+    waiters: OnceCell<BTreeSet<CommandId>>,
 }
 
 type Locks = BTreeMap<Arc<str>, Lock>;
@@ -24,12 +25,12 @@ type Locks = BTreeMap<Arc<str>, Lock>;
 struct Lock {
     holder: Option<Holder>,
     /// The waiters, in order of arrival.
-    queue: VecDeque<Name>,
+    queue: VecDeque<CommandId>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Holder {
-    tenure: Name,
+    tenure: CommandId,
     /// Index of the entry that granted the lock.
     token: u64,
     /// Index of the entry that granted the lock or extended it last.
@@ -48,7 +49,7 @@ pub(super) fn place_row(lock: &str) -> Arc<str> {
     Arc::from(format!("place:{lock}"))
 }
 
-fn value_of(tenure: Name) -> StoreValue {
+fn value_of(tenure: CommandId) -> StoreValue {
     StoreValue::Opaque(tenure.session << 24 ^ tenure.sequence)
 }
 
@@ -57,13 +58,7 @@ impl LockTable {
         LockTable { settings, locks: Locks::new(), waiters: OnceCell::new() }
     }
 
-    fn acquire(
-        &mut self,
-        entry: AppliedEntry,
-        lock: Arc<str>,
-        wait: bool,
-        changes: &mut RowChanges,
-    ) -> RaftOutcome {
+    fn acquire(&mut self, lock: Arc<str>, wait: bool, entry: &mut AppliedEntry) -> RaftOutcome {
         let Some(tenure) = entry.name else { return RaftOutcome::NotHeld };
         let state = self.locks.entry(lock.clone()).or_default();
         match &mut state.holder {
@@ -73,62 +68,69 @@ impl LockTable {
                 RaftOutcome::Granted { token: holder.token }
             }
             Some(_) if wait => {
-                changes.row(&place_row(&lock), RowChange::Created { value: value_of(tenure), lives: None });
+                entry.row(&place_row(&lock), RowChange::Created { value: value_of(tenure), lives: None });
                 state.queue.push_back(tenure);
                 RaftOutcome::Queued
             }
             Some(_) => {
-                changes.row(&lock, RowChange::Attempted);
+                entry.row(&lock, RowChange::Attempted);
                 RaftOutcome::Held
             }
             None => {
-                self.grant(entry.index, &lock, tenure, changes);
+                self.grant(&lock, tenure, entry);
                 RaftOutcome::Granted { token: entry.index }
             }
         }
     }
 
-    fn grant(&mut self, index: u64, lock: &Arc<str>, tenure: Name, changes: &mut RowChanges) {
-        let token = RowChange::Changed { value: StoreValue::Integer(index as i64), lives: None };
-        changes.row_of(tenure, &token_row(lock), token);
+    fn grant(&mut self, lock: &Arc<str>, tenure: CommandId, entry: &mut AppliedEntry) {
+        let token = RowChange::Changed { value: StoreValue::Integer(entry.index as i64), lives: None };
+        entry.row_of(tenure, &token_row(lock), token);
         let lives = self.settings.promised_ttl();
-        changes.row_of(tenure, lock, RowChange::Created { value: value_of(tenure), lives });
-        let holder = Holder { tenure, token: index, extended: index, holds: 1 };
+        entry.row_of(tenure, lock, RowChange::Created { value: value_of(tenure), lives });
+        let holder = Holder { tenure, token: entry.index, extended: entry.index, holds: 1 };
         self.locks.entry(lock.clone()).or_default().holder = Some(holder);
     }
 
-    /// Grants the free lock to the first waiter in its queue.
-    fn hand_over(&mut self, index: u64, lock: &Arc<str>, changes: &mut RowChanges) {
-        if self.settings.has(RaftDefect::NewcomerBarges) {
-            return; // The first is woken up, and asks for it like everybody else.
-        }
-        let next = self.locks.get_mut(lock).and_then(|state| state.queue.pop_front());
-        if let Some(tenure) = next {
-            self.grant(index, lock, tenure, changes);
+    /// Ends the holder's tenure, and grants the lock to the first waiter in its queue.
+    fn hand_over(&mut self, lock: &Arc<str>, entry: &mut AppliedEntry) {
+        let Some(state) = self.locks.get_mut(lock) else { return };
+        state.holder = None;
+        // With the defect `newcomer-barges`, the first waiter is only woken, and asks like everybody else.
+        if !self.settings.has(RaftDefect::NewcomerBarges)
+            && let Some(tenure) = state.queue.pop_front()
+        {
+            self.grant(lock, tenure, entry);
         }
     }
 
-    fn extend(&mut self, index: u64, lock: &Arc<str>, tenure: Name, changes: &mut RowChanges) -> RaftOutcome {
+    fn extend(&mut self, lock: &Arc<str>, tenure: CommandId, entry: &mut AppliedEntry) -> RaftOutcome {
         let state = self.locks.entry(lock.clone()).or_default();
         if state.holder.is_none() && state.queue.front() == Some(&tenure) {
             // The first waiter takes the lock itself. This happens only with the defect `newcomer-barges`,
             // where a release merely wakes it.
             state.queue.pop_front();
-            self.grant(index, lock, tenure, changes);
-            return RaftOutcome::Granted { token: index };
+            self.grant(lock, tenure, entry);
+            return RaftOutcome::Granted { token: entry.index };
         }
         let Some(holder) = state.holder.as_mut().filter(|holder| holder.tenure == tenure) else {
-            changes.row(lock, RowChange::Attempted);
+            entry.row(lock, RowChange::Attempted);
             return if state.queue.contains(&tenure) { RaftOutcome::Queued } else { RaftOutcome::NotHeld };
         };
-        holder.extended = index;
+        holder.extended = entry.index;
         let lives = self.settings.promised_ttl();
-        changes.row(lock, RowChange::Changed { value: value_of(tenure), lives });
+        entry.row(lock, RowChange::Changed { value: value_of(tenure), lives });
         RaftOutcome::Granted { token: holder.token }
     }
 
-    fn count(&mut self, lock: &Arc<str>, tenure: Name, up: bool, changes: &mut RowChanges) -> RaftOutcome {
-        changes.row(lock, RowChange::Attempted);
+    fn change_holds(
+        &mut self,
+        lock: &Arc<str>,
+        tenure: CommandId,
+        up: bool,
+        entry: &mut AppliedEntry,
+    ) -> RaftOutcome {
+        entry.row(lock, RowChange::Attempted);
         let holder = self.locks.get_mut(lock).and_then(|state| state.holder.as_mut());
         match holder.filter(|holder| holder.tenure == tenure) {
             Some(holder) => {
@@ -141,10 +143,10 @@ impl LockTable {
 
     fn release(
         &mut self,
-        index: u64,
         lock: &Arc<str>,
-        (tenure, holds): (Name, u32),
-        changes: &mut RowChanges,
+        tenure: CommandId,
+        holds: u32,
+        entry: &mut AppliedEntry,
     ) -> RaftOutcome {
         let Some(state) = self.locks.get_mut(lock) else { return RaftOutcome::NotHeld };
         match &mut state.holder {
@@ -153,63 +155,56 @@ impl LockTable {
                 RaftOutcome::Released
             }
             Some(holder) if holder.tenure == tenure => {
-                state.holder = None;
-                changes.row(lock, RowChange::Removed { reason: EndReason::Deleted });
-                self.hand_over(index, lock, changes);
+                entry.row(lock, RowChange::Removed { reason: EndReason::Deleted });
+                self.hand_over(lock, entry);
                 RaftOutcome::Released
             }
-            _ => self.leave_queue(lock, tenure, changes),
+            _ => self.leave_queue(lock, tenure, entry),
         }
     }
 
-    fn leave_queue(&mut self, lock: &Arc<str>, tenure: Name, changes: &mut RowChanges) -> RaftOutcome {
+    fn leave_queue(&mut self, lock: &Arc<str>, tenure: CommandId, entry: &mut AppliedEntry) -> RaftOutcome {
         let place = self.locks.get_mut(lock).and_then(|state| {
             let place = state.queue.iter().position(|waiter| *waiter == tenure)?;
             state.queue.remove(place)
         });
         if place.is_none() {
-            changes.row(lock, RowChange::Attempted);
+            entry.row(lock, RowChange::Attempted);
             return RaftOutcome::NotHeld;
         }
-        changes.row_of(tenure, &place_row(lock), RowChange::Removed { reason: EndReason::Deleted });
+        entry.row_of(tenure, &place_row(lock), RowChange::Removed { reason: EndReason::Deleted });
         RaftOutcome::Released
     }
 
-    fn expire(&mut self, index: u64, tenure: Name, extended: u64, changes: &mut RowChanges) -> RaftOutcome {
+    fn expire(&mut self, tenure: CommandId, extended: u64, entry: &mut AppliedEntry) -> RaftOutcome {
         let any_extension = self.settings.has(RaftDefect::DeposedLeaderRevokes);
-        let is_meant =
+        let is_target =
             |holder: &Holder| holder.tenure == tenure && (holder.extended == extended || any_extension);
-        let held = self.locks.iter().find(|(_, state)| state.holder.as_ref().is_some_and(is_meant));
+        let held = self.locks.iter().find(|(_, state)| state.holder.as_ref().is_some_and(is_target));
         let Some(lock) = held.map(|(lock, _)| lock.clone()) else { return RaftOutcome::NotHeld };
-        if let Some(state) = self.locks.get_mut(&lock) {
-            state.holder = None;
-        }
-        changes.row(&lock, RowChange::Removed { reason: EndReason::Expired });
-        self.hand_over(index, &lock, changes);
+        entry.row(&lock, RowChange::Removed { reason: EndReason::Expired });
+        self.hand_over(&lock, entry);
         RaftOutcome::Released
     }
 
     /// If leases are counted in log entries, ends those that are over at this entry.
-    fn expire_by_entries(&mut self, index: u64, changes: &mut RowChanges) {
+    fn expire_by_entries(&mut self, entry: &mut AppliedEntry) {
         let Some(entries) = self.settings.lease_entries() else { return };
-        let is_over = |holder: &&Holder| holder.extended + entries <= index;
+        let is_over = |holder: &&Holder| holder.extended + entries <= entry.index;
         let over = |(lock, state): (&Arc<str>, &Lock)| {
             state.holder.as_ref().filter(is_over).map(|holder| (lock.clone(), holder.tenure))
         };
-        let over: Vec<(Arc<str>, Name)> = self.locks.iter().filter_map(over).collect();
+        let over: Vec<(Arc<str>, CommandId)> = self.locks.iter().filter_map(over).collect();
         for (lock, tenure) in over {
-            if let Some(state) = self.locks.get_mut(&lock) {
-                state.holder = None;
-            }
-            changes.row_of(tenure, &lock, RowChange::Removed { reason: EndReason::Expired });
-            self.hand_over(index, &lock, changes);
+            entry.row_of(tenure, &lock, RowChange::Removed { reason: EndReason::Expired });
+            self.hand_over(&lock, entry);
         }
     }
 
-    fn forget(&mut self, tenure: Name, changes: &mut RowChanges) -> RaftOutcome {
+    fn forget(&mut self, tenure: CommandId, entry: &mut AppliedEntry) -> RaftOutcome {
         let waits = |state: &Lock| state.queue.contains(&tenure);
         let queue = self.locks.iter().find(|(_, state)| waits(state)).map(|(lock, _)| lock.clone());
-        queue.map_or(RaftOutcome::NotHeld, |lock| self.leave_queue(&lock, tenure, changes))
+        queue.map_or(RaftOutcome::NotHeld, |lock| self.leave_queue(&lock, tenure, entry))
     }
 }
 
@@ -221,19 +216,17 @@ impl StateMachine for LockTable {
     type View = LockView;
     type Deadline = Deadline;
 
-    fn apply(&mut self, entry: AppliedEntry, command: RaftCommand, changes: &mut RowChanges) -> RaftOutcome {
+    fn apply(&mut self, command: RaftCommand, entry: &mut AppliedEntry) -> RaftOutcome {
         self.waiters.take();
-        self.expire_by_entries(entry.index, changes);
+        self.expire_by_entries(entry);
         match command {
-            RaftCommand::Acquire { lock, wait } => self.acquire(entry, lock, wait, changes),
-            RaftCommand::Extend { lock, tenure } => self.extend(entry.index, &lock, tenure, changes),
-            RaftCommand::Enter { lock, tenure } => self.count(&lock, tenure, true, changes),
-            RaftCommand::Leave { lock, tenure } => self.count(&lock, tenure, false, changes),
-            RaftCommand::Release { lock, tenure, holds } => {
-                self.release(entry.index, &lock, (tenure, holds), changes)
-            }
-            RaftCommand::Expire { tenure, extended } => self.expire(entry.index, tenure, extended, changes),
-            RaftCommand::Forget { tenure } => self.forget(tenure, changes),
+            RaftCommand::Acquire { lock, wait } => self.acquire(lock, wait, entry),
+            RaftCommand::Extend { lock, tenure } => self.extend(&lock, tenure, entry),
+            RaftCommand::Enter { lock, tenure } => self.change_holds(&lock, tenure, true, entry),
+            RaftCommand::Leave { lock, tenure } => self.change_holds(&lock, tenure, false, entry),
+            RaftCommand::Release { lock, tenure, holds } => self.release(&lock, tenure, holds, entry),
+            RaftCommand::Expire { tenure, extended } => self.expire(tenure, extended, entry),
+            RaftCommand::Forget { tenure } => self.forget(tenure, entry),
         }
     }
 
@@ -245,14 +238,14 @@ impl StateMachine for LockTable {
     fn watch(&self, watch: &TurnWatch) -> Option<LockView> {
         let waiters =
             self.waiters.get_or_init(|| self.locks.values().flat_map(|it| &it.queue).copied().collect());
-        let still = self.locks.get(&watch.lock).is_some_and(|state| {
+        let still_waits = self.locks.get(&watch.lock).is_some_and(|state| {
             let is_first = state.queue.front() == Some(&watch.tenure);
             let woken = state.holder.is_none() && is_first;
             let is_unaware = self.settings.has(RaftDefect::DropsLiveWaiter)
                 && state.holder.is_none_or(|holder| holder.tenure != watch.tenure);
             (waiters.contains(&watch.tenure) && !woken) || is_unaware
         });
-        (!still).then_some(LockView::WaitsNoMore)
+        (!still_waits).then_some(LockView::WaitsNoMore)
     }
 
     fn deadline_restarted_by(&self, watch: &TurnWatch) -> Option<Deadline> {
@@ -260,17 +253,14 @@ impl StateMachine for LockTable {
     }
 
     fn deadlines(&self) -> Vec<(Deadline, Span)> {
-        let (lease, patience) = (self.settings.server_lease(), self.settings.waiter_timeout);
+        let (lease, timeout) = (self.settings.server_lease(), self.settings.waiter_timeout);
+        let is_timed = self.settings.lease_entries().is_none();
         let mut deadlines = Vec::new();
         for state in self.locks.values() {
-            let by_time = state.holder.iter().filter(|_| self.settings.lease_entries().is_none());
-            let leases = by_time.map(|holder| {
-                let Holder { tenure, extended, .. } = *holder;
-                (Deadline::Lease { tenure, extended }, lease)
-            });
-            let places = state.queue.iter();
-            let places = places.map(|tenure| (Deadline::Place { tenure: *tenure }, patience));
-            deadlines.extend(leases.chain(places));
+            if let Some(Holder { tenure, extended, .. }) = state.holder.filter(|_| is_timed) {
+                deadlines.push((Deadline::Lease { tenure, extended }, lease));
+            }
+            deadlines.extend(state.queue.iter().map(|&tenure| (Deadline::Place { tenure }, timeout)));
         }
         deadlines
     }

@@ -5,17 +5,15 @@ use fencepost_model::{Mono, Span};
 /// How a client keeps its sessions alive, and when it considers them lost.
 #[derive(Clone, Debug)]
 pub(crate) struct SessionRules {
-    /// How long the servers keep a session after it was last kept alive.
-    pub ttl: Span,
-    /// Time from sending a renewal to the deadline that owners are told.
+    /// The time for which owners may rely on the session after a renewal was sent.
     pub validity: Span,
     pub tells_deadline: bool,
     /// Whether owners are told when the session is lost.
     pub tells_loss: bool,
     /// Time after which the next renewal is due.
     pub renewal: Span,
-    /// Time-outs measured from the last reply; `None` if the client instead measures `validity` from the last
-    /// renewal that it sent.
+    /// The limits on the time since the server's last reply; `None` if the client instead times the session
+    /// from the last renewal that it sent.
     pub silence: Option<SilenceLimit>,
     /// Time-out of one attempt to close a session.
     pub call_timeout: Span,
@@ -40,16 +38,16 @@ pub(crate) struct SilenceLimit {
 impl SilenceLimit {
     /// When the client's periodic check notices a renewal that is due at `due`.
     pub fn next_check(&self, due: Mono) -> Mono {
-        beat_after(due, self.renewal_checks)
+        next_tick_after(due, self.renewal_checks)
     }
 
     /// When a session is considered lost if its last reply arrived at `answered`.
     pub fn ends(&self, answered: Mono) -> Mono {
-        beat_after(answered + self.end, self.end_checks)
+        next_tick_after(answered + self.end, self.end_checks)
     }
 }
 
 /// The first multiple of `every` after `at`.
-const fn beat_after(at: Mono, every: Span) -> Mono {
+const fn next_tick_after(at: Mono, every: Span) -> Mono {
     Mono((at.0 / every.0 + 1) * every.0)
 }

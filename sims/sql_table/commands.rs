@@ -15,7 +15,8 @@ use std::sync::Arc;
 pub(super) struct LockRows {
     pub driver: SqlDriver,
     pub setup: Setup,
-    /// The rows that are known to exist, if releases do not delete them.
+    /// The names of lock rows that are known to exist, so that no `INSERT` is tried for them. Empty if
+    /// releases delete rows.
     existing: RefCell<Vec<Arc<str>>>,
 }
 
@@ -61,8 +62,8 @@ impl LockRows {
         }
         let (_, values) = self.lease(owner, values.increment);
         let inserted = self.run(Purpose::Acquire, name, RowStatement::Insert(values)).await;
-        let stays = !client.delete_row && !server.has_standby();
-        if stays && inserted == Reply::Done(SqlAnswer::Failed(SqlError::DuplicateKey)) {
+        let row_stays = !client.delete_row && !server.has_standby();
+        if row_stays && inserted == Reply::Done(SqlAnswer::Failed(SqlError::DuplicateKey)) {
             self.existing.borrow_mut().push(name.clone());
         }
         inserted
@@ -90,7 +91,7 @@ impl LockRows {
         self.run(Purpose::Extend, name, RowStatement::Update(condition, self.lease(owner, 0).1)).await
     }
 
-    pub async fn free(&self, name: &Arc<str>, condition: RowCondition) -> Reply<SqlAnswer> {
+    pub async fn clear_row(&self, name: &Arc<str>, condition: RowCondition) -> Reply<SqlAnswer> {
         let statement = match self.setup.client.delete_row {
             true => RowStatement::Delete(condition),
             false => RowStatement::Update(condition, RowValues::EMPTY),

@@ -2,7 +2,7 @@
 
 use super::settings::{ExpiryClock, Setup};
 use crate::stores::sql::VERSION_SUFFIX;
-use crate::stores::{granted, removed};
+use crate::stores::{granted, locks_of, removed};
 use fencepost_model::{
     Cast, EndReason, LockId, Mode, NodeId, OpTag, ProcessId, RowChange, Span, StoreEvent, StoreValue, Token,
 };
@@ -18,7 +18,7 @@ pub(super) struct TableProjection {
     is_promoted: bool,
     /// The fencing token for the next row event. The server reports a row's version just before the row.
     token: Option<Token>,
-    locks: Vec<Watched>,
+    locks: Vec<TrackedLock>,
 }
 
 /// A committed write of a row.
@@ -31,25 +31,26 @@ struct Write {
     token: Option<Token>,
 }
 
-struct Watched {
+struct TrackedLock {
     lock: LockId,
     name: Arc<str>,
     /// The current holder's last write on the original primary (index 0) and on the standby (index 1).
     held: [Option<Write>; 2],
-    /// The acquires that were granted the lock, if there is a standby.
+    /// All acquires that were granted the lock, in order, to find those that a failover loses. Empty if there
+    /// is no standby.
     granted: Vec<OpTag>,
     /// The last write that the standby had when it took over.
     inherited: Option<Write>,
 }
 
-/// A function that returns the remaining lease time of a write to the lock's row.
+/// Returns how long a write to the lock's row still promises the lock; `None` if the lock has no expiry.
 type Promised<'a> = dyn Fn(Write) -> Option<Span> + 'a;
 
 impl TableProjection {
     pub fn new(cast: &Cast, setup: Setup) -> TableProjection {
-        let locks = cast.locks.iter().enumerate().map(|(index, lock)| Watched {
-            lock: LockId(index as u16),
-            name: lock.name.clone(),
+        let locks = locks_of(cast).map(|(lock, name)| TrackedLock {
+            lock,
+            name: name.clone(),
             held: [None; 2],
             granted: Vec::new(),
             inherited: None,
@@ -112,7 +113,7 @@ impl Projection for TableProjection {
     }
 }
 
-impl Watched {
+impl TrackedLock {
     fn written(
         &mut self,
         server: usize,

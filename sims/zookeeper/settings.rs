@@ -19,7 +19,7 @@ words! {
 }
 
 settings! {
-    /// The settings as scenario files name them.
+    /// The settings of Curator's mutex on ZooKeeper that a scenario file can change.
     pub struct ZooKeeperSettings with ZooKeeperDefect {
         /// number of servers; a majority of them has to be up and connected
         members: u64 = 3, SERVERS;
@@ -67,7 +67,6 @@ impl ZooKeeperSettings {
             end_checks: Span(1),
         };
         SessionRules {
-            ttl: self.ttl,
             validity: self.ttl,
             tells_deadline: false,
             tells_loss: self.stop_at != StopAt::Never,
@@ -87,10 +86,7 @@ impl ZooKeeperSettings {
             watch_timeout: Span(self.command_timeout.0 / 2),
             drift_allowance: self.drift_allowance,
             snapshot_every: self.snapshot_every,
-            defects: LogDefects {
-                reuses_numbers: self.has(ZooKeeperDefect::DeleteAfterParentReset),
-                ..LogDefects::default()
-            },
+            defects: LogDefects::default(),
         }
     }
 }

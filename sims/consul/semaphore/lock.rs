@@ -4,8 +4,9 @@
 use super::HOLDERS;
 use crate::consul::{ConsulLock, ConsulProof, ConsulSettings};
 use crate::contender_queue::prefix_of;
+use crate::polling::repeat_attempts;
 use crate::recipe::permits;
-use crate::session::{SessionId, repeat_attempts};
+use crate::session::SessionId;
 use crate::stores::Purpose;
 use crate::stores::consul::{ConsulAnswer, ConsulCommand, ConsulFolder, ConsulQuery, ConsulView, KeyChange};
 use crate::stores::log::SimMembers;
@@ -65,7 +66,7 @@ impl Semaphore {
     }
 
     /// Removes the session from the list of permit holders. `None` if the outcome is unknown.
-    async fn give_back(&self, name: &Arc<str>, session: SessionId) -> Option<Released> {
+    async fn release_permit(&self, name: &Arc<str>, session: SessionId) -> Option<Released> {
         let until = self.mutex.env.mono() + self.mutex.settings.call_timeout;
         loop {
             let mut folder = self.read(Purpose::Release, name, until).await?;
@@ -100,7 +101,7 @@ impl Lock for Semaphore {
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<Proof> {
         let attempt = async || self.try_acquire(&ask).await.ok_or(Refusal::TimedOut);
-        repeat_attempts(&self.mutex.env, self.mutex.settings.retry, ask.wait_until, attempt).await
+        repeat_attempts(&self.mutex.env, || self.mutex.settings.retry, ask.wait_until, attempt).await
     }
 
     async fn extend(&self, proof: &Proof) -> Extended {
@@ -108,8 +109,8 @@ impl Lock for Semaphore {
     }
 
     async fn release(&self, proof: &Proof) -> Released {
-        proof.monitor.cancel();
+        proof.monitor.0.cancel();
         let _closes_session = proof.session.close_on_drop();
-        self.give_back(&proof.name, proof.session.id).await.unwrap_or(Released::Unknown)
+        self.release_permit(&proof.name, proof.session.id).await.unwrap_or(Released::Unknown)
     }
 }

@@ -3,7 +3,7 @@
 
 use super::HOLDERS;
 use crate::stores::log::FirstReports;
-use crate::stores::{granted, removed};
+use crate::stores::{gone, granted, removed};
 use fencepost_model::{Cast, EndReason, LockEntry, LockId, Mode, OpTag, RowChange, StoreEvent};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 
@@ -31,11 +31,9 @@ impl ListedSessions {
                 changes.push(granted(node, created_by, lock, Mode::Permit, None, None));
                 match place {
                     Some(place) => self.contenders[place].1 = row.by,
-                    // The session ended before it was listed as a holder, which Consul allows. End its grant
-                    // immediately.
-                    None => {
-                        changes.push(TenureChange::Gone { node, created_by, reason: EndReason::SessionEnded })
-                    }
+                    // Consul lets a session be added to the list of holders after it has ended. Such a grant
+                    // ends immediately.
+                    None => changes.push(gone(node, created_by, EndReason::SessionEnded)),
                 }
             }
             RowChange::Created { .. } => self.contenders.push((session.to_owned(), None)),

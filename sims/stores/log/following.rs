@@ -4,15 +4,15 @@
 //! answering for one election time-out after the leader's last confirmation. Meanwhile the leader may expire
 //! a session that the client believes renewed.
 
-use super::ask::LogAnswerOf;
+use super::message::LogAnswerOf;
 use super::{LogServer, StateMachine};
 use fencepost_model::{Mono, ProcessId};
 use fencepost_sim::{ReplyTo, ServerContext};
 
-/// What a follower and its leader tell each other about renewals.
+/// The messages by which a follower forwards a session renewal, and the leader confirms it.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Renewal<D> {
-    /// A client has renewed the deadline.
+    /// From a follower to the leader: a client has renewed this deadline. `sent` is by the follower's clock.
     Passed { deadline: D, sent: Mono },
     /// The leader has received this renewal, which was sent at `sent` by the follower's clock.
     Confirmed { sent: Mono },
@@ -47,8 +47,8 @@ impl<M: StateMachine> LogServer<M> {
         let (Some(deadline), Some(leader)) = (deadline, self.leader()) else { return false };
         let now = world.mono();
         world.send(leader, "ping", Renewal::Passed { deadline, sent: now });
-        let patience = self.settings.election_timeout;
-        if self.following.confirmed.is_some_and(|sent| now < sent + patience) {
+        let timeout = self.settings.election_timeout;
+        if self.following.confirmed.is_some_and(|sent| now < sent + timeout) {
             world.reply(from, LogAnswerOf::<M>::View(self.machine.query(query)));
         } else {
             self.following.waiting.push((from.clone(), query.clone()));
@@ -56,14 +56,14 @@ impl<M: StateMachine> LogServer<M> {
         true
     }
 
-    pub(super) fn heard_of_renewal(
+    pub(super) fn handle_renewal(
         &mut self,
         world: &mut ServerContext<'_>,
         from: ProcessId,
         renewal: Renewal<M::Deadline>,
     ) {
         match renewal {
-            Renewal::Passed { deadline, sent } if self.serves() => {
+            Renewal::Passed { deadline, sent } if self.raft_node().serves() => {
                 self.leading.deadlines.renew(deadline, world.mono());
                 world.send(from, "pong", Renewal::<M::Deadline>::Confirmed { sent });
             }

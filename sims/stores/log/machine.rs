@@ -1,30 +1,30 @@
-//! The state machine that a log drives.
+//! The interface between a replicated log and the state machine that applies its entries.
 
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
 /// The unique id of a command, which stays the same across retries: its session and sequence number.
-#[derive(
-    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize,
-)]
-pub struct Name {
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct CommandId {
     /// The session of one incarnation of a client process.
     pub session: u64,
     /// The command's number in the session, starting at 1.
     pub sequence: u64,
 }
 
-/// The log entry of the command that is being applied.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// The log entry that is being applied. It collects the changes that its command makes to keys.
+#[derive(Debug, Default)]
 pub struct AppliedEntry {
     pub index: u64,
     /// The command's id; `None` if a leader proposed it itself.
-    pub name: Option<Name>,
-    /// If the command expires something early: the time left on this member's timer. It differs between
-    /// members, so it must not affect the replicated state.
+    pub name: Option<CommandId>,
+    /// If this command expires a session or lease before this member's own timer has run out: the time that
+    /// was left. It differs between members, so it must not affect the replicated state.
     pub too_early: Option<Span>,
+    /// The changes to report as store events, each with the command that it is attributed to.
+    pub(super) rows: Vec<(Option<CommandId>, Arc<str>, RowChange)>,
 }
 
 /// A deterministic state machine: members that apply the same commands in the same order have the
@@ -42,13 +42,8 @@ pub trait StateMachine: 'static {
     /// Something that ends after a time, such as a lease.
     type Deadline: Copy + Ord + 'static;
 
-    /// Applies a command, and records the changes to keys in `changes`.
-    fn apply(
-        &mut self,
-        entry: AppliedEntry,
-        command: Self::Command,
-        changes: &mut RowChanges,
-    ) -> Self::Answer;
+    /// Applies a command, and records the changes to keys in `entry`.
+    fn apply(&mut self, command: Self::Command, entry: &mut AppliedEntry) -> Self::Answer;
 
     fn query(&self, query: &Self::Query) -> Self::View;
 
@@ -94,57 +89,42 @@ pub trait StateMachine: 'static {
 
     /// Restores the state from a snapshot. An empty snapshot gives the initial state.
     fn restore(&mut self, snapshot: &[u8]);
-
-    /// Plants [`reuses_numbers`](super::LogDefects::reuses_numbers), until the next restore.
-    fn reuse_numbers(&mut self) {}
 }
 
 pub(crate) fn to_bytes(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_allocvec(value).expect("every sequence has a known length")
+    postcard::to_allocvec(value).expect("postcard can serialize the value")
 }
 
 /// The inverse of [`to_bytes`]. An empty snapshot gives the initial state.
 pub(crate) fn from_snapshot<T: DeserializeOwned + Default>(snapshot: &[u8]) -> T {
     match snapshot {
         [] => T::default(),
-        bytes => postcard::from_bytes(bytes).expect("a snapshot is read as it was written"),
+        bytes => postcard::from_bytes(bytes).expect("the snapshot was written by `to_bytes`"),
     }
 }
 
-/// The changes that a command made to keys, to be reported as store events.
-#[derive(Debug, Default)]
-pub struct RowChanges {
-    pub(super) rows: Vec<(ChangedBy, Arc<str>, RowChange)>,
-}
+impl AppliedEntry {
+    pub fn at(index: u64) -> AppliedEntry {
+        AppliedEntry { index, ..AppliedEntry::default() }
+    }
 
-/// The command that a change to a key is attributed to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum ChangedBy {
-    /// The command that is being applied.
-    Current,
-    /// An earlier command that takes effect only now, such as a queued acquire.
-    Earlier(Name),
-}
-
-impl RowChanges {
     /// Records a change that the current command made to a key.
     pub fn row(&mut self, key: &Arc<str>, change: RowChange) {
-        self.rows.push((ChangedBy::Current, key.clone(), change));
+        self.rows.push((self.name, key.clone(), change));
     }
 
-    /// Records that a key was deleted because its session ended. `too_early` is the time left on the
-    /// session's timer; `None` if it had run out or the client closed the session.
-    pub fn ended_with_session(&mut self, key: &Arc<str>, value: StoreValue, too_early: Option<Span>) {
-        if too_early.is_some() {
-            self.row(key, RowChange::Changed { value, lives: too_early });
+    /// Records that a key was deleted because its session or lease ended.
+    pub fn ended_with_session(&mut self, key: &Arc<str>, value: StoreValue, mut reason: EndReason) {
+        if self.too_early.is_some() {
+            self.row(key, RowChange::Changed { value, lives: self.too_early });
+            // Report a premature end as `Expired`, so that it does not count as a legitimate end of the grant.
+            reason = EndReason::Expired;
         }
-        // Report a premature end as `Expired`, so that it does not count as a legitimate end of the grant.
-        let reason = too_early.map_or(EndReason::SessionEnded, |_| EndReason::Expired);
         self.row(key, RowChange::Removed { reason });
     }
 
-    /// Records a change to a key, attributed to the earlier command `name`.
-    pub fn row_of(&mut self, name: Name, key: &Arc<str>, change: RowChange) {
-        self.rows.push((ChangedBy::Earlier(name), key.clone(), change));
+    /// Records a change to a key, attributed to the earlier command `name`, such as a queued acquire.
+    pub fn row_of(&mut self, name: CommandId, key: &Arc<str>, change: RowChange) {
+        self.rows.push((Some(name), key.clone(), change));
     }
 }

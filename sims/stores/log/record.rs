@@ -1,31 +1,31 @@
 //! The records of a member's log file. They are length-prefixed, so a torn record at the end is detected. It
 //! is dropped, because no reply depended on it.
 
-use crate::stores::log_file::{complete_length, framed, frames};
+use crate::stores::log_file::{framed, frames};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Record {
     /// Sets term, vote and commit index.
-    State(State),
+    State(StoredState),
     /// Adds an entry. Existing entries at or after its index are dropped.
-    Entry(Stored),
+    Entry(StoredEntry),
     /// A snapshot of the state machine at one log index.
-    Snapshot(Taken),
-    /// The log begins after this index. Everything up to there is gone.
+    Snapshot(StoredSnapshot),
+    /// Compaction has dropped all entries up to and including this index.
     Start { index: u64, term: u64 },
 }
 
 /// Term and vote, which a member must never forget, and how far it knows the log to be committed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct State {
+pub(super) struct StoredState {
     pub term: u64,
     pub vote: u64,
     pub commit: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Stored {
+pub(super) struct StoredEntry {
     pub index: u64,
     pub term: u64,
     pub data: Vec<u8>,
@@ -33,7 +33,7 @@ pub(super) struct Stored {
 
 /// A snapshot, with the index and term of the last entry that it covers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Taken {
+pub(super) struct StoredSnapshot {
     pub index: u64,
     pub term: u64,
     pub data: Vec<u8>,
@@ -41,28 +41,28 @@ pub(super) struct Taken {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Recovered {
-    pub state: State,
-    pub snapshot: Taken,
+    pub state: StoredState,
+    pub snapshot: StoredSnapshot,
     /// Index and term of the last entry that compaction has dropped.
     pub start: (u64, u64),
-    pub entries: Vec<Stored>,
+    pub entries: Vec<StoredEntry>,
 }
 
 pub(super) fn append(file: &mut Vec<u8>, record: &Record) {
     framed(file, |file| file.extend(super::to_bytes(record)));
 }
 
-/// Reads a file. Also returns the length of its complete records, in bytes.
-pub(super) fn load(file: &[u8]) -> (Recovered, usize) {
+/// Replays the complete records of a log file.
+pub(super) fn load(file: &[u8]) -> Recovered {
     let mut recovered = Recovered::default();
-    frames(file)
-        .map_while(|bytes| postcard::from_bytes(bytes).ok())
-        .for_each(|record| recovered.take(record));
-    (recovered, complete_length(file))
+    for record in frames(file).map_while(|bytes| postcard::from_bytes(bytes).ok()) {
+        recovered.apply(record);
+    }
+    recovered
 }
 
 impl Recovered {
-    fn take(&mut self, record: Record) {
+    fn apply(&mut self, record: Record) {
         match record {
             Record::State(state) => self.state = state,
             Record::Snapshot(snapshot) => self.snapshot = snapshot,
@@ -87,10 +87,11 @@ impl Recovered {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::stores::log_file::complete_length;
     use proptest::prelude::*;
 
     fn entry(index: u64, term: u64) -> Record {
-        Record::Entry(Stored { index, term, data: vec![index as u8; 3] })
+        Record::Entry(StoredEntry { index, term, data: vec![index as u8; 3] })
     }
 
     fn file(records: &[Record]) -> (Vec<u8>, Vec<usize>) {
@@ -103,9 +104,9 @@ mod tests {
     }
 
     #[test]
-    fn a_later_entry_takes_the_place_of_what_stood_there_and_behind() {
+    fn an_entry_replaces_those_from_its_index_on() {
         let (bytes, _) = file(&[entry(1, 1), entry(2, 1), entry(3, 1), entry(2, 2)]);
-        let (recovered, _) = load(&bytes);
+        let recovered = load(&bytes);
         assert_eq!(
             recovered.entries.iter().map(|it| (it.index, it.term)).collect::<Vec<_>>(),
             [(1, 1), (2, 2)]
@@ -114,9 +115,9 @@ mod tests {
     }
 
     #[test]
-    fn a_log_that_begins_later_keeps_its_places() {
+    fn a_compacted_log_keeps_its_indexes() {
         let (bytes, _) = file(&[entry(1, 1), Record::Start { index: 7, term: 2 }, entry(8, 2), entry(9, 2)]);
-        let (recovered, _) = load(&bytes);
+        let recovered = load(&bytes);
         assert_eq!((recovered.start, recovered.last(), recovered.entries.len()), ((7, 2), 9, 2));
     }
 
@@ -127,7 +128,7 @@ mod tests {
             let records: Vec<_> = (1..=entries as u64).map(|index| entry(index, index / 3)).collect();
             let (bytes, ends) = file(&records);
             let cut = cut % (bytes.len() + 1);
-            let (recovered, whole) = load(&bytes[..cut]);
+            let (recovered, whole) = (load(&bytes[..cut]), complete_length(&bytes[..cut]));
             let done = ends.iter().rposition(|end| *end == whole).expect("whole records");
             prop_assert!(whole <= cut && ends.get(done + 1).is_none_or(|next| *next > cut));
             prop_assert_eq!(recovered.entries.len(), done);

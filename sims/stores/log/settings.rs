@@ -22,9 +22,9 @@ pub struct LogSettings {
     /// follower draws a value between this and twice this.
     pub election_timeout: Span,
     pub reads: ReadMode,
-    /// Additional time that a new leader gives to the deadlines that it takes over.
+    /// Extra time that a new leader adds to the leases and sessions that it inherits.
     pub takeover_grace: Span,
-    /// Longest time that a watch waits here before its client is told to ask again.
+    /// The longest time for which a leader holds a watch open before it tells the client to ask again.
     pub watch_timeout: Span,
     /// Largest difference between the rates of the members' clocks that a lease allows for, in
     /// parts per million.
@@ -44,16 +44,14 @@ pub struct LogDefects {
     /// A command that was sent again is applied again.
     pub forgets_sessions: bool,
     /// A deposed leader keeps its timers running, and proposes expiries to the new leader.
-    pub deposed_goes_on: bool,
+    pub deposed_keeps_timers: bool,
     /// A leader renews deadlines while it waits for its disk, although another leader may have been
     /// elected.
     pub renews_while_stuck: bool,
-    /// The state machine hands out a number again once it is free: the id of a session, or the number of a node.
-    pub reuses_numbers: bool,
 }
 
 impl LogSettings {
-    /// The unit in which members count time: half a heartbeat.
+    /// The duration of one Raft tick: half the heartbeat interval.
     pub fn tick(&self) -> Span {
         Span((self.heartbeat.0 / 2).max(1))
     }
@@ -62,15 +60,11 @@ impl LogSettings {
         ((self.election_timeout.0 / self.tick().0) as usize).max(4)
     }
 
-    /// Time for which a follower that has heard from its leader elects nobody else, by its own
-    /// clock. This is one tick less than the time-out, because the first tick may come at once.
-    pub fn follower_patience(&self) -> Span {
-        self.tick().saturating_mul(self.election_ticks() as u64 - 1)
-    }
-
-    /// Time for which a leader may rely on [`LogSettings::follower_patience`], by its own clock.
+    /// The length of a leader lease: the time for which a follower that has heard from its leader elects nobody
+    /// else, less the drift allowance. It is one tick shorter than the time-out, because the first tick may come
+    /// at once.
     pub fn lease(&self) -> Span {
-        let patience = self.follower_patience();
-        patience.saturating_sub(patience.millionths(self.drift_allowance))
+        let promised = self.tick().saturating_mul(self.election_ticks() as u64 - 1);
+        promised.saturating_sub(promised.millionths(self.drift_allowance))
     }
 }

@@ -1,6 +1,6 @@
 //! A member's log in memory, as the `raft` crate reads it. It mirrors the log on disk.
 
-use super::record::{Recovered, Stored, Taken};
+use super::record::{Recovered, StoredEntry, StoredSnapshot};
 use raft::eraftpb::{ConfState, Entry, HardState, Snapshot};
 use raft::{Error, GetEntriesContext, RaftState, Result, Storage, StorageError};
 
@@ -12,18 +12,17 @@ pub(super) struct LogStorage {
     /// Index and term of the last entry that compaction has dropped.
     start: (u64, u64),
     entries: Vec<Entry>,
-    snapshot: Taken,
+    snapshot: StoredSnapshot,
 }
 
 impl LogStorage {
     /// Creates the log of a member from what was found on its disk.
     pub fn recovered(voters: Vec<u64>, found: Recovered) -> LogStorage {
-        let mut state = HardState::default();
-        state.term = found.state.term;
-        state.vote = found.state.vote;
         // The commit index is not always synced, but everything that a snapshot covers is
         // committed.
-        state.commit = found.state.commit.min(found.last()).max(found.snapshot.index);
+        let commit = found.state.commit.min(found.last()).max(found.snapshot.index);
+        let state =
+            HardState { term: found.state.term, vote: found.state.vote, commit, ..HardState::default() };
         let entries = found.entries.into_iter().map(entry_of).collect();
         LogStorage { voters, state, start: found.start, entries, snapshot: found.snapshot }
     }
@@ -47,13 +46,13 @@ impl LogStorage {
     /// Appends entries. Existing entries at or after the first new index are dropped.
     pub fn append(&mut self, entries: &[Entry]) {
         let Some(first) = entries.first() else { return };
-        assert!(first.index > self.start.0, "an entry before the log");
+        assert!(first.index > self.start.0, "the entry was already compacted");
         self.entries.truncate((first.index - self.start.0 - 1) as usize);
         self.entries.extend_from_slice(entries);
     }
 
     /// Replaces the whole log with a snapshot.
-    pub fn install(&mut self, snapshot: Taken) {
+    pub fn install(&mut self, snapshot: StoredSnapshot) {
         self.start = (snapshot.index, snapshot.term);
         self.entries.clear();
         self.state.commit = self.state.commit.max(snapshot.index);
@@ -62,18 +61,18 @@ impl LogStorage {
 
     /// Keeps a snapshot of the state at `index`, and drops all but `keep` entries before it.
     pub fn compact(&mut self, index: u64, data: Vec<u8>, keep: u64) {
-        let term = self.term(index).expect("a snapshot is of a place in the log");
-        self.snapshot = Taken { index, term, data };
+        let term = self.term(index).expect("the snapshot's index is in the log");
+        self.snapshot = StoredSnapshot { index, term, data };
         let start = index.saturating_sub(keep).max(self.start.0);
         if start > self.start.0 {
-            let term = self.term(start).expect("the log is dropped up to a place in it");
+            let term = self.term(start).expect("the new start is in the log");
             self.entries.drain(..(start - self.start.0) as usize);
             self.start = (start, term);
         }
     }
 
     /// The latest snapshot; its index is 0 if none was taken.
-    pub fn taken(&self) -> &Taken {
+    pub fn stored_snapshot(&self) -> &StoredSnapshot {
         &self.snapshot
     }
 
@@ -91,13 +90,13 @@ impl LogStorage {
     }
 }
 
-fn entry_of(stored: Stored) -> Entry {
-    let Stored { index, term, data } = stored;
+fn entry_of(stored: StoredEntry) -> Entry {
+    let StoredEntry { index, term, data } = stored;
     Entry { index, term, data: data.into(), ..Entry::default() }
 }
 
-pub(super) fn stored(entry: &Entry) -> Stored {
-    Stored { index: entry.index, term: entry.term, data: entry.data.to_vec() }
+pub(super) fn stored(entry: &Entry) -> StoredEntry {
+    StoredEntry { index: entry.index, term: entry.term, data: entry.data.to_vec() }
 }
 
 impl Storage for LogStorage {
@@ -115,7 +114,11 @@ impl Storage for LogStorage {
         if low <= self.start.0 {
             return Err(Error::Store(StorageError::Compacted));
         }
-        assert!(high <= self.last() + 1, "entries up to {high} are asked of a log up to {}", self.last());
+        assert!(
+            high <= self.last() + 1,
+            "requested entries up to {high}, but the log ends at {}",
+            self.last()
+        );
         let (from, to) = ((low - self.start.0 - 1) as usize, (high - self.start.0 - 1) as usize);
         let mut entries = self.entries[from..to].to_vec();
         raft::util::limit_size(&mut entries, max_size.into());

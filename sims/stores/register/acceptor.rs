@@ -14,8 +14,8 @@ pub struct RegisterState {
 }
 
 impl RegisterState {
-    /// The ballot under which a version was accepted last.
-    pub(super) fn accepted_under(&self) -> Option<Ballot> {
+    /// The ballot of the last accepted version; `None` if no version was accepted.
+    pub(super) fn accepted_ballot(&self) -> Option<Ballot> {
         self.accepted.map(|accepted| accepted.ballot)
     }
 }
@@ -43,11 +43,10 @@ impl Acceptor {
 
     /// Executes a request. Returns the answer, and the register if it has changed.
     pub fn execute(&mut self, request: &RegisterRequest) -> (RegisterAnswer, Option<RegisterState>) {
-        let ballots = self.ballots;
         match request {
             RegisterRequest::Read { key } => (RegisterAnswer::State(self.register(key).accepted), None),
             RegisterRequest::Prepare { key, ballot } => {
-                let register = self.register_mut(key);
+                let register = self.registers.entry(key.clone()).or_default();
                 if *ballot < register.promised {
                     return (RegisterAnswer::Outbid(register.promised), None);
                 }
@@ -56,11 +55,11 @@ impl Acceptor {
                 (RegisterAnswer::State(register.accepted), changed.then_some(*register))
             }
             RegisterRequest::Accept { key, ballot, version } => {
-                let register = self.register_mut(key);
-                if *ballot < register.promised && ballots == BallotCheck::Enforced {
+                let register = self.registers.entry(key.clone()).or_default();
+                if *ballot < register.promised && self.ballots == BallotCheck::Enforced {
                     return (RegisterAnswer::Outbid(register.promised), None);
                 }
-                let changed = register.accepted_under() != Some(*ballot);
+                let changed = register.accepted_ballot() != Some(*ballot);
                 register.promised = register.promised.max(*ballot);
                 register.accepted = Some(AcceptedVersion { ballot: *ballot, version: *version });
                 (RegisterAnswer::Accepted, changed.then_some(*register))
@@ -80,13 +79,6 @@ impl Acceptor {
     /// Sets a register to the state that was found on disk.
     pub(super) fn set(&mut self, key: &Arc<str>, register: RegisterState) {
         self.registers.insert(key.clone(), register);
-    }
-
-    fn register_mut(&mut self, key: &Arc<str>) -> &mut RegisterState {
-        if !self.registers.contains_key(key) {
-            self.registers.insert(key.clone(), RegisterState::default());
-        }
-        self.registers.get_mut(key).expect("it was put in")
     }
 }
 
@@ -131,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn what_comes_twice_is_done_once() {
+    fn a_repeated_request_changes_nothing() {
         let mut node = Acceptor::new(BallotCheck::Enforced);
         assert!(node.execute(&prepare(1)).1.is_some());
         assert_eq!(node.execute(&prepare(1)), (RegisterAnswer::State(None), None));
@@ -151,7 +143,7 @@ mod tests {
 
     /// A node that ignores ballots lets a late write replace a newer one.
     #[test]
-    fn a_node_that_ignores_ballots_takes_what_comes() {
+    fn a_node_that_ignores_ballots_accepts_a_stale_write() {
         let mut node = Acceptor::new(BallotCheck::Ignored);
         node.execute(&accept(2, 20));
         assert_eq!(node.execute(&accept(1, 10)).0, RegisterAnswer::Accepted);

@@ -2,6 +2,7 @@
 
 use super::{AcceptedVersion, Acceptor, BallotCheck, RegisterAnswer, RegisterRequest, RegisterState, log};
 use crate::stores::log_file::drop_torn_tail;
+use crate::stores::written;
 use fencepost_model::{EndReason, RowChange, StoreValue};
 use fencepost_sim::{DeathCause, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
@@ -24,11 +25,11 @@ pub enum SyncPolicy {
 }
 
 /// A request that was executed, and whose answer may have to wait for the disk.
-struct Done {
+struct Executed {
     from: ReplyTo,
     key: Arc<str>,
     answer: RegisterAnswer,
-    /// The register, if it has changed.
+    /// The register's new state; `None` if the request did not change it.
     register: Option<RegisterState>,
     /// Whether the request was an `Accept`.
     accepts: bool,
@@ -43,7 +44,7 @@ pub struct RegisterServer {
     acceptor: Acceptor,
     /// The state that clients may have seen, without the changes that are still being synced.
     visible: Acceptor,
-    turn: Vec<Done>,
+    batch: Vec<Executed>,
     waits_for_sync: bool,
     inputs: VecDeque<(ReplyTo, RegisterRequest)>,
     log_length: usize,
@@ -59,7 +60,7 @@ impl RegisterServer {
             ballots,
             acceptor: Acceptor::new(ballots),
             visible: Acceptor::new(ballots),
-            turn: Vec::new(),
+            batch: Vec::new(),
             waits_for_sync: false,
             inputs: VecDeque::new(),
             log_length: 0,
@@ -68,14 +69,14 @@ impl RegisterServer {
         }
     }
 
-    fn carry_out(&mut self, from: ReplyTo, request: &RegisterRequest) {
+    fn execute(&mut self, from: ReplyTo, request: &RegisterRequest) {
         let (answer, register) = self.acceptor.execute(request);
         let accepts = matches!(request, RegisterRequest::Accept { .. });
-        self.turn.push(Done { from, key: request.key().clone(), answer, register, accepts });
+        self.batch.push(Executed { from, key: request.key().clone(), answer, register, accepts });
     }
 
     /// Whether the answer has to wait for a sync.
-    fn must_sync(&self, done: &Done) -> bool {
+    fn must_sync(&self, done: &Executed) -> bool {
         done.register.is_some()
             && match self.durability {
                 SyncPolicy::None => false,
@@ -85,11 +86,11 @@ impl RegisterServer {
     }
 
     /// Ends a batch of requests: writes the log, syncs it if necessary, and replies.
-    fn end_turn(&mut self, world: &mut ServerContext<'_>) {
+    fn end_batch(&mut self, world: &mut ServerContext<'_>) {
         if self.durability != SyncPolicy::None {
             self.write_log(world);
         }
-        if self.turn.iter().any(|done| self.must_sync(done)) {
+        if self.batch.iter().any(|done| self.must_sync(done)) {
             self.waits_for_sync = true;
             world.sync(0);
         } else {
@@ -99,7 +100,7 @@ impl RegisterServer {
 
     fn write_log(&mut self, world: &mut ServerContext<'_>) {
         let mut records = Vec::new();
-        for done in &self.turn {
+        for done in &self.batch {
             if let Some(register) = &done.register {
                 log::append(&mut records, &done.key, register);
             }
@@ -112,9 +113,9 @@ impl RegisterServer {
 
     /// Reports the changes of the current batch of requests, and sends their replies.
     fn answer(&mut self, world: &mut ServerContext<'_>) {
-        for done in std::mem::take(&mut self.turn) {
+        for done in std::mem::take(&mut self.batch) {
             world.on_behalf_of(&done.from);
-            self.tell(world, &done);
+            self.report(world, &done);
             world.reply(&done.from, done.answer);
         }
         if self.log_length > REWRITE_MIN.max(2 * self.log_length_rewritten) {
@@ -124,11 +125,11 @@ impl RegisterServer {
         }
     }
 
-    fn tell(&mut self, world: &mut ServerContext<'_>, done: &Done) {
+    fn report(&mut self, world: &mut ServerContext<'_>, done: &Executed) {
         match done.register {
             Some(register) => {
                 if done.accepts {
-                    tell_accepted(world, &done.key, self.visible.register(&done.key), register.accepted);
+                    report_accepted(world, &done.key, self.visible.register(&done.key), register.accepted);
                 }
                 self.visible.set(&done.key, register);
             }
@@ -142,7 +143,7 @@ impl RegisterServer {
 
 /// Reports a newly accepted version: first its number, under a separate key, and then its value. Clearing an
 /// empty register is reported as `Attempted`.
-fn tell_accepted(
+fn report_accepted(
     world: &mut ServerContext<'_>,
     key: &Arc<str>,
     before: RegisterState,
@@ -150,15 +151,10 @@ fn tell_accepted(
 ) {
     let Some(AcceptedVersion { version, .. }) = accepted else { return };
     let value = StoreValue::Integer(version.number as i64);
-    let number = match before.accepted {
-        None => RowChange::Created { value, lives: None },
-        Some(_) => RowChange::Changed { value, lives: None },
-    };
-    world.report_row(&version_row(key), number);
+    world.report_row(&version_row(key), written(value, before.accepted.is_some()));
     let had_content = before.accepted.is_some_and(|accepted| accepted.version.content.is_some());
     let change = match (had_content, version.content) {
-        (false, Some(value)) => RowChange::Created { value, lives: None },
-        (true, Some(value)) => RowChange::Changed { value, lives: None },
+        (_, Some(value)) => written(value, had_content),
         (true, None) => RowChange::Removed { reason: EndReason::Deleted },
         (false, None) => RowChange::Attempted,
     };
@@ -171,35 +167,35 @@ fn version_row(key: &str) -> Arc<str> {
 
 impl Server for RegisterServer {
     fn start(&mut self, world: &mut ServerContext<'_>, boot: StartKind) {
-        let (registers, whole) = log::load(world.disk().read(FILE));
-        drop_torn_tail(world, FILE);
+        let registers = log::load(world.disk().read(FILE));
+        let whole = drop_torn_tail(world, FILE);
         (self.log_length, self.log_length_rewritten) = (whole, whole);
         world.report_up(boot == StartKind::Again && std::mem::take(&mut self.lost));
         self.acceptor = Acceptor::new(self.ballots);
         registers.iter().for_each(|(key, register)| self.acceptor.set(key, *register));
         // Report versions that reached the disk but were not acknowledged before the crash. They are
         // attributed to their original senders.
-        for done in std::mem::take(&mut self.turn) {
+        for done in std::mem::take(&mut self.batch) {
             world.on_behalf_of(&done.from);
-            self.tell(world, &done);
+            self.report(world, &done);
         }
         world.by_itself();
         for (key, register) in &registers {
             let reported = self.visible.register(key);
             if reported.accepted != register.accepted {
-                tell_accepted(world, key, reported, register.accepted);
+                report_accepted(world, key, reported, register.accepted);
             }
         }
         self.visible = self.acceptor.clone();
     }
 
     fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>) {
-        let request: RegisterRequest = *body.downcast().expect("the server is asked in its port's type");
+        let request: RegisterRequest = *body.downcast().expect("clients send a `RegisterRequest`");
         if self.waits_for_sync {
             return self.inputs.push_back((from, request));
         }
-        self.carry_out(from, &request);
-        self.end_turn(world);
+        self.execute(from, &request);
+        self.end_batch(world);
     }
 
     fn synced(&mut self, world: &mut ServerContext<'_>, _ticket: u32) {
@@ -208,19 +204,19 @@ impl Server for RegisterServer {
         }
         self.answer(world);
         for (from, request) in std::mem::take(&mut self.inputs) {
-            self.carry_out(from, &request);
+            self.execute(from, &request);
         }
-        self.end_turn(world);
+        self.end_batch(world);
     }
 
     fn died(&mut self, world: &mut ServerContext<'_>, _death: DeathCause) {
-        let (registers, _) = log::load(world.disk().read(FILE));
+        let registers = log::load(world.disk().read(FILE));
         let on_disk = |key: &str| registers.get(key).copied().unwrap_or_default();
         let mut lost = Vec::new();
         for (key, reported) in self.visible.iter() {
             let kept = on_disk(key);
             self.lost |= kept.promised < reported.promised;
-            if kept.accepted_under() < reported.accepted_under() {
+            if kept.accepted_ballot() < reported.accepted_ballot() {
                 lost.push((key.clone(), *reported));
             }
         }
@@ -232,9 +228,9 @@ impl Server for RegisterServer {
             }
             self.visible.set(&key, RegisterState::default());
         }
-        self.turn.retain(|done| {
+        self.batch.retain(|done| {
             let survived = |register: RegisterState| {
-                done.accepts && on_disk(&done.key).accepted_under() >= register.accepted_under()
+                done.accepts && on_disk(&done.key).accepted_ballot() >= register.accepted_ballot()
             };
             done.register.is_some_and(survived)
         });

@@ -31,7 +31,7 @@ pub struct SqlRules {
 /// An event in a session that the engine's caller has to handle.
 pub enum SessionEffect {
     Answered(SqlAnswer),
-    /// It got a named lock, or a row by `SELECT … FOR UPDATE` or `FOR SHARE`.
+    /// The session got a named lock, or locked a row with `SELECT … FOR UPDATE` or `FOR SHARE`.
     Locked(Arc<str>),
     Unlocked(Arc<str>, EndReason),
     /// The session is committing these writes. Once they are durable, call [`SqlEngine::apply`] and
@@ -57,8 +57,8 @@ pub(super) struct Running {
     /// The row as the statement saw it when it began.
     pub seen: Option<RowVersion>,
     pub waits_for: Option<Lockable>,
-    gives_up: Mono,
-    checks: Option<Mono>,
+    times_out_at: Mono,
+    next_check: Option<Mono>,
 }
 
 enum Activity {
@@ -75,7 +75,8 @@ pub(super) struct Session {
     is_abandoned: bool,
 }
 
-/// A database without network and disk. Each call leaves its results for [`SqlEngine::next_effect`].
+/// The state of one database, without network or disk. Callers collect the results of each call from
+/// [`SqlEngine::next_effect`].
 pub struct SqlEngine {
     pub(super) rules: SqlRules,
     pub(super) sessions: Vec<Session>,
@@ -158,8 +159,8 @@ impl SqlEngine {
         // In PostgreSQL, `now()` stands still during a transaction.
         let now = transaction.began.filter(|_| is_postgres).unwrap_or(self.wall);
         let seen = if let Statement::Row(key, _) = &statement { self.visible(id, key) } else { None };
-        let (gives_up, checks) = (self.mono + wait, Some(self.mono + CHECK_AFTER));
-        self.run(Running { session: id, statement, now, seen, waits_for: None, gives_up, checks });
+        let (times_out_at, next_check) = (self.mono + wait, Some(self.mono + CHECK_AFTER));
+        self.run(Running { session: id, statement, now, seen, waits_for: None, times_out_at, next_check });
     }
 
     fn run(&mut self, running: Running) {
@@ -183,7 +184,7 @@ impl SqlEngine {
             Statement::Ping => Ok(SqlAnswer::Done),
             Statement::Lock(lock, scope) => self.lock(id, lock, *scope),
             Statement::Unlock(lock) => {
-                let of = Lockable::of(lock);
+                let of = Lockable::named(lock.key, lock.mode);
                 let was_held = self.unlock(id, LockScope::Session, Some(&of), EndReason::Deleted);
                 Ok(if was_held { SqlAnswer::Done } else { SqlAnswer::Nothing })
             }
@@ -199,7 +200,7 @@ impl SqlEngine {
         if self.rules.one_lock_per_session {
             self.unlock(id, scope, None, EndReason::Deleted);
         }
-        let lockable = Lockable::of(lock);
+        let lockable = Lockable::named(lock.key, lock.mode);
         if self.locks.blocker(&lockable, id).is_some() {
             return Err(lockable);
         }
@@ -221,7 +222,7 @@ impl SqlEngine {
 
     fn wait(&mut self, mut running: Running, lockable: Lockable) {
         let (id, is_named) = (running.session, !lockable.is_row());
-        if running.gives_up <= self.mono {
+        if running.times_out_at <= self.mono {
             let timeout = SqlAnswer::Failed(SqlError::LockTimeout);
             return self.finish(id, if is_named { SqlAnswer::Nothing } else { timeout });
         }
@@ -275,7 +276,8 @@ impl SqlEngine {
         if began.is_none() {
             self.end_transaction(id, EndReason::Deleted);
         } else if matches!(answer, SqlAnswer::Failed(_)) && self.rules.dialect == Dialect::Postgres {
-            // The locks are free at once, but the client still has to end the transaction.
+            // After an error, PostgreSQL releases the transaction's locks immediately, but rejects further
+            // statements until the client ends the transaction.
             self.end_transaction(id, EndReason::Deleted);
             self.sessions[id].transaction = Transaction { began, has_failed: true, ..Transaction::default() };
         }
@@ -325,7 +327,7 @@ impl SqlEngine {
         match &self.sessions[id].activity {
             Activity::IdleSince(since) => Some(*since + self.rules.idle_timeout?),
             Activity::Waiting(running) => {
-                Some(running.checks.unwrap_or(running.gives_up).min(running.gives_up))
+                Some(running.next_check.unwrap_or(running.times_out_at).min(running.times_out_at))
             }
             Activity::Committing(_) | Activity::Ended => None,
         }
@@ -342,9 +344,9 @@ impl SqlEngine {
         };
         let is_postgres = self.rules.dialect == Dialect::Postgres;
         let wanted = running.waits_for.clone().expect("a waiter has a lock to wait for");
-        let is_get_lock = !is_postgres && matches!(wanted, Lockable::Named(_));
-        running.checks = is_get_lock.then(|| self.mono + CHECK_AFTER);
-        let is_over = running.gives_up <= self.mono;
+        let is_get_lock = !is_postgres && wanted.is_exclusive_named();
+        running.next_check = is_get_lock.then(|| self.mono + CHECK_AFTER);
+        let is_over = running.times_out_at <= self.mono;
         if is_get_lock && (is_over || *is_abandoned) {
             self.finish(id, SqlAnswer::Nothing);
         } else if is_over {

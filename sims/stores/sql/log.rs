@@ -44,13 +44,16 @@ pub(super) struct WriteAheadLog {
     mode: StandbyMode,
     peer: Option<ProcessId>,
     pub commits: Vec<LoggedCommit>,
-    /// The number of commits synced to disk. The next three fields count those acknowledged by the standby,
-    /// made visible, and recovered at start-up.
+    /// The number of commits synced to the local disk.
     synced: usize,
+    /// The number of commits that the standby has acknowledged.
     acknowledged: usize,
+    /// The number of commits that were made visible.
     applied: usize,
+    /// The number of commits that were found on disk at start-up.
     recovered: usize,
-    /// Whether a primary has restarted, and has not heard yet that it still is the primary.
+    /// Whether this primary has restarted and must hear from its standby before it serves clients, in case
+    /// the standby has taken over.
     is_unconfirmed: bool,
     missed_heartbeats: u64,
 }
@@ -80,7 +83,8 @@ impl WriteAheadLog {
         self.mode != StandbyMode::None && self.role != Role::Replaced
     }
 
-    /// Keeps the commits that are on the disk after a crash, whether or not they were answered.
+    /// Recovers the log after a crash. Keeps all commits that reached the disk, even those that were never
+    /// acknowledged to a client.
     pub fn recover(&mut self, world: &mut ServerContext<'_>) {
         self.commits.truncate(world.disk().read(FILE).len());
         self.recovered = self.commits.len();
@@ -96,7 +100,7 @@ impl WriteAheadLog {
 
     pub fn synced(&mut self, world: &mut ServerContext<'_>, count: usize) {
         self.synced = self.synced.max(count);
-        self.tell_peer(world);
+        self.send_to_peer(world);
     }
 
     /// Returns the next commit that may become visible.
@@ -111,7 +115,7 @@ impl WriteAheadLog {
         Some(commit)
     }
 
-    fn tell_peer(&self, world: &mut ServerContext<'_>) {
+    fn send_to_peer(&self, world: &mut ServerContext<'_>) {
         let Some(peer) = self.peer.filter(|_| self.needs_heartbeats()) else { return };
         if self.role == Role::Standby {
             return world.send(peer, "replicate-ack", LogMessage::Has(self.synced));
@@ -123,7 +127,7 @@ impl WriteAheadLog {
     /// Sends a heartbeat on the primary, or counts a missed one on the standby. Returns whether the standby
     /// takes over now.
     pub fn heartbeat(&mut self, world: &mut ServerContext<'_>) -> bool {
-        self.tell_peer(world);
+        self.send_to_peer(world);
         self.missed_heartbeats += u64::from(self.role == Role::Standby);
         let takes_over = self.missed_heartbeats > HEARTBEATS && self.applied == self.commits.len();
         if takes_over {

@@ -14,8 +14,8 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Default)]
 pub struct LeaderCompleteness {
     logs: Logs,
-    /// By index: the digest of the log up to this entry, and the smallest term of a member that has
-    /// applied it.
+    /// The committed entries by index, each with the digest of the log up to it and the earliest term in
+    /// which a member applied it.
     committed: BTreeMap<u64, Committed>,
     /// By term: each leader, with its log at the time of its election.
     leaders: BTreeMap<u64, Vec<(NodeId, Log)>>,
@@ -39,7 +39,7 @@ impl Property for LeaderCompleteness {
 
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         let Some((node, change)) = change_of(event) else { return };
-        self.logs.take(node, change);
+        self.logs.apply(node, change);
         let lacking = match change {
             LogChange::Elected { term } => self.elected(node, term),
             LogChange::Applied { index, within, .. } => self.applied(node, index, within),
@@ -67,7 +67,7 @@ impl LeaderCompleteness {
     /// Checks that the leaders of later terms have the entry that `node` has applied. If one lacks it,
     /// returns `node`, that leader, and the index.
     fn applied(&mut self, node: NodeId, index: u64, within: u64) -> Option<(NodeId, NodeId, u64)> {
-        let chain = self.logs.of(node)?.at(index)?.chain?;
+        let chain = self.logs.of(node)?.at(index)??;
         let committed =
             self.committed.entry(index).or_insert(Committed { chain, within: u64::MAX, by: node });
         if within >= committed.within {
@@ -81,5 +81,5 @@ impl LeaderCompleteness {
 }
 
 fn has(log: &Log, index: u64, chain: u64) -> bool {
-    log.covers(index) || log.at(index).is_some_and(|link| link.chain.is_none_or(|it| it == chain))
+    log.covers(index) || log.at(index).is_some_and(|known| known.is_none_or(|it| it == chain))
 }
