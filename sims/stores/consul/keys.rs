@@ -16,8 +16,8 @@ use std::sync::Arc;
 pub struct ConsulState {
     keys: BTreeMap<Arc<str>, ConsulKey>,
     sessions: BTreeMap<ConsulSessionId, SessionOptions>,
-    /// The active lock-delays, by the log index at which they began: the key and the duration.
-    delays: BTreeMap<u64, (Arc<str>, Span)>,
+    /// The active lock-delays, by the log index at which they began and by key.
+    delays: BTreeMap<(u64, Arc<str>), Span>,
     /// The keys that store a list of sessions, such as a semaphore's holders, each with its list.
     lists: Vec<(Arc<str>, Vec<ConsulSessionId>)>,
 }
@@ -33,7 +33,7 @@ impl ConsulState {
         if !self.sessions.contains_key(&session) {
             return ConsulAnswer::NoSession;
         }
-        if self.delays.values().any(|(delayed, _)| *delayed == key) {
+        if self.delays.keys().any(|(_, delayed)| *delayed == key) {
             return ConsulAnswer::Delayed;
         }
         let state = self.keys.entry(key.clone()).or_default();
@@ -70,19 +70,22 @@ impl ConsulState {
             let lock_index = if options.deletes { 0 } else { state.lock_index };
             *state = ConsulKey { session: None, lock_index, modified: entry.index };
             if options.lock_delay > Span::ZERO {
-                self.delays.insert(entry.index, (key.clone(), options.lock_delay));
+                self.delays.insert((entry.index, key.clone()), options.lock_delay);
             }
         }
         ConsulAnswer::Ended
     }
 
-    /// Ends a lock-delay, and marks the key as changed to wake blocking queries.
+    /// Ends the lock-delays of one session, and marks their keys as changed to wake blocking queries.
     fn end_delay(&mut self, index: u64, began: u64) -> ConsulAnswer {
-        if let Some((key, _)) = self.delays.remove(&began)
-            && let Some(state) = self.keys.get_mut(&key)
-        {
-            state.modified = index;
-        }
+        self.delays.retain(|(start, key), _| {
+            if *start == began
+                && let Some(state) = self.keys.get_mut(key)
+            {
+                state.modified = index;
+            }
+            *start != began
+        });
         ConsulAnswer::Ended
     }
 
@@ -177,8 +180,11 @@ impl StateMachine for ConsulState {
                 (ConsulDeadline::Check(*id), options.check),
             ]
         };
-        let delays = self.delays.iter().map(|(began, (_, span))| (ConsulDeadline::Delay(*began), *span));
-        self.sessions.iter().flat_map(of_session).chain(delays).collect()
+        let delays = self.delays.iter().map(|((began, _), span)| (ConsulDeadline::Delay(*began), *span));
+        let mut deadlines: Vec<_> = self.sessions.iter().flat_map(of_session).chain(delays).collect();
+        // The keys of one session share a timer.
+        deadlines.dedup();
+        deadlines
     }
 
     fn renewed_by(&self, query: &ConsulQuery) -> Option<ConsulDeadline> {
@@ -252,6 +258,22 @@ mod tests {
         assert!(keys.deadlines().contains(&(ConsulDeadline::Delay(9), Span::from_secs(1))));
         apply(&mut keys, 11, ConsulCommand::End(ConsulDeadline::Delay(9)));
         assert_eq!(lock_index(apply(&mut keys, 12, acquire(1))), 3);
+    }
+
+    #[test]
+    fn every_key_of_an_ended_session_is_delayed() {
+        let mut keys = ConsulState::default();
+        let acquire_both = |keys: &mut ConsulState, index, session| {
+            ["x", "y"].map(|key| apply(keys, index, ConsulCommand::Acquire { key: key.into(), session }))
+        };
+        for index in [1, 2] {
+            apply(&mut keys, index, open(false));
+        }
+        acquire_both(&mut keys, 3, 1);
+        apply(&mut keys, 4, ConsulCommand::Destroy { session: 1 });
+        assert_eq!(acquire_both(&mut keys, 5, 2), [ConsulAnswer::Delayed, ConsulAnswer::Delayed]);
+        apply(&mut keys, 6, ConsulCommand::End(ConsulDeadline::Delay(4)));
+        assert_eq!(acquire_both(&mut keys, 7, 2).map(lock_index), [2, 2]);
     }
 
     /// With the session behaviour `delete`, the next holder's `LockIndex` restarts at 1, as observed with
