@@ -21,7 +21,7 @@ settings! {
         command_timeout: Span = Span::from_millis(500), TIMEOUT;
         /// shortest pause between two attempts to get the lock
         retry_min: Span = Span::from_millis(20), TIMEOUT;
-        /// longest such pause
+        /// longest pause between two attempts to get the lock
         retry_max: Span = Span::from_millis(60), TIMEOUT;
     }
 }

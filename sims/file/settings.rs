@@ -30,7 +30,7 @@ settings! {
         close_after: Span = Span::from_millis(1), TIMEOUT;
         /// shortest pause between two attempts to get the lock
         retry_min: Span = Span::from_millis(20), TIMEOUT;
-        /// longest such pause
+        /// longest pause between two attempts to get the lock
         retry_max: Span = Span::from_millis(60), TIMEOUT;
     }
 }

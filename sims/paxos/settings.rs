@@ -38,7 +38,7 @@ settings! {
         command_timeout: Span = Span::from_millis(500), TIMEOUT;
         /// shortest pause between two attempts to get the lock
         retry_min: Span = Span::from_millis(20), TIMEOUT;
-        /// longest such pause; it doubles up to three times while attempts collide
+        /// longest pause between two attempts to get the lock; it doubles up to three times while attempts collide
         retry_max: Span = Span::from_millis(60), TIMEOUT;
     }
     adjust PaxosSettings::with_ordered_pauses
