@@ -111,6 +111,20 @@ pub fn plan_of(
     Ok((scenario.plan(&variant, seed), Some(scenario)))
 }
 
+/// Like [`plan_of`], but fails for a plan file, which has no scenario.
+pub(crate) fn case_of(
+    catalogue: &Catalogue,
+    index: &ScenarioIndex,
+    what: &str,
+) -> Result<(Plan, Scenario), Refused> {
+    let (plan, scenario) = plan_of(catalogue, index, what)?;
+    let help = "name a case, such as `pause-past-lease/plain@0`";
+    Ok((
+        plan,
+        scenario.ok_or_else(|| Refused::bad(format!("`{what}` is a plan, not a run of a scenario"), help))?,
+    ))
+}
+
 /// Resolves `scenario` or `scenario/variant` to the scenario's source and the variant's name.
 fn locate(index: &ScenarioIndex, place: &str) -> Result<(ScenarioSource, Option<String>), Refused> {
     if let Some(source) = source_of(index, place) {

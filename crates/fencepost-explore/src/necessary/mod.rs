@@ -9,12 +9,12 @@ mod matrix;
 
 pub use matrix::{AssumptionResult, Matrix, matrix};
 
+use crate::replay::case_of;
 use crate::search::SearchTarget;
 use crate::shrink::what_to_keep;
-use crate::{Catalogue, Refused, ReplayError, ScenarioIndex, ViolationSignature, plan_of};
+use crate::{Catalogue, ReplayError, ScenarioIndex, ViolationSignature};
 use fencepost_model::{FaultParameter, Plan, PlannedFault, Span};
 use fencepost_sim::{FaultOutcome, RunResult, Runtime};
-
 use std::sync::Arc;
 
 /// The smallest sufficient size of a fault is found to within `1 / PART` of its original size.
@@ -57,11 +57,7 @@ pub fn necessary(
     property: Option<&str>,
     runtime: Runtime,
 ) -> Result<Necessary, ReplayError> {
-    let (plan, scenario) = plan_of(catalogue, index, what)?;
-    let Some(scenario) = scenario else {
-        let help = "name a case, such as `pause-past-lease/plain@0`";
-        return Err(Refused::bad(format!("`{what}` is a plan, not a run of a scenario"), help).into());
-    };
+    let (plan, scenario) = case_of(catalogue, index, what)?;
     let field = SearchTarget::new(catalogue, &scenario, &plan.case.variant, runtime)?;
     let seen = field.run(&Arc::new(plan.clone()), false).map_err(ReplayError::Internal)?;
     let signature = what_to_keep(&seen, property, what)?;

@@ -20,6 +20,7 @@ pub use menu::Deviation;
 pub use named_places::{Named, NamedPlaces};
 pub use part::PartialStrategy;
 pub use random::RandomStrategy;
+pub(crate) use random::names_any;
 pub use state::{SearchState, StateError};
 pub use strategy::Strategy;
 pub use systematic::{PlaceScope, SystematicOptions, SystematicStrategy};

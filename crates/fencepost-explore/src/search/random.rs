@@ -87,7 +87,7 @@ fn draw_configuration(plan: &mut Plan) {
 }
 
 /// Whether a fault is aimed at one of these clients or an owner in it, or waits for one of them.
-fn names_any(fault: &fencepost_model::PlannedFault, clients: &[String]) -> bool {
+pub(crate) fn names_any(fault: &fencepost_model::PlannedFault, clients: &[String]) -> bool {
     let is_one = |name: &String| {
         clients.iter().any(|client| {
             name.strip_prefix(client.as_str()).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))

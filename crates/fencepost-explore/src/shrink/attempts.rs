@@ -24,9 +24,6 @@ pub(super) struct Attempts<'a> {
     twins: Vec<(Twin, Vec<&'static str>)>,
     pub tried: u64,
     pub succeeded: u64,
-    /// The number of times that removing part of the scenario made the violation disappear, in the current
-    /// shrinking iteration.
-    pub vain_removals: u64,
 }
 
 impl<'a> Attempts<'a> {
@@ -48,7 +45,6 @@ impl<'a> Attempts<'a> {
             twins: Vec::new(),
             tried: 0,
             succeeded: 0,
-            vain_removals: 0,
         }
     }
 
@@ -115,14 +111,15 @@ impl<'a> Attempts<'a> {
     }
 
     /// Runs a draft scenario and counts the attempt. Returns the result only if the violation remains and no
-    /// control run (twin) violates anything new.
+    /// control run (twin) violates anything new. Runs nothing once shrinking is stopped or out of attempts.
     pub fn attempt(&mut self, draft: &ScenarioDraft) -> Option<RunResult> {
-        self.tried += 1;
-        let result = self.run(draft).filter(|_| self.twins_survive(draft));
-        if result.is_some() {
-            self.succeeded += 1;
+        if self.are_over() {
+            return None;
         }
-        result
+        self.tried += 1;
+        let result = self.run(draft).filter(|_| self.twins_survive(draft))?;
+        self.succeeded += 1;
+        Some(result)
     }
 
     /// Runs the final draft once more, with recording. Fails if fencepost itself panics.

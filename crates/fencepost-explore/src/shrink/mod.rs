@@ -22,7 +22,8 @@ mod twin;
 pub use size::RunSize;
 
 use crate::guarded_run::run_guarded;
-use crate::{Catalogue, Refused, ReplayError, ScenarioIndex, StandingKind, StopFlag, plan_of};
+use crate::replay::case_of;
+use crate::{Catalogue, Refused, ReplayError, ScenarioIndex, StandingKind, StopFlag};
 use attempts::Attempts;
 use fencepost_model::{CaseId, Cast, Evidence, OwnerId, Plan, ProcessRole, Violation, property_name};
 use fencepost_scenario::Scenario;
@@ -52,8 +53,6 @@ pub struct Shrunk {
     pub attempts: u64,
     /// The number of attempts that still showed the violation.
     pub successes: u64,
-    /// The number of failed attempts to remove a fault, client or owner in the last shrinking iteration.
-    pub vain_removals: u64,
     /// Whether shrinking was interrupted before it finished.
     pub stopped: bool,
     /// Changes that prevent the violation in the smallest run, such as "without the bug".
@@ -81,11 +80,7 @@ pub fn shrink(
     runtime: Runtime,
     stop: &StopFlag,
 ) -> Result<Shrunk, ReplayError> {
-    let (plan, scenario) = plan_of(catalogue, index, what)?;
-    let Some(scenario) = scenario else {
-        let help = "name a case, such as `pause-past-lease/plain@0`";
-        return Err(Refused::bad(format!("`{what}` is a plan, not a run of a scenario"), help).into());
-    };
+    let (plan, scenario) = case_of(catalogue, index, what)?;
     let result = run_guarded(catalogue, &plan, runtime, false).map_err(ReplayError::Internal)?;
     shrink_found(catalogue, &scenario, &plan, &what_to_keep(&result, property, what)?, runtime, stop)
 }
@@ -127,7 +122,7 @@ pub fn shrink_found(
         after: RunSize::of(&smallest_plan, &smallest),
         attempts: attempts.tried,
         successes: attempts.succeeded,
-        vain_removals: attempts.vain_removals,
+
         stopped: attempts.are_over(),
         holds: attempts.survivors(),
         cast: smallest.cast.clone(),

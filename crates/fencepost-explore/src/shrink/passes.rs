@@ -3,6 +3,7 @@
 use super::attempts::Attempts;
 use super::numbers::{rounder, step_of, times_of};
 use super::scenario_draft::ScenarioDraft;
+use crate::search::names_any;
 use fencepost_model::{FaultParameter, Instant, Placement, Plan, PlannedFault, SettingValue, Span, Target};
 use fencepost_sim::{FaultOutcome, RunResult};
 use toml::Value;
@@ -14,29 +15,22 @@ const ROUNDS: usize = 8;
 type Pass = fn(&ScenarioDraft, &Seen<'_>) -> Vec<ScenarioDraft>;
 
 /// All passes. Those that make a scenario easiest to read come first.
-const PASSES: &[(Kind, Pass)] = &[
-    (Kind::Edit, ends_early),
-    (Kind::Edit, without_idle_faults),
-    (Kind::Removal, fewer_faults),
-    (Kind::Edit, by_name),
-    (Kind::Removal, fewer_clients),
-    (Kind::Removal, fewer_owners),
-    (Kind::Edit, fewer_servers),
-    (Kind::Edit, fewer_operations),
-    (Kind::Edit, without_habits),
-    (Kind::Edit, true_clocks),
-    (Kind::Edit, constants),
-    (Kind::Edit, shorter_times),
-    (Kind::Edit, smaller_steps),
-    (Kind::Edit, counted_from_one),
+const PASSES: &[Pass] = &[
+    ends_early,
+    without_idle_faults,
+    fewer_faults,
+    by_name,
+    fewer_clients,
+    fewer_owners,
+    fewer_servers,
+    fewer_operations,
+    without_habits,
+    true_clocks,
+    constants,
+    shorter_times,
+    smaller_steps,
+    counted_from_one,
 ];
-
-/// Whether a pass removes whole parts or edits them.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Kind {
-    Removal,
-    Edit,
-}
 
 /// Observations from the last run of the current draft.
 struct Seen<'a> {
@@ -54,9 +48,8 @@ pub(super) fn smallest(
 ) -> ScenarioDraft {
     for _ in 0..ROUNDS {
         let before = attempts.succeeded;
-        attempts.vain_removals = 0;
-        for (kind, pass) in PASSES {
-            (draft, run) = exhaust(draft, run, (*kind, *pass), attempts);
+        for pass in PASSES {
+            exhaust(*pass, &mut draft, &mut run, attempts);
         }
         if attempts.succeeded == before || attempts.are_over() {
             break;
@@ -66,33 +59,16 @@ pub(super) fn smallest(
 }
 
 /// Repeats one pass as long as it makes the scenario smaller.
-fn exhaust(
-    mut draft: ScenarioDraft,
-    mut run: RunResult,
-    (kind, pass): (Kind, Pass),
-    attempts: &mut Attempts<'_>,
-) -> (ScenarioDraft, RunResult) {
-    loop {
-        let at =
-            attempts.signature().violation(&run).map_or(draft.length, |found| found.at.since(Instant::START));
-        let Some(plan) = attempts.plan_of(&draft) else { return (draft, run) };
-        let mut smaller = None;
-        for candidate in pass(&draft, &Seen { fates: &run.fates, at, plan: &plan }) {
-            if attempts.are_over() {
-                return (draft, run);
-            }
-            if let Some(ran) = attempts.attempt(&candidate) {
-                smaller = Some((candidate, ran));
-                break;
-            }
-            if kind == Kind::Removal {
-                attempts.vain_removals += 1;
-            }
-        }
-        match smaller {
-            Some(found) => (draft, run) = found,
-            None => return (draft, run),
-        }
+fn exhaust(pass: Pass, draft: &mut ScenarioDraft, run: &mut RunResult, attempts: &mut Attempts<'_>) {
+    while let Some(plan) = attempts.plan_of(draft) {
+        let violation = attempts.signature().violation(run);
+        let at = violation.map_or(draft.length, |found| found.at.since(Instant::START));
+        let mut candidates = pass(draft, &Seen { fates: &run.fates, at, plan: &plan }).into_iter();
+        let Some(smaller) = candidates.find_map(|candidate| Some((attempts.attempt(&candidate)?, candidate)))
+        else {
+            return;
+        };
+        (*run, *draft) = smaller;
     }
 }
 
@@ -146,13 +122,9 @@ fn by_name(draft: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
 fn fewer_clients(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     let fewer = without_some(&draft.clients).into_iter().filter(|clients| !clients.is_empty());
     let with = |clients: Vec<String>| {
-        let gone = |client: &&String| !clients.contains(client);
-        let gone: Vec<&String> = draft.clients.iter().filter(gone).collect();
-        let stays = |fault: &&PlannedFault| {
-            let mut fault = (*fault).clone();
-            !fault.names_mut().iter().any(|name| gone.iter().any(|client| owner_of(client, name).is_some()))
-        };
-        let faults = draft.faults.iter().filter(stays).cloned().collect();
+        let gone: Vec<String> =
+            draft.clients.iter().filter(|name| !clients.contains(name)).cloned().collect();
+        let faults = draft.faults.iter().filter(|fault| !names_any(fault, &gone)).cloned().collect();
         ScenarioDraft { clients, faults, ..draft.clone() }
     };
     fewer.map(with).collect()
@@ -166,7 +138,7 @@ fn fewer_owners(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
 fn fewer_servers(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
     let mut fewer = Vec::new();
     for (place, (name, value)) in draft.settings.iter().enumerate() {
-        if let (true, SettingValue::Number(count)) = (counts_servers(name), value) {
+        if let ("nodes" | "replicas" | "members", SettingValue::Number(count)) = (name.as_str(), value) {
             for count in 1..*count {
                 let mut smaller = draft.clone();
                 smaller.settings[place].1 = SettingValue::Number(count);
@@ -175,10 +147,6 @@ fn fewer_servers(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> 
         }
     }
     fewer
-}
-
-fn counts_servers(setting: &str) -> bool {
-    matches!(setting, "nodes" | "replicas" | "members")
 }
 
 fn fewer_operations(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
@@ -288,18 +256,13 @@ fn counted_from_one(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraf
     vec![draft]
 }
 
+/// Renames a client and its owners in a fault: with `c3` as `old` and `c1` as `new`, `c3.2` becomes `c1.2`.
 fn rename(fault: &mut PlannedFault, old: &str, new: &str) {
     for name in fault.names_mut() {
-        if let Some(owner) = owner_of(old, name) {
+        if let Some(owner) = name.strip_prefix(old).filter(|rest| rest.is_empty() || rest.starts_with('.')) {
             *name = format!("{new}{owner}");
         }
     }
-}
-
-/// Strips the client's name from its own or an owner's name: `c1.2` gives `.2`. `None` if `name` belongs to
-/// another client.
-fn owner_of<'a>(client: &str, name: &'a str) -> Option<&'a str> {
-    name.strip_prefix(client).filter(|rest| rest.is_empty() || rest.starts_with('.'))
 }
 
 /// Shorter versions of a list: empty, then without each half, each quarter, and so on.
