@@ -3,13 +3,13 @@
 use super::PlaceSample;
 use super::search::first_holder;
 use crate::StopFlag;
-use crate::margin::FailingRun;
+use crate::margin::{FailingRun, numbered};
 use crate::search::{NamedPlaces, SearchTarget};
 use crate::threads::in_parts;
 use fencepost_check::Timeline;
 use fencepost_model::{
-    ClientEvent, Event, EventKind, Fault, OwnerId, Placement, Plan, PlannedFault, ProcessRole, Span, Target,
-    WorldEvent, property_name,
+    ClientEvent, Event, EventKind, Fault, OwnerId, Plan, PlannedFault, ProcessRole, Span, Target, WorldEvent,
+    property_name,
 };
 use fencepost_sim::RunResult;
 use std::collections::BTreeMap;
@@ -94,11 +94,8 @@ impl TakeOver {
 fn deaths(seen: &RunResult, client: &str) -> Vec<Vec<PlannedFault>> {
     let places = NamedPlaces::of(seen).around(client).under_a_leader(seen);
     let own = places.points().filter(|place| place.role == ProcessRole::Client);
-    let kill = |place: Placement| {
-        let what = Fault::Kill { who: Target::Named(client.to_owned()), restart_after: None };
-        vec![PlannedFault { name: "1".to_owned(), place, what }]
-    };
-    own.map(|place| kill(place.placement())).collect()
+    let kill = Fault::Kill { who: Target::Named(client.to_owned()), restart_after: None };
+    own.map(|place| numbered(1, &place.placement(), [kill.clone()])).collect()
 }
 
 /// The first violation of a property in a run.

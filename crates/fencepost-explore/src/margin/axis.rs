@@ -103,7 +103,7 @@ impl Axis {
             Some(client) => all.around(client).under_a_leader(run),
             None => all,
         };
-        let one = |place, what| vec![PlannedFault { name: "1".to_owned(), place, what }];
+        let one = |place, what| numbered(1, &place, [what]);
         let servers = at_servers(&places, run);
         match self {
             Axis::PauseHold | Axis::SuspendHold | Axis::CutHold | Axis::RefusedHold => {
@@ -124,12 +124,11 @@ impl Axis {
                 })
                 .collect(),
             Axis::DelayBy => {
-                let late = |message: Fault| one(Placement::WithMessage, message);
-                places.messages(PacketFault::Delay(Span(value))).map(late).collect()
+                let late = places.messages(PacketFault::Delay(Span(value)));
+                late.map(|message| one(Placement::WithMessage, message)).collect()
             }
             Axis::LossCount => {
-                let lost = |message: Fault| (0..value).map(|more| lost_after(&message, more)).collect();
-                places.messages(PacketFault::Lose).map(lost).collect()
+                places.messages(PacketFault::Lose).map(|first| lost_in_a_row(&first, value)).collect()
             }
             Axis::DriftPpm => drifts(calm, value as i32),
             Axis::JumpBy => servers
@@ -142,14 +141,10 @@ impl Axis {
             // A dying primary loses what it acknowledged but did not replicate yet, so kill it at
             // every message that anybody receives.
             Axis::ReplicationLag => {
-                let dies = primary(calm).into_iter().flat_map(|primary| {
-                    let die = move |place: &Placement| {
-                        [lag(calm, Span(value)), vec![killed(place.clone(), primary)]].concat()
-                    };
-                    let heard = places.points().filter(|place| is_handed(&place.place.what));
-                    heard.map(move |place| die(&place.placement()))
-                });
-                dies.collect()
+                let Some(primary) = machines(calm, |role| role == "store").next() else { return Vec::new() };
+                let deliveries = places.points().filter(|place| is_handed(&place.place.what));
+                let die = |place| [lag(calm, Span(value)), vec![killed(place, primary)]].concat();
+                deliveries.map(|place| die(place.placement())).collect()
             }
             Axis::Ttl | Axis::Renew => Vec::new(),
         }
@@ -186,16 +181,34 @@ impl fmt::Display for Axis {
     }
 }
 
-fn is_handed_to_server(role: ProcessRole, what: &FaultPlaceKind) -> bool {
-    role == ProcessRole::Server && is_handed(what)
+/// Plans faults that all begin at `place`. Their names are consecutive numbers, starting at `first`.
+pub(crate) fn numbered(
+    first: u64,
+    place: &Placement,
+    faults: impl IntoIterator<Item = Fault>,
+) -> Vec<PlannedFault> {
+    let plan =
+        |(number, what): (u64, Fault)| PlannedFault { name: number.to_string(), place: place.clone(), what };
+    (first..).zip(faults).map(plan).collect()
+}
+
+/// The names of the machines whose role satisfies `has_role`.
+fn machines(plan: &Plan, has_role: fn(&str) -> bool) -> impl Iterator<Item = &str> {
+    plan.machines.iter().filter(move |machine| has_role(&machine.role)).map(|machine| machine.name.as_str())
+}
+
+/// The names of the machines that run the lock's servers.
+pub(crate) fn server_machines(plan: &Plan) -> impl Iterator<Item = &str> {
+    machines(plan, |role| !matches!(role, "client" | "resource"))
+}
+
+fn server_processes(run: &RunResult) -> impl Iterator<Item = &str> {
+    let servers = run.cast.processes.iter().filter(|process| process.role == ProcessRole::Server);
+    servers.map(|process| &*process.name)
 }
 
 fn is_handed(what: &FaultPlaceKind) -> bool {
     matches!(what, FaultPlaceKind::Point { kind: PointKind::Deliver, .. })
-}
-
-fn primary(calm: &Plan) -> Option<&str> {
-    calm.machines.iter().find(|machine| machine.role == "store").map(|machine| machine.name.as_str())
 }
 
 fn stop(axis: Axis, who: &str, hold: Span) -> Fault {
@@ -205,19 +218,13 @@ fn stop(axis: Axis, who: &str, hold: Span) -> Fault {
 
 /// Cuts a client off from every server of the lock.
 fn cut_off(calm: &Plan, place: &Placement, who: &str, hold: Span) -> Vec<PlannedFault> {
-    let servers =
-        calm.machines.iter().filter(|machine| !matches!(machine.role.as_str(), "client" | "resource"));
-    let cut = |(nth, machine): (usize, &fencepost_model::MachinePlan)| PlannedFault {
-        name: (nth + 1).to_string(),
-        place: place.clone(),
-        what: Fault::Partition {
-            who: Target::Named(who.to_owned()),
-            split: Split::Between(Target::Named(machine.name.clone())),
-            direction: Direction::Both,
-            hold,
-        },
+    let cut = |server: &str| Fault::Partition {
+        who: Target::Named(who.to_owned()),
+        split: Split::Between(Target::Named(server.to_owned())),
+        direction: Direction::Both,
+        hold,
     };
-    servers.enumerate().map(cut).collect()
+    numbered(1, place, server_machines(calm).map(cut))
 }
 
 /// Injection points for server faults: each message that the server or a client receives. The latter matter
@@ -226,11 +233,10 @@ fn at_servers<'a>(
     places: &'a NamedPlaces<'a>,
     run: &'a RunResult,
 ) -> impl Iterator<Item = (Placement, &'a str)> {
-    let of_role = |role| run.cast.processes.iter().filter(move |process| process.role == role);
     places.points().filter(|place| is_handed(&place.place.what)).flat_map(move |place| {
         let meant: Vec<&str> = match place.role {
             ProcessRole::Server => vec![place.process],
-            ProcessRole::Client => of_role(ProcessRole::Server).map(|process| &*process.name).collect(),
+            ProcessRole::Client => server_processes(run).collect(),
             _ => Vec::new(),
         };
         meant.into_iter().map(move |server| (place.placement(), server))
@@ -251,13 +257,12 @@ fn at_clients_with_clocks<'a>(
 
 /// Kills all servers and restarts them together. Their machines refuse connections in between.
 fn all_down(run: &RunResult, place: &Placement, hold: u64) -> Vec<PlannedFault> {
-    let servers = run.cast.processes.iter().filter(|process| process.role == ProcessRole::Server);
-    let down = |(nth, server): (usize, &fencepost_model::ProcessEntry)| PlannedFault {
-        name: (nth + 1).to_string(),
-        place: place.clone(),
-        what: down(&server.name, hold, false),
-    };
-    servers.enumerate().map(down).collect()
+    numbered(1, place, server_processes(run).map(|server| down(server, hold, false)))
+}
+
+/// A clock drift that lasts until all faults end.
+pub(crate) fn drift(who: &str, ppm: i32) -> Fault {
+    Fault::Drift { who: Target::Named(who.to_owned()), ppm, hold: None }
 }
 
 fn jump(who: &str, by: i64) -> Fault {
@@ -285,60 +290,40 @@ fn before_deadlines(run: &RunResult) -> Vec<(Span, String)> {
 
 /// The clock drifts to try: for each single machine, all clients and all servers, both fast and slow.
 fn drifts(calm: &Plan, ppm: i32) -> Vec<Vec<PlannedFault>> {
-    let names = |wanted: fn(&str) -> bool| -> Vec<&str> {
-        calm.machines
-            .iter()
-            .filter(|machine| wanted(&machine.role))
-            .map(|machine| machine.name.as_str())
-            .collect()
-    };
-    let (clients, servers) =
-        (names(|role| role == "client"), names(|role| !matches!(role, "client" | "resource")));
+    let clients: Vec<&str> = machines(calm, |role| role == "client").collect();
+    let servers: Vec<&str> = server_machines(calm).collect();
     let alone = clients.iter().chain(&servers).map(|name| vec![*name]);
     let groups = alone.chain([clients.clone(), servers.clone()]);
-    let drift = |(place, (who, ppm)): (usize, (&str, i32))| PlannedFault {
-        name: (place + 1).to_string(),
-        place: Placement::At(Span::ZERO),
-        what: Fault::Drift { who: Target::Named(who.to_owned()), ppm, hold: None },
+    let all_drift = |group: &[&str], ppm| {
+        numbered(1, &Placement::At(Span::ZERO), group.iter().map(|who| drift(who, ppm)))
     };
-    let mut placements = Vec::new();
-    for group in groups {
-        for ppm in [ppm, -ppm] {
-            placements.push(group.iter().map(|name| (*name, ppm)).enumerate().map(drift).collect());
-        }
-    }
-    placements
+    groups.flat_map(|group| [all_drift(&group, ppm), all_drift(&group, -ppm)]).collect()
 }
 
-/// Copies a message fault so that it hits the message of the same kind that comes `more` messages later.
-fn lost_after(message: &Fault, more: u64) -> PlannedFault {
-    let mut what = message.clone();
-    if let Fault::Message { nth, .. } = &mut what {
-        *nth += more as u32;
-    }
-    PlannedFault { name: (more + 1).to_string(), place: Placement::WithMessage, what }
+/// Repeats the fault `first`, which loses one message, for `count` consecutive messages of the same kind.
+fn lost_in_a_row(first: &Fault, count: u64) -> Vec<PlannedFault> {
+    let later = |by: u64| {
+        let mut fault = first.clone();
+        if let Fault::Message { nth, .. } = &mut fault {
+            *nth += by as u32;
+        }
+        fault
+    };
+    numbered(1, &Placement::WithMessage, (0..count).map(later))
 }
 
 /// Delays everything that is sent to replicas, for the whole run.
 fn lag(calm: &Plan, by: Span) -> Vec<PlannedFault> {
-    let replicas = calm.machines.iter().filter(|machine| machine.role == "replica").enumerate();
-    let late = |(place, machine): (usize, &fencepost_model::MachinePlan)| PlannedFault {
-        name: (place + 2).to_string(),
-        place: Placement::At(Span::ZERO),
-        what: Fault::Delay {
-            who: Target::Named(machine.name.clone()),
-            by,
-            direction: Direction::To,
-            hold: calm.length,
-        },
-    };
-    replicas.map(late).collect()
+    let (direction, hold) = (Direction::To, calm.length);
+    let delay = |replica: &str| Fault::Delay { who: Target::Named(replica.to_owned()), by, direction, hold };
+    numbered(2, &Placement::At(Span::ZERO), machines(calm, |role| role == "replica").map(delay))
 }
 
 /// One fault for each message that a server receives, which kills that server permanently.
 pub(crate) fn deaths(run: &RunResult) -> Vec<PlannedFault> {
     let places = NamedPlaces::of(run);
-    let handed = places.points().filter(|place| is_handed_to_server(place.role, &place.place.what));
+    let handed =
+        places.points().filter(|place| place.role == ProcessRole::Server && is_handed(&place.place.what));
     handed.map(|place| killed(place.placement(), place.process)).collect()
 }
 

@@ -10,8 +10,9 @@ mod rate;
 mod threshold;
 
 pub use axis::Axis;
-pub(crate) use axis::deaths;
+pub(crate) use axis::{deaths, drift, numbered, server_machines};
 pub use rate::{Rate, rates};
+pub(crate) use threshold::between;
 pub use threshold::{FailingRun, PropertyThreshold, ThresholdPattern};
 
 use crate::StopFlag;
@@ -22,7 +23,7 @@ use fencepost_model::{Plan, PlannedFault};
 use fencepost_sim::{RunBuffers, RunResult};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-pub(crate) use threshold::between;
+
 use threshold::edge;
 
 #[derive(Clone, Debug)]

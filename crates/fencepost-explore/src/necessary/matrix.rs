@@ -4,23 +4,20 @@
 //! drift heavily, work outlasts the lease, and owners ignore their deadlines. Each violation is attributed to
 //! the assumptions that were exceeded.
 
-use crate::margin::{Axis, deaths};
+use crate::margin::{Axis, deaths, drift, numbered, server_machines};
 use crate::search::{
     SearchFindings, SearchOptions, SearchProgress, SearchTarget, SystematicOptions, SystematicStrategy,
     search,
 };
 use crate::{StandingKind, StopFlag};
-use fencepost_model::{
-    Assumption, Claim, Distribution, Fault, MachinePlan, Placement, Plan, PlannedFault, Span, Target,
-};
-use fencepost_sim::RESOURCE;
+use fencepost_model::{Assumption, Claim, Distribution, Plan, PlannedFault, Span, Target};
 use std::sync::Arc;
 
 /// A clock drift larger than any lock allows for, in parts per million.
 const FAR_OFF: u64 = 450_000;
 
 /// The assumptions that each property of one lock was found to need.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Matrix {
     /// One entry for each property and assumption that a claim links, or that a violation was attributed to.
     pub cells: Vec<AssumptionResult>,
@@ -129,27 +126,13 @@ fn leaderless(
     let seen = field.run(&calm, true)?;
     for killed in deaths(&seen).into_iter().take_while(|_| !stop.is_raised()) {
         let Some(Target::Named(dies)) = killed.what.target() else { continue };
-        let mut faults = drifts_around(&calm, dies, &killed.place, FAR_OFF as i32);
+        let ppm = |server| if server == dies { -(FAR_OFF as i32) } else { FAR_OFF as i32 };
+        let drifts = server_machines(&calm).map(|server| drift(server, ppm(server)));
+        let mut faults = numbered(1, &killed.place, drifts);
         faults.push(killed);
         try_out(field, &calm, faults, findings);
     }
     Ok(())
-}
-
-/// Faults that slow down one server's clock and speed up the others, starting at `place`.
-fn drifts_around(calm: &Plan, slow: &str, place: &Placement, ppm: i32) -> Vec<PlannedFault> {
-    let servers =
-        calm.machines.iter().filter(|machine| !matches!(machine.role.as_str(), "client" | RESOURCE));
-    let drift = |(number, machine): (usize, &MachinePlan)| PlannedFault {
-        name: (number + 1).to_string(),
-        place: place.clone(),
-        what: Fault::Drift {
-            who: Target::Named(machine.name.clone()),
-            ppm: if machine.name == slow { -ppm } else { ppm },
-            hold: None,
-        },
-    };
-    servers.enumerate().map(drift).collect()
 }
 
 fn try_out(field: &SearchTarget<'_>, calm: &Plan, faults: Vec<PlannedFault>, findings: &mut SearchFindings) {
@@ -159,8 +142,7 @@ fn try_out(field: &SearchTarget<'_>, calm: &Plan, faults: Vec<PlannedFault>, fin
 
 impl Matrix {
     fn of(field: &SearchTarget<'_>, findings: SearchFindings, stopped: bool) -> Matrix {
-        let mut matrix =
-            Matrix { cells: Vec::new(), too_strong: Vec::new(), not_claimed: Vec::new(), findings, stopped };
+        let mut matrix = Matrix { stopped, ..Matrix::default() };
         // Skip claims that also hold without any assumption.
         let rests = |claim: &&Claim| claim.alternatives.iter().all(|alternative| !alternative.is_empty());
         for claim in field.claims().iter().filter(rests) {
@@ -168,27 +150,24 @@ impl Matrix {
                 matrix.cell(claim.property, bound.assumption).claimed = true;
             }
         }
-        for found in std::mem::take(&mut matrix.findings.breaks) {
-            let noted = match &found.standing {
-                StandingKind::Inside => Some(&mut matrix.too_strong),
-                StandingKind::NotClaimed => Some(&mut matrix.not_claimed),
+        for found in &findings.breaks {
+            let listed = match &found.standing {
+                StandingKind::Inside => &mut matrix.too_strong,
+                StandingKind::NotClaimed => &mut matrix.not_claimed,
                 StandingKind::Outside(blamed) => {
                     for assumption in blamed {
                         let cell = matrix.cell(found.property, *assumption);
                         let count = if blamed.len() == 1 { &mut cell.alone } else { &mut cell.together };
                         *count += found.runs;
                     }
-                    None
+                    continue;
                 }
             };
-            if let Some(noted) = noted
-                && !noted.contains(&found.property)
-            {
-                noted.push(found.property);
+            if !listed.contains(&found.property) {
+                listed.push(found.property);
             }
-            matrix.findings.breaks.push(found);
         }
-        matrix
+        Matrix { findings, ..matrix }
     }
 
     fn cell(&mut self, property: &'static str, assumption: Assumption) -> &mut AssumptionResult {
