@@ -1,8 +1,8 @@
 //! Runs external locks (added by the user, and named in no scenario file) as variants of every scenario.
 
+use crate::scenario_index::is_in_folder;
 use crate::{COMPARISON, Catalogue, Refused, ScenarioIndex, Selection, selection};
 use fencepost_scenario::{ExternalLock, Scenario, Vocabulary};
-use std::path::Path;
 
 /// Separates an external lock's name from the variant that it replaces, as in `mine-as-plain`.
 pub(crate) const AS: &str = "-as-";
@@ -14,7 +14,7 @@ pub(crate) fn add_external_locks(
     mut scenario: Scenario,
     vocabulary: &Vocabulary,
 ) -> Scenario {
-    let is_comparison = is_comparison(&scenario.path);
+    let is_comparison = is_in_folder(&scenario.path, COMPARISON);
     let sound = scenario.own_variants().iter().filter(|variant| !variant.is_planted());
     let others: Vec<String> = sound.map(|variant| variant.name.clone()).collect();
     for lock in catalogue.external_locks() {
@@ -35,11 +35,6 @@ pub(crate) fn add_external_locks(
 /// The name of the variant in which an external lock takes the place of another variant.
 pub(crate) fn stand_in(lock: &str, variant: &str) -> String {
     format!("{lock}{AS}{variant}")
-}
-
-pub(crate) fn is_comparison(path: &str) -> bool {
-    let folder = Path::new(path).parent().and_then(Path::file_name);
-    folder.is_some_and(|folder| folder == COMPARISON)
 }
 
 impl Catalogue {

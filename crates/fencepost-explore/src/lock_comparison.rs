@@ -185,15 +185,14 @@ fn own_lock<'a>(catalogue: &'a Catalogue, asked: Option<&str>) -> Result<&'a str
     let own: Vec<&str> = catalogue.external_locks().collect();
     let help = "`fencepost new lock mine` writes a project whose command line has a lock of your own";
     match (asked, own.as_slice()) {
-        (Some(asked), _) => own.iter().copied().find(|lock| *lock == asked).ok_or_else(|| {
-            let is_shipped = catalogue.system(asked).is_some();
-            match is_shipped {
-                true => {
+        (Some(asked), _) => {
+            own.iter().copied().find(|lock| *lock == asked).ok_or_else(|| match catalogue.system(asked) {
+                Some(_) => {
                     Refused::bad(format!("`{asked}` ships with fencepost, and is no lock of your own"), help)
                 }
-                false => Refused::no_such("lock of your own", asked, own.iter().copied(), help),
-            }
-        }),
+                None => Refused::no_such("lock of your own", asked, own.iter().copied(), help),
+            })
+        }
         (None, [only]) => Ok(only),
         (None, []) => Err(Refused::bad("there is no lock of your own to compare", help)),
         (None, _) => {

@@ -5,7 +5,6 @@
 use crate::run_monitor::violation_by;
 use fencepost_model::{EndOfRun, Finding, Instant, Judgement, Plan, PropertyReport, Verdict, property_name};
 use fencepost_sim::{Branch, FaultOutcome, Heartbeat, RunResult, cast_of};
-use std::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 type Announce = dyn Fn(Option<&Plan>) + Send;
@@ -143,15 +142,6 @@ impl ActivePlanCall {
     /// Whether this is the same call as `earlier`, which has not returned since.
     pub fn is(&self, earlier: &ActivePlanCall) -> bool {
         (self.place, self.number) == (earlier.place, earlier.number)
-    }
-}
-
-impl fmt::Debug for PlanMonitor {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("PlanMonitor")
-            .field("lost", &self.lost.len())
-            .field("turns", &self.active_calls())
-            .finish()
     }
 }
 

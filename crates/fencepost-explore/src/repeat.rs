@@ -9,16 +9,11 @@ use crate::replay::status_of;
 use crate::store::Store;
 use crate::sweep_work::SweepWork;
 use crate::tally::Sample;
-use crate::{Catalogue, NotRepeated, Replayed, Row, Seeds, StandingTally, SweepOptions};
+use crate::{Catalogue, NotRepeated, Replayed, Row, StandingTally, SweepOptions};
 use fencepost_sim::Runtime;
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::thread;
-
-pub(crate) struct Repeats {
-    tasks: Vec<Task>,
-    options: SweepOptions,
-}
 
 #[derive(Clone, Copy)]
 struct Task {
@@ -28,53 +23,39 @@ struct Task {
     is_first: bool,
 }
 
-impl Repeats {
-    /// Selects the runs of a finished sweep to repeat as a determinism check.
-    pub fn of(work: &SweepWork<'_>, rows: &[Row], options: SweepOptions) -> Repeats {
-        assert_eq!(work.lanes.len(), rows.len(), "every lane has its row");
-        let tasks = rows.iter().enumerate().flat_map(|(index, row)| tasks_of(index, row)).collect();
-        Repeats { tasks, options }
-    }
-
-    pub fn count(&self) -> u64 {
-        self.tasks.len() as u64
-    }
-
-    /// Repeats the runs, and returns those with a different digest, in the order of rows and seeds.
-    /// First violations are written to the store, if there is one.
-    pub fn run(
-        &self,
-        catalogue: &Catalogue,
-        work: &SweepWork<'_>,
-        store: Option<&Store>,
-    ) -> Vec<NotRepeated> {
-        let (differing, threads) = (Mutex::new(BTreeMap::new()), self.options.threads());
-        thread::scope(|scope| {
-            for thread in 0..threads {
-                let differing = &differing;
-                scope.spawn(move || {
-                    if let Some(watch) = self.options.watch {
-                        watch.follow_this_thread(thread);
-                    }
-                    // Repeat each run on the next-numbered thread, to expose results that depend on the
-                    // thread.
-                    let mine = |task: &&Task| (task.sample.worker + 1) % threads == thread;
-                    for task in self.tasks.iter().filter(mine) {
-                        let seed = task.sample.seed;
-                        if let Some(watch) = self.options.watch {
-                            watch.announce(thread, task.row, Seeds { from: seed, to: seed + 1 });
-                            watch.begins(thread, seed);
-                        }
-                        if let Some(found) = again(catalogue, work, *task, self.options.runtime, store) {
-                            let mut differing = differing.lock().expect("no thread panics while it adds");
-                            differing.insert((task.row, task.sample.seed), found);
-                        }
-                    }
-                });
+/// Repeats some runs of a finished sweep. Returns their number, and those with a different digest in the
+/// order of rows and seeds. First violations are written to the store, if there is one.
+pub(crate) fn check_determinism(
+    catalogue: &Catalogue,
+    work: &SweepWork<'_>,
+    rows: &[Row],
+    options: SweepOptions,
+    store: Option<&Store>,
+) -> (u64, Vec<NotRepeated>) {
+    let tasks: Vec<Task> = rows.iter().enumerate().flat_map(|(index, row)| tasks_of(index, row)).collect();
+    let (differing, threads) = (Mutex::new(BTreeMap::new()), options.threads());
+    let repeat_on = |thread: usize| {
+        if let Some(watch) = options.watch {
+            watch.follow_this_thread(thread);
+        }
+        // Repeat each run on the next-numbered thread, to expose results that depend on the thread.
+        for task in tasks.iter().filter(|task| (task.sample.worker + 1) % threads == thread) {
+            if let Some(watch) = options.watch {
+                watch.announce_run(thread, task.row, task.sample.seed);
             }
-        });
-        differing.into_inner().expect("no thread panics while it adds").into_values().collect()
-    }
+            if let Some(found) = again(catalogue, work, *task, options.runtime, store) {
+                let mut differing = differing.lock().expect("no thread panics while it holds the mutex");
+                differing.insert((task.row, task.sample.seed), found);
+            }
+        }
+    };
+    thread::scope(|scope| {
+        for thread in 0..threads {
+            scope.spawn(move || repeat_on(thread));
+        }
+    });
+    let differing = differing.into_inner().expect("no thread panics while it holds the mutex");
+    (tasks.len() as u64, differing.into_values().collect())
 }
 
 /// Lists the runs of one scenario variant to repeat, with each seed at most once.
@@ -113,6 +94,5 @@ fn again(
         let replayed = Replayed { called, plan, scenario, result, second: Some(first), status };
         store.keep_case(&replayed, &lane.variant.descriptor).unwrap_or_else(|refused| store.fail(refused));
     }
-    let differs = again != Some(first);
-    differs.then_some(NotRepeated { case, first, again })
+    (again != Some(first)).then_some(NotRepeated { case, first, again })
 }

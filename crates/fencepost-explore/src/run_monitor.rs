@@ -81,6 +81,12 @@ impl RunMonitor {
         (self.announce)(thread, row, seeds);
     }
 
+    /// Announces a batch that consists of one run, and records that this run begins.
+    pub(crate) fn announce_run(&self, thread: usize, row: usize, seed: u64) {
+        self.announce(thread, row, Seeds::only(seed));
+        self.begins(thread, seed);
+    }
+
     pub(crate) fn begins(&self, thread: usize, seed: u64) {
         self.slots[thread].seed.store(seed, Ordering::Relaxed);
     }

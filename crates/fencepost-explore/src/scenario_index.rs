@@ -1,12 +1,12 @@
 //! Finds scenario files, both on disk and built in.
 
 use crate::store::cannot_read;
-use crate::{Catalogue, REGRESSIONS, Refused};
+use crate::{Catalogue, Refused};
 use fencepost_scenario::{MAX_FILE_BYTES, Scenario, Vocabulary, parse};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fs;
-use std::io::{self};
+use std::io;
 use std::path::{Path, PathBuf};
 
 /// The scenario folder of a checkout.
@@ -106,11 +106,6 @@ impl ScenarioSource {
         }
     }
 
-    pub(crate) fn is_regression(&self) -> bool {
-        let folder = Path::new(&self.path).parent().and_then(Path::file_name);
-        folder.is_some_and(|folder| folder == REGRESSIONS)
-    }
-
     /// Reads and parses the file.
     pub fn parse(&self, vocabulary: &Vocabulary) -> Result<Scenario, Refused> {
         Ok(parse(&self.id, &self.path, &self.read()?, vocabulary)?)
@@ -174,6 +169,11 @@ fn collect(folder: &Path, except: &Path, paths: &mut Vec<PathBuf>) -> io::Result
         }
     }
     Ok(())
+}
+
+/// Whether the file at `path` lies directly in a folder with this name.
+pub(crate) fn is_in_folder(path: &str, name: &str) -> bool {
+    Path::new(path).parent().and_then(Path::file_name).is_some_and(|folder| folder == name)
 }
 
 /// Formats a path with forward slashes on every system, because paths are printed and compared.

@@ -1,7 +1,7 @@
 //! Turns the user's names, globs and filters into the scenarios and variants to run.
 
 use crate::catalogue::{COMPARISON, PATTERNS};
-use crate::scenario_index::{SCENARIO_FOLDER, under};
+use crate::scenario_index::{SCENARIO_FOLDER, is_in_folder, under};
 use crate::{Catalogue, FatalRun, Refused, ScenarioIndex, ScenarioSource, external_locks};
 use fencepost_scenario::{Scenario, Variant, Vocabulary};
 use std::path::Path;
@@ -71,7 +71,7 @@ impl Selection {
             catalogue.check_lock(lock)?;
         }
         let mut picks = picks(index, request)?;
-        picks.sort_by_key(|pick| !pick.source.is_regression());
+        picks.sort_by_key(|pick| !is_in_folder(&pick.source.path, REGRESSIONS));
         if let Some(glob) = &request.scenario {
             if !is_glob(glob) && index.sources().iter().all(|source| source.id != *glob) {
                 return Err(index.unknown(glob, LIST));
@@ -248,7 +248,7 @@ fn read_all(
             Ok(scenario) => {
                 let is_indexed = index.sources().iter().any(|source| source.path == pick.source.path);
                 let called = if is_indexed { &pick.source.id } else { &pick.source.path };
-                let with_external_locks = by_lock || external_locks::is_comparison(&pick.source.path);
+                let with_external_locks = by_lock || is_in_folder(&pick.source.path, COMPARISON);
                 let (variants, called) =
                     (variants_of(catalogue, &scenario, pick, with_external_locks)?, called.clone());
                 chosen.push(SelectedScenario { scenario, variants, called });

@@ -7,10 +7,9 @@
 use crate::guarded_run::{SeedRunner, catch_panic, run_guarded};
 use crate::store::{Store, StoredRun};
 use crate::sweep_work::{RowWork, SweepWork};
-use crate::threads;
 use crate::{
     Catalogue, Crash, EVENT_FORMAT, Partition, Row, RunCounts, RunEvent, RunMonitor, Seeds, Selection,
-    Started, StopFlag, Summary, repeat,
+    Started, StopFlag, Summary, repeat, threads,
 };
 use fencepost_sim::{RunOptions, Runtime};
 use std::num::NonZero;
@@ -88,9 +87,11 @@ pub fn sweep_and_store(
     let mut summary = Summary::default();
     let reporter = SweepReporter { work: &work, hear, rows: &mut rows, summary: &mut summary };
     count_all(catalogue, &work, options, stop, store, reporter);
-    let repeats = repeat::Repeats::of(&work, &rows, options);
-    let repeated = if stop.is_raised() { 0 } else { repeats.count() };
-    let differing = if stop.is_raised() { Vec::new() } else { repeats.run(catalogue, &work, store) };
+    let (repeated, differing) = if stop.is_raised() {
+        (0, Vec::new())
+    } else {
+        repeat::check_determinism(catalogue, &work, &rows, options, store)
+    };
     summary.close(repeated, differing.len() as u64, stop.is_raised());
     for case in differing {
         hear(&RunEvent::NotRepeated(case));
@@ -113,8 +114,7 @@ pub fn find_fatal_run(
     for (row, seeds) in suspects {
         let Some(lane) = work.lanes.get(*row) else { continue };
         for seed in seeds.from..seeds.to {
-            watch.announce(0, *row, Seeds { from: seed, to: seed + 1 });
-            watch.begins(0, seed);
+            watch.announce_run(0, *row, seed);
             // Ignore the result: all that matters here is whether the run hangs or crashes the process.
             let _ = catch_panic(|| lane.scenario.plan(&lane.variant.name, seed))
                 .and_then(|plan| run_guarded(catalogue, &plan, runtime, false));

@@ -37,17 +37,19 @@ pub(crate) struct SweepWork<'a> {
 impl<'a> SweepWork<'a> {
     /// Plans the work of a selection. If `seeds` is `None`, each scenario's declared seeds are run.
     pub fn of(selection: &'a Selection, seeds: Option<Seeds>, partition: Option<Partition>) -> SweepWork<'a> {
-        let lanes_of = |chosen| lanes_of(chosen, seeds, partition);
-        let mut lanes = selection.scenarios.iter().flat_map(lanes_of).collect::<Vec<_>>();
-        for (row, lane) in lanes.iter_mut().enumerate() {
-            let here = |lost: &&FatalRun| lost.row == row && lane.asked.contains(lost.seed);
-            lane.lost = selection.fatal_runs.iter().filter(here).min_by_key(|lost| lost.seed);
-            lane.seeds.to = lane.lost.map_or(lane.asked.to, |lost| lost.seed);
-        }
-        let mut starts = vec![0];
-        for lane in &lanes {
-            let chunks = lane.seeds.count().div_ceil(CHUNK);
-            starts.push(starts[starts.len() - 1] + chunks);
+        let (mut lanes, mut starts) = (Vec::new(), vec![0]);
+        for chosen @ SelectedScenario { scenario, called, .. } in &selection.scenarios {
+            let asked = Seeds::of(scenario, seeds);
+            for variant in chosen.variants() {
+                let row = lanes.len();
+                let fatal_runs =
+                    selection.fatal_runs.iter().filter(|run| run.row == row && asked.contains(run.seed));
+                let lost = fatal_runs.min_by_key(|run| run.seed);
+                let seeds = Seeds { to: lost.map_or(asked.to, |run| run.seed), ..asked };
+                let name = lane_digest(&scenario.id, &variant.name);
+                lanes.push(RowWork { scenario, variant, called, asked, seeds, lost, partition, name });
+                starts.push(starts[row] + seeds.count().div_ceil(CHUNK));
+            }
         }
         SweepWork { lanes, starts }
     }
@@ -73,28 +75,6 @@ impl<'a> SweepWork<'a> {
         let from = seeds.from + (number - self.starts[lane]) * CHUNK;
         Some((lane, Seeds { from, to: seeds.to.min(from + CHUNK) }))
     }
-}
-
-fn lanes_of<'a>(
-    chosen: &'a SelectedScenario,
-    seeds: Option<Seeds>,
-    partition: Option<Partition>,
-) -> impl Iterator<Item = RowWork<'a>> {
-    let scenario = &chosen.scenario;
-    chosen.variants().map(move |variant| {
-        let name = lane_digest(&scenario.id, &variant.name);
-        let asked = Seeds::of(scenario, seeds);
-        RowWork {
-            scenario,
-            variant,
-            called: &chosen.called,
-            asked,
-            seeds: asked,
-            lost: None,
-            partition,
-            name,
-        }
-    })
 }
 
 impl RowWork<'_> {

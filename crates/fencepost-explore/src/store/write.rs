@@ -11,8 +11,8 @@
 use super::files::{Finished, Head, STORE_FORMAT};
 use super::read::{RUN_FILE, RUNS_FILE, StoredSweep};
 use super::text_renderer::TextRenderer;
-use crate::external_locks::is_comparison;
-use crate::{NotRepeated, Refused, StopFlag, Summary};
+use crate::scenario_index::is_in_folder;
+use crate::{COMPARISON, NotRepeated, Refused, StopFlag, Summary};
 use fencepost_scenario::Scenario;
 use std::collections::BTreeMap;
 use std::fs::{self, File, OpenOptions};
@@ -112,7 +112,7 @@ impl Store {
 
     /// Whether the runs of this scenario are stored with measurements.
     pub(crate) fn measures(&self, scenario: &Scenario) -> bool {
-        self.measured == MeasurementScope::All || is_comparison(&scenario.path)
+        self.measured == MeasurementScope::All || is_in_folder(&scenario.path, COMPARISON)
     }
 
     /// Adds lines to write before this chunk, or at the end if there is no such chunk.
