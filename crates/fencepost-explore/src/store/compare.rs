@@ -74,17 +74,11 @@ impl Comparison {
     pub fn of(before: &[StoredRow], now: &[StoredRow]) -> Comparison {
         let mut comparison = Comparison::default();
         let name = |row: &StoredRow| format!("{}/{}", row.head.scenario, row.head.variant);
-        let twin = |rows: &'_ [StoredRow], row: &StoredRow| {
-            rows.iter().position(|other| {
-                other.head.scenario == row.head.scenario && other.head.variant == row.head.variant
-            })
-        };
         for row in now {
-            let Some(place) = twin(before, row) else {
+            let Some(older) = same_variant(before, row) else {
                 comparison.new.push(name(row));
                 continue;
             };
-            let older = &before[place];
             let id = &row.head.scenario;
             if older.of.digest != row.of.digest && !comparison.edited.contains(id) {
                 comparison.edited.push(id.clone());
@@ -92,7 +86,7 @@ impl Comparison {
             let changes = row.properties.iter().filter_map(|property| change(older, row, property));
             comparison.changes.extend(changes);
         }
-        let gone = before.iter().filter(|row| twin(now, row).is_none());
+        let gone = before.iter().filter(|row| same_variant(now, row).is_none());
         comparison.gone = gone.map(name).collect();
         comparison
     }
@@ -108,12 +102,18 @@ impl PropertyChange {
     }
 }
 
+/// Finds the row of another sweep that has the same scenario and variant.
+fn same_variant<'a>(rows: &'a [StoredRow], row: &StoredRow) -> Option<&'a StoredRow> {
+    rows.iter()
+        .find(|other| other.head.scenario == row.head.scenario && other.head.variant == row.head.variant)
+}
+
 fn change(before: &StoredRow, now: &StoredRow, property: &StoredProperty) -> Option<PropertyChange> {
     let empty = StoredProperty::empty(&property.property);
     let older = before.property(&property.property).unwrap_or(&empty);
     let (was, (is, seed)) = (step(older).0, step(property));
     let kind = if is > was {
-        let both_ran = seed.is_some_and(|seed| before.seeds().contains(seed));
+        let both_ran = seed.is_some_and(|seed| before.head.seeds.contains(seed));
         if both_ran { ChangeKind::Worse(was, is) } else { ChangeKind::Uncovered(was, is) }
     } else if is < was {
         ChangeKind::Better(was, is)

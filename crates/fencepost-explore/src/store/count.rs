@@ -2,12 +2,12 @@
 //! expectations.
 
 use super::files::{Finished, Head, RowHead, ScenarioHead, StoredFault, StoredRun, StoredViolation};
+use super::head::RowIndices;
 use crate::expectation::{Counts, Wanted};
 use crate::tally::keep_first;
-use crate::{Crash, Opinion, RowStatus, Seeds, SightOpinion, StandingKind, Summary};
+use crate::{Crash, Opinion, RowStatus, SightOpinion, StandingKind, Summary};
 use fencepost_model::Span;
 use fencepost_scenario::{ExpectationChange, NewExpectation};
-use std::collections::BTreeMap;
 
 /// The results of one scenario and variant. Counts have the same meaning as in
 /// [`RunCounts`](crate::RunCounts).
@@ -79,7 +79,7 @@ pub struct MissingRuns {
 
 pub struct RowCounter {
     rows: Vec<StoredRow>,
-    places: BTreeMap<(String, String), usize>,
+    places: RowIndices,
     /// The index of the previous run's scenario variant, cached because the next run usually has the same
     /// one.
     last: usize,
@@ -87,9 +87,8 @@ pub struct RowCounter {
 
 impl RowCounter {
     pub fn new(head: &Head) -> RowCounter {
-        let rows: Vec<StoredRow> = head.rows.iter().map(|row| empty(row, head)).collect();
-        let place = |(place, row): (usize, &RowHead)| ((row.scenario.clone(), row.variant.clone()), place);
-        RowCounter { rows, places: head.rows.iter().enumerate().map(place).collect(), last: 0 }
+        let rows = head.rows.iter().map(|row| empty(row, head)).collect();
+        RowCounter { rows, places: head.row_indices(), last: 0 }
     }
 
     /// Counts one run. Returns the index of its scenario variant; `None` if `run.json` does not list it.
@@ -211,10 +210,6 @@ impl StoredRow {
     /// The line of the scenario file that names a property or a `sometimes` condition; 1 if unknown.
     pub fn line_of(&self, word: &str) -> usize {
         self.head.expect.lines.get(word).copied().unwrap_or(1)
-    }
-
-    pub fn seeds(&self) -> Seeds {
-        self.head.seeds
     }
 }
 

@@ -3,7 +3,7 @@
 use super::count::{StoredExample, StoredProperty, StoredRow, StoredStanding};
 use super::files::{Head, StoredFault, StoredViolation};
 use super::text_renderer::TextRenderer;
-use crate::{Opinion, PropertyTally, Row};
+use crate::{Example, Opinion, PropertyTally, Row};
 
 impl StoredRow {
     /// Converts a variant's in-memory results to the form they would have if read back from disk. Panics if
@@ -19,12 +19,9 @@ impl StoredRow {
             not_fired: fault.not_fired,
             not_offered: fault.not_offered,
         };
-        let known = |name: &String| {
-            let found = row.properties().find(|(tally, _)| tally.property == name);
-            found.map_or_else(
-                || StoredProperty::empty(name),
-                |(tally, opinion)| property(tally, opinion, renderer),
-            )
+        let known = |name: &String| match row.properties().find(|(tally, _)| tally.property == name) {
+            Some((tally, opinion)) => property(tally, opinion, renderer),
+            None => StoredProperty::empty(name),
         };
         let asked = tally.runs + tally.crashes + u64::from(tally.lost.is_some());
         StoredRow {
@@ -51,18 +48,11 @@ impl StoredRow {
 }
 
 fn property(tally: &PropertyTally, opinion: Opinion, renderer: &dyn TextRenderer) -> StoredProperty {
-    let standings = tally.standings.iter().map(|one| StoredStanding {
-        standing: one.standing.clone(),
-        runs: one.runs,
-        example: StoredExample {
-            seed: one.example.seed,
-            violation: StoredViolation::of(
-                tally.property,
-                &one.example.violation,
-                &one.example.cast,
-                renderer,
-            ),
-        },
+    let standings = tally.standings.iter().map(|one| {
+        let Example { seed, violation, cast, .. } = &one.example;
+        let violation = StoredViolation::of(tally.property, violation, cast, renderer);
+        let example = StoredExample { seed: *seed, violation };
+        StoredStanding { standing: one.standing.clone(), runs: one.runs, example }
     });
     StoredProperty {
         property: tally.property.to_owned(),

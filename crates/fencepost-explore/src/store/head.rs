@@ -7,6 +7,9 @@ use fencepost_model::UseCase;
 use fencepost_model::property_name::PROPERTIES;
 use fencepost_scenario::Variant;
 use fencepost_sim::Runtime;
+use std::collections::BTreeMap;
+
+pub(super) type RowIndices = BTreeMap<(String, String), usize>;
 
 impl Head {
     /// The header for a sweep over a selection. `started` is the wall-clock time in RFC 3339 format. It is
@@ -19,12 +22,10 @@ impl Head {
         runtime: Runtime,
         started: &str,
     ) -> Head {
-        let seeds = asked.seeds;
-        let rows_of = |chosen| {
-            let row = move |variant| row_of(catalogue, chosen, variant, seeds);
-            SelectedScenario::variants(chosen).map(row)
-        };
-        let rows = selection.scenarios.iter().flat_map(rows_of).collect();
+        let mut rows = Vec::new();
+        for chosen in &selection.scenarios {
+            rows.extend(chosen.variants().map(|variant| row_of(catalogue, chosen, variant, asked.seeds)));
+        }
         Head {
             format: STORE_FORMAT,
             version: env!("CARGO_PKG_VERSION").to_owned(),
@@ -36,6 +37,11 @@ impl Head {
             asked,
             finished: None,
         }
+    }
+
+    /// Maps each scenario id and variant name to the index of its row.
+    pub(super) fn row_indices(&self) -> RowIndices {
+        self.rows.iter().map(|row| (row.scenario.clone(), row.variant.clone())).zip(0..).collect()
     }
 }
 

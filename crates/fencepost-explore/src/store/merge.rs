@@ -3,12 +3,13 @@
 
 use super::count::{RowCounter, StoredRow};
 use super::files::{CaseHead, Finished, Head, StoredRun, case_folder};
+use super::head::RowIndices;
 use super::parts::{command, complete};
 use super::read::{CASES, RUN_FILE, RUNS_FILE, StoredRuns, StoredSweep, entries, lane_digest};
 use super::write::{WRITING, begin, cannot_write, json, place};
 use crate::sweep_work::is_sample;
 use crate::{NotRepeated, Refused, Summary};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{BufWriter, Write};
 use std::iter::Peekable;
@@ -131,7 +132,7 @@ struct InOrder {
     parts: Vec<Peekable<StoredRuns>>,
     /// The number of runs that were read from each part.
     read: Vec<u64>,
-    places: BTreeMap<(String, String), usize>,
+    places: RowIndices,
     last: Option<(usize, u64)>,
     /// The index of the scenario variant in which a run hung or crashed the process. Its later runs are
     /// dropped, as on a single machine.
@@ -140,12 +141,9 @@ struct InOrder {
 
 impl InOrder {
     fn new(parts: &[&StoredSweep], head: &Head) -> Result<InOrder, Refused> {
-        let place =
-            |(place, row): (usize, &super::RowHead)| ((row.scenario.clone(), row.variant.clone()), place);
         let read = vec![0; parts.len()];
         let parts: Result<Vec<_>, Refused> = parts.iter().map(|part| Ok(part.runs()?.peekable())).collect();
-        let places = head.rows.iter().enumerate().map(place).collect();
-        Ok(InOrder { parts: parts?, read, places, last: None, lost: None })
+        Ok(InOrder { parts: parts?, read, places: head.row_indices(), last: None, lost: None })
     }
 
     /// Fails if a part's number of runs differs from the recorded one, as after a truncated copy.
@@ -196,7 +194,7 @@ impl InOrder {
 }
 
 /// A run's sort key in the merged sweep: the index of its scenario variant, and its seed.
-fn key_of(places: &BTreeMap<(String, String), usize>, run: &StoredRun) -> Result<(usize, u64), Refused> {
+fn key_of(places: &RowIndices, run: &StoredRun) -> Result<(usize, u64), Refused> {
     let row = places.get(&(run.scenario.clone(), run.variant.clone())).ok_or_else(|| {
         let message = format!("`{}/{}` is stored and was not asked for", run.scenario, run.variant);
         Refused::bad(message, "somebody has written into a part: run it again")

@@ -4,7 +4,7 @@ use super::files::{Head, quoted};
 use super::read::{RUN_FILE, StoredSweep, entries};
 use crate::{Partition, Refused};
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// At most this many missing parts are listed with their commands.
 const LISTED: usize = 8;
@@ -17,22 +17,17 @@ pub fn open_parts(folders: &[PathBuf]) -> Result<Vec<StoredSweep>, Refused> {
             parts.push(StoredSweep::open(folder)?);
             continue;
         }
-        let inside = parts_inside(folder)?;
+        let mut inside = entries(folder)?;
+        inside.retain(|dir| dir.join(RUN_FILE).is_file());
         if inside.is_empty() {
             let message = format!("`{}` contains no part of a run", folder.display());
             return Err(Refused::bad(message, "parts come from `fencepost run … --partition K/N --out DIR`"));
         }
-        parts.extend(inside);
+        for dir in inside {
+            parts.push(StoredSweep::open(&dir)?);
+        }
     }
     Ok(parts)
-}
-
-fn parts_inside(folder: &Path) -> Result<Vec<StoredSweep>, Refused> {
-    entries(folder)?
-        .iter()
-        .filter(|dir| dir.join(RUN_FILE).is_file())
-        .map(|dir| StoredSweep::open(dir))
-        .collect()
 }
 
 /// Sorts the parts by number. Fails unless all parts of one sweep are there, each of them once.
@@ -62,15 +57,11 @@ pub(super) fn complete(parts: &[StoredSweep]) -> Result<Vec<&StoredSweep>, Refus
         }
     }
     let of = of.ok_or_else(|| Refused::bad("there is nothing to merge", "name the folders of the parts"))?;
-    let known: Vec<&StoredSweep> = known.into_values().collect();
-    known.iter().try_for_each(|other| belong_together(known[0], other))?;
-    let is_finished = |part: &u64| {
-        known.iter().any(|stored| {
-            stored.head.finished.is_some() && stored.head.partition == Some(Partition { part: *part, of })
-        })
-    };
+    let is_finished = |part: &u64| known.get(part).is_some_and(|stored| stored.head.finished.is_some());
     let missing: Vec<Partition> =
         (1..=of).filter(|part| !is_finished(part)).map(|part| Partition { part, of }).collect();
+    let known: Vec<&StoredSweep> = known.into_values().collect();
+    known.iter().try_for_each(|other| belong_together(known[0], other))?;
     if missing.is_empty() { Ok(known) } else { Err(lacking(&known, &missing)) }
 }
 

@@ -1,7 +1,7 @@
 //! Reads a stored sweep, even if its files were cut off at any point.
 
 use super::count::{MissingRuns, RowCounter, StoredRow};
-use super::files::{CaseHead, Head, STORE_FORMAT, StoredRun};
+use super::files::{CaseHead, Head, RowHead, STORE_FORMAT, StoredRun};
 use crate::{Partition, Refused};
 use fencepost_model::Digest;
 use serde::Deserialize;
@@ -91,18 +91,17 @@ impl StoredSweep {
             see(place, &run);
             count += 1;
         }
-        let torn = runs.torn;
-        let missing: Vec<Option<MissingRuns>> =
-            (0..there.len()).map(|place| self.missing(place, &there[place])).collect();
-        let mut rows = counted.finish(self.head.partition.is_some());
-        for (row, missing) in rows.iter_mut().zip(&missing) {
-            row.missing = missing.as_ref().map_or(0, |missing| missing.seeds);
+        let (mut rows, mut missing) = (counted.finish(self.head.partition.is_some()), Vec::new());
+        for (row, there) in rows.iter_mut().zip(&there) {
+            if let Some(runs) = self.missing(&row.head, there) {
+                row.missing = runs.seeds;
+                missing.push(runs);
+            }
         }
-        Ok(CountedSweep { rows, torn, missing: missing.into_iter().flatten().collect(), runs: count })
+        Ok(CountedSweep { rows, torn: runs.torn, missing, runs: count })
     }
 
-    fn missing(&self, place: usize, there: &Seen) -> Option<MissingRuns> {
-        let row = &self.head.rows[place];
+    fn missing(&self, row: &RowHead, there: &Seen) -> Option<MissingRuns> {
         let lane = lane_digest(&row.scenario, &row.variant);
         let is_here = |seed: &u64| self.head.partition.is_none_or(|part: Partition| part.takes(lane, *seed));
         let end = there.lost.unwrap_or(row.seeds.to);

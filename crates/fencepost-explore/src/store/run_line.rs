@@ -5,7 +5,7 @@ use super::text_renderer::TextRenderer;
 use crate::FatalRun;
 use crate::run_monitor::violation_by;
 use fencepost_model::{
-    CaseId, Cast, Evidence, Finding, Instant, Plan, PropertyReport, Span, UnclearReason, Verdict, Violation,
+    CaseId, Cast, Evidence, Instant, Plan, PropertyReport, Span, UnclearReason, Verdict, Violation,
     property_name,
 };
 use fencepost_sim::{FaultOutcome, RunResult};
@@ -39,8 +39,8 @@ impl StoredRun {
     pub(crate) fn lost(case: &CaseId, lost: &FatalRun, renderer: &dyn TextRenderer) -> StoredRun {
         let violation = violation_by(&lost.finding);
         let stored = StoredViolation::of(property_name::WELL_BEHAVED, &violation, &Cast::default(), renderer);
-        let finding: Option<Finding> = Some(lost.finding.clone());
-        StoredRun { broken: vec![stored], lost: finding, ..StoredRun::named(case) }
+
+        StoredRun { broken: vec![stored], lost: Some(lost.finding.clone()), ..StoredRun::named(case) }
     }
 
     fn named(case: &CaseId) -> StoredRun {
