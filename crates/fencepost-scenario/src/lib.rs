@@ -63,8 +63,8 @@ mod world;
 
 pub use accept::{ExpectationChange, NewExpectation, accept};
 pub use advice::{
-    Advice, ClockFigures, Environment, FailoverFigures, HoldFigures, KeyPosition, KeyPositions,
-    LeastTolerance, LogSource, RequiredTolerance, TimeSample, parse_advice,
+    Advice, ClockFigures, Environment, FailoverFigures, HoldFigures, LeastTolerance, LogSource,
+    RequiredTolerance, TimeSample, parse_advice,
 };
 pub use diagnostic::{Diagnostic, Diagnostics};
 pub use draw::PlanSeries;

@@ -10,7 +10,9 @@ use crate::{
     workload, world,
 };
 use fencepost_model::property_name::FENCING;
-use fencepost_model::{Commit, Descriptor, Digest, Gate, MachineSpec, Settings, UseCase, WorkloadPlan};
+use fencepost_model::{
+    Commit, Descriptor, Digest, Features, Gate, MachineSpec, Settings, UseCase, WorkloadPlan,
+};
 use std::hash::Hasher;
 
 /// A parsed scenario file. It lists lock variants, and yields the plan of one run for each variant and seed.
@@ -64,6 +66,27 @@ pub struct Variant {
 }
 
 impl Variant {
+    /// A variant with the lock's default settings and no defects. Only an optimistic lock gets a gate.
+    pub fn with_defaults(name: &str, descriptor: &Descriptor) -> Variant {
+        let settings = Settings::defaults(descriptor.settings);
+        Variant {
+            name: name.to_owned(),
+            descriptor: *descriptor,
+            gate: if (descriptor.features)(&settings).optimistic { Gate::IfVersion } else { Gate::None },
+            settings,
+            defects: Vec::new(),
+            commit: Commit::AtOnce,
+            provider: None,
+            preset: None,
+            own_workload: None,
+        }
+    }
+
+    /// The features that the lock has with this variant's settings.
+    pub fn features(&self) -> Features {
+        (self.descriptor.features)(&self.settings)
+    }
+
     /// Whether the property applies to the lock. Only `fencing` may not: it needs tokens.
     pub fn offers(&self, property: &str) -> bool {
         property != FENCING || self.has_tokens()
@@ -76,11 +99,11 @@ impl Variant {
 
     /// Whether the lock hands out permits.
     pub fn is_semaphore(&self) -> bool {
-        (self.descriptor.features)(&self.settings).permits.is_some()
+        self.features().permits.is_some()
     }
 
     pub(crate) fn has_tokens(&self) -> bool {
-        (self.descriptor.features)(&self.settings).tokens
+        self.features().tokens
     }
 
     /// The workload of the file, with this variant's values for `commit` and `provider`.

@@ -46,7 +46,7 @@ pub(crate) fn variants(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut 
     };
     for word in top.words("locks", errors).unwrap_or_default() {
         let system = lock(&word, vocabulary, errors);
-        add(system.map(|system| with_defaults(word.text, system)), word, errors);
+        add(system.map(|system| Variant::with_defaults(word.text, system)), word, errors);
     }
     let inherited = inherited(top, vocabulary, errors);
     if let Some(table) = top.get("variant").and_then(|value| table_of("variant", value, errors)) {
@@ -96,26 +96,8 @@ fn lock_list(word: &Word<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics)
     Some(variants.whole)
 }
 
-fn with_defaults(name: &str, system: &Descriptor) -> Variant {
-    Variant {
-        name: name.to_owned(),
-        descriptor: *system,
-        settings: Settings::defaults(system.settings),
-        defects: Vec::new(),
-        gate: if (system.features)(&Settings::defaults(system.settings)).optimistic {
-            Gate::IfVersion
-        } else {
-            Gate::None
-        },
-        commit: Commit::AtOnce,
-        provider: None,
-        preset: None,
-        own_workload: None,
-    }
-}
-
 fn of_preset(name: &str, (descriptor, settings, chosen): (Descriptor, Settings, ChosenPreset)) -> Variant {
-    Variant { settings, preset: Some(chosen), ..with_defaults(name, &descriptor) }
+    Variant { settings, preset: Some(chosen), ..Variant::with_defaults(name, &descriptor) }
 }
 
 /// Finds a lock by its name. Reports an error if the name is unknown or belongs to a preset.
@@ -154,7 +136,7 @@ fn variant<'a>(
     let mut variant = match (section.get("lock"), inherited, vocabulary.system(name.get_ref())) {
         (Some(value), ..) => chosen(Some(name.get_ref()), value, vocabulary, errors)?,
         (None, Inherited::Invalid, _) => return None,
-        (None, Inherited::Absent, Some(system)) => with_defaults(name.get_ref(), system),
+        (None, Inherited::Absent, Some(system)) => Variant::with_defaults(name.get_ref(), system),
         (None, Inherited::Absent, None) => return section.require("lock", errors).and(None),
         (None, Inherited::Lock(top), Some(named)) if named.name != top.descriptor.name => {
             let message = format!("this variant could mean `{}` or `{}`", named.name, top.descriptor.name);
@@ -187,7 +169,7 @@ fn chosen(
         return Some(of_preset(&name, found));
     }
     let word = read::word("lock", value, errors)?;
-    Some(with_defaults(name.unwrap_or(word.text), lock(&word, vocabulary, errors)?))
+    Some(Variant::with_defaults(name.unwrap_or(word.text), lock(&word, vocabulary, errors)?))
 }
 
 fn settings(variant: &mut Variant, section: &Section<'_>, errors: &mut Diagnostics) {

@@ -36,8 +36,8 @@ impl BaselineFigures {
         if hold.is_none() && !ends_under_work(advice) {
             assumed.push("`holds` is not given: the work is taken to last longer than the lease".to_owned());
         }
-        let has_deadline = (advice.variant.descriptor.features)(&advice.variant.settings).deadline;
-        if has_deadline && advice.places.of("obeys-deadline").is_none() {
+        let has_deadline = advice.variant.features().deadline;
+        if has_deadline && advice.line_of("obeys-deadline").is_none() {
             let why = "hardly any program does; write `obeys-deadline = true` if yours stops there";
             assumed.push(format!("the owner is taken not to look at its deadline: {why}"));
         }

@@ -70,32 +70,20 @@ fn of_row(advice: &Advice, row: &HazardResult) -> Option<ExpectedLoss> {
         _ => return None,
     };
     let environment = &advice.environment;
-    let sample = match row.hazard {
-        Hazard::Pause => environment.pause.as_ref()?,
-        Hazard::Unreachable => environment.unreachable.as_ref()?,
-        Hazard::Failover => return failover(advice, row, beyond),
+    let tail = match row.hazard {
+        Hazard::Pause => tail(environment.pause.as_ref()?, beyond),
+        Hazard::Unreachable => tail(environment.unreachable.as_ref()?, beyond),
+        Hazard::Failover => HazardFrequency::Yearly(environment.failover.as_ref()?.per_year?),
         _ => return None,
     };
-    let tail = tail(sample, beyond);
-    let held = held(advice);
-    let per_year = held.and_then(|held| yearly(tail, held));
-    Some(ExpectedLoss { hazard: row.hazard, beyond, tail, held, unreplicated: false, per_year })
-}
-
-/// Estimates the losses from failovers. A failover loses only unreplicated locks; a restart loses every lock
-/// that is held.
-fn failover(advice: &Advice, row: &HazardResult, beyond: Span) -> Option<ExpectedLoss> {
-    let tail = HazardFrequency::Yearly(advice.environment.failover.as_ref()?.per_year?);
-    let per_day = advice.environment.holds.as_ref().and_then(|holds| holds.per_day);
-    let held = match row.axis {
-        Some(Axis::ReplicationLag) => {
-            let exposed = per_day.zip(row.user_amount);
-            exposed.map(|(per_day, lag)| share(u128::from(per_day) * u128::from(lag)))
-        }
-        _ => held(advice),
-    };
-    let per_year = held.and_then(|held| yearly(tail, held));
+    // A failover to a replica loses only unreplicated locks; every other hazard endangers all that are held.
     let unreplicated = row.axis == Some(Axis::ReplicationLag);
+    let held = environment.holds.as_ref().and_then(|holds| {
+        let per_day = holds.per_day?;
+        let at_risk = if unreplicated { row.user_amount? } else { mean(&holds.sample.distribution).0 };
+        Some(share(u128::from(per_day) * u128::from(at_risk)))
+    });
+    let per_year = held.and_then(|held| yearly(tail, held));
     Some(ExpectedLoss { hazard: row.hazard, beyond, tail, held, unreplicated, per_year })
 }
 
@@ -115,12 +103,6 @@ fn ppm_of(name: &str) -> Option<u64> {
     let digits = name.strip_prefix('p')?;
     let fraction: u64 = digits.parse().ok()?;
     Some(fraction * 10_u64.pow(6_u32.checked_sub(digits.len() as u32)?))
-}
-
-/// The share of the time in which somebody holds the lock, in parts per million.
-fn held(advice: &Advice) -> Option<u64> {
-    let holds = advice.environment.holds.as_ref()?;
-    Some(share(u128::from(holds.per_day?) * u128::from(mean(&holds.sample.distribution).0)))
 }
 
 /// Converts nanoseconds per day to parts per million, capped at 100 %.

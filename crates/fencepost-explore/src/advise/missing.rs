@@ -16,10 +16,7 @@ pub enum MissingFigure {
 /// The keys about the store's deployment that the advice file lacks, and that are needed to judge a failover.
 pub fn deployment(advice: &Advice) -> Vec<&'static str> {
     let variant = &advice.variant;
-    let is_said = |key: &str| {
-        let paths = [format!("lock.{key}"), format!("settings.{key}")];
-        paths.iter().any(|path| advice.places.of(path).is_some())
-    };
+    let is_said = |key: &str| advice.line_of(&format!("lock.{key}")).is_some() || advice.overrides(key);
     if variant.settings.get("replication").is_some() {
         // Ask about a connection pooler only if the lock is tied to the database session.
         let is_of_session = is_set_to(variant, "scope", "session");
@@ -77,13 +74,12 @@ pub(super) fn ends_under_work(advice: &Advice) -> bool {
 }
 
 pub(super) fn stops_at_deadline(advice: &Advice) -> bool {
-    advice.obeys_deadline && (advice.variant.descriptor.features)(&advice.variant.settings).deadline
+    advice.obeys_deadline && advice.variant.features().deadline
 }
 
 /// Whether the lease is renewed in the background.
 pub(super) fn is_renewed(variant: &Variant) -> bool {
-    (variant.descriptor.features)(&variant.settings).keep_alive
-        || span_of(variant, "renew").is_some_and(|every| every > Span::ZERO)
+    variant.features().keep_alive || span_of(variant, "renew").is_some_and(|every| every > Span::ZERO)
 }
 
 /// The time after which the store removes the lock; `None` if it has no expiry.

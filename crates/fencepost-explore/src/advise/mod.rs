@@ -30,7 +30,7 @@ pub use losses::{ExpectedLoss, HazardFrequency};
 pub use missing::{MissingFigure, deployment};
 pub(crate) use missing::{has_replicas, is_set_to, span_of};
 pub use options::SuggestedChange;
-pub(crate) use options::with_option;
+pub(crate) use options::{DURABLE, with_option};
 pub use regression::{HeadroomLoss, HeadroomLossReason, OptionDifference, changes, headroom_losses};
 pub use restore::Remedy;
 pub use sample::PlaceSample;

@@ -19,6 +19,9 @@ pub struct SuggestedChange {
     pub then: SettingValue,
 }
 
+/// The value of `persistence` with which a server syncs to disk before it answers, and so loses nothing.
+pub(crate) const DURABLE: &str = "aof-always";
+
 /// Options that describe the store's deployment rather than the lock itself.
 const OF_DEPLOYMENT: [&str; 4] = ["servers", "replicas", "promotion", "persistence"];
 
@@ -69,8 +72,8 @@ pub(crate) fn with_option(advice: &Advice, option: &str, value: SettingValue) ->
         settings.set(name, value);
     }
     // Explicit settings in the file override those of the preset.
-    let said =
-        variant.settings.iter().filter(|(name, _)| advice.places.of(&format!("settings.{name}")).is_some());
-    said.for_each(|(name, value)| settings.set(name, value.clone()));
+    for (name, value) in variant.settings.iter().filter(|(name, _)| advice.overrides(name)) {
+        settings.set(name, value.clone());
+    }
     Some(settings)
 }

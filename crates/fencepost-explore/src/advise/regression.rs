@@ -1,7 +1,7 @@
 //! Detects changes of settings that take away required headroom, for continuous integration.
 
 use super::{AdviceResult, HazardResult, Headroom, MeasuredTolerance, amount};
-use fencepost_model::{Hazard, SettingValue, Settings};
+use fencepost_model::{Hazard, SettingValue};
 use fencepost_scenario::{Advice, LeastTolerance};
 use std::collections::BTreeMap;
 
@@ -47,7 +47,7 @@ pub fn headroom_losses(
     for floor in &advice.floor {
         let Some(row) = advised.row(floor.hazard) else { continue };
         if !keeps(row, floor.least) {
-            let of_floor = advice.places.of(&format!("floor.{}", floor.hazard)).map(|place| place.line);
+            let of_floor = advice.line_of(&format!("floor.{}", floor.hazard));
             all.push(HeadroomLoss {
                 hazard: floor.hazard,
                 why: HeadroomLossReason::BelowFloor(floor.least),
@@ -117,19 +117,12 @@ pub fn changes(advice: &Advice, old: &Advice) -> Vec<OptionDifference> {
 /// owner's behaviour.
 fn chosen(advice: &Advice) -> BTreeMap<String, SettingValue> {
     let variant = &advice.variant;
-    let mut all = BTreeMap::new();
-    let mut take = |settings: &Settings, is_chosen: &dyn Fn(&str) -> bool| {
-        let those = settings.iter().filter(|(name, _)| is_chosen(name));
-        all.extend(those.map(|(name, value)| (name.to_owned(), value.clone())));
-    };
-    match &variant.preset {
-        Some(preset) => {
-            // An explicit setting overrides the preset's option of the same name.
-            take(&preset.options, &|_| true);
-            take(&variant.settings, &|name| advice.places.of(&format!("settings.{name}")).is_some());
-        }
-        None => take(&variant.settings, &|_| true),
-    }
+    // An explicit setting overrides the preset's option of the same name.
+    let options = variant.preset.iter().flat_map(|preset| preset.options.iter());
+    let settings =
+        variant.settings.iter().filter(|(name, _)| variant.preset.is_none() || advice.overrides(name));
+    let mut all: BTreeMap<_, _> =
+        options.chain(settings).map(|(name, value)| (name.to_owned(), value.clone())).collect();
     all.insert("gate".to_owned(), variant.gate.word().into());
     all.insert("commit".to_owned(), variant.commit.word().into());
     all.extend(variant.provider.map(|gate| ("provider".to_owned(), gate.word().into())));
@@ -141,12 +134,10 @@ fn chosen(advice: &Advice) -> BTreeMap<String, SettingValue> {
 /// key.
 fn line(advice: &Advice, old: Option<&Advice>) -> Option<usize> {
     let changes = changes(advice, old?);
-    let of = |path: &str| advice.places.of(path).map(|place| place.line);
-    let said = changes.iter().find_map(|change| {
-        let option = &change.option;
-        of(&format!("lock.{option}")).or_else(|| of(&format!("settings.{option}"))).or_else(|| of(option))
-    });
-    said.or_else(|| changes.first().and_then(|_| of("lock")))
+    let paths = |option: &String| [format!("lock.{option}"), format!("settings.{option}"), option.clone()];
+    let changed =
+        changes.iter().flat_map(|change| paths(&change.option)).find_map(|path| advice.line_of(&path));
+    changed.or_else(|| changes.first().and_then(|_| advice.line_of("lock")))
 }
 
 #[cfg(test)]

@@ -1,8 +1,7 @@
 //! Finds the change of one option that restores the wanted headroom.
 
-use super::hazard::{amounts, axes, blamed, harmful_properties};
 use super::headroom::amount;
-use super::options::{SuggestedChange, TimeOption, time_options, with_option};
+use super::options::{DURABLE, SuggestedChange, TimeOption, time_options, with_option};
 use super::study::Study;
 use super::{HazardResult, Headroom, MeasuredTolerance};
 use crate::ReplayError;
@@ -18,9 +17,6 @@ pub struct Remedy {
     /// Whether the search found no harm with the new value, up to the amount that is needed.
     pub confirmed: bool,
 }
-
-/// The persistence mode with which a server loses no data when it restarts.
-const DURABLE: &str = "aof-always";
 
 /// The required tolerance: the user's amount plus the desired headroom. By default, twice the user's amount.
 fn wanted(study: &Study<'_>, row: &HazardResult) -> Option<u64> {
@@ -68,13 +64,8 @@ pub(super) fn remedy(study: &Study<'_>, row: &HazardResult) -> Result<Option<Rem
     let Some(change) = change else { return Ok(None) };
     let Some(settings) = with_option(advice, &change.option, change.then.clone()) else { return Ok(None) };
     let changed = study.with(settings)?;
-    let (mut confirmed, harm) = (true, blamed(row.hazard, harmful_properties(advice.variant.gate)));
-    for axis in axes(row.hazard, changed.variant()) {
-        let amounts = amounts(*axis, need.unwrap_or_else(|| changed.amount(row.hazard, 0)));
-        let search = changed.search(*axis);
-        let found = search.and_then(|mut search| search.is_harmless(&amounts, &harm));
-        confirmed &= found.map_err(ReplayError::Internal)? == Some(true);
-    }
+    let answers = changed.tolerates(row.hazard, need.unwrap_or_else(|| changed.amount(row.hazard, 0)));
+    let confirmed = answers.map_err(ReplayError::Internal)?.iter().all(|answer| *answer == Some(true));
     let tolerance = limit(&change.option, change.then.clone()).filter(|limit| *limit < u64::MAX);
     Ok(Some(Remedy { change, tolerance, confirmed }))
 }
@@ -96,11 +87,7 @@ pub(super) fn least_change(
         .iter()
         .filter_map(|option| Some((option, turned(option, &|value| does(&option.name, value))?)));
     let (option, then) = found.min_by_key(|(option, then)| then.saturating_sub(option.now))?;
-    Some(SuggestedChange {
-        option: option.name.clone(),
-        now: SettingValue::Span(option.now),
-        then: SettingValue::Span(then),
-    })
+    Some(SuggestedChange { option: option.name.clone(), now: option.now.into(), then: then.into() })
 }
 
 /// The smallest sufficient increase of an option, rounded as a person would type it.

@@ -114,9 +114,7 @@ impl<'a> Study<'a> {
 
     /// Sets up the same lock with other settings and a new fault-free run. Fails if the settings are invalid.
     pub fn with(&self, settings: Settings) -> Result<Study<'a>, Refused> {
-        let variant = Variant { settings, ..self.advice.variant.clone() };
-        let advice = Advice { variant, ..self.advice.clone() };
-        Study::begin(self.catalogue, &advice, self.options, self.stop)
+        Study::begin(self.catalogue, &self.advice.with_settings(settings), self.options, self.stop)
     }
 
     pub fn variant(&self) -> &Variant {
@@ -287,9 +285,17 @@ impl<'a> Study<'a> {
     }
 
     /// Prepares the search with one kind of fault, against competing clients that ask all the time.
-    pub fn search(&self, axis: Axis) -> Result<HazardSearch<'_>, String> {
+    fn search(&self, axis: Axis) -> Result<HazardSearch<'_>, String> {
         let AdviseOptions { jobs, places, .. } = self.options;
         HazardSearch::new(self.crowded_field(axis)?, axis, threads(jobs), places, self.stop)
+    }
+
+    /// Whether an amount of a hazard is harmless: one answer for each kind of fault that stands for the hazard.
+    /// An answer is `None` if there is nowhere to inject that fault.
+    pub fn tolerates(&self, hazard: Hazard, amount: u64) -> Result<Vec<Option<bool>>, String> {
+        let harm = blamed(hazard, harmful_properties(self.variant().gate));
+        let along = |axis: &Axis| self.search(*axis)?.is_harmless(&amounts(*axis, amount), &harm);
+        axes(hazard, self.variant()).iter().map(along).collect()
     }
 
     /// Finds the properties that break with at most `yours` of a hazard. `harmful` is an amount that did harm

@@ -1,11 +1,10 @@
 //! Computes a map of the tolerance for a hazard, over the values of one or two options.
 
-use super::headroom::amount;
 use super::options::{TimeOption, time_options, with_option};
 use super::study::Study;
 use super::{AdviseOptions, hazard};
 use crate::{Catalogue, Refused, ReplayError, StopFlag};
-use fencepost_model::{Hazard, SettingValue, Settings, Span, ToleratedAmount};
+use fencepost_model::{Hazard, Settings, Span, ToleratedAmount};
 use fencepost_scenario::Advice;
 
 /// The number of values to try for each option.
@@ -50,17 +49,20 @@ pub fn sweep(
     let study = Study::begin(catalogue, advice, how, stop)?;
     let time_options = time_options(advice);
     let find = |name: &str| {
-        time_options.iter().position(|option| option.name == name).ok_or_else(|| unknown(name, &time_options))
+        time_options.iter().find(|option| option.name == name).ok_or_else(|| unknown(name, &time_options))
     };
-    let across = find(options[0])?;
-    let down = options.get(1).map(|name| find(name)).transpose()?;
-    let rows = down.map_or(vec![None], |down| values(&time_options[down]).into_iter().map(Some).collect());
+    let with_values = |option: &TimeOption| (option.name.clone(), values(option));
+    let across = with_values(find(options[0])?);
+    let down = options.get(1).map(|name| find(name).map(with_values)).transpose()?;
+    let rows = match &down {
+        Some((name, values)) => values.iter().map(|value| Some((name.as_str(), *value))).collect(),
+        None => vec![None],
+    };
     let mut cells = Vec::new();
-    for row in &rows {
+    for row in rows {
         let mut line = Vec::new();
-        for value in values(&time_options[across]) {
-            let turned = [Some((across, value)), down.zip(*row)];
-            let settings = with(advice, &time_options, &turned);
+        for value in &across.1 {
+            let settings = with(advice, [(across.0.as_str(), *value)].into_iter().chain(row));
             // Treat settings that the lock rejects as an invalid combination, too.
             let study = settings.and_then(|settings| study.with(settings).ok());
             let cell = study.map_or(Ok(ToleranceCell::Misfit), |study| cell(&study, hazard));
@@ -68,13 +70,8 @@ pub fn sweep(
         }
         cells.push(line);
     }
-    Ok(ToleranceMap {
-        hazard,
-        yours: hazard::yours(hazard, &advice.environment, &advice.variant),
-        across: (time_options[across].name.clone(), values(&time_options[across])),
-        down: down.map(|down| (time_options[down].name.clone(), values(&time_options[down]))),
-        cells,
-    })
+    let yours = hazard::yours(hazard, &advice.environment, &advice.variant);
+    Ok(ToleranceMap { hazard, yours, across, down, cells })
 }
 
 fn unknown(name: &str, time_options: &[TimeOption]) -> Refused {
@@ -99,11 +96,11 @@ fn values(option: &TimeOption) -> Vec<Span> {
     all
 }
 
-/// The lock's settings after applying the option changes in `turned`, in order.
-fn with(advice: &Advice, time_options: &[TimeOption], turned: &[Option<(usize, Span)>]) -> Option<Settings> {
+/// The lock's settings after these options are set to these values, in order.
+fn with<'a>(advice: &Advice, changes: impl Iterator<Item = (&'a str, Span)>) -> Option<Settings> {
     let mut settings = advice.variant.settings.clone();
-    for (option, value) in turned.iter().flatten() {
-        let alone = with_option(advice, &time_options[*option].name, SettingValue::Span(*value))?;
+    for (option, value) in changes {
+        let alone = with_option(advice, option, value.into())?;
         for (name, value) in
             alone.iter().filter(|(name, value)| advice.variant.settings.get(name) != Some(value))
         {
@@ -118,20 +115,7 @@ fn cell(study: &Study<'_>, hazard: Hazard) -> Result<ToleranceCell, String> {
     let Some(yours) = hazard::yours(hazard, &study.advice.environment, study.variant()) else {
         return Ok(ToleranceCell::Tolerated { limit, holds: None });
     };
-    let (harm, mut holds) = (hazard::blamed(hazard, hazard::harmful_properties(study.variant().gate)), None);
-    for axis in hazard::axes(hazard, study.variant()) {
-        let found = study.search(*axis)?.is_harmless(&hazard::amounts(*axis, yours), &harm)?;
-        holds = if holds == Some(false) { holds } else { found.or(holds) };
-    }
+    // One harmful kind of fault decides the cell, and `false` is less than `true`.
+    let holds = study.tolerates(hazard, yours)?.into_iter().flatten().min();
     Ok(ToleranceCell::Tolerated { limit, holds })
-}
-
-impl ToleranceCell {
-    /// The tolerance by formula as a number; `None` if the formula gives no number.
-    pub fn amount(self) -> Option<u64> {
-        match self {
-            ToleranceCell::Tolerated { limit: Some(ToleratedAmount::UpTo(limit)), .. } => Some(amount(limit)),
-            _ => None,
-        }
-    }
 }

@@ -1,7 +1,7 @@
 //! Lists the possible changes to a lock that fails, one thing at a time.
 
 use crate::Catalogue;
-use crate::advise::{AdviceResult, SuggestedChange, deployment, is_set_to, span_of, with_option};
+use crate::advise::{AdviceResult, DURABLE, SuggestedChange, deployment, is_set_to, span_of, with_option};
 use fencepost_model::{Commit, Gate, SettingKind, SettingValue, Settings, Span};
 use fencepost_scenario::{Advice, Variant};
 
@@ -77,29 +77,22 @@ pub(super) fn changes(
             variant.settings.set("ttl", SettingValue::Span(ttl));
         }
         let name = variant.descriptor.name;
-        (name != like.descriptor.name).then(|| (RemedyChange::Lock { name, ttl }, with(advice, variant)))
+        (name != like.descriptor.name)
+            .then(|| (RemedyChange::Lock { name, ttl }, advice.with_variant(variant)))
     }));
     all.extend(WITHOUT_TOKENS.iter().filter_map(|gate| {
         let variant = other(catalogue, NO_LOCK, &advice.variant)?;
         let provider = variant.provider.map(|_| Gate::OncePerKey);
         let variant = Variant { gate: *gate, provider, ..variant };
-        Some((RemedyChange::NoLock(*gate), with(advice, variant)))
+        Some((RemedyChange::NoLock(*gate), advice.with_variant(variant)))
     }));
     all
-}
-
-fn with(advice: &Advice, variant: Variant) -> Advice {
-    Advice { variant, ..advice.clone() }
-}
-
-fn with_settings(advice: &Advice, settings: Settings) -> Advice {
-    with(advice, Variant { settings, ..advice.variant.clone() })
 }
 
 /// The changes of options that the advice suggests.
 fn other_options(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advice)> {
     let turn = |change: SuggestedChange| {
-        let changed = with_settings(advice, with_option(advice, &change.option, change.then.clone())?);
+        let changed = advice.with_settings(with_option(advice, &change.option, change.then.clone())?);
         Some((RemedyChange::Option(change), changed))
     };
     // Skip `persistence`, which the `Durable` remedy already covers.
@@ -113,7 +106,7 @@ fn settings(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advic
     let set = |values: &[(&str, SettingValue)]| {
         let mut settings = variant.settings.clone();
         values.iter().for_each(|(name, value)| settings.set(name, value.clone()));
-        with_settings(advice, settings)
+        advice.with_settings(settings)
     };
     let is_off = |name| is_set_to(variant, name, false);
     let mut all = Vec::new();
@@ -124,7 +117,7 @@ fn settings(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advic
     } else if is_off("deadline") {
         let with_deadline = set(&[("deadline", SettingValue::Flag(true))]);
         all.push((RemedyChange::Deadline, Advice { obeys_deadline: true, ..with_deadline }));
-    } else if !advice.obeys_deadline && (variant.descriptor.features)(&variant.settings).deadline {
+    } else if !advice.obeys_deadline && variant.features().deadline {
         all.push((RemedyChange::Deadline, Advice { obeys_deadline: true, ..advice.clone() }));
     }
     if has(variant, "persistence", |kind| matches!(kind, SettingKind::Word(_)))
@@ -150,13 +143,10 @@ fn settings(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advic
     }
     if variant.commit == Commit::AfterRelease {
         let first = Variant { commit: Commit::BeforeRelease, ..variant.clone() };
-        all.push((RemedyChange::CommitFirst, with(advice, first)));
+        all.push((RemedyChange::CommitFirst, advice.with_variant(first)));
     }
     all
 }
-
-/// With this persistence, the store never loses what it has acknowledged.
-const DURABLE: &str = "aof-always";
 
 fn has(variant: &Variant, name: &str, is: impl Fn(SettingKind) -> bool) -> bool {
     variant.descriptor.settings.iter().any(|spec| spec.name == name && is(spec.kind))
@@ -178,15 +168,19 @@ fn gates(advice: &Advice) -> Vec<(RemedyChange, Advice)> {
     let mut all = Vec::new();
     if let Some(settings) = with_tokens(variant).filter(|_| !variant.gate.needs_tokens()) {
         let gate = Gate::TokenSeq;
-        all.push((RemedyChange::Gate(gate), with(advice, Variant { settings, gate, ..variant.clone() })));
+        all.push((
+            RemedyChange::Gate(gate),
+            advice.with_variant(Variant { settings, gate, ..variant.clone() }),
+        ));
     }
     let others = WITHOUT_TOKENS.into_iter().filter(|gate| *gate != variant.gate);
     if variant.provider.is_some_and(|gate| gate != Gate::OncePerKey) {
         let provider = Some(Gate::OncePerKey);
-        all.push((RemedyChange::Provider, with(advice, Variant { provider, ..variant.clone() })));
+        all.push((RemedyChange::Provider, advice.with_variant(Variant { provider, ..variant.clone() })));
     }
     all.extend(
-        others.map(|gate| (RemedyChange::Gate(gate), with(advice, Variant { gate, ..variant.clone() }))),
+        others
+            .map(|gate| (RemedyChange::Gate(gate), advice.with_variant(Variant { gate, ..variant.clone() }))),
     );
     all
 }
@@ -214,17 +208,8 @@ fn lease(other: &Variant, like: &Variant, hold: Span) -> Option<Span> {
 /// Builds a replacement for `like` with the lock `name`, on servers that sync to disk before they answer.
 fn other(catalogue: &Catalogue, name: &str, like: &Variant) -> Option<Variant> {
     let descriptor = catalogue.system(name)?.descriptor();
-    let mut variant = Variant {
-        name: name.to_owned(),
-        settings: Settings::defaults(descriptor.settings),
-        descriptor,
-        defects: Vec::new(),
-        gate: like.gate,
-        commit: like.commit,
-        own_workload: None,
-        provider: like.provider,
-        preset: None,
-    };
+    let Variant { gate, commit, provider, .. } = *like;
+    let mut variant = Variant { gate, commit, provider, ..Variant::with_defaults(name, &descriptor) };
     if has(&variant, "persistence", |kind| matches!(kind, SettingKind::Word(_))) {
         variant.settings.set("persistence", DURABLE.into());
     }

@@ -179,12 +179,8 @@ impl Asked<'_> {
             Hazard::Death => Ok(HazardOutcome::of_death(&killed)),
             _ => {
                 let amount = if *hazard == Hazard::Failover && !is_comparable { 0 } else { *amount };
-                study.outcome(
-                    *hazard,
-                    study.amount(*hazard, amount),
-                    self.harmful(*hazard),
-                    &REPORTED_PROPERTIES,
-                )
+                let amount = study.amount(*hazard, amount);
+                study.outcome(*hazard, amount, self.harmful(*hazard), &REPORTED_PROPERTIES)
             }
         };
         let cells: Result<Vec<HazardOutcome>, String> = hazards.iter().map(outcome).collect();

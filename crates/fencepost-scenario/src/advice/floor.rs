@@ -4,7 +4,6 @@ use crate::keys::{HazardUnit, KeyType};
 use crate::section::{Section, Value, in_file_order};
 use crate::{Diagnostics, read, times, words};
 use fencepost_model::{Hazard, Quantity};
-use std::ops::Range;
 
 /// The keyword that requires the lock to tolerate any amount of a hazard.
 const HOLD: &str = "hold";
@@ -14,8 +13,6 @@ const HOLD: &str = "hold";
 pub struct RequiredTolerance {
     pub hazard: Hazard,
     pub least: LeastTolerance,
-    /// The byte range of the value in the text.
-    pub place: Range<usize>,
 }
 
 /// The amount of a hazard that a lock has to tolerate.
@@ -29,13 +26,12 @@ pub enum LeastTolerance {
 }
 
 pub(super) fn floor(section: &Section<'_>, errors: &mut Diagnostics) -> Vec<RequiredTolerance> {
-    let known = in_file_order(section.table).into_iter();
-    let known = known.filter_map(|(key, value)| Some((Hazard::of(key.get_ref())?, value)));
-    let one = |(hazard, value): (Hazard, &Value<'_>)| {
-        let least = least(section, hazard.word(), value, errors)?;
-        Some(RequiredTolerance { hazard, least, place: value.span() })
-    };
-    known.filter_map(one).collect()
+    let entries = in_file_order(section.table).into_iter();
+    let required = entries.filter_map(|(key, value)| {
+        let hazard = Hazard::of(key.get_ref())?;
+        Some(RequiredTolerance { hazard, least: least(section, hazard.word(), value, errors)? })
+    });
+    required.collect()
 }
 
 fn least(

@@ -6,17 +6,17 @@
 
 mod environment;
 mod floor;
-mod places;
 mod sample;
 
 pub use environment::{ClockFigures, Environment, FailoverFigures, HoldFigures};
 pub use floor::{LeastTolerance, RequiredTolerance};
-pub use places::{KeyPosition, KeyPositions};
 pub use sample::{LogSource, TimeSample};
 
 use crate::section::Section;
-use crate::{Diagnostics, Variant, Vocabulary, keys, toml_text, variants};
-use fencepost_model::{Span, UseCase};
+use crate::{Diagnostics, Variant, Vocabulary, keys, toml_text, variants, words};
+use fencepost_model::{Settings, Span, UseCase};
+use std::collections::BTreeMap;
+use toml::de::DeTable;
 
 /// The content of an advice file. Read one with [`parse_advice`].
 #[derive(Clone)]
@@ -36,8 +36,32 @@ pub struct Advice {
     pub environment: Environment,
     /// The tolerances that the lock must keep, in the order of the file.
     pub floor: Vec<RequiredTolerance>,
-    pub places: KeyPositions,
     pub text: String,
+    /// The 1-based line of each key, by its dotted path: see [`Advice::line_of`].
+    pub lines: BTreeMap<String, usize>,
+}
+
+impl Advice {
+    /// The 1-based line of the key with this dotted path, such as `settings.ttl` or `floor.pause`; `None` if
+    /// the file does not have it. The path is the same for inline tables and tables with a heading.
+    pub fn line_of(&self, path: &str) -> Option<usize> {
+        self.lines.get(path).copied()
+    }
+
+    /// Whether the file gives this setting under `settings`, rather than by a preset or a default.
+    pub fn overrides(&self, setting: &str) -> bool {
+        self.line_of(&format!("settings.{setting}")).is_some()
+    }
+
+    /// A copy of this advice file with another lock configuration.
+    pub fn with_variant(&self, variant: Variant) -> Advice {
+        Advice { variant, ..self.clone() }
+    }
+
+    /// A copy of this advice file with other settings for its lock.
+    pub fn with_settings(&self, settings: Settings) -> Advice {
+        self.with_variant(Variant { settings, ..self.variant.clone() })
+    }
 }
 
 /// Reads an advice file. `path` is its name in messages, and `text` is its content. `logs` returns
@@ -76,7 +100,20 @@ pub fn parse_advice(
         headroom,
         environment,
         floor,
-        places: KeyPositions::of_document(text, document.get_ref()),
         text: text.to_owned(),
+        lines: key_lines(text, "", document.get_ref()),
     })
+}
+
+/// The line of every key in a table and its subtables, by dotted path. Each path begins with `prefix`.
+fn key_lines(text: &str, prefix: &str, table: &DeTable<'_>) -> BTreeMap<String, usize> {
+    let mut lines = BTreeMap::new();
+    for (key, value) in table.iter() {
+        let path = format!("{prefix}{}", key.get_ref());
+        if let Some(inner) = value.get_ref().as_table() {
+            lines.extend(key_lines(text, &format!("{path}."), inner));
+        }
+        lines.insert(path, words::line_at(text, key.span().start));
+    }
+    lines
 }

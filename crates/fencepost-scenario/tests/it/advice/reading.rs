@@ -55,7 +55,6 @@ fn a_file_that_says_everything() {
             (Hazard::Death, LeastTolerance::Hold),
         ]
     );
-    assert_eq!(&WHOLE[advice.floor[1].place.clone()], "\"hold\"");
 }
 
 #[test]
@@ -90,19 +89,15 @@ fn only_the_largest_may_be_known() {
 }
 
 #[test]
-fn every_key_has_a_place() {
+fn every_key_has_a_line() {
     let advice = advice(WHOLE);
-    for (path, line, key, value) in [
-        ("lock", 2, "lock", "\"redis\""),
-        ("settings.ttl", 3, "ttl", "\"2s\""),
-        ("environment.pause.p99", 9, "p99", "\"210ms\""),
-        ("floor.failover", 18, "failover", "\"hold\""),
-    ] {
-        let place = advice.places.of(path).unwrap_or_else(|| panic!("{path}"));
-        assert_eq!((place.line, &WHOLE[place.key.clone()], &WHOLE[place.value.clone()]), (line, key, value));
+    for (path, line) in
+        [("lock", 2), ("settings.ttl", 3), ("environment.pause.p99", 9), ("floor.failover", 18)]
+    {
+        assert_eq!(advice.line_of(path), Some(line), "{path}");
     }
-    assert!(advice.places.of("settings.reserve").is_none());
-    assert_eq!(advice.places.iter().count(), 8 + 2 + 6 + 5 + 3 + 9 + 2 + 4 + 4 + 4);
+    assert!(advice.overrides("ttl") && !advice.overrides("reserve"));
+    assert_eq!(advice.lines.len(), 8 + 2 + 6 + 5 + 3 + 9 + 2 + 4 + 4 + 4);
 }
 
 #[test]
@@ -129,7 +124,7 @@ fn a_lock_may_be_a_library_with_its_options() {
     assert_eq!(variant.settings.span("reserve"), Span::from_secs(1));
     let chosen = variant.preset.as_ref().expect("a preset");
     assert_eq!(chosen.options.span("expireAfter"), Span::from_secs(5));
-    assert_eq!(&text[advice.places.of("lock.expireAfter").expect("a place").value.clone()], "\"5s\"");
+    assert_eq!(advice.line_of("lock.expireAfter"), Some(1));
 }
 
 #[test]
