@@ -12,9 +12,6 @@ use std::collections::BTreeMap;
 /// unexpected, even if `always` does not name the property.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Expectations {
-    /// Properties that must hold in every run of each variant that offers them. Without `always` in
-    /// the file, these are all properties.
-    pub always: Vec<&'static str>,
     /// By variant: properties that must be violated in at least one run.
     pub broken: BTreeMap<String, Vec<&'static str>>,
     /// By variant: properties that may be violated.
@@ -63,18 +60,15 @@ pub(crate) fn expect(
     errors: &mut Diagnostics,
 ) -> Expectations {
     let Some(section) = section else {
-        return Expectations { always: vocabulary.properties.clone(), line: 1, ..Expectations::default() };
+        return Expectations { line: 1, ..Expectations::default() };
     };
     let line = words::line_at(&errors.text, section.span.start);
     let expect = Expectations { line, ..Expectations::default() };
     let mut reader = Reader { vocabulary, variants, kinds, within_claims, expect, errors };
-    reader.expect.always = match section.get("always") {
-        Some(value) => {
-            let words = read::words("always", value, reader.errors).unwrap_or_default();
-            words.iter().filter_map(|word| reader.property("", word)).collect()
-        }
-        None => vocabulary.properties.clone(),
-    };
+    // Every property must hold unless it is excused, so `always` is read only for its errors and its lines.
+    for word in section.words("always", reader.errors).unwrap_or_default() {
+        reader.property("", &word);
+    }
     reader.expect.sometimes = reader.sometimes(&section);
     reader.expect.broken = reader.by_variant(&section, "broken");
     reader.expect.may_break = reader.by_variant(&section, "may-break");
@@ -90,7 +84,7 @@ struct Reader<'a> {
     errors: &'a mut Diagnostics,
 }
 
-impl Reader<'_> {
+impl<'a> Reader<'a> {
     /// Reads the name of a property and records its line.
     fn property(&mut self, variant: &str, word: &Word<'_>) -> Option<&'static str> {
         let known =
@@ -125,16 +119,9 @@ impl Reader<'_> {
     /// Reports `fired:<fault>` if the file has no such fault, because it can never fire.
     fn fired(&mut self, kind: &str, word: &Word<'_>) {
         if !fault_kinds().contains(&kind) {
-            self.errors.add_unknown(
-                "unknown-fault",
-                word.span.clone(),
-                kind,
-                &fault_kinds(),
-                "the faults are",
-            );
-            return;
-        }
-        if !self.kinds.contains(&kind) {
+            let span = word.span.clone();
+            self.errors.add_unknown("unknown-fault", span, kind, &fault_kinds(), "the faults are");
+        } else if !self.kinds.contains(&kind) {
             let message = format!("`{}` can never be seen", word.text);
             let help = format!("add a `[[fault]]` with `{kind}`, or take the word away");
             self.errors.add("never-fires", word.span.clone(), message, "no fault of this kind", help);
@@ -148,10 +135,8 @@ impl Reader<'_> {
         let mut map = BTreeMap::new();
         for (name, value) in in_file_order(table) {
             let words = read::words(key, value, self.errors).unwrap_or_default();
-            let named = |variant: &&Variant| variant.name == name.get_ref().as_ref();
-            let Some(variant) = self.variants.whole.iter().find(named) else {
-                self.unknown_variant(name);
-                words.iter().for_each(|word| _ = self.property(name.get_ref(), word));
+            let Some(variant) = self.variant(&name) else {
+                words.iter().for_each(|word| _ = self.property(name.text, word));
                 continue;
             };
             let known: Vec<_> = words.iter().filter_map(|word| self.breakable(variant, word)).collect();
@@ -160,13 +145,13 @@ impl Reader<'_> {
         map
     }
 
-    fn unknown_variant(&mut self, name: &toml::Spanned<toml::de::DeString<'_>>) {
-        if self.variants.broken.iter().any(|broken| broken == name.get_ref().as_ref()) {
-            return;
+    /// Finds a variant by name. Reports an unknown name, unless it belongs to a variant that has errors itself.
+    fn variant(&mut self, name: &Word<'_>) -> Option<&'a Variant> {
+        let Variants { whole: valid, broken } = self.variants;
+        if broken.iter().any(|broken| broken == name.text) {
+            return valid.iter().find(|variant| variant.name == name.text);
         }
-        let valid: Vec<&str> = self.variants.whole.iter().map(|variant| variant.name.as_str()).collect();
-        let whole = "the variants are";
-        self.errors.add_unknown("unknown-variant", name.span(), name.get_ref(), &valid, whole);
+        name.find(valid, |variant| &variant.name, "unknown-variant", "the variants are", self.errors)
     }
 
     /// Reads a property that a variant is expected to violate, and reports contradictions.
@@ -183,12 +168,8 @@ impl Reader<'_> {
         } else if self.within_claims && !variant.is_planted() {
             let message =
                 format!("`{}` may break nothing while every fault stays inside its claims", variant.name);
-            (
-                "within-claims",
-                message,
-                "a violation here would be a mistake of the lock",
-                "remove it, or `within`",
-            )
+            let label = "a violation here would be a mistake of the lock";
+            ("within-claims", message, label, "remove it, or `within`")
         } else if property == WELL_BEHAVED && !variant.is_planted() {
             let message = format!("`{}` has no defect, so it must be well-behaved", variant.name);
             ("not-planted", message, "only a planted variant may misbehave", "remove it")

@@ -1,7 +1,7 @@
 //! Reads the table of each kind of fault, such as `pause = { … }`.
 
 use crate::draft::FaultAction;
-use crate::keys::{self, KeySpec};
+use crate::keys::KeySpec;
 use crate::read::Word;
 use crate::section::Section;
 use crate::target::{TargetSpec, Targets};
@@ -20,10 +20,9 @@ pub(crate) fn what(
     errors: &mut Diagnostics,
 ) -> Option<FaultAction> {
     let before = errors.len();
-    let known = FaultKind::of(word).zip(keys::FAULT.key(word).and_then(KeySpec::table));
-    let (kind, table) = known.unwrap_or_else(|| unreachable!("`{word}` is no kind of fault"));
-    let mut reader =
-        Reader { section: fault.section(word, table, errors)?, kind, who: None, targets, errors };
+    let kind = FaultKind::of(word).unwrap_or_else(|| unreachable!("`{word}` is not a kind of fault"));
+    let mut reader = Reader { section: fault.section(word, errors)?, kind, who: None, targets, errors };
+    let table = reader.section.kind;
     let mut what = kind.blank();
     for (key, parameter) in what.parameters_mut() {
         if !table.key(key).is_some_and(KeySpec::is_required)

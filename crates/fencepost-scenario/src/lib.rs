@@ -27,7 +27,6 @@
 mod accept;
 mod advice;
 mod clients;
-mod commit;
 mod diagnostic;
 mod draft;
 mod draw;

@@ -2,7 +2,7 @@
 
 use crate::draft::Placing;
 use crate::fault_kind::message_kind;
-use crate::keys::{self, PLACINGS};
+use crate::keys::PLACINGS;
 use crate::read::Word;
 use crate::section::Section;
 use crate::target::{TargetSpec, Targets};
@@ -86,7 +86,7 @@ fn not_after(
 }
 
 fn on(section: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Option<Placing> {
-    let on = section.section("on", &keys::ON, errors)?;
+    let on = section.section("on", errors)?;
     let event = on.required_word("event", errors);
     let event =
         event.and_then(|word| word.one_of(TriggerEvent::ALL, "unknown-event", "the events are", errors));
@@ -102,7 +102,7 @@ fn on(section: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Opt
 
 fn at_point(section: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Option<Placing> {
     let before = errors.len();
-    let point = section.section("at-point", &keys::AT_POINT, errors)?;
+    let point = section.section("at-point", errors)?;
     let kind = point.required_word("kind", errors);
     let kind = kind.and_then(|word| {
         let whole = "the kinds of decision points are";

@@ -3,10 +3,10 @@
 
 use crate::section::{Value, in_file_order, table_of};
 use crate::setting::setting_value;
-use crate::{Diagnostics, Vocabulary, read};
+use crate::{Diagnostics, Variant, Vocabulary, read};
 use fencepost_model::{
-    Descriptor, MappedSettings, OptionConflict, Preset, PresetOption, SettingKind, SettingSpec, SettingValue,
-    Settings, VERSION,
+    Descriptor, MappedSettings, OptionConflict, Preset, SettingKind, SettingSpec, SettingValue, Settings,
+    VERSION,
 };
 use std::ops::Range;
 use toml::de::DeValue;
@@ -42,12 +42,14 @@ impl ChosenPreset {
     }
 }
 
-/// Reads a table with the key `preset` and the options of a library.
+/// Reads a table with the key `preset` and the options of a library. If `name` is `None`, the variant is
+/// named after the preset.
 pub(crate) fn preset(
+    name: Option<&str>,
     value: &Value<'_>,
     vocabulary: &Vocabulary,
     errors: &mut Diagnostics,
-) -> Option<(Descriptor, Settings, ChosenPreset)> {
+) -> Option<Variant> {
     let table = table_of("lock", value, errors)?;
     let Some(named) = table.get(PRESET) else {
         let help = format!("add `preset`: one of {}", listed(vocabulary));
@@ -55,23 +57,18 @@ pub(crate) fn preset(
         return None;
     };
     let word = read::word(PRESET, named, errors)?;
-    let Some(preset) = vocabulary.preset(word.text) else {
-        let valid: Vec<&str> = vocabulary.presets.iter().map(|preset| preset.name).collect();
-        errors.add_unknown("unknown-preset", word.span, word.text, &valid, "the presets are");
-        return None;
-    };
+    let preset =
+        word.find(&vocabulary.presets, |preset| preset.name, "unknown-preset", "the presets are", errors)?;
     let before = errors.len();
-    let mut chosen = ChosenPreset { preset: *preset, options: defaults(preset), written: Vec::new() };
-    for (key, value) in in_file_order(table).into_iter().filter(|(key, _)| key.get_ref() != PRESET) {
-        let Some(option) = preset.options.iter().find(|option| option.spec.name == key.get_ref()) else {
-            let valid: Vec<&str> = preset.options.iter().map(|option| option.spec.name).collect();
-            let whole = format!("the options of `{}` are", preset.name);
-            errors.add_unknown("unknown-option", key.span(), key.get_ref(), &valid, &whole);
-            continue;
-        };
-        if let Some(parsed) = option_value(&option.spec, value, errors) {
-            chosen.options.set(option.spec.name, parsed);
-            chosen.written.push((option.spec.name.to_owned(), key.span().start..value.span().end));
+    let specs: Vec<SettingSpec> = preset.options.iter().map(|option| option.spec).collect();
+    let mut chosen =
+        ChosenPreset { preset: *preset, options: Settings::defaults(&specs), written: Vec::new() };
+    let whole = format!("the options of `{}` are", preset.name);
+    for (key, value) in in_file_order(table).into_iter().filter(|(key, _)| key.text != PRESET) {
+        let spec = key.find(&specs, |spec| spec.name, "unknown-option", &whole, errors);
+        if let Some(parsed) = spec.and_then(|spec| option_value(spec, value, errors)) {
+            chosen.options.set(key.text, parsed);
+            chosen.written.push((key.text.to_owned(), key.span.start..value.span().end));
         }
     }
     if errors.len() > before {
@@ -79,11 +76,8 @@ pub(crate) fn preset(
     }
     chosen.take_older_defaults();
     let (descriptor, settings) = settle(&chosen, vocabulary, errors, &word.span)?;
-    Some((descriptor, settings, chosen))
-}
-
-fn defaults(preset: &Preset) -> Settings {
-    Settings::defaults(&preset.options.iter().map(|option: &PresetOption| option.spec).collect::<Vec<_>>())
+    let defaults = Variant::with_defaults(name.unwrap_or(preset.name), &descriptor);
+    Some(Variant { settings, preset: Some(chosen), ..defaults })
 }
 
 fn listed(vocabulary: &Vocabulary) -> String {

@@ -15,7 +15,25 @@ pub(crate) struct Word<'a> {
 }
 
 impl Word<'_> {
-    /// Finds this word among the valid ones. Reports an error that lists them after `whole` if it is missing.
+    /// Finds the entry of `all` that has this word as its name. If there is none, reports an error with this
+    /// `code`, whose help lists all names after the phrase `whole`.
+    pub(crate) fn find<'v, T>(
+        &self,
+        all: &'v [T],
+        name_of: impl Fn(&'v T) -> &'v str,
+        code: &'static str,
+        whole: &str,
+        errors: &mut Diagnostics,
+    ) -> Option<&'v T> {
+        let known = all.iter().find(|entry| name_of(entry) == self.text);
+        if known.is_none() {
+            let valid: Vec<&str> = all.iter().map(name_of).collect();
+            errors.add_unknown(code, self.span.clone(), self.text, &valid, whole);
+        }
+        known
+    }
+
+    /// Like [`find`](Word::find), for a list of words.
     pub(crate) fn among<'v>(
         &self,
         valid: &[&'v str],
@@ -23,14 +41,10 @@ impl Word<'_> {
         whole: &str,
         errors: &mut Diagnostics,
     ) -> Option<&'v str> {
-        let known = valid.iter().copied().find(|name| *name == self.text);
-        if known.is_none() {
-            errors.add_unknown(code, self.span.clone(), self.text, valid, whole);
-        }
-        known
+        self.find(valid, |word| word, code, whole, errors).copied()
     }
 
-    /// Finds the variant of an enum with this name. Reports an error with all names if there is none.
+    /// Like [`find`](Word::find), for the variants of an enum, each with its name and its meaning.
     pub(crate) fn one_of<T: Copy>(
         &self,
         all: &[(T, &str, &str)],
@@ -38,12 +52,7 @@ impl Word<'_> {
         whole: &str,
         errors: &mut Diagnostics,
     ) -> Option<T> {
-        let known = all.iter().find(|(_, name, _)| *name == self.text);
-        if known.is_none() {
-            let valid: Vec<&str> = all.iter().map(|(_, name, _)| *name).collect();
-            errors.add_unknown(code, self.span.clone(), self.text, &valid, whole);
-        }
-        known.map(|(variant, ..)| *variant)
+        self.find(all, |(_, name, _)| name, code, whole, errors).map(|(variant, ..)| *variant)
     }
 }
 

@@ -6,8 +6,8 @@ use crate::preset::ChosenPreset;
 use crate::section::Section;
 use crate::target::Targets;
 use crate::{
-    Diagnostics, Expectations, Vocabulary, commit, expect, faults, fixed_values, keys, toml_text, variants,
-    workload, world,
+    Diagnostics, Expectations, Vocabulary, expect, faults, fixed_values, keys, toml_text, variants, workload,
+    world,
 };
 use fencepost_model::property_name::FENCING;
 use fencepost_model::{
@@ -155,17 +155,17 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     let top = Section::open(&keys::TOP, document.get_ref(), 0..0, found);
     let plain = world::top(&top, found);
     let mut variants = variants::variants(&top, vocabulary, found);
-    let clients = Clients::read(top.section("clients", &keys::CLIENTS, found), found);
-    let network = world::network(top.section("network", &keys::NETWORK, found), found);
-    let disk = world::disk(top.section("disk", &keys::DISK, found), found);
-    let (drift, skew) = world::clock(top.section("clock", &keys::CLOCK, found), found);
-    let workload = workload::workload(top.section("workload", &keys::WORKLOAD, found), vocabulary, found);
+    let clients = Clients::read(top.section("clients", found), found);
+    let network = world::network(top.section("network", found), found);
+    let disk = world::disk(top.section("disk", found), found);
+    let (drift, skew) = world::clock(top.section("clock", found), found);
+    let workload = workload::workload(top.section("workload", found), vocabulary, found);
     workload::of_variants(&top, &mut variants.whole, &workload, vocabulary, found);
-    commit::check_transport(&top, &variants.whole, workload.datagrams, found);
-    let budget = world::budget(top.section("budget", &keys::BUDGET, found), found);
+    workload::check_transport(&top, &variants.whole, workload.datagrams, found);
+    let budget = world::budget(top.section("budget", found), found);
     let targets = Targets::new(clients.clone(), &variants, vocabulary);
     let faults = faults::faults(&top, plain.length, &targets, workload.datagrams, found);
-    let section = top.section("expect", &keys::EXPECT, found);
+    let section = top.section("expect", found);
     let kinds = faults::kinds(&top);
     let expect = expect::expect(section, vocabulary, &variants, &kinds, plain.within.is_some(), found);
     if let Some(within) = &plain.within {

@@ -1,6 +1,7 @@
 //! Gives access to the keys of a TOML table and rejects keys that the table may not have.
 
 use crate::keys::{KeyType, TableSpec};
+use crate::read::Word;
 use crate::{Diagnostics, words};
 use std::ops::Range;
 use toml::Spanned;
@@ -70,10 +71,8 @@ impl<'a> Section<'a> {
         let misspelt = || {
             // Do not report the key as missing if a likely misspelling of it has been reported already.
             let valid = self.kind.names();
-            let unknown = self.table.keys().filter(|known| !valid.contains(&known.get_ref().as_ref()));
-            unknown
-                .into_iter()
-                .any(|known| words::nearest(known.get_ref(), valid.iter().copied()) == Some(key))
+            let mut unknown = self.table.keys().filter(|known| !valid.contains(&known.get_ref().as_ref()));
+            unknown.any(|known| words::nearest(known.get_ref(), valid.iter().copied()) == Some(key))
         };
         if value.is_none() && !misspelt() {
             let message = format!("{} needs `{key}`", self.kind.name);
@@ -83,12 +82,9 @@ impl<'a> Section<'a> {
         value
     }
 
-    pub(crate) fn section(
-        &self,
-        key: &str,
-        kind: &'static TableSpec,
-        errors: &mut Diagnostics,
-    ) -> Option<Section<'a>> {
+    /// Opens the table under `key`; `None` if the key is absent or its value is no table.
+    pub(crate) fn section(&self, key: &str, errors: &mut Diagnostics) -> Option<Section<'a>> {
+        let KeyType::Table(kind) = self.takes(key) else { unreachable!("`{key}` does not take a table") };
         Section::of(kind, self.get(key)?, errors)
     }
 
@@ -110,12 +106,11 @@ pub(crate) fn table_of<'a>(
     }
 }
 
-/// The entries of a table in the order of the file.
-pub(crate) fn in_file_order<'a>(
-    table: &'a DeTable<'a>,
-) -> Vec<(&'a Spanned<toml::de::DeString<'a>>, &'a Value<'a>)> {
-    let mut entries: Vec<_> = table.iter().collect();
-    entries.sort_by_key(|(key, _)| key.span().start);
+/// The keys and values of a table in the order of the file.
+pub(crate) fn in_file_order<'a>(table: &'a DeTable<'a>) -> Vec<(Word<'a>, &'a Value<'a>)> {
+    let mut entries: Vec<_> =
+        table.iter().map(|(key, value)| (Word { text: key.get_ref(), span: key.span() }, value)).collect();
+    entries.sort_by_key(|(key, _)| key.span.start);
     entries
 }
 

@@ -28,9 +28,8 @@ pub(crate) fn setting_value(
         }
         SettingKind::Word(valid) => {
             let word = read::word(spec.name, value, errors)?;
-            let valid: Vec<&str> = valid.iter().map(|(word, _)| *word).collect();
             let whole = format!("`{}` is one of", spec.name);
-            Some(SettingValue::Word(word.among(&valid, "unknown-value", &whole, errors)?.to_owned()))
+            word.find(valid, |(word, _)| word, "unknown-value", &whole, errors).map(|_| word.text.into())
         }
     }
 }

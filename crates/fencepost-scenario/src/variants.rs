@@ -1,15 +1,14 @@
 //! Reads variants: locks with their settings, defects and gate, checked against their descriptors.
 
 use crate::keys;
-use crate::preset::{self, ChosenPreset};
+use crate::preset;
 use crate::read::{self, Word};
 use crate::section::{Section, Value, in_file_order, table_of};
 use crate::setting::setting_value;
 use crate::{Diagnostics, Variant, Vocabulary, toml_text, words};
-use fencepost_model::{Commit, Descriptor, Gate, Settings};
+use fencepost_model::{Commit, Descriptor, Gate};
 use std::ops::Range;
 use toml::Spanned;
-use toml::de::{DeString, DeValue};
 
 pub(crate) struct Variants {
     /// The valid variants, in the order of the file.
@@ -50,9 +49,8 @@ pub(crate) fn variants(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut 
     }
     let inherited = inherited(top, vocabulary, errors);
     if let Some(table) = top.get("variant").and_then(|value| table_of("variant", value, errors)) {
-        for (key, value) in in_file_order(table) {
-            let name = Word { text: key.get_ref(), span: key.span() };
-            add(variant(key, value, &inherited, vocabulary, errors), name, errors);
+        for (name, value) in in_file_order(table) {
+            add(variant(&name, value, &inherited, vocabulary, errors), name, errors);
         }
     }
     if found.is_empty() && errors.len() == before {
@@ -81,11 +79,8 @@ fn inherited(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostic
 
 /// Reads a shared list of variants. Reports an unknown name; panics if a built-in list is invalid.
 fn lock_list(word: &Word<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> Option<Vec<Variant>> {
-    let Some(list) = vocabulary.lock_lists.iter().find(|list| list.name == word.text) else {
-        let valid: Vec<&str> = vocabulary.lock_lists.iter().map(|list| list.name).collect();
-        errors.add_unknown("unknown-lock-list", word.span.clone(), word.text, &valid, "the lists are");
-        return None;
-    };
+    let list =
+        word.find(&vocabulary.lock_lists, |list| list.name, "unknown-lock-list", "the lists are", errors)?;
     let path = format!("{}.toml", list.name);
     let mut own = Diagnostics::none(&path, list.text);
     let document = toml_text::document(&path, list.text, &toml_text::SCENARIO)
@@ -94,10 +89,6 @@ fn lock_list(word: &Word<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics)
     let variants = variants(&top, vocabulary, &mut own);
     assert!(own.is_empty(), "{}", own.render(false));
     Some(variants.whole)
-}
-
-fn of_preset(name: &str, (descriptor, settings, chosen): (Descriptor, Settings, ChosenPreset)) -> Variant {
-    Variant { settings, preset: Some(chosen), ..Variant::with_defaults(name, &descriptor) }
 }
 
 /// Finds a lock by its name. Reports an error if the name is unknown or belongs to a preset.
@@ -121,34 +112,37 @@ fn lock<'v>(word: &Word<'_>, vocabulary: &'v Vocabulary, errors: &mut Diagnostic
 }
 
 fn variant<'a>(
-    name: &'a Spanned<DeString<'a>>,
+    name: &Word<'_>,
     value: &'a Value<'a>,
     inherited: &Inherited,
     vocabulary: &Vocabulary,
     errors: &mut Diagnostics,
 ) -> Option<Variant> {
-    if !words::is_name(name.get_ref()) {
-        let message = format!("{} is no name for a variant", words::quote(name.get_ref()));
-        errors.add("bad-name", name.span(), message, "not a name", words::NAMES);
+    if !words::is_name(name.text) {
+        let message = format!("{} is no name for a variant", words::quote(name.text));
+        errors.add("bad-name", name.span.clone(), message, "not a name", words::NAMES);
     }
     let before = errors.len();
     let section = Section::of(&keys::VARIANT, value, errors)?;
-    let mut variant = match (section.get("lock"), inherited, vocabulary.system(name.get_ref())) {
-        (Some(value), ..) => chosen(Some(name.get_ref()), value, vocabulary, errors)?,
+    let mut variant = match (section.get("lock"), inherited, vocabulary.system(name.text)) {
+        (Some(value), ..) => chosen(Some(name.text), value, vocabulary, errors)?,
         (None, Inherited::Invalid, _) => return None,
-        (None, Inherited::Absent, Some(system)) => Variant::with_defaults(name.get_ref(), system),
+        (None, Inherited::Absent, Some(system)) => Variant::with_defaults(name.text, system),
         (None, Inherited::Absent, None) => return section.require("lock", errors).and(None),
         (None, Inherited::Lock(top), Some(named)) if named.name != top.descriptor.name => {
             let message = format!("this variant could mean `{}` or `{}`", named.name, top.descriptor.name);
             let help = "give it a `lock` of its own, or another name";
-            errors.add("missing-key", name.span(), message, "the name of another lock", help);
+            errors.add("missing-key", name.span.clone(), message, "the name of another lock", help);
             return None;
         }
-        (None, Inherited::Lock(top), _) => Variant { name: name.get_ref().to_string(), ..(**top).clone() },
+        (None, Inherited::Lock(top), _) => Variant { name: name.text.to_owned(), ..(**top).clone() },
     };
     settings(&mut variant, &section, errors);
     for word in section.words("defects", errors).unwrap_or_default() {
-        defect(&mut variant, &word, errors);
+        let whole = format!("the defects of `{}` are", variant.descriptor.name);
+        let defect =
+            word.find(variant.descriptor.defects, |defect| defect.name, "unknown-defect", &whole, errors);
+        variant.defects.extend(defect.map(|defect| defect.name.to_owned()));
     }
     let settled = errors.len() == before;
     surroundings(&mut variant, &section, settled, errors);
@@ -164,39 +158,23 @@ fn chosen(
     errors: &mut Diagnostics,
 ) -> Option<Variant> {
     if value.get_ref().is_table() {
-        let found = preset::preset(value, vocabulary, errors)?;
-        let name = name.unwrap_or(found.2.preset.name).to_owned();
-        return Some(of_preset(&name, found));
+        return preset::preset(name, value, vocabulary, errors);
     }
     let word = read::word("lock", value, errors)?;
     Some(Variant::with_defaults(name.unwrap_or(word.text), lock(&word, vocabulary, errors)?))
 }
 
 fn settings(variant: &mut Variant, section: &Section<'_>, errors: &mut Diagnostics) {
-    if let Some(table) = section.get("settings").and_then(|value| table_of("settings", value, errors)) {
-        for (key, value) in in_file_order(table) {
-            setting(variant, key, value, errors);
-        }
-    }
-}
-
-fn setting(variant: &mut Variant, key: &Spanned<DeString<'_>>, value: &Value<'_>, errors: &mut Diagnostics) {
-    let specs = variant.descriptor.settings;
-    let Some(spec) = specs.iter().find(|spec| spec.name == key.get_ref().as_ref()) else {
-        let valid: Vec<&str> = specs.iter().map(|spec| spec.name).collect();
-        let whole = format!("the settings of `{}` are", variant.descriptor.name);
-        errors.add_unknown("unknown-setting", key.span(), key.get_ref(), &valid, &whole);
+    let Some(table) = section.get("settings").and_then(|value| table_of("settings", value, errors)) else {
         return;
     };
-    if let Some(value) = setting_value(spec, value, errors) {
-        variant.settings.set(spec.name, value);
+    let whole = format!("the settings of `{}` are", variant.descriptor.name);
+    for (key, value) in in_file_order(table) {
+        let spec = key.find(variant.descriptor.settings, |spec| spec.name, "unknown-setting", &whole, errors);
+        if let Some(value) = spec.and_then(|spec| setting_value(spec, value, errors)) {
+            variant.settings.set(key.text, value);
+        }
     }
-}
-
-fn defect(variant: &mut Variant, word: &Word<'_>, errors: &mut Diagnostics) {
-    let valid: Vec<&str> = variant.descriptor.defects.iter().map(|defect| defect.name).collect();
-    let whole = format!("the defects of `{}` are", variant.descriptor.name);
-    variant.defects.extend(word.among(&valid, "unknown-defect", &whole, errors).map(str::to_owned));
 }
 
 /// Reads a variant's `gate`, `provider` and `commit`. `settled` says whether its settings are valid.
@@ -265,12 +243,5 @@ pub(crate) fn place(top: &Section<'_>, variant: &str, key: &str) -> Option<Range
 
 /// A value in `[variant.NAME]`; `None` if the file does not have it.
 pub(crate) fn value<'a>(top: &Section<'a>, variant: &str, key: &str) -> Option<&'a Value<'a>> {
-    let mut value = top.get("variant")?;
-    for key in [variant, key] {
-        value = match value.get_ref() {
-            DeValue::Table(table) => table.get(key)?,
-            _ => return None,
-        };
-    }
-    Some(value)
+    top.get("variant")?.get_ref().get(variant)?.get_ref().get(key)
 }

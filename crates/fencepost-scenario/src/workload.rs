@@ -2,6 +2,7 @@
 
 use crate::read::Word;
 use crate::section::Section;
+use crate::variants::place;
 use crate::words::TRANSPORTS;
 use crate::world::set;
 use crate::{Diagnostics, Variant, Vocabulary, keys, words};
@@ -35,16 +36,25 @@ pub(crate) fn of_variants(
             continue;
         };
         if section.get("transport").is_some() {
-            let message = "all variants have the same `transport`".to_owned();
-            errors.add(
-                "exclusive-keys",
-                section.key_span("transport"),
-                message,
-                "faults depend on it",
-                "move it to `[workload]`",
-            );
+            let (message, help) = ("all variants have the same `transport`", "move it to `[workload]`");
+            errors.add("exclusive-keys", section.key_span("transport"), message, "faults depend on it", help);
         }
         variant.own_workload = Some(changed(of_file.clone(), &section, vocabulary, errors));
+    }
+}
+
+/// Reports variants that use a transaction over datagrams. A transaction needs a connection.
+pub(crate) fn check_transport(
+    top: &Section<'_>,
+    variants: &[Variant],
+    datagrams: bool,
+    errors: &mut Diagnostics,
+) {
+    for variant in variants.iter().filter(|variant| datagrams && variant.commit.is_transaction()) {
+        let message = format!("the transactions of `{}` need a stream to the resource", variant.name);
+        let label = "a transaction lives on a connection, and datagrams have none";
+        let help = "take `transport = \"datagram\"` away, or write `commit = \"at-once\"`";
+        errors.add("needs-stream", place(top, &variant.name, "commit").unwrap_or(0..0), message, label, help);
     }
 }
 
@@ -68,7 +78,6 @@ fn changed(
     set(&mut workload.obeys_deadline, section.flag("obeys-deadline", errors));
     workload.extend_every = section.span("extend-every", errors).or(workload.extend_every);
     set(&mut workload.ask_status, section.rate("ask-status", errors));
-
     workload
 }
 
@@ -79,14 +88,15 @@ pub(crate) fn workload_name(
     errors: &mut Diagnostics,
 ) -> Option<String> {
     let word = section.word(key, errors)?;
-    let valid: Vec<&str> = vocabulary.workloads.iter().map(|spec| spec.name).collect();
-    word.among(&valid, "unknown-workload", "the workloads are", errors).map(str::to_owned)
+    let spec =
+        word.find(&vocabulary.workloads, |spec| spec.name, "unknown-workload", "the workloads are", errors)?;
+    Some(spec.name.to_owned())
 }
 
 fn datagrams(section: &Section<'_>, errors: &mut Diagnostics) -> bool {
     let Some(word) = section.word("transport", errors) else { return false };
-    let valid: Vec<&str> = TRANSPORTS.iter().map(|(name, _)| *name).collect();
-    word.among(&valid, "unknown-transport", "the transports are", errors) == Some("datagram")
+    word.find(TRANSPORTS, |(name, _)| name, "unknown-transport", "the transports are", errors);
+    word.text == "datagram"
 }
 
 /// Reads the names of the locks, if the file gives any, and how many of them an owner holds at once.

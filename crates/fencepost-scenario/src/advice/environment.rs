@@ -2,8 +2,8 @@
 
 use super::TimeSample;
 use super::sample::{Logs, pauses, sample};
+use crate::Diagnostics;
 use crate::section::{Section, wrong_type};
-use crate::{Diagnostics, keys};
 use fencepost_model::Span;
 
 /// Measurements from the user's deployment. `None` means that a value is not known.
@@ -46,14 +46,12 @@ pub struct HoldFigures {
 }
 
 pub(super) fn environment(section: &Section<'_>, logs: &Logs<'_>, errors: &mut Diagnostics) -> Environment {
-    let pause = part(section, "pause", &keys::PAUSES, TIMES, errors);
-    let unreachable = part(section, "unreachable", &keys::SAMPLE, TIMES, errors);
-    let round_trip = part(section, "round-trip", &keys::SAMPLE, TIMES, errors);
-    let clock =
-        part(section, "clock", &keys::CLOCK_FIGURES, "{ step = \"200ms\", drift = \"200ppm\" }", errors);
-    let failover =
-        part(section, "failover", &keys::FAILOVER, "{ detect = \"5s\", promote = \"2s\" }", errors);
-    let holds = part(section, "holds", &keys::HOLDS, TIMES, errors);
+    let pause = part(section, "pause", TIMES, errors);
+    let unreachable = part(section, "unreachable", TIMES, errors);
+    let round_trip = part(section, "round-trip", TIMES, errors);
+    let clock = part(section, "clock", "{ step = \"200ms\", drift = \"200ppm\" }", errors);
+    let failover = part(section, "failover", "{ detect = \"5s\", promote = \"2s\" }", errors);
+    let holds = part(section, "holds", TIMES, errors);
     Environment {
         pause: pause.and_then(|section| pauses("pause", &section, logs, errors)),
         unreachable: unreachable.and_then(|section| sample("unreachable", &section, errors)),
@@ -82,7 +80,7 @@ const TIMES: &str = "{ p50 = \"8ms\", p99 = \"210ms\", max = \"4.1s\" }";
 fn part<'a>(
     section: &Section<'a>,
     key: &str,
-    kind: &'static keys::TableSpec,
+
     example: &str,
     errors: &mut Diagnostics,
 ) -> Option<Section<'a>> {
@@ -90,5 +88,5 @@ fn part<'a>(
     if !value.get_ref().is_table() {
         return wrong_type(key, "a table", &format!("a table such as `{example}`"), value, errors);
     }
-    Section::of(kind, value, errors)
+    section.section(key, errors)
 }

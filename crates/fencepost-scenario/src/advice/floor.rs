@@ -28,7 +28,7 @@ pub enum LeastTolerance {
 pub(super) fn floor(section: &Section<'_>, errors: &mut Diagnostics) -> Vec<RequiredTolerance> {
     let entries = in_file_order(section.table).into_iter();
     let required = entries.filter_map(|(key, value)| {
-        let hazard = Hazard::of(key.get_ref())?;
+        let hazard = Hazard::of(key.text)?;
         Some(RequiredTolerance { hazard, least: least(section, hazard.word(), value, errors)? })
     });
     required.collect()

@@ -84,10 +84,10 @@ pub fn parse_advice(
         .and_then(|name| UseCase::of(&name));
     let obeys_deadline = top.flag("obeys-deadline", found).unwrap_or(false);
     let headroom = top.span("headroom", found);
-    let section = top.section("environment", &keys::ENVIRONMENT, found);
+    let section = top.section("environment", found);
     let environment =
         section.map(|section| environment::environment(&section, logs, found)).unwrap_or_default();
-    let floor = top.section("floor", &keys::FLOOR, found);
+    let floor = top.section("floor", found);
     let floor = floor.map(|section| floor::floor(&section, found)).unwrap_or_default();
     let Some(variant) = variant.filter(|_| errors.is_empty()) else { return Err(errors.sorted()) };
     let use_case = if variant.is_semaphore() { Some(UseCase::Pool) } else { use_case };

@@ -10,7 +10,7 @@ fn a_title_and_a_lock_are_enough() {
     let names: Vec<&str> = scenario.variants.iter().map(|variant| variant.name.as_str()).collect();
     assert_eq!(names, ["redis", "none"], "in the order of the file");
     assert_eq!((scenario.seeds, scenario.title.as_str()), (100, "the least"));
-    assert_eq!(scenario.expect.always.len(), property_name::PROPERTIES.len(), "nothing may break");
+    assert!(scenario.expect.broken.is_empty() && scenario.expect.may_break.is_empty(), "nothing may break");
     let plan = scenario.plan("redis", 0);
     let machines: Vec<&str> = plan.machines.iter().map(|machine| machine.name.as_str()).collect();
     assert_eq!(machines, ["redis", "c1", "c2", "c3", "c4", "c5", "resource"], "servers come first");
