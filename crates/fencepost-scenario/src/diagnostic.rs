@@ -41,6 +41,15 @@ impl Diagnostics {
         Diagnostics { entries: vec![diagnostic], ..Diagnostics::none(path, text) }
     }
 
+    /// Creates a list of one error that concerns the whole file, and so quotes no line of it.
+    pub(crate) fn of_file(path: &str, code: &'static str, message: String, help: &str) -> Diagnostics {
+        Diagnostics::one(
+            path,
+            "",
+            Diagnostic { code, span: 0..0, message, label: String::new(), help: help.to_owned() },
+        )
+    }
+
     /// The number of errors, including those that were counted but not kept.
     pub fn len(&self) -> usize {
         self.entries.len() + self.left_out
@@ -49,16 +58,6 @@ impl Diagnostics {
     /// Whether there are no errors. An `Err` of [`parse`](crate::parse) always contains some.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
-    }
-
-    /// The errors in the order of the file, at most 50.
-    pub fn iter(&self) -> impl Iterator<Item = &Diagnostic> {
-        self.entries.iter()
-    }
-
-    /// The 1-based line of an error, for annotations.
-    pub fn line_of(&self, diagnostic: &Diagnostic) -> usize {
-        words::line_at(&self.text, diagnostic.span.start)
     }
 
     pub(crate) fn add(

@@ -4,7 +4,7 @@ use crate::section::Section;
 use crate::words;
 use crate::{Diagnostics, Scenario, Variant, Vocabulary, keys, toml_text, variants};
 use fencepost_model::property_name::WELL_BEHAVED;
-use fencepost_model::{Descriptor, Gate, Settings};
+use fencepost_model::{Gate, Settings};
 
 /// An external lock that is added to the variants of a file.
 ///
@@ -71,11 +71,8 @@ impl Scenario {
             variant.gate = if fits { gate } else { Gate::None };
         }
         if variant.gate.needs_tokens() && !variant.has_tokens() {
-            let message = format!(
-                "gate `{}` compares tokens, and `{}` hands out none",
-                variant.gate.word(),
-                external.lock
-            );
+            let (gate, lock) = (variant.gate.word(), &external.lock);
+            let message = format!("gate `{gate}` compares tokens, and `{lock}` hands out none");
             let help = "choose settings under which the lock hands out tokens, or another gate";
             return Err(mistake(external, "gate-needs-tokens", message, help));
         }
@@ -139,9 +136,7 @@ fn path(external: &ExternalLock) -> String {
 }
 
 fn mistake(external: &ExternalLock, code: &'static str, message: String, help: &str) -> Diagnostics {
-    let mut errors = Diagnostics::none(&path(external), "");
-    errors.add(code, 0..0, message, "", help);
-    errors
+    Diagnostics::of_file(&path(external), code, message, help)
 }
 
 /// Parses the external lock as a variant, without inheriting any settings from the scenario.
@@ -155,17 +150,11 @@ fn read(external: &ExternalLock, vocabulary: &Vocabulary) -> Result<Variant, Dia
         return Err(errors.sorted());
     };
     if let Some(word) = &external.gate {
-        let Some((gate, ..)) = Gate::ALL.iter().find(|(_, name, _)| name == word) else {
+        variant.gate = Gate::of(word).ok_or_else(|| {
             let valid: Vec<&str> = Gate::ALL.iter().map(|(_, name, _)| *name).collect();
-            let message = format!("unknown gate {}", words::quote(word));
-            return Err(mistake(
-                external,
-                "unknown-gate",
-                message,
-                &format!("the gates are: {}", words::list(&valid)),
-            ));
-        };
-        variant.gate = *gate;
+            let help = format!("the gates are: {}", words::list(&valid));
+            mistake(external, "unknown-gate", format!("unknown gate {}", words::quote(word)), &help)
+        })?;
     }
     Ok(variant)
 }
@@ -178,18 +167,13 @@ fn merged(variant: &Variant, beside: &[&Variant], external: &ExternalLock) -> Se
         if external.settings.iter().any(|(name, _)| name == spec.name) {
             continue;
         }
-        let having = beside.iter().filter(|other| has(&other.descriptor, spec.name));
-        let mut values = having.filter_map(|other| other.settings.get(spec.name));
+        let mut values = beside.iter().filter_map(|other| other.settings.get(spec.name));
         let Some(first) = values.next() else { continue };
         if values.all(|value| value == first) && spec.kind.check(first).is_ok() {
             settings.set(spec.name, first.clone());
         }
     }
     settings
-}
-
-fn has(descriptor: &Descriptor, setting: &str) -> bool {
-    descriptor.settings.iter().any(|spec| spec.name == setting)
 }
 
 /// Returns the value that all variants share, or the default if they differ.

@@ -4,11 +4,9 @@
 use crate::limits::Limits;
 use crate::reduce::work::around_work;
 use crate::section::Section;
-use crate::variants::place;
 use crate::{Diagnostics, Variant};
 use fencepost_model::{Assumption, Commit, NetworkPlan, SettingKind, SettingValue, Span, WorkloadPlan};
 use std::ops::Range;
-use toml::de::DeValue;
 
 pub(crate) fn check(
     top: &Section<'_>,
@@ -23,16 +21,19 @@ pub(crate) fn check(
         let workload = &variant.workload(workload);
         let limits = Limits::of(variant, &variant.settings, workload);
         let mut fit = Fit { top, within, variant, workload, errors: &mut *errors };
-        if limits.times(Assumption::OwnerObeysDeadline) == Some(0) && !workload.obeys_deadline {
-            fit.disobeys();
+        let forbids = |assumption| limits.times(assumption) == Some(0);
+        let name = &variant.name;
+        if forbids(Assumption::OwnerObeysDeadline) && !workload.obeys_deadline {
+            let message = format!("`{name}` claims nothing of an owner that ignores its deadline");
+            fit.add(&["workload", "obeys-deadline"], message, "remove `obeys-deadline = false`, ");
         }
-        if limits.times(Assumption::OwnerCommitsBeforeRelease) == Some(0)
-            && workload.commit == Commit::AfterRelease
-        {
-            fit.commits_too_late();
+        if forbids(Assumption::OwnerCommitsBeforeRelease) && workload.commit == Commit::AfterRelease {
+            let message = format!("`{name}` claims nothing of an owner that commits when it has released");
+            fit.add(&["variant", name, "commit"], message, "write `commit = \"before-release\"`, ");
         }
-        if limits.times(Assumption::OwnerRecords) == Some(0) {
-            fit.has_a_provider_without_keys();
+        if forbids(Assumption::OwnerRecords) {
+            let message = format!("`{name}` claims nothing of jobs that are done outside and not recorded");
+            fit.add(&["variant", name, "provider"], message, "write `provider = \"once-per-key\"`, ");
         }
         if let Some(limit) = limits.flight().filter(|limit| *limit < latency) {
             fit.too_slow(latency, limit);
@@ -53,28 +54,6 @@ struct Fit<'a, 'm> {
 }
 
 impl Fit<'_, '_> {
-    fn disobeys(&mut self) {
-        let message = format!("`{}` claims nothing of an owner that ignores its deadline", self.variant.name);
-        let help = "remove `obeys-deadline = false`, or remove `within`";
-        self.add("workload", "obeys-deadline", message, "outside the claims", help);
-    }
-
-    fn commits_too_late(&mut self) {
-        let variant = &self.variant.name;
-        let message = format!("`{variant}` claims nothing of an owner that commits when it has released");
-        let help = "write `commit = \"before-release\"`, or remove `within`";
-        let span = place(self.top, variant, "commit").unwrap_or(self.within.clone());
-        self.errors.add("outside-claims", span, message, "outside the claims", help);
-    }
-
-    fn has_a_provider_without_keys(&mut self) {
-        let variant = &self.variant.name;
-        let message = format!("`{variant}` claims nothing of jobs that are done outside and not recorded");
-        let help = "write `provider = \"once-per-key\"`, or remove `within`";
-        let span = place(self.top, variant, "provider").unwrap_or(self.within.clone());
-        self.errors.add("outside-claims", span, message, "outside the claims", help);
-    }
-
     fn too_slow(&mut self, latency: Span, limit: Span) {
         let message =
             format!("messages can take {latency}, and `{}` claims to stand {limit}", self.variant.name);
@@ -83,16 +62,14 @@ impl Fit<'_, '_> {
             Span::ZERO => String::new(),
             limit => format!("lower `latency` to \"{limit}\" at most, "),
         };
-        let help = format!("{raised}{lowered}or remove `within`");
-        self.add("network", "latency", message, "outside the claims", &help);
+        self.add(&["network", "latency"], message, &format!("{raised}{lowered}"));
     }
 
     fn works_too_long(&mut self, works: Span, limit: Span) {
         let message =
             format!("a holder may need {works} to work, and `{}` claims to stand {limit}", self.variant.name);
         let raised = self.raise(works, |limits| limits.span(Assumption::WorkWithinLease));
-        let help = format!("{raised}lower `hold` and `resource-timeout`, or remove `within`");
-        self.add("workload", "hold", message, "outside the claims", &help);
+        self.add(&["workload", "hold"], message, &format!("{raised}lower `hold` and `resource-timeout`, "));
     }
 
     /// Suggests a lock setting that would raise the claimed limit to `needed`. Returns the start of a help
@@ -114,13 +91,15 @@ impl Fit<'_, '_> {
         String::new()
     }
 
-    /// Adds an error at the key, or at `within` if the file does not set the key.
-    fn add(&mut self, table: &str, key: &str, message: String, label: &str, help: &str) {
-        let said = self.top.get(table).and_then(|table| match table.get_ref() {
-            DeValue::Table(table) => table.get(key),
-            _ => None,
-        });
-        let span = said.map_or(self.within.clone(), |value| value.span());
-        self.errors.add("outside-claims", span, message, label, help);
+    /// Adds an error at the value with this path of keys, or at `within` if the file does not set it. `fixes`
+    /// is the start of the help message.
+    fn add(&mut self, path: &[&str], message: String, fixes: &str) {
+        let value = self
+            .top
+            .get(path[0])
+            .and_then(|table| path[1..].iter().try_fold(table, |value, key| value.get_ref().get(*key)));
+        let span = value.map_or(self.within.clone(), |value| value.span());
+        let help = format!("{fixes}or remove `within`");
+        self.errors.add("outside-claims", span, message, "outside the claims", help);
     }
 }

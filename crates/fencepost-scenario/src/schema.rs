@@ -57,9 +57,14 @@ fn table(table: &TableSpec, vocabulary: &Vocabulary) -> Value {
     let properties: Map<String, Value> =
         table.keys.iter().map(|key| (key.name.to_owned(), described(key, vocabulary))).collect();
     let required: Vec<&str> = table.keys.iter().filter(|key| key.is_required()).map(|key| key.name).collect();
+    object(table.about, properties, &required)
+}
+
+/// The schema of a table that may have only these keys.
+fn object(description: &str, properties: Map<String, Value>, required: &[&str]) -> Value {
     json!({
         "type": "object",
-        "description": table.about,
+        "description": description,
         "properties": properties,
         "required": required,
         "additionalProperties": false,
@@ -159,8 +164,6 @@ fn values() -> Vec<(String, Value)> {
             "description": "a number with a unit, such as 150ms, 2s or 1m 30s",
         })
     };
-    let distribution =
-        |end: &str| json!({ "anyOf": [reference(end), ends_and_mean(end), ends_and_quantiles(end)] });
     let rate = json!({
         "type": "string",
         "pattern": "^ *([0-9]+(\\.[0-9]{1,4})? *%|[0-9]+ *ppm) *$",
@@ -176,32 +179,14 @@ fn values() -> Vec<(String, Value)> {
     values.map(|(name, value)| (name.to_owned(), value)).to_vec()
 }
 
-/// A distribution given by its smallest and largest value and optionally its mean.
-fn ends_and_mean(end: &str) -> Value {
-    let keys: Map<String, Value> =
-        ["min", "mean", "max"].iter().map(|key| ((*key).to_owned(), reference(end))).collect();
-    json!({
-        "type": "object",
-        "description": DISTRIBUTION.about,
-        "properties": keys,
-        "required": ["min", "max"],
-        "additionalProperties": false,
-    })
-}
-
-/// A distribution given by its largest value and at least one quantile.
-fn ends_and_quantiles(end: &str) -> Value {
-    let names = QUANTILES.iter().map(|(key, _)| key.name);
-    let keys: Map<String, Value> =
-        ["min", "max"].into_iter().chain(names).map(|key| (key.to_owned(), reference(end))).collect();
-    json!({
-        "type": "object",
-        "description": DISTRIBUTION.about,
-        "properties": keys,
-        "required": ["max"],
-        "minProperties": 2,
-        "additionalProperties": false,
-    })
+/// The schema of a fixed time or a distribution of times. `time` names the definition of a single time.
+fn distribution(time: &str) -> Value {
+    let keys = |names: &[&str]| names.iter().map(|key| ((*key).to_owned(), reference(time))).collect();
+    let by_mean = object(DISTRIBUTION.about, keys(&["min", "mean", "max"]), &["min", "max"]);
+    let quantiles: Vec<&str> = QUANTILES.iter().map(|(key, _)| key.name).chain(["min", "max"]).collect();
+    let mut by_quantiles = object(DISTRIBUTION.about, keys(&quantiles), &["max"]);
+    by_quantiles["minProperties"] = json!(2);
+    json!({ "anyOf": [reference(time), by_mean, by_quantiles] })
 }
 
 /// The schema for the settings of all locks combined. Only the parser checks that a setting belongs to the
@@ -229,13 +214,7 @@ fn lock(vocabulary: &Vocabulary) -> Value {
         let options = preset.options.iter().map(|option| (option.spec.name.to_owned(), option_of(option)));
         let mut properties: Map<String, Value> = options.collect();
         properties.insert(PRESET.to_owned(), json!({ "type": "string", "enum": [preset.name] }));
-        json!({
-            "type": "object",
-            "description": preset.about,
-            "properties": properties,
-            "required": [PRESET],
-            "additionalProperties": false,
-        })
+        object(preset.about, properties, &[PRESET])
     });
     let choices: Vec<Value> = [word(WordKind::Lock, vocabulary)].into_iter().chain(presets).collect();
     json!({ "anyOf": choices })

@@ -38,21 +38,12 @@ pub(crate) fn document<'a>(
     meant: &FileKind,
 ) -> Result<Spanned<DeTable<'a>>, Diagnostics> {
     if text.len() > MAX_FILE_BYTES {
-        let mut diagnostics = Diagnostics::none(path, "");
         let message = format!("{} bytes are too much for {}", text.len(), meant.noun);
-        diagnostics.add(
-            "too-large",
-            0..0,
-            message,
-            "",
-            format!("{} has at most {MAX_FILE_BYTES} bytes", meant.noun),
-        );
-        return Err(diagnostics);
+        let help = format!("{} has at most {MAX_FILE_BYTES} bytes", meant.noun);
+        return Err(Diagnostics::of_file(path, "too-large", message, &help));
     }
     if text.trim_start_matches('\u{feff}').trim().is_empty() {
-        let mut diagnostics = Diagnostics::none(path, "");
-        diagnostics.add("empty-file", 0..0, "the file is empty", "", meant.begin);
-        return Err(diagnostics);
+        return Err(Diagnostics::of_file(path, "empty-file", "the file is empty".to_owned(), meant.begin));
     }
     let (document, errors) = DeTable::parse_recoverable(text);
     if errors.is_empty() { Ok(document) } else { Err(syntax(path, text, &errors, meant)) }

@@ -7,8 +7,6 @@ use crate::section::{Section, Value, in_file_order, table_of};
 use crate::setting::setting_value;
 use crate::{Diagnostics, Variant, Vocabulary, toml_text, words};
 use fencepost_model::{Commit, Descriptor, Gate};
-use std::ops::Range;
-use toml::Spanned;
 
 pub(crate) struct Variants {
     /// The valid variants, in the order of the file.
@@ -234,11 +232,6 @@ pub(crate) fn advised(
         errors.add("unknown-gate", top.key_span("lock"), message, "it protects no data", help);
     }
     (errors.len() == before).then_some(variant)
-}
-
-/// The position of a value in `[variant.NAME]`; `None` if the file does not have it.
-pub(crate) fn place(top: &Section<'_>, variant: &str, key: &str) -> Option<Range<usize>> {
-    value(top, variant, key).map(Spanned::span)
 }
 
 /// A value in `[variant.NAME]`; `None` if the file does not have it.

@@ -59,15 +59,10 @@ const COMPARED: usize = 48;
 
 /// Puts user input in backticks, truncated and with control characters escaped.
 pub(crate) fn quote(word: &str) -> String {
-    format!("`{}`", clip(word))
+    format!("`{}`", clip_to(word, SHOWN))
 }
 
-/// Truncates user input and escapes its control characters.
-pub(crate) fn clip(text: &str) -> String {
-    clip_to(text, SHOWN)
-}
-
-/// Like [`clip`], but keeps up to `longest` characters.
+/// Truncates user input to `longest` characters and escapes its control characters.
 pub(crate) fn clip_to(text: &str, longest: usize) -> String {
     let mut shown: String = text.chars().take(longest).flat_map(visible).collect();
     if text.chars().nth(longest).is_some() {

@@ -2,10 +2,9 @@
 
 use crate::read::Word;
 use crate::section::Section;
-use crate::variants::place;
 use crate::words::TRANSPORTS;
 use crate::world::set;
-use crate::{Diagnostics, Variant, Vocabulary, keys, words};
+use crate::{Diagnostics, Variant, Vocabulary, keys, variants, words};
 use fencepost_model::WorkloadPlan;
 
 const MOST_LOCKS: usize = 1_000;
@@ -31,7 +30,7 @@ pub(crate) fn of_variants(
     errors: &mut Diagnostics,
 ) {
     for variant in variants {
-        let value = crate::variants::value(top, &variant.name, "workload");
+        let value = variants::value(top, &variant.name, "workload");
         let Some(section) = value.and_then(|value| Section::of(&keys::WORKLOAD, value, errors)) else {
             continue;
         };
@@ -54,7 +53,8 @@ pub(crate) fn check_transport(
         let message = format!("the transactions of `{}` need a stream to the resource", variant.name);
         let label = "a transaction lives on a connection, and datagrams have none";
         let help = "take `transport = \"datagram\"` away, or write `commit = \"at-once\"`";
-        errors.add("needs-stream", place(top, &variant.name, "commit").unwrap_or(0..0), message, label, help);
+        let span = variants::value(top, &variant.name, "commit").map_or(0..0, |value| value.span());
+        errors.add("needs-stream", span, message, label, help);
     }
 }
 

@@ -31,8 +31,6 @@ pub struct TimeSample {
 pub struct LogSource {
     /// The log's file name as given in the advice file. Several files are separated by commas.
     pub file: String,
-    /// The number of lines that were understood, whether or not they report a pause.
-    pub understood: usize,
     pub unreadable_lines: usize,
     /// The first few unreadable lines: their 1-based numbers, counted across all files, and their truncated
     /// text.
@@ -90,12 +88,8 @@ pub(super) fn pauses(
         errors.add("no-pauses", from.span(), message, label, help);
         return None;
     }
-    let from = LogSource {
-        file: names,
-        understood: log.understood(),
-        unreadable_lines: log.unreadable_lines,
-        examples: log.examples.clone(),
-    };
+    let from =
+        LogSource { file: names, unreadable_lines: log.unreadable_lines, examples: log.examples.clone() };
     Some(TimeSample { over: log.covered_time.or(over), from: Some(from), ..of_log(&log) })
 }
 

@@ -122,8 +122,7 @@ impl Entry {
         let length = self.longest().filter(|_| !self.is_cut_off);
         match self.dump {
             None => stop(length, Line::Pause),
-            Some(false) => stop(length, |length| Line::Dump { is_after: false, length }),
-            Some(true) => stop(length, |length| Line::Dump { is_after: true, length }),
+            Some(is_after) => stop(length, |length| Line::Dump { is_after, length }),
         }
     }
 }

@@ -48,12 +48,7 @@ pub struct GcLog {
 
 impl GcLog {
     pub fn lines(&self) -> usize {
-        self.understood() + self.unreadable_lines
-    }
-
-    /// The number of lines that were understood, whether or not they report a pause.
-    pub fn understood(&self) -> usize {
-        self.pause_lines + self.other_lines
+        self.pause_lines + self.other_lines + self.unreadable_lines
     }
 }
 
@@ -80,11 +75,8 @@ enum Line {
 /// Reads a log. This never fails: lines that look like a stop but cannot be read are counted.
 pub fn parse_gc_log(log: &[u8]) -> GcLog {
     let mut reader = Reader::default();
-    let mut rest = log;
-    while !rest.is_empty() {
-        let end = rest.iter().position(|byte| *byte == b'\n').unwrap_or(rest.len());
-        reader.line(&String::from_utf8_lossy(&rest[..end]));
-        rest = rest.get(end + 1..).unwrap_or_default();
+    for line in log.split_inclusive(|byte| *byte == b'\n') {
+        reader.line(&String::from_utf8_lossy(line.strip_suffix(b"\n").unwrap_or(line)));
     }
     reader.end()
 }

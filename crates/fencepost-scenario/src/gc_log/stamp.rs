@@ -49,16 +49,11 @@ pub(super) fn uptime(line: &str, form: Form) -> Option<u64> {
 pub(super) fn date_in(line: &str) -> Option<u64> {
     date(DATE.find(head(line))?.as_str())
 }
-/// `2022-10-04T15:44:48.045-0400` in nanoseconds since the Unix epoch.
-pub(super) fn date(text: &str) -> Option<u64> {
+
+/// Converts a match of `DATE`, such as `2022-10-04T15:44:48.045-0400`, to nanoseconds since the Unix epoch.
+fn date(text: &str) -> Option<u64> {
     let text = text.is_ascii().then_some(text)?;
     let number = |from: usize, to: usize| text.get(from..to)?.parse::<i64>().ok();
-    let sign = |at: usize, sign: &str| text.get(at..=at).filter(|found| *found == sign);
-    sign(4, "-")
-        .and(sign(7, "-"))
-        .and(sign(10, "T").or(sign(10, " ")))
-        .and(sign(13, ":"))
-        .and(sign(16, ":"))?;
     let (month, day, hour) = (number(5, 7)?, number(8, 10)?, number(11, 13)?);
     if !(1..=12).contains(&month) || !(1..=31).contains(&day) || !(0..24).contains(&hour) {
         return None;

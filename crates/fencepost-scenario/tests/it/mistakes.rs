@@ -4,7 +4,7 @@
 //! its title, its file and a line `----`, and run the tests with `SNAPSHOTS=overwrite`.
 
 use crate::vocabulary::vocabulary;
-use crate::{advice, error_text, error_text_with, within};
+use crate::{advice, error_text, error_text_with, scenario, within};
 use fencepost_model::{Fault, Plan, Target};
 use fencepost_scenario::parse;
 use snapbox::{Data, assert_data_eq};
@@ -43,12 +43,12 @@ fn in_advice() {
 
 #[test]
 fn colour_is_asked_for() {
-    let parsed = fencepost_scenario::parse("t", "t.toml", "title = 1", &crate::vocabulary::vocabulary());
+    let parsed = parse("t", "t.toml", "title = 1", &vocabulary());
     let Err(mistakes) = parsed else { panic!("accepted") };
     assert_eq!(mistakes.len(), 2);
     assert!(mistakes.render(true).contains('\u{1b}'));
     assert!(!mistakes.render(false).contains('\u{1b}'));
-    assert_eq!(mistakes.iter().map(|mistake| mistakes.line_of(mistake)).collect::<Vec<_>>(), [1, 1]);
+    assert_eq!(mistakes.render(false).matches("--> t.toml:1:").count(), 2);
 }
 
 /// The provider is a valid target if any variant has one.
@@ -59,12 +59,10 @@ fn a_provider_that_nobody_has() {
             "title = \"t\"\n[variant.redis]\n{provider}\n[[fault]]\nat = \"1s\"\npause = {{ who = \"provider\", hold = \"1s\" }}\n"
         )
     };
-    let text =
-        parse("test", "test.toml", &file(""), &vocabulary()).err().map(|mistakes| mistakes.render(false));
-    assert!(text.is_some_and(|text| text.contains("unknown target `provider`")));
+    assert!(error_text(&file("")).contains("unknown target `provider`"));
     let (with, beside) = ("provider = \"none\"", "provider = \"none\"\n[variant.other]\nlock = \"redis\"");
     for fine in [with, beside] {
-        let scenario = parse("test", "test.toml", &file(fine), &vocabulary()).expect("some variant has one");
+        let scenario = scenario(&file(fine));
         let is_lacking = |plan: &Plan| matches!(&plan.faults[0].what, Fault::Pause { who: Target::Lacking(name), .. } if name == "provider");
         assert!(!is_lacking(&scenario.plan("redis", 0)));
         assert!(fine == with || is_lacking(&scenario.plan("other", 0)));

@@ -111,7 +111,7 @@ fn pauses_may_come_from_a_log() {
     );
     assert_eq!((pause.over, pause.count), (Some(Span::from_secs(9)), Some(2)));
     let from = pause.from.expect("a log");
-    assert_eq!((from.file.as_str(), from.understood, from.unreadable_lines), ("gc.log", 2, 0));
+    assert_eq!((from.file.as_str(), from.unreadable_lines), ("gc.log", 0));
 }
 
 #[test]
@@ -134,5 +134,5 @@ fn a_log_may_have_several_parts() {
     assert_eq!((pause.count, pause.over), (Some(3), Some(Span::from_millis(9_050))));
     assert_eq!(pause.points, [("p50", Span(5_123_000)), ("max", Span(7_500_000))]);
     let from = pause.from.expect("a log");
-    assert_eq!((from.file.as_str(), from.understood, from.unreadable_lines), ("gc.log.0, gc.log", 4, 0));
+    assert_eq!((from.file.as_str(), from.unreadable_lines), ("gc.log.0, gc.log", 0));
 }
