@@ -36,7 +36,7 @@ pub struct Catalogue {
     scenarios: Vec<EmbeddedScenario>,
     /// The file names of the scenarios, which must be unique.
     scenario_names: BTreeSet<&'static OsStr>,
-    plan_watch: Option<Arc<PlanMonitor>>,
+    plan_monitor: Option<Arc<PlanMonitor>>,
 }
 
 struct NamedSystem {
@@ -140,13 +140,13 @@ impl Catalogue {
     /// Sets the monitor through which another thread detects lock code that hangs during a search or
     /// shrinking.
     #[must_use]
-    pub fn with_plan_monitor(mut self, watch: Arc<PlanMonitor>) -> Catalogue {
-        self.plan_watch = Some(watch);
+    pub fn with_plan_monitor(mut self, monitor: Arc<PlanMonitor>) -> Catalogue {
+        self.plan_monitor = Some(monitor);
         self
     }
 
-    pub(crate) fn plan_watch(&self) -> Option<&PlanMonitor> {
-        self.plan_watch.as_deref()
+    pub(crate) fn plan_monitor(&self) -> Option<&PlanMonitor> {
+        self.plan_monitor.as_deref()
     }
 
     pub fn system(&self, name: &str) -> Option<&dyn SimSystem> {

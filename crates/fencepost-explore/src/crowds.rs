@@ -1,7 +1,7 @@
 //! Runs a scenario with 1 to 10,000 contenders.
 
 use crate::external_locks::add_external_locks;
-use crate::guarded_run::{catch_panic, named};
+use crate::guarded_run::{catch_panic, lock_and_workload};
 use crate::{Catalogue, Refused, ReplayError};
 use fencepost_check::measure::ContentionMetrics;
 use fencepost_model::{SettingValue, Span};
@@ -36,7 +36,7 @@ pub fn measure_crowd(
         Refused::bad(message, "choose another scenario, such as `contention`")
     })?;
     let plan = add_external_locks(catalogue, scenario, &vocabulary).plan(variant, 0);
-    let (system, workload) = named(catalogue, &plan).map_err(ReplayError::Internal)?;
+    let (system, workload) = lock_and_workload(catalogue, &plan).map_err(ReplayError::Internal)?;
     let options = RunOptions { runtime, judge: false, measure: true, ..RunOptions::default() };
     let result = catch_panic(|| run(&plan, system, workload, options)).map_err(ReplayError::Internal)?;
     Ok(result.measures.unwrap_or_default().contention)

@@ -2,7 +2,7 @@
 //!
 //! Only [`RunEvent::Progress`] depends on the number of threads.
 
-use crate::expectation::Wanted;
+use crate::expectation::PropertyExpectation;
 use crate::{Exit, Opinion, Partition, PropertyTally, RowStatus, RunCounts, Seeds, SightOpinion};
 use fencepost_model::{CaseId, Span};
 use fencepost_scenario::{Scenario, Variant};
@@ -126,7 +126,7 @@ impl Row {
             let must = expect.must_violate(&variant.name, property.property);
             Opinion::of(
                 property.counts(tally.runs),
-                Wanted { may, must, planted: variant.is_planted(), complete },
+                PropertyExpectation { may, must, planted: variant.is_planted(), complete },
             )
         };
         let opinions: Vec<Opinion> = tally.properties.iter().map(opinion).collect();
@@ -137,7 +137,7 @@ impl Row {
             scenario: scenario.id.clone(),
             variant: variant.name.clone(),
             lock: variant.descriptor.name.to_owned(),
-            defects: planted_in(variant),
+            defects: planted_defects(variant),
             path: scenario.path.clone(),
             called: called.to_owned(),
             scenario_digest: scenario.digest,
@@ -199,7 +199,7 @@ impl Summary {
 }
 
 /// Lists the variant's planted defects, including deliberately flawed gates at the resource or the provider.
-pub(crate) fn planted_in(variant: &Variant) -> Vec<String> {
+pub(crate) fn planted_defects(variant: &Variant) -> Vec<String> {
     let gates = [("gate", Some(variant.gate)), ("provider", variant.provider)];
     let flawed = gates.into_iter().filter_map(|(kind, gate)| {
         gate.filter(|gate| gate.is_flawed()).map(|gate| format!("{kind} {}", gate.word()))
@@ -234,7 +234,7 @@ mod tests {
                 Variant { gate: *gate, ..variant.clone() },
                 Variant { provider: Some(*gate), ..variant.clone() },
             ] {
-                assert_eq!(variant.is_planted(), !planted_in(&variant).is_empty(), "{word}");
+                assert_eq!(variant.is_planted(), !planted_defects(&variant).is_empty(), "{word}");
             }
         }
     }

@@ -104,7 +104,7 @@ impl RowStatus {
 }
 
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Counts {
+pub(crate) struct VerdictCounts {
     pub runs: u64,
     pub broken: u64,
     pub unclear: u64,
@@ -115,7 +115,7 @@ pub(crate) struct Counts {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Wanted {
+pub(crate) struct PropertyExpectation {
     /// The property may break.
     pub may: bool,
     /// The property must break in some run.
@@ -125,7 +125,7 @@ pub(crate) struct Wanted {
 }
 
 impl Opinion {
-    pub(crate) fn of(counts: Counts, wanted: Wanted) -> Opinion {
+    pub(crate) fn of(counts: VerdictCounts, wanted: PropertyExpectation) -> Opinion {
         if counts.panicked {
             return Opinion::CheckerPanicked;
         }
@@ -162,10 +162,10 @@ impl SightOpinion {
 }
 
 impl PropertyTally {
-    pub(crate) fn counts(&self, runs: u64) -> Counts {
+    pub(crate) fn counts(&self, runs: u64) -> VerdictCounts {
         let PropertyTally { broken, unclear, not_offered, .. } = *self;
         let inside = self.standings.iter().any(|standing| standing.standing == StandingKind::Inside);
-        Counts { runs, broken, unclear, not_offered, inside, panicked: self.first_panic.is_some() }
+        VerdictCounts { runs, broken, unclear, not_offered, inside, panicked: self.first_panic.is_some() }
     }
 }
 
@@ -181,7 +181,7 @@ impl RunCounts {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Example, FaultTally, StandingTally};
+    use crate::{FaultTally, StandingTally, ViolationExample};
     use fencepost_model::{Assumption, Cast, Evidence, Finding, Instant, Standing, UnclearReason, Violation};
     use std::sync::Arc;
 
@@ -195,7 +195,7 @@ mod tests {
         let evidence = Evidence::Misbehaviour { owner: None, finding: Finding::Spun };
         let violation = Violation { at: Instant(1), event: 1, evidence, standing: Standing::NotClaimed };
         let cast = Arc::new(Cast::default());
-        let example = Example::new(3, violation, cast);
+        let example = ViolationExample::new(3, violation, cast);
         let standing =
             |kind: &StandingKind| StandingTally { standing: kind.clone(), runs: 1, example: example.clone() };
         PropertyTally { broken: 1, first: Some(3), standings: kinds.iter().map(standing).collect(), ..held() }
@@ -209,8 +209,13 @@ mod tests {
         broken(&[StandingKind::Inside, StandingKind::Outside(vec![Assumption::BoundedPause])])
     }
 
-    fn opinion(said: &str, tally: &PropertyTally, planted: bool, complete: bool) -> Opinion {
-        let wanted = Wanted { may: said != "always", must: said == "broken", planted, complete };
+    fn opinion(listed_under: &str, tally: &PropertyTally, planted: bool, complete: bool) -> Opinion {
+        let wanted = PropertyExpectation {
+            may: listed_under != "always",
+            must: listed_under == "broken",
+            planted,
+            complete,
+        };
         Opinion::of(tally.counts(10), wanted)
     }
 
@@ -225,9 +230,17 @@ mod tests {
 
     #[test]
     fn inside_the_claims_nothing_excuses_but_a_defect() {
-        for said in ["always", "broken", "may-break"] {
-            assert_eq!(opinion(said, &inside_too(), false, true), Opinion::BrokeInsideClaims, "{said}");
-            assert_eq!(opinion(said, &inside_too(), false, false), Opinion::BrokeInsideClaims, "{said}");
+        for listed_under in ["always", "broken", "may-break"] {
+            assert_eq!(
+                opinion(listed_under, &inside_too(), false, true),
+                Opinion::BrokeInsideClaims,
+                "{listed_under}"
+            );
+            assert_eq!(
+                opinion(listed_under, &inside_too(), false, false),
+                Opinion::BrokeInsideClaims,
+                "{listed_under}"
+            );
         }
         assert_eq!(opinion("broken", &inside_too(), true, true), Opinion::Planted);
         assert_eq!(
@@ -260,8 +273,12 @@ mod tests {
     #[test]
     fn a_checker_that_panics_is_a_mistake_of_ours_whatever_else_came() {
         let panicked = PropertyTally { first_panic: Some((2, "no idea".to_owned())), ..outside() };
-        for said in ["always", "broken"] {
-            assert_eq!(opinion(said, &panicked, false, true), Opinion::CheckerPanicked, "{said}");
+        for listed_under in ["always", "broken"] {
+            assert_eq!(
+                opinion(listed_under, &panicked, false, true),
+                Opinion::CheckerPanicked,
+                "{listed_under}"
+            );
         }
         assert_eq!(Opinion::CheckerPanicked.status().exit(), Exit::Internal);
     }

@@ -5,7 +5,7 @@ use crate::{COMPARISON, Catalogue, Refused, ScenarioIndex, Selection, selection}
 use fencepost_scenario::{ExternalLock, Scenario, Vocabulary};
 
 /// Separates an external lock's name from the variant that it replaces, as in `mine-as-plain`.
-pub(crate) const AS: &str = "-as-";
+pub(crate) const STAND_IN_SEPARATOR: &str = "-as-";
 
 /// Adds each external lock to a scenario: under its own name, and in place of every variant without a defect.
 /// Skips invalid combinations, such as a token gate for a lock without tokens.
@@ -21,7 +21,7 @@ pub(crate) fn add_external_locks(
         let external = ExternalLock { lock: lock.to_owned(), ..ExternalLock::default() };
         let alone = ExternalLock { name: lock.to_owned(), lenient: is_comparison, ..external.clone() };
         let like = |other: &String| ExternalLock {
-            name: stand_in(lock, other),
+            name: stand_in_name(lock, other),
             like: Some(other.clone()),
             ..external.clone()
         };
@@ -33,8 +33,8 @@ pub(crate) fn add_external_locks(
 }
 
 /// The name of the variant in which an external lock takes the place of another variant.
-pub(crate) fn stand_in(lock: &str, variant: &str) -> String {
-    format!("{lock}{AS}{variant}")
+pub(crate) fn stand_in_name(lock: &str, variant: &str) -> String {
+    format!("{lock}{STAND_IN_SEPARATOR}{variant}")
 }
 
 impl Catalogue {
@@ -42,7 +42,8 @@ impl Catalogue {
     ///
     /// Fails if there is no such scenario, or if its file has errors.
     pub fn scenario(&self, index: &ScenarioIndex, name: &str) -> Result<Scenario, Refused> {
-        let source = selection::source_of(index, name).ok_or_else(|| index.unknown(name, selection::LIST))?;
+        let source =
+            selection::source_of(index, name).ok_or_else(|| index.unknown(name, selection::LIST_HELP))?;
         selection::read(self, &source, &self.vocabulary())
     }
 }
@@ -50,9 +51,9 @@ impl Catalogue {
 impl Selection {
     /// Selects one variant of a scenario. `None` if the scenario has no variant of this name.
     pub fn of(scenario: Scenario, variant: &str) -> Option<Selection> {
-        let place = scenario.variants.iter().position(|other| other.name == variant)?;
+        let index = scenario.variants.iter().position(|other| other.name == variant)?;
         let called = scenario.id.clone();
-        let chosen = selection::SelectedScenario { scenario, variants: vec![place], called };
+        let chosen = selection::SelectedScenario { scenario, variants: vec![index], called };
         Some(Selection { scenarios: vec![chosen], fatal_runs: Vec::new() })
     }
 }

@@ -17,17 +17,17 @@ pub(crate) fn run_guarded(
     runtime: Runtime,
     record: bool,
 ) -> Result<RunResult, String> {
-    let (system, workload) = named(catalogue, plan)?;
+    let (system, workload) = lock_and_workload(catalogue, plan)?;
     let options = RunOptions { runtime, record, ..RunOptions::default() };
     let run = || catch_panic(|| run(plan, system, workload, options));
-    match catalogue.plan_watch() {
-        Some(watch) => watch.over(&Arc::new(plan.clone()), run),
+    match catalogue.plan_monitor() {
+        Some(monitor) => monitor.monitor_run(&Arc::new(plan.clone()), run),
         None => run(),
     }
 }
 
 /// Finds the lock and the workload that the plan names.
-pub(crate) fn named<'a>(
+pub(crate) fn lock_and_workload<'a>(
     catalogue: &'a Catalogue,
     plan: &Plan,
 ) -> Result<(&'a dyn SimSystem, &'a dyn Workload<SimEnv>), String> {
@@ -57,7 +57,7 @@ impl<'a> SeedRunner<'a> {
     pub fn run(&mut self, seed: u64, options: RunOptions) -> Result<(Arc<Plan>, RunResult), String> {
         catch_panic(|| {
             let plan = self.plans.draw(seed).clone();
-            let (system, workload) = named(self.catalogue, &plan)?;
+            let (system, workload) = lock_and_workload(self.catalogue, &plan)?;
             let topology = self.topology.take().and_then(|previous| previous.for_other_seed(&plan));
             let new = || Topology::of(Arc::new(Rules::of(&system.descriptor(), &plan)), &plan);
             let topology = self.topology.insert(topology.unwrap_or_else(new));

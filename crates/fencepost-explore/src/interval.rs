@@ -19,13 +19,13 @@ pub fn exact_interval(hits: u64, runs: u64) -> Interval {
         return Interval { low: 0.0, high: 1.0 };
     }
     let tail = if hits == 0 || hits == runs { 0.05 } else { 0.025 };
-    let low = if hits == 0 { 0.0 } else { crossing(|share| 1.0 - at_most(hits - 1, runs, share) < tail) };
-    let high = if hits == runs { 1.0 } else { crossing(|share| at_most(hits, runs, share) > tail) };
+    let low = if hits == 0 { 0.0 } else { bisect(|share| 1.0 - at_most(hits - 1, runs, share) < tail) };
+    let high = if hits == runs { 1.0 } else { bisect(|share| at_most(hits, runs, share) > tail) };
     Interval { low, high }
 }
 
 /// Bisects for the value between 0 and 1 at which `holds` changes from true to false.
-fn crossing(holds: impl Fn(f64) -> bool) -> f64 {
+fn bisect(holds: impl Fn(f64) -> bool) -> f64 {
     let (mut low, mut high) = (0.0, 1.0);
     for _ in 0..50 {
         let middle = (low + high) / 2.0;
@@ -76,7 +76,7 @@ fn at_most(hits: u64, runs: u64, share: f64) -> f64 {
 mod tests {
     use super::*;
 
-    fn close(hits: u64, runs: u64, low: f64, high: f64) {
+    fn assert_interval(hits: u64, runs: u64, low: f64, high: f64) {
         let found = exact_interval(hits, runs);
         assert!((found.low - low).abs() < 5e-4, "{hits} of {runs}: {} and not {low}", found.low);
         assert!((found.high - high).abs() < 5e-4, "{hits} of {runs}: {} and not {high}", found.high);
@@ -85,17 +85,17 @@ mod tests {
     /// The intervals match values from published tables.
     #[test]
     fn intervals_are_those_of_the_tables() {
-        close(1, 10, 0.0025, 0.4450);
-        close(5, 10, 0.1871, 0.8129);
-        close(10, 100, 0.0490, 0.1762);
+        assert_interval(1, 10, 0.0025, 0.4450);
+        assert_interval(5, 10, 0.1871, 0.8129);
+        assert_interval(10, 100, 0.0490, 0.1762);
     }
 
     /// The rule of three: no hit in a thousand runs means a rate below three in a thousand.
     #[test]
     fn none_and_all_have_one_side() {
-        close(0, 10, 0.0, 0.2589);
-        close(10, 10, 0.7411, 1.0);
-        close(0, 1000, 0.0, 0.002_991);
+        assert_interval(0, 10, 0.0, 0.2589);
+        assert_interval(10, 10, 0.7411, 1.0);
+        assert_interval(0, 1000, 0.0, 0.002_991);
         for runs in [1, 10, 100, 3_000] {
             // The expected upper limit: the rate at which this many runs would show at least one hit with a
             // probability of 95 %.

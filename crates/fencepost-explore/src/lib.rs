@@ -60,7 +60,7 @@ pub use selection::{REGRESSIONS, RunRequest, SUITES, SelectedScenario, Selection
 pub use shrink::{RunSize, ScenarioDraft, Shrunk, ViolationSignature, shrink, shrink_found};
 pub use stop::StopFlag;
 pub use sweep::{SweepOptions, find_fatal_run, sweep, sweep_and_store};
-pub use tally::{Crash, Example, FaultTally, PropertyTally, RunCounts, StandingKind, StandingTally};
+pub use tally::{Crash, FaultTally, PropertyTally, RunCounts, StandingKind, StandingTally, ViolationExample};
 pub use threads::threads;
 
 pub use fencepost_scenario::{LockList, nearest};

@@ -3,8 +3,8 @@
 
 use crate::necessary::{FaultNeed, necessary};
 use crate::{
-    Catalogue, Crash, Example, Exit, NotRepeated, Opinion, Refused, Row, RunEvent, ScenarioIndex,
-    SelectedScenario, Selection, StandingKind, StopFlag, Summary, SweepOptions, exact_interval,
+    Catalogue, Crash, Exit, NotRepeated, Opinion, Refused, Row, RunEvent, ScenarioIndex, SelectedScenario,
+    Selection, StandingKind, StopFlag, Summary, SweepOptions, ViolationExample, exact_interval,
     external_locks, selection, sweep,
 };
 use fencepost_model::{Descriptor, SettingValue, Settings, property_name as name};
@@ -74,7 +74,7 @@ pub struct LockDifference {
 pub struct DifferentRow {
     /// The case id (`scenario/variant@seed`) of the first run that shows the difference.
     pub case: String,
-    pub example: Example,
+    pub example: ViolationExample,
     /// The number of runs that violated the property: with the user's lock, and with the reference.
     pub broken: [u64; 2],
     pub runs: u64,
@@ -148,8 +148,8 @@ impl ComparedLocks {
         }
         differences.sort_by_key(|difference| rank(difference.property));
         for difference in &mut differences {
-            let often = |row: &DifferentRow| row.runs - row.broken[0];
-            difference.rows.sort_by_key(|row| (row.faults, often(row)));
+            let intact_runs = |row: &DifferentRow| row.runs - row.broken[0];
+            difference.rows.sort_by_key(|row| (row.faults, intact_runs(row)));
         }
         let crashes = rows.iter().filter_map(|row| row.tally.first_crash.clone()).collect();
         LockComparison { pairs: pairs.len() as u64, differences, not_repeated, crashes, summary }
@@ -244,7 +244,7 @@ fn pairs(
     left_out: &mut BTreeMap<String, u64>,
 ) -> Vec<usize> {
     let mut pairs = Vec::new();
-    for (place, variant) in scenario.own_variants().iter().enumerate() {
+    for (index, variant) in scenario.own_variants().iter().enumerate() {
         if variant.is_planted() || variant.descriptor.name != reference {
             continue;
         }
@@ -252,9 +252,9 @@ fn pairs(
             *left_out.entry(setting).or_default() += 1;
             continue;
         }
-        let name = external_locks::stand_in(own, &variant.name);
+        let name = external_locks::stand_in_name(own, &variant.name);
         match scenario.variants.iter().position(|other| other.name == name) {
-            Some(other) => pairs.extend([place, other]),
+            Some(other) => pairs.extend([index, other]),
             // Count the variant as skipped: its resource checks fencing tokens, which the user's lock does
             // not issue.
             None => *left_out.entry("gate".to_owned()).or_default() += 1,
@@ -284,10 +284,10 @@ fn difference(reference: &Row, own: &Row) -> Option<(&'static str, DifferentRow)
     let runs = own.tally.runs;
     let mut worse = Vec::new();
     for (tally, opinion) in own.properties() {
-        let theirs = reference.properties().find(|(other, _)| other.property == tally.property);
+        let in_reference = reference.properties().find(|(other, _)| other.property == tally.property);
         let is_unexpected = |opinion| matches!(opinion, Opinion::Broke | Opinion::BrokeInsideClaims);
-        let broken_there = theirs.map_or(0, |(other, _)| other.broken);
-        let is_worse = match theirs {
+        let broken_there = in_reference.map_or(0, |(other, _)| other.broken);
+        let is_worse = match in_reference {
             Some((_, there)) if is_unexpected(there) => false,
             _ if is_unexpected(opinion) => true,
             _ => is_more_often(tally.broken, broken_there, runs),

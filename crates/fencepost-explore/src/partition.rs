@@ -7,7 +7,7 @@ use std::hash::Hasher;
 use std::str::FromStr;
 
 /// The largest number of parts.
-const MOST: u64 = 10_000;
+const MAX_PARTS: u64 = 10_000;
 
 /// One part of a sweep. Adding or removing a scenario moves no other run to another part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -18,14 +18,14 @@ pub struct Partition {
 }
 
 impl Partition {
-    /// Whether this part contains the run. `lane` is the digest of scenario and variant.
-    pub(crate) fn takes(self, mut lane: Digest, seed: u64) -> bool {
-        lane.write(b"partition");
-        lane.fold(seed);
+    /// Whether this part contains the run. `row` is the digest of scenario and variant.
+    pub(crate) fn takes(self, mut row: Digest, seed: u64) -> bool {
+        row.write(b"partition");
+        row.fold(seed);
         // Hash once more. Otherwise the assignment to parts would correlate with the choice of runs for the
         // determinism check, and one part in 8 would get all of those.
-        lane.fold(0);
-        lane.value() % self.of == self.part - 1
+        row.fold(0);
+        row.value() % self.of == self.part - 1
     }
 
     /// Whether the item with this name is assigned to this part. Each name belongs to exactly one part.
@@ -47,10 +47,10 @@ impl FromStr for Partition {
 
     /// Parses `2/5`. The error tells the user what to write instead.
     fn from_str(text: &str) -> Result<Partition, String> {
-        let wrong = || format!("write which part of how many, such as `2/5`, of at most {MOST}");
+        let wrong = || format!("write which part of how many, such as `2/5`, of at most {MAX_PARTS}");
         let (part, of) = text.split_once('/').ok_or_else(wrong)?;
         let (part, of) = (part.parse().map_err(|_| wrong())?, of.parse().map_err(|_| wrong())?);
-        if (1..=of).contains(&part) && of <= MOST { Ok(Partition { part, of }) } else { Err(wrong()) }
+        if (1..=of).contains(&part) && of <= MAX_PARTS { Ok(Partition { part, of }) } else { Err(wrong()) }
     }
 }
 
@@ -69,7 +69,7 @@ impl<'de> Deserialize<'de> for Partition {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::store::lane_digest;
+    use crate::store::row_digest;
     use crate::sweep_work::is_sample;
 
     #[test]
@@ -97,9 +97,9 @@ mod tests {
 
     #[test]
     fn each_part_repeats_its_share_of_runs() {
-        let (lane, mut repeats) = (lane_digest("scenario", "variant"), [0; 8]);
-        for seed in (0..80_000).filter(|seed| is_sample(lane, *seed)) {
-            let part = (1..=8).find(|part| Partition { part: *part, of: 8 }.takes(lane, seed));
+        let (row, mut repeats) = (row_digest("scenario", "variant"), [0; 8]);
+        for seed in (0..80_000).filter(|seed| is_sample(row, *seed)) {
+            let part = (1..=8).find(|part| Partition { part: *part, of: 8 }.takes(row, seed));
             repeats[part.expect("it is in some part") as usize - 1] += 1;
         }
         assert!(repeats.iter().all(|count| (60..140).contains(count)), "{repeats:?}");

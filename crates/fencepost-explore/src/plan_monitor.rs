@@ -2,7 +2,7 @@
 //! edited plans what [`RunMonitor`](crate::RunMonitor) does for the seeds of a sweep. Edited plans cannot be
 //! named by a seed, so the plan itself is announced.
 
-use crate::run_monitor::violation_by;
+use crate::run_monitor::fatal_violation;
 use fencepost_model::{EndOfRun, Finding, Instant, Judgement, Plan, PropertyReport, Verdict, property_name};
 use fencepost_sim::{Branch, FaultOutcome, Heartbeat, RunResult, cast_of};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -13,19 +13,19 @@ type Announce = dyn Fn(Option<&Plan>) + Send;
 #[derive(Default)]
 pub struct PlanMonitor {
     /// Plans that hang or end the process, each with the misbehaviour of its code.
-    lost: Vec<(Plan, Finding)>,
+    fatal_plans: Vec<(Plan, Finding)>,
     announce: Option<Mutex<Box<Announce>>>,
-    places: Mutex<Places>,
+    slots: Mutex<Slots>,
 }
 
 /// One slot for each concurrent run.
 #[derive(Default)]
-struct Places {
-    all: Vec<Place>,
+struct Slots {
+    all: Vec<Slot>,
     idle: Vec<usize>,
 }
 
-struct Place {
+struct Slot {
     heartbeat: &'static Heartbeat,
     plan: Option<Arc<Plan>>,
     /// The branches of `plan` that are being run, if any, and the index of the current one.
@@ -37,15 +37,15 @@ struct Place {
 pub struct ActivePlanCall {
     pub plan: Arc<Plan>,
     /// The index of the run's slot in the monitor.
-    place: usize,
+    slot: usize,
     number: u64,
 }
 
 impl PlanMonitor {
-    /// Creates a monitor. The plans in `lost` are known to hang or crash the process, and are reported
+    /// Creates a monitor. The plans in `fatal_plans` are known to hang or crash the process, and are reported
     /// instead of run.
-    pub fn new(lost: Vec<(Plan, Finding)>) -> PlanMonitor {
-        PlanMonitor { lost, ..PlanMonitor::default() }
+    pub fn new(fatal_plans: Vec<(Plan, Finding)>) -> PlanMonitor {
+        PlanMonitor { fatal_plans, ..PlanMonitor::default() }
     }
 
     /// Lets only one plan run at a time. Calls `announce` with the plan before it, and with `None` after it.
@@ -58,96 +58,96 @@ impl PlanMonitor {
     /// The number of threads to use. It is 1 after a run has crashed the process, so that the restarted
     /// process reaches the same plan first.
     pub(crate) fn threads(&self, wanted: usize) -> usize {
-        if self.is_careful() { 1 } else { wanted }
+        if self.runs_one_at_a_time() { 1 } else { wanted }
     }
 
     /// Whether plans must run one at a time, so that each can be announced and checked against those known to
     /// hang or crash.
-    pub(crate) fn is_careful(&self) -> bool {
-        self.announce.is_some() || !self.lost.is_empty()
+    pub(crate) fn runs_one_at_a_time(&self) -> bool {
+        self.announce.is_some() || !self.fatal_plans.is_empty()
     }
 
     /// The calls to code under test that have not returned yet.
     pub fn active_calls(&self) -> Vec<ActivePlanCall> {
-        let places = self.places();
-        let turn = |(index, place): (usize, &Place)| {
-            let plan = match (place.plan.as_ref()?, &place.branches) {
+        let slots = self.slots();
+        let active_call = |(index, slot): (usize, &Slot)| {
+            let plan = match (slot.plan.as_ref()?, &slot.branches) {
                 (trunk, Some((branches, current))) => branches[*current].plan(trunk),
                 (plan, None) => plan.clone(),
             };
-            Some(ActivePlanCall { plan, place: index, number: place.heartbeat.current_call()? })
+            Some(ActivePlanCall { plan, slot: index, number: slot.heartbeat.current_call()? })
         };
-        places.all.iter().enumerate().filter_map(turn).collect()
+        slots.all.iter().enumerate().filter_map(active_call).collect()
     }
 
     /// Monitors a plan while `run` runs it. Skips plans that are known to hang or end the process.
-    pub(crate) fn over(
+    pub(crate) fn monitor_run(
         &self,
         plan: &Arc<Plan>,
         run: impl FnOnce() -> Result<RunResult, String>,
     ) -> Result<RunResult, String> {
-        if let Some((_, finding)) = self.lost.iter().find(|(lost, _)| *lost == **plan) {
-            return Ok(not_run(plan, finding));
+        if let Some((_, finding)) = self.fatal_plans.iter().find(|(fatal_plans, _)| *fatal_plans == **plan) {
+            return Ok(fatal_result(plan, finding));
         }
-        let place = self.take_place(plan);
+        let slot = self.take_slot(plan);
         let announce = self.announce.as_ref().map(|it| it.lock().unwrap_or_else(PoisonError::into_inner));
         announce.iter().for_each(|announce| announce(Some(plan)));
         let result = run();
         announce.iter().for_each(|announce| announce(None));
-        self.leave_place(place);
+        self.release_slot(slot);
         result
     }
 
-    fn leave_place(&self, place: usize) {
-        let mut places = self.places();
-        places.all[place].plan = None;
-        places.all[place].branches = None;
-        places.idle.push(place);
+    fn release_slot(&self, slot: usize) {
+        let mut slots = self.slots();
+        slots.all[slot].plan = None;
+        slots.all[slot].branches = None;
+        slots.idle.push(slot);
     }
 
     /// Monitors plans that share a simulated prefix with `trunk`. `run` must pass each branch's index to its
     /// callback before running it.
-    pub(crate) fn over_branches<T>(
+    pub(crate) fn monitor_branches<T>(
         &self,
         trunk: &Arc<Plan>,
         branches: &Arc<Vec<Branch>>,
         run: impl FnOnce(&mut dyn FnMut(usize)) -> T,
     ) -> T {
-        let place = self.take_place(trunk);
-        let result = run(&mut |index| self.places().all[place].branches = Some((branches.clone(), index)));
-        self.leave_place(place);
+        let slot = self.take_slot(trunk);
+        let result = run(&mut |index| self.slots().all[slot].branches = Some((branches.clone(), index)));
+        self.release_slot(slot);
         result
     }
 
-    fn take_place(&self, plan: &Arc<Plan>) -> usize {
-        let mut places = self.places();
-        let index = places.idle.pop().unwrap_or_else(|| {
+    fn take_slot(&self, plan: &Arc<Plan>) -> usize {
+        let mut slots = self.slots();
+        let index = slots.idle.pop().unwrap_or_else(|| {
             // Leaked, because a heartbeat must outlive every thread that it monitors.
-            places.all.push(Place { heartbeat: Box::leak(Box::default()), plan: None, branches: None });
-            places.all.len() - 1
+            slots.all.push(Slot { heartbeat: Box::leak(Box::default()), plan: None, branches: None });
+            slots.all.len() - 1
         });
-        let place = &mut places.all[index];
-        place.plan = Some(plan.clone());
-        place.heartbeat.attach_to_this_thread();
+        let slot = &mut slots.all[index];
+        slot.plan = Some(plan.clone());
+        slot.heartbeat.attach_to_this_thread();
         index
     }
 
-    fn places(&self) -> MutexGuard<'_, Places> {
+    fn slots(&self) -> MutexGuard<'_, Slots> {
         // No panic can leave the slots half updated, so a poisoned mutex is safe to use.
-        self.places.lock().unwrap_or_else(PoisonError::into_inner)
+        self.slots.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl ActivePlanCall {
     /// Whether this is the same call as `earlier`, which has not returned since.
     pub fn is(&self, earlier: &ActivePlanCall) -> bool {
-        (self.place, self.number) == (earlier.place, earlier.number)
+        (self.slot, self.number) == (earlier.slot, earlier.number)
     }
 }
 
 /// The result for a plan that was skipped because it hangs or crashes: only a violation of `well-behaved`.
-fn not_run(plan: &Plan, finding: &Finding) -> RunResult {
-    let verdict = Verdict::Violated(vec![violation_by(finding)]);
+fn fatal_result(plan: &Plan, finding: &Finding) -> RunResult {
+    let verdict = Verdict::Violated(vec![fatal_violation(finding)]);
     let report = PropertyReport { property: property_name::WELL_BEHAVED, verdict };
     RunResult {
         cast: Arc::new(cast_of(plan)),

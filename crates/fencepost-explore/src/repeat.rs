@@ -35,15 +35,15 @@ pub(crate) fn check_determinism(
     let tasks: Vec<Task> = rows.iter().enumerate().flat_map(|(index, row)| tasks_of(index, row)).collect();
     let (differing, threads) = (Mutex::new(BTreeMap::new()), options.threads());
     let repeat_on = |thread: usize| {
-        if let Some(watch) = options.watch {
-            watch.follow_this_thread(thread);
+        if let Some(monitor) = options.watch {
+            monitor.follow_this_thread(thread);
         }
         // Repeat each run on the next-numbered thread, to expose results that depend on the thread.
         for task in tasks.iter().filter(|task| (task.sample.worker + 1) % threads == thread) {
-            if let Some(watch) = options.watch {
-                watch.announce_run(thread, task.row, task.sample.seed);
+            if let Some(monitor) = options.watch {
+                monitor.announce_run(thread, task.row, task.sample.seed);
             }
-            if let Some(found) = again(catalogue, work, *task, options.runtime, store) {
+            if let Some(found) = repeat(catalogue, work, *task, options.runtime, store) {
                 let mut differing = differing.lock().expect("no thread panics while it holds the mutex");
                 differing.insert((task.row, task.sample.seed), found);
             }
@@ -63,8 +63,8 @@ fn tasks_of(index: usize, row: &Row) -> impl Iterator<Item = Task> + use<> {
     let standings = row.tally.properties.iter().flat_map(|property| &property.standings);
     let mut tasks: BTreeMap<u64, Task> = BTreeMap::new();
     // A run that hangs or ends the process is not repeated.
-    let comes_back = |standing: &&StandingTally| row.tally.lost != Some(standing.example.seed);
-    for standing in standings.filter(comes_back) {
+    let terminates = |standing: &&StandingTally| row.tally.lost != Some(standing.example.seed);
+    for standing in standings.filter(terminates) {
         let sample = standing.example.sample;
         tasks.insert(sample.seed, Task { row: index, sample, is_first: true });
     }
@@ -74,25 +74,27 @@ fn tasks_of(index: usize, row: &Row) -> impl Iterator<Item = Task> + use<> {
     tasks.into_values()
 }
 
-fn again(
+fn repeat(
     catalogue: &Catalogue,
     work: &SweepWork<'_>,
     task: Task,
     runtime: Runtime,
     store: Option<&Store>,
 ) -> Option<NotRepeated> {
-    let lane = &work.lanes[task.row];
+    let row_work = &work.rows[task.row];
     let Sample { seed, digest: first, .. } = task.sample;
-    let plan = lane.scenario.plan(&lane.variant.name, seed);
+    let plan = row_work.scenario.plan(&row_work.variant.name, seed);
     let result = run_guarded(catalogue, &plan, runtime, task.is_first).ok();
     let again = result.as_ref().map(|result| result.digest);
     let case = plan.case.clone();
     if let (Some(store), Some(result), true) = (store, result, task.is_first) {
-        let called = format!("{}/{}@{seed}", lane.called, lane.variant.name);
-        let status = status_of(&plan, Some(lane.scenario), &result);
-        let scenario = Some(lane.scenario.clone());
+        let called = format!("{}/{}@{seed}", row_work.called, row_work.variant.name);
+        let status = status_of(&plan, Some(row_work.scenario), &result);
+        let scenario = Some(row_work.scenario.clone());
         let replayed = Replayed { called, plan, scenario, result, second: Some(first), status };
-        store.keep_case(&replayed, &lane.variant.descriptor).unwrap_or_else(|refused| store.fail(refused));
+        store
+            .store_case(&replayed, &row_work.variant.descriptor)
+            .unwrap_or_else(|refused| store.fail(refused));
     }
     (again != Some(first)).then_some(NotRepeated { case, first, again })
 }

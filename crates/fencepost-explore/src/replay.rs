@@ -1,7 +1,7 @@
 //! Replays one case. It is run twice, the first time with recording.
 
 use crate::guarded_run::run_guarded;
-use crate::selection::{place_of, read, source_of};
+use crate::selection::{read, source_of, variant_index};
 use crate::{
     Catalogue, Exit, Refused, Row, RowStatus, RunCounts, ScenarioIndex, ScenarioSource, Seeds,
     external_locks, store,
@@ -97,17 +97,18 @@ pub fn plan_of(
     if store::is_case(folder) {
         return stored_case(catalogue, folder);
     }
-    let (place, seed) = what.rsplit_once('@').map_or((what, None), |(place, seed)| (place, Some(seed)));
+    let (name_part, seed) =
+        what.rsplit_once('@').map_or((what, None), |(name_part, seed)| (name_part, Some(seed)));
     let no_seed = |seed| Refused::bad(format!("`{seed}` is no seed"), "a case ends in `@` and a number");
     let seed = seed.map(|seed| seed.parse::<u64>().map_err(|_| no_seed(seed))).transpose()?;
-    let (source, variant) = locate(index, place)?;
+    let (source, variant) = locate(index, name_part)?;
     let scenario = read(catalogue, &source, &catalogue.vocabulary())?;
     let variant = match (variant, scenario.own_variants()) {
-        (Some(name), _) => scenario.variants[place_of(&scenario, &name)?].name.clone(),
+        (Some(name), _) => scenario.variants[variant_index(&scenario, &name)?].name.clone(),
         (None, [only]) => only.name.clone(),
-        (None, _) => return Err(name_a_case(&scenario, seed)),
+        (None, _) => return Err(ambiguous_case(&scenario, seed)),
     };
-    let seed = seed.or((scenario.seeds == 1).then_some(0)).ok_or_else(|| name_a_case(&scenario, None))?;
+    let seed = seed.or((scenario.seeds == 1).then_some(0)).ok_or_else(|| ambiguous_case(&scenario, None))?;
     Ok((scenario.plan(&variant, seed), Some(scenario)))
 }
 
@@ -126,17 +127,17 @@ pub(crate) fn case_of(
 }
 
 /// Resolves `scenario` or `scenario/variant` to the scenario's source and the variant's name.
-fn locate(index: &ScenarioIndex, place: &str) -> Result<(ScenarioSource, Option<String>), Refused> {
-    if let Some(source) = source_of(index, place) {
+fn locate(index: &ScenarioIndex, name_part: &str) -> Result<(ScenarioSource, Option<String>), Refused> {
+    if let Some(source) = source_of(index, name_part) {
         return Ok((source, None));
     }
-    let (id, variant) = place.rsplit_once('/').unwrap_or((place, ""));
+    let (id, variant) = name_part.rsplit_once('/').unwrap_or((name_part, ""));
     let help = "a case is `scenario/variant@seed`; `fencepost list` shows scenarios";
     let source = source_of(index, id).ok_or_else(|| index.unknown(id, help))?;
     Ok((source, Some(variant.to_owned()).filter(|name| !name.is_empty())))
 }
 
-fn name_a_case(scenario: &Scenario, seed: Option<u64>) -> Refused {
+fn ambiguous_case(scenario: &Scenario, seed: Option<u64>) -> Refused {
     let variant = &scenario.variants[0].name;
     let example = format!("{}/{variant}@{}", scenario.id, seed.unwrap_or(0));
     let message = format!("`{}` stands for more than one run", scenario.id);

@@ -23,7 +23,7 @@ pub struct FatalRun {
 }
 
 /// The violation to report for code that hangs or ends the process.
-pub(crate) fn violation_by(finding: &Finding) -> Violation {
+pub(crate) fn fatal_violation(finding: &Finding) -> Violation {
     let evidence = Evidence::Misbehaviour { owner: None, finding: finding.clone() };
     Violation { at: Instant::START, event: 0, evidence, standing: Standing::Inside }
 }

@@ -19,7 +19,7 @@ const PROGRAMS: &str = "programs";
 #[derive(Clone, Debug, Default)]
 pub struct ScenarioIndex {
     sources: Vec<ScenarioSource>,
-    hiding: Vec<String>,
+    overriding: Vec<String>,
 }
 
 /// A scenario file that has not been parsed yet.
@@ -30,11 +30,11 @@ pub struct ScenarioSource {
     /// The folder relative to the scenario folder, such as `classics`; empty if there is none.
     pub folder: String,
     pub path: String,
-    place: Place,
+    location: Location,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Place {
+enum Location {
     Disk(PathBuf),
     BuiltIn(&'static str),
 }
@@ -49,7 +49,10 @@ impl ScenarioIndex {
     ///
     /// Fails if the folder exists but cannot be read.
     pub fn open(catalogue: &Catalogue, root: &Path) -> Result<ScenarioIndex, Refused> {
-        Ok(ScenarioIndex::with_files(catalogue, if root.is_dir() { under(root)? } else { Vec::new() }))
+        Ok(ScenarioIndex::with_files(
+            catalogue,
+            if root.is_dir() { scenario_files_in(root)? } else { Vec::new() },
+        ))
     }
 
     /// The error for a scenario that is not in the index.
@@ -58,7 +61,7 @@ impl ScenarioIndex {
     }
 
     fn with_files(catalogue: &Catalogue, mut sources: Vec<ScenarioSource>) -> ScenarioIndex {
-        let mut hiding = Vec::new();
+        let mut overriding = Vec::new();
         // If two files on disk have the same id, the first one wins.
         let on_disk: BTreeMap<String, usize> =
             sources.iter().enumerate().rev().map(|(index, source)| (source.id.clone(), index)).collect();
@@ -69,15 +72,15 @@ impl ScenarioIndex {
                 // A scenario file on disk overrides the built-in one even if it is unreadable; the error is
                 // reported on use.
                 Some(other) if other.read().is_ok_and(|text| text == embedded.text) => {}
-                Some(other) => hiding.push(other.path.clone()),
+                Some(other) => overriding.push(other.path.clone()),
             }
         }
-        ScenarioIndex { sources, hiding }
+        ScenarioIndex { sources, overriding }
     }
 
     /// Whether this file replaces a built-in scenario of the same id with a different text.
     pub fn hides_built_in(&self, path: &str) -> bool {
-        self.hiding.iter().any(|other| other == path)
+        self.overriding.iter().any(|other| other == path)
     }
 
     pub fn sources(&self) -> &[ScenarioSource] {
@@ -101,8 +104,8 @@ impl ScenarioSource {
         ScenarioSource {
             id: stem,
             folder: String::new(),
-            path: shown(path),
-            place: Place::Disk(path.to_owned()),
+            path: portable_path(path),
+            location: Location::Disk(path.to_owned()),
         }
     }
 
@@ -115,9 +118,9 @@ impl ScenarioSource {
     ///
     /// Fails if the file cannot be read or is too large for a scenario.
     pub fn read(&self) -> Result<Cow<'static, str>, Refused> {
-        match &self.place {
-            Place::BuiltIn(text) => Ok(Cow::Borrowed(text)),
-            Place::Disk(path) => {
+        match &self.location {
+            Location::BuiltIn(text) => Ok(Cow::Borrowed(text)),
+            Location::Disk(path) => {
                 let length = fs::metadata(path).map_err(|error| cannot_read(path, &error))?.len();
                 if length > MAX_FILE_BYTES as u64 {
                     let why = format!(
@@ -140,18 +143,21 @@ fn built_in(path: &str, text: &'static str) -> ScenarioSource {
         id: id.to_owned(),
         folder: folder.to_owned(),
         path: path.to_owned(),
-        place: Place::BuiltIn(text),
+        location: Location::BuiltIn(text),
     }
 }
 
 /// Lists the scenario files under `root`, sorted by path.
-pub(crate) fn under(root: &Path) -> Result<Vec<ScenarioSource>, Refused> {
+pub(crate) fn scenario_files_in(root: &Path) -> Result<Vec<ScenarioSource>, Refused> {
     let mut paths = Vec::new();
     collect(root, &root.join(PROGRAMS), &mut paths).map_err(|error| cannot_read(root, &error))?;
     paths.sort();
     let source = |path: PathBuf| {
         let parent = path.parent().and_then(|parent| parent.strip_prefix(root).ok());
-        ScenarioSource { folder: parent.map(shown).unwrap_or_default(), ..ScenarioSource::file(&path) }
+        ScenarioSource {
+            folder: parent.map(portable_path).unwrap_or_default(),
+            ..ScenarioSource::file(&path)
+        }
     };
     Ok(paths.into_iter().map(source).collect())
 }
@@ -177,6 +183,6 @@ pub(crate) fn is_in_folder(path: &str, name: &str) -> bool {
 }
 
 /// Formats a path with forward slashes on every system, because paths are printed and compared.
-fn shown(path: &Path) -> String {
+fn portable_path(path: &Path) -> String {
     path.to_string_lossy().replace('\\', "/")
 }

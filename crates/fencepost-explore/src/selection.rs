@@ -1,7 +1,7 @@
 //! Turns the user's names, globs and filters into the scenarios and variants to run.
 
 use crate::catalogue::{COMPARISON, PATTERNS};
-use crate::scenario_index::{SCENARIO_FOLDER, is_in_folder, under};
+use crate::scenario_index::{SCENARIO_FOLDER, is_in_folder, scenario_files_in};
 use crate::{Catalogue, FatalRun, Refused, ScenarioIndex, ScenarioSource, external_locks};
 use fencepost_scenario::{Scenario, Variant, Vocabulary};
 use std::path::Path;
@@ -74,20 +74,20 @@ impl Selection {
         picks.sort_by_key(|pick| !is_in_folder(&pick.source.path, REGRESSIONS));
         if let Some(glob) = &request.scenario {
             if !is_glob(glob) && index.sources().iter().all(|source| source.id != *glob) {
-                return Err(index.unknown(glob, LIST));
+                return Err(index.unknown(glob, LIST_HELP));
             }
-            picks.retain(|pick| fits(glob, &pick.source.id));
+            picks.retain(|pick| matches_glob(glob, &pick.source.id));
         }
-        one_of_each_id(&picks)?;
+        check_unique_ids(&picks)?;
         let scenarios = read_all(catalogue, index, &picks, request.lock.is_some())?;
         let mut selection = Selection { scenarios, fatal_runs: Vec::new() };
         if let Some(glob) = &request.lock {
             for SelectedScenario { scenario, variants, .. } in &mut selection.scenarios {
-                variants.retain(|index| fits(glob, scenario.variants[*index].descriptor.name));
+                variants.retain(|index| matches_glob(glob, scenario.variants[*index].descriptor.name));
             }
         }
         selection.scenarios.retain(|chosen| !chosen.variants.is_empty());
-        if selection.scenarios.is_empty() { Err(nothing(request)) } else { Ok(selection) }
+        if selection.scenarios.is_empty() { Err(nothing_selected(request)) } else { Ok(selection) }
     }
 
     /// Every selected variant with its scenario.
@@ -101,13 +101,13 @@ fn is_glob(word: &str) -> bool {
     word.contains(['*', '?'])
 }
 
-fn fits(glob: &str, text: &str) -> bool {
+fn matches_glob(glob: &str, text: &str) -> bool {
     WildMatch::new(glob).matches(text)
 }
 
-pub(crate) const LIST: &str = "`fencepost list` shows what there is";
+pub(crate) const LIST_HELP: &str = "`fencepost list` shows what there is";
 
-fn nothing(request: &RunRequest) -> Refused {
+fn nothing_selected(request: &RunRequest) -> Refused {
     let mut asked: Vec<String> = request.what.iter().map(|word| format!("`{word}`")).collect();
     asked.extend(request.scenario.iter().map(|glob| format!("`--scenario {glob}`")));
     asked.extend(request.lock.iter().map(|glob| format!("`--lock {glob}`")));
@@ -139,7 +139,7 @@ fn find(index: &ScenarioIndex, word: &str) -> Result<Vec<Pick>, Refused> {
     if is_path && let Some(found) = on_disk(Path::new(word))? {
         return Ok(found);
     }
-    let found = if is_glob(word) { fitting(index, word) } else { named(index, word) };
+    let found = if is_glob(word) { matching(index, word) } else { named(index, word) };
     if !found.is_empty() || is_glob(word) {
         return Ok(found);
     }
@@ -159,7 +159,7 @@ fn find(index: &ScenarioIndex, word: &str) -> Result<Vec<Pick>, Refused> {
     let ids = index.sources().iter().map(|source| source.id.as_str());
     let names: Vec<&str> = index.folders().into_iter().chain(ids).collect();
     let noun = if is_path { "scenario, file or folder" } else { "scenario" };
-    Err(Refused::no_such(noun, word, names, LIST))
+    Err(Refused::no_such(noun, word, names, LIST_HELP))
 }
 
 fn on_disk(path: &Path) -> Result<Option<Vec<Pick>>, Refused> {
@@ -170,7 +170,7 @@ fn on_disk(path: &Path) -> Result<Option<Vec<Pick>>, Refused> {
     if !path.is_dir() {
         return Ok(None);
     }
-    let sources = under(path)?;
+    let sources = scenario_files_in(path)?;
     if sources.is_empty() {
         return Err(Refused::bad(
             format!("`{}` holds no scenario", path.display()),
@@ -209,17 +209,17 @@ pub(crate) fn source_of(index: &ScenarioIndex, word: &str) -> Option<ScenarioSou
     index.sources().iter().find(|source| is_called(source, word)).cloned()
 }
 
-fn fitting(index: &ScenarioIndex, glob: &str) -> Vec<Pick> {
+fn matching(index: &ScenarioIndex, glob: &str) -> Vec<Pick> {
     let glob = without_root(glob.strip_suffix(".toml").unwrap_or(glob));
     let fit = |source: &&ScenarioSource| {
         let whole = format!("{}/{}", source.folder, source.id);
-        fits(glob, &source.id) || fits(glob, &source.folder) || fits(glob, &whole)
+        matches_glob(glob, &source.id) || matches_glob(glob, &source.folder) || matches_glob(glob, &whole)
     };
     index.sources().iter().filter(fit).map(|source| Pick { source: source.clone(), variants: None }).collect()
 }
 
 /// Fails if two selected files have the same stem, because case ids begin with it.
-fn one_of_each_id(picks: &[Pick]) -> Result<(), Refused> {
+fn check_unique_ids(picks: &[Pick]) -> Result<(), Refused> {
     for (index, pick) in picks.iter().enumerate() {
         if let Some(other) = picks[..index].iter().find(|other| other.source.id == pick.source.id) {
             let message = format!("`{}` and `{}` have one id", other.source.path, pick.source.path);
@@ -283,16 +283,17 @@ fn variants_of(
         };
         return Ok((0..scenario.variants.len()).filter(is_wanted).collect());
     };
-    let mut places = names.iter().map(|name| place_of(scenario, name)).collect::<Result<Vec<usize>, _>>()?;
-    places.sort_unstable();
-    places.dedup();
-    Ok(places)
+    let mut indices =
+        names.iter().map(|name| variant_index(scenario, name)).collect::<Result<Vec<usize>, _>>()?;
+    indices.sort_unstable();
+    indices.dedup();
+    Ok(indices)
 }
 
 /// The index of a variant in [`Scenario::variants`].
-pub(crate) fn place_of(scenario: &Scenario, name: &str) -> Result<usize, Refused> {
-    let place = scenario.variants.iter().position(|variant| variant.name == name);
-    place.ok_or_else(|| {
+pub(crate) fn variant_index(scenario: &Scenario, name: &str) -> Result<usize, Refused> {
+    let index = scenario.variants.iter().position(|variant| variant.name == name);
+    index.ok_or_else(|| {
         let names: Vec<&str> = scenario.variants.iter().map(|variant| variant.name.as_str()).collect();
         let otherwise = format!("the variants of `{}` are: {}", scenario.id, names.join(", "));
         Refused::no_such("variant", name, names, &otherwise)

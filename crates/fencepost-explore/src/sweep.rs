@@ -20,7 +20,7 @@ use std::thread;
 use std::time::Duration;
 
 /// The interval between progress reports.
-const TICK: Duration = Duration::from_millis(100);
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 
 #[derive(Clone, Copy, Debug)]
 pub struct SweepOptions {
@@ -56,16 +56,16 @@ impl Default for SweepOptions {
     }
 }
 
-/// Runs the selection and reports progress and results to `hear`. If fencepost itself panics in a run, the
+/// Runs the selection and reports progress and results to `on_event`. If fencepost itself panics in a run, the
 /// panic is reported and the other runs continue. No run starts after `stop` is raised.
 pub fn sweep(
     catalogue: &Catalogue,
     selection: &Selection,
     options: SweepOptions,
     stop: &StopFlag,
-    hear: &mut dyn FnMut(&RunEvent),
+    on_event: &mut dyn FnMut(&RunEvent),
 ) -> Summary {
-    sweep_and_store(catalogue, selection, options, stop, None, hear)
+    sweep_and_store(catalogue, selection, options, stop, None, on_event)
 }
 
 /// Like [`sweep`], and writes every run and the first violations to `store`, if there is one. If
@@ -76,16 +76,16 @@ pub fn sweep_and_store(
     options: SweepOptions,
     stop: &StopFlag,
     store: Option<&Store>,
-    hear: &mut dyn FnMut(&RunEvent),
+    on_event: &mut dyn FnMut(&RunEvent),
 ) -> Summary {
     let work = SweepWork::of(selection, options.seeds, options.partition);
     if let Some(store) = store {
-        tell_lost(&work, store);
+        store_fatal_runs(&work, store);
     }
-    hear(&RunEvent::Started(started(selection, &work, options)));
+    on_event(&RunEvent::Started(started(selection, &work, options)));
     let mut rows = Vec::new();
     let mut summary = Summary::default();
-    let reporter = SweepReporter { work: &work, hear, rows: &mut rows, summary: &mut summary };
+    let reporter = SweepReporter { work: &work, on_event, rows: &mut rows, summary: &mut summary };
     count_all(catalogue, &work, options, stop, store, reporter);
     let (repeated, differing) = if stop.is_raised() {
         (0, Vec::new())
@@ -94,60 +94,63 @@ pub fn sweep_and_store(
     };
     summary.close(repeated, differing.len() as u64, stop.is_raised());
     for case in differing {
-        hear(&RunEvent::NotRepeated(case));
+        on_event(&RunEvent::NotRepeated(case));
     }
-    hear(&RunEvent::Finished(summary.clone()));
+    on_event(&RunEvent::Finished(summary.clone()));
     summary
 }
 
 /// Runs the suspect seeds one by one, without judging them, to find the run that hangs or crashes the
-/// process. Each run is announced to `watch` separately, as thread 0.
+/// process. Each run is announced to `monitor` separately, as thread 0.
 pub fn find_fatal_run(
     catalogue: &Catalogue,
     selection: &Selection,
     suspects: &[(usize, Seeds)],
     runtime: Runtime,
-    watch: &'static RunMonitor,
+    monitor: &'static RunMonitor,
 ) {
     let work = SweepWork::of(selection, None, None);
-    watch.follow_this_thread(0);
+    monitor.follow_this_thread(0);
     for (row, seeds) in suspects {
-        let Some(lane) = work.lanes.get(*row) else { continue };
+        let Some(row_work) = work.rows.get(*row) else { continue };
         for seed in seeds.from..seeds.to {
-            watch.announce_run(0, *row, seed);
+            monitor.announce_run(0, *row, seed);
             // Ignore the result: all that matters here is whether the run hangs or crashes the process.
-            let _ = catch_panic(|| lane.scenario.plan(&lane.variant.name, seed))
+            let _ = catch_panic(|| row_work.scenario.plan(&row_work.variant.name, seed))
                 .and_then(|plan| run_guarded(catalogue, &plan, runtime, false));
         }
     }
 }
 
 /// Stores the runs that are known to hang or end the process, each after the other runs of its variant.
-fn tell_lost(work: &SweepWork<'_>, store: &Store) {
-    for (place, lane) in work.lanes.iter().enumerate() {
-        if let Some(lost) = lane.lost {
-            let run = StoredRun::lost(&lane.case(lost.seed), lost, &*store.renderer);
-            store.before(work.after(place), &run.line());
+fn store_fatal_runs(work: &SweepWork<'_>, store: &Store) {
+    for (index, row_work) in work.rows.iter().enumerate() {
+        if let Some(fatal_run) = row_work.fatal_run {
+            let run = StoredRun::fatal(&row_work.case(fatal_run.seed), fatal_run, &*store.renderer);
+            store.before(work.after(index), &run.line());
         }
     }
 }
 
 fn started(selection: &Selection, work: &SweepWork<'_>, options: SweepOptions) -> Started {
-    let longest = |name: fn(&RowWork<'_>) -> usize| work.lanes.iter().map(name).max().unwrap_or(0);
+    let longest = |name: fn(&RowWork<'_>) -> usize| work.rows.iter().map(name).max().unwrap_or(0);
     Started {
         format: EVENT_FORMAT,
         version: env!("CARGO_PKG_VERSION"),
         runtime: options.runtime,
         scenarios: selection.scenarios.len() as u64,
-        rows: work.lanes.len() as u64,
+        rows: work.rows.len() as u64,
         runs: work.asked(),
         seeds: options.seeds,
         partition: options.partition,
-        widths: (longest(|lane| lane.scenario.id.len()), longest(|lane| lane.variant.name.len())),
+        widths: (
+            longest(|row_work| row_work.scenario.id.len()),
+            longest(|row_work| row_work.variant.name.len()),
+        ),
     }
 }
 
-struct Counted {
+struct RowProgress {
     tally: RunCounts,
     /// The number of runs that have not ended yet.
     missing: u64,
@@ -161,16 +164,17 @@ fn count_all(
     store: Option<&Store>,
     mut reporter: SweepReporter<'_, '_>,
 ) {
-    let counted =
-        |lane: &RowWork<'_>| Mutex::new(Counted { tally: RunCounts::default(), missing: lane.runs() });
-    let counts: Vec<Mutex<Counted>> = work.lanes.iter().map(counted).collect();
+    let counted = |row_work: &RowWork<'_>| {
+        Mutex::new(RowProgress { tally: RunCounts::default(), missing: row_work.runs() })
+    };
+    let counts: Vec<Mutex<RowProgress>> = work.rows.iter().map(counted).collect();
     let (next, done) = (AtomicU64::new(0), AtomicU64::new(0));
     let (sender, receiver) = channel();
     thread::scope(|scope| {
         for worker in 0..options.threads() {
-            let counter = Counter { catalogue, work, options, stop, store, worker };
+            let thread_worker = Worker { catalogue, work, options, stop, store, worker };
             let (counts, next, done, sender) = (&counts, &next, &done, sender.clone());
-            scope.spawn(move || counter.work(counts, next, done, &sender));
+            scope.spawn(move || thread_worker.work(counts, next, done, &sender));
         }
         drop(sender);
         reporter.listen(&receiver, &counts, &done);
@@ -178,11 +182,11 @@ fn count_all(
     if let Some(store) = store {
         store.close_runs();
     }
-    reporter.tell_up_to(work.lanes.len(), &counts);
+    reporter.report_up_to(work.rows.len(), &counts);
 }
 
 /// One worker thread of a sweep.
-struct Counter<'a> {
+struct Worker<'a> {
     catalogue: &'a Catalogue,
     work: &'a SweepWork<'a>,
     options: SweepOptions,
@@ -191,23 +195,29 @@ struct Counter<'a> {
     worker: usize,
 }
 
-impl Counter<'_> {
-    fn work(&self, counts: &[Mutex<Counted>], next: &AtomicU64, done: &AtomicU64, finished: &Sender<usize>) {
-        if let Some(watch) = self.options.watch {
-            watch.follow_this_thread(self.worker);
+impl Worker<'_> {
+    fn work(
+        &self,
+        counts: &[Mutex<RowProgress>],
+        next: &AtomicU64,
+        done: &AtomicU64,
+        finished: &Sender<usize>,
+    ) {
+        if let Some(monitor) = self.options.watch {
+            monitor.follow_this_thread(self.worker);
         }
         let mut current = None;
         loop {
             let number = next.fetch_add(1, Ordering::Relaxed);
             let Some((row, seeds)) = self.work.chunk(number) else { return };
-            if let Some(watch) = self.options.watch {
-                watch.announce(self.worker, row, seeds);
+            if let Some(monitor) = self.options.watch {
+                monitor.announce(self.worker, row, seeds);
             }
-            let lane = &self.work.lanes[row];
+            let row_work = &self.work.rows[row];
             current.take_if(|(previous, _)| *previous != row);
-            let new = || SeedRunner::new(self.catalogue, lane.scenario.plans(&lane.variant.name));
+            let new = || SeedRunner::new(self.catalogue, row_work.scenario.plans(&row_work.variant.name));
             let (_, runner) = current.get_or_insert_with(|| (row, catch_panic(new)));
-            let (tally, lines) = self.count(lane, seeds, runner);
+            let (tally, lines) = self.count(row_work, seeds, runner);
             if let Some(store) = self.store {
                 store.chunk(number, lines, self.stop);
             }
@@ -229,28 +239,28 @@ impl Counter<'_> {
     /// Runs these seeds of one scenario variant. Returns their counts, and their lines for the store.
     fn count(
         &self,
-        lane: &RowWork<'_>,
+        row_work: &RowWork<'_>,
         seeds: Seeds,
         runner: &mut Result<SeedRunner<'_>, String>,
     ) -> (RunCounts, Vec<u8>) {
-        let (mut tally, mut lines, options) = (RunCounts::default(), Vec::new(), self.run_options(lane));
-        for seed in (seeds.from..seeds.to).filter(|seed| lane.is_here(*seed)) {
+        let (mut tally, mut lines, options) = (RunCounts::default(), Vec::new(), self.run_options(row_work));
+        for seed in (seeds.from..seeds.to).filter(|seed| row_work.is_in_partition(*seed)) {
             if self.stop.is_raised() {
                 break;
             }
-            if let Some(watch) = self.options.watch {
-                watch.begins(self.worker, seed);
+            if let Some(monitor) = self.options.watch {
+                monitor.begins(self.worker, seed);
             }
             match runner.as_mut().map_err(|message| message.clone()).and_then(|it| it.run(seed, options)) {
                 Ok((plan, result)) => {
                     if let Some(store) = self.store {
                         lines.extend(StoredRun::of(&plan, &result, &*store.renderer).line());
                     }
-                    tally.add(&plan, &result, self.worker, lane.is_sample(seed));
+                    tally.add(&plan, &result, self.worker, row_work.is_sample(seed));
                 }
                 Err(message) => {
                     if self.store.is_some() {
-                        lines.extend(StoredRun::crashed(&lane.case(seed), &message).line());
+                        lines.extend(StoredRun::crashed(&row_work.case(seed), &message).line());
                     }
                     tally.add_crash(Crash { seed, message });
                 }
@@ -259,8 +269,9 @@ impl Counter<'_> {
         (tally, lines)
     }
 
-    fn run_options(&self, lane: &RowWork<'_>) -> RunOptions {
-        let measure = self.options.measure || self.store.is_some_and(|store| store.measures(lane.scenario));
+    fn run_options(&self, row_work: &RowWork<'_>) -> RunOptions {
+        let measure =
+            self.options.measure || self.store.is_some_and(|store| store.measures(row_work.scenario));
         RunOptions { runtime: self.options.runtime, measure, ..RunOptions::default() }
     }
 }
@@ -268,44 +279,45 @@ impl Counter<'_> {
 /// Reports progress and each scenario variant's results to the caller.
 struct SweepReporter<'a, 'b> {
     work: &'a SweepWork<'b>,
-    hear: &'a mut dyn FnMut(&RunEvent),
+    on_event: &'a mut dyn FnMut(&RunEvent),
     rows: &'a mut Vec<Row>,
     summary: &'a mut Summary,
 }
 
 impl SweepReporter<'_, '_> {
     /// Reports progress, and each scenario variant's results once complete, until every thread has ended.
-    fn listen(&mut self, finished: &Receiver<usize>, counts: &[Mutex<Counted>], done: &AtomicU64) {
+    fn listen(&mut self, finished: &Receiver<usize>, counts: &[Mutex<RowProgress>], done: &AtomicU64) {
         // Mark scenario variants without runs as done, because no thread will report them.
-        let mut is_done: Vec<bool> = self.work.lanes.iter().map(|lane| lane.runs() == 0).collect();
+        let mut is_done: Vec<bool> = self.work.rows.iter().map(|row_work| row_work.runs() == 0).collect();
         let of = self.work.runs();
         loop {
-            match finished.recv_timeout(TICK) {
+            match finished.recv_timeout(PROGRESS_INTERVAL) {
                 Ok(row) => is_done[row] = true,
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return,
             }
             let ready = is_done.iter().take_while(|done| **done).count();
-            self.tell_up_to(ready, counts);
+            self.report_up_to(ready, counts);
             let done = done.load(Ordering::Relaxed);
-            (self.hear)(&RunEvent::Progress { done, of });
+            (self.on_event)(&RunEvent::Progress { done, of });
         }
     }
 
-    fn tell_up_to(&mut self, ready: usize, counts: &[Mutex<Counted>]) {
+    fn report_up_to(&mut self, ready: usize, counts: &[Mutex<RowProgress>]) {
         while self.rows.len() < ready {
             let index = self.rows.len();
-            let lane = &self.work.lanes[index];
+            let row_work = &self.work.rows[index];
             let mut counted = counts[index].lock().expect("no thread panics while it counts");
             let mut tally = std::mem::take(&mut counted.tally);
-            if let Some(lost) = lane.lost {
-                tally.add_lost(lost);
+            if let Some(fatal_run) = row_work.fatal_run {
+                tally.add_fatal_run(fatal_run);
             }
-            let mut row = Row::judge(lane.scenario, lane.variant, lane.called, lane.asked, tally);
-            (row.partition, row.here) = (lane.partition, lane.count(lane.asked));
+            let mut row =
+                Row::judge(row_work.scenario, row_work.variant, row_work.called, row_work.asked, tally);
+            (row.partition, row.here) = (row_work.partition, row_work.count(row_work.asked));
             self.summary.add(&row);
             let event = RunEvent::Row(Box::new(row));
-            (self.hear)(&event);
+            (self.on_event)(&event);
             let RunEvent::Row(row) = event else { unreachable!("it was made a row above") };
             self.rows.push(*row);
         }
@@ -352,10 +364,10 @@ mod tests {
 
     #[test]
     fn rows_come_in_the_order_of_the_selection_on_any_number_of_threads() {
-        let reporter = |jobs| format!("{:?}", events(&StopFlag::new(), jobs).0);
-        let one = reporter(1);
-        assert_eq!(reporter(4), one);
-        assert_eq!(reporter(9), one);
+        let output = |jobs| format!("{:?}", events(&StopFlag::new(), jobs).0);
+        let one = output(1);
+        assert_eq!(output(4), one);
+        assert_eq!(output(9), one);
     }
 
     #[test]

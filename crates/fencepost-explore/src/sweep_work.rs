@@ -1,15 +1,15 @@
 //! Splits the work of a sweep into chunks, which threads take in order.
 
-use crate::store::lane_digest;
+use crate::store::row_digest;
 use crate::{FatalRun, Partition, Seeds, SelectedScenario, Selection};
 use fencepost_model::{CaseId, Digest};
 use fencepost_scenario::{Scenario, Variant};
 
 /// The number of runs in a chunk: small enough to spread a few hundred seeds over the threads, large enough
 /// that counts are rarely merged.
-const CHUNK: u64 = 16;
+const RUNS_PER_CHUNK: u64 = 16;
 /// One run out of this many is repeated, to check that it gives the same digest.
-const REPEAT_ONE_OF: u64 = 100;
+const REPEAT_ONE_IN: u64 = 100;
 
 /// One scenario and variant, with the seeds to run.
 pub(crate) struct RowWork<'a> {
@@ -21,7 +21,7 @@ pub(crate) struct RowWork<'a> {
     /// The seeds to run: the requested ones, up to the first that is known to hang or crash the process.
     pub seeds: Seeds,
     /// The first run that is known to hang or to end the process.
-    pub lost: Option<&'a FatalRun>,
+    pub fatal_run: Option<&'a FatalRun>,
     /// The part of a split sweep to run on this machine; `None` to run everything.
     pub partition: Option<Partition>,
     /// Digest of scenario and variant. Together with the seed, it decides which runs are repeated.
@@ -29,7 +29,7 @@ pub(crate) struct RowWork<'a> {
 }
 
 pub(crate) struct SweepWork<'a> {
-    pub lanes: Vec<RowWork<'a>>,
+    pub rows: Vec<RowWork<'a>>,
     /// The number of the first chunk of each scenario variant, followed by the total number of chunks.
     starts: Vec<u64>,
 }
@@ -37,49 +37,49 @@ pub(crate) struct SweepWork<'a> {
 impl<'a> SweepWork<'a> {
     /// Plans the work of a selection. If `seeds` is `None`, each scenario's declared seeds are run.
     pub fn of(selection: &'a Selection, seeds: Option<Seeds>, partition: Option<Partition>) -> SweepWork<'a> {
-        let (mut lanes, mut starts) = (Vec::new(), vec![0]);
+        let (mut rows, mut starts) = (Vec::new(), vec![0]);
         for chosen @ SelectedScenario { scenario, called, .. } in &selection.scenarios {
             let asked = Seeds::of(scenario, seeds);
             for variant in chosen.variants() {
-                let row = lanes.len();
+                let row = rows.len();
                 let fatal_runs =
                     selection.fatal_runs.iter().filter(|run| run.row == row && asked.contains(run.seed));
-                let lost = fatal_runs.min_by_key(|run| run.seed);
-                let seeds = Seeds { to: lost.map_or(asked.to, |run| run.seed), ..asked };
-                let name = lane_digest(&scenario.id, &variant.name);
-                lanes.push(RowWork { scenario, variant, called, asked, seeds, lost, partition, name });
-                starts.push(starts[row] + seeds.count().div_ceil(CHUNK));
+                let fatal_run = fatal_runs.min_by_key(|run| run.seed);
+                let seeds = Seeds { to: fatal_run.map_or(asked.to, |run| run.seed), ..asked };
+                let name = row_digest(&scenario.id, &variant.name);
+                rows.push(RowWork { scenario, variant, called, asked, seeds, fatal_run, partition, name });
+                starts.push(starts[row] + seeds.count().div_ceil(RUNS_PER_CHUNK));
             }
         }
-        SweepWork { lanes, starts }
+        SweepWork { rows, starts }
     }
 
     /// The number of requested runs, including those that are skipped after a run that hangs.
     pub fn asked(&self) -> u64 {
-        self.lanes.iter().map(|lane| lane.count(lane.asked)).sum()
+        self.rows.iter().map(|row| row.count(row.asked)).sum()
     }
 
     pub fn runs(&self) -> u64 {
-        self.lanes.iter().map(RowWork::runs).sum()
+        self.rows.iter().map(RowWork::runs).sum()
     }
 
-    /// The number of the first chunk after those of the scenario variant with index `lane`.
-    pub fn after(&self, lane: usize) -> u64 {
-        self.starts[lane + 1]
+    /// The number of the first chunk after those of the scenario variant with index `row`.
+    pub fn after(&self, row: usize) -> u64 {
+        self.starts[row + 1]
     }
 
     /// The index of a chunk's scenario variant, and its seeds; `None` after the last chunk.
     pub fn chunk(&self, number: u64) -> Option<(usize, Seeds)> {
-        let lane = self.starts.partition_point(|start| *start <= number) - 1;
-        let seeds = self.lanes.get(lane)?.seeds;
-        let from = seeds.from + (number - self.starts[lane]) * CHUNK;
-        Some((lane, Seeds { from, to: seeds.to.min(from + CHUNK) }))
+        let row = self.starts.partition_point(|start| *start <= number) - 1;
+        let seeds = self.rows.get(row)?.seeds;
+        let from = seeds.from + (number - self.starts[row]) * RUNS_PER_CHUNK;
+        Some((row, Seeds { from, to: seeds.to.min(from + RUNS_PER_CHUNK) }))
     }
 }
 
 impl RowWork<'_> {
     /// Whether this seed belongs to this machine's part of the sweep.
-    pub fn is_here(&self, seed: u64) -> bool {
+    pub fn is_in_partition(&self, seed: u64) -> bool {
         self.partition.is_none_or(|partition| partition.takes(self.name, seed))
     }
 
@@ -87,7 +87,7 @@ impl RowWork<'_> {
     pub fn count(&self, seeds: Seeds) -> u64 {
         match self.partition {
             None => seeds.count(),
-            Some(_) => (seeds.from..seeds.to).filter(|seed| self.is_here(*seed)).count() as u64,
+            Some(_) => (seeds.from..seeds.to).filter(|seed| self.is_in_partition(*seed)).count() as u64,
         }
     }
 
@@ -104,10 +104,10 @@ impl RowWork<'_> {
     }
 }
 
-/// Whether this seed is run twice, to check determinism. `lane` is the digest of scenario and variant.
-pub(crate) fn is_sample(mut lane: Digest, seed: u64) -> bool {
-    lane.fold(seed);
-    lane.value().is_multiple_of(REPEAT_ONE_OF)
+/// Whether this seed is run twice, to check determinism. `row` is the digest of scenario and variant.
+pub(crate) fn is_sample(mut row: Digest, seed: u64) -> bool {
+    row.fold(seed);
+    row.value().is_multiple_of(REPEAT_ONE_IN)
 }
 
 #[cfg(test)]
@@ -118,14 +118,16 @@ mod tests {
     #[test]
     fn chunks_cover_every_seed_of_every_lane_once() {
         let selection = testing::selection();
-        for seeds in [None, Some(Seeds { from: 5, to: 6 }), Some(Seeds { from: 7, to: 7 + 3 * CHUNK })] {
+        for seeds in
+            [None, Some(Seeds { from: 5, to: 6 }), Some(Seeds { from: 7, to: 7 + 3 * RUNS_PER_CHUNK })]
+        {
             let work = SweepWork::of(&selection, seeds, None);
-            let mut covered: Vec<Vec<u64>> = work.lanes.iter().map(|_| Vec::new()).collect();
-            for (lane, seeds) in (0..).map_while(|number| work.chunk(number)) {
-                covered[lane].extend(seeds.from..seeds.to);
+            let mut covered: Vec<Vec<u64>> = work.rows.iter().map(|_| Vec::new()).collect();
+            for (row, seeds) in (0..).map_while(|number| work.chunk(number)) {
+                covered[row].extend(seeds.from..seeds.to);
             }
-            for (lane, covered) in work.lanes.iter().zip(&covered) {
-                assert_eq!(*covered, (lane.seeds.from..lane.seeds.to).collect::<Vec<_>>());
+            for (row, covered) in work.rows.iter().zip(&covered) {
+                assert_eq!(*covered, (row.seeds.from..row.seeds.to).collect::<Vec<_>>());
             }
         }
     }
@@ -134,11 +136,10 @@ mod tests {
     fn about_one_run_of_a_hundred_is_repeated() {
         let selection = testing::selection();
         let work = SweepWork::of(&selection, None, None);
-        let chosen = |lane: usize| (0..20_000).filter(|seed| work.lanes[lane].is_sample(*seed)).count();
+        let chosen = |row: usize| (0..20_000).filter(|seed| work.rows[row].is_sample(*seed)).count();
         assert!((150..250).contains(&chosen(0)), "{}", chosen(0));
-        let both = (0..20_000)
-            .filter(|seed| work.lanes[0].is_sample(*seed) && work.lanes[1].is_sample(*seed))
-            .count();
+        let both =
+            (0..20_000).filter(|seed| work.rows[0].is_sample(*seed) && work.rows[1].is_sample(*seed)).count();
         assert!(both < 20, "variants choose by themselves: {both} in common");
     }
 }

@@ -2,7 +2,7 @@
 //! two examples the one with the smaller seed is kept.
 
 use crate::FatalRun;
-use crate::run_monitor::violation_by;
+use crate::run_monitor::fatal_violation;
 use fencepost_check::measure::ContentionMetrics;
 use fencepost_model::{
     Assumption, Cast, Instant, Plan, PropertyReport, Span, Standing, UnclearReason, Verdict, Violation,
@@ -72,7 +72,7 @@ pub struct StandingTally {
     pub standing: StandingKind,
     pub runs: u64,
     /// The violation with the smallest seed.
-    pub example: Example,
+    pub example: ViolationExample,
 }
 
 /// Whether the lock's claims cover a violation. Like [`Standing`], but without the measured values.
@@ -89,7 +89,7 @@ pub enum StandingKind {
 
 /// One violation, with the seed of its run.
 #[derive(Clone, Debug, Serialize)]
-pub struct Example {
+pub struct ViolationExample {
     pub seed: u64,
     pub violation: Violation,
     /// The names for the numeric ids in the violation.
@@ -126,9 +126,9 @@ pub(crate) struct Sample {
     pub worker: usize,
 }
 
-impl Example {
-    pub fn new(seed: u64, violation: Violation, cast: Arc<Cast>) -> Example {
-        Example { seed, violation, cast, sample: Sample::default() }
+impl ViolationExample {
+    pub fn new(seed: u64, violation: Violation, cast: Arc<Cast>) -> ViolationExample {
+        ViolationExample { seed, violation, cast, sample: Sample::default() }
     }
 }
 
@@ -163,11 +163,11 @@ impl RunCounts {
         if is_sample {
             self.samples.push(sample);
         }
-        for (place, report) in result.judgement.properties.iter().enumerate() {
-            if place == self.properties.len() {
+        for (index, report) in result.judgement.properties.iter().enumerate() {
+            if index == self.properties.len() {
                 self.properties.push(PropertyTally { property: report.property, ..PropertyTally::default() });
             }
-            self.properties[place].add(report, sample, &result.cast);
+            self.properties[index].add(report, sample, &result.cast);
         }
         for word in &result.judgement.seen {
             match self.seen.iter_mut().find(|(known, _)| known == word) {
@@ -175,9 +175,9 @@ impl RunCounts {
                 None => self.seen.push((word.clone(), 1)),
             }
         }
-        for (fault, fate) in plan.faults.iter().zip(&result.fates) {
+        for (fault, outcome) in plan.faults.iter().zip(&result.fates) {
             let tally = self.fault(fault.what.word());
-            match fate {
+            match outcome {
                 FaultOutcome::Fired { .. } => tally.fired += 1,
                 FaultOutcome::NotFired => tally.not_fired += 1,
                 FaultOutcome::NotOffered => tally.not_offered += 1,
@@ -188,22 +188,22 @@ impl RunCounts {
     /// Counts a run in which fencepost itself panicked.
     pub(crate) fn add_crash(&mut self, crash: Crash) {
         self.crashes += 1;
-        keep_first(&mut self.first_crash, Some(crash), |crash| crash.seed);
+        keep_smallest_seed(&mut self.first_crash, Some(crash), |crash| crash.seed);
     }
 
     /// Counts a run that hangs or ends the process: it violates `well-behaved`.
-    pub(crate) fn add_lost(&mut self, lost: &FatalRun) {
+    pub(crate) fn add_fatal_run(&mut self, lost: &FatalRun) {
         self.lost = Some(lost.seed);
         let name = property_name::WELL_BEHAVED;
-        let place = self.properties.iter().position(|property| property.property == name);
-        let place = place.unwrap_or_else(|| {
+        let index = self.properties.iter().position(|property| property.property == name);
+        let index = index.unwrap_or_else(|| {
             self.properties.push(PropertyTally { property: name, ..PropertyTally::default() });
             self.properties.len() - 1
         });
-        let violation = violation_by(&lost.finding);
-        let property = &mut self.properties[place];
+        let violation = fatal_violation(&lost.finding);
+        let property = &mut self.properties[index];
         property.broken += 1;
-        keep_first(&mut property.first, Some(lost.seed), |seed| *seed);
+        keep_smallest_seed(&mut property.first, Some(lost.seed), |seed| *seed);
         let sample = Sample { seed: lost.seed, ..Sample::default() };
         property.add_violation(&StandingKind::Inside, &violation, sample, &Arc::new(Cast::default()));
     }
@@ -217,10 +217,10 @@ impl RunCounts {
         self.contention.merge(&other.contention);
         self.digest = self.digest.wrapping_add(other.digest);
         self.crashes += other.crashes;
-        keep_first(&mut self.first_crash, other.first_crash, |crash| crash.seed);
+        keep_smallest_seed(&mut self.first_crash, other.first_crash, |crash| crash.seed);
         self.samples.extend(other.samples);
-        for (place, property) in other.properties.into_iter().enumerate() {
-            match self.properties.get_mut(place) {
+        for (index, property) in other.properties.into_iter().enumerate() {
+            match self.properties.get_mut(index) {
                 Some(known) => known.merge(property),
                 None => self.properties.push(property),
             }
@@ -255,11 +255,11 @@ impl RunCounts {
     }
 
     fn fault(&mut self, word: &'static str) -> &mut FaultTally {
-        let place = self.faults.iter().position(|fault| fault.word == word).unwrap_or_else(|| {
+        let index = self.faults.iter().position(|fault| fault.word == word).unwrap_or_else(|| {
             self.faults.push(FaultTally { word, fired: 0, not_fired: 0, not_offered: 0 });
             self.faults.len() - 1
         });
-        &mut self.faults[place]
+        &mut self.faults[index]
     }
 }
 
@@ -273,7 +273,7 @@ impl PropertyTally {
                 self.unclear += 1;
                 if let UnclearReason::CheckerPanicked(message) = why {
                     let panic = Some((sample.seed, message.clone()));
-                    keep_first(&mut self.first_panic, panic, |(seed, _)| *seed);
+                    keep_smallest_seed(&mut self.first_panic, panic, |(seed, _)| *seed);
                 }
                 if self.first_unclear.as_ref().is_none_or(|(seed, _)| sample.seed < *seed) {
                     self.first_unclear = Some((sample.seed, why.clone()));
@@ -281,12 +281,12 @@ impl PropertyTally {
             }
             Verdict::Violated(violations) => {
                 self.broken += 1;
-                keep_first(&mut self.first, Some(sample.seed), |seed| *seed);
+                keep_smallest_seed(&mut self.first, Some(sample.seed), |seed| *seed);
                 // Count a run's violations once if they exceed the same assumptions, even by different
                 // amounts.
                 let kinds: Vec<_> = violations.iter().map(|one| StandingKind::of(&one.standing)).collect();
-                for (place, (violation, kind)) in violations.iter().zip(&kinds).enumerate() {
-                    if !kinds[..place].contains(kind) {
+                for (index, (violation, kind)) in violations.iter().zip(&kinds).enumerate() {
+                    if !kinds[..index].contains(kind) {
                         self.add_violation(kind, violation, sample, cast);
                     }
                 }
@@ -301,8 +301,12 @@ impl PropertyTally {
         sample: Sample,
         cast: &Arc<Cast>,
     ) {
-        let example =
-            || Example { seed: sample.seed, violation: violation.clone(), cast: cast.clone(), sample };
+        let example = || ViolationExample {
+            seed: sample.seed,
+            violation: violation.clone(),
+            cast: cast.clone(),
+            sample,
+        };
         match self.standings.iter_mut().find(|known| known.standing == *kind) {
             Some(known) => {
                 known.runs += 1;
@@ -318,10 +322,10 @@ impl PropertyTally {
 
     fn merge(&mut self, other: PropertyTally) {
         self.broken += other.broken;
-        keep_first(&mut self.first, other.first, |seed| *seed);
+        keep_smallest_seed(&mut self.first, other.first, |seed| *seed);
         self.unclear += other.unclear;
-        keep_first(&mut self.first_unclear, other.first_unclear, |(seed, _)| *seed);
-        keep_first(&mut self.first_panic, other.first_panic, |(seed, _)| *seed);
+        keep_smallest_seed(&mut self.first_unclear, other.first_unclear, |(seed, _)| *seed);
+        keep_smallest_seed(&mut self.first_panic, other.first_panic, |(seed, _)| *seed);
         self.not_offered += other.not_offered;
         for standing in other.standings {
             match self.standings.iter_mut().find(|known| known.standing == standing.standing) {
@@ -338,7 +342,7 @@ impl PropertyTally {
 }
 
 /// Keeps the value with the smaller seed.
-pub(crate) fn keep_first<T>(kept: &mut Option<T>, other: Option<T>, seed: impl Fn(&T) -> u64) {
+pub(crate) fn keep_smallest_seed<T>(kept: &mut Option<T>, other: Option<T>, seed: impl Fn(&T) -> u64) {
     if let Some(other) = other
         && kept.as_ref().is_none_or(|kept| seed(&other) < seed(kept))
     {

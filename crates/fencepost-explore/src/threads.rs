@@ -10,7 +10,7 @@ pub fn threads(wanted: Option<NonZero<usize>>) -> usize {
 
 /// Processes equal parts of the items, each on its own thread. Results are in the order of the
 /// items. Fails with the error of the first part that fails or panics.
-pub(crate) fn in_parts<T: Sync, R: Send>(
+pub(crate) fn in_parallel<T: Sync, R: Send>(
     items: &[T],
     threads: usize,
     work: impl Fn(&[T]) -> Result<R, String> + Sync,
@@ -34,17 +34,17 @@ mod tests {
     fn parts_come_back_in_their_order() {
         let items: Vec<u32> = (0..10).collect();
         for threads in [1, 3, 10, 99] {
-            let parts = in_parts(&items, threads, |part| Ok(part.to_vec()));
+            let parts = in_parallel(&items, threads, |part| Ok(part.to_vec()));
             assert_eq!(parts.map(|parts| parts.concat()), Ok(items.clone()));
         }
-        assert_eq!(in_parts(&[0; 0], 2, |_| Ok(())), Ok(vec![]));
+        assert_eq!(in_parallel(&[0; 0], 2, |_| Ok(())), Ok(vec![]));
     }
 
     #[test]
     fn a_part_that_fails_or_panics_is_an_error() {
         let odd = |part: &[u32]| if part.contains(&7) { Err("seven".to_owned()) } else { Ok(()) };
-        assert_eq!(in_parts(&[1, 7, 9], 3, odd), Err("seven".to_owned()));
+        assert_eq!(in_parallel(&[1, 7, 9], 3, odd), Err("seven".to_owned()));
         let panics = |part: &[u32]| if part.contains(&7) { panic!("seven") } else { Ok(()) };
-        assert!(in_parts(&[1, 7, 9], 3, panics).is_err());
+        assert!(in_parallel(&[1, 7, 9], 3, panics).is_err());
     }
 }

@@ -1,7 +1,7 @@
 //! The fault-free run into which hazards are injected: two clients with the user's lock and timings.
 
-use super::hazard::WORST_DRIFT;
-use super::missing::{ends_under_work, lease_of, span_of};
+use super::hazard::DEFAULT_DRIFT_PPM;
+use super::missing::{lease_can_end_mid_work, lease_of, span_of};
 use fencepost_model::{SettingValue, Span};
 use fencepost_scenario::{Advice, TimeSample};
 use std::fmt::Write;
@@ -33,7 +33,7 @@ impl BaselineFigures {
             assumed.push(format!("`round-trip` is not given: taken as {ROUND_TRIP} at most"));
         }
         let hold = environment.holds.as_ref().map(|holds| holds.sample.max);
-        if hold.is_none() && !ends_under_work(advice) {
+        if hold.is_none() && !lease_can_end_mid_work(advice) {
             assumed.push("`holds` is not given: the work is taken to last longer than the lease".to_owned());
         }
         let has_deadline = advice.variant.features().deadline;
@@ -42,7 +42,7 @@ impl BaselineFigures {
             assumed.push(format!("the owner is taken not to look at its deadline: {why}"));
         }
         if environment.clock.as_ref().and_then(|clock| clock.drift_ppm).is_none() {
-            assumed.push(format!("`clock.drift` is not given: taken as {WORST_DRIFT} ppm at most"));
+            assumed.push(format!("`clock.drift` is not given: taken as {DEFAULT_DRIFT_PPM} ppm at most"));
         }
         if advice.variant.is_semaphore() {
             assumed.push(
@@ -62,7 +62,7 @@ impl BaselineFigures {
         match self.hold {
             Some(hold) => hold.min(longer),
             // The hold time is unknown, so simulate work that ends well before the lease expires.
-            None if ends_under_work(advice) => Span(lease.0 / 2),
+            None if lease_can_end_mid_work(advice) => Span(lease.0 / 2),
             None => longer,
         }
     }

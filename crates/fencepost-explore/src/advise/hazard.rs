@@ -26,7 +26,7 @@ pub(super) fn axes(hazard: Hazard, variant: &Variant) -> &'static [Axis] {
 
 /// The size of the hazard that the user states in the advice file, in the unit of its axis; `None` if not
 /// stated.
-pub(super) fn yours(hazard: Hazard, environment: &Environment, variant: &Variant) -> Option<u64> {
+pub(super) fn user_amount(hazard: Hazard, environment: &Environment, variant: &Variant) -> Option<u64> {
     let clock = environment.clock.as_ref();
     let failover = environment.failover.as_ref();
     match hazard {
@@ -38,13 +38,13 @@ pub(super) fn yours(hazard: Hazard, environment: &Environment, variant: &Variant
             steps.iter().any(Option::is_some).then(|| steps.iter().flatten().map(|step| step.0).sum())
         }
         Hazard::ClockStep => Some(clock?.step?.0),
-        Hazard::Drift => Some(clock.and_then(|clock| clock.drift_ppm).unwrap_or(WORST_DRIFT)),
+        Hazard::Drift => Some(clock.and_then(|clock| clock.drift_ppm).unwrap_or(DEFAULT_DRIFT_PPM)),
         Hazard::LostReply | Hazard::Death => None,
     }
 }
 
 /// The default clock drift, in parts per million. A healthy clock drifts by less than a tenth of this.
-pub(super) const WORST_DRIFT: u64 = 1_000;
+pub(super) const DEFAULT_DRIFT_PPM: u64 = 1_000;
 
 /// The key under `[environment]` that states the amount of a hazard, if there is one.
 pub const fn environment_key(hazard: Hazard) -> Option<&'static str> {
@@ -76,22 +76,22 @@ pub(super) fn blamed(hazard: Hazard, properties: &[&'static str]) -> Vec<&'stati
 
 /// Whether a smaller fault can do harm although a larger one does not. This happens when clients retry,
 /// because a retry may come at an unlucky moment.
-pub(super) const fn has_gaps(axis: Axis) -> bool {
+pub(super) const fn is_non_monotonic(axis: Axis) -> bool {
     matches!(
         axis,
         Axis::CutHold | Axis::RefusedHold | Axis::DownHold | Axis::ReplicationLag | Axis::LossCount
     )
 }
 
-/// The fault sizes to try for a hazard of size `yours`, in ascending order.
-pub(super) fn amounts(axis: Axis, yours: u64) -> Vec<u64> {
-    let parts: &[u64] = if has_gaps(axis) { &[4, 2, 1] } else { &[1] };
-    parts.iter().map(|part| yours / part).filter(|amount| *amount > 0).collect()
+/// The fault sizes to try for a hazard of size `user_amount`, in ascending order.
+pub(super) fn amounts(axis: Axis, user_amount: u64) -> Vec<u64> {
+    let parts: &[u64] = if is_non_monotonic(axis) { &[4, 2, 1] } else { &[1] };
+    parts.iter().map(|part| user_amount / part).filter(|amount| *amount > 0).collect()
 }
 
 /// The largest fault size to try: twice the largest in `known`. Without a known size or a tolerance formula,
 /// it is at least twice the lease.
-pub(super) fn reach(axis: Axis, known: &[Option<u64>], is_stated: bool, variant: &Variant) -> u64 {
+pub(super) fn largest_amount(axis: Axis, known: &[Option<u64>], is_stated: bool, variant: &Variant) -> u64 {
     let lease = lease_of(variant).map_or(1_000_000_000, |ttl| ttl.0);
     let known = known.iter().flatten().copied().max().unwrap_or(0);
     match axis {

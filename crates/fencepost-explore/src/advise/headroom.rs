@@ -55,20 +55,20 @@ pub enum Headroom {
     None,
 }
 
-/// Computes the headroom for the user's amount `yours`. If the formula promises no tolerance and a run shows
+/// Computes the headroom for the user's amount `user_amount`. If the formula promises no tolerance and a run shows
 /// harm, there is no headroom, even if smaller amounts were harmless.
 pub(super) fn headroom(
     measured: MeasuredTolerance,
     limit: Option<ToleratedAmount>,
     agreement: Agreement,
-    yours: Option<u64>,
+    user_amount: Option<u64>,
 ) -> Headroom {
-    match (measured, yours) {
+    match (measured, user_amount) {
         (MeasuredTolerance::NotTried, _) => Headroom::NotTried,
-        (MeasuredTolerance::UpTo { safe, .. }, Some(yours))
-            if agreement == Agreement::NotShown && yours > safe =>
+        (MeasuredTolerance::UpTo { safe, .. }, Some(user_amount))
+            if agreement == Agreement::NotShown && user_amount > safe =>
         {
-            Headroom::Short(yours - safe)
+            Headroom::Short(user_amount - safe)
         }
         _ if agreement == Agreement::NotShown => Headroom::NotPromised,
         (MeasuredTolerance::Never | MeasuredTolerance::Nothing, _) => Headroom::None,
@@ -77,8 +77,10 @@ pub(super) fn headroom(
         }
         (MeasuredTolerance::Everything { .. }, _) => Headroom::Unlimited,
         (MeasuredTolerance::UpTo { .. } | MeasuredTolerance::Within(_), None) => Headroom::NotAsked,
-        (MeasuredTolerance::UpTo { safe, .. }, Some(yours)) if yours <= safe => Headroom::Left(safe - yours),
-        (MeasuredTolerance::UpTo { safe, .. }, Some(yours)) => Headroom::Short(yours - safe),
+        (MeasuredTolerance::UpTo { safe, .. }, Some(user_amount)) if user_amount <= safe => {
+            Headroom::Left(safe - user_amount)
+        }
+        (MeasuredTolerance::UpTo { safe, .. }, Some(user_amount)) => Headroom::Short(user_amount - safe),
         (MeasuredTolerance::Within(_), Some(_)) => Headroom::NotAsked,
     }
 }
@@ -100,7 +102,10 @@ pub enum Agreement {
 }
 
 /// Caps the measured tolerance at the limit that the formula gives.
-pub(super) fn weaker(limit: Option<ToleratedAmount>, measured: MeasuredTolerance) -> MeasuredTolerance {
+pub(super) fn capped_at_formula(
+    limit: Option<ToleratedAmount>,
+    measured: MeasuredTolerance,
+) -> MeasuredTolerance {
     let Some(ToleratedAmount::UpTo(limit)) = limit else { return measured };
     let limit = amount(limit);
     match measured {
@@ -240,18 +245,18 @@ mod tests {
     fn the_smaller_value_counts() {
         let to = |safe, breaks| MeasuredTolerance::UpTo { safe, breaks };
         let second = 1_000_000_000;
-        let of = |measured| weaker(Some(limit(2_000)), measured);
+        let of = |measured| capped_at_formula(Some(limit(2_000)), measured);
         assert_eq!(of(MeasuredTolerance::Everything { tried: 4 * second }), to(2 * second, 4 * second));
         assert_eq!(of(to(3 * second, 4 * second)), to(2 * second, 4 * second));
         assert_eq!(of(to(second, 3 * second)), to(second, 3 * second), "the search found less");
         assert_eq!(of(MeasuredTolerance::Nothing), MeasuredTolerance::Nothing);
         let all = MeasuredTolerance::Everything { tried: second };
-        assert_eq!(weaker(Some(ToleratedAmount::Everything), all), all);
+        assert_eq!(capped_at_formula(Some(ToleratedAmount::Everything), all), all);
     }
 
     #[test]
     fn room_is_what_is_left() {
-        let left = |measured, yours| headroom(measured, None, Agreement::Agree, yours);
+        let left = |measured, user_amount| headroom(measured, None, Agreement::Agree, user_amount);
         assert_eq!(left(up_to(2_000), Some(500_000_000)), Headroom::Left(1_500_000_000));
         assert_eq!(left(up_to(2_000), Some(2_500_000_000)), Headroom::Short(500_000_000));
         assert_eq!(left(up_to(2_000), Some(2_000_000_000)), Headroom::Left(0), "just enough");

@@ -3,9 +3,9 @@
 use super::baseline::BaselineFigures;
 use super::missing::{is_renewed, lease_of, stops_at_deadline};
 use super::options::{SuggestedChange, options, time_options, with_option};
-use super::restore::least_change;
+use super::restore::smallest_change;
 use super::study::Study;
-use super::takeover::broken;
+use super::takeover::failing_run_of;
 use crate::margin::{Axis, FailingRun};
 use fencepost_model::{Gate, SettingKind, SettingValue, Settings, Span};
 use fencepost_scenario::{Advice, Variant};
@@ -36,7 +36,7 @@ impl LongWork {
 }
 
 /// A suggested lease exceeds the duration of the work by `1 / SPARE` of that duration.
-const SLACK: u64 = 4;
+const MARGIN_DIVISOR: u64 = 4;
 
 /// Checks whether the work outlives its lease. `None` if it does not.
 pub(crate) fn long_work(study: &Study<'_>) -> Result<Option<LongWork>, String> {
@@ -45,11 +45,11 @@ pub(crate) fn long_work(study: &Study<'_>) -> Result<Option<LongWork>, String> {
     if is_renewed(&advice.variant) || hold < lease {
         return Ok(None);
     }
-    let field = study.crowded_field(Axis::PauseHold)?;
-    let plan = Arc::new(field.fault_free_plan(0));
-    let run = field.run(&plan, false)?;
+    let target = study.contended_target(Axis::PauseHold)?;
+    let plan = Arc::new(target.fault_free_plan(0));
+    let run = target.run(&plan, false)?;
     let harm = super::harmful_properties(advice.variant.gate).iter();
-    let harm = harm.filter_map(|property| Some((*property, broken(&run, &plan, property)?))).next();
+    let harm = harm.filter_map(|property| Some((*property, failing_run_of(&run, &plan, property)?))).next();
     let stops = stops_at_deadline(advice);
     let is_first_accepted = matches!(advice.variant.gate, Gate::OncePerKey | Gate::IfVersion);
     let is_harmless = harm.is_none() && !stops && is_first_accepted;
@@ -75,10 +75,10 @@ fn cures(advice: &Advice, hold: Span) -> Vec<SuggestedChange> {
             cures.push(SuggestedChange { option: spec.name.to_owned(), now, then });
         }
     }
-    let slack = hold + Span(hold.0 / SLACK);
-    cures.extend(least_change(&time_options(advice), |name, value| {
+    let with_margin = hold + Span(hold.0 / MARGIN_DIVISOR);
+    cures.extend(smallest_change(&time_options(advice), |name, value| {
         with_option(advice, name, SettingValue::Span(value))
-            .is_some_and(|settings| outlasts(&settings, slack))
+            .is_some_and(|settings| outlasts(&settings, with_margin))
     }));
     cures
 }

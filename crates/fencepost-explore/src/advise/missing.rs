@@ -16,19 +16,19 @@ pub enum MissingFigure {
 /// The keys about the store's deployment that the advice file lacks, and that are needed to judge a failover.
 pub fn deployment(advice: &Advice) -> Vec<&'static str> {
     let variant = &advice.variant;
-    let is_said = |key: &str| advice.line_of(&format!("lock.{key}")).is_some() || advice.overrides(key);
+    let is_stated = |key: &str| advice.line_of(&format!("lock.{key}")).is_some() || advice.overrides(key);
     if variant.settings.get("replication").is_some() {
         // Ask about a connection pooler only if the lock is tied to the database session.
         let is_of_session = is_set_to(variant, "scope", "session");
         let keys = ["replication"].into_iter().chain(is_of_session.then_some("pooler"));
-        return keys.filter(|key| !is_said(key)).collect();
+        return keys.filter(|key| !is_stated(key)).collect();
     }
-    let forgets = !["aof-always", "silent"].iter().any(|mode| is_set_to(variant, "persistence", *mode));
-    if variant.settings.get("mount").is_some() && !is_said("mount") {
+    let loses_data = !["aof-always", "silent"].iter().any(|mode| is_set_to(variant, "persistence", *mode));
+    if variant.settings.get("mount").is_some() && !is_stated("mount") {
         return vec!["mount"];
     }
     // If the known settings already show that a failover loses locks, ask for no others.
-    let is_lost = has_replicas(variant) || is_said("persistence") && forgets;
+    let is_lost = has_replicas(variant) || is_stated("persistence") && loses_data;
     if is_lost || variant.settings.get("persistence").is_none() {
         return Vec::new();
     }
@@ -38,10 +38,10 @@ pub fn deployment(advice: &Advice) -> Vec<&'static str> {
     };
     let is_one_server = (variant.descriptor.machines)(&variant.settings).len() == 1;
     let mut keys = Vec::new();
-    if is_one_server && option("replicas") && !is_said("replicas") {
+    if is_one_server && option("replicas") && !is_stated("replicas") {
         keys.push("replicas");
     }
-    if !is_said("persistence") {
+    if !is_stated("persistence") {
         keys.push("persistence");
     }
     keys
@@ -63,12 +63,13 @@ pub(super) fn missing(
     match hazard {
         Hazard::Failover => (!deployment(advice).is_empty()).then_some(MissingFigure::Deployment),
         Hazard::Death => None,
-        _ => (calm.hold.is_none() && !is_settled && ends_under_work(advice)).then_some(MissingFigure::Holds),
+        _ => (calm.hold.is_none() && !is_settled && lease_can_end_mid_work(advice))
+            .then_some(MissingFigure::Holds),
     }
 }
 
 /// Whether the lease can end while the owner works: it is not renewed, and the owner does not stop.
-pub(super) fn ends_under_work(advice: &Advice) -> bool {
+pub(super) fn lease_can_end_mid_work(advice: &Advice) -> bool {
     let variant = &advice.variant;
     lease_of(variant).is_some() && !is_renewed(variant) && !stops_at_deadline(advice)
 }

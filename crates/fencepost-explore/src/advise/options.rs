@@ -7,8 +7,8 @@ use fencepost_scenario::Advice;
 pub(crate) struct TimeOption {
     pub name: String,
     pub now: Span,
-    pub least: Span,
-    pub most: Span,
+    pub min: Span,
+    pub max: Span,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,7 +23,7 @@ pub struct SuggestedChange {
 pub(crate) const DURABLE: &str = "aof-always";
 
 /// Options that describe the store's deployment rather than the lock itself.
-const OF_DEPLOYMENT: [&str; 4] = ["servers", "replicas", "promotion", "persistence"];
+const DEPLOYMENT_OPTIONS: [&str; 4] = ["servers", "replicas", "promotion", "persistence"];
 
 /// The options of the file: those of the library if it names one, or else the settings of the lock.
 pub(crate) fn options(advice: &Advice) -> Vec<(SettingSpec, SettingValue)> {
@@ -32,7 +32,7 @@ pub(crate) fn options(advice: &Advice) -> Vec<(SettingSpec, SettingValue)> {
     match &variant.preset {
         Some(chosen) => {
             let specs = chosen.preset.options.iter().map(|option| &option.spec);
-            let own = specs.filter(|spec| !OF_DEPLOYMENT.contains(&spec.name));
+            let own = specs.filter(|spec| !DEPLOYMENT_OPTIONS.contains(&spec.name));
             own.filter_map(|spec| value(&chosen.options, spec)).collect()
         }
         None => {
@@ -44,7 +44,7 @@ pub(crate) fn options(advice: &Advice) -> Vec<(SettingSpec, SettingValue)> {
 pub(crate) fn time_options(advice: &Advice) -> Vec<TimeOption> {
     let option = |(spec, now): (SettingSpec, SettingValue)| match (spec.kind, now) {
         (SettingKind::Span { min, max }, SettingValue::Span(now)) => {
-            Some(TimeOption { name: spec.name.to_owned(), now, least: min, most: max })
+            Some(TimeOption { name: spec.name.to_owned(), now, min, max })
         }
         _ => None,
     };

@@ -46,7 +46,7 @@ pub fn headroom_losses(
     let mut all = Vec::new();
     for floor in &advice.floor {
         let Some(row) = advised.row(floor.hazard) else { continue };
-        if !keeps(row, floor.least) {
+        if !meets_floor(row, floor.least) {
             let of_floor = advice.line_of(&format!("floor.{}", floor.hazard));
             all.push(HeadroomLoss {
                 hazard: floor.hazard,
@@ -58,9 +58,9 @@ pub fn headroom_losses(
         }
     }
     for now in &advised.rows {
-        let before_it = old.and_then(|(_, old)| old.row(now.hazard));
-        let is_weaker = before_it.is_some_and(|before| rank(now.headroom) < rank(before.headroom));
-        if is_weaker && all.iter().all(|undercut| undercut.hazard != now.hazard) {
+        let old_row = old.and_then(|(_, old)| old.row(now.hazard));
+        let is_weaker = old_row.is_some_and(|before| rank(now.headroom) < rank(before.headroom));
+        if is_weaker && all.iter().all(|loss| loss.hazard != now.hazard) {
             all.push(HeadroomLoss {
                 hazard: now.hazard,
                 why: HeadroomLossReason::NotEnoughAnyMore,
@@ -84,7 +84,7 @@ const fn rank(headroom: Headroom) -> u8 {
 
 /// Whether the tolerance meets the required minimum. It never does if nothing was tried, the formula promises
 /// nothing, or the holder's death does harm.
-fn keeps(row: &HazardResult, least: LeastTolerance) -> bool {
+fn meets_floor(row: &HazardResult, least: LeastTolerance) -> bool {
     if matches!(
         row.headroom,
         Headroom::NotPromised | Headroom::None | Headroom::NotKnown(_) | Headroom::BrokenAnyway
@@ -103,7 +103,7 @@ fn keeps(row: &HazardResult, least: LeastTolerance) -> bool {
 
 /// The options that differ between two advice files.
 pub fn changes(advice: &Advice, old: &Advice) -> Vec<OptionDifference> {
-    let (now, before) = (chosen(advice), chosen(old));
+    let (now, before) = (configuration(advice), configuration(old));
     let names = now.keys().chain(before.keys().filter(|name| !now.contains_key(*name)));
     let difference = |name: &String| OptionDifference {
         option: name.clone(),
@@ -115,7 +115,7 @@ pub fn changes(advice: &Advice, old: &Advice) -> Vec<OptionDifference> {
 
 /// Everything that the file can set: options of the library or settings of the lock, gates, and the
 /// owner's behaviour.
-fn chosen(advice: &Advice) -> BTreeMap<String, SettingValue> {
+fn configuration(advice: &Advice) -> BTreeMap<String, SettingValue> {
     let variant = &advice.variant;
     // An explicit setting overrides the preset's option of the same name.
     let options = variant.preset.iter().flat_map(|preset| preset.options.iter());
@@ -149,20 +149,22 @@ mod tests {
     #[test]
     fn a_floor_is_kept_up_to_the_last_nanosecond() {
         let least = LeastTolerance::UpTo(Quantity::Span(Span(100)));
-        let keeps_it = |measured| keeps(&testing::row(Hazard::Pause, measured, Headroom::NotAsked), least);
-        assert!(keeps_it(MeasuredTolerance::UpTo { safe: 100, breaks: 101 }));
-        assert!(!keeps_it(MeasuredTolerance::UpTo { safe: 99, breaks: 100 }));
-        assert!(keeps_it(MeasuredTolerance::Everything { tried: 100 }));
-        assert!(!keeps_it(MeasuredTolerance::Everything { tried: 99 }), "more was not tried");
+        let is_met =
+            |measured| meets_floor(&testing::row(Hazard::Pause, measured, Headroom::NotAsked), least);
+        assert!(is_met(MeasuredTolerance::UpTo { safe: 100, breaks: 101 }));
+        assert!(!is_met(MeasuredTolerance::UpTo { safe: 99, breaks: 100 }));
+        assert!(is_met(MeasuredTolerance::Everything { tried: 100 }));
+        assert!(!is_met(MeasuredTolerance::Everything { tried: 99 }), "more was not tried");
         // For the holder's death, the required value is an upper limit on how long others wait.
-        assert!(keeps_it(MeasuredTolerance::Within(100)) && !keeps_it(MeasuredTolerance::Within(101)));
-        assert!(!keeps_it(MeasuredTolerance::Never) && !keeps_it(MeasuredTolerance::NotTried));
+        assert!(is_met(MeasuredTolerance::Within(100)) && !is_met(MeasuredTolerance::Within(101)));
+        assert!(!is_met(MeasuredTolerance::Never) && !is_met(MeasuredTolerance::NotTried));
     }
 
     #[test]
     fn what_nobody_promises_keeps_no_floor() {
         let safe = MeasuredTolerance::Everything { tried: 100 };
-        let holds = |headroom| keeps(&testing::row(Hazard::Pause, safe, headroom), LeastTolerance::Hold);
+        let holds =
+            |headroom| meets_floor(&testing::row(Hazard::Pause, safe, headroom), LeastTolerance::Hold);
         assert!(holds(Headroom::Unlimited));
         assert!(!holds(Headroom::NotPromised) && !holds(Headroom::None) && !holds(Headroom::BrokenAnyway));
     }

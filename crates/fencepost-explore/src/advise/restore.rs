@@ -20,12 +20,12 @@ pub struct Remedy {
 
 /// The required tolerance: the user's amount plus the desired headroom. By default, twice the user's amount.
 fn wanted(study: &Study<'_>, row: &HazardResult) -> Option<u64> {
-    let yours = row.user_amount?;
+    let user_amount = row.user_amount?;
     let more = match row.hazard {
-        Hazard::Drift => yours,
-        _ => study.advice.headroom.map_or(yours, |headroom| headroom.0),
+        Hazard::Drift => user_amount,
+        _ => study.advice.headroom.map_or(user_amount, |headroom| headroom.0),
     };
-    Some(yours.saturating_add(more))
+    Some(user_amount.saturating_add(more))
 }
 
 /// The change that restores the headroom for this hazard: of all options that can do it, the one
@@ -53,11 +53,15 @@ pub(super) fn remedy(study: &Study<'_>, row: &HazardResult) -> Result<Option<Rem
             ToleratedAmount::Nothing => None,
         }
     };
-    let does =
+    let is_sufficient =
         |name: &str, value: SettingValue| limit(name, value).is_some_and(|limit| limit >= need.unwrap_or(1));
-    let longer = || least_change(&time_options(advice), |name, value| does(name, SettingValue::Span(value)));
+    let longer = || {
+        smallest_change(&time_options(advice), |name, value| is_sufficient(name, SettingValue::Span(value)))
+    };
     let change = match row.hazard {
-        Hazard::Failover => durable(advice).filter(|change| does(&change.option, change.then.clone())),
+        Hazard::Failover => {
+            durable(advice).filter(|change| is_sufficient(&change.option, change.then.clone()))
+        }
         _ if need.is_some() => longer(),
         _ => None,
     };
@@ -79,56 +83,56 @@ fn durable(advice: &Advice) -> Option<SuggestedChange> {
 }
 
 /// Among the options that help when they are increased, the one that needs the smallest increase.
-pub(super) fn least_change(
+pub(super) fn smallest_change(
     time_options: &[TimeOption],
-    does: impl Fn(&str, Span) -> bool,
+    is_sufficient: impl Fn(&str, Span) -> bool,
 ) -> Option<SuggestedChange> {
-    let found = time_options
-        .iter()
-        .filter_map(|option| Some((option, turned(option, &|value| does(&option.name, value))?)));
+    let found = time_options.iter().filter_map(|option| {
+        Some((option, smallest_increase(option, &|value| is_sufficient(&option.name, value))?))
+    });
     let (option, then) = found.min_by_key(|(option, then)| then.saturating_sub(option.now))?;
     Some(SuggestedChange { option: option.name.clone(), now: option.now.into(), then: then.into() })
 }
 
 /// The smallest sufficient increase of an option, rounded as a person would type it.
-fn turned(option: &TimeOption, does: &dyn Fn(Span) -> bool) -> Option<Span> {
+fn smallest_increase(option: &TimeOption, is_sufficient: &dyn Fn(Span) -> bool) -> Option<Span> {
     // Suggest no increase if the option is zero or already large enough.
-    if option.now == Span::ZERO || does(option.now) {
+    if option.now == Span::ZERO || is_sufficient(option.now) {
         return None;
     }
     let mut high = option.now;
-    while !does(high) {
-        if high >= option.most {
+    while !is_sufficient(high) {
+        if high >= option.max {
             return None;
         }
-        high = high.saturating_mul(2).min(option.most);
+        high = high.saturating_mul(2).min(option.max);
     }
-    let mut low = option.now.max(option.least);
-    let grain = grain(high);
-    while high.0 - low.0 > grain / 100 {
+    let mut low = option.now.max(option.min);
+    let unit = rounding_unit(high);
+    while high.0 - low.0 > unit / 100 {
         let middle = Span(low.0 + (high.0 - low.0) / 2);
-        if does(middle) { high = middle } else { low = middle }
+        if is_sufficient(middle) { high = middle } else { low = middle }
     }
-    let rounded = [high.0 / grain, high.0.div_ceil(grain)].map(|grains| Span(grains * grain));
-    Some(rounded.into_iter().find(|value| does(*value)).unwrap_or(high))
+    let rounded = [high.0 / unit, high.0.div_ceil(unit)].map(|units| Span(units * unit));
+    Some(rounded.into_iter().find(|value| is_sufficient(*value)).unwrap_or(high))
 }
 
 /// The unit for rounding, so that a value has two or three digits.
-fn grain(value: Span) -> u64 {
-    let mut grain = 1_000_000;
-    while value.0 / grain >= 1_000 {
-        grain *= 10;
+fn rounding_unit(value: Span) -> u64 {
+    let mut unit = 1_000_000;
+    while value.0 / unit >= 1_000 {
+        unit *= 10;
     }
-    grain
+    unit
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn option(name: &str, now: u64, most: u64) -> TimeOption {
-        let [now, most] = [now, most].map(Span::from_secs);
-        TimeOption { name: name.to_owned(), now, least: Span::from_millis(1), most }
+    fn option(name: &str, now: u64, max: u64) -> TimeOption {
+        let [now, max] = [now, max].map(Span::from_secs);
+        TimeOption { name: name.to_owned(), now, min: Span::from_millis(1), max }
     }
 
     #[test]
@@ -137,12 +141,12 @@ mod tests {
         let enough = |name: &str, value: Span| {
             value >= Span::from_millis(if name == "lease" { 23_437 } else { 2_718 })
         };
-        let change = least_change(&options, enough).expect("both help");
+        let change = smallest_change(&options, enough).expect("both help");
         assert_eq!(
             (&*change.option, change.then),
             ("threshold", SettingValue::Span(Span::from_millis(2_720)))
         );
-        let change = least_change(&options[..1], enough).expect("it helps");
+        let change = smallest_change(&options[..1], enough).expect("it helps");
         assert_eq!(
             (change.now, change.then),
             (SettingValue::Span(Span::from_secs(10)), SettingValue::Span(Span::from_millis(23_500)))
@@ -151,8 +155,8 @@ mod tests {
 
     #[test]
     fn nothing_is_proposed_that_is_not_needed_or_not_allowed() {
-        let change = |option: TimeOption, least: u64| {
-            least_change(&[option], |_, value| value >= Span::from_secs(least))
+        let change = |option: TimeOption, min: u64| {
+            smallest_change(&[option], |_, value| value >= Span::from_secs(min))
         };
         assert_eq!(change(option("lease", 10, 3_600), 10), None, "it is enough as it is");
         assert_eq!(change(option("lease", 10, 60), 61), None, "the library allows a minute at most");

@@ -5,7 +5,7 @@ use super::{MeasuredTolerance, PlaceSample};
 use crate::StopFlag;
 use crate::margin::{Axis, Broken, FailingRun, between, try_all};
 use crate::search::SearchTarget;
-use crate::threads::in_parts;
+use crate::threads::in_parallel;
 use fencepost_model::{ClientEvent, EventKind, Plan, PlannedFault};
 use fencepost_sim::RunResult;
 use std::collections::BTreeSet;
@@ -17,13 +17,13 @@ pub(super) type Harm = (&'static str, FailingRun);
 
 /// The budget of simulation steps for trying one amount at all injection points. If the runs would exceed it,
 /// some points are skipped.
-const MOST_STEPS: u64 = 250_000;
+const MAX_STEPS: u64 = 250_000;
 
 /// Injects a hazard at every point of a fault-free run that involves the first holder.
 pub(crate) struct HazardSearch<'a> {
     target: SearchTarget<'a>,
     axis: Axis,
-    calm: Arc<Plan>,
+    baseline: Arc<Plan>,
     recorded: RunResult,
     /// The client that gets the lock first.
     holder: String,
@@ -48,14 +48,14 @@ impl<'a> HazardSearch<'a> {
         sample: PlaceSample,
         stop: &'a StopFlag,
     ) -> Result<HazardSearch<'a>, String> {
-        let calm = Arc::new(target.fault_free_plan(0));
-        let recorded = target.history_with_places(&calm)?;
+        let baseline = Arc::new(target.fault_free_plan(0));
+        let recorded = target.history_with_places(&baseline)?;
         Ok(HazardSearch {
             holder: first_holder(&recorded),
             threads: target.threads(threads),
             target,
             axis,
-            calm,
+            baseline,
             recorded,
             sample,
             stop,
@@ -76,7 +76,7 @@ impl<'a> HazardSearch<'a> {
         if self.placements(amounts.last().copied().unwrap_or(1)).is_empty() {
             return Ok((MeasuredTolerance::NotTried, None));
         }
-        let without_fault = try_all(&self.target, &self.calm, &[Vec::new()], harm, self.stop)?;
+        let without_fault = try_all(&self.target, &self.baseline, &[Vec::new()], harm, self.stop)?;
         if let Some(found) = first_of(without_fault.broken, harm) {
             return Ok((MeasuredTolerance::Nothing, Some(found)));
         }
@@ -101,8 +101,8 @@ impl<'a> HazardSearch<'a> {
         let mut all = BTreeSet::new();
         for amount in amounts {
             let placements = self.placements(*amount);
-            let parts = in_parts(&placements, self.threads, |part| {
-                try_all(&self.target, &self.calm, part, &[], self.stop)
+            let parts = in_parallel(&placements, self.threads, |part| {
+                try_all(&self.target, &self.baseline, part, &[], self.stop)
             })?;
             self.runs += placements.len() as u64;
             all.extend(parts.into_iter().flat_map(|part| part.broken.into_keys()));
@@ -111,9 +111,9 @@ impl<'a> HazardSearch<'a> {
     }
 
     fn placements(&mut self, amount: u64) -> Vec<Vec<PlannedFault>> {
-        let all = self.axis.placements(&self.calm, &self.recorded, Some(&self.holder), amount);
+        let all = self.axis.placements(&self.baseline, &self.recorded, Some(&self.holder), amount);
         let count = all.len();
-        let all = thin_out(all, MOST_STEPS / self.recorded.steps.max(1));
+        let all = thin_out(all, MAX_STEPS / self.recorded.steps.max(1));
         self.is_partial |= all.len() < count;
         let all: Vec<Vec<PlannedFault>> = self.sample.of(all).collect();
         self.placements = self.placements.max(all.len());
@@ -125,13 +125,13 @@ impl<'a> HazardSearch<'a> {
         let placements = self.placements(amount);
         if let Some(suspect) = self.suspect.and_then(|nth| placements.get(nth)) {
             self.runs += 1;
-            let tried = try_all(&self.target, &self.calm, slice::from_ref(suspect), harm, self.stop)?;
+            let tried = try_all(&self.target, &self.baseline, slice::from_ref(suspect), harm, self.stop)?;
             if let Some(found) = first_of(tried.broken, harm) {
                 return Ok(Some(found));
             }
         }
-        let parts = in_parts(&placements, self.threads, |part| {
-            try_all(&self.target, &self.calm, part, harm, self.stop)
+        let parts = in_parallel(&placements, self.threads, |part| {
+            try_all(&self.target, &self.baseline, part, harm, self.stop)
         })?;
         // Use the first harmful injection point in list order, so that neither the result nor the number of
         // runs depends on the threads.

@@ -1,8 +1,10 @@
 //! Sets up the fault-free run of one lock, and measures its tolerance for each hazard.
 
 use super::baseline::BaselineFigures;
-use super::hazard::{amounts, axes, blamed, harmful_properties, has_gaps, reach, yours};
-use super::headroom::{agreement, amount, headroom, weaker};
+use super::hazard::{
+    amounts, axes, blamed, harmful_properties, is_non_monotonic, largest_amount, user_amount,
+};
+use super::headroom::{agreement, amount, capped_at_formula, headroom};
 use super::missing::{MissingFigure, has_replicas, lease_of, missing, span_of};
 use super::search::HazardSearch;
 use super::simplified::{LONGEST_REPLICATED, on_one_member, with_rare_heartbeats, without_replicas};
@@ -68,7 +70,7 @@ pub enum ToleranceDoubt {
 
 /// The number of attempts that a competing client makes per lease. The rate is high, because in production a
 /// new client may arrive at any moment.
-const ASKS_PER_LEASE: u64 = 100;
+const ATTEMPTS_PER_LEASE: u64 = 100;
 
 /// The maximum number of times that a client asks for a dead holder's lock within one lease. With a
 /// lease of a day, more polls would show nothing new.
@@ -123,7 +125,7 @@ impl<'a> Study<'a> {
 
     /// Prepares the fault-free run for a search. Unless `members_fail` is set, a replicated log is reduced to
     /// one member.
-    fn field(&self, members_fail: bool) -> Result<SearchTarget<'_>, String> {
+    fn target(&self, members_fail: bool) -> Result<SearchTarget<'_>, String> {
         let scenario = self.alone.as_ref().filter(|_| !members_fail).unwrap_or(&self.scenario);
         SearchTarget::new(self.catalogue, scenario, &self.variant().name, self.options.runtime)
             .map(SearchTarget::with_early_tail)
@@ -147,7 +149,7 @@ impl<'a> Study<'a> {
 
     /// The result for one hazard, and the number of runs that it took.
     pub fn row(&self, hazard: Hazard, long_work: Option<&LongWork>) -> Result<(HazardResult, u64), String> {
-        let yours = yours(hazard, &self.advice.environment, self.variant());
+        let user_amount = user_amount(hazard, &self.advice.environment, self.variant());
         let mut row = HazardResult {
             hazard,
             axis: axes(hazard, self.variant()).first().copied(),
@@ -155,7 +157,7 @@ impl<'a> Study<'a> {
             searched: MeasuredTolerance::NotTried,
             measured: MeasuredTolerance::NotTried,
             agreement: Agreement::NoFormula,
-            user_amount: yours,
+            user_amount,
             headroom: Headroom::NotTried,
             placements: 0,
             failing_run: None,
@@ -168,11 +170,11 @@ impl<'a> Study<'a> {
         }
         let is_broken = long_work.is_some_and(LongWork::does_harm);
         // Detect a lock that excludes nobody: there is no wait to measure after its holder dies.
-        let is_open = || {
+        let excludes_nobody = || {
             limit.is_none()
                 && self.formula(Hazard::Pause).is_some_and(|it| it.limit == ToleratedAmount::Nothing)
         };
-        if (hazard != Hazard::Death && is_broken) || (hazard == Hazard::Death && is_open()) {
+        if (hazard != Hazard::Death && is_broken) || (hazard == Hazard::Death && excludes_nobody()) {
             row.headroom = Headroom::BrokenAnyway;
             return Ok((row, 0));
         }
@@ -193,7 +195,7 @@ impl<'a> Study<'a> {
             row.agreement = Agreement::Agree;
         }
         row.searched = row.measured;
-        row.measured = weaker(limit, row.measured);
+        row.measured = capped_at_formula(limit, row.measured);
         if let (Hazard::Death, Agreement::Agree | Agreement::TooWeak, Some(ToleratedAmount::UpTo(wait))) =
             (hazard, row.agreement, limit)
         {
@@ -201,7 +203,7 @@ impl<'a> Study<'a> {
             // measured one.
             row.measured = MeasuredTolerance::Within(amount(wait));
         }
-        row.headroom = headroom(row.measured, limit, row.agreement, yours);
+        row.headroom = headroom(row.measured, limit, row.agreement, user_amount);
         if hazard == Hazard::Death && row.failing_run.is_some() {
             row.headroom = Headroom::None;
         }
@@ -251,15 +253,17 @@ impl<'a> Study<'a> {
             LeastTolerance::UpTo(least) => Some(amount(least)),
             LeastTolerance::Hold => None,
         });
-        let to = reach(axis, &[limit, row.user_amount, floor], row.formula.is_some(), self.variant());
+        let to =
+            largest_amount(axis, &[limit, row.user_amount, floor], row.formula.is_some(), self.variant());
         let slack = self.slack(row);
-        let mut all: Vec<u64> = row.user_amount.map(|yours| amounts(axis, yours)).unwrap_or_default();
+        let mut all: Vec<u64> =
+            row.user_amount.map(|user_amount| amounts(axis, user_amount)).unwrap_or_default();
         all.extend(floor);
         all.push(to);
         match limit {
             Some(limit) => {
                 all.extend([limit, limit.saturating_add(slack).saturating_add(1)]);
-                if has_gaps(axis) {
+                if is_non_monotonic(axis) {
                     all.extend([to / 128, limit / 2]);
                 } else {
                     // Skip fault sizes below the calculated tolerance: if that size is harmless, so are
@@ -287,7 +291,7 @@ impl<'a> Study<'a> {
     /// Prepares the search with one kind of fault, against competing clients that ask all the time.
     fn search(&self, axis: Axis) -> Result<HazardSearch<'_>, String> {
         let AdviseOptions { jobs, places, .. } = self.options;
-        HazardSearch::new(self.crowded_field(axis)?, axis, threads(jobs), places, self.stop)
+        HazardSearch::new(self.contended_target(axis)?, axis, threads(jobs), places, self.stop)
     }
 
     /// Whether an amount of a hazard is harmless: one answer for each kind of fault that stands for the hazard.
@@ -298,13 +302,13 @@ impl<'a> Study<'a> {
         axes(hazard, self.variant()).iter().map(along).collect()
     }
 
-    /// Finds the properties that break with at most `yours` of a hazard. `harmful` is an amount that did harm
+    /// Finds the properties that break with at most `user_amount` of a hazard. `harmful` is an amount that did harm
     /// earlier, and is worth retrying because a larger one may do none. For the holder's death, use
     /// [`Study::killed`].
     pub fn outcome(
         &self,
         hazard: Hazard,
-        yours: u64,
+        user_amount: u64,
         harmful: Option<u64>,
         properties: &'static [&'static str],
     ) -> Result<HazardOutcome, String> {
@@ -318,16 +322,16 @@ impl<'a> Study<'a> {
         let (mut outcome, blamed) = (HazardOutcome::default(), blamed(hazard, properties));
         for axis in axes(hazard, self.variant()) {
             let mut search = self.search(*axis)?;
-            let mut amounts = amounts(*axis, yours);
+            let mut amounts = amounts(*axis, user_amount);
             // If the lock has no tolerance formula, also try the smaller fault size that did harm earlier.
-            amounts.extend(harmful.filter(|harmful| limit.is_none() && *harmful < yours));
+            amounts.extend(harmful.filter(|harmful| limit.is_none() && *harmful < user_amount));
             let broken = search.broken(&amounts)?;
             outcome.placements += search.placements;
             outcome.broken.extend(broken.into_iter().filter(|property| blamed.contains(property)));
         }
         let is_promised = match limit {
             Some(ToleratedAmount::Nothing) => false,
-            Some(ToleratedAmount::UpTo(limit)) => yours <= amount(limit),
+            Some(ToleratedAmount::UpTo(limit)) => user_amount <= amount(limit),
             Some(ToleratedAmount::Everything) | None => true,
         };
         if !is_promised && outcome.placements > 0 {
@@ -339,7 +343,7 @@ impl<'a> Study<'a> {
     /// The amount of a hazard to try on this lock: the user's figure, or else `otherwise`. If both
     /// are missing, a fault lasts for a whole lease.
     pub fn amount(&self, hazard: Hazard, otherwise: u64) -> u64 {
-        let amount = yours(hazard, &self.advice.environment, self.variant()).unwrap_or(otherwise);
+        let amount = user_amount(hazard, &self.advice.environment, self.variant()).unwrap_or(otherwise);
         match hazard {
             Hazard::Drift | Hazard::LostReply => amount.max(1),
             _ if amount == 0 => lease_of(self.variant()).unwrap_or(Span::from_secs(10)).0,
@@ -362,31 +366,33 @@ impl<'a> Study<'a> {
 
     /// Kills the first holder at each injection point in turn, and checks the properties in `harm`.
     pub fn killed(&self, harm: &'static [&'static str]) -> Result<TakeOver, String> {
-        let field = self.field(false)?;
-        let (mut settings, mut later) = (field.variant.settings.clone(), Span::ZERO);
-        let rarest = lease_of(self.variant()).map_or(Span::ZERO, |lease| Span(lease.0 / POLLS_PER_LEASE));
+        let target = self.target(false)?;
+        let (mut settings, mut added_delay) = (target.variant.settings.clone(), Span::ZERO);
+        let longest_interval =
+            lease_of(self.variant()).map_or(Span::ZERO, |lease| Span(lease.0 / POLLS_PER_LEASE));
         // Slow down polling only if waiters must wait out the lease. A session-based lock may become free
         // much sooner.
         let waits_for_lease = !(self.variant().descriptor.features)(&settings).keep_alive;
         if let Some(retry) =
-            span_of(self.variant(), "retry-max").filter(|retry| waits_for_lease && *retry < rarest)
+            span_of(self.variant(), "retry-max").filter(|retry| waits_for_lease && *retry < longest_interval)
         {
-            later = rarest.saturating_sub(retry);
-            settings.set("retry-min", SettingValue::Span(rarest));
-            settings.set("retry-max", SettingValue::Span(rarest));
+            added_delay = longest_interval.saturating_sub(retry);
+            settings.set("retry-min", SettingValue::Span(longest_interval));
+            settings.set("retry-max", SettingValue::Span(longest_interval));
         }
-        let mut field = field.with_settings(settings);
+        let mut target = target.with_settings(settings);
         if matches!(self.variant().settings.get("wait"), Some(SettingValue::Number(copies)) if *copies > 0) {
             // Give owners a second attempt: the first acquire may fail because too few replicas acknowledge
             // it.
-            field = field.with_workload(|workload| workload.per_owner = Some(2));
+            target = target.with_workload(|workload| workload.per_owner = Some(2));
         }
         let AdviseOptions { jobs, places, .. } = self.options;
-        let mut found = take_over(&field, harm, places, threads(jobs), self.stop)?;
+        let mut found = take_over(&target, harm, places, threads(jobs), self.stop)?;
         // Polling was slowed down to save messages. Subtract that delay from the measured wait, but never go
         // below the lease.
         let lease = lease_of(self.variant()).unwrap_or_default();
-        found.longest = found.longest.map(|longest| longest.saturating_sub(later).max(lease.min(longest)));
+        found.longest =
+            found.longest.map(|longest| longest.saturating_sub(added_delay).max(lease.min(longest)));
         Ok(found)
     }
 
@@ -401,39 +407,42 @@ impl<'a> Study<'a> {
     }
 
     /// The interval at which competing clients ask for the lock during the search.
-    fn asks(&self) -> Span {
+    fn retry_interval(&self) -> Span {
         let lease = lease_of(self.variant()).unwrap_or(Span::from_secs(10));
-        Span((lease.0 / ASKS_PER_LEASE).max(1_000_000))
+        Span((lease.0 / ATTEMPTS_PER_LEASE).max(1_000_000))
     }
 
     /// The fault-free run, with competing clients that ask all the time.
-    pub fn crowded_field(&self, axis: Axis) -> Result<SearchTarget<'_>, String> {
-        let is_alike = matches!(axis, Axis::PauseHold | Axis::CutHold | Axis::LossCount | Axis::JumpBy);
-        let field = self.field(!is_alike)?;
-        let mut crowded = field.variant.settings.clone();
+    pub fn contended_target(&self, axis: Axis) -> Result<SearchTarget<'_>, String> {
+        let is_client_fault =
+            matches!(axis, Axis::PauseHold | Axis::CutHold | Axis::LossCount | Axis::JumpBy);
+        let target = self.target(!is_client_fault)?;
+        let mut settings = target.variant.settings.clone();
         let mut set = |name: &str, value: SettingValue| {
-            if crowded.get(name).is_some() {
-                crowded.set(name, value);
+            if settings.get(name).is_some() {
+                settings.set(name, value);
             }
         };
-        set("retry-min", SettingValue::Span(self.asks()));
-        set("retry-max", SettingValue::Span(self.asks()));
+        set("retry-min", SettingValue::Span(self.retry_interval()));
+        set("retry-max", SettingValue::Span(self.retry_interval()));
         // For faults that only do harm by outlasting the lease, let waiters use notifications, which need
         // fewer messages than polling.
-        let ends = matches!(axis, Axis::PauseHold | Axis::CutHold | Axis::RefusedHold | Axis::LossCount);
-        set("wait-by", SettingValue::Word(if ends { "notify" } else { "poll" }.to_owned()));
+        let needs_expiry =
+            matches!(axis, Axis::PauseHold | Axis::CutHold | Axis::RefusedHold | Axis::LossCount);
+        set("wait-by", SettingValue::Word(if needs_expiry { "notify" } else { "poll" }.to_owned()));
         if axis == Axis::RefusedHold {
             // Make the servers durable: this fault must only refuse connections, not lose data.
             set("persistence", "aof-always".into());
         }
-        Ok(field.with_settings(crowded))
+        Ok(target.with_settings(settings))
     }
 
     /// The amount by which the measured tolerance may exceed the formula's and still agree with it. This
     /// allows for polling intervals, message latency and the resolution of the search.
     fn slack(&self, row: &HazardResult) -> u64 {
         let uncounted = row.formula.as_ref().map_or(Span::ZERO, |it| it.uncounted);
-        let time = self.asks().saturating_mul(2) + self.calm.round_trip.saturating_mul(8) + uncounted;
+        let time =
+            self.retry_interval().saturating_mul(2) + self.calm.round_trip.saturating_mul(8) + uncounted;
         match row.axis {
             Some(Axis::DriftPpm) => {
                 let lease = span_of(self.variant(), "ttl").unwrap_or(Span::from_secs(10));

@@ -5,7 +5,7 @@ use super::search::first_holder;
 use crate::StopFlag;
 use crate::margin::{FailingRun, numbered};
 use crate::search::{NamedPlaces, SearchTarget};
-use crate::threads::in_parts;
+use crate::threads::in_parallel;
 use fencepost_check::Timeline;
 use fencepost_model::{
     ClientEvent, Event, EventKind, Fault, OwnerId, Plan, PlannedFault, ProcessRole, Span, Target, WorldEvent,
@@ -30,21 +30,21 @@ pub struct TakeOver {
 /// Kills the first holder at each point of the fault-free run in turn. Measures how long the others wait, and
 /// checks the properties in `harm`.
 pub(super) fn take_over(
-    field: &SearchTarget<'_>,
+    target: &SearchTarget<'_>,
     harm: &'static [&'static str],
     places: PlaceSample,
     threads: usize,
     stop: &StopFlag,
 ) -> Result<TakeOver, String> {
-    let calm = Arc::new(field.fault_free_plan(0));
-    let seen = field.history_with_places(&calm)?;
-    let client = first_holder(&seen);
-    let deaths: Vec<Vec<PlannedFault>> = places.of(deaths(&seen, &client)).collect();
-    let parts = in_parts(&deaths, field.threads(threads), |part| {
+    let baseline = Arc::new(target.fault_free_plan(0));
+    let recorded = target.history_with_places(&baseline)?;
+    let client = first_holder(&recorded);
+    let deaths: Vec<Vec<PlannedFault>> = places.of(deaths(&recorded, &client)).collect();
+    let parts = in_parallel(&deaths, target.threads(threads), |part| {
         let mut found = TakeOver::none();
         for faults in part.iter().take_while(|_| !stop.is_raised()) {
-            let plan = Arc::new(Plan { faults: faults.clone(), ..Plan::clone(&calm) });
-            found.add(&field.history(&plan)?, &plan, &client, harm);
+            let plan = Arc::new(Plan { faults: faults.clone(), ..Plan::clone(&baseline) });
+            found.add(&target.history(&plan)?, &plan, &client, harm);
         }
         Ok(found)
     })?;
@@ -61,7 +61,7 @@ impl TakeOver {
         self.placements += 1;
         for property in harm {
             if !self.harm.contains_key(property)
-                && let Some(failing_run) = broken(run, plan, property)
+                && let Some(failing_run) = failing_run_of(run, plan, property)
             {
                 self.harm.insert(property, failing_run);
             }
@@ -69,10 +69,10 @@ impl TakeOver {
         match waited(run, client) {
             Waited::NotLeftBehind => {}
             Waited::For(span) => self.longest = self.longest.map(|longest| longest.max(span)),
-            Waited::InVain => {
+            Waited::Forever => {
                 self.longest = None;
                 self.failing_run =
-                    self.failing_run.take().or_else(|| broken(run, plan, property_name::PROGRESS));
+                    self.failing_run.take().or_else(|| failing_run_of(run, plan, property_name::PROGRESS));
             }
         }
     }
@@ -91,15 +91,15 @@ impl TakeOver {
 
 /// One fault list for each of the client's injection points in a recorded run. Each kills the client there
 /// permanently.
-fn deaths(seen: &RunResult, client: &str) -> Vec<Vec<PlannedFault>> {
-    let places = NamedPlaces::of(seen).around(client).under_a_leader(seen);
+fn deaths(recorded: &RunResult, client: &str) -> Vec<Vec<PlannedFault>> {
+    let places = NamedPlaces::of(recorded).involving(client).after_first_election(recorded);
     let own = places.points().filter(|place| place.role == ProcessRole::Client);
     let kill = Fault::Kill { who: Target::Named(client.to_owned()), restart_after: None };
     own.map(|place| numbered(1, &place.placement(), [kill.clone()])).collect()
 }
 
 /// The first violation of a property in a run.
-pub(super) fn broken(run: &RunResult, plan: &Arc<Plan>, property: &str) -> Option<FailingRun> {
+pub(super) fn failing_run_of(run: &RunResult, plan: &Arc<Plan>, property: &str) -> Option<FailingRun> {
     let violation = run.judgement.of(property)?.violations().first()?.clone();
     Some(FailingRun { plan: plan.clone(), violation, cast: run.cast.clone() })
 }
@@ -109,7 +109,7 @@ enum Waited {
     /// The client did not hold the lock when it died.
     NotLeftBehind,
     For(Span),
-    InVain,
+    Forever,
 }
 
 fn waited(run: &RunResult, client: &str) -> Waited {
@@ -121,7 +121,7 @@ fn waited(run: &RunResult, client: &str) -> Waited {
     if before.is_empty() || !before.iter().all(|belief| of_client(belief.owner)) {
         return Waited::NotLeftBehind;
     }
-    let Some(next) = after.iter().find(|belief| !of_client(belief.owner)) else { return Waited::InVain };
+    let Some(next) = after.iter().find(|belief| !of_client(belief.owner)) else { return Waited::Forever };
     // Measure the wait from the old holder's death or the next holder's request, whichever came later.
     let request = run.history[death..next.from].iter().rfind(|event| matches!(event.kind, EventKind::Client(ClientEvent::Invoked { tag, .. }) if tag.owner == next.owner));
     Waited::For(run.history[next.from].at.since(request.unwrap_or(&run.history[death]).at))

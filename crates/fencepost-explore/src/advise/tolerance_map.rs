@@ -70,7 +70,7 @@ pub fn sweep(
         }
         cells.push(line);
     }
-    let yours = hazard::yours(hazard, &advice.environment, &advice.variant);
+    let yours = hazard::user_amount(hazard, &advice.environment, &advice.variant);
     Ok(ToleranceMap { hazard, yours, across, down, cells })
 }
 
@@ -89,7 +89,7 @@ fn values(option: &TimeOption) -> Vec<Span> {
     let mut all = Vec::new();
     for _ in 0..VALUES {
         let shown = Span(value.0.div_ceil(1_000_000) * 1_000_000);
-        all.push(if all.len() == VALUES / 2 { middle } else { shown.max(option.least).min(option.most) });
+        all.push(if all.len() == VALUES / 2 { middle } else { shown.max(option.min).min(option.max) });
         value = Span(value.0 / 2 * 3);
     }
     all.dedup();
@@ -112,7 +112,7 @@ fn with<'a>(advice: &Advice, changes: impl Iterator<Item = (&'a str, Span)>) -> 
 
 fn cell(study: &Study<'_>, hazard: Hazard) -> Result<ToleranceCell, String> {
     let limit = study.formula(hazard).map(|it| it.limit);
-    let Some(yours) = hazard::yours(hazard, &study.advice.environment, study.variant()) else {
+    let Some(yours) = hazard::user_amount(hazard, &study.advice.environment, study.variant()) else {
         return Ok(ToleranceCell::Tolerated { limit, holds: None });
     };
     // One harmful kind of fault decides the cell, and `false` is less than `true`.

@@ -58,18 +58,18 @@ impl DetectionMethod {
     ];
 
     pub fn word(self) -> &'static str {
-        DetectionMethod::ALL.iter().find(|(way, _)| *way == self).map_or("?", |(_, word)| word)
+        DetectionMethod::ALL.iter().find(|(method, _)| *method == self).map_or("?", |(_, word)| word)
     }
 
     /// The strategy for one attempt. Attempts with different `start` use different seeds.
-    fn strategy(self, field: &SearchTarget<'_>, start: u64) -> Result<Box<dyn Strategy>, String> {
+    fn strategy(self, target: &SearchTarget<'_>, start: u64) -> Result<Box<dyn Strategy>, String> {
         let from = start * 1_000_000;
         Ok(match self {
             DetectionMethod::AsWritten => Box::new(RandomStrategy { from, as_written: true }),
             DetectionMethod::Random => Box::new(RandomStrategy { from, as_written: false }),
             DetectionMethod::Systematic => {
                 let options = SystematicOptions { seed: from, ..SystematicOptions::default() };
-                Box::new(SystematicStrategy::new(field, options)?)
+                Box::new(SystematicStrategy::new(target, options)?)
             }
         })
     }
@@ -92,8 +92,8 @@ pub fn planted(catalogue: &Catalogue, index: &ScenarioIndex) -> Result<Vec<Plant
 }
 
 /// Whether a violation reveals the planted defect.
-fn reveals_defect(field: &SearchTarget<'_>, found: &FoundViolation) -> bool {
-    let (scenario, variant) = (field.scenario, &field.variant);
+fn reveals_defect(target: &SearchTarget<'_>, found: &FoundViolation) -> bool {
+    let (scenario, variant) = (target.scenario, &target.variant);
     let mut twins = scenario.variants.iter().filter(|twin| !twin.is_planted());
     let named = scenario.expect.may_violate(&variant.name, found.property)
         && twins.all(|twin| !scenario.expect.may_violate(&twin.name, found.property));
@@ -102,23 +102,23 @@ fn reveals_defect(field: &SearchTarget<'_>, found: &FoundViolation) -> bool {
 
 /// Searches for one planted defect. `on_progress` is called with the progress, and may raise `stop`.
 pub fn search_for_defect(
-    field: &SearchTarget<'_>,
-    way: DetectionMethod,
+    target: &SearchTarget<'_>,
+    method: DetectionMethod,
     start: u64,
     budget: AttemptLimits,
     stop: &StopFlag,
     on_progress: &mut dyn FnMut(&SearchProgress),
 ) -> DetectionResult {
-    let strategy = match way.strategy(field, start) {
+    let strategy = match method.strategy(target, start) {
         Ok(strategy) => strategy,
         Err(failed) => return DetectionResult { caught: None, runs: 0, failed: Some(failed) },
     };
     let options = SearchOptions { jobs: budget.jobs, runs: Some(budget.runs), until: Some(reveals_defect) };
     let mut progress = SearchProgress::default();
-    search(field, &*strategy, options, &mut progress, stop, on_progress);
+    search(target, &*strategy, options, &mut progress, stop, on_progress);
     let findings = &progress.findings;
     let first =
-        findings.breaks.iter().filter(|found| reveals_defect(field, found)).min_by_key(|found| found.run);
+        findings.breaks.iter().filter(|found| reveals_defect(target, found)).min_by_key(|found| found.run);
     DetectionResult {
         caught: first.map(|found| (found.property, found.run)),
         runs: findings.runs,
@@ -131,7 +131,7 @@ pub fn search_for_defect(
 pub fn false_alarms(
     catalogue: &Catalogue,
     planted: &PlantedDefect,
-    way: DetectionMethod,
+    method: DetectionMethod,
     budget: AttemptLimits,
     runtime: Runtime,
     stop: &StopFlag,
@@ -140,16 +140,16 @@ pub fn false_alarms(
     let Some((scenario, _)) = &planted.place else { return Ok(Vec::new()) };
     let mut alarms = Vec::new();
     for twin in scenario.variants.iter().filter(|twin| !twin.is_planted()) {
-        let field = SearchTarget::new(catalogue, scenario, &twin.name, runtime)
+        let target = SearchTarget::new(catalogue, scenario, &twin.name, runtime)
             .map_err(|refused| refused.to_string())?;
-        let strategy = way.strategy(&field, 0)?;
+        let strategy = method.strategy(&target, 0)?;
         let options = SearchOptions { jobs: budget.jobs, runs: Some(budget.runs), until: None };
         let mut progress = SearchProgress::default();
-        search(&field, &*strategy, options, &mut progress, stop, on_progress);
+        search(&target, &*strategy, options, &mut progress, stop, on_progress);
         // Searches may inject more faults than the scenario specifies, and so exceed the claims. For them,
         // only a violation inside the claims is a false alarm.
-        let is_alarm = |found: &&FoundViolation| match way {
-            DetectionMethod::AsWritten => found.is_unexpected(&field),
+        let is_alarm = |found: &&FoundViolation| match method {
+            DetectionMethod::AsWritten => found.is_unexpected(&target),
             DetectionMethod::Random | DetectionMethod::Systematic => found.standing == StandingKind::Inside,
         };
         let found = progress.findings.breaks.iter().filter(is_alarm);

@@ -82,25 +82,25 @@ impl Axis {
 
     /// Returns the search target with this axis's setting at `value`; unchanged if the axis is a kind of
     /// fault.
-    pub(super) fn tuned<'a>(self, field: &SearchTarget<'a>, value: u64) -> SearchTarget<'a> {
-        let mut settings = field.variant.settings.clone();
+    pub(super) fn with_setting_at<'a>(self, target: &SearchTarget<'a>, value: u64) -> SearchTarget<'a> {
+        let mut settings = target.variant.settings.clone();
         if let Some(name) = self.setting() {
             settings.set(name, SettingValue::Span(Span(value)));
         }
-        field.with_settings(settings)
+        target.with_settings(settings)
     }
 
-    /// Lists every way to inject a fault of this size into the fault-free run; `around` limits it to one client.
+    /// Lists every way to inject a fault of this size into the fault-free run; `only_client` limits it to one client.
     pub(crate) fn placements(
         self,
-        calm: &Plan,
+        baseline: &Plan,
         run: &RunResult,
-        around: Option<&str>,
+        only_client: Option<&str>,
         value: u64,
     ) -> Vec<Vec<PlannedFault>> {
         let all = NamedPlaces::of(run);
-        let places = match around {
-            Some(client) => all.around(client).under_a_leader(run),
+        let places = match only_client {
+            Some(client) => all.involving(client).after_first_election(run),
             None => all,
         };
         let one = |place, what| numbered(1, &place, [what]);
@@ -108,19 +108,19 @@ impl Axis {
         match self {
             Axis::PauseHold | Axis::SuspendHold | Axis::CutHold | Axis::RefusedHold => {
                 let faults = |place, who: &str| match self {
-                    Axis::CutHold => cut_off(calm, &place, who, Span(value)),
+                    Axis::CutHold => cut_off(baseline, &place, who, Span(value)),
                     Axis::RefusedHold => all_down(run, &place, value),
-                    _ => one(place, stop(self, who, Span(value))),
+                    _ => one(place, pause_or_suspend(self, who, Span(value))),
                 };
                 let points = places.points().filter(|place| place.role == ProcessRole::Client);
                 let at_points = points.map(|place| faults(place.placement(), place.process));
                 let before = before_deadlines(run).into_iter();
-                let before = before.filter(|(_, who)| around.is_none_or(|client| client == who));
+                let before = before.filter(|(_, who)| only_client.is_none_or(|client| client == who));
                 at_points.chain(before.map(|(at, who)| faults(Placement::At(at), &who))).collect()
             }
             Axis::DownHold => servers
                 .flat_map(|(place, server)| {
-                    [false, true].map(|power| one(place.clone(), down(server, value, power)))
+                    [false, true].map(|cuts_power| one(place.clone(), down(server, value, cuts_power)))
                 })
                 .collect(),
             Axis::DelayBy => {
@@ -130,20 +130,23 @@ impl Axis {
             Axis::LossCount => {
                 places.messages(PacketFault::Lose).map(|first| lost_in_a_row(&first, value)).collect()
             }
-            Axis::DriftPpm => drifts(calm, value as i32),
+            Axis::DriftPpm => drifts(baseline, value as i32),
             Axis::JumpBy => servers
-                .chain(at_clients_with_clocks(&places, calm))
+                .chain(at_clients_with_clocks(&places, baseline))
                 .flat_map(|(place, server)| {
                     [value as i64, -(value as i64)].map(|by| one(place.clone(), jump(server, by)))
                 })
                 .collect(),
-            Axis::ReplicationLag if lag(calm, Span(value)).is_empty() => Vec::new(),
+            Axis::ReplicationLag if replication_lag(baseline, Span(value)).is_empty() => Vec::new(),
             // A dying primary loses what it acknowledged but did not replicate yet, so kill it at
             // every message that anybody receives.
             Axis::ReplicationLag => {
-                let Some(primary) = machines(calm, |role| role == "store").next() else { return Vec::new() };
-                let deliveries = places.points().filter(|place| is_handed(&place.place.what));
-                let die = |place| [lag(calm, Span(value)), vec![killed(place, primary)]].concat();
+                let Some(primary) = machines(baseline, |role| role == "store").next() else {
+                    return Vec::new();
+                };
+                let deliveries = places.points().filter(|place| is_delivery(&place.place.what));
+                let die =
+                    |place| [replication_lag(baseline, Span(value)), vec![killed(place, primary)]].concat();
                 deliveries.map(|place| die(place.placement())).collect()
             }
             Axis::Ttl | Axis::Renew => Vec::new(),
@@ -207,24 +210,24 @@ fn server_processes(run: &RunResult) -> impl Iterator<Item = &str> {
     servers.map(|process| &*process.name)
 }
 
-fn is_handed(what: &FaultPlaceKind) -> bool {
+fn is_delivery(what: &FaultPlaceKind) -> bool {
     matches!(what, FaultPlaceKind::Point { kind: PointKind::Deliver, .. })
 }
 
-fn stop(axis: Axis, who: &str, hold: Span) -> Fault {
+fn pause_or_suspend(axis: Axis, who: &str, hold: Span) -> Fault {
     let who = Target::Named(who.to_owned());
     if axis == Axis::PauseHold { Fault::Pause { who, hold } } else { Fault::Suspend { who, hold } }
 }
 
 /// Cuts a client off from every server of the lock.
-fn cut_off(calm: &Plan, place: &Placement, who: &str, hold: Span) -> Vec<PlannedFault> {
+fn cut_off(baseline: &Plan, place: &Placement, who: &str, hold: Span) -> Vec<PlannedFault> {
     let cut = |server: &str| Fault::Partition {
         who: Target::Named(who.to_owned()),
         split: Split::Between(Target::Named(server.to_owned())),
         direction: Direction::Both,
         hold,
     };
-    numbered(1, place, server_machines(calm).map(cut))
+    numbered(1, place, server_machines(baseline).map(cut))
 }
 
 /// Injection points for server faults: each message that the server or a client receives. The latter matter
@@ -233,13 +236,13 @@ fn at_servers<'a>(
     places: &'a NamedPlaces<'a>,
     run: &'a RunResult,
 ) -> impl Iterator<Item = (Placement, &'a str)> {
-    places.points().filter(|place| is_handed(&place.place.what)).flat_map(move |place| {
-        let meant: Vec<&str> = match place.role {
+    places.points().filter(|place| is_delivery(&place.place.what)).flat_map(move |place| {
+        let servers: Vec<&str> = match place.role {
             ProcessRole::Server => vec![place.process],
             ProcessRole::Client => server_processes(run).collect(),
             _ => Vec::new(),
         };
-        meant.into_iter().map(move |server| (place.placement(), server))
+        servers.into_iter().map(move |server| (place.placement(), server))
     })
 }
 
@@ -247,12 +250,13 @@ fn at_servers<'a>(
 /// when a lease ends.
 fn at_clients_with_clocks<'a>(
     places: &'a NamedPlaces<'a>,
-    calm: &Plan,
+    baseline: &Plan,
 ) -> impl Iterator<Item = (Placement, &'a str)> {
-    let decide =
-        matches!(calm.variant.settings.get("clock"), Some(SettingValue::Word(word)) if word == "client");
-    let theirs = places.points().filter(move |place| decide && place.role == ProcessRole::Client);
-    theirs.map(|place| (place.placement(), place.process))
+    let clients_decide_expiry =
+        matches!(baseline.variant.settings.get("clock"), Some(SettingValue::Word(word)) if word == "client");
+    let in_clients =
+        places.points().filter(move |place| clients_decide_expiry && place.role == ProcessRole::Client);
+    in_clients.map(|place| (place.placement(), place.process))
 }
 
 /// Kills all servers and restarts them together. Their machines refuse connections in between.
@@ -269,9 +273,9 @@ fn jump(who: &str, by: i64) -> Fault {
     Fault::Jump { who: Target::Named(who.to_owned()), by }
 }
 
-fn down(who: &str, hold: u64, power: bool) -> Fault {
+fn down(who: &str, hold: u64, cuts_power: bool) -> Fault {
     let (who, restart_after) = (Target::Named(who.to_owned()), Some(Span(hold)));
-    if power { Fault::PowerCut { who, restart_after } } else { Fault::Kill { who, restart_after } }
+    if cuts_power { Fault::PowerCut { who, restart_after } } else { Fault::Kill { who, restart_after } }
 }
 
 /// The times just before each holder's deadline, where a pause does most harm, with the holder's process.
@@ -289,9 +293,9 @@ fn before_deadlines(run: &RunResult) -> Vec<(Span, String)> {
 }
 
 /// The clock drifts to try: for each single machine, all clients and all servers, both fast and slow.
-fn drifts(calm: &Plan, ppm: i32) -> Vec<Vec<PlannedFault>> {
-    let clients: Vec<&str> = machines(calm, |role| role == "client").collect();
-    let servers: Vec<&str> = server_machines(calm).collect();
+fn drifts(baseline: &Plan, ppm: i32) -> Vec<Vec<PlannedFault>> {
+    let clients: Vec<&str> = machines(baseline, |role| role == "client").collect();
+    let servers: Vec<&str> = server_machines(baseline).collect();
     let alone = clients.iter().chain(&servers).map(|name| vec![*name]);
     let groups = alone.chain([clients.clone(), servers.clone()]);
     let all_drift = |group: &[&str], ppm| {
@@ -313,17 +317,17 @@ fn lost_in_a_row(first: &Fault, count: u64) -> Vec<PlannedFault> {
 }
 
 /// Delays everything that is sent to replicas, for the whole run.
-fn lag(calm: &Plan, by: Span) -> Vec<PlannedFault> {
-    let (direction, hold) = (Direction::To, calm.length);
+fn replication_lag(baseline: &Plan, by: Span) -> Vec<PlannedFault> {
+    let (direction, hold) = (Direction::To, baseline.length);
     let delay = |replica: &str| Fault::Delay { who: Target::Named(replica.to_owned()), by, direction, hold };
-    numbered(2, &Placement::At(Span::ZERO), machines(calm, |role| role == "replica").map(delay))
+    numbered(2, &Placement::At(Span::ZERO), machines(baseline, |role| role == "replica").map(delay))
 }
 
 /// One fault for each message that a server receives, which kills that server permanently.
 pub(crate) fn deaths(run: &RunResult) -> Vec<PlannedFault> {
     let places = NamedPlaces::of(run);
     let handed =
-        places.points().filter(|place| place.role == ProcessRole::Server && is_handed(&place.place.what));
+        places.points().filter(|place| place.role == ProcessRole::Server && is_delivery(&place.place.what));
     handed.map(|place| killed(place.placement(), place.process)).collect()
 }
 

@@ -18,13 +18,13 @@ pub use threshold::{FailingRun, PropertyThreshold, ThresholdPattern};
 use crate::StopFlag;
 use crate::advise::amount;
 use crate::search::SearchTarget;
-use crate::threads::{in_parts, threads};
+use crate::threads::{in_parallel, threads};
 use fencepost_model::{Plan, PlannedFault};
 use fencepost_sim::{RunBuffers, RunResult};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use threshold::edge;
+use threshold::find_threshold;
 
 #[derive(Clone, Debug)]
 pub struct MarginOptions {
@@ -41,9 +41,9 @@ pub struct MarginOptions {
 impl MarginOptions {
     /// The default range: up to four leases, or 5 % of drift, in twenty steps. The lease always exceeds the
     /// `reserve` setting, because otherwise nobody could hold the lock.
-    pub fn of(axis: Axis, field: &SearchTarget<'_>) -> MarginOptions {
-        let lease = field.lease().0;
-        let reserve = field.span("reserve").map_or(0, |reserve| reserve.0);
+    pub fn of(axis: Axis, target: &SearchTarget<'_>) -> MarginOptions {
+        let lease = target.lease().0;
+        let reserve = target.span("reserve").map_or(0, |reserve| reserve.0);
         let (from, to, resolution) = match axis {
             Axis::DriftPpm => (0, 50_000, 50),
             Axis::LossCount => (0, 10, 1),
@@ -86,31 +86,42 @@ pub struct MarginProgress {
 ///
 /// Fails if fencepost itself panics.
 pub fn margin(
-    field: &SearchTarget<'_>,
+    target: &SearchTarget<'_>,
     axis: Axis,
     properties: &[&'static str],
     options: &MarginOptions,
     stop: &StopFlag,
     on_progress: &mut dyn FnMut(&MarginProgress),
 ) -> Result<Margin, String> {
-    let (values, known) = (grid(options), BTreeMap::new());
+    let (values, results) = (grid(options), BTreeMap::new());
     let of_grid = values.len();
-    let calm = None;
-    let mut scale =
-        Scale { field, axis, options, known, calm, of_grid, runs: 0, placements: 0, stop, on_progress };
+    let baseline = None;
+    let mut sampler = AxisSampler {
+        target,
+        axis,
+        options,
+        results,
+        baseline,
+        of_grid,
+        runs: 0,
+        placements: 0,
+        stop,
+        on_progress,
+    };
     for value in &values {
-        scale.broken_at(*value)?;
+        sampler.broken_at(*value)?;
     }
-    let edges = properties.iter().map(|it| edge(&mut scale, &values, it)).collect::<Result<_, _>>()?;
+    let edges =
+        properties.iter().map(|it| find_threshold(&mut sampler, &values, it)).collect::<Result<_, _>>()?;
     let of_grid = |value: &u64| {
-        let broken = scale.known.get(value).into_iter().flatten();
+        let broken = sampler.results.get(value).into_iter().flatten();
         (*value, broken.map(|(property, _)| *property).filter(|name| properties.contains(name)).collect())
     };
     Ok(Margin {
         axis,
         options: options.clone(),
-        placements: scale.placements,
-        runs: scale.runs,
+        placements: sampler.placements,
+        runs: sampler.runs,
         grid: values.iter().map(of_grid).collect(),
         edges,
         stopped: stop.is_raised(),
@@ -126,13 +137,13 @@ fn grid(options: &MarginOptions) -> Vec<u64> {
 }
 
 /// Measures a lock at different values of one fault size or setting, and caches the results.
-pub(crate) struct Scale<'a> {
-    field: &'a SearchTarget<'a>,
+pub(crate) struct AxisSampler<'a> {
+    target: &'a SearchTarget<'a>,
     axis: Axis,
     options: &'a MarginOptions,
-    known: BTreeMap<u64, Broken>,
+    results: BTreeMap<u64, Broken>,
     /// The cached fault-free run. It cannot be reused when a lock setting is being varied.
-    calm: Option<(Arc<Plan>, RunResult)>,
+    baseline: Option<(Arc<Plan>, RunResult)>,
     of_grid: usize,
     runs: u64,
     placements: usize,
@@ -140,35 +151,36 @@ pub(crate) struct Scale<'a> {
     on_progress: &'a mut dyn FnMut(&MarginProgress),
 }
 
-impl Scale<'_> {
+impl AxisSampler<'_> {
     /// The properties that break at this value, at any injection point.
     fn broken_at(&mut self, value: u64) -> Result<&Broken, String> {
-        if !self.known.contains_key(&value) {
+        if !self.results.contains_key(&value) {
             let broken = self.measure(value)?;
-            self.known.insert(value, broken);
-            let (measured, of_grid, runs) = (self.known.len(), self.of_grid, self.runs);
+            self.results.insert(value, broken);
+            let (measured, of_grid, runs) = (self.results.len(), self.of_grid, self.runs);
             (self.on_progress)(&MarginProgress { value, measured, of_grid, runs });
         }
-        Ok(&self.known[&value])
+        Ok(&self.results[&value])
     }
 
     fn measure(&mut self, value: u64) -> Result<Broken, String> {
-        let field = self.axis.tuned(self.field, value);
+        let target = self.axis.with_setting_at(self.target, value);
         let (axis, size) = match self.options.against {
             Some(against) if self.axis.setting().is_some() => against,
             _ => (self.axis, value),
         };
-        if self.axis.setting().is_some() || self.calm.is_none() {
-            let calm = Arc::new(field.fault_free_plan(0));
-            let seen = field.run(&calm, true)?;
-            self.calm = Some((calm, seen));
+        if self.axis.setting().is_some() || self.baseline.is_none() {
+            let baseline = Arc::new(target.fault_free_plan(0));
+            let recorded = target.run(&baseline, true)?;
+            self.baseline = Some((baseline, recorded));
         }
-        let (calm, seen) = self.calm.as_ref().expect("it was recorded just now");
-        let placements = axis.placements(calm, seen, None, size);
+        let (baseline, recorded) = self.baseline.as_ref().expect("it was recorded just now");
+        let placements = axis.placements(baseline, recorded, None, size);
         self.placements = self.placements.max(placements.len());
         self.runs += placements.len() as u64;
-        let threads = self.field.threads(threads(None));
-        let parts = in_parts(&placements, threads, |part| try_all(&field, calm, part, &[], self.stop))?;
+        let threads = self.target.threads(threads(None));
+        let parts =
+            in_parallel(&placements, threads, |part| try_all(&target, baseline, part, &[], self.stop))?;
         // For each property, keep the first failing run in list order, whichever thread ran it. `collect`
         // keeps the last value of a key.
         Ok(parts.into_iter().rev().flat_map(|part| part.broken).collect())
@@ -176,7 +188,7 @@ impl Scale<'_> {
 
     /// The largest value of the axis that the claims allow for a property.
     fn formula(&self, property: &str) -> ClaimedTolerance {
-        let Some(claim) = self.field.claims().iter().find(|claim| claim.property == property) else {
+        let Some(claim) = self.target.claims().iter().find(|claim| claim.property == property) else {
             return ClaimedTolerance::NotClaimed;
         };
         let Some(assumption) = self.axis.assumption() else { return ClaimedTolerance::Silent };
@@ -191,12 +203,12 @@ impl Scale<'_> {
 }
 
 /// The properties that the lock offers and this run violates.
-pub(crate) fn broken_in(field: &SearchTarget<'_>, plan: &Arc<Plan>, run: &RunResult) -> Broken {
+pub(crate) fn broken_in(target: &SearchTarget<'_>, plan: &Arc<Plan>, run: &RunResult) -> Broken {
     let violated = run.judgement.properties.iter().filter_map(|report| {
         let violation = report.verdict.violations().first()?.clone();
         Some((report.property, FailingRun { plan: plan.clone(), violation, cast: run.cast.clone() }))
     });
-    violated.filter(|(property, _)| field.variant.offers(property)).collect()
+    violated.filter(|(property, _)| target.variant.offers(property)).collect()
 }
 
 /// The results of runs with one set of faults each.
@@ -206,24 +218,24 @@ pub(crate) struct TriedPlacements {
 }
 
 /// Runs the fault-free plan with each of these sets of faults in turn, up to the first run that
-/// breaks one of the properties in `enough`.
+/// breaks one of the properties in `stop_at`.
 pub(crate) fn try_all(
-    field: &SearchTarget<'_>,
-    calm: &Plan,
+    target: &SearchTarget<'_>,
+    baseline: &Plan,
     placements: &[Vec<PlannedFault>],
-    enough: &[&'static str],
+    stop_at: &[&'static str],
     stop: &StopFlag,
 ) -> Result<TriedPlacements, String> {
-    let (mut plan, mut broken, mut runs) = (calm.clone(), Broken::new(), 0);
-    let (topology, mut buffers) = (field.topology(&Arc::new(calm.clone())), RunBuffers::default());
+    let (mut plan, mut broken, mut runs) = (baseline.clone(), Broken::new(), 0);
+    let (topology, mut buffers) = (target.topology(&Arc::new(baseline.clone())), RunBuffers::default());
     for faults in placements {
-        if stop.is_raised() || enough.iter().any(|property| broken.contains_key(property)) {
+        if stop.is_raised() || stop_at.iter().any(|property| broken.contains_key(property)) {
             break;
         }
         runs += 1;
         plan.faults = faults.clone();
         let shared = Arc::new(plan);
-        for (property, run) in broken_in(field, &shared, &field.run_on(&topology, &mut buffers, &shared)?) {
+        for (property, run) in broken_in(target, &shared, &target.run_on(&topology, &mut buffers, &shared)?) {
             broken.entry(property).or_insert(run);
         }
         plan = Arc::unwrap_or_clone(shared);

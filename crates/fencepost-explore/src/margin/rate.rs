@@ -19,7 +19,7 @@ pub struct Rate {
 /// Runs this many seeds at each value, with all faults of the axis's kind at that size. Seeds
 /// without such a fault are left out. Fails if fencepost itself panics.
 pub fn rates(
-    field: &SearchTarget<'_>,
+    target: &SearchTarget<'_>,
     axis: Axis,
     values: &[u64],
     seeds: u64,
@@ -27,16 +27,18 @@ pub fn rates(
 ) -> Result<Vec<Rate>, String> {
     let mut all = Vec::new();
     for value in values {
-        let tuned = axis.tuned(field, *value);
+        let with_setting_at = axis.with_setting_at(target, *value);
         let mut rate = Rate { value: *value, runs: 0, broken: BTreeMap::new() };
         for seed in (0..seeds).take_while(|_| !stop.is_raised()) {
-            let mut plan = tuned.plan(seed);
+            let mut plan = with_setting_at.plan(seed);
             if !axis.resize(&mut plan, *value) {
                 continue;
             }
             let plan = Arc::new(plan);
             rate.runs += 1;
-            for property in broken_in(&tuned, &plan, &tuned.run(&plan, false)?).into_keys() {
+            for property in
+                broken_in(&with_setting_at, &plan, &with_setting_at.run(&plan, false)?).into_keys()
+            {
                 *rate.broken.entry(property).or_default() += 1;
             }
         }

@@ -1,6 +1,6 @@
 //! Finds the values at which a lock changes from safe to broken.
 
-use super::{ClaimedTolerance, Scale};
+use super::{AxisSampler, ClaimedTolerance};
 use crate::StopFlag;
 use fencepost_model::{Cast, Plan, Violation};
 use std::sync::Arc;
@@ -46,23 +46,23 @@ pub struct FailingRun {
 }
 
 /// Finds the thresholds of a property, by bisecting wherever the verdict changes along the grid.
-pub(super) fn edge(
-    scale: &mut Scale<'_>,
+pub(super) fn find_threshold(
+    sampler: &mut AxisSampler<'_>,
     grid: &[u64],
     property: &'static str,
 ) -> Result<PropertyThreshold, String> {
-    let (resolution, stop) = (scale.options.resolution, scale.stop);
-    let mut breaks = |value| Ok(scale.broken_at(value)?.contains_key(property));
+    let (resolution, stop) = (sampler.options.resolution, sampler.stop);
+    let mut breaks = |value| Ok(sampler.broken_at(value)?.contains_key(property));
     let shape = pattern(grid, resolution, stop, &mut breaks)?;
-    let shown = match &shape {
+    let failing_value = match &shape {
         ThresholdPattern::Untried | ThresholdPattern::Safe => None,
         ThresholdPattern::Broken => grid.first().copied(),
         ThresholdPattern::Below { breaks, .. } | ThresholdPattern::Above { breaks, .. } => Some(*breaks),
         ThresholdPattern::NotMonotone(_) => grid.iter().copied().find(|value| breaks(*value) == Ok(true)),
     };
-    let failing_run = shown.and_then(|value| scale.known[&value].get(property).cloned());
-    let shape = if scale.placements == 0 { ThresholdPattern::Untried } else { shape };
-    let formula = scale.formula(property);
+    let failing_run = failing_value.and_then(|value| sampler.results[&value].get(property).cloned());
+    let shape = if sampler.placements == 0 { ThresholdPattern::Untried } else { shape };
+    let formula = sampler.formula(property);
     Ok(PropertyThreshold { property, shape, failing_run, formula })
 }
 
@@ -76,11 +76,11 @@ fn pattern(
 ) -> Result<ThresholdPattern, String> {
     let broken = grid.iter().map(|value| breaks(*value)).collect::<Result<Vec<bool>, String>>()?;
     let mut changes = Vec::new();
-    for place in (1..grid.len()).filter(|place| broken[*place] != broken[place - 1]) {
-        let (mut low, mut high) = (grid[place - 1], grid[place]);
+    for index in (1..grid.len()).filter(|index| broken[*index] != broken[index - 1]) {
+        let (mut low, mut high) = (grid[index - 1], grid[index]);
         while high - low > resolution.max(1) && !stop.is_raised() {
             let middle = between(low, high, resolution);
-            *(if breaks(middle)? == broken[place] { &mut high } else { &mut low }) = middle;
+            *(if breaks(middle)? == broken[index] { &mut high } else { &mut low }) = middle;
         }
         changes.push((low, high));
     }

@@ -14,7 +14,7 @@ use fencepost_model::{Assumption, Claim, Distribution, Plan, PlannedFault, Span,
 use std::sync::Arc;
 
 /// A clock drift larger than any lock allows for, in parts per million.
-const FAR_OFF: u64 = 450_000;
+const EXTREME_DRIFT_PPM: u64 = 450_000;
 
 /// The assumptions that each property of one lock was found to need.
 #[derive(Clone, Debug, Default)]
@@ -52,63 +52,64 @@ impl AssumptionResult {
 /// Computes which properties need which assumptions, from every plan with at most `deviations` faults.
 /// Reports the progress of each search to `on_progress`.
 pub fn matrix(
-    field: &SearchTarget<'_>,
+    target: &SearchTarget<'_>,
     deviations: usize,
     stop: &StopFlag,
     on_progress: &mut dyn FnMut(&SearchProgress),
 ) -> Result<Matrix, String> {
     let mut findings = SearchFindings::default();
-    let bases = bases(field);
-    for base in &bases {
+    let workloads = workloads(target);
+    for base in &workloads {
         let options = SystematicOptions { deviations, ..SystematicOptions::default() };
         let strategy = SystematicStrategy::new(base, options)?;
         let mut progress = SearchProgress::default();
         search(base, &strategy, SearchOptions::default(), &mut progress, stop, on_progress);
         findings.merge(progress.findings);
-        far_beyond(base, &mut findings, stop)?;
+        try_extreme_faults(base, &mut findings, stop)?;
         if stop.is_raised() {
             break;
         }
     }
     // Use the workload that outlasts the lease, because only it reveals a lease that ends early.
-    let [.., without_end] = &bases;
-    leaderless(without_end, &mut findings, stop)?;
-    Ok(Matrix::of(field, findings, stop.is_raised()))
+    let [.., ignoring_deadline] = &workloads;
+    try_leader_changes(ignoring_deadline, &mut findings, stop)?;
+    Ok(Matrix::of(target, findings, stop.is_raised()))
 }
 
 /// The workloads to try: as the scenario has it, work until just before the deadline, and work
 /// beyond the lease. For the last one, owners either obey or ignore their deadline.
-fn bases<'a>(field: &SearchTarget<'a>) -> [SearchTarget<'a>; 4] {
-    let lease = field.lease();
-    let reserve = field.span("reserve").unwrap_or(Span::ZERO);
+fn workloads<'a>(target: &SearchTarget<'a>) -> [SearchTarget<'a>; 4] {
+    let lease = target.lease();
+    let reserve = target.span("reserve").unwrap_or(Span::ZERO);
     let (nearly, long) = (Span(lease.0.saturating_sub(reserve.0) * 9 / 10), Span(2 * lease.0));
     let (nearly, long) = (Distribution::constant(nearly), Distribution::constant(long));
     [
-        field.with_workload(|_| {}),
-        field.with_workload(|workload| workload.hold = nearly),
-        field.with_workload(|workload| workload.hold = long.clone()),
-        field.with_workload(|workload| (workload.hold, workload.obeys_deadline) = (long, false)),
+        target.with_workload(|_| {}),
+        target.with_workload(|workload| workload.hold = nearly),
+        target.with_workload(|workload| workload.hold = long.clone()),
+        target.with_workload(|workload| (workload.hold, workload.obeys_deadline) = (long, false)),
     ]
 }
 
 /// Tries faults larger than those of an ordinary search: heavy clock drift, long replication lag, and clock
 /// steps longer than a run.
-fn far_beyond(
-    field: &SearchTarget<'_>,
+fn try_extreme_faults(
+    target: &SearchTarget<'_>,
     findings: &mut SearchFindings,
     stop: &StopFlag,
 ) -> Result<(), String> {
-    let calm = Arc::new(field.fault_free_plan(0));
-    let seen = field.run(&calm, true)?;
+    let baseline = Arc::new(target.fault_free_plan(0));
+    let recorded = target.run(&baseline, true)?;
     let sizes = [
-        (Axis::DriftPpm, FAR_OFF),
-        (Axis::ReplicationLag, field.lease().0 * 4),
-        (Axis::JumpBy, calm.length.0 * 10),
+        (Axis::DriftPpm, EXTREME_DRIFT_PPM),
+        (Axis::ReplicationLag, target.lease().0 * 4),
+        (Axis::JumpBy, baseline.length.0 * 10),
     ];
     for (axis, size) in sizes {
-        for faults in axis.placements(&calm, &seen, None, size).into_iter().take_while(|_| !stop.is_raised())
+        for faults in
+            axis.placements(&baseline, &recorded, None, size).into_iter().take_while(|_| !stop.is_raised())
         {
-            try_out(field, &calm, faults, findings);
+            run_with_faults(target, &baseline, faults, findings);
         }
     }
     Ok(())
@@ -117,35 +118,42 @@ fn far_beyond(
 /// Tests leases that one server grants and another expires. Kills each server in turn, and at that moment
 /// slows its clock and speeds up the others. The drift starts no earlier, because a slow server would not be
 /// elected.
-fn leaderless(
-    field: &SearchTarget<'_>,
+fn try_leader_changes(
+    target: &SearchTarget<'_>,
     findings: &mut SearchFindings,
     stop: &StopFlag,
 ) -> Result<(), String> {
-    let calm = Arc::new(field.fault_free_plan(0));
-    let seen = field.run(&calm, true)?;
-    for killed in deaths(&seen).into_iter().take_while(|_| !stop.is_raised()) {
-        let Some(Target::Named(dies)) = killed.what.target() else { continue };
-        let ppm = |server| if server == dies { -(FAR_OFF as i32) } else { FAR_OFF as i32 };
-        let drifts = server_machines(&calm).map(|server| drift(server, ppm(server)));
+    let baseline = Arc::new(target.fault_free_plan(0));
+    let recorded = target.run(&baseline, true)?;
+    for killed in deaths(&recorded).into_iter().take_while(|_| !stop.is_raised()) {
+        let Some(Target::Named(victim)) = killed.what.target() else { continue };
+        let ppm =
+            |server| if server == victim { -(EXTREME_DRIFT_PPM as i32) } else { EXTREME_DRIFT_PPM as i32 };
+        let drifts = server_machines(&baseline).map(|server| drift(server, ppm(server)));
         let mut faults = numbered(1, &killed.place, drifts);
         faults.push(killed);
-        try_out(field, &calm, faults, findings);
+        run_with_faults(target, &baseline, faults, findings);
     }
     Ok(())
 }
 
-fn try_out(field: &SearchTarget<'_>, calm: &Plan, faults: Vec<PlannedFault>, findings: &mut SearchFindings) {
-    let plan = Arc::new(Plan { faults, ..calm.clone() });
-    findings.count(&plan, field.run(&plan, false), field);
+fn run_with_faults(
+    target: &SearchTarget<'_>,
+    baseline: &Plan,
+    faults: Vec<PlannedFault>,
+    findings: &mut SearchFindings,
+) {
+    let plan = Arc::new(Plan { faults, ..baseline.clone() });
+    findings.count(&plan, target.run(&plan, false), target);
 }
 
 impl Matrix {
-    fn of(field: &SearchTarget<'_>, findings: SearchFindings, stopped: bool) -> Matrix {
+    fn of(target: &SearchTarget<'_>, findings: SearchFindings, stopped: bool) -> Matrix {
         let mut matrix = Matrix { stopped, ..Matrix::default() };
         // Skip claims that also hold without any assumption.
-        let rests = |claim: &&Claim| claim.alternatives.iter().all(|alternative| !alternative.is_empty());
-        for claim in field.claims().iter().filter(rests) {
+        let has_assumptions =
+            |claim: &&Claim| claim.alternatives.iter().all(|alternative| !alternative.is_empty());
+        for claim in target.claims().iter().filter(has_assumptions) {
             for bound in claim.alternatives.iter().flatten() {
                 matrix.cell(claim.property, bound.assumption).claimed = true;
             }

@@ -11,14 +11,14 @@ pub use matrix::{AssumptionResult, Matrix, matrix};
 
 use crate::replay::case_of;
 use crate::search::SearchTarget;
-use crate::shrink::what_to_keep;
+use crate::shrink::violation_to_keep;
 use crate::{Catalogue, ReplayError, ScenarioIndex, ViolationSignature};
 use fencepost_model::{FaultParameter, Plan, PlannedFault, Span};
 use fencepost_sim::{FaultOutcome, RunResult, Runtime};
 use std::sync::Arc;
 
 /// The smallest sufficient size of a fault is found to within `1 / PART` of its original size.
-const PART: u64 = 256;
+const RESOLUTION_DIVISOR: u64 = 256;
 
 #[derive(Clone, Debug)]
 pub struct Necessary {
@@ -58,32 +58,32 @@ pub fn necessary(
     runtime: Runtime,
 ) -> Result<Necessary, ReplayError> {
     let (plan, scenario) = case_of(catalogue, index, what)?;
-    let field = SearchTarget::new(catalogue, &scenario, &plan.case.variant, runtime)?;
-    let seen = field.run(&Arc::new(plan.clone()), false).map_err(ReplayError::Internal)?;
-    let signature = what_to_keep(&seen, property, what)?;
-    needed(&field, &plan, &seen, signature).map_err(ReplayError::Internal)
+    let target = SearchTarget::new(catalogue, &scenario, &plan.case.variant, runtime)?;
+    let recorded = target.run(&Arc::new(plan.clone()), false).map_err(ReplayError::Internal)?;
+    let signature = violation_to_keep(&recorded, property, what)?;
+    needed(&target, &plan, &recorded, signature).map_err(ReplayError::Internal)
 }
 
 fn needed(
-    field: &SearchTarget<'_>,
+    target: &SearchTarget<'_>,
     plan: &Plan,
-    seen: &RunResult,
+    recorded: &RunResult,
     signature: ViolationSignature,
 ) -> Result<Necessary, String> {
-    let mut trial = Trial { field, plan, signature: &signature, runs: 0 };
+    let mut trial = Trial { target, plan, signature: &signature, runs: 0 };
     let mut faults = Vec::new();
-    for (place, (fault, fate)) in plan.faults.iter().zip(&seen.fates).enumerate() {
-        let need = match fate {
-            FaultOutcome::Fired { .. } => trial.need(place)?,
+    for (index, (fault, outcome)) in plan.faults.iter().zip(&recorded.fates).enumerate() {
+        let need = match outcome {
+            FaultOutcome::Fired { .. } => trial.need(index)?,
             FaultOutcome::NotFired | FaultOutcome::NotOffered => Necessity::Idle,
         };
         faults.push(FaultNeed { fault: fault.clone(), need });
     }
-    let least = trial.enough()?;
-    trial.plan = &least;
+    let minimal = trial.enough()?;
+    trial.plan = &minimal;
     let mut enough = Vec::new();
-    for (place, fault) in least.faults.iter().enumerate() {
-        enough.push(FaultNeed { fault: fault.clone(), need: trial.need(place)? });
+    for (index, fault) in minimal.faults.iter().enumerate() {
+        enough.push(FaultNeed { fault: fault.clone(), need: trial.need(index)? });
     }
     let runs = trial.runs;
     Ok(Necessary { signature, faults, enough, runs })
@@ -91,37 +91,37 @@ fn needed(
 
 /// Reruns a plan with modified faults, to see whether the violation remains.
 struct Trial<'a> {
-    field: &'a SearchTarget<'a>,
+    target: &'a SearchTarget<'a>,
     plan: &'a Plan,
     signature: &'a ViolationSignature,
     runs: u64,
 }
 
 impl Trial<'_> {
-    fn stays(&mut self, faults: Vec<PlannedFault>) -> Result<bool, String> {
+    fn still_violates(&mut self, faults: Vec<PlannedFault>) -> Result<bool, String> {
         self.runs += 1;
         let plan = Plan { faults, ..self.plan.clone() };
-        let result = self.field.run(&Arc::new(plan), false)?;
+        let result = self.target.run(&Arc::new(plan), false)?;
         Ok(self.signature.violation(&result).is_some())
     }
 
     /// Removes faults one at a time as long as the violation remains, and returns the reduced plan.
     fn enough(&mut self) -> Result<Plan, String> {
-        let mut least = self.plan.clone();
-        for place in (0..least.faults.len()).rev() {
-            let mut without = least.faults.clone();
-            without.remove(place);
-            if self.stays(without.clone())? {
-                least.faults = without;
+        let mut minimal = self.plan.clone();
+        for index in (0..minimal.faults.len()).rev() {
+            let mut without = minimal.faults.clone();
+            without.remove(index);
+            if self.still_violates(without.clone())? {
+                minimal.faults = without;
             }
         }
-        Ok(least)
+        Ok(minimal)
     }
 
-    fn need(&mut self, place: usize) -> Result<Necessity, String> {
+    fn need(&mut self, index: usize) -> Result<Necessity, String> {
         let mut without = self.plan.faults.clone();
-        let fault = without.remove(place);
-        if self.stays(without)? {
+        let fault = without.remove(index);
+        if self.still_violates(without)? {
             return Ok(Necessity::No);
         }
         let mut what = fault.what.clone();
@@ -130,16 +130,16 @@ impl Trial<'_> {
         let Some(size) = what.size_mut().and_then(FaultParameter::amount) else {
             return Ok(Necessity::Yes(None));
         };
-        let (mut gone, mut stays) = (0, size);
-        while stays - gone > (size / PART).max(1) {
-            let middle = gone + (stays - gone) / 2;
+        let (mut too_small, mut sufficient) = (0, size);
+        while sufficient - too_small > (size / RESOLUTION_DIVISOR).max(1) {
+            let middle = too_small + (sufficient - too_small) / 2;
             let mut faults = self.plan.faults.clone();
-            faults[place].what.size_mut().expect("the fault has a size").set_amount(middle);
-            match self.stays(faults)? {
-                true => stays = middle,
-                false => gone = middle,
+            faults[index].what.size_mut().expect("the fault has a size").set_amount(middle);
+            match self.still_violates(faults)? {
+                true => sufficient = middle,
+                false => too_small = middle,
             }
         }
-        Ok(Necessity::Yes(Some((describe(stays), describe(size)))))
+        Ok(Necessity::Yes(Some((describe(sufficient), describe(size)))))
     }
 }

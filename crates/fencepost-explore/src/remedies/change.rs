@@ -50,7 +50,7 @@ impl RemedyChange {
 pub(super) const NO_LOCK: &str = "none";
 
 /// The locks to suggest instead. None of them depends on a single server.
-const OTHERS: [&str; 3] = ["redlock", "paxos", "raft"];
+const REPLACEMENT_LOCKS: [&str; 3] = ["redlock", "paxos", "raft"];
 
 /// The checks that a resource can make without fencing tokens.
 const WITHOUT_TOKENS: [Gate; 2] = [Gate::OncePerKey, Gate::IfVersion];
@@ -69,15 +69,16 @@ pub(super) fn changes(
         return all;
     }
     all.extend(gates(advice));
-    all.extend(OTHERS.iter().filter_map(|name| {
-        let like = &advice.variant;
-        let mut variant = other(catalogue, name, like)?;
-        let ttl = lease(&variant, like, advised.calm.work(advice).max(advised.calm.hold.unwrap_or_default()));
+    all.extend(REPLACEMENT_LOCKS.iter().filter_map(|name| {
+        let original = &advice.variant;
+        let mut variant = other(catalogue, name, original)?;
+        let ttl =
+            lease(&variant, original, advised.calm.work(advice).max(advised.calm.hold.unwrap_or_default()));
         if let Some(ttl) = ttl {
             variant.settings.set("ttl", SettingValue::Span(ttl));
         }
         let name = variant.descriptor.name;
-        (name != like.descriptor.name)
+        (name != original.descriptor.name)
             .then(|| (RemedyChange::Lock { name, ttl }, advice.with_variant(variant)))
     }));
     all.extend(WITHOUT_TOKENS.iter().filter_map(|gate| {
@@ -91,13 +92,13 @@ pub(super) fn changes(
 
 /// The changes of options that the advice suggests.
 fn other_options(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advice)> {
-    let turn = |change: SuggestedChange| {
+    let apply = |change: SuggestedChange| {
         let changed = advice.with_settings(with_option(advice, &change.option, change.then.clone())?);
         Some((RemedyChange::Option(change), changed))
     };
     // Skip `persistence`, which the `Durable` remedy already covers.
     let all = advised.suggested_changes().into_iter().filter(|change| change.option != "persistence");
-    all.filter_map(turn).collect()
+    all.filter_map(apply).collect()
 }
 
 /// Remedies that turn on features of the lock that its current settings leave unused.
@@ -198,27 +199,27 @@ fn with_tokens(variant: &Variant) -> Option<Settings> {
 
 /// The lease for a replacement lock that does not renew: the current lease or twice the hold time, whichever
 /// is longer. `None` if the replacement does not accept that value.
-fn lease(other: &Variant, like: &Variant, hold: Span) -> Option<Span> {
-    let own = span_of(like, "ttl").unwrap_or_default();
+fn lease(other: &Variant, original: &Variant, hold: Span) -> Option<Span> {
+    let own = span_of(original, "ttl").unwrap_or_default();
     let least = own.max(hold.saturating_mul(2));
     let takes = |kind| matches!(kind, SettingKind::Span { min, max } if (min..=max).contains(&least));
     has(other, "ttl", takes).then_some(least)
 }
 
-/// Builds a replacement for `like` with the lock `name`, on servers that sync to disk before they answer.
-fn other(catalogue: &Catalogue, name: &str, like: &Variant) -> Option<Variant> {
+/// Builds a replacement for `original` with the lock `name`, on servers that sync to disk before they answer.
+fn other(catalogue: &Catalogue, name: &str, original: &Variant) -> Option<Variant> {
     let descriptor = catalogue.system(name)?.descriptor();
-    let Variant { gate, commit, provider, .. } = *like;
+    let Variant { gate, commit, provider, .. } = *original;
     let mut variant = Variant { gate, commit, provider, ..Variant::with_defaults(name, &descriptor) };
     if has(&variant, "persistence", |kind| matches!(kind, SettingKind::Word(_))) {
         variant.settings.set("persistence", DURABLE.into());
     }
-    let needs = [Some(like.gate), like.provider].into_iter().flatten().any(Gate::needs_tokens);
+    let needs = [Some(original.gate), original.provider].into_iter().flatten().any(Gate::needs_tokens);
     match with_tokens(&variant).filter(|_| needs) {
         Some(settings) => variant.settings = settings,
         None => {
             let checked = |gate: Gate| if gate.needs_tokens() { Gate::None } else { gate };
-            (variant.gate, variant.provider) = (checked(like.gate), like.provider.map(checked));
+            (variant.gate, variant.provider) = (checked(original.gate), original.provider.map(checked));
         }
     }
     Some(variant)

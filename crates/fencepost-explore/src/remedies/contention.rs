@@ -15,13 +15,13 @@ use std::sync::Arc;
 pub const CROWD: u32 = 4;
 
 /// The number of pieces of work for each client.
-const PIECES: u32 = 10;
+const JOBS_PER_CLIENT: u32 = 10;
 
 /// The number of fault-free runs from which the cost is measured.
-const CALM_RUNS: u64 = 3;
+const COST_RUNS: u64 = 3;
 
 /// The number of stress runs, each with many faults.
-const BAD_DAYS: u64 = 200;
+const STRESS_RUNS: u64 = 200;
 
 /// The longest simulated work. Longer work would only add more polling by waiters.
 const LONGEST_WORK: Span = Span::from_secs(2);
@@ -66,7 +66,7 @@ impl<'a> Contention<'a> {
         Ok(Contention { catalogue, scenario, variant: advice.variant.name.clone(), options })
     }
 
-    fn field(&self) -> Result<SearchTarget<'_>, String> {
+    fn target(&self) -> Result<SearchTarget<'_>, String> {
         SearchTarget::new(self.catalogue, &self.scenario, &self.variant, self.options.runtime)
             .map(SearchTarget::with_early_tail)
             .map_err(|refused| refused.to_string())
@@ -74,13 +74,13 @@ impl<'a> Contention<'a> {
 
     /// Measures the cost of the work if nothing goes wrong.
     pub fn cost(&self) -> Result<WorkCost, String> {
-        let field = self.field()?;
+        let target = self.target()?;
         let mut cost = WorkCost { pieces: 0, messages: 0, syncs: 0, in_vain: 0 };
         // Skip the measurement when tests sample injection points: they only compare verdicts, and these runs
         // are slow.
-        let runs = if self.options.places == PlaceSample::All { CALM_RUNS } else { 0 };
+        let runs = if self.options.places == PlaceSample::All { COST_RUNS } else { 0 };
         for seed in 0..runs {
-            let run = field.history(&Arc::new(field.fault_free_plan(seed)))?;
+            let run = target.history(&Arc::new(target.fault_free_plan(seed)))?;
             let begun = run.history.iter().filter(|event| begins(&event.kind, &run.cast)).count() as u64;
             let done = run.history.iter().filter(|event| is_done(&event.kind)).count() as u64;
             cost.pieces += begun;
@@ -93,11 +93,11 @@ impl<'a> Contention<'a> {
 
     /// Pauses clients, and loses, duplicates and delays messages to the resource.
     pub fn bad_days(&self, stop: &StopFlag) -> Result<BadDays, String> {
-        let field = self.field()?;
+        let target = self.target()?;
         let mut found = BadDays { plans: 0, broken: BTreeSet::new() };
-        for seed in (0..BAD_DAYS).take_while(|_| !stop.is_raised()) {
-            let plan = Arc::new(field.plan(seed));
-            let broken = broken_in(&field, &plan, &field.run(&plan, false)?).into_keys();
+        for seed in (0..STRESS_RUNS).take_while(|_| !stop.is_raised()) {
+            let plan = Arc::new(target.plan(seed));
+            let broken = broken_in(&target, &plan, &target.run(&plan, false)?).into_keys();
             found.broken.extend(broken.filter(|property| REPORTED_PROPERTIES.contains(property)));
             found.plans += 1;
         }
@@ -122,7 +122,7 @@ fn is_done(kind: &EventKind) -> bool {
 
 /// The transport and the faults for messages to the resource and the provider. Transactions need a
 /// stream, on which nothing is lost or duplicated.
-fn packet_faults(variant: &Variant, some: Span, length: Span) -> (&'static str, String) {
+fn packet_faults(variant: &Variant, shortest: Span, length: Span) -> (&'static str, String) {
     if variant.commit.is_transaction() {
         return ("stream", String::new());
     }
@@ -131,7 +131,7 @@ fn packet_faults(variant: &Variant, some: Span, length: Span) -> (&'static str, 
         format!(
             "\n[[fault]]\nat = \"0s\"\nloss = {{ who = \"{who}\", rate = \"5%\", hold = \"{length}\" }}\n\n\
              [[fault]]\nat = \"0s\"\nduplicate = {{ who = \"{who}\", rate = \"10%\", hold = \"{length}\" }}\n\n\
-             [[fault]]\nat = \"0s\"\nreorder = {{ who = \"{who}\", by = \"{some}\", hold = \"{length}\" }}\n"
+             [[fault]]\nat = \"0s\"\nreorder = {{ who = \"{who}\", by = \"{shortest}\", hold = \"{length}\" }}\n"
         )
     };
     let outside = variant.provider.map(|_| at(Site::Provider)).unwrap_or_default();
@@ -141,22 +141,22 @@ fn packet_faults(variant: &Variant, some: Span, length: Span) -> (&'static str, 
 fn text(advice: &Advice, calm: &BaselineFigures, count: u32) -> String {
     let hold = calm.work(advice).clamp(Span::from_millis(10), LONGEST_WORK);
     // Make the run long enough for all clients to finish their work, one after the other.
-    let turns = u64::from(2 * count * PIECES) + 10;
-    let (some, length) = (Span(hold.0 / 10), hold.saturating_mul(turns));
+    let turns = u64::from(2 * count * JOBS_PER_CLIENT) + 10;
+    let (shortest, length) = (Span(hold.0 / 10), hold.saturating_mul(turns));
     let longest = advice.environment.pause.as_ref().map_or(hold, |pause| pause.max.max(hold));
     let pause = longest.min(Span(length.0 / 2));
-    let gives_up = (calm.round_trip.saturating_mul(4)).max(Span::from_millis(50));
-    let (transport, packet_faults) = packet_faults(&advice.variant, some, length);
+    let timeout = (calm.round_trip.saturating_mul(4)).max(Span::from_millis(50));
+    let (transport, packet_faults) = packet_faults(&advice.variant, shortest, length);
     format!(
         "title = \"A crowd\"\n\
          about = \"Clients contend; they stop, and what they send to the resource is lost, doubled and late.\"\n\
-         seeds = {BAD_DAYS}\nlength = \"{length}\"\n\n\
+         seeds = {STRESS_RUNS}\nlength = \"{length}\"\n\n\
          [clients]\ncount = {count}\n\n[network]\nlatency = {latency}\n\n\
-         [workload]\nhold = {{ min = \"{some}\", max = \"{hold}\" }}\nthink = {{ min = \"0s\", max = \"{hold}\" }}\n\
-         per-owner = {PIECES}\npatience = \"{length}\"\nresource-timeout = \"{gives_up}\"\nobeys-deadline = {obeys}\n\
+         [workload]\nhold = {{ min = \"{shortest}\", max = \"{hold}\" }}\nthink = {{ min = \"0s\", max = \"{hold}\" }}\n\
+         per-owner = {JOBS_PER_CLIENT}\npatience = \"{length}\"\nresource-timeout = \"{timeout}\"\nobeys-deadline = {obeys}\n\
          transport = \"{transport}\"\n{lock}\n\
-         [[fault]]\nevery = {{ min = \"{some}\", max = \"{hold}\" }}\n\
-         pause = {{ who = \"client\", hold = {{ min = \"{some}\", max = \"{pause}\" }} }}\n\
+         [[fault]]\nevery = {{ min = \"{shortest}\", max = \"{hold}\" }}\n\
+         pause = {{ who = \"client\", hold = {{ min = \"{shortest}\", max = \"{pause}\" }} }}\n\
          {packet_faults}",
         latency = calm.latency(advice),
         obeys = advice.obeys_deadline,

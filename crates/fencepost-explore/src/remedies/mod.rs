@@ -63,9 +63,13 @@ impl RemedyResult {
     pub fn harm(&self) -> Vec<&'static str> {
         let all = self.cells.iter().flat_map(|cell| &cell.broken);
         let bad_days = self.bad_days.iter().flat_map(|days| &days.broken);
-        let anyway = self.long_work.iter().flat_map(|work| &work.harm).map(|(property, _)| property);
-        let mut left: Vec<&str> =
-            all.chain(bad_days).chain(anyway).copied().filter(|property| self.is_harm(property)).collect();
+        let without_fault = self.long_work.iter().flat_map(|work| &work.harm).map(|(property, _)| property);
+        let mut left: Vec<&str> = all
+            .chain(bad_days)
+            .chain(without_fault)
+            .copied()
+            .filter(|property| self.is_harm(property))
+            .collect();
         left.sort_by_key(|property| REPORTED_PROPERTIES.iter().position(|text| text == property));
         left.dedup();
         left
@@ -103,7 +107,8 @@ pub fn remedies(
     stop: &StopFlag,
     on_progress: &mut dyn FnMut(&RemedyChange),
 ) -> Result<Remedies, ReplayError> {
-    let asked = Asked { catalogue, advised, options, stop, has_replicas: has_replicas(&advice.variant) };
+    let trial =
+        RemedyTrial { catalogue, advised, options, stop, has_replicas: has_replicas(&advice.variant) };
     let hazards: Vec<(Hazard, u64)> =
         advised.rows.iter().filter_map(|row| Some((row.hazard, size(row)?))).collect();
     let mut rows: Vec<RemedyResult> = Vec::new();
@@ -114,7 +119,7 @@ pub fn remedies(
             continue;
         }
         on_progress(&change);
-        let row = match asked.row(change, &advice, &hazards) {
+        let row = match trial.row(change, &advice, &hazards) {
             // Skip a change whose combination of settings the lock rejects.
             Err(ReplayError::Refused(_)) if !rows.is_empty() => continue,
             row => row?,
@@ -144,7 +149,7 @@ fn size(row: &HazardResult) -> Option<u64> {
     }
 }
 
-struct Asked<'a> {
+struct RemedyTrial<'a> {
     catalogue: &'a Catalogue,
     advised: &'a AdviceResult,
     options: AdviseOptions,
@@ -153,7 +158,7 @@ struct Asked<'a> {
     has_replicas: bool,
 }
 
-impl Asked<'_> {
+impl RemedyTrial<'_> {
     /// The smallest amount of a hazard that did harm to the unchanged lock.
     fn harmful(&self, hazard: Hazard) -> Option<u64> {
         match self.advised.row(hazard)?.searched {

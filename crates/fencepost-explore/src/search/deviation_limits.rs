@@ -13,33 +13,33 @@ pub(super) struct DeviationLimits<'a> {
     within: Option<&'a ClaimLimits>,
     /// A copy of the plan, whose faults are reduced to what the claims allow.
     scratch: Plan,
-    /// Cache for `shaped`: each fault with its capped form, or `None` if the claims forbid it.
-    shapes: Vec<(Fault, Option<Fault>)>,
+    /// Cache for `capped`: each fault with its capped form, or `None` if the claims forbid it.
+    capped_faults: Vec<(Fault, Option<Fault>)>,
     /// Cache for `allows`: each fault, and whether the claims allow it in addition to the others.
     fits: Vec<(Fault, bool)>,
 }
 
 impl<'a> DeviationLimits<'a> {
     pub fn in_plan(within: Option<&'a ClaimLimits>, plan: &Arc<Plan>) -> DeviationLimits<'a> {
-        DeviationLimits { within, scratch: (**plan).clone(), shapes: Vec::new(), fits: Vec::new() }
+        DeviationLimits { within, scratch: (**plan).clone(), capped_faults: Vec::new(), fits: Vec::new() }
     }
 
     /// Caps a fault's size so that `of` such faults together stay within the lock's claims. Faults added
     /// later then never change earlier ones. `None` if the claims forbid the fault.
-    pub fn shaped(&mut self, fault: PlannedFault, of: usize) -> Option<PlannedFault> {
+    pub fn capped(&mut self, fault: PlannedFault, of: usize) -> Option<PlannedFault> {
         let Some(within) = self.within else { return Some(fault) };
-        let left = match self.shapes.iter().find(|(known, _)| are_alike(known, &fault.what)) {
+        let left = match self.capped_faults.iter().find(|(known, _)| are_alike(known, &fault.what)) {
             Some((_, left)) => left.clone(),
             None => {
                 let what = fault.what.clone();
                 self.scratch.faults = vec![fault.clone(); of.max(1)];
                 within.apply_to(&mut self.scratch);
                 let left = self.scratch.faults.drain(..).next().map(|fault| fault.what);
-                self.shapes.push((what, left.clone()));
+                self.capped_faults.push((what, left.clone()));
                 left
             }
         };
-        Some(PlannedFault { what: of_size(fault.what, left?), ..fault })
+        Some(PlannedFault { what: with_size_of(fault.what, left?), ..fault })
     }
 
     /// Whether the lock's claims still allow `last` on top of the `earlier` faults. Those must be
@@ -66,7 +66,7 @@ fn are_alike(one: &Fault, other: &Fault) -> bool {
 }
 
 /// The fault `what` with the size of `like`.
-fn of_size(what: Fault, like: Fault) -> Fault {
+fn with_size_of(what: Fault, like: Fault) -> Fault {
     match (what, like) {
         (Fault::Message { kind, nth, client, .. }, Fault::Message { effect, .. }) => {
             Fault::Message { kind, nth, client, effect }

@@ -1,7 +1,7 @@
 //! The results of a search so far.
 
 use super::SearchTarget;
-use crate::shrink::gravity;
+use crate::shrink::severity_rank;
 use crate::{Crash, StandingKind, ViolationSignature};
 use fencepost_model::{Cast, Instant, Plan, Span, Verdict, Violation};
 use fencepost_sim::{BranchResult, RunResult};
@@ -51,7 +51,7 @@ pub struct FoundViolation {
 }
 
 impl SearchFindings {
-    pub fn count(&mut self, plan: &Arc<Plan>, ran: Result<RunResult, String>, field: &SearchTarget<'_>) {
+    pub fn count(&mut self, plan: &Arc<Plan>, ran: Result<RunResult, String>, target: &SearchTarget<'_>) {
         let result = match ran {
             Ok(result) => result,
             Err(message) => {
@@ -67,7 +67,7 @@ impl SearchFindings {
                 self.unclear = Some((report.property, plan.clone()));
             }
             let violations = report.verdict.violations();
-            if violations.is_empty() || !field.variant.offers(report.property) {
+            if violations.is_empty() || !target.variant.offers(report.property) {
                 continue;
             }
             for violation in violations {
@@ -139,10 +139,10 @@ impl SearchFindings {
     }
 
     /// The violation to show first: unexpected before expected, then by severity.
-    pub fn most_severe<'a>(&'a self, field: &SearchTarget<'_>) -> Option<&'a FoundViolation> {
+    pub fn most_severe<'a>(&'a self, target: &SearchTarget<'_>) -> Option<&'a FoundViolation> {
         self.breaks.iter().min_by_key(|found| {
             let signature = ViolationSignature::of(found.property, &found.violation, &found.cast);
-            (!found.is_unexpected(field), gravity(&signature), found.run)
+            (!found.is_unexpected(target), severity_rank(&signature), found.run)
         })
     }
 
@@ -151,9 +151,9 @@ impl SearchFindings {
     /// `within = "claims"`.
     pub fn unexpected<'a>(
         &'a self,
-        field: &'a SearchTarget<'_>,
+        target: &'a SearchTarget<'_>,
     ) -> impl Iterator<Item = &'a FoundViolation> + 'a {
-        self.breaks.iter().filter(move |found| found.is_unexpected(field))
+        self.breaks.iter().filter(move |found| found.is_unexpected(target))
     }
 }
 
@@ -163,10 +163,10 @@ impl FoundViolation {
         self.violation.ends_the_run()
     }
 
-    pub fn is_unexpected(&self, field: &SearchTarget<'_>) -> bool {
-        let excused = field.variant.is_planted()
-            || (self.standing != StandingKind::Inside && !field.scenario.within_claims);
-        !excused || !field.scenario.expect.may_violate(&field.variant.name, self.property)
+    pub fn is_unexpected(&self, target: &SearchTarget<'_>) -> bool {
+        let excused = target.variant.is_planted()
+            || (self.standing != StandingKind::Inside && !target.scenario.within_claims);
+        !excused || !target.scenario.expect.may_violate(&target.variant.name, self.property)
     }
 }
 

@@ -71,9 +71,9 @@ impl fmt::Display for Deviation {
 }
 
 /// The clock drift to inject, in parts per million.
-const DRIFT: i32 = 100_000;
+const DRIFT_PPM: i32 = 100_000;
 /// The downtime of a process that restarts quickly, rather than staying down until the end of the run.
-const BACK: Span = Span::from_millis(10);
+const QUICK_RESTART: Span = Span::from_millis(10);
 
 /// The kinds of faults that a search tries, with durations that suit one lock variant.
 #[derive(Clone, Debug)]
@@ -87,8 +87,8 @@ pub struct Menu {
 impl Menu {
     /// Selects the faults to try on a search target. If `kinds` is empty, uses the kinds in the scenario, or
     /// all but `hang` if the scenario has no faults.
-    pub fn of(field: &SearchTarget<'_>, kinds: &[Deviation]) -> Menu {
-        let named = field.scenario.fault_kinds();
+    pub fn of(target: &SearchTarget<'_>, kinds: &[Deviation]) -> Menu {
+        let named = target.scenario.fault_kinds();
         let asked = Deviation::ALL.iter().filter(|(deviation, ..)| match kinds {
             [] => {
                 (named.is_empty() && *deviation != Deviation::Hang)
@@ -96,15 +96,15 @@ impl Menu {
             }
             kinds => kinds.contains(deviation),
         });
-        let calm = field.fault_free_plan(0);
+        let baseline = target.fault_free_plan(0);
         // Make faults clearly outlast the lease or renewal interval, because clock errors and message delays
         // could hide a small excess.
-        let beyond = |span: Span| span + Span(span.0 / 8) + Span(calm.network.latency.max().0 * 2);
+        let beyond = |span: Span| span + Span(span.0 / 8) + Span(baseline.network.latency.max().0 * 2);
         Menu {
             kinds: asked.map(|(deviation, ..)| *deviation).collect(),
-            past_renewal: beyond(field.renewal()),
-            past_lease: beyond(field.lease()),
-            to_end: calm.length,
+            past_renewal: beyond(target.renewal()),
+            past_lease: beyond(target.lease()),
+            to_end: baseline.length,
         }
     }
 
@@ -145,7 +145,7 @@ impl Menu {
         let is_server = place.role == ProcessRole::Server;
         let first = if is_server { PointKind::Deliver } else { PointKind::ClockRead };
         if place.is_first && kind == first {
-            for ppm in [DRIFT, -DRIFT] {
+            for ppm in [DRIFT_PPM, -DRIFT_PPM] {
                 add(Deviation::Drift, Fault::Drift { who: who(), ppm, hold: None });
             }
         }
@@ -158,7 +158,7 @@ impl Menu {
             return;
         }
         add(Deviation::Suspension, Fault::Suspend { who: who(), hold: self.past_lease });
-        for restart_after in [Some(BACK), None] {
+        for restart_after in [Some(QUICK_RESTART), None] {
             add(Deviation::Kill, Fault::Kill { who: who(), restart_after });
             add(Deviation::PowerCut, Fault::PowerCut { who: who(), restart_after });
         }

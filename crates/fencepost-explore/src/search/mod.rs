@@ -20,7 +20,7 @@ pub use menu::Deviation;
 pub use named_places::{Named, NamedPlaces};
 pub use part::PartialStrategy;
 pub use random::RandomStrategy;
-pub(crate) use random::names_any;
+pub(crate) use random::names_any_client;
 pub use state::{SearchState, StateError};
 pub use strategy::Strategy;
 pub use systematic::{PlaceScope, SystematicOptions, SystematicStrategy};
@@ -36,7 +36,7 @@ use std::thread;
 use std::time::Duration;
 
 /// The interval between progress reports.
-const TICK: Duration = Duration::from_millis(100);
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 
 #[derive(Clone, Copy, Debug, Default)]
 pub struct SearchOptions {
@@ -67,30 +67,30 @@ pub struct SearchProgress {
     pub lately: (u64, u64),
 }
 
-/// Continues the search from `progress`, and reports to `hear` periodically. No run starts after `stop` is
+/// Continues the search from `progress`, and reports to `on_progress` periodically. No run starts after `stop` is
 /// raised; the findings so far are kept.
 pub fn search(
-    field: &SearchTarget<'_>,
+    target: &SearchTarget<'_>,
     strategy: &dyn Strategy,
     options: SearchOptions,
     progress: &mut SearchProgress,
     stop: &StopFlag,
-    hear: &mut dyn FnMut(&SearchProgress),
+    on_progress: &mut dyn FnMut(&SearchProgress),
 ) -> SearchEnd {
-    let threads = field.threads(threads(options.jobs));
-    // Stop the workers with a separate flag, `over`, so that the caller's `stop` is never raised here.
-    let (next, over) = (AtomicU64::new(progress.unit), StopFlag::new());
+    let threads = target.threads(threads(options.jobs));
+    // Stop the workers with a separate flag, `finished`, so that the caller's `stop` is never raised here.
+    let (next, finished) = (AtomicU64::new(progress.unit), StopFlag::new());
     let (sender, receiver) = channel();
     thread::scope(|scope| {
         for _ in 0..threads {
-            let (next, over, sender) = (&next, &over, sender.clone());
+            let (next, finished, sender) = (&next, &finished, sender.clone());
             scope.spawn(move || {
                 loop {
                     let unit = next.fetch_add(1, Ordering::Relaxed);
-                    if strategy.units().is_some_and(|units| unit >= units) || over.is_raised() {
+                    if strategy.units().is_some_and(|units| unit >= units) || finished.is_raised() {
                         return;
                     }
-                    let Some(findings) = strategy.work(field, unit, over) else { return };
+                    let Some(findings) = strategy.work(target, unit, finished) else { return };
                     let is_last = findings.has_fatal_run();
                     // Sending fails only if the receiver panicked, and then that panic is reported.
                     let _ = sender.send((unit, findings));
@@ -101,16 +101,16 @@ pub fn search(
             });
         }
         drop(sender);
-        let merger = Merger { field, strategy, options, waiting: BTreeMap::new() };
-        let end = merger.listen(&receiver, progress, stop, hear);
-        over.raise();
+        let merger = Merger { target, strategy, options, waiting: BTreeMap::new() };
+        let end = merger.listen(&receiver, progress, stop, on_progress);
+        finished.raise();
         end
     })
 }
 
 /// Merges the findings of the work units in order, whichever thread finishes first.
 struct Merger<'a> {
-    field: &'a SearchTarget<'a>,
+    target: &'a SearchTarget<'a>,
     strategy: &'a dyn Strategy,
     options: SearchOptions,
     waiting: BTreeMap<u64, SearchFindings>,
@@ -122,7 +122,7 @@ impl Merger<'_> {
         units: &Receiver<(u64, SearchFindings)>,
         progress: &mut SearchProgress,
         stop: &StopFlag,
-        hear: &mut dyn FnMut(&SearchProgress),
+        on_progress: &mut dyn FnMut(&SearchProgress),
     ) -> SearchEnd {
         loop {
             if let Some(end) = self.end(progress) {
@@ -131,7 +131,7 @@ impl Merger<'_> {
             if stop.is_raised() {
                 return SearchEnd::Stopped;
             }
-            match units.recv_timeout(TICK) {
+            match units.recv_timeout(PROGRESS_INTERVAL) {
                 Ok((unit, findings)) => drop(self.waiting.insert(unit, findings)),
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return SearchEnd::Stopped,
@@ -139,17 +139,18 @@ impl Merger<'_> {
             while let Some(findings) = self.waiting.remove(&progress.unit) {
                 progress.take(findings);
                 if let Some(end) = self.end(progress) {
-                    hear(progress);
+                    on_progress(progress);
                     return end;
                 }
             }
-            hear(progress);
+            on_progress(progress);
         }
     }
 
     fn end(&self, progress: &SearchProgress) -> Option<SearchEnd> {
         let findings = &progress.findings;
-        let until = |found: &FoundViolation| self.options.until.is_some_and(|until| until(self.field, found));
+        let until =
+            |found: &FoundViolation| self.options.until.is_some_and(|until| until(self.target, found));
         // Also stop after a run that hangs or crashes the process, because further runs would do the same.
         if findings.has_fatal_run() || findings.breaks.iter().any(until) {
             return Some(SearchEnd::Broken);

@@ -9,7 +9,7 @@ use fencepost_sim::{FaultPlace, FaultPlaceKind, RunResult};
 use std::collections::BTreeMap;
 
 /// Messages that servers exchange periodically, whatever else happens.
-const STEADY: &[&str] = &["heartbeat", "heartbeat-reply", "ping", "pong", "hello"];
+const HEARTBEAT_KINDS: &[&str] = &["heartbeat", "heartbeat-reply", "ping", "pong", "hello"];
 
 /// A point at which a fault can be injected, with the names by which a plan refers to it.
 pub struct Named<'a> {
@@ -53,7 +53,7 @@ fn is_known(message: &str) -> bool {
 pub fn named<'a>(places: &'a [FaultPlace], cast: &'a Cast) -> Vec<Named<'a>> {
     let mut namer = Namer { cast, points: BTreeMap::new(), messages: BTreeMap::new() };
     let deliveries = deliveries(places);
-    let mut steady = Steady::of(places);
+    let mut heartbeats = Heartbeats::of(places);
     let name = |place: &'a FaultPlace| {
         let mut named = namer.name(place);
         if let FaultPlaceKind::Sent { target, arrives: Some(arrives), .. } = place.what {
@@ -61,7 +61,7 @@ pub fn named<'a>(places: &'a [FaultPlace], cast: &'a Cast) -> Vec<Named<'a>> {
                 deliveries.get(&target).and_then(|all| all.get(all.partition_point(|at| *at <= arrives)));
             named.past_neighbour = next.map(|next| next.since(arrives) + Span(1));
         }
-        named.is_repeated = steady.repeats(place);
+        named.is_repeated = heartbeats.repeats(place);
         named
     };
     places.iter().map(name).collect()
@@ -160,15 +160,15 @@ impl<'a> Namer<'a> {
 }
 
 /// Detects injection points that only repeat an earlier heartbeat.
-struct Steady<'a> {
+struct Heartbeats<'a> {
     /// The shortest time between two messages of a kind, from the same sender to the same receiver.
     periods: BTreeMap<&'a str, Span>,
     /// The time of the last heartbeat that was not a repeat, by process and direction (`true` for sent).
     counted: BTreeMap<(ProcessId, bool), Instant>,
 }
 
-impl<'a> Steady<'a> {
-    fn of(places: &'a [FaultPlace]) -> Steady<'a> {
+impl<'a> Heartbeats<'a> {
+    fn of(places: &'a [FaultPlace]) -> Heartbeats<'a> {
         let mut last: BTreeMap<(&str, ProcessId, ProcessId), Instant> = BTreeMap::new();
         let mut periods: BTreeMap<&str, Span> = BTreeMap::new();
         for place in places {
@@ -179,8 +179,8 @@ impl<'a> Steady<'a> {
                 *period = (*period).min(gap);
             }
         }
-        periods.retain(|label, _| STEADY.contains(label));
-        Steady { periods, counted: BTreeMap::new() }
+        periods.retain(|label, _| HEARTBEAT_KINDS.contains(label));
+        Heartbeats { periods, counted: BTreeMap::new() }
     }
 
     fn repeats(&mut self, place: &FaultPlace) -> bool {
@@ -218,7 +218,7 @@ impl<'a> NamedPlaces<'a> {
     /// Keeps only the injection points that involve this client: in its process, at its messages, and in its
     /// operations on servers.
     #[must_use]
-    pub fn around(mut self, client: &str) -> NamedPlaces<'a> {
+    pub fn involving(mut self, client: &str) -> NamedPlaces<'a> {
         let is_of = |owner: &str| owner.strip_prefix(client).is_some_and(|rest| rest.starts_with('.'));
         self.0.retain(|place| {
             place.process == client || place.client == Some(client) || place.owner.is_some_and(is_of)
@@ -229,7 +229,7 @@ impl<'a> NamedPlaces<'a> {
     /// Drops the injection points before the first leader election. Until then, clients only keep asking who
     /// the leader is.
     #[must_use]
-    pub fn under_a_leader(mut self, run: &RunResult) -> NamedPlaces<'a> {
+    pub fn after_first_election(mut self, run: &RunResult) -> NamedPlaces<'a> {
         let is_elected = |event: &&Event| {
             matches!(&event.kind, EventKind::Store(StoreEvent::Log { change: LogChange::Elected { .. }, .. }))
         };

@@ -25,8 +25,8 @@ impl Strategy for PartialStrategy {
         self.whole.units().map(|units| (units + of - part) / of)
     }
 
-    fn work(&self, field: &SearchTarget<'_>, unit: u64, stop: &StopFlag) -> Option<SearchFindings> {
-        self.whole.work(field, unit * self.partition.of + self.partition.part - 1, stop)
+    fn work(&self, target: &SearchTarget<'_>, unit: u64, stop: &StopFlag) -> Option<SearchFindings> {
+        self.whole.work(target, unit * self.partition.of + self.partition.part - 1, stop)
     }
 }
 

@@ -11,7 +11,7 @@ use std::hash::Hasher;
 use std::sync::Arc;
 
 /// The number of runs in one unit of work.
-const RUNS: u64 = 4;
+const RUNS_PER_UNIT: u64 = 4;
 
 /// Tries one plan per seed, each with a random subset of the scenario's faults and clients.
 #[derive(Clone, Copy, Debug, Default)]
@@ -37,21 +37,21 @@ impl Strategy for RandomStrategy {
         None
     }
 
-    fn work(&self, field: &SearchTarget<'_>, unit: u64, stop: &StopFlag) -> Option<SearchFindings> {
+    fn work(&self, target: &SearchTarget<'_>, unit: u64, stop: &StopFlag) -> Option<SearchFindings> {
         let mut findings = SearchFindings::default();
-        for seed in (0..RUNS).map(|run| self.from + unit * RUNS + run) {
+        for seed in (0..RUNS_PER_UNIT).map(|run| self.from + unit * RUNS_PER_UNIT + run) {
             if stop.is_raised() {
                 return None;
             }
             if findings.has_fatal_run() {
                 break;
             }
-            let mut plan = field.plan(seed);
+            let mut plan = target.plan(seed);
             if !self.as_written {
                 draw_configuration(&mut plan);
             }
             let plan = Arc::new(plan);
-            findings.count(&plan, field.run(&plan, false), field);
+            findings.count(&plan, target.run(&plan, false), target);
         }
         Some(findings)
     }
@@ -71,9 +71,9 @@ fn draw_configuration(plan: &mut Plan) {
     let most = plan.clients.len();
     if most > 2 {
         let clients = 2 + drawn("clients", most as u64 - 1) as usize;
-        let gone: Vec<String> = plan.clients.drain(clients..).map(|client| client.name).collect();
-        plan.machines.retain(|machine| !gone.contains(&machine.name));
-        plan.faults.retain(|fault| !names_any(fault, &gone));
+        let removed: Vec<String> = plan.clients.drain(clients..).map(|client| client.name).collect();
+        plan.machines.retain(|machine| !removed.contains(&machine.name));
+        plan.faults.retain(|fault| !names_any_client(fault, &removed));
     }
     if drawn("owners", 4) == 0 {
         for client in plan.clients.iter_mut().filter(|client| client.owners.len() == 1) {
@@ -87,7 +87,7 @@ fn draw_configuration(plan: &mut Plan) {
 }
 
 /// Whether a fault is aimed at one of these clients or an owner in it, or waits for one of them.
-pub(crate) fn names_any(fault: &fencepost_model::PlannedFault, clients: &[String]) -> bool {
+pub(crate) fn names_any_client(fault: &fencepost_model::PlannedFault, clients: &[String]) -> bool {
     let is_one = |name: &String| {
         clients.iter().any(|client| {
             name.strip_prefix(client.as_str()).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
@@ -109,7 +109,7 @@ mod tests {
     #[test]
     fn every_part_of_the_configuration_is_drawn() {
         let (mut lengths, mut clients) = ([0; 3], [0; 4]);
-        let (mut signature, mut whole) = (0, 0);
+        let mut kept = 0;
         for seed in 0..SEEDS {
             let mut drawn = plan(seed);
             let full = drawn.clone();
@@ -135,17 +135,16 @@ mod tests {
             };
             let left = repeated(&drawn);
             assert!(left == 0 || left == repeated(&full), "{left} of {}", repeated(&full));
-            signature += u64::from(left > 0);
-            whole += 1;
+            kept += u64::from(left > 0);
         }
-        assert!((SEEDS * 2 / 5..SEEDS * 3 / 5).contains(&signature), "{signature} of {whole}");
+        assert!((SEEDS * 2 / 5..SEEDS * 3 / 5).contains(&kept), "{kept} of {SEEDS}");
         assert!(lengths.iter().all(|runs| *runs > SEEDS / 4), "{lengths:?}");
         assert!(clients.iter().all(|runs| *runs > SEEDS / 6), "{clients:?}");
     }
 
     #[test]
     fn faults_that_need_a_missing_client_go_with_it() {
-        let gone = ["c1".to_owned()];
+        let removed = ["c1".to_owned()];
         let fault = |text: &str| plan_of(text, 0).faults.remove(0);
         for (text, is_named) in [
             ("at = '1s'\npause = { who = 'c1', hold = '1s' }", true),
@@ -155,7 +154,7 @@ mod tests {
             ("message = { kind = 'acquire', client = 'c1', lose = true }", true),
             ("at = '1s'\npartition = { who = 'c2', from = 'c1', hold = '1s' }", true),
         ] {
-            assert_eq!(names_any(&fault(text), &gone), is_named, "{text}");
+            assert_eq!(names_any_client(&fault(text), &removed), is_named, "{text}");
         }
     }
 }

@@ -50,13 +50,13 @@ pub enum StateError {
 
 impl SearchState {
     /// Identifies a search in its file: by scenario, variant, strategy and limits.
-    pub fn name(field: &SearchTarget<'_>, strategy: &dyn Strategy) -> String {
-        let (scenario, variant) = (field.scenario, &field.variant.name);
+    pub fn name(target: &SearchTarget<'_>, strategy: &dyn Strategy) -> String {
+        let (scenario, variant) = (target.scenario, &target.variant.name);
         let bounds = strategy.bounds().join("; ");
         format!("{:016x}/{variant} {} {bounds}", scenario.digest, strategy.word())
     }
 
-    pub fn of(field: &SearchTarget<'_>, strategy: &dyn Strategy, progress: &SearchProgress) -> SearchState {
+    pub fn of(target: &SearchTarget<'_>, strategy: &dyn Strategy, progress: &SearchProgress) -> SearchState {
         let findings = &progress.findings;
         let stored = |found: &super::FoundViolation| StoredBreak {
             property: found.property.to_owned(),
@@ -68,7 +68,7 @@ impl SearchState {
         SearchState {
             format: FORMAT,
             version: env!("CARGO_PKG_VERSION").to_owned(),
-            what: SearchState::name(field, strategy),
+            what: SearchState::name(target, strategy),
             unit: progress.unit,
             runs: findings.runs,
             virtual_time: findings.virtual_time,
@@ -86,15 +86,15 @@ impl SearchState {
         if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
             fs::create_dir_all(folder)?;
         }
-        let beside = path.with_extension("new");
-        fs::write(&beside, serde_json::to_vec(self).map_err(io::Error::other)?)?;
-        fs::rename(&beside, path)
+        let temporary = path.with_extension("new");
+        fs::write(&temporary, serde_json::to_vec(self).map_err(io::Error::other)?)?;
+        fs::rename(&temporary, path)
     }
 
     /// Reads the progress of this search; `None` if the file does not exist.
     pub fn read(
         path: &Path,
-        field: &SearchTarget<'_>,
+        target: &SearchTarget<'_>,
         strategy: &dyn Strategy,
     ) -> Result<Option<SearchProgress>, StateError> {
         let text = match fs::read(path) {
@@ -110,13 +110,13 @@ impl SearchState {
                 state.format, state.version
             )));
         }
-        if state.what != SearchState::name(field, strategy) {
+        if state.what != SearchState::name(target, strategy) {
             return Err(StateError::Another);
         }
-        Ok(Some(state.progress(field)))
+        Ok(Some(state.progress(target)))
     }
 
-    fn progress(self, field: &SearchTarget<'_>) -> SearchProgress {
+    fn progress(self, target: &SearchTarget<'_>) -> SearchProgress {
         let mut findings = SearchFindings {
             behaviours: self.behaviours.into_iter().collect(),
             nearest: self.nearest.map(|(gap, plan)| (gap, Arc::new(plan))),
@@ -125,11 +125,11 @@ impl SearchState {
         for stored in self.breaks {
             let plan = Arc::new(stored.plan);
             let mut alone = SearchFindings::default();
-            alone.count(&plan, field.run(&plan, false), field);
-            let is_it = |found: &super::FoundViolation| {
+            alone.count(&plan, target.run(&plan, false), target);
+            let is_same = |found: &super::FoundViolation| {
                 found.property == stored.property && format!("{:?}", found.standing) == stored.standing
             };
-            if let Some(found) = alone.breaks.into_iter().find(is_it) {
+            if let Some(found) = alone.breaks.into_iter().find(is_same) {
                 findings.breaks.push(super::FoundViolation { runs: stored.runs, run: stored.run, ..found });
             }
         }

@@ -16,5 +16,5 @@ pub trait Strategy: Sync {
     fn units(&self) -> Option<u64>;
 
     /// Runs every plan of a unit; `None` if `stop` was raised before the end.
-    fn work(&self, field: &SearchTarget<'_>, unit: u64, stop: &StopFlag) -> Option<SearchFindings>;
+    fn work(&self, target: &SearchTarget<'_>, unit: u64, stop: &StopFlag) -> Option<SearchFindings>;
 }

@@ -22,10 +22,10 @@ use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
 /// The number of runs per work unit, for plans with a single fault.
-const RUNS: usize = 16;
+const RUNS_PER_UNIT: usize = 16;
 /// Plans normally resume from a shared simulated prefix. One in this many is also run from the start, as a
 /// cross-check.
-const CHECKED: usize = 100;
+const CROSS_CHECK_ONE_IN: usize = 100;
 
 /// The points of a run at which faults are injected.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -60,7 +60,7 @@ pub struct SystematicStrategy {
     menu: Menu,
     horizon: fencepost_model::Span,
     /// The fault-free plan.
-    calm: Plan,
+    baseline: Plan,
     topology: Topology,
     first: Level,
     /// The limits set by the claims, if the search has to stay inside them.
@@ -93,19 +93,20 @@ struct Step {
 
 impl SystematicStrategy {
     /// Lists the faults that can be injected into the fault-free run. Fails if fencepost itself panics.
-    pub fn new(field: &SearchTarget<'_>, options: SystematicOptions) -> Result<SystematicStrategy, String> {
-        let menu = Menu::of(field, &options.kinds);
-        let calm = field.fault_free_plan(options.seed);
-        let within = field.scenario.within_claims.then(|| ClaimLimits::of(&field.variant, &calm.workload));
-        let plan = Arc::new(calm.clone());
+    pub fn new(target: &SearchTarget<'_>, options: SystematicOptions) -> Result<SystematicStrategy, String> {
+        let menu = Menu::of(target, &options.kinds);
+        let baseline = target.fault_free_plan(options.seed);
+        let within =
+            target.scenario.within_claims.then(|| ClaimLimits::of(&target.variant, &baseline.workload));
+        let plan = Arc::new(baseline.clone());
         let mut limits = DeviationLimits::in_plan(within.as_ref(), &plan);
-        let level = Level::of(&field.run(&plan, true)?, (&menu, &options), &mut limits, 0..usize::MAX);
-        let (horizon, topology) = (calm.length, field.topology(&plan));
+        let level = Level::of(&target.run(&plan, true)?, (&menu, &options), &mut limits, 0..usize::MAX);
+        let (horizon, topology) = (baseline.length, target.topology(&plan));
         Ok(SystematicStrategy {
             options,
             menu,
             horizon,
-            calm,
+            baseline,
             topology,
             first: level,
             within,
@@ -120,11 +121,11 @@ impl SystematicStrategy {
 
     /// The number of work units that contain the single-fault plans.
     fn chunks(&self) -> u64 {
-        self.first.steps.len().div_ceil(RUNS) as u64
+        self.first.steps.len().div_ceil(RUNS_PER_UNIT) as u64
     }
 
     fn plan(&self, steps: &[&Step]) -> Arc<Plan> {
-        let mut plan = self.calm.clone();
+        let mut plan = self.baseline.clone();
         plan.faults = faults_of(steps);
         Arc::new(plan)
     }
@@ -132,7 +133,7 @@ impl SystematicStrategy {
     /// Runs every plan that adds exactly `more` faults to those already chosen.
     fn deepen(
         &self,
-        field: &SearchTarget<'_>,
+        target: &SearchTarget<'_>,
         steps: &[&Step],
         end: usize,
         more: usize,
@@ -143,10 +144,10 @@ impl SystematicStrategy {
         let last = steps.last().map(|step| (step.place, step.choice));
         let (places, mut limits) =
             (last.map_or(0, |last| last.0)..end, DeviationLimits::in_plan(self.within.as_ref(), &plan));
-        let level = match field.places_on(&self.topology, &mut buffers, &plan, FaultPlaceListing::Listed) {
+        let level = match target.places_on(&self.topology, &mut buffers, &plan, FaultPlaceListing::Listed) {
             Ok(result) => Level::of(&result, (&self.menu, &self.options), &mut limits, places),
             Err(message) => {
-                findings.count(&plan, Err(message), field);
+                findings.count(&plan, Err(message), target);
                 return Some(());
             }
         };
@@ -159,9 +160,9 @@ impl SystematicStrategy {
             if !limits.allows(&plan.faults, &step.fault) {
                 findings.outside += 1;
             } else if more > 1 {
-                self.deepen(field, &[steps, &[&step]].concat(), usize::MAX, more - 1, stop, findings)?;
+                self.deepen(target, &[steps, &[&step]].concat(), usize::MAX, more - 1, stop, findings)?;
             } else {
-                let is_cross_checked = branches.len() % CHECKED == 0;
+                let is_cross_checked = branches.len() % CROSS_CHECK_ONE_IN == 0;
                 branches.push(Branch {
                     step: step.at.0,
                     passed: step.at.1,
@@ -170,20 +171,20 @@ impl SystematicStrategy {
                 });
             }
         }
-        self.run_all(field, &mut buffers, &plan, &branches.into(), stop, findings)
+        self.run_all(target, &mut buffers, &plan, &branches.into(), stop, findings)
     }
 
     /// Runs the plan with each of these faults added.
     fn run_all(
         &self,
-        field: &SearchTarget<'_>,
+        target: &SearchTarget<'_>,
         buffers: &mut RunBuffers,
         trunk: &Arc<Plan>,
         branches: &Arc<Vec<Branch>>,
         stop: &StopFlag,
         findings: &mut SearchFindings,
     ) -> Option<()> {
-        let results = field.run_branches(&self.topology, trunk, branches, || stop.is_raised());
+        let results = target.run_branches(&self.topology, trunk, branches, || stop.is_raised());
         for (index, branch) in branches.iter().enumerate() {
             if stop.is_raised() {
                 return None;
@@ -199,29 +200,30 @@ impl SystematicStrategy {
                 continue;
             }
             let plan = branch.plan(trunk);
-            let mut ran = field.run_on(&self.topology, buffers, &plan);
+            let mut ran = target.run_on(&self.topology, buffers, &plan);
             if let (Some(branched), Ok(alone)) = (result, &ran)
                 && *branched != BranchResult::of(alone)
             {
                 ran = Err(format!("{branched:?} as a branch, but {:?} alone", BranchResult::of(alone)));
             }
-            findings.count(&plan, ran, field);
+            findings.count(&plan, ran, target);
         }
         Some(())
     }
 
     /// For each single-fault plan, the first point from which its run continues like an earlier one;
     /// `usize::MAX` if there is none.
-    fn ends(&self, field: &SearchTarget<'_>) -> &[usize] {
+    fn ends(&self, target: &SearchTarget<'_>) -> &[usize] {
         self.ends.get_or_init(|| {
-            let mut met: BTreeSet<u64> = self.first.states.iter().copied().collect();
+            let mut known_states: BTreeSet<u64> = self.first.states.iter().copied().collect();
             let mut buffers = RunBuffers::default();
             let end = |step: &Step| {
                 let plan = self.plan(&[step]);
-                let ran = field.places_on(&self.topology, &mut buffers, &plan, FaultPlaceListing::WithStates);
+                let ran =
+                    target.places_on(&self.topology, &mut buffers, &plan, FaultPlaceListing::WithStates);
                 let Ok(result) = ran else { return usize::MAX };
                 for (place, passed) in result.places.iter().enumerate().skip(step.place + 1) {
-                    if !met.insert(passed.state()) {
+                    if !known_states.insert(passed.state()) {
                         return place;
                     }
                 }
@@ -251,7 +253,7 @@ impl Level {
             level.places += 1;
             let first = level.steps.len();
             for (choice, (_, fault)) in menu.at(named).into_iter().enumerate() {
-                match limits.shaped(fault, options.deviations) {
+                match limits.capped(fault, options.deviations) {
                     // Skip duplicates: the claims may cap different faults to the same size.
                     Some(fault) if level.steps[first..].iter().any(|step| step.fault.what == fault.what) => {}
                     Some(fault) => {
@@ -301,20 +303,20 @@ impl Strategy for SystematicStrategy {
         Some(1 + one + deeper as u64)
     }
 
-    fn work(&self, field: &SearchTarget<'_>, unit: u64, stop: &StopFlag) -> Option<SearchFindings> {
+    fn work(&self, target: &SearchTarget<'_>, unit: u64, stop: &StopFlag) -> Option<SearchFindings> {
         let mut findings = SearchFindings::default();
         if stop.is_raised() {
             return None;
         }
         let Some(unit) = unit.checked_sub(1) else {
-            let calm = Arc::new(self.calm.clone());
-            findings.count(&calm, field.run(&calm, false), field);
+            let baseline = Arc::new(self.baseline.clone());
+            findings.count(&baseline, target.run(&baseline, false), target);
             findings.outside += self.first.outside;
             return Some(findings);
         };
         let Some(unit) = unit.checked_sub(self.chunks()) else {
-            let (from, mut buffers) = (unit as usize * RUNS, RunBuffers::default());
-            for step in self.first.steps.iter().skip(from).take(RUNS) {
+            let (from, mut buffers) = (unit as usize * RUNS_PER_UNIT, RunBuffers::default());
+            for step in self.first.steps.iter().skip(from).take(RUNS_PER_UNIT) {
                 if stop.is_raised() {
                     return None;
                 }
@@ -322,16 +324,16 @@ impl Strategy for SystematicStrategy {
                     break;
                 }
                 let plan = self.plan(&[step]);
-                let ran = field.run_on(&self.topology, &mut buffers, &plan);
-                findings.count(&plan, ran, field);
+                let ran = target.run_on(&self.topology, &mut buffers, &plan);
+                findings.count(&plan, ran, target);
             }
             return Some(findings);
         };
         let (more, place) =
             (1 + unit as usize / self.first.steps.len(), unit as usize % self.first.steps.len());
-        let end = if self.options.merge { self.ends(field)[place] } else { usize::MAX };
+        let end = if self.options.merge { self.ends(target)[place] } else { usize::MAX };
         findings.merged += u64::from(end != usize::MAX);
-        self.deepen(field, &[&self.first.steps[place]], end, more, stop, &mut findings)?;
+        self.deepen(target, &[&self.first.steps[place]], end, more, stop, &mut findings)?;
         Some(findings)
     }
 }

@@ -26,7 +26,7 @@ pub struct SearchTarget<'a> {
     system: &'a dyn SimSystem,
     workload: &'a dyn Workload<SimEnv>,
     rules: Arc<Rules>,
-    watch: Option<&'a PlanMonitor>,
+    monitor: Option<&'a PlanMonitor>,
     /// Whether the lock is built in. External locks may keep state outside the simulation, so their runs
     /// cannot resume from a shared prefix.
     is_shipped: bool,
@@ -40,7 +40,7 @@ impl<'a> SearchTarget<'a> {
         variant: &str,
         runtime: Runtime,
     ) -> Result<SearchTarget<'a>, Refused> {
-        let variant = scenario.variants[crate::selection::place_of(scenario, variant)?].clone();
+        let variant = scenario.variants[crate::selection::variant_index(scenario, variant)?].clone();
         let plan = scenario.plan(&variant.name, 0);
         let system = catalogue.system(&plan.variant.lock);
         let workload = catalogue.workload(&plan.workload.name);
@@ -57,7 +57,7 @@ impl<'a> SearchTarget<'a> {
             system,
             workload,
             rules,
-            watch: catalogue.plan_watch(),
+            monitor: catalogue.plan_monitor(),
             is_shipped: catalogue.is_shipped(&plan.variant.lock),
         })
     }
@@ -65,7 +65,7 @@ impl<'a> SearchTarget<'a> {
     /// Returns this target with other settings, which must not change the number of machines.
     pub fn with_settings(&self, settings: Settings) -> SearchTarget<'a> {
         let variant = Variant { settings, ..self.variant.clone() };
-        self.like(variant, self.workload_plan.clone())
+        self.reconfigured(variant, self.workload_plan.clone())
     }
 
     /// Makes runs end soon after their clients have finished.
@@ -76,13 +76,13 @@ impl<'a> SearchTarget<'a> {
     pub fn with_workload(&self, edit: impl FnOnce(&mut WorkloadPlan)) -> SearchTarget<'a> {
         let mut workload = self.plan(0).workload;
         edit(&mut workload);
-        self.like(self.variant.clone(), Some(workload))
+        self.reconfigured(self.variant.clone(), Some(workload))
     }
 
-    fn like(&self, variant: Variant, workload_plan: Option<WorkloadPlan>) -> SearchTarget<'a> {
-        let mut field = SearchTarget { variant, workload_plan, rules: self.rules.clone(), ..*self };
-        field.rules = Arc::new(Rules::of(&self.system.descriptor(), &field.plan(0)));
-        field
+    fn reconfigured(&self, variant: Variant, workload_plan: Option<WorkloadPlan>) -> SearchTarget<'a> {
+        let mut target = SearchTarget { variant, workload_plan, rules: self.rules.clone(), ..*self };
+        target.rules = Arc::new(Rules::of(&self.system.descriptor(), &target.plan(0)));
+        target
     }
 
     /// The plan for this seed, with this target's settings and workload.
@@ -131,7 +131,7 @@ impl<'a> SearchTarget<'a> {
 
     /// The number of threads for running plans: `wanted`, or fewer if the plan monitor requires it.
     pub(crate) fn threads(&self, wanted: usize) -> usize {
-        self.watch.map_or(wanted, |watch| watch.threads(wanted))
+        self.monitor.map_or(wanted, |monitor| monitor.threads(wanted))
     }
 
     /// Builds the machines, processes and owners of a plan. Plans that differ only in their faults can share
@@ -143,21 +143,27 @@ impl<'a> SearchTarget<'a> {
     /// Runs a plan. `record` keeps its history and injection points. Fails if fencepost itself panics.
     pub fn run(&self, plan: &Arc<Plan>, record: bool) -> Result<RunResult, String> {
         let options = self.options(record);
-        self.watched(plan, || self.run_here(&self.topology(plan), &mut RunBuffers::default(), plan, options))
+        self.monitored(plan, || {
+            self.run_here(&self.topology(plan), &mut RunBuffers::default(), plan, options)
+        })
     }
 
     /// Runs a plan and records only its history, which is several times faster than also recording injection
     /// points.
     pub fn history(&self, plan: &Arc<Plan>) -> Result<RunResult, String> {
         let options = RunOptions { places: FaultPlaceListing::Off, ..self.options(true) };
-        self.watched(plan, || self.run_here(&self.topology(plan), &mut RunBuffers::default(), plan, options))
+        self.monitored(plan, || {
+            self.run_here(&self.topology(plan), &mut RunBuffers::default(), plan, options)
+        })
     }
 
     /// Runs a plan and records its history and injection points, without the costly state digest at each
     /// point.
     pub fn history_with_places(&self, plan: &Arc<Plan>) -> Result<RunResult, String> {
         let options = RunOptions { places: FaultPlaceListing::Listed, ..self.options(true) };
-        self.watched(plan, || self.run_here(&self.topology(plan), &mut RunBuffers::default(), plan, options))
+        self.monitored(plan, || {
+            self.run_here(&self.topology(plan), &mut RunBuffers::default(), plan, options)
+        })
     }
 
     /// Runs a plan on an existing topology, and reuses the memory of the previous run.
@@ -168,7 +174,7 @@ impl<'a> SearchTarget<'a> {
         plan: &Arc<Plan>,
     ) -> Result<RunResult, String> {
         let options = self.options(false);
-        self.watched(plan, || self.run_here(topology, buffers, plan, options))
+        self.monitored(plan, || self.run_here(topology, buffers, plan, options))
     }
 
     /// Runs plans that each add one fault to `trunk`, simulating their common prefix only once. Returns the
@@ -181,14 +187,14 @@ impl<'a> SearchTarget<'a> {
         branches: &Arc<Vec<Branch>>,
         stop: impl Fn() -> bool,
     ) -> Vec<BranchResult> {
-        if !self.is_shipped || self.watch.is_some_and(PlanMonitor::is_careful) {
+        if !self.is_shipped || self.monitor.is_some_and(PlanMonitor::runs_one_at_a_time) {
             return Vec::new();
         }
         let run = |begin: &mut dyn FnMut(usize) -> bool| {
             run_branches(topology, trunk, self.system, self.workload, branches, begin)
         };
-        match self.watch {
-            Some(watch) => watch.over_branches(trunk, branches, |announce| {
+        match self.monitor {
+            Some(monitor) => monitor.monitor_branches(trunk, branches, |announce| {
                 run(&mut |index| {
                     announce(index);
                     !stop()
@@ -207,7 +213,7 @@ impl<'a> SearchTarget<'a> {
         places: FaultPlaceListing,
     ) -> Result<RunResult, String> {
         let options = RunOptions { judge: false, compare: false, places, ..self.options(false) };
-        self.watched(plan, || self.run_here(topology, buffers, plan, options))
+        self.monitored(plan, || self.run_here(topology, buffers, plan, options))
     }
 
     fn options(&self, record: bool) -> RunOptions {
@@ -226,9 +232,9 @@ impl<'a> SearchTarget<'a> {
         run_on(topology, buffers, plan, self.system, self.workload, options)
     }
 
-    fn watched(&self, plan: &Arc<Plan>, run: impl FnOnce() -> RunResult) -> Result<RunResult, String> {
-        match self.watch {
-            Some(watch) => watch.over(plan, || catch_panic(run)),
+    fn monitored(&self, plan: &Arc<Plan>, run: impl FnOnce() -> RunResult) -> Result<RunResult, String> {
+        match self.monitor {
+            Some(monitor) => monitor.monitor_run(plan, || catch_panic(run)),
             None => catch_panic(run),
         }
     }

@@ -10,7 +10,7 @@ use fencepost_scenario::{Vocabulary, parse};
 use fencepost_sim::{RunResult, Runtime};
 
 /// The maximum number of attempts, because a user is waiting for the result.
-const MOST: u64 = 20_000;
+const MAX_ATTEMPTS: u64 = 20_000;
 
 pub(super) struct Attempts<'a> {
     catalogue: &'a Catalogue,
@@ -49,8 +49,8 @@ impl<'a> Attempts<'a> {
     }
 
     /// Whether the user has stopped the shrinking, or the limit on attempts is reached.
-    pub fn are_over(&self) -> bool {
-        self.stop.is_raised() || self.tried >= MOST
+    pub fn must_stop(&self) -> bool {
+        self.stop.is_raised() || self.tried >= MAX_ATTEMPTS
     }
 
     pub fn signature(&self) -> &ViolationSignature {
@@ -73,7 +73,7 @@ impl<'a> Attempts<'a> {
 
     /// Registers control runs (twins), which must violate nothing new as the scenario shrinks. Skips those
     /// that cannot run `draft`.
-    pub fn watch(&mut self, twins: Vec<Twin>, draft: &ScenarioDraft) {
+    pub fn add_twins(&mut self, twins: Vec<Twin>, draft: &ScenarioDraft) {
         for twin in twins {
             if let Some(broken) = self.broken_by(&twin, draft) {
                 self.twins.push((twin, broken));
@@ -82,11 +82,11 @@ impl<'a> Attempts<'a> {
     }
 
     /// Describes each change that prevents the violation in the smallest scenario, such as "without faults".
-    pub fn survivors(&self) -> Vec<String> {
+    pub fn preventing_changes(&self) -> Vec<String> {
         self.twins
             .iter()
             .filter(|(_, broken)| !broken.contains(&self.signature.property))
-            .map(|(twin, _)| twin.words())
+            .map(|(twin, _)| twin.description())
             .collect()
     }
 
@@ -113,7 +113,7 @@ impl<'a> Attempts<'a> {
     /// Runs a draft scenario and counts the attempt. Returns the result only if the violation remains and no
     /// control run (twin) violates anything new. Runs nothing once shrinking is stopped or out of attempts.
     pub fn attempt(&mut self, draft: &ScenarioDraft) -> Option<RunResult> {
-        if self.are_over() {
+        if self.must_stop() {
             return None;
         }
         self.tried += 1;
@@ -123,7 +123,7 @@ impl<'a> Attempts<'a> {
     }
 
     /// Runs the final draft once more, with recording. Fails if fencepost itself panics.
-    pub fn conclude(&self, draft: &ScenarioDraft) -> Result<(Plan, RunResult), String> {
+    pub fn record_final_run(&self, draft: &ScenarioDraft) -> Result<(Plan, RunResult), String> {
         let plan = self.plan_of(draft).ok_or("the smallest draft is not a valid scenario")?;
         let result = run_guarded(self.catalogue, &plan, self.runtime, true)?;
         Ok((plan, result))

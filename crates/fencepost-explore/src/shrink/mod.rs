@@ -82,7 +82,7 @@ pub fn shrink(
 ) -> Result<Shrunk, ReplayError> {
     let (plan, scenario) = case_of(catalogue, index, what)?;
     let result = run_guarded(catalogue, &plan, runtime, false).map_err(ReplayError::Internal)?;
-    shrink_found(catalogue, &scenario, &plan, &what_to_keep(&result, property, what)?, runtime, stop)
+    shrink_found(catalogue, &scenario, &plan, &violation_to_keep(&result, property, what)?, runtime, stop)
 }
 
 /// Shrinks a plan that a search has derived from this scenario, and keeps the given violation.
@@ -112,10 +112,10 @@ pub fn shrink_found(
         let help = "a scenario `within = \"claims\"` keeps its faults in bounds: leave that key out";
         return Err(Refused::bad(message, help).into());
     };
-    attempts.watch(twin::Twin::all(catalogue, scenario, plan, signature.property), &draft);
+    attempts.add_twins(twin::Twin::all(catalogue, scenario, plan, signature.property), &draft);
     let mut draft = passes::smallest(draft, first, &mut attempts);
     (draft.title, draft.about) = (title::title(&draft.faults, signature.property), String::new());
-    let (smallest_plan, smallest) = attempts.conclude(&draft).map_err(ReplayError::Internal)?;
+    let (smallest_plan, smallest) = attempts.record_final_run(&draft).map_err(ReplayError::Internal)?;
     let violation = signature.violation(&smallest).expect("every run that is kept has it").clone();
     Ok(Shrunk {
         before: RunSize::of(plan, &result),
@@ -123,8 +123,8 @@ pub fn shrink_found(
         attempts: attempts.tried,
         successes: attempts.succeeded,
 
-        stopped: attempts.are_over(),
-        holds: attempts.survivors(),
+        stopped: attempts.must_stop(),
+        holds: attempts.preventing_changes(),
         cast: smallest.cast.clone(),
         violation,
         text: draft.text(&properties_of(&broken_in(&smallest))),
@@ -135,7 +135,7 @@ pub fn shrink_found(
 }
 
 /// The violation to keep: that of the given property, or the most severe one.
-pub(crate) fn what_to_keep(
+pub(crate) fn violation_to_keep(
     result: &RunResult,
     property: Option<&str>,
     what: &str,
@@ -183,12 +183,12 @@ fn broken_in(result: &RunResult) -> Vec<ViolationSignature> {
             standings.map(|violation| ViolationSignature::of(report.property, violation, &result.cast))
         })
         .collect();
-    broken.sort_by_key(|signature| (gravity(signature), signature.property, signature.needs_probe));
+    broken.sort_by_key(|signature| (severity_rank(signature), signature.property, signature.needs_probe));
     broken
 }
 
 /// Sort key: violations inside the claims first, then those with damage, then the others.
-pub(crate) fn gravity(signature: &ViolationSignature) -> (bool, usize) {
+pub(crate) fn severity_rank(signature: &ViolationSignature) -> (bool, usize) {
     const ORDER: [&str; 5] = [
         property_name::EXCLUSIVE_EFFECT,
         property_name::NO_LOST_UPDATE,

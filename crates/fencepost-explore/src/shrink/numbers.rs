@@ -28,26 +28,25 @@ pub(super) fn step_of(fault: &mut PlannedFault) -> Option<&mut i64> {
 /// Candidates to replace a time, smallest first: zero, then 1, 2 and 5 times each power of ten, starting at a
 /// millisecond. Then comes the time itself, rounded down and up to seconds, tenths, hundredths and
 /// thousandths. No candidate leads back to the original, so shrinking terminates.
-pub(super) fn rounder(time: Span) -> Vec<Span> {
-    let mut tries = Vec::new();
-    let mut try_out = |nanos: u64| {
-        if nanos != time.0 && !tries.contains(&Span(nanos)) {
-            tries.push(Span(nanos));
+pub(super) fn simpler_times(time: Span) -> Vec<Span> {
+    let mut candidates = Vec::new();
+    let mut add = |nanos: u64| {
+        if nanos != time.0 && !candidates.contains(&Span(nanos)) {
+            candidates.push(Span(nanos));
         }
     };
-    try_out(0);
+    add(0);
     let powers = std::iter::successors(Some(MILLISECOND), |power| Some(power * 10));
     for power in powers.take_while(|power| *power < time.0) {
-        [power, 2 * power, 5 * power].into_iter().filter(|smaller| *smaller < time.0).for_each(&mut try_out);
+        [power, 2 * power, 5 * power].into_iter().filter(|smaller| *smaller < time.0).for_each(&mut add);
     }
-    for grain in [SECOND, SECOND / 10, SECOND / 100, MILLISECOND].into_iter().filter(|grain| *grain < time.0)
-    {
-        if time.0.is_multiple_of(grain) {
+    for unit in [SECOND, SECOND / 10, SECOND / 100, MILLISECOND].into_iter().filter(|unit| *unit < time.0) {
+        if time.0.is_multiple_of(unit) {
             break;
         }
-        [time.0 / grain * grain, time.0.div_ceil(grain) * grain].into_iter().for_each(&mut try_out);
+        [time.0 / unit * unit, time.0.div_ceil(unit) * unit].into_iter().for_each(&mut add);
     }
-    tries
+    candidates
 }
 
 #[cfg(test)]
@@ -57,7 +56,7 @@ mod tests {
     #[test]
     fn smaller_ones_come_first_and_then_rounder_ones() {
         let of = |text: &str| -> Vec<String> {
-            rounder(text.parse().expect("a time")).iter().map(Span::to_string).collect()
+            simpler_times(text.parse().expect("a time")).iter().map(Span::to_string).collect()
         };
         assert_eq!(of("4ms"), ["0s", "1ms", "2ms"]);
         assert_eq!(of("1s"), ["0s", "1ms", "2ms", "5ms", "10ms", "20ms", "50ms", "100ms", "200ms", "500ms"]);

@@ -1,39 +1,39 @@
 //! The passes of shrinking: each one proposes smaller scenarios to try.
 
 use super::attempts::Attempts;
-use super::numbers::{rounder, step_of, times_of};
+use super::numbers::{simpler_times, step_of, times_of};
 use super::scenario_draft::ScenarioDraft;
-use crate::search::names_any;
+use crate::search::names_any_client;
 use fencepost_model::{FaultParameter, Instant, Placement, Plan, PlannedFault, SettingValue, Span, Target};
 use fencepost_sim::{FaultOutcome, RunResult};
 use toml::Value;
 
 /// The maximum number of rounds through all passes. One pass may enable further steps in the others.
-const ROUNDS: usize = 8;
+const MAX_ROUNDS: usize = 8;
 
 /// Derives smaller scenarios from a draft, smallest first.
-type Pass = fn(&ScenarioDraft, &Seen<'_>) -> Vec<ScenarioDraft>;
+type Pass = fn(&ScenarioDraft, &LastRun<'_>) -> Vec<ScenarioDraft>;
 
 /// All passes. Those that make a scenario easiest to read come first.
 const PASSES: &[Pass] = &[
     ends_early,
     without_idle_faults,
     fewer_faults,
-    by_name,
+    named_targets,
     fewer_clients,
     fewer_owners,
     fewer_servers,
     fewer_operations,
-    without_habits,
-    true_clocks,
+    without_optional_calls,
+    exact_clocks,
     constants,
     shorter_times,
     smaller_steps,
-    counted_from_one,
+    renumbered_clients,
 ];
 
 /// Observations from the last run of the current draft.
-struct Seen<'a> {
+struct LastRun<'a> {
     fates: &'a [FaultOutcome],
     /// The time of the violation.
     at: Span,
@@ -46,12 +46,12 @@ pub(super) fn smallest(
     mut run: RunResult,
     attempts: &mut Attempts<'_>,
 ) -> ScenarioDraft {
-    for _ in 0..ROUNDS {
+    for _ in 0..MAX_ROUNDS {
         let before = attempts.succeeded;
         for pass in PASSES {
             exhaust(*pass, &mut draft, &mut run, attempts);
         }
-        if attempts.succeeded == before || attempts.are_over() {
+        if attempts.succeeded == before || attempts.must_stop() {
             break;
         }
     }
@@ -63,7 +63,7 @@ fn exhaust(pass: Pass, draft: &mut ScenarioDraft, run: &mut RunResult, attempts:
     while let Some(plan) = attempts.plan_of(draft) {
         let violation = attempts.signature().violation(run);
         let at = violation.map_or(draft.length, |found| found.at.since(Instant::START));
-        let mut candidates = pass(draft, &Seen { fates: &run.fates, at, plan: &plan }).into_iter();
+        let mut candidates = pass(draft, &LastRun { fates: &run.fates, at, plan: &plan }).into_iter();
         let Some(smaller) = candidates.find_map(|candidate| Some((attempts.attempt(&candidate)?, candidate)))
         else {
             return;
@@ -73,13 +73,13 @@ fn exhaust(pass: Pass, draft: &mut ScenarioDraft, run: &mut RunResult, attempts:
 }
 
 /// Ends the run soon after the violation.
-fn ends_early(draft: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
-    let ends = rounder(draft.length).into_iter().filter(|end| *end > Span::ZERO && *end < draft.length);
-    let grain = 100_000_000;
-    let soon = Span((seen.at.0 / grain + 1) * grain);
+fn ends_early(draft: &ScenarioDraft, last: &LastRun<'_>) -> Vec<ScenarioDraft> {
+    let ends = simpler_times(draft.length).into_iter().filter(|end| *end > Span::ZERO && *end < draft.length);
+    let unit = 100_000_000;
+    let soon = Span((last.at.0 / unit + 1) * unit);
     let soon = (soon < draft.length).then_some(soon);
     let with = |length| ScenarioDraft { length, faults: only_before(&draft.faults, length), ..draft.clone() };
-    ends.filter(|end| *end >= seen.at).chain(soon).map(with).collect()
+    ends.filter(|end| *end >= last.at).chain(soon).map(with).collect()
 }
 
 /// Removes the faults that are placed after the end, which a scenario does not allow.
@@ -89,26 +89,26 @@ fn only_before(faults: &[PlannedFault], length: Span) -> Vec<PlannedFault> {
 }
 
 /// Removes the faults that did not fire, or fired only after the violation.
-fn without_idle_faults(draft: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
-    let matters = |fate: &FaultOutcome| matches!(fate, FaultOutcome::Fired { at, .. } if at.since(Instant::START) <= seen.at);
-    let kept = draft.faults.iter().zip(seen.fates).filter(|(_, fate)| matters(fate));
+fn without_idle_faults(draft: &ScenarioDraft, last: &LastRun<'_>) -> Vec<ScenarioDraft> {
+    let matters = |outcome: &FaultOutcome| matches!(outcome, FaultOutcome::Fired { at, .. } if at.since(Instant::START) <= last.at);
+    let kept = draft.faults.iter().zip(last.fates).filter(|(_, outcome)| matters(outcome));
     let faults: Vec<_> = kept.map(|(fault, _)| fault.clone()).collect();
     Vec::from_iter((faults.len() < draft.faults.len()).then(|| ScenarioDraft { faults, ..draft.clone() }))
 }
 
-fn fewer_faults(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+fn fewer_faults(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraft> {
     let fewer = without_some(&draft.faults).into_iter();
     fewer.map(|faults| ScenarioDraft { faults, ..draft.clone() }).collect()
 }
 
 /// Replaces "holder" and "leader" by the name of the process that was hit.
-fn by_name(draft: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+fn named_targets(draft: &ScenarioDraft, last: &LastRun<'_>) -> Vec<ScenarioDraft> {
     let mut named = Vec::new();
-    for (place, fate) in seen.fates.iter().enumerate() {
-        let FaultOutcome::Fired { target, .. } = fate else { continue };
+    for (index, outcome) in last.fates.iter().enumerate() {
+        let FaultOutcome::Fired { target, .. } = outcome else { continue };
         let mut faults = draft.faults.clone();
         if let Some(FaultParameter::Who(who)) =
-            faults.get_mut(place).and_then(|fault| fault.what.parameter_mut("who"))
+            faults.get_mut(index).and_then(|fault| fault.what.parameter_mut("who"))
             && matches!(who, Target::Holder | Target::Leader)
         {
             *who = Target::Named(target.to_string());
@@ -119,29 +119,30 @@ fn by_name(draft: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
 }
 
 /// Removes clients, together with the faults that name them.
-fn fewer_clients(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+fn fewer_clients(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraft> {
     let fewer = without_some(&draft.clients).into_iter().filter(|clients| !clients.is_empty());
     let with = |clients: Vec<String>| {
-        let gone: Vec<String> =
+        let removed: Vec<String> =
             draft.clients.iter().filter(|name| !clients.contains(name)).cloned().collect();
-        let faults = draft.faults.iter().filter(|fault| !names_any(fault, &gone)).cloned().collect();
+        let faults =
+            draft.faults.iter().filter(|fault| !names_any_client(fault, &removed)).cloned().collect();
         ScenarioDraft { clients, faults, ..draft.clone() }
     };
     fewer.map(with).collect()
 }
 
-fn fewer_owners(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+fn fewer_owners(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraft> {
     (1..draft.owners).map(|owners| ScenarioDraft { owners, ..draft.clone() }).collect()
 }
 
 /// Lowers the settings that specify a number of servers.
-fn fewer_servers(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+fn fewer_servers(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraft> {
     let mut fewer = Vec::new();
-    for (place, (name, value)) in draft.settings.iter().enumerate() {
+    for (index, (name, value)) in draft.settings.iter().enumerate() {
         if let ("nodes" | "replicas" | "members", SettingValue::Number(count)) = (name.as_str(), value) {
             for count in 1..*count {
                 let mut smaller = draft.clone();
-                smaller.settings[place].1 = SettingValue::Number(count);
+                smaller.settings[index].1 = SettingValue::Number(count);
                 fewer.push(smaller);
             }
         }
@@ -149,28 +150,28 @@ fn fewer_servers(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> 
     fewer
 }
 
-fn fewer_operations(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
-    const MOST: i64 = 20;
+fn fewer_operations(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraft> {
+    const MAX_OPERATIONS: i64 = 20;
     let now = draft.get("workload", "per-owner").and_then(Value::as_integer).unwrap_or(i64::MAX);
-    let tried = (1..=MOST).take_while(|count| *count < now);
+    let tried = (1..=MAX_OPERATIONS).take_while(|count| *count < now);
     tried.map(|count| draft.with("workload", "per-owner", Some(Value::Integer(count)))).collect()
 }
 
 /// Removes optional behaviour from the workload, such as extending the lock or asking for its status.
-fn without_habits(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
-    let habits = ["extend-every", "ask-status", "takes"];
-    let there = habits.into_iter().filter(|key| draft.get("workload", key).is_some());
-    there.map(|key| draft.with("workload", key, None)).collect()
+fn without_optional_calls(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraft> {
+    let optional = ["extend-every", "ask-status", "takes"];
+    let present = optional.into_iter().filter(|key| draft.get("workload", key).is_some());
+    present.map(|key| draft.with("workload", key, None)).collect()
 }
 
-fn true_clocks(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
-    let there = ["drift", "skew"].into_iter().filter(|key| draft.get("clock", key).is_some());
-    there.map(|key| draft.with("clock", key, None)).collect()
+fn exact_clocks(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraft> {
+    let present = ["drift", "skew"].into_iter().filter(|key| draft.get("clock", key).is_some());
+    present.map(|key| draft.with("clock", key, None)).collect()
 }
 
 /// Replaces distributions with constants, so that the run draws fewer random numbers. No constant exceeds the
 /// old maximum: a longer time could cause a different failure, such as work that outlives the lease.
-fn constants(draft: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+fn constants(draft: &ScenarioDraft, last: &LastRun<'_>) -> Vec<ScenarioDraft> {
     const CANDIDATES: [(&str, &str, &[&str]); 4] = [
         ("network", "latency", &["1ms", "2ms", "5ms", "10ms"]),
         ("workload", "think", &["0s", "1ms", "10ms", "100ms", "1s"]),
@@ -178,7 +179,7 @@ fn constants(draft: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
         ("disk", "sync", &["1ms"]),
     ];
     let mut simpler = Vec::new();
-    let Plan { network, workload, disk, .. } = seen.plan;
+    let Plan { network, workload, disk, .. } = last.plan;
     let distributions = [&network.latency, &workload.think, &workload.hold, &disk.sync];
     for ((table, key, times), distribution) in CANDIDATES.into_iter().zip(distributions) {
         let now = draft.get(table, key);
@@ -201,22 +202,22 @@ fn constants(draft: &ScenarioDraft, seen: &Seen<'_>) -> Vec<ScenarioDraft> {
 }
 
 /// Shortens one duration of one fault at a time, trying the smallest value first.
-fn shorter_times(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+fn shorter_times(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraft> {
     let mut shorter = Vec::new();
-    for place in 0..draft.faults.len() {
-        let mut fault = draft.faults[place].clone();
+    for index in 0..draft.faults.len() {
+        let mut fault = draft.faults[index].clone();
         let times: Vec<Span> = times_of(&mut fault).iter().map(|time| **time).collect();
         for (which, time) in times.into_iter().enumerate() {
-            for tried in rounder(time) {
+            for tried in simpler_times(time) {
                 let mut smaller = draft.clone();
-                *times_of(&mut smaller.faults[place])[which] = tried;
+                *times_of(&mut smaller.faults[index])[which] = tried;
                 shorter.push(smaller);
             }
         }
-        if let Placement::On(trigger) = &draft.faults[place].place {
+        if let Placement::On(trigger) = &draft.faults[index].place {
             for nth in (1..trigger.nth).take(20) {
                 let mut smaller = draft.clone();
-                if let Placement::On(trigger) = &mut smaller.faults[place].place {
+                if let Placement::On(trigger) = &mut smaller.faults[index].place {
                     trigger.nth = nth;
                 }
                 shorter.push(smaller);
@@ -226,13 +227,13 @@ fn shorter_times(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> 
     shorter
 }
 
-fn smaller_steps(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+fn smaller_steps(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraft> {
     let mut smaller = Vec::new();
-    for place in 0..draft.faults.len() {
-        let Some(by) = step_of(&mut draft.faults[place].clone()).copied() else { continue };
-        for tried in rounder(Span(by.unsigned_abs())) {
+    for index in 0..draft.faults.len() {
+        let Some(by) = step_of(&mut draft.faults[index].clone()).copied() else { continue };
+        for tried in simpler_times(Span(by.unsigned_abs())) {
             let mut draft = draft.clone();
-            if let Some(step) = step_of(&mut draft.faults[place]) {
+            if let Some(step) = step_of(&mut draft.faults[index]) {
                 *step = tried.0 as i64 * by.signum();
             }
             smaller.push(draft);
@@ -242,7 +243,7 @@ fn smaller_steps(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> 
 }
 
 /// Renumbers the clients, starting at `c1`. This also changes the random draws, which depend on names.
-fn counted_from_one(draft: &ScenarioDraft, _seen: &Seen<'_>) -> Vec<ScenarioDraft> {
+fn renumbered_clients(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraft> {
     let names: Vec<String> = (1..=draft.clients.len()).map(|number| format!("c{number}")).collect();
     if names == draft.clients {
         return Vec::new();

@@ -103,7 +103,7 @@ impl ScenarioDraft {
         if self.progress_bound != Span::from_secs(60) {
             let _ = writeln!(text, "progress-bound = \"{}\"", self.progress_bound);
         }
-        text += &self.who();
+        text += &self.clients_table();
         for name in TABLES {
             let Some(table) = self.tables.get(name).filter(|table| !table.is_empty()) else { continue };
             let _ = writeln!(text, "\n[{name}]");
@@ -111,7 +111,7 @@ impl ScenarioDraft {
                 let _ = writeln!(text, "{key} = {value}");
             }
         }
-        text += &self.what();
+        text += &self.variant_table();
         for fault in &self.faults {
             let _ = write!(text, "\n[[fault]]\n{}", write_fault(fault));
         }
@@ -121,9 +121,9 @@ impl ScenarioDraft {
         text
     }
 
-    fn who(&self) -> String {
+    fn clients_table(&self) -> String {
         let in_order =
-            self.clients.iter().enumerate().all(|(place, name)| *name == format!("c{}", place + 1));
+            self.clients.iter().enumerate().all(|(index, name)| *name == format!("c{}", index + 1));
         let who = if in_order {
             format!("count = {}", self.clients.len())
         } else {
@@ -135,7 +135,7 @@ impl ScenarioDraft {
     }
 
     /// The TOML table for the variant under test.
-    fn what(&self) -> String {
+    fn variant_table(&self) -> String {
         let mut text = format!("\n[variant.{}]\nlock = \"{}\"\n", self.variant, self.lock);
         if !self.settings.is_empty() {
             let plain = |(name, value): &(String, SettingValue)| format!("{name} = {}", value.to_toml());
@@ -163,8 +163,9 @@ impl ScenarioDraft {
 fn merge_workload(file: &mut Table, variant: &str) -> Option<()> {
     const LOCK_KEYS: [&str; 3] = ["lock", "locks", "takes"];
     let variants = file.get("variant")?;
-    let variant =
-        variants.get(variant).or_else(|| variants.get(variant.split_once(crate::external_locks::AS)?.1))?;
+    let variant = variants
+        .get(variant)
+        .or_else(|| variants.get(variant.split_once(crate::external_locks::STAND_IN_SEPARATOR)?.1))?;
     let own = variant.get("workload")?.as_table()?.clone();
     let shared = file.entry("workload").or_insert(Value::Table(Table::new())).as_table_mut()?;
     if LOCK_KEYS.iter().any(|key| own.contains_key(*key)) {

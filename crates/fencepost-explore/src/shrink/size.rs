@@ -33,7 +33,11 @@ impl RunSize {
             clients: plan.clients.len(),
             servers: servers.count(),
             operations: result.history.iter().filter(|event| is_acquire(&event.kind)).count(),
-            faults: result.fates.iter().filter(|fate| matches!(fate, FaultOutcome::Fired { .. })).count(),
+            faults: result
+                .fates
+                .iter()
+                .filter(|outcome| matches!(outcome, FaultOutcome::Fired { .. }))
+                .count(),
             events: result.events,
             length: plan.length.min(result.ended_at.since(Instant::START)),
         }

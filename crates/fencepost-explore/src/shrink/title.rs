@@ -6,7 +6,7 @@ use fencepost_model::{Fault, PacketFault, PlannedFault, property_name};
 pub(super) fn title(faults: &[PlannedFault], property: &str) -> String {
     let all: Vec<String> = faults.iter().map(|fault| noun(&fault.what)).collect();
     let mut kinds = Vec::new();
-    for (_, noun) in all.iter().enumerate().filter(|(place, noun)| !all[..*place].contains(noun)) {
+    for (_, noun) in all.iter().enumerate().filter(|(index, noun)| !all[..*index].contains(noun)) {
         kinds.push(match all.iter().filter(|other| *other == noun).count() {
             1 => format!("a {noun}"),
             times => format!("a {noun} ({times} times)"),

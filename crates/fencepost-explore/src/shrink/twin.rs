@@ -40,9 +40,9 @@ impl Twin {
         let mut twin = draft.clone();
         match self {
             Twin::WithoutBugs => {
-                let mended = |gate: Gate| if gate.is_flawed() { Gate::Token } else { gate };
+                let repaired = |gate: Gate| if gate.is_flawed() { Gate::Token } else { gate };
                 twin.defects.clear();
-                (twin.gate, twin.provider) = (mended(draft.gate), draft.provider.map(mended));
+                (twin.gate, twin.provider) = (repaired(draft.gate), draft.provider.map(repaired));
             }
             Twin::Shipped(lock) => (twin.lock, twin.defects) = ((*lock).to_owned(), Vec::new()),
             Twin::Cure(cure) => {
@@ -55,7 +55,7 @@ impl Twin {
     }
 
     /// Describes the change, such as "without faults", to complete the sentence "The property holds …".
-    pub fn words(&self) -> String {
+    pub fn description(&self) -> String {
         match self {
             Twin::WithoutBugs => "without the bug".to_owned(),
             Twin::Shipped(lock) => format!("with the lock `{lock}`"),

@@ -22,7 +22,7 @@ pub const LANES_FILE: &str = "lanes.svg";
 
 impl Store {
     /// Stores a run that was recorded. The folder appears only when it is complete.
-    pub(crate) fn keep_case(&self, replayed: &Replayed, descriptor: &Descriptor) -> Result<(), Refused> {
+    pub(crate) fn store_case(&self, replayed: &Replayed, descriptor: &Descriptor) -> Result<(), Refused> {
         self.check_owner()?;
         let case = &replayed.plan.case;
         let name = case_folder(&case.scenario, &case.variant, case.seed);

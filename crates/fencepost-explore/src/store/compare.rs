@@ -111,7 +111,7 @@ fn same_variant<'a>(rows: &'a [StoredRow], row: &StoredRow) -> Option<&'a Stored
 fn change(before: &StoredRow, now: &StoredRow, property: &StoredProperty) -> Option<PropertyChange> {
     let empty = StoredProperty::empty(&property.property);
     let older = before.property(&property.property).unwrap_or(&empty);
-    let (was, (is, seed)) = (step(older).0, step(property));
+    let (was, (is, seed)) = (break_level(older).0, break_level(property));
     let kind = if is > was {
         let both_ran = seed.is_some_and(|seed| before.head.seeds.contains(seed));
         if both_ran { ChangeKind::Worse(was, is) } else { ChangeKind::Uncovered(was, is) }
@@ -133,7 +133,7 @@ fn change(before: &StoredRow, now: &StoredRow, property: &StoredProperty) -> Opt
 }
 
 /// How badly a property broke, and the first seed that shows it.
-fn step(property: &StoredProperty) -> (BreakLevel, Option<u64>) {
+fn break_level(property: &StoredProperty) -> (BreakLevel, Option<u64>) {
     let inside = property.standings.iter().find(|one| one.standing == StandingKind::Inside);
     match (inside, property.first) {
         (Some(inside), _) => (BreakLevel::Inside, Some(inside.example.seed)),

@@ -3,8 +3,8 @@
 
 use super::files::{Finished, Head, RowHead, ScenarioHead, StoredFault, StoredRun, StoredViolation};
 use super::head::RowIndices;
-use crate::expectation::{Counts, Wanted};
-use crate::tally::keep_first;
+use crate::expectation::{PropertyExpectation, VerdictCounts};
+use crate::tally::keep_smallest_seed;
 use crate::{Crash, Opinion, RowStatus, SightOpinion, StandingKind, Summary};
 use fencepost_model::Span;
 use fencepost_scenario::{ExpectationChange, NewExpectation};
@@ -79,7 +79,7 @@ pub struct MissingRuns {
 
 pub struct RowCounter {
     rows: Vec<StoredRow>,
-    places: RowIndices,
+    row_indices: RowIndices,
     /// The index of the previous run's scenario variant, cached because the next run usually has the same
     /// one.
     last: usize,
@@ -88,14 +88,14 @@ pub struct RowCounter {
 impl RowCounter {
     pub fn new(head: &Head) -> RowCounter {
         let rows = head.rows.iter().map(|row| empty(row, head)).collect();
-        RowCounter { rows, places: head.row_indices(), last: 0 }
+        RowCounter { rows, row_indices: head.row_indices(), last: 0 }
     }
 
     /// Counts one run. Returns the index of its scenario variant; `None` if `run.json` does not list it.
     pub fn add(&mut self, run: &StoredRun) -> Option<usize> {
         let is_of = |row: &StoredRow| row.head.scenario == run.scenario && row.head.variant == run.variant;
         if !self.rows.get(self.last).is_some_and(is_of) {
-            self.last = *self.places.get(&(run.scenario.clone(), run.variant.clone()))?;
+            self.last = *self.row_indices.get(&(run.scenario.clone(), run.variant.clone()))?;
         }
         self.rows[self.last].add(run);
         Some(self.last)
@@ -129,7 +129,7 @@ impl StoredRow {
         if let Some(message) = &run.crash {
             self.crashes += 1;
             let crash = Crash { seed: run.seed, message: message.clone() };
-            keep_first(&mut self.first_crash, Some(crash), |crash| crash.seed);
+            keep_smallest_seed(&mut self.first_crash, Some(crash), |crash| crash.seed);
             return;
         }
         if run.lost.is_some() {
@@ -144,14 +144,14 @@ impl StoredRow {
         self.digest = self.digest.wrapping_add(run.digest);
         for word in &run.seen {
             match self.seen.binary_search_by(|(known, _)| known.cmp(word)) {
-                Ok(place) => self.seen[place].1 += 1,
-                Err(place) => self.seen.insert(place, (word.clone(), 1)),
+                Ok(index) => self.seen[index].1 += 1,
+                Err(index) => self.seen.insert(index, (word.clone(), 1)),
             }
         }
         for fault in &run.faults {
             match self.faults.binary_search_by(|known| known.word.cmp(&fault.word)) {
-                Ok(place) => self.faults[place].add(fault),
-                Err(place) => self.faults.insert(place, fault.clone()),
+                Ok(index) => self.faults[index].add(fault),
+                Err(index) => self.faults.insert(index, fault.clone()),
             }
         }
         for property in &mut self.properties {
@@ -169,7 +169,7 @@ impl StoredRow {
             let must = expect.broken.contains(&property.property);
             let may = must || expect.may_break.contains(&property.property);
             property.opinion =
-                Opinion::of(property.counts(self.runs), Wanted { may, must, planted, complete });
+                Opinion::of(property.counts(self.runs), PropertyExpectation { may, must, planted, complete });
         }
         let seen = |word: &str| self.seen.iter().any(|(known, _)| known == word);
         let lacking = |word: &str| {
@@ -226,9 +226,9 @@ impl StoredProperty {
             self.unclear += 1;
             let stored = (run.seed, unclear.why.clone());
             if unclear.panicked {
-                keep_first(&mut self.first_panic, Some(stored.clone()), |(seed, _)| *seed);
+                keep_smallest_seed(&mut self.first_panic, Some(stored.clone()), |(seed, _)| *seed);
             }
-            keep_first(&mut self.first_unclear, Some(stored), |(seed, _)| *seed);
+            keep_smallest_seed(&mut self.first_unclear, Some(stored), |(seed, _)| *seed);
         }
         // Count a run once for each set of exceeded assumptions, even if both the resource and the provider saw it.
         let mut kinds = Vec::new();
@@ -249,23 +249,23 @@ impl StoredProperty {
         let standing = StandingKind::of(&violation.standing);
         let example = || StoredExample { seed, violation: violation.clone() };
         match self.standings.binary_search_by(|known| known.standing.cmp(&standing)) {
-            Ok(place) => {
-                let known = &mut self.standings[place];
+            Ok(index) => {
+                let known = &mut self.standings[index];
                 known.runs += 1;
                 if seed < known.example.seed {
                     known.example = example();
                 }
             }
-            Err(place) => {
-                self.standings.insert(place, StoredStanding { standing, runs: 1, example: example() });
+            Err(index) => {
+                self.standings.insert(index, StoredStanding { standing, runs: 1, example: example() });
             }
         }
     }
 
-    fn counts(&self, runs: u64) -> Counts {
+    fn counts(&self, runs: u64) -> VerdictCounts {
         let StoredProperty { broken, unclear, not_offered, .. } = *self;
         let inside = self.standings.iter().any(|standing| standing.standing == StandingKind::Inside);
-        Counts { runs, broken, unclear, not_offered, inside, panicked: self.first_panic.is_some() }
+        VerdictCounts { runs, broken, unclear, not_offered, inside, panicked: self.first_panic.is_some() }
     }
 
     /// The violation to show first: inside the claims if possible, then by smallest seed.

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 pub const REPORTS: &str = "reports";
 pub const LATEST: &str = "latest";
 /// The maximum length of a suite's name.
-const LONGEST: usize = 40;
+const MAX_NAME_LENGTH: usize = 40;
 
 #[derive(Debug)]
 pub struct ReportFolder {
@@ -44,7 +44,7 @@ fn suite_name(what: &[String]) -> String {
             }
         }
     }
-    let name: String = name.trim_matches('-').chars().take(LONGEST).collect();
+    let name: String = name.trim_matches('-').chars().take(MAX_NAME_LENGTH).collect();
     match name.trim_end_matches('-') {
         "" => "run".to_owned(),
         name => name.to_owned(),
@@ -73,13 +73,13 @@ pub fn point_latest(reports: &Path, name: &str) -> Result<(), Refused> {
 
 #[cfg(unix)]
 fn link(reports: &Path, name: &str, latest: &Path) -> std::io::Result<()> {
-    let beside = reports.join(format!(".{LATEST}.{}.tmp", std::process::id()));
-    match fs::remove_file(&beside) {
+    let temporary = reports.join(format!(".{LATEST}.{}.tmp", std::process::id()));
+    match fs::remove_file(&temporary) {
         Err(error) if error.kind() != ErrorKind::NotFound => return Err(error),
         _ => {}
     }
-    std::os::unix::fs::symlink(name, &beside)?;
-    fs::rename(&beside, latest)
+    std::os::unix::fs::symlink(name, &temporary)?;
+    fs::rename(&temporary, latest)
 }
 
 #[cfg(not(unix))]
@@ -130,7 +130,7 @@ mod tests {
         assert_eq!(name(&["classics"]), "2026-11-20-091244-classics");
         assert_eq!(name(&["scenarios/zoo/", "a/b.toml"]), "2026-11-20-091244-zoo-a-b");
         assert_eq!(name(&["../*"]), "2026-11-20-091244-run");
-        assert_eq!(name(&[&"x".repeat(99)]).len(), 18 + LONGEST);
+        assert_eq!(name(&[&"x".repeat(99)]).len(), 18 + MAX_NAME_LENGTH);
         assert!(is_folder_name(&name(&[])), "{}", name(&[]));
         for other in ["latest", "gallery", "2026-11-20-091244-", "2026-11-20-x"] {
             assert!(!is_folder_name(other), "{other}");

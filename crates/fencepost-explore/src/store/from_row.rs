@@ -3,7 +3,7 @@
 use super::count::{StoredExample, StoredProperty, StoredRow, StoredStanding};
 use super::files::{Head, StoredFault, StoredViolation};
 use super::text_renderer::TextRenderer;
-use crate::{Example, Opinion, PropertyTally, Row};
+use crate::{Opinion, PropertyTally, Row, ViolationExample};
 
 impl StoredRow {
     /// Converts a variant's in-memory results to the form they would have if read back from disk. Panics if
@@ -49,7 +49,7 @@ impl StoredRow {
 
 fn property(tally: &PropertyTally, opinion: Opinion, renderer: &dyn TextRenderer) -> StoredProperty {
     let standings = tally.standings.iter().map(|one| {
-        let Example { seed, violation, cast, .. } = &one.example;
+        let ViolationExample { seed, violation, cast, .. } = &one.example;
         let violation = StoredViolation::of(tally.property, violation, cast, renderer);
         let example = StoredExample { seed: *seed, violation };
         StoredStanding { standing: one.standing.clone(), runs: one.runs, example }

@@ -1,7 +1,7 @@
 //! Creates the header of a stored sweep (`run.json`), which says what will be run.
 
 use super::files::{Asked, Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect};
-use crate::event::planted_in;
+use crate::event::planted_defects;
 use crate::{Catalogue, Partition, Seeds, SelectedScenario, Selection};
 use fencepost_model::UseCase;
 use fencepost_model::property_name::PROPERTIES;
@@ -79,7 +79,7 @@ fn row_of(
         variant: variant.name.clone(),
         lock: lock.to_owned(),
         settings: variant.settings.clone(),
-        defects: planted_in(variant),
+        defects: planted_defects(variant),
         gate: variant.gate.word().to_owned(),
         commit: variant.commit,
         provider: variant.provider,

@@ -4,9 +4,9 @@
 use super::count::{RowCounter, StoredRow};
 use super::files::{CaseHead, Finished, Head, StoredRun, case_folder};
 use super::head::RowIndices;
-use super::parts::{command, complete};
-use super::read::{CASES, RUN_FILE, RUNS_FILE, StoredRuns, StoredSweep, entries, lane_digest};
-use super::write::{WRITING, begin, cannot_write, json, place};
+use super::parts::{command, complete_set};
+use super::read::{CASES, RUN_FILE, RUNS_FILE, StoredRuns, StoredSweep, entries, row_digest};
+use super::write::{WRITING, begin, cannot_write, json, write_atomically};
 use crate::sweep_work::is_sample;
 use crate::{NotRepeated, Refused, Summary};
 use std::collections::BTreeSet;
@@ -21,7 +21,7 @@ use std::path::Path;
 /// text of a scenario. Also fails if a part is missing, unfinished, damaged or given twice. Nothing
 /// is left in the folder then.
 pub fn merge(parts: &[StoredSweep], out: &Path, token: &str) -> Result<StoredSweep, Refused> {
-    let parts = complete(parts)?;
+    let parts = complete_set(parts)?;
     begin(out, token)?;
     write_whole(&parts, out).inspect_err(|_| {
         // Ignore a failed clean-up, so that the original error is reported.
@@ -35,7 +35,7 @@ fn write_whole(parts: &[&StoredSweep], out: &Path) -> Result<(), Refused> {
     let head = Head { partition: None, started, finished: None, ..parts[0].head.clone() };
     // Write `run.json` last, so that an incomplete folder is not mistaken for a stored run.
     let joined = join(parts, &head, out)?;
-    place(&out.join(RUN_FILE), &json(&Head { finished: Some(joined), ..head }))?;
+    write_atomically(&out.join(RUN_FILE), &json(&Head { finished: Some(joined), ..head }))?;
     let marker = out.join(WRITING);
     fs::remove_file(&marker).map_err(|error| cannot_write(&marker, &error))
 }
@@ -61,7 +61,7 @@ fn join(parts: &[&StoredSweep], head: &Head, out: &Path) -> Result<Finished, Ref
     let firsts = first_violations(&rows);
     copy_cases(parts, &firsts, out)?;
     let more =
-        firsts.iter().filter(|(scenario, variant, seed)| !is_sample(lane_digest(scenario, variant), *seed));
+        firsts.iter().filter(|(scenario, variant, seed)| !is_sample(row_digest(scenario, variant), *seed));
     let ends: Vec<&Finished> = parts.iter().filter_map(|part| part.head.finished.as_ref()).collect();
     let stopped = ends.iter().any(|end| end.stopped);
     let repeated = match stopped {
@@ -75,17 +75,17 @@ fn join(parts: &[&StoredSweep], head: &Head, out: &Path) -> Result<Finished, Ref
 }
 
 fn is_repeated(run: &StoredRun) -> bool {
-    let came_back = run.crash.is_none() && run.lost.is_none();
-    came_back && is_sample(lane_digest(&run.scenario, &run.variant), run.seed)
+    let completed = run.crash.is_none() && run.lost.is_none();
+    completed && is_sample(row_digest(&run.scenario, &run.variant), run.seed)
 }
 
 /// The runs that gave a different digest when they were repeated, ordered by scenario variant.
 fn differing(ends: &[&Finished], head: &Head) -> Vec<NotRepeated> {
     let mut all: Vec<NotRepeated> = ends.iter().flat_map(|end| end.not_repeated.clone()).collect();
-    let place = |one: &NotRepeated| {
+    let index = |one: &NotRepeated| {
         head.rows.iter().position(|row| row.scenario == one.case.scenario && row.variant == one.case.variant)
     };
-    all.sort_by_key(|one| (place(one), one.case.seed));
+    all.sort_by_key(|one| (index(one), one.case.seed));
     all
 }
 
@@ -132,7 +132,7 @@ struct InOrder {
     parts: Vec<Peekable<StoredRuns>>,
     /// The number of runs that were read from each part.
     read: Vec<u64>,
-    places: RowIndices,
+    row_indices: RowIndices,
     last: Option<(usize, u64)>,
     /// The index of the scenario variant in which a run hung or crashed the process. Its later runs are
     /// dropped, as on a single machine.
@@ -143,7 +143,7 @@ impl InOrder {
     fn new(parts: &[&StoredSweep], head: &Head) -> Result<InOrder, Refused> {
         let read = vec![0; parts.len()];
         let parts: Result<Vec<_>, Refused> = parts.iter().map(|part| Ok(part.runs()?.peekable())).collect();
-        Ok(InOrder { parts: parts?, read, places: head.row_indices(), last: None, lost: None })
+        Ok(InOrder { parts: parts?, read, row_indices: head.row_indices(), last: None, lost: None })
     }
 
     /// Fails if a part's number of runs differs from the recorded one, as after a truncated copy.
@@ -168,7 +168,7 @@ impl InOrder {
                 let key = match self.parts[number].peek() {
                     None => continue,
                     Some(Err(refused)) => return Err(refused.clone()),
-                    Some(Ok(run)) => key_of(&self.places, run)?,
+                    Some(Ok(run)) => key_of(&self.row_indices, run)?,
                 };
                 if first.is_none_or(|(known, _)| key < known) {
                     first = Some((key, number));
@@ -194,8 +194,8 @@ impl InOrder {
 }
 
 /// A run's sort key in the merged sweep: the index of its scenario variant, and its seed.
-fn key_of(places: &RowIndices, run: &StoredRun) -> Result<(usize, u64), Refused> {
-    let row = places.get(&(run.scenario.clone(), run.variant.clone())).ok_or_else(|| {
+fn key_of(row_indices: &RowIndices, run: &StoredRun) -> Result<(usize, u64), Refused> {
+    let row = row_indices.get(&(run.scenario.clone(), run.variant.clone())).ok_or_else(|| {
         let message = format!("`{}/{}` is stored and was not asked for", run.scenario, run.variant);
         Refused::bad(message, "somebody has written into a part: run it again")
     })?;

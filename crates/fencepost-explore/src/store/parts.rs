@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 /// At most this many missing parts are listed with their commands.
-const LISTED: usize = 8;
+const MAX_LISTED: usize = 8;
 
 /// Opens the parts of a split sweep. Each of `folders` holds either one part, or a subfolder per part.
 pub fn open_parts(folders: &[PathBuf]) -> Result<Vec<StoredSweep>, Refused> {
@@ -31,7 +31,7 @@ pub fn open_parts(folders: &[PathBuf]) -> Result<Vec<StoredSweep>, Refused> {
 }
 
 /// Sorts the parts by number. Fails unless all parts of one sweep are there, each of them once.
-pub(super) fn complete(parts: &[StoredSweep]) -> Result<Vec<&StoredSweep>, Refused> {
+pub(super) fn complete_set(parts: &[StoredSweep]) -> Result<Vec<&StoredSweep>, Refused> {
     let mut known: BTreeMap<u64, &StoredSweep> = BTreeMap::new();
     let mut of = None;
     for stored in parts {
@@ -62,21 +62,21 @@ pub(super) fn complete(parts: &[StoredSweep]) -> Result<Vec<&StoredSweep>, Refus
         (1..=of).filter(|part| !is_finished(part)).map(|part| Partition { part, of }).collect();
     let known: Vec<&StoredSweep> = known.into_values().collect();
     known.iter().try_for_each(|other| belong_together(known[0], other))?;
-    if missing.is_empty() { Ok(known) } else { Err(lacking(&known, &missing)) }
+    if missing.is_empty() { Ok(known) } else { Err(missing_parts_error(&known, &missing)) }
 }
 
 /// Names the parts that are missing or unfinished, with the commands that run them.
-fn lacking(known: &[&StoredSweep], missing: &[Partition]) -> Refused {
+fn missing_parts_error(known: &[&StoredSweep], missing: &[Partition]) -> Refused {
     let names: Vec<String> = missing.iter().map(Partition::to_string).collect();
     let message = match names.as_slice() {
         [one] => format!("part {one} is missing or not finished"),
         names => format!("{} parts are missing or not finished: {}", names.len(), names.join(", ")),
     };
     let mut help = "run what is missing, then merge again".to_owned();
-    for part in missing.iter().take(LISTED) {
+    for part in missing.iter().take(MAX_LISTED) {
         help += &format!("\n    {}", command(known, *part));
     }
-    if let Some(more) = missing.len().checked_sub(LISTED).filter(|more| *more > 0) {
+    if let Some(more) = missing.len().checked_sub(MAX_LISTED).filter(|more| *more > 0) {
         help += &format!("\n    and {more} more");
     }
     Refused::bad(message, help)

@@ -34,7 +34,7 @@ pub fn pruning(reports: &Path, keep: usize) -> Result<Pruning, Refused> {
     let runs: Vec<_> =
         list_stored_runs(reports)?.into_iter().filter(|run| is_folder_name(&run.name)).collect();
     let count = runs.len();
-    for (place, run) in runs.into_iter().enumerate() {
+    for (index, run) in runs.into_iter().enumerate() {
         let is_latest = latest.as_deref().is_some_and(|latest| latest.ends_with(&run.name));
         let why = if run.stored.is_err() {
             Some(KeepReason::Foreign)
@@ -45,7 +45,7 @@ pub fn pruning(reports: &Path, keep: usize) -> Result<Pruning, Refused> {
         } else if is_written(&run.dir) {
             Some(KeepReason::Written)
         } else {
-            (place + keep >= count).then_some(KeepReason::New)
+            (index + keep >= count).then_some(KeepReason::New)
         };
         match why {
             Some(why) => pruning.stays.push((run.dir, why)),

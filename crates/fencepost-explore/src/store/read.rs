@@ -19,7 +19,7 @@ pub const RUNS_FILE: &str = "runs.jsonl";
 pub(crate) const CASES: &str = "cases";
 /// The file that describes a case.
 pub(crate) const CASE_FILE: &str = "case.json";
-const EDITED: &str = "somebody has written into it: run it again";
+const EDITED_HELP: &str = "somebody has written into it: run it again";
 
 #[derive(Clone, Debug)]
 pub struct StoredSweep {
@@ -74,26 +74,29 @@ impl StoredSweep {
     }
 
     /// Like [`count_runs`](StoredSweep::count_runs), but also passes each run and the index of its scenario
-    /// variant to `see`. This saves the caller a second pass over the file.
-    pub fn count_runs_with(&self, see: &mut dyn FnMut(usize, &StoredRun)) -> Result<CountedSweep, Refused> {
+    /// variant to `on_run`. This saves the caller a second pass over the file.
+    pub fn count_runs_with(
+        &self,
+        on_run: &mut dyn FnMut(usize, &StoredRun),
+    ) -> Result<CountedSweep, Refused> {
         let mut counted = RowCounter::new(&self.head);
-        let mut there: Vec<Seen> = self.head.rows.iter().map(|_| Seen::default()).collect();
+        let mut stored: Vec<StoredSeeds> = self.head.rows.iter().map(|_| StoredSeeds::default()).collect();
         let (mut runs, mut count) = (self.runs()?, 0);
         while let Some(run) = runs.next() {
             let run = run?;
-            let Some(place) = counted.add(&run) else {
+            let Some(index) = counted.add(&run) else {
                 let help = "the folder holds parts of different runs: run it again";
                 return Err(runs.bad_line(&format!("is of a row that `{RUN_FILE}` has not"), help));
             };
-            if !there[place].add(&run) {
-                return Err(runs.bad_line("is not in order", EDITED));
+            if !stored[index].add(&run) {
+                return Err(runs.bad_line("is not in order", EDITED_HELP));
             }
-            see(place, &run);
+            on_run(index, &run);
             count += 1;
         }
         let (mut rows, mut missing) = (counted.finish(self.head.partition.is_some()), Vec::new());
-        for (row, there) in rows.iter_mut().zip(&there) {
-            if let Some(runs) = self.missing(&row.head, there) {
+        for (row, stored) in rows.iter_mut().zip(&stored) {
+            if let Some(runs) = self.missing(&row.head, stored) {
                 row.missing = runs.seeds;
                 missing.push(runs);
             }
@@ -101,18 +104,19 @@ impl StoredSweep {
         Ok(CountedSweep { rows, torn: runs.torn, missing, runs: count })
     }
 
-    fn missing(&self, row: &RowHead, there: &Seen) -> Option<MissingRuns> {
-        let lane = lane_digest(&row.scenario, &row.variant);
-        let is_here = |seed: &u64| self.head.partition.is_none_or(|part: Partition| part.takes(lane, *seed));
-        let end = there.lost.unwrap_or(row.seeds.to);
-        let (mut of, mut seeds, mut first, mut known) = (0, 0, None, there.seeds.iter().peekable());
-        for seed in (row.seeds.from..row.seeds.to).filter(is_here) {
+    fn missing(&self, row: &RowHead, stored: &StoredSeeds) -> Option<MissingRuns> {
+        let digest = row_digest(&row.scenario, &row.variant);
+        let is_in_partition =
+            |seed: &u64| self.head.partition.is_none_or(|part: Partition| part.takes(digest, *seed));
+        let end = stored.lost.unwrap_or(row.seeds.to);
+        let (mut of, mut seeds, mut first, mut known) = (0, 0, None, stored.seeds.iter().peekable());
+        for seed in (row.seeds.from..row.seeds.to).filter(is_in_partition) {
             of += 1;
             while known.peek().is_some_and(|range| range.1 <= seed) {
                 known.next();
             }
-            let is_there = known.peek().is_some_and(|range| range.0 <= seed);
-            if !is_there && seed < end {
+            let is_stored = known.peek().is_some_and(|range| range.0 <= seed);
+            if !is_stored && seed < end {
                 seeds += 1;
                 first.get_or_insert(seed);
             }
@@ -147,12 +151,12 @@ pub(crate) fn case_head(folder: &Path) -> Result<CaseHead, Refused> {
 
 /// The stored seeds of one scenario variant, as ascending half-open ranges.
 #[derive(Default)]
-struct Seen {
+struct StoredSeeds {
     seeds: Vec<(u64, u64)>,
     lost: Option<u64>,
 }
 
-impl Seen {
+impl StoredSeeds {
     /// Adds a run. Returns `false` if its seed is not larger than all seeds before it.
     fn add(&mut self, run: &StoredRun) -> bool {
         if run.lost.is_some() {
@@ -204,7 +208,11 @@ impl Iterator for StoredRuns {
     fn next(&mut self) -> Option<Self::Item> {
         let run =
             self.line().map(|has_line| has_line.then(|| serde_json::from_slice(&self.line))).transpose()?;
-        Some(run.and_then(|run| run.map_err(|error| self.bad_line(&format!("is no run: {error}"), EDITED))))
+        Some(
+            run.and_then(|run| {
+                run.map_err(|error| self.bad_line(&format!("is no run: {error}"), EDITED_HELP))
+            }),
+        )
     }
 }
 
@@ -215,17 +223,17 @@ struct Versioned {
 
 /// Parses a file, but checks its format number first.
 fn versioned<T: DeserializeOwned>(path: &Path, text: &str) -> Result<T, Refused> {
-    let no_form = |error: serde_json::Error| {
+    let malformed = |error: serde_json::Error| {
         let message = format!("`{}` is not as it was written: {error}", path.display());
         Refused::bad(message, "run it again, or take another run: `fencepost list runs`")
     };
-    let Versioned { format } = serde_json::from_str(text).map_err(no_form)?;
+    let Versioned { format } = serde_json::from_str(text).map_err(malformed)?;
     if format != STORE_FORMAT {
         let message =
             format!("`{}` has format {format}, and this build reads format {STORE_FORMAT}", path.display());
         return Err(Refused::bad(message, "take the version of fencepost that wrote it, or run it again"));
     }
-    serde_json::from_str(text).map_err(no_form)
+    serde_json::from_str(text).map_err(malformed)
 }
 
 pub(crate) fn cannot_read(path: &Path, error: &std::io::Error) -> Refused {
@@ -234,7 +242,7 @@ pub(crate) fn cannot_read(path: &Path, error: &std::io::Error) -> Refused {
 
 /// Hashes scenario and variant. Together with the seed, this decides which part a run belongs to and whether
 /// it is repeated.
-pub(crate) fn lane_digest(scenario: &str, variant: &str) -> Digest {
+pub(crate) fn row_digest(scenario: &str, variant: &str) -> Digest {
     let mut name = Digest::default();
     name.write(scenario.as_bytes());
     name.write(variant.as_bytes());

@@ -3,7 +3,7 @@
 use super::files::{StoredFault, StoredRun, StoredUnclear, StoredViolation};
 use super::text_renderer::TextRenderer;
 use crate::FatalRun;
-use crate::run_monitor::violation_by;
+use crate::run_monitor::fatal_violation;
 use fencepost_model::{
     CaseId, Cast, Evidence, Instant, Plan, PropertyReport, Span, UnclearReason, Verdict, Violation,
     property_name,
@@ -25,7 +25,7 @@ impl StoredRun {
             ..StoredRun::named(&plan.case)
         };
         for report in &result.judgement.properties {
-            run.take(report, &result.cast, renderer);
+            run.add_verdict(report, &result.cast, renderer);
         }
         run
     }
@@ -36,8 +36,8 @@ impl StoredRun {
     }
 
     /// Converts a run that hangs or ends the process. Nothing else is known about it.
-    pub(crate) fn lost(case: &CaseId, lost: &FatalRun, renderer: &dyn TextRenderer) -> StoredRun {
-        let violation = violation_by(&lost.finding);
+    pub(crate) fn fatal(case: &CaseId, lost: &FatalRun, renderer: &dyn TextRenderer) -> StoredRun {
+        let violation = fatal_violation(&lost.finding);
         let stored = StoredViolation::of(property_name::WELL_BEHAVED, &violation, &Cast::default(), renderer);
 
         StoredRun { broken: vec![stored], lost: Some(lost.finding.clone()), ..StoredRun::named(case) }
@@ -48,7 +48,7 @@ impl StoredRun {
         StoredRun { scenario, variant, seed, ..StoredRun::default() }
     }
 
-    fn take(&mut self, report: &PropertyReport, cast: &Cast, renderer: &dyn TextRenderer) {
+    fn add_verdict(&mut self, report: &PropertyReport, cast: &Cast, renderer: &dyn TextRenderer) {
         let property = report.property;
         match &report.verdict {
             Verdict::Holds => {}
@@ -101,16 +101,16 @@ fn lasted(evidence: &Evidence) -> Option<Span> {
 
 fn faults(plan: &Plan, fates: &[FaultOutcome]) -> Vec<StoredFault> {
     let mut faults: Vec<StoredFault> = Vec::new();
-    for (fault, fate) in plan.faults.iter().zip(fates) {
+    for (fault, outcome) in plan.faults.iter().zip(fates) {
         let word = fault.what.word();
-        let place = faults.iter().position(|known| known.word == word).unwrap_or_else(|| {
+        let index = faults.iter().position(|known| known.word == word).unwrap_or_else(|| {
             faults.push(StoredFault { word: word.to_owned(), ..StoredFault::default() });
             faults.len() - 1
         });
-        match fate {
-            FaultOutcome::Fired { .. } => faults[place].fired += 1,
-            FaultOutcome::NotFired => faults[place].not_fired += 1,
-            FaultOutcome::NotOffered => faults[place].not_offered += 1,
+        match outcome {
+            FaultOutcome::Fired { .. } => faults[index].fired += 1,
+            FaultOutcome::NotFired => faults[index].not_fired += 1,
+            FaultOutcome::NotOffered => faults[index].not_offered += 1,
         }
     }
     faults

@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Condvar, Mutex, MutexGuard};
 
 /// The number of chunks that a thread may be ahead of the slowest one.
-const AHEAD: u64 = 256;
+const MAX_CHUNKS_AHEAD: u64 = 256;
 /// The marker file in a folder that is being written. Its content identifies the writer.
 pub(crate) const WRITING: &str = "writing";
 
@@ -36,7 +36,7 @@ pub struct Store {
     token: String,
     state: Mutex<State>,
     /// Notified whenever lines were written.
-    moved: Condvar,
+    progressed: Condvar,
 }
 
 /// Selects the runs that are stored with measurements. These need more space than everything else.
@@ -77,7 +77,7 @@ impl Store {
     ) -> Result<Store, Refused> {
         clear_unfinished(dir, &head)?;
         begin(dir, token)?;
-        place(&dir.join(RUN_FILE), &json(&head))?;
+        write_atomically(&dir.join(RUN_FILE), &json(&head))?;
         let path = dir.join(RUNS_FILE);
         let file = OpenOptions::new().append(true).create_new(true).open(&path);
         let mut file = file.map_err(|error| cannot_write(&path, &error))?;
@@ -91,7 +91,7 @@ impl Store {
             measured,
             head,
             state: Mutex::new(state),
-            moved: Condvar::new(),
+            progressed: Condvar::new(),
         })
     }
 
@@ -123,9 +123,9 @@ impl Store {
     /// Queues a chunk and writes all that are next in order. Blocks while this chunk is too far ahead.
     pub(crate) fn chunk(&self, number: u64, lines: Vec<u8>, stop: &StopFlag) {
         let mut state = self.state();
-        while number >= state.next + AHEAD && !stop.is_raised() && state.failed.is_none() {
+        while number >= state.next + MAX_CHUNKS_AHEAD && !stop.is_raised() && state.failed.is_none() {
             let wait = std::time::Duration::from_millis(50);
-            state = self.moved.wait_timeout(state, wait).expect("no thread panics while it writes").0;
+            state = self.progressed.wait_timeout(state, wait).expect("no thread panics while it writes").0;
         }
         state.waiting.insert(number, lines);
         let mut ready = Vec::new();
@@ -139,7 +139,7 @@ impl Store {
         if state.failed.is_some() {
             stop.raise();
         }
-        self.moved.notify_all();
+        self.progressed.notify_all();
     }
 
     fn append(&self, state: &mut State, lines: &[u8]) {
@@ -184,7 +184,7 @@ impl Store {
             exit: summary.exit,
         };
         let head = Head { finished: Some(finished), ..self.head.clone() };
-        let finished = place(&self.dir.join(RUN_FILE), &json(&head));
+        let finished = write_atomically(&self.dir.join(RUN_FILE), &json(&head));
         state.failed = finished.as_ref().err().cloned();
         finished?;
         let marker = self.dir.join(WRITING);
@@ -204,7 +204,7 @@ pub(crate) fn begin(dir: &Path, token: &str) -> Result<(), Refused> {
         let message = format!("`{}` is not empty", dir.display());
         return Err(Refused::bad(message, "name another folder: nothing is overwritten"));
     }
-    place(&dir.join(WRITING), token.as_bytes())
+    write_atomically(&dir.join(WRITING), token.as_bytes())
 }
 
 pub(crate) fn first_line() -> String {
@@ -230,14 +230,14 @@ fn clear(dir: &Path) -> Result<(), Refused> {
 }
 
 /// Replaces a file atomically: other processes see either the old content or the new.
-pub(crate) fn place(path: &Path, bytes: &[u8]) -> Result<(), Refused> {
-    let beside = path.with_extension("tmp");
-    let written = File::create(&beside).and_then(|mut file| {
+pub(crate) fn write_atomically(path: &Path, bytes: &[u8]) -> Result<(), Refused> {
+    let temporary = path.with_extension("tmp");
+    let written = File::create(&temporary).and_then(|mut file| {
         file.write_all(bytes)?;
         file.sync_all()
     });
-    written.and_then(|()| fs::rename(&beside, path)).map_err(|error| {
-        let _ = fs::remove_file(&beside);
+    written.and_then(|()| fs::rename(&temporary, path)).map_err(|error| {
+        let _ = fs::remove_file(&temporary);
         cannot_write(path, &error)
     })
 }
