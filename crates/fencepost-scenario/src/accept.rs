@@ -27,11 +27,11 @@ pub fn accept(text: &str, changes: &[ExpectationChange]) -> Result<String, TomlE
     let mut document: DocumentMut = text.parse()?;
     for change in changes {
         for key in ["broken", "may-break"] {
-            take_out(&mut document, key, change);
+            remove(&mut document, key, change);
         }
         match change.expected {
-            NewExpectation::Broken => put_in(&mut document, "broken", change),
-            NewExpectation::MayBreak => put_in(&mut document, "may-break", change),
+            NewExpectation::Broken => insert(&mut document, "broken", change),
+            NewExpectation::MayBreak => insert(&mut document, "may-break", change),
             NewExpectation::Held => {}
         }
     }
@@ -39,7 +39,7 @@ pub fn accept(text: &str, changes: &[ExpectationChange]) -> Result<String, TomlE
 }
 
 /// Removes a property from a variant's list, and the variant if nothing is left.
-fn take_out(document: &mut DocumentMut, key: &str, change: &ExpectationChange) {
+fn remove(document: &mut DocumentMut, key: &str, change: &ExpectationChange) {
     // `Item::get_mut` is not used here, because it creates missing entries.
     let expect = document.as_table_mut().get_mut("expect").and_then(Item::as_table_like_mut);
     let variants = expect.and_then(|expect| expect.get_mut(key)).and_then(Item::as_table_like_mut);
@@ -52,7 +52,7 @@ fn take_out(document: &mut DocumentMut, key: &str, change: &ExpectationChange) {
     }
 }
 
-fn put_in(document: &mut DocumentMut, key: &str, change: &ExpectationChange) {
+fn insert(document: &mut DocumentMut, key: &str, change: &ExpectationChange) {
     let expect = table_in(document.as_table_mut(), "expect", true);
     let Some(expect) = expect else { return };
     let Some(variants) = table_in(expect, key, false) else { return };
@@ -89,8 +89,8 @@ plain = [\"exclusive-belief\"]  # for ever
 other = [\"fencing\"]
 ";
 
-    fn change(variant: &str, property: &str, as_what: NewExpectation) -> ExpectationChange {
-        ExpectationChange { variant: variant.to_owned(), property: property.to_owned(), expected: as_what }
+    fn change(variant: &str, property: &str, expected: NewExpectation) -> ExpectationChange {
+        ExpectationChange { variant: variant.to_owned(), property: property.to_owned(), expected }
     }
 
     fn accepted(text: &str, change: ExpectationChange) -> String {

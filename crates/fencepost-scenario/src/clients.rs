@@ -5,9 +5,9 @@ use crate::section::Section;
 use crate::target::client_number;
 
 /// The default number of clients.
-const USUAL: u64 = 5;
+const DEFAULT_COUNT: u64 = 5;
 /// The maximum number of owners in a scenario. Every plan stores a name for each.
-const MOST_OWNERS: u64 = 1_000_000;
+const MAX_OWNERS: u64 = 1_000_000;
 
 /// The numbers of the clients that take part, in rising order, and the number of owners in each.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,13 +20,13 @@ impl Clients {
     /// Reads `[clients]`, which gives either a count or a list of names. Names allow removing a client
     /// without renaming the others, which would change their random draws.
     pub(crate) fn read(section: Option<Section<'_>>, errors: &mut Diagnostics) -> Clients {
-        let Some(section) = section else { return Clients { numbers: up_to(USUAL), owners: 1 } };
+        let Some(section) = section else { return Clients { numbers: up_to(DEFAULT_COUNT), owners: 1 } };
         let numbers = match section.get("names") {
             Some(_) => named(&section, errors),
-            None => up_to(section.count("count", errors).unwrap_or(USUAL)),
+            None => up_to(section.count("count", errors).unwrap_or(DEFAULT_COUNT)),
         };
         let owners = section.count("owners-per-client", errors).unwrap_or(1);
-        let (count, most) = (numbers.len() as u64, MOST_OWNERS);
+        let (count, most) = (numbers.len() as u64, MAX_OWNERS);
         if count * owners > most {
             let message = format!("{count} clients with {owners} owners each are {} owners", count * owners);
             let span = section.key_span("owners-per-client");
@@ -50,18 +50,18 @@ impl Clients {
     }
 
     /// The name of the client at this position, counted from 0.
-    pub(crate) fn name_at(&self, place: u32) -> String {
-        format!("c{}", self.numbers[place as usize])
+    pub(crate) fn name_at(&self, index: u32) -> String {
+        format!("c{}", self.numbers[index as usize])
     }
 
-    pub(crate) fn have(&self, client: u64, owner: u64) -> bool {
-        let is_there = |client| self.numbers.binary_search(&client).is_ok();
-        u32::try_from(client).is_ok_and(is_there) && owner <= u64::from(self.owners)
+    pub(crate) fn contains(&self, client: u64, owner: u64) -> bool {
+        let exists = |client| self.numbers.binary_search(&client).is_ok();
+        u32::try_from(client).is_ok_and(exists) && owner <= u64::from(self.owners)
     }
 
     /// Lists the clients' names for an error message.
-    pub(crate) fn in_words(&self) -> String {
-        let without_gap = self.numbers.iter().zip(1..).all(|(number, place)| *number == place);
+    pub(crate) fn describe(&self) -> String {
+        let without_gap = self.numbers.iter().zip(1..).all(|(number, index)| *number == index);
         match self.numbers[..] {
             [only] => format!("`c{only}`"),
             [.., last] if without_gap => format!("`c1` to `c{last}`"),
@@ -101,5 +101,5 @@ fn named(section: &Section<'_>, errors: &mut Diagnostics) -> Vec<u32> {
     numbers.sort_unstable();
     // If no client is valid, that has been reported already. Check the rest of the file with the default
     // clients.
-    if numbers.is_empty() { up_to(USUAL) } else { numbers }
+    if numbers.is_empty() { up_to(DEFAULT_COUNT) } else { numbers }
 }

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 /// The maximum number of errors to keep. Further ones are only counted, because garbage input can have one
 /// per byte.
-const MOST_ENTRIES: usize = 50;
+const MAX_ENTRIES: usize = 50;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
@@ -68,7 +68,7 @@ impl Diagnostics {
         label: impl Into<String>,
         help: impl Into<String>,
     ) {
-        if self.entries.len() == MOST_ENTRIES {
+        if self.entries.len() == MAX_ENTRIES {
             self.left_out += 1;
             return;
         }
@@ -77,14 +77,14 @@ impl Diagnostics {
     }
 
     /// Reports a word that is not among the `valid` ones. `code` is `unknown-` and the kind of
-    /// word; `whole` introduces the list of valid words.
+    /// word; `intro` introduces the list of valid words.
     pub(crate) fn add_unknown(
         &mut self,
         code: &'static str,
         span: Range<usize>,
         word: &str,
         valid: &[&str],
-        whole: &str,
+        intro: &str,
     ) {
         let noun = code.trim_start_matches("unknown-").replace('-', " ");
         let label = match words::nearest(word, valid.iter().copied()) {
@@ -92,8 +92,8 @@ impl Diagnostics {
             None => format!("no {noun} has this name"),
         };
         let help = match valid {
-            [] => format!("{whole}: there are none"),
-            _ => format!("{whole}: {}", words::list(valid)),
+            [] => format!("{intro}: there are none"),
+            _ => format!("{intro}: {}", words::list(valid)),
         };
         self.add(code, span, format!("unknown {noun} {}", words::quote(word)), label, help);
     }

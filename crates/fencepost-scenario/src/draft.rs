@@ -35,13 +35,13 @@ pub(crate) struct FaultDraft {
     /// The name on which the fault's random draws depend. It does not contain the position, so that
     /// removing one fault does not change the others.
     pub(crate) identity: String,
-    pub(crate) placing: Placing,
+    pub(crate) timing: Timing,
     pub(crate) what: FaultAction,
 }
 
 /// The time or event at which a fault fires, before values are drawn.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Placing {
+pub(crate) enum Timing {
     At(Distribution),
     Every(Distribution),
     On {

@@ -33,13 +33,13 @@ impl PlanSeries<'_> {
         let (plan, key) = (Arc::make_mut(&mut self.plan), scenario.key(seed));
         (plan.case.seed, plan.key) = (seed, key);
         for MachinePlan { name, wall_offset, ppm, .. } in &mut plan.machines {
-            *wall_offset = either_way(key, &["machine", name, "skew"], scenario.draft.skew.0);
-            *ppm = either_way(key, &["machine", name, "ppm"], u64::from(scenario.draft.drift)) as i32;
+            *wall_offset = draw_signed(key, &["machine", name, "skew"], scenario.draft.skew.0);
+            *ppm = draw_signed(key, &["machine", name, "ppm"], u64::from(scenario.draft.drift)) as i32;
         }
         plan.faults = FaultDraws { scenario, variant, servers: &self.servers, key }.all();
         if let Some((limits, workload)) = &self.limits {
             plan.workload = workload.clone();
-            reduce::keep(plan, limits, &variant.descriptor);
+            reduce::keep_within_claims(plan, limits, &variant.descriptor);
         }
         &self.plan
     }
@@ -94,16 +94,16 @@ impl Scenario {
     fn machines(&self, servers: &[MachineSpec], variant: &Variant) -> Vec<MachinePlan> {
         let servers = servers.iter().map(|spec| (spec.name.clone(), spec.role));
         let clients = self.draft.clients.numbers().map(|client| (format!("c{client}"), "client"));
-        let behind = [Site::Resource, Site::Provider].into_iter();
-        let behind = behind.filter(|site| site.is_resource() || variant.provider.is_some());
-        let behind = behind.map(|site| (site.name().to_owned(), "resource"));
+        let resources = [Site::Resource, Site::Provider].into_iter();
+        let resources = resources.filter(|site| site.is_resource() || variant.provider.is_some());
+        let resources = resources.map(|site| (site.name().to_owned(), "resource"));
         let machine = |(name, role): (String, &str)| MachinePlan {
             wall_offset: 0,
             ppm: 0,
             role: role.to_owned(),
             name,
         };
-        servers.chain(clients).chain(behind).map(machine).collect()
+        servers.chain(clients).chain(resources).map(machine).collect()
     }
 
     fn clients(&self) -> Vec<ClientPlan> {
@@ -134,7 +134,7 @@ pub(crate) fn cause(name: &[&str], n: u32) -> Cause {
 }
 
 /// Draws a whole number from `-most` to `most`.
-fn either_way(key: DrawKey, name: &[&str], most: u64) -> i64 {
+fn draw_signed(key: DrawKey, name: &[&str], most: u64) -> i64 {
     if most == 0 {
         return 0;
     }

@@ -1,6 +1,6 @@
 //! Draws the faults of a plan. Each random value is keyed by a name, so it is independent of the others.
 
-use crate::draft::{FaultDraft, Placing};
+use crate::draft::{FaultDraft, Timing};
 use crate::draw::cause;
 use crate::target::{SERVER, TargetSpec};
 use crate::times::SignedDistribution;
@@ -26,23 +26,23 @@ impl FaultDraws<'_> {
     fn occurrences(&self, draft: &FaultDraft) -> Vec<PlannedFault> {
         let one = |place| vec![self.occurrence(draft, draft.place.to_string(), place, 0)];
         let values = Values { draws: self, draft, n: 0 };
-        match &draft.placing {
-            Placing::At(distribution) => one(Placement::At(values.time("at", distribution))),
-            Placing::On { event, owner, nth, after } => one(Placement::On(Trigger {
+        match &draft.timing {
+            Timing::At(distribution) => one(Placement::At(values.time("at", distribution))),
+            Timing::On { event, owner, nth, after } => one(Placement::On(Trigger {
                 event: *event,
                 owner: owner.clone(),
                 nth: *nth,
                 after: values.time("after", after),
             })),
-            Placing::AtPoint { kind, message, who, nth } => one(Placement::AtPoint(Point {
+            Timing::AtPoint { kind, message, who, nth } => one(Placement::AtPoint(Point {
                 kind: *kind,
                 message: message.clone(),
-                who: who.as_ref().map(|who| self.aim("point", who, &values).word().to_owned()),
+                who: who.as_ref().map(|who| self.resolve_target("point", who, &values).word().to_owned()),
                 nth: *nth,
             })),
-            Placing::Implied if matches!(draft.what, Fault::Skew { .. }) => one(Placement::At(Span::ZERO)),
-            Placing::Implied => one(Placement::WithMessage),
-            Placing::Every(gap) => self.repeated(draft, gap),
+            Timing::Implied if matches!(draft.what, Fault::Skew { .. }) => one(Placement::At(Span::ZERO)),
+            Timing::Implied => one(Placement::WithMessage),
+            Timing::Every(gap) => self.repeated(draft, gap),
         }
     }
 
@@ -65,7 +65,7 @@ impl FaultDraws<'_> {
         PlannedFault { name, place, what: draft.what.draw(&Values { draws: self, draft, n }) }
     }
 
-    fn aim(&self, value: &str, who: &TargetSpec, values: &Values<'_>) -> Target {
+    fn resolve_target(&self, value: &str, who: &TargetSpec, values: &Values<'_>) -> Target {
         let (clients, rank) = (&self.scenario.draft.clients, values.rank(value));
         if *who == TargetSpec::Provider && self.variant.provider.is_none() {
             return Target::Lacking(who.word().to_owned());
@@ -100,7 +100,7 @@ impl FaultDraws<'_> {
 const LEADER: &str = "leader";
 
 /// The names of the random draws for picking the other side of a partition, one per attempt.
-const TRIES: [&str; 8] = ["from", "from-2", "from-3", "from-4", "from-5", "from-6", "from-7", "from-8"];
+const PEER_DRAWS: [&str; 8] = ["from", "from-2", "from-3", "from-4", "from-5", "from-6", "from-7", "from-8"];
 
 /// The random values of the `n`th occurrence of a fault.
 struct Values<'a> {
@@ -117,16 +117,16 @@ impl Values<'_> {
 
 impl DrawParameters<TargetSpec, Distribution, SignedDistribution> for Values<'_> {
     fn target(&self, who: &TargetSpec) -> Target {
-        self.draws.aim("who", who, self)
+        self.draws.resolve_target("who", who, self)
     }
 
     /// Draws the other side of a partition. It equals the target only if several draws give nothing else.
     fn split(&self, split: &Split<TargetSpec>) -> Split {
         let Split::Between(peer) = split else { return Split::Isolate };
         let who = self.draft.what.target().map(|who| self.target(who));
-        let draw = |name| self.draws.aim(name, peer, self);
-        let other = TRIES.into_iter().map(draw).find(|drawn| Some(drawn) != who.as_ref());
-        Split::Between(other.unwrap_or_else(|| draw(TRIES[0])))
+        let draw = |name| self.draws.resolve_target(name, peer, self);
+        let other = PEER_DRAWS.into_iter().map(draw).find(|drawn| Some(drawn) != who.as_ref());
+        Split::Between(other.unwrap_or_else(|| draw(PEER_DRAWS[0])))
     }
 
     fn time(&self, value: &str, distribution: &Distribution) -> Span {

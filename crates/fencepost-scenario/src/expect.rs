@@ -46,8 +46,8 @@ impl Expectations {
     }
 
     /// The 1-based line of an entry of `sometimes`.
-    pub fn line_of_event(&self, sight: &str) -> usize {
-        self.line_of("", sight)
+    pub fn line_of_event(&self, event: &str) -> usize {
+        self.line_of("", event)
     }
 }
 
@@ -89,31 +89,31 @@ impl<'a> Reader<'a> {
     fn property(&mut self, variant: &str, word: &Word<'_>) -> Option<&'static str> {
         let known =
             word.among(&self.vocabulary.properties, "unknown-property", "the properties are", self.errors)?;
-        self.note(variant, word);
+        self.record_line(variant, word);
         Some(known)
     }
 
-    fn note(&mut self, variant: &str, word: &Word<'_>) {
+    fn record_line(&mut self, variant: &str, word: &Word<'_>) {
         let line = words::line_at(&self.errors.text, word.span.start);
         self.expect.lines.insert((variant.to_owned(), word.text.to_owned()), line);
     }
 
     fn sometimes(&mut self, section: &Section<'_>) -> Vec<String> {
-        let sights = section.words("sometimes", self.errors).unwrap_or_default();
-        for word in &sights {
-            self.note("", word);
+        let events = section.words("sometimes", self.errors).unwrap_or_default();
+        for word in &events {
+            self.record_line("", word);
             match word.text.strip_prefix("fired:") {
                 Some(kind) => self.fired(kind, word),
-                None if SOMETIMES_EVENTS.iter().any(|(sight, _)| *sight == word.text) => {}
+                None if SOMETIMES_EVENTS.iter().any(|(event, _)| *event == word.text) => {}
                 None => {
-                    let mut valid: Vec<&str> = SOMETIMES_EVENTS.iter().map(|(sight, _)| *sight).collect();
+                    let mut valid: Vec<&str> = SOMETIMES_EVENTS.iter().map(|(event, _)| *event).collect();
                     valid.push("fired:<fault>");
                     let span = word.span.clone();
                     self.errors.add_unknown("unknown-sight", span, word.text, &valid, "what can be seen is");
                 }
             }
         }
-        sights.iter().map(|word| word.text.to_owned()).collect()
+        events.iter().map(|word| word.text.to_owned()).collect()
     }
 
     /// Reports `fired:<fault>` if the file has no such fault, because it can never fire.
@@ -147,8 +147,8 @@ impl<'a> Reader<'a> {
 
     /// Finds a variant by name. Reports an unknown name, unless it belongs to a variant that has errors itself.
     fn variant(&mut self, name: &Word<'_>) -> Option<&'a Variant> {
-        let Variants { whole: valid, broken } = self.variants;
-        if broken.iter().any(|broken| broken == name.text) {
+        let Variants { valid, invalid } = self.variants;
+        if invalid.iter().any(|invalid| invalid == name.text) {
             return valid.iter().find(|variant| variant.name == name.text);
         }
         name.find(valid, |variant| &variant.name, "unknown-variant", "the variants are", self.errors)

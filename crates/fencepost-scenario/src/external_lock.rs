@@ -35,7 +35,7 @@ pub struct ExternalLock {
 impl Scenario {
     /// The variants defined in the scenario file, without external locks added later.
     pub fn own_variants(&self) -> &[Variant] {
-        &self.variants[..self.named]
+        &self.variants[..self.own_variant_count]
     }
 
     /// Adds a variant that the file does not name. The runs of all other variants stay the same.
@@ -51,22 +51,22 @@ impl Scenario {
             None => None,
             Some(name) => Some(self.own_variant(name).ok_or_else(|| self.no_such_variant(external, name))?),
         };
-        let sound = || self.own_variants().iter().filter(|variant| !variant.is_planted()).collect();
-        let beside: Vec<&Variant> = like.map_or_else(sound, |one| vec![one]);
+        let without_defects = || self.own_variants().iter().filter(|variant| !variant.is_planted()).collect();
+        let peers: Vec<&Variant> = like.map_or_else(without_defects, |one| vec![one]);
         let mut variant = read(external, vocabulary)?;
         if self.variant(&variant.name).is_some() {
             let message = format!("two variants are called {}", words::quote(&external.name));
-            return Err(mistake(external, "two-variants", message, "call the guest something else"));
+            return Err(error(external, "two-variants", message, "call the guest something else"));
         }
-        variant.settings = merged(&variant, &beside, external);
-        variant.own_workload = same(&beside, |variant| variant.own_workload.clone());
-        variant.commit = same(&beside, |variant| variant.commit);
-        variant.provider = same(&beside, |variant| variant.provider);
+        variant.settings = merged(&variant, &peers, external);
+        variant.own_workload = common_value(&peers, |variant| variant.own_workload.clone());
+        variant.commit = common_value(&peers, |variant| variant.commit);
+        variant.provider = common_value(&peers, |variant| variant.provider);
         if variant.provider.is_some_and(Gate::needs_tokens) && !variant.has_tokens() {
             variant.provider = Some(Gate::None);
         }
         if external.gate.is_none() {
-            let gate = same(&beside, |variant| variant.gate);
+            let gate = common_value(&peers, |variant| variant.gate);
             let fits = external.like.is_some() || !gate.needs_tokens() || variant.has_tokens();
             variant.gate = if fits { gate } else { Gate::None };
         }
@@ -74,10 +74,10 @@ impl Scenario {
             let (gate, lock) = (variant.gate.word(), &external.lock);
             let message = format!("gate `{gate}` compares tokens, and `{lock}` hands out none");
             let help = "choose settings under which the lock hands out tokens, or another gate";
-            return Err(mistake(external, "gate-needs-tokens", message, help));
+            return Err(error(external, "gate-needs-tokens", message, help));
         }
         let may = self.may_break(external, &variant, vocabulary)?;
-        let must = known(external, &external.broken, &variant, vocabulary)?;
+        let must = breakable_properties(external, &external.broken, &variant, vocabulary)?;
         self.expect.may_break.insert(variant.name.clone(), may);
         self.expect.broken.insert(variant.name.clone(), must);
         self.variants.push(variant);
@@ -91,7 +91,7 @@ impl Scenario {
     fn no_such_variant(&self, external: &ExternalLock, name: &str) -> Diagnostics {
         let names: Vec<&str> = self.own_variants().iter().map(|variant| variant.name.as_str()).collect();
         let message = format!("`{}` has no variant {}", self.id, words::quote(name));
-        mistake(external, "unknown-variant", message, &format!("its variants are: {}", words::list(&names)))
+        error(external, "unknown-variant", message, &format!("its variants are: {}", words::list(&names)))
     }
 
     /// The properties that the external lock may violate; empty for a scenario with `within = "claims"`.
@@ -101,14 +101,14 @@ impl Scenario {
         variant: &Variant,
         vocabulary: &Vocabulary,
     ) -> Result<Vec<&'static str>, Diagnostics> {
-        let mut may = known(external, &external.may_break, variant, vocabulary)?;
+        let mut may = breakable_properties(external, &external.may_break, variant, vocabulary)?;
         let others = self.own_variants().iter().filter(|other| match &external.like {
             Some(like) => other.name == *like,
             None => external.lenient && !other.is_planted(),
         });
         for other in others {
-            let theirs = [&self.expect.broken, &self.expect.may_break].map(|map| map.get(&other.name));
-            may.extend(theirs.into_iter().flatten().flatten());
+            let excused = [&self.expect.broken, &self.expect.may_break].map(|map| map.get(&other.name));
+            may.extend(excused.into_iter().flatten().flatten());
         }
         may.retain(|property| variant.offers(property) && *property != WELL_BEHAVED && !self.within_claims);
         may.sort_unstable();
@@ -135,7 +135,7 @@ fn path(external: &ExternalLock) -> String {
     format!("the guest `{}`", external.name)
 }
 
-fn mistake(external: &ExternalLock, code: &'static str, message: String, help: &str) -> Diagnostics {
+fn error(external: &ExternalLock, code: &'static str, message: String, help: &str) -> Diagnostics {
     Diagnostics::of_file(&path(external), code, message, help)
 }
 
@@ -146,28 +146,28 @@ fn read(external: &ExternalLock, vocabulary: &Vocabulary) -> Result<Variant, Dia
     let mut errors = Diagnostics::none(&path, &text);
     let top = Section::open(&keys::TOP, document.get_ref(), 0..0, &mut errors);
     let found = variants::variants(&top, vocabulary, &mut errors);
-    let Some(mut variant) = found.whole.into_iter().next().filter(|_| errors.is_empty()) else {
+    let Some(mut variant) = found.valid.into_iter().next().filter(|_| errors.is_empty()) else {
         return Err(errors.sorted());
     };
     if let Some(word) = &external.gate {
         variant.gate = Gate::of(word).ok_or_else(|| {
             let valid: Vec<&str> = Gate::ALL.iter().map(|(_, name, _)| *name).collect();
             let help = format!("the gates are: {}", words::list(&valid));
-            mistake(external, "unknown-gate", format!("unknown gate {}", words::quote(word)), &help)
+            error(external, "unknown-gate", format!("unknown gate {}", words::quote(word)), &help)
         })?;
     }
     Ok(variant)
 }
 
 /// Merges the external lock's settings. Its own take precedence, then values on which the variants in
-/// `beside` agree, then defaults.
-fn merged(variant: &Variant, beside: &[&Variant], external: &ExternalLock) -> Settings {
+/// `peers` agree, then defaults.
+fn merged(variant: &Variant, peers: &[&Variant], external: &ExternalLock) -> Settings {
     let mut settings = variant.settings.clone();
     for spec in variant.descriptor.settings {
         if external.settings.iter().any(|(name, _)| name == spec.name) {
             continue;
         }
-        let mut values = beside.iter().filter_map(|other| other.settings.get(spec.name));
+        let mut values = peers.iter().filter_map(|other| other.settings.get(spec.name));
         let Some(first) = values.next() else { continue };
         if values.all(|value| value == first) && spec.kind.check(first).is_ok() {
             settings.set(spec.name, first.clone());
@@ -177,13 +177,13 @@ fn merged(variant: &Variant, beside: &[&Variant], external: &ExternalLock) -> Se
 }
 
 /// Returns the value that all variants share, or the default if they differ.
-fn same<T: Default + PartialEq>(beside: &[&Variant], of: fn(&Variant) -> T) -> T {
-    let mut all = beside.iter().map(|variant| of(variant));
+fn common_value<T: Default + PartialEq>(peers: &[&Variant], of: fn(&Variant) -> T) -> T {
+    let mut all = peers.iter().map(|variant| of(variant));
     let first = all.next().unwrap_or_default();
     if all.all(|one| one == first) { first } else { T::default() }
 }
 
-fn known(
+fn breakable_properties(
     external: &ExternalLock,
     names: &[String],
     variant: &Variant,
@@ -194,17 +194,17 @@ fn known(
         match property {
             Some(property) if !variant.offers(property) => {
                 let message = format!("`{}` does not offer `{property}`", external.name);
-                Err(mistake(external, "not-offered", message, "what is not offered cannot break"))
+                Err(error(external, "not-offered", message, "what is not offered cannot break"))
             }
             Some(WELL_BEHAVED) => {
                 let message = format!("`{}` has no defect, so it must be well-behaved", external.name);
-                Err(mistake(external, "not-planted", message, "only a planted variant may misbehave"))
+                Err(error(external, "not-planted", message, "only a planted variant may misbehave"))
             }
             Some(property) => Ok(property),
             None => {
                 let message = format!("unknown property {}", words::quote(name));
                 let valid = words::list(&vocabulary.properties);
-                Err(mistake(external, "unknown-property", message, &format!("the properties are: {valid}")))
+                Err(error(external, "unknown-property", message, &format!("the properties are: {valid}")))
             }
         }
     };

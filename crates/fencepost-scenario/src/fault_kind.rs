@@ -40,7 +40,7 @@ pub(crate) fn what(
     if let Fault::Message { kind, effect: PacketFault::Duplicate, .. } = &what
         && !kind.is_empty()
     {
-        target_rules::check_doubled(kind, section.key_span("duplicate"), datagrams, errors);
+        target_rules::check_duplicate(kind, section.key_span("duplicate"), datagrams, errors);
     }
     (errors.len() == before).then_some(what)
 }
@@ -64,7 +64,8 @@ impl Reader<'_, '_> {
         let (section, errors) = (&self.section, &mut *self.errors);
         match parameter {
             FaultParameter::Who(who) => {
-                self.who = target_rules::aim(self.kind, &section.word(key, errors)?, self.targets, errors);
+                self.who =
+                    target_rules::read_target(self.kind, &section.word(key, errors)?, self.targets, errors);
                 *who = self.who.clone()?;
             }
             FaultParameter::Time(time) => *time = section.distribution(key, errors)?,
@@ -100,9 +101,9 @@ impl Reader<'_, '_> {
     }
 
     fn effect(&mut self) -> Option<PacketFault<Distribution>> {
-        const WAYS: [&str; 3] = ["delay", "lose", "duplicate"];
-        let is_meant = |value: &DeValue<'_>| !matches!(value, DeValue::Boolean(false));
-        let given = WAYS.map(|way| self.section.get(way).filter(|value| is_meant(value.get_ref())));
+        const EFFECTS: [&str; 3] = ["delay", "lose", "duplicate"];
+        let is_set = |value: &DeValue<'_>| !matches!(value, DeValue::Boolean(false));
+        let given = EFFECTS.map(|effect| self.section.get(effect).filter(|value| is_set(value.get_ref())));
         match given {
             [Some(_), None, None] => self.section.distribution("delay", self.errors).map(PacketFault::Delay),
             [None, Some(_), None] => self.section.flag("lose", self.errors).map(|_| PacketFault::Lose),

@@ -12,14 +12,14 @@ pub fn write_fault(fault: &PlannedFault) -> String {
     // Write no start time for a clock skew, which exists from the beginning, or for a fault that fires with
     // its message.
     let implied = matches!(fault.what, Fault::Skew { .. } | Fault::Message { .. });
-    if let Some((key, placing)) = placing(&fault.place).filter(|_| !implied) {
-        let _ = writeln!(text, "{key} = {placing}");
+    if let Some((key, timing)) = timing(&fault.place).filter(|_| !implied) {
+        let _ = writeln!(text, "{key} = {timing}");
     }
     let _ = writeln!(text, "{} = {}", fault.what.word(), what(&fault.what));
     text
 }
 
-fn placing(place: &Placement) -> Option<(&'static str, String)> {
+fn timing(place: &Placement) -> Option<(&'static str, String)> {
     match place {
         Placement::At(at) => Some(("at", time(*at))),
         Placement::On(trigger) => {

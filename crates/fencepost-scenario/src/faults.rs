@@ -3,9 +3,9 @@
 use crate::draft::{FaultDraft, identity};
 use crate::fault_kind;
 use crate::keys::{self, fault_kinds};
-use crate::placing::{MOST_FAULTS, placing};
 use crate::section::{Section, Value, wrong_type};
 use crate::target::Targets;
+use crate::timing::{MAX_FAULTS, timing};
 use crate::{Diagnostics, words};
 use fencepost_model::Span;
 use std::collections::BTreeMap;
@@ -25,14 +25,14 @@ pub(crate) fn faults(
         return Vec::new();
     };
     let mut drafts: Vec<FaultDraft> = Vec::new();
-    let mut twins: BTreeMap<String, u32> = BTreeMap::new();
+    let mut occurrences: BTreeMap<String, u32> = BTreeMap::new();
     let mut planned = 0;
     for (index, item) in items.iter().enumerate() {
         let Some(mut draft) = fault(index + 1, item, length, targets, datagrams, errors) else { continue };
         planned = count_planned(planned, &draft, item, length, errors);
-        let twin = twins.entry(draft.identity.clone()).or_default();
-        *twin += 1;
-        draft.identity = format!("fault/{}/{twin}", draft.identity);
+        let occurrence = occurrences.entry(draft.identity.clone()).or_default();
+        *occurrence += 1;
+        draft.identity = format!("fault/{}/{occurrence}", draft.identity);
         drafts.push(draft);
     }
     drafts
@@ -58,12 +58,12 @@ fn count_planned(
     length: Span,
     errors: &mut Diagnostics,
 ) -> u64 {
-    let sum = planned.saturating_add(draft.placing.most(length));
-    if planned <= MOST_FAULTS && sum > MOST_FAULTS {
+    let sum = planned.saturating_add(draft.timing.most(length));
+    if planned <= MAX_FAULTS && sum > MAX_FAULTS {
         let message = format!("up to {sum} faults are too many for a plan");
         let label = "with this one there can be too many";
         let help =
-            format!("a plan has at most {MOST_FAULTS} faults: raise the `min` of `every`, or lower `length`");
+            format!("a plan has at most {MAX_FAULTS} faults: raise the `min` of `every`, or lower `length`");
         errors.add("too-many-faults", item.span(), message, label, help);
     }
     sum
@@ -96,9 +96,9 @@ fn fault(
             return None;
         }
     };
-    let placing = placing(&section, kind, length, targets, errors);
+    let timing = timing(&section, kind, length, targets, errors);
     let what = fault_kind::what(&section, kind, targets, datagrams, errors);
-    let (placing, what) = (placing?, what?);
-    let identity = format!("{}/{}", identity(&what), placing.word());
-    Some(FaultDraft { place, identity, placing, what })
+    let (timing, what) = (timing?, what?);
+    let identity = format!("{}/{}", identity(&what), timing.word());
+    Some(FaultDraft { place, identity, timing, what })
 }

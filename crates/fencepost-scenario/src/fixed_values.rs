@@ -2,7 +2,7 @@
 //! assumptions, smaller faults cannot help, so they are reported as errors.
 
 use crate::limits::Limits;
-use crate::reduce::work::around_work;
+use crate::reduce::work::work_overhead;
 use crate::section::Section;
 use crate::{Diagnostics, Variant};
 use fencepost_model::{Assumption, Commit, NetworkPlan, SettingKind, SettingValue, Span, WorkloadPlan};
@@ -20,32 +20,32 @@ pub(crate) fn check(
     for variant in variants {
         let workload = &variant.workload(workload);
         let limits = Limits::of(variant, &variant.settings, workload);
-        let mut fit = Fit { top, within, variant, workload, errors: &mut *errors };
+        let mut checker = Checker { top, within, variant, workload, errors: &mut *errors };
         let forbids = |assumption| limits.times(assumption) == Some(0);
         let name = &variant.name;
         if forbids(Assumption::OwnerObeysDeadline) && !workload.obeys_deadline {
             let message = format!("`{name}` claims nothing of an owner that ignores its deadline");
-            fit.add(&["workload", "obeys-deadline"], message, "remove `obeys-deadline = false`, ");
+            checker.add(&["workload", "obeys-deadline"], message, "remove `obeys-deadline = false`, ");
         }
         if forbids(Assumption::OwnerCommitsBeforeRelease) && workload.commit == Commit::AfterRelease {
             let message = format!("`{name}` claims nothing of an owner that commits when it has released");
-            fit.add(&["variant", name, "commit"], message, "write `commit = \"before-release\"`, ");
+            checker.add(&["variant", name, "commit"], message, "write `commit = \"before-release\"`, ");
         }
         if forbids(Assumption::OwnerRecords) {
             let message = format!("`{name}` claims nothing of jobs that are done outside and not recorded");
-            fit.add(&["variant", name, "provider"], message, "write `provider = \"once-per-key\"`, ");
+            checker.add(&["variant", name, "provider"], message, "write `provider = \"once-per-key\"`, ");
         }
-        if let Some(limit) = limits.flight().filter(|limit| *limit < latency) {
-            fit.too_slow(latency, limit);
+        if let Some(limit) = limits.max_delay().filter(|limit| *limit < latency) {
+            checker.too_slow(latency, limit);
         }
-        let works = around_work(workload) + workload.hold.min();
-        if let Some(limit) = limits.span(Assumption::WorkWithinLease).filter(|limit| *limit < works) {
-            fit.works_too_long(works, limit);
+        let work_time = work_overhead(workload) + workload.hold.min();
+        if let Some(limit) = limits.span(Assumption::WorkWithinLease).filter(|limit| *limit < work_time) {
+            checker.works_too_long(work_time, limit);
         }
     }
 }
 
-struct Fit<'a, 'm> {
+struct Checker<'a, 'm> {
     top: &'a Section<'a>,
     within: &'a Range<usize>,
     variant: &'a Variant,
@@ -53,11 +53,11 @@ struct Fit<'a, 'm> {
     errors: &'m mut Diagnostics,
 }
 
-impl Fit<'_, '_> {
+impl Checker<'_, '_> {
     fn too_slow(&mut self, latency: Span, limit: Span) {
         let message =
             format!("messages can take {latency}, and `{}` claims to stand {limit}", self.variant.name);
-        let raised = self.raise(latency, |limits| limits.flight());
+        let raised = self.raise(latency, |limits| limits.max_delay());
         let lowered = match limit {
             Span::ZERO => String::new(),
             limit => format!("lower `latency` to \"{limit}\" at most, "),
@@ -65,10 +65,12 @@ impl Fit<'_, '_> {
         self.add(&["network", "latency"], message, &format!("{raised}{lowered}"));
     }
 
-    fn works_too_long(&mut self, works: Span, limit: Span) {
-        let message =
-            format!("a holder may need {works} to work, and `{}` claims to stand {limit}", self.variant.name);
-        let raised = self.raise(works, |limits| limits.span(Assumption::WorkWithinLease));
+    fn works_too_long(&mut self, work_time: Span, limit: Span) {
+        let message = format!(
+            "a holder may need {work_time} to work, and `{}` claims to stand {limit}",
+            self.variant.name
+        );
+        let raised = self.raise(work_time, |limits| limits.span(Assumption::WorkWithinLease));
         self.add(&["workload", "hold"], message, &format!("{raised}lower `hold` and `resource-timeout`, "));
     }
 

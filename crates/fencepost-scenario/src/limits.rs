@@ -30,7 +30,7 @@ impl Limits {
             let known = self.smallest.entry(*assumption).or_insert(*limit);
             *known = (*known).min(*limit);
         }
-        if let Some(reserve) = shared_reserve(alternative) {
+        if let Some(reserve) = shared_margin(alternative) {
             self.shared = Some(self.shared.map_or(reserve, |known| known.min(reserve)));
         }
     }
@@ -68,7 +68,7 @@ impl Limits {
     }
 
     /// The longest delay of a message, from sending to processing; `None` if there is no limit.
-    pub(crate) fn flight(&self) -> Option<Span> {
+    pub(crate) fn max_delay(&self) -> Option<Span> {
         let delay = self.span(Assumption::BoundedDelay);
         self.shared.into_iter().chain(delay).min()
     }
@@ -76,7 +76,7 @@ impl Limits {
 
 /// The safety margin that pauses and delays share in this set of assumptions. They share one if both have the
 /// same limit; their sum is then compared with it.
-fn shared_reserve(alternative: &Alternative) -> Option<Span> {
+fn shared_margin(alternative: &Alternative) -> Option<Span> {
     let limit =
         |assumption| alternative.iter().find(|bound| bound.assumption == assumption).map(|bound| bound.limit);
     match (limit(Assumption::BoundedPause)?, limit(Assumption::BoundedDelay)?) {

@@ -26,8 +26,8 @@ pub struct ChosenPreset {
 
 impl ChosenPreset {
     /// The position of an option in the file; `None` if the file does not set it.
-    pub fn place(&self, option: &str) -> Option<Range<usize>> {
-        self.written.iter().find(|(name, _)| name == option).map(|(_, place)| place.clone())
+    pub fn position(&self, option: &str) -> Option<Range<usize>> {
+        self.written.iter().find(|(name, _)| name == option).map(|(_, position)| position.clone())
     }
 
     /// Applies the defaults of the chosen version to options that the file does not set.
@@ -35,7 +35,7 @@ impl ChosenPreset {
         let Some(SettingValue::Word(version)) = self.options.get(VERSION).cloned() else { return };
         let older = self.preset.older_defaults.iter().filter(|older| older.version == version);
         for (option, default) in older.flat_map(|older| older.defaults) {
-            if self.place(option).is_none() {
+            if self.position(option).is_none() {
                 self.options.set(option, default());
             }
         }
@@ -63,9 +63,9 @@ pub(crate) fn preset(
     let specs: Vec<SettingSpec> = preset.options.iter().map(|option| option.spec).collect();
     let mut chosen =
         ChosenPreset { preset: *preset, options: Settings::defaults(&specs), written: Vec::new() };
-    let whole = format!("the options of `{}` are", preset.name);
+    let intro = format!("the options of `{}` are", preset.name);
     for (key, value) in in_file_order(table).into_iter().filter(|(key, _)| key.text != PRESET) {
-        let spec = key.find(&specs, |spec| spec.name, "unknown-option", &whole, errors);
+        let spec = key.find(&specs, |spec| spec.name, "unknown-option", &intro, errors);
         if let Some(parsed) = spec.and_then(|spec| option_value(spec, value, errors)) {
             chosen.options.set(key.text, parsed);
             chosen.written.push((key.text.to_owned(), key.span.start..value.span().end));
@@ -75,7 +75,7 @@ pub(crate) fn preset(
         return None;
     }
     chosen.take_older_defaults();
-    let (descriptor, settings) = settle(&chosen, vocabulary, errors, &word.span)?;
+    let (descriptor, settings) = to_settings(&chosen, vocabulary, errors, &word.span)?;
     let defaults = Variant::with_defaults(name.unwrap_or(preset.name), &descriptor);
     Some(Variant { settings, preset: Some(chosen), ..defaults })
 }
@@ -85,18 +85,18 @@ fn listed(vocabulary: &Vocabulary) -> String {
     if names.is_empty() { "none, for there are none".to_owned() } else { names.join(", ") }
 }
 
-/// Translates the options into settings. `place` is the position of the preset's name.
-fn settle(
+/// Translates the options into settings. `position` is the position of the preset's name.
+fn to_settings(
     chosen: &ChosenPreset,
     vocabulary: &Vocabulary,
     errors: &mut Diagnostics,
-    place: &Range<usize>,
+    position: &Range<usize>,
 ) -> Option<(Descriptor, Settings)> {
     let MappedSettings { lock, settings: mapped } = match (chosen.preset.convert)(&chosen.options) {
         Ok(mapped) => mapped,
         Err(OptionConflict { option, why, instead }) => {
-            let place = chosen.place(option).unwrap_or(place.clone());
-            errors.add("misfit", place, format!("`{option}` does not fit: {why}"), "this", instead);
+            let position = chosen.position(option).unwrap_or(position.clone());
+            errors.add("misfit", position, format!("`{option}` does not fit: {why}"), "this", instead);
             return None;
         }
     };
@@ -110,7 +110,7 @@ fn settle(
         if spec.kind.check(&value).is_err() {
             let message = format!("these options make `{name}` of `{lock}` {value}, which is out of range");
             let help = format!("choose options under which it is {}", spec.kind);
-            errors.add("out-of-range", place.clone(), message, "this preset", help);
+            errors.add("out-of-range", position.clone(), message, "this preset", help);
             return None;
         }
         settings.set(name, value);

@@ -35,8 +35,8 @@ pub(crate) fn points(
         let Some(value) = section.get(key) else { continue };
         let nanos = match value.get_ref() {
             DeValue::Table(_) if rank != WHOLE => {
-                let cure = "a time; a point parts a key of TOML in two, so 99.9 % is `p999`";
-                wrong_type::<i64>(key, "a time", cure, value, errors)
+                let fix = "a time; a point parts a key of TOML in two, so 99.9 % is `p999`";
+                wrong_type::<i64>(key, "a time", fix, value, errors)
             }
             _ => time(key, value, bounds, errors),
         };
@@ -51,9 +51,9 @@ pub(crate) fn points(
     if section.get("min").is_none() {
         points.push(("min", 0, (*bounds.start()).max(0)));
     }
-    for (point, place) in found {
+    for (point, span) in found {
         if let Some(before) = points.last().filter(|before| before.2 > point.2) {
-            falls(name, before, &point, place, section, errors);
+            report_out_of_order(name, before, &point, span, section, errors);
             return None;
         }
         points.push(point);
@@ -62,11 +62,11 @@ pub(crate) fn points(
 }
 
 /// Reports quantiles that are out of order, such as a p99 below the p50.
-fn falls(
+fn report_out_of_order(
     name: &str,
     before: &Point,
     point: &Point,
-    place: Range<usize>,
+    span: Range<usize>,
     section: &Section<'_>,
     errors: &mut Diagnostics,
 ) {
@@ -84,5 +84,5 @@ fn falls(
             format!("quantiles rise with their rank: write \"{least}\" or more, or lower `{}`", before.0),
         )
     };
-    errors.add("falling-quantiles", place, message, format!("less than \"{least}\""), help);
+    errors.add("falling-quantiles", span, message, format!("less than \"{least}\""), help);
 }

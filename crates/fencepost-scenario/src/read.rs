@@ -16,19 +16,19 @@ pub(crate) struct Word<'a> {
 
 impl Word<'_> {
     /// Finds the entry of `all` that has this word as its name. If there is none, reports an error with this
-    /// `code`, whose help lists all names after the phrase `whole`.
+    /// `code`, whose help lists all names after the phrase `intro`.
     pub(crate) fn find<'v, T>(
         &self,
         all: &'v [T],
         name_of: impl Fn(&'v T) -> &'v str,
         code: &'static str,
-        whole: &str,
+        intro: &str,
         errors: &mut Diagnostics,
     ) -> Option<&'v T> {
         let known = all.iter().find(|entry| name_of(entry) == self.text);
         if known.is_none() {
             let valid: Vec<&str> = all.iter().map(name_of).collect();
-            errors.add_unknown(code, self.span.clone(), self.text, &valid, whole);
+            errors.add_unknown(code, self.span.clone(), self.text, &valid, intro);
         }
         known
     }
@@ -38,10 +38,10 @@ impl Word<'_> {
         &self,
         valid: &[&'v str],
         code: &'static str,
-        whole: &str,
+        intro: &str,
         errors: &mut Diagnostics,
     ) -> Option<&'v str> {
-        self.find(valid, |word| word, code, whole, errors).copied()
+        self.find(valid, |word| word, code, intro, errors).copied()
     }
 
     /// Like [`find`](Word::find), for the variants of an enum, each with its name and its meaning.
@@ -49,10 +49,10 @@ impl Word<'_> {
         &self,
         all: &[(T, &str, &str)],
         code: &'static str,
-        whole: &str,
+        intro: &str,
         errors: &mut Diagnostics,
     ) -> Option<T> {
-        self.find(all, |(_, name, _)| name, code, whole, errors).map(|(variant, ..)| *variant)
+        self.find(all, |(_, name, _)| name, code, intro, errors).map(|(variant, ..)| *variant)
     }
 }
 

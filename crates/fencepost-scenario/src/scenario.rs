@@ -41,7 +41,7 @@ pub struct Scenario {
     pub digest: u64,
     pub(crate) draft: Draft,
     /// The number of variants that the file names; the remaining ones are external locks.
-    pub(crate) named: usize,
+    pub(crate) own_variant_count: usize,
     text: String,
 }
 
@@ -153,39 +153,39 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     let mut errors = Diagnostics::none(path, text);
     let found = &mut errors;
     let top = Section::open(&keys::TOP, document.get_ref(), 0..0, found);
-    let plain = world::top(&top, found);
+    let header = world::top(&top, found);
     let mut variants = variants::variants(&top, vocabulary, found);
     let clients = Clients::read(top.section("clients", found), found);
     let network = world::network(top.section("network", found), found);
     let disk = world::disk(top.section("disk", found), found);
     let (drift, skew) = world::clock(top.section("clock", found), found);
     let workload = workload::workload(top.section("workload", found), vocabulary, found);
-    workload::of_variants(&top, &mut variants.whole, &workload, vocabulary, found);
-    workload::check_transport(&top, &variants.whole, workload.datagrams, found);
+    workload::of_variants(&top, &mut variants.valid, &workload, vocabulary, found);
+    workload::check_transport(&top, &variants.valid, workload.datagrams, found);
     let budget = world::budget(top.section("budget", found), found);
     let targets = Targets::new(clients.clone(), &variants, vocabulary);
-    let faults = faults::faults(&top, plain.length, &targets, workload.datagrams, found);
+    let faults = faults::faults(&top, header.length, &targets, workload.datagrams, found);
     let section = top.section("expect", found);
     let kinds = faults::kinds(&top);
-    let expect = expect::expect(section, vocabulary, &variants, &kinds, plain.within.is_some(), found);
-    if let Some(within) = &plain.within {
-        fixed_values::check(&top, within, &variants.whole, &network, &workload, found);
+    let expect = expect::expect(section, vocabulary, &variants, &kinds, header.within.is_some(), found);
+    if let Some(within) = &header.within {
+        fixed_values::check(&top, within, &variants.valid, &network, &workload, found);
     }
     if !errors.is_empty() {
         return Err(errors.sorted());
     }
-    let (length, progress_bound) = (plain.length, plain.progress_bound);
+    let (length, progress_bound) = (header.length, header.progress_bound);
     Ok(Scenario {
         id: id.to_owned(),
         path: path.to_owned(),
-        title: plain.title,
-        about: plain.about,
-        cure: plain.cure,
-        seeds: plain.seeds,
-        named: variants.whole.len(),
-        seeds_max: plain.seeds_max,
-        variants: variants.whole,
-        within_claims: plain.within.is_some(),
+        title: header.title,
+        about: header.about,
+        cure: header.cure,
+        seeds: header.seeds,
+        own_variant_count: variants.valid.len(),
+        seeds_max: header.seeds_max,
+        variants: variants.valid,
+        within_claims: header.within.is_some(),
         expect,
         digest: digest_of(text),
         draft: Draft {
@@ -199,7 +199,7 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
             progress_bound,
             budget,
             faults,
-            drawn_as: plain.drawn_as,
+            drawn_as: header.drawn_as,
         },
         text: text.to_owned(),
     })

@@ -6,7 +6,7 @@
 
 use crate::Vocabulary;
 use crate::keys::{
-    ADVICE, ADVICE_TABLES, DISTRIBUTION, HazardUnit, KeySpec, KeyType, MOST_PPM, QUANTILES, TOP, TableSpec,
+    ADVICE, ADVICE_TABLES, DISTRIBUTION, HazardUnit, KeySpec, KeyType, MAX_PPM, QUANTILES, TOP, TableSpec,
     WordKind, fault_kinds, tables,
 };
 use crate::preset::PRESET;
@@ -150,7 +150,7 @@ fn least(measure: HazardUnit) -> Value {
     let hold = json!({ "type": "string", "enum": ["hold"] });
     match measure {
         HazardUnit::Time => json!({ "anyOf": [hold, reference("time")] }),
-        HazardUnit::Ppm => json!({ "anyOf": [hold, ppm(0, MOST_PPM)] }),
+        HazardUnit::Ppm => json!({ "anyOf": [hold, ppm(0, MAX_PPM)] }),
         HazardUnit::Whole => hold,
     }
 }

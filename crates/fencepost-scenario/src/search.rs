@@ -21,7 +21,7 @@ impl ClaimLimits {
     /// Reduces or removes faults until the plan is inside every claim of the variant. A file with
     /// `within = "claims"` has the same done to its drawn plans.
     pub fn apply_to(&self, plan: &mut Plan) {
-        reduce::keep(plan, &self.limits, &self.descriptor);
+        reduce::keep_within_claims(plan, &self.limits, &self.descriptor);
     }
 }
 

@@ -31,13 +31,13 @@ impl<'a> Section<'a> {
     ) -> Section<'a> {
         let valid = kind.names();
         let is_known = |key: &str| {
-            let stands_in =
+            let is_old_name =
                 |&(new, old): &(&str, &str)| key == old && valid.contains(&new) && !table.contains_key(new);
-            valid.contains(&key) || RENAMED_KEYS.iter().any(stands_in)
+            valid.contains(&key) || RENAMED_KEYS.iter().any(is_old_name)
         };
         for key in table.keys().filter(|key| !is_known(key.get_ref())) {
-            let whole = format!("the keys of {} are", kind.name);
-            errors.add_unknown("unknown-key", key.span(), key.get_ref(), &valid, &whole);
+            let intro = format!("the keys of {} are", kind.name);
+            errors.add_unknown("unknown-key", key.span(), key.get_ref(), &valid, &intro);
         }
         Section { kind, table, span }
     }
@@ -118,7 +118,7 @@ pub(crate) fn in_file_order<'a>(table: &'a DeTable<'a>) -> Vec<(Word<'a>, &'a Va
 pub(crate) fn wrong_type<T>(
     name: &str,
     wanted: &str,
-    cure: &str,
+    fix: &str,
     value: &Value<'_>,
     errors: &mut Diagnostics,
 ) -> Option<T> {
@@ -132,6 +132,6 @@ pub(crate) fn wrong_type<T>(
         DeValue::Table(_) => "a table",
     };
     let message = format!("{} takes {wanted}, not {is}", words::quote(name));
-    errors.add("wrong-type", value.span(), message, format!("this is {is}"), format!("write {cure}"));
+    errors.add("wrong-type", value.span(), message, format!("this is {is}"), format!("write {fix}"));
     None
 }

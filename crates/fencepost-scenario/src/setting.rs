@@ -28,8 +28,8 @@ pub(crate) fn setting_value(
         }
         SettingKind::Word(valid) => {
             let word = read::word(spec.name, value, errors)?;
-            let whole = format!("`{}` is one of", spec.name);
-            word.find(valid, |(word, _)| word, "unknown-value", &whole, errors).map(|_| word.text.into())
+            let intro = format!("`{}` is one of", spec.name);
+            word.find(valid, |(word, _)| word, "unknown-value", &intro, errors).map(|_| word.text.into())
         }
     }
 }

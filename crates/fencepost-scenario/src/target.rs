@@ -10,7 +10,7 @@ use fencepost_model::{Descriptor, MachineSpec, Settings, Site, Target};
 pub(crate) const SERVER: &str = "server";
 
 /// The highest number in the name of a client.
-const MOST_CLIENTS: u32 = 100_000;
+const MAX_CLIENTS: u32 = 100_000;
 
 /// A target as the file names it, before it is resolved for a variant.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -45,8 +45,8 @@ impl Targets {
             vocabulary.systems.iter().flat_map(|system| system.roles.iter().map(|(role, _)| *role)).collect();
         roles.sort_unstable();
         roles.dedup();
-        let mut specs: Vec<MachineSpec> = variants.whole.iter().flat_map(Variant::machines).collect();
-        if !variants.broken.is_empty() {
+        let mut specs: Vec<MachineSpec> = variants.valid.iter().flat_map(Variant::machines).collect();
+        if !variants.invalid.is_empty() {
             // An invalid variant's machines are unknown, so accept any lock's machines as targets to avoid
             // follow-up errors.
             let defaults = |system: &Descriptor| (system.machines)(&Settings::defaults(system.settings));
@@ -55,11 +55,11 @@ impl Targets {
         let mut machines: Vec<_> = specs.into_iter().map(|spec| spec.name).collect();
         machines.sort_unstable();
         machines.dedup();
-        let speak = |variant: &Variant| (variant.descriptor.features)(&variant.settings).datagrams;
-        let server_datagrams = variants.whole.iter().any(speak);
-        let provider = variants.whole.iter().any(|variant| variant.provider.is_some());
+        let uses_datagrams = |variant: &Variant| (variant.descriptor.features)(&variant.settings).datagrams;
+        let server_datagrams = variants.valid.iter().any(uses_datagrams);
+        let provider = variants.valid.iter().any(|variant| variant.provider.is_some());
         // Accept `provider` as a target if any variant is invalid, because that variant may have one.
-        let provider = provider || !variants.broken.is_empty();
+        let provider = provider || !variants.invalid.is_empty();
         Targets { clients, roles, machines, provider, server_datagrams }
     }
 
@@ -77,7 +77,7 @@ impl Targets {
             return Some(TargetSpec::Part(word.text.to_owned()));
         }
         if let Some((client, owner)) = client_and_owner(word.text) {
-            return if self.clients.have(client, owner) {
+            return if self.clients.contains(client, owner) {
                 Some(TargetSpec::Machine(format!("c{client}")))
             } else {
                 self.absent(word, errors)
@@ -87,13 +87,13 @@ impl Targets {
         valid.extend(self.provider.then_some("provider"));
         valid.extend(&self.roles);
         valid.extend(self.machines.iter().map(String::as_str));
-        let whole = format!("targets are clients ({}), owners (`c1.1`) and", self.clients.in_words());
-        errors.add_unknown("unknown-target", word.span.clone(), word.text, &valid, &whole);
+        let intro = format!("targets are clients ({}), owners (`c1.1`) and", self.clients.describe());
+        errors.add_unknown("unknown-target", word.span.clone(), word.text, &valid, &intro);
         None
     }
 
     /// Reads a fault target that must be a contender for the lock: `client`, `c1` or `c1.1`.
-    pub(crate) fn asker(&self, word: &Word<'_>, errors: &mut Diagnostics) -> Option<TargetSpec> {
+    pub(crate) fn contender(&self, word: &Word<'_>, errors: &mut Diagnostics) -> Option<TargetSpec> {
         if word.text == "client" {
             return Some(TargetSpec::AnyClient);
         }
@@ -132,12 +132,12 @@ impl Targets {
         errors: &mut Diagnostics,
     ) -> Option<String> {
         match named {
-            Some((client, owner)) if self.clients.have(client, owner) => Some(word.text.to_owned()),
+            Some((client, owner)) if self.clients.contains(client, owner) => Some(word.text.to_owned()),
             Some(_) => self.absent(word, errors),
             None => {
-                let whole =
-                    format!("clients are {}, owners are such as `c1.1`; write", self.clients.in_words());
-                errors.add_unknown(code, word.span.clone(), word.text, &[first], &whole);
+                let intro =
+                    format!("clients are {}, owners are such as `c1.1`; write", self.clients.describe());
+                errors.add_unknown(code, word.span.clone(), word.text, &[first], &intro);
                 None
             }
         }
@@ -147,7 +147,7 @@ impl Targets {
         let message = format!("unknown target {}", crate::words::quote(word.text));
         let owners = self.clients.owners;
         let label =
-            format!("this scenario has clients {}, each with {owners} owners", self.clients.in_words());
+            format!("this scenario has clients {}, each with {owners} owners", self.clients.describe());
         let label = if owners == 1 { label.replace("1 owners", "one owner") } else { label };
         let help = "raise `clients.count` or `clients.owners-per-client`, or use a role such as `holder`";
         errors.add("unknown-target", word.span.clone(), message, label, help);
@@ -158,7 +158,7 @@ impl Targets {
 /// The number in a client's name, such as 3 in `c3`; `None` for any other word.
 pub(crate) fn client_number(word: &str) -> Option<u32> {
     let client = client_and_owner(word).filter(|_| !word.contains('.'))?.0;
-    u32::try_from(client).ok().filter(|number| *number <= MOST_CLIENTS)
+    u32::try_from(client).ok().filter(|number| *number <= MAX_CLIENTS)
 }
 
 /// Parses the client and owner numbers from a name such as `c1.2`. A plain `c1` means the client's first
@@ -182,19 +182,19 @@ impl TargetSpec {
             TargetSpec::Holder => Target::Holder,
             TargetSpec::Machine(name) => Target::Named(name.clone()),
             TargetSpec::Provider => Target::Named(self.word().to_owned()),
-            TargetSpec::AnyClient => Target::Named(clients.name_at(one_of(clients.count(), rank))),
+            TargetSpec::AnyClient => Target::Named(clients.name_at(choose_index(clients.count(), rank))),
             TargetSpec::Part(word) => {
                 let fits = |spec: &&MachineSpec| spec.role == word || spec.name == *word;
                 let fitting: Vec<_> = machines.iter().filter(fits).collect();
                 match u32::try_from(fitting.len()) {
                     Ok(0) | Err(_) => Target::Lacking(word.clone()),
-                    Ok(several) => Target::Named(fitting[one_of(several, rank) as usize].name.clone()),
+                    Ok(count) => Target::Named(fitting[choose_index(count, rank) as usize].name.clone()),
                 }
             }
         }
     }
 
-    pub(crate) fn is_behind(&self) -> bool {
+    pub(crate) fn is_resource_or_provider(&self) -> bool {
         *self == TargetSpec::Provider || *self == TargetSpec::Machine(Site::Resource.name().to_owned())
     }
 
@@ -209,11 +209,11 @@ impl TargetSpec {
     }
 }
 
-/// Maps the random number `rank` to a number below `several`. Uses jump consistent hashing (Lamping and
-/// Veach, 2014), so that changing `several` by one changes as few results as possible.
-fn one_of(several: u32, rank: u64) -> u32 {
+/// Maps the random number `rank` to a number below `count`. Uses jump consistent hashing (Lamping and
+/// Veach, 2014), so that changing `count` by one changes as few results as possible.
+fn choose_index(count: u32, rank: u64) -> u32 {
     let (mut state, mut chosen, mut next) = (rank, 0, 0u64);
-    while next < u64::from(several) {
+    while next < u64::from(count) {
         chosen = next;
         state = state.wrapping_mul(2_862_933_555_777_941_757).wrapping_add(1);
         next = ((chosen + 1) << 31) / ((state >> 33) + 1);
@@ -237,9 +237,10 @@ mod tests {
     #[test]
     fn one_more_moves_few_choices_and_only_to_itself() {
         let ranks: Vec<u64> = (1..=10_000u64).map(|i| i.wrapping_mul(0x9e37_79b9_7f4a_7c15)).collect();
-        let moved: Vec<_> = ranks.iter().filter(|rank| one_of(5, **rank) != one_of(6, **rank)).collect();
-        assert!(moved.iter().all(|rank| one_of(6, **rank) == 5));
+        let moved: Vec<_> =
+            ranks.iter().filter(|rank| choose_index(5, **rank) != choose_index(6, **rank)).collect();
+        assert!(moved.iter().all(|rank| choose_index(6, **rank) == 5));
         assert!((1_400..1_900).contains(&moved.len()), "{} of 10000 moved", moved.len());
-        assert_eq!(one_of(1, 7), 0);
+        assert_eq!(choose_index(1, 7), 0);
     }
 }

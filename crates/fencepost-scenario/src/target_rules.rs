@@ -7,7 +7,7 @@ use fencepost_model::{FaultKind, FaultScope};
 use std::ops::Range;
 
 /// Reads the target of a fault. Reports an error if this kind of fault cannot hit it.
-pub(crate) fn aim(
+pub(crate) fn read_target(
     kind: FaultKind,
     word: &Word<'_>,
     targets: &Targets,
@@ -15,13 +15,13 @@ pub(crate) fn aim(
 ) -> Option<TargetSpec> {
     let scope = kind.facts().hits;
     if scope == FaultScope::Caller {
-        return targets.asker(word, errors);
+        return targets.contender(word, errors);
     }
     let who = targets.who(word, errors)?;
-    let is_behind = who.is_behind();
+    let is_resource_or_provider = who.is_resource_or_provider();
     let is_server = matches!(&who, TargetSpec::Part(_));
     let (code, label, help) = match scope {
-        FaultScope::Client if is_server || is_behind || word.text == "leader" => (
+        FaultScope::Client if is_server || is_resource_or_provider || word.text == "leader" => (
             "client-fault",
             "only clients have tasks",
             "aim it at `holder` or at a client; to stop a server, use `pause`",
@@ -36,20 +36,20 @@ pub(crate) fn aim(
             "servers speak by streams",
             "aim it at `resource` or at a client: between those there are datagrams",
         ),
-        FaultScope::ClientOrServer if is_behind => (
+        FaultScope::ClientOrServer if is_resource_or_provider => (
             "resource-fault",
             "its state is durable and it reads no clock",
             "it takes `pause` and faults of links: `partition`, `delay`, `loss`, `duplicate`, `reorder`",
         ),
         _ => return Some(who),
     };
-    let message = format!("`{}` cannot hit {}", kind.word(), shown(word, is_behind));
+    let message = format!("`{}` cannot hit {}", kind.word(), shown(word, is_resource_or_provider));
     errors.add(code, word.span.clone(), message, label, help);
     None
 }
 
-fn shown(word: &Word<'_>, is_behind: bool) -> String {
-    if is_behind { format!("the {}", word.text) } else { words::quote(word.text) }
+fn shown(word: &Word<'_>, is_resource_or_provider: bool) -> String {
+    if is_resource_or_provider { format!("the {}", word.text) } else { words::quote(word.text) }
 }
 
 /// Reports loss, duplication and reordering on streams. They only happen to datagrams: a stream
@@ -67,7 +67,7 @@ pub(crate) fn check_transport(kind: &str, span: Range<usize>, datagrams: bool, e
 
 /// Reports a duplicated message that is not a datagram. Only messages between clients and the
 /// resource or provider can be datagrams.
-pub(crate) fn check_doubled(kind: &str, span: Range<usize>, datagrams: bool, errors: &mut Diagnostics) {
+pub(crate) fn check_duplicate(kind: &str, span: Range<usize>, datagrams: bool, errors: &mut Diagnostics) {
     if matches!(kind, "read" | "read-reply" | "write" | "write-reply" | "charge" | "charge-reply") {
         return check_transport("duplicate", span, datagrams, errors);
     }

@@ -8,7 +8,7 @@ use fencepost_model::{Distribution, Span};
 use std::ops::{Range, RangeInclusive};
 use toml::de::DeValue;
 
-const ADVICE: &str = "write a number with a unit, such as \"150ms\", \"2s\" or \"1m 30s\"";
+const TIME_HELP: &str = "write a number with a unit, such as \"150ms\", \"2s\" or \"1m 30s\"";
 
 /// A distribution of times that may be negative, stored as its minimum plus a non-negative distribution.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -32,7 +32,7 @@ pub(crate) fn time(
     errors: &mut Diagnostics,
 ) -> Option<i64> {
     let DeValue::String(text) = value.get_ref() else {
-        return wrong_type(name, "a time", &ADVICE["write ".len()..], value, errors);
+        return wrong_type(name, "a time", &TIME_HELP["write ".len()..], value, errors);
     };
     let (sign, digits) = match text.trim().strip_prefix(['-', '+']) {
         Some(digits) if text.trim().starts_with('-') => (-1, digits),
@@ -43,8 +43,8 @@ pub(crate) fn time(
         // A `Span` is at most ten years, so the cast and the sign are safe.
         Ok(span) => bounded(name, sign * span.0 as i64, bounds, value.span(), errors),
         Err(error) => {
-            let label = words::clip_to(error.split(';').next().unwrap_or_default(), 100);
-            errors.add("bad-time", value.span(), format!("`{name}` is not a time"), label, ADVICE);
+            let label = words::truncate(error.split(';').next().unwrap_or_default(), 100);
+            errors.add("bad-time", value.span(), format!("`{name}` is not a time"), label, TIME_HELP);
             None
         }
     }

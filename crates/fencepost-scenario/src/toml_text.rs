@@ -7,7 +7,7 @@ use toml::de::DeTable;
 /// The size limit of scenario and advice files, in bytes.
 pub const MAX_FILE_BYTES: usize = 1 << 20;
 /// The number of syntax errors that are reported. Later ones are mostly consequences of the first.
-const TOLD: usize = 5;
+const MAX_SYNTAX_ERRORS: usize = 5;
 
 /// The kind of file that was expected, for error messages.
 pub(crate) struct FileKind {
@@ -35,34 +35,34 @@ pub(crate) const ADVICE: FileKind = FileKind {
 pub(crate) fn document<'a>(
     path: &str,
     text: &'a str,
-    meant: &FileKind,
+    kind: &FileKind,
 ) -> Result<Spanned<DeTable<'a>>, Diagnostics> {
     if text.len() > MAX_FILE_BYTES {
-        let message = format!("{} bytes are too much for {}", text.len(), meant.noun);
-        let help = format!("{} has at most {MAX_FILE_BYTES} bytes", meant.noun);
+        let message = format!("{} bytes are too much for {}", text.len(), kind.noun);
+        let help = format!("{} has at most {MAX_FILE_BYTES} bytes", kind.noun);
         return Err(Diagnostics::of_file(path, "too-large", message, &help));
     }
     if text.trim_start_matches('\u{feff}').trim().is_empty() {
-        return Err(Diagnostics::of_file(path, "empty-file", "the file is empty".to_owned(), meant.begin));
+        return Err(Diagnostics::of_file(path, "empty-file", "the file is empty".to_owned(), kind.begin));
     }
     let (document, errors) = DeTable::parse_recoverable(text);
-    if errors.is_empty() { Ok(document) } else { Err(syntax(path, text, &errors, meant)) }
+    if errors.is_empty() { Ok(document) } else { Err(syntax(path, text, &errors, kind)) }
 }
 
 /// Reports only the first syntax error of each line, and only the first few lines with errors.
-fn syntax(path: &str, text: &str, errors: &[toml::de::Error], meant: &FileKind) -> Diagnostics {
+fn syntax(path: &str, text: &str, errors: &[toml::de::Error], kind: &FileKind) -> Diagnostics {
     let mut diagnostics = Diagnostics::none(path, text);
-    let mut places: Vec<_> = errors.iter().map(|error| (error.span().unwrap_or(0..0), error)).collect();
-    places.sort_by_key(|(span, _)| span.start);
+    let mut spans: Vec<_> = errors.iter().map(|error| (error.span().unwrap_or(0..0), error)).collect();
+    spans.sort_by_key(|(span, _)| span.start);
     let mut last_line = 0;
-    for (span, error) in places {
-        if diagnostics.len() == TOLD {
+    for (span, error) in spans {
+        if diagnostics.len() == MAX_SYNTAX_ERRORS {
             break;
         }
         let line = words::line_at(text, span.start);
         if line != last_line {
             let (code, message) = describe(error.message());
-            diagnostics.add(code, span, message, "here", meant.page);
+            diagnostics.add(code, span, message, "here", kind.page);
         }
         last_line = line;
     }
@@ -73,5 +73,5 @@ fn describe(message: &str) -> (&'static str, String) {
     if message.contains("recurse") || message.contains("recursion") {
         return ("too-deep", "brackets or keys are nested too deeply".to_owned());
     }
-    ("syntax", words::clip_to(message, 160))
+    ("syntax", words::truncate(message, 160))
 }

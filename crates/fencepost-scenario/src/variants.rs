@@ -10,9 +10,9 @@ use fencepost_model::{Commit, Descriptor, Gate};
 
 pub(crate) struct Variants {
     /// The valid variants, in the order of the file.
-    pub(crate) whole: Vec<Variant>,
+    pub(crate) valid: Vec<Variant>,
     /// Names of invalid variants. `[expect]` may name them without causing another error.
-    pub(crate) broken: Vec<String>,
+    pub(crate) invalid: Vec<String>,
 }
 
 /// The `lock` and `settings` at the top of the file, for variants that name no lock.
@@ -28,10 +28,10 @@ pub(crate) fn variants(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut 
     let shared = top.word("lock-list", errors).and_then(|word| lock_list(&word, vocabulary, errors));
     let mut found: Vec<(usize, Variant)> =
         shared.unwrap_or_default().into_iter().map(|variant| (0, variant)).collect();
-    let mut broken: Vec<String> = Vec::new();
+    let mut invalid: Vec<String> = Vec::new();
     let mut add = |variant: Option<Variant>, name: Word<'_>, errors: &mut Diagnostics| {
         let Some(variant) = variant else {
-            broken.push(name.text.to_owned());
+            invalid.push(name.text.to_owned());
             return;
         };
         if found.iter().any(|(_, known)| known.name == variant.name) {
@@ -55,8 +55,8 @@ pub(crate) fn variants(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut 
         let help = "add `locks = [\"…\"]`, or a table such as `[variant.plain]`";
         errors.add("no-variant", 0..0, "a scenario needs at least one variant", "no lock is named", help);
     }
-    found.sort_by_key(|(place, _)| *place);
-    Variants { whole: found.into_iter().map(|(_, variant)| variant).collect(), broken }
+    found.sort_by_key(|(position, _)| *position);
+    Variants { valid: found.into_iter().map(|(_, variant)| variant).collect(), invalid }
 }
 
 fn inherited(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> Inherited {
@@ -64,7 +64,7 @@ fn inherited(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostic
         return Inherited::Absent;
     }
     let before = errors.len();
-    let lock = top.require("lock", errors).and_then(|value| chosen(None, value, vocabulary, errors));
+    let lock = top.require("lock", errors).and_then(|value| lock_or_preset(None, value, vocabulary, errors));
     let Some(mut variant) = lock else { return Inherited::Invalid };
     settings(&mut variant, top, errors);
     let tables = top.get("variant").and_then(|value| value.get_ref().as_table());
@@ -86,7 +86,7 @@ fn lock_list(word: &Word<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics)
     let top = Section::open(&keys::TOP, document.get_ref(), 0..0, &mut own);
     let variants = variants(&top, vocabulary, &mut own);
     assert!(own.is_empty(), "{}", own.render(false));
-    Some(variants.whole)
+    Some(variants.valid)
 }
 
 /// Finds a lock by its name. Reports an error if the name is unknown or belongs to a preset.
@@ -118,12 +118,12 @@ fn variant<'a>(
 ) -> Option<Variant> {
     if !words::is_name(name.text) {
         let message = format!("{} is no name for a variant", words::quote(name.text));
-        errors.add("bad-name", name.span.clone(), message, "not a name", words::NAMES);
+        errors.add("bad-name", name.span.clone(), message, "not a name", words::NAME_HELP);
     }
     let before = errors.len();
     let section = Section::of(&keys::VARIANT, value, errors)?;
     let mut variant = match (section.get("lock"), inherited, vocabulary.system(name.text)) {
-        (Some(value), ..) => chosen(Some(name.text), value, vocabulary, errors)?,
+        (Some(value), ..) => lock_or_preset(Some(name.text), value, vocabulary, errors)?,
         (None, Inherited::Invalid, _) => return None,
         (None, Inherited::Absent, Some(system)) => Variant::with_defaults(name.text, system),
         (None, Inherited::Absent, None) => return section.require("lock", errors).and(None),
@@ -137,19 +137,19 @@ fn variant<'a>(
     };
     settings(&mut variant, &section, errors);
     for word in section.words("defects", errors).unwrap_or_default() {
-        let whole = format!("the defects of `{}` are", variant.descriptor.name);
+        let intro = format!("the defects of `{}` are", variant.descriptor.name);
         let defect =
-            word.find(variant.descriptor.defects, |defect| defect.name, "unknown-defect", &whole, errors);
+            word.find(variant.descriptor.defects, |defect| defect.name, "unknown-defect", &intro, errors);
         variant.defects.extend(defect.map(|defect| defect.name.to_owned()));
     }
-    let settled = errors.len() == before;
-    surroundings(&mut variant, &section, settled, errors);
+    let has_valid_settings = errors.len() == before;
+    gates_and_commit(&mut variant, &section, has_valid_settings, errors);
     (errors.len() == before).then_some(variant)
 }
 
 /// Reads the value of `lock`: a lock's name, or a preset with its options. If `name` is `None`, the
 /// variant is named after the lock or preset.
-fn chosen(
+fn lock_or_preset(
     name: Option<&str>,
     value: &Value<'_>,
     vocabulary: &Vocabulary,
@@ -166,22 +166,27 @@ fn settings(variant: &mut Variant, section: &Section<'_>, errors: &mut Diagnosti
     let Some(table) = section.get("settings").and_then(|value| table_of("settings", value, errors)) else {
         return;
     };
-    let whole = format!("the settings of `{}` are", variant.descriptor.name);
+    let intro = format!("the settings of `{}` are", variant.descriptor.name);
     for (key, value) in in_file_order(table) {
-        let spec = key.find(variant.descriptor.settings, |spec| spec.name, "unknown-setting", &whole, errors);
+        let spec = key.find(variant.descriptor.settings, |spec| spec.name, "unknown-setting", &intro, errors);
         if let Some(value) = spec.and_then(|spec| setting_value(spec, value, errors)) {
             variant.settings.set(key.text, value);
         }
     }
 }
 
-/// Reads a variant's `gate`, `provider` and `commit`. `settled` says whether its settings are valid.
-fn surroundings(variant: &mut Variant, section: &Section<'_>, settled: bool, errors: &mut Diagnostics) {
+/// Reads a variant's `gate`, `provider` and `commit`. `has_valid_settings` says whether its settings are valid.
+fn gates_and_commit(
+    variant: &mut Variant,
+    section: &Section<'_>,
+    has_valid_settings: bool,
+    errors: &mut Diagnostics,
+) {
     if let Some(word) = section.word("gate", errors) {
-        variant.gate = gate(variant, &word, settled, errors).unwrap_or_default();
+        variant.gate = gate(variant, &word, has_valid_settings, errors).unwrap_or_default();
     }
     if let Some(word) = section.word("provider", errors) {
-        let gate = gate(variant, &word, settled, errors);
+        let gate = gate(variant, &word, has_valid_settings, errors);
         variant.provider = gate.filter(|gate| fits_provider(*gate, &word, errors));
     }
     if let Some(word) = section.word("commit", errors) {
@@ -201,10 +206,15 @@ fn fits_provider(gate: Gate, word: &Word<'_>, errors: &mut Diagnostics) -> bool 
 }
 
 /// Reads a gate, and reports an error if it needs tokens that the lock does not issue. That check is skipped
-/// unless the settings are valid (`settled`).
-fn gate(variant: &Variant, word: &Word<'_>, settled: bool, errors: &mut Diagnostics) -> Option<Gate> {
+/// unless the settings are valid (`has_valid_settings`).
+fn gate(
+    variant: &Variant,
+    word: &Word<'_>,
+    has_valid_settings: bool,
+    errors: &mut Diagnostics,
+) -> Option<Gate> {
     let gate = word.one_of(Gate::ALL, "unknown-gate", "the gates are", errors)?;
-    if settled && gate.needs_tokens() && !variant.has_tokens() {
+    if has_valid_settings && gate.needs_tokens() && !variant.has_tokens() {
         let lock = variant.descriptor.name;
         let message = format!("gate `{}` compares tokens, and `{lock}` hands out none", gate.word());
         let label = "there is nothing to compare";
@@ -222,11 +232,14 @@ pub(crate) fn advised(
     errors: &mut Diagnostics,
 ) -> Option<Variant> {
     let before = errors.len();
-    let mut variant = chosen(None, top.require("lock", errors)?, vocabulary, errors)?;
+    let mut variant = lock_or_preset(None, top.require("lock", errors)?, vocabulary, errors)?;
     settings(&mut variant, top, errors);
-    let settled = errors.len() == before;
-    surroundings(&mut variant, top, settled, errors);
-    if settled && variant.is_semaphore() && (variant.gate != Gate::None || variant.provider.is_some()) {
+    let has_valid_settings = errors.len() == before;
+    gates_and_commit(&mut variant, top, has_valid_settings, errors);
+    if has_valid_settings
+        && variant.is_semaphore()
+        && (variant.gate != Gate::None || variant.provider.is_some())
+    {
         let message = "`advise` judges only the number of holders of a semaphore".to_owned();
         let help = "remove `gate` and `provider`, or name the mutex of the same store";
         errors.add("unknown-gate", top.key_span("lock"), message, "it protects no data", help);

@@ -47,23 +47,23 @@ pub const TRANSPORTS: &[(&str, &str)] = &[
     ("datagram", "each by itself: it can get lost, arrive twice, and be overtaken"),
 ];
 
-pub(crate) const NAMES: &str = "names have 1 to 64 letters, digits, `-`, `_` and `.`";
+pub(crate) const NAME_HELP: &str = "names have 1 to 64 letters, digits, `-`, `_` and `.`";
 
 /// The maximum number of characters of user input that an error message quotes.
 const SHOWN: usize = 60;
 /// The maximum number of words that an error message lists.
-const LISTED: usize = 24;
+const MAX_LISTED: usize = 24;
 /// The longest word that gets a spelling suggestion, because computing the edit distance takes quadratic
 /// time.
-const COMPARED: usize = 48;
+const MAX_COMPARED: usize = 48;
 
 /// Puts user input in backticks, truncated and with control characters escaped.
 pub(crate) fn quote(word: &str) -> String {
-    format!("`{}`", clip_to(word, SHOWN))
+    format!("`{}`", truncate(word, SHOWN))
 }
 
 /// Truncates user input to `longest` characters and escapes its control characters.
-pub(crate) fn clip_to(text: &str, longest: usize) -> String {
+pub(crate) fn truncate(text: &str, longest: usize) -> String {
     let mut shown: String = text.chars().take(longest).flat_map(visible).collect();
     if text.chars().nth(longest).is_some() {
         shown.push('…');
@@ -77,8 +77,8 @@ fn visible(letter: char) -> Vec<char> {
 
 /// Joins words for a sentence: `a`, `b` and `c`.
 pub(crate) fn list(words: &[&str]) -> String {
-    let shown: Vec<String> = words.iter().take(LISTED).map(|word| quote(word)).collect();
-    let more = words.len().saturating_sub(LISTED);
+    let shown: Vec<String> = words.iter().take(MAX_LISTED).map(|word| quote(word)).collect();
+    let more = words.len().saturating_sub(MAX_LISTED);
     match shown.split_last() {
         None => "none".to_owned(),
         Some((last, [])) => last.clone(),
@@ -90,8 +90,8 @@ pub(crate) fn list(words: &[&str]) -> String {
 /// The candidate that the user probably meant: one with a similar spelling, or one that starts with or
 /// contains `word`.
 pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
-    let letters = word.chars().take(COMPARED + 1).count();
-    if letters > COMPARED {
+    let letters = word.chars().take(MAX_COMPARED + 1).count();
+    if letters > MAX_COMPARED {
         return None;
     }
     let candidates: Vec<&str> = candidates.into_iter().collect();

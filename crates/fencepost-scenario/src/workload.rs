@@ -7,7 +7,7 @@ use crate::world::set;
 use crate::{Diagnostics, Variant, Vocabulary, keys, variants, words};
 use fencepost_model::WorkloadPlan;
 
-const MOST_LOCKS: usize = 1_000;
+const MAX_LOCKS: usize = 1_000;
 
 pub(crate) fn workload(
     section: Option<Section<'_>>,
@@ -18,7 +18,7 @@ pub(crate) fn workload(
     let workload = WorkloadPlan { name, ..WorkloadPlan::default() };
     let Some(section) = section else { return workload };
     let datagrams = datagrams(&section, errors);
-    changed(WorkloadPlan { datagrams, ..workload }, &section, vocabulary, errors)
+    with_overrides(WorkloadPlan { datagrams, ..workload }, &section, vocabulary, errors)
 }
 
 /// Reads `workload` of each variant that has one. Its keys replace those of `[workload]`.
@@ -38,7 +38,7 @@ pub(crate) fn of_variants(
             let (message, help) = ("all variants have the same `transport`", "move it to `[workload]`");
             errors.add("exclusive-keys", section.key_span("transport"), message, "faults depend on it", help);
         }
-        variant.own_workload = Some(changed(of_file.clone(), &section, vocabulary, errors));
+        variant.own_workload = Some(with_overrides(of_file.clone(), &section, vocabulary, errors));
     }
 }
 
@@ -58,7 +58,7 @@ pub(crate) fn check_transport(
     }
 }
 
-fn changed(
+fn with_overrides(
     mut workload: WorkloadPlan,
     section: &Section<'_>,
     vocabulary: &Vocabulary,
@@ -102,8 +102,8 @@ fn datagrams(section: &Section<'_>, errors: &mut Diagnostics) -> bool {
 /// Reads the names of the locks, if the file gives any, and how many of them an owner holds at once.
 fn locks(section: &Section<'_>, errors: &mut Diagnostics) -> (Option<Vec<String>>, usize) {
     let one = section.word("lock", errors);
-    let locks = several("locks", 1, section, errors);
-    let together = several("takes", 2, section, errors);
+    let locks = lock_names("locks", 1, section, errors);
+    let together = lock_names("takes", 2, section, errors);
     let given: Vec<&str> =
         ["lock", "locks", "takes"].into_iter().filter(|key| section.get(key).is_some()).collect();
     if let [first, second, ..] = given[..] {
@@ -115,22 +115,22 @@ fn locks(section: &Section<'_>, errors: &mut Diagnostics) -> (Option<Vec<String>
     let named: Vec<Word<'_>> = one.into_iter().chain(locks.into_iter().chain(together).flatten()).collect();
     for word in named.iter().filter(|word| !words::is_name(word.text)) {
         let message = format!("{} is no name for a lock", words::quote(word.text));
-        errors.add("bad-name", word.span.clone(), message, "not a name", words::NAMES);
+        errors.add("bad-name", word.span.clone(), message, "not a name", words::NAME_HELP);
     }
     let names = (!named.is_empty()).then(|| named.iter().map(|word| word.text.to_owned()).collect());
     (names, takes)
 }
 
 /// Reads a list of names and checks that it has at least `least` of them.
-fn several<'a>(
+fn lock_names<'a>(
     key: &str,
     least: usize,
     section: &Section<'a>,
     errors: &mut Diagnostics,
 ) -> Option<Vec<Word<'a>>> {
     let names = section.words(key, errors)?;
-    if !(least..=MOST_LOCKS).contains(&names.len()) {
-        let bounds = format!("{least} to {MOST_LOCKS} names");
+    if !(least..=MAX_LOCKS).contains(&names.len()) {
+        let bounds = format!("{least} to {MAX_LOCKS} names");
         errors.add_out_of_range(section.key_span(key), key, "too few or too many names", &bounds);
     }
     Some(names)

@@ -117,8 +117,8 @@ fn drawn_as(section: &Section<'_>, errors: &mut Diagnostics) -> Option<DrawnAs> 
 }
 
 /// Replaces a default if the file has a value.
-pub(crate) fn set<T>(place: &mut T, said: Option<T>) {
-    if let Some(said) = said {
-        *place = said;
+pub(crate) fn set<T>(target: &mut T, value: Option<T>) {
+    if let Some(value) = value {
+        *target = value;
     }
 }

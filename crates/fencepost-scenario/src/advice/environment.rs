@@ -46,12 +46,12 @@ pub struct HoldFigures {
 }
 
 pub(super) fn environment(section: &Section<'_>, logs: &Logs<'_>, errors: &mut Diagnostics) -> Environment {
-    let pause = part(section, "pause", TIMES, errors);
-    let unreachable = part(section, "unreachable", TIMES, errors);
-    let round_trip = part(section, "round-trip", TIMES, errors);
-    let clock = part(section, "clock", "{ step = \"200ms\", drift = \"200ppm\" }", errors);
-    let failover = part(section, "failover", "{ detect = \"5s\", promote = \"2s\" }", errors);
-    let holds = part(section, "holds", TIMES, errors);
+    let pause = subtable(section, "pause", TIMES, errors);
+    let unreachable = subtable(section, "unreachable", TIMES, errors);
+    let round_trip = subtable(section, "round-trip", TIMES, errors);
+    let clock = subtable(section, "clock", "{ step = \"200ms\", drift = \"200ppm\" }", errors);
+    let failover = subtable(section, "failover", "{ detect = \"5s\", promote = \"2s\" }", errors);
+    let holds = subtable(section, "holds", TIMES, errors);
     Environment {
         pause: pause.and_then(|section| pauses("pause", &section, logs, errors)),
         unreachable: unreachable.and_then(|section| sample("unreachable", &section, errors)),
@@ -77,7 +77,7 @@ pub(super) fn environment(section: &Section<'_>, logs: &Logs<'_>, errors: &mut D
 const TIMES: &str = "{ p50 = \"8ms\", p99 = \"210ms\", max = \"4.1s\" }";
 
 /// Opens the table under a key. If the value is something else, the message shows `example`.
-fn part<'a>(
+fn subtable<'a>(
     section: &Section<'a>,
     key: &str,
 

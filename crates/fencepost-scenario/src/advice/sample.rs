@@ -119,7 +119,7 @@ fn read_all(files: &[Word<'_>], logs: &Logs<'_>, errors: &mut Diagnostics) -> Op
             Err(why) => {
                 let message = format!("the log {} cannot be read", words::quote(file.text));
                 let help = "write its path as seen from the advice file";
-                errors.add("unreadable-log", file.span.clone(), message, words::clip_to(&why, 100), help);
+                errors.add("unreadable-log", file.span.clone(), message, words::truncate(&why, 100), help);
             }
         }
     }

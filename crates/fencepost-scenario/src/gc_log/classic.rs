@@ -21,14 +21,14 @@ static TIMES: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"(?:^|, [\d.,]+ secs\]) *\[Times: [^\]]*real=(?P<secs>\d+[.,]\d+) secs\]"));
 /// If the `real=` time exceeds the reported pause by more nanoseconds than this, the collector was blocked
 /// while writing its log. Threads stayed stopped until it had finished.
-const HELD_UP: u64 = 100_000_000;
+const LOG_WRITE_STALL: u64 = 100_000_000;
 /// The `real=` time is rounded to 10 ms, so the pause may have been this many nanoseconds shorter.
-const ROUNDED: u64 = 5_000_000;
+const REAL_TIME_ROUNDING: u64 = 5_000_000;
 /// Detects a truncated entry: the last duration is followed by heap sizes or the start of another phase, so
 /// the total is missing.
-static MORE: LazyLock<Regex> = LazyLock::new(|| pattern(r"^ ?\d+[KMG]?(?:->[^\[]*)?$|\[[^\]]*$"));
+static CUT_OFF: LazyLock<Regex> = LazyLock::new(|| pattern(r"^ ?\d+[KMG]?(?:->[^\[]*)?$|\[[^\]]*$"));
 /// Prefixes of concurrent phases whose output can appear in the middle of a collection's log entry.
-const BESIDE: [&str; 2] = ["GC concurrent", "Preclean "];
+const CONCURRENT_PHASES: [&str; 2] = ["GC concurrent", "Preclean "];
 /// Matches an entry of the Shenandoah collector, which writes each on its own line.
 static SHENANDOAH: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"\[Pause [^\]]*, (?:start\]|(?P<ms>\d+(?:[.,]\d+)?) ms\])?"));
@@ -102,19 +102,19 @@ impl Entry {
         for found in LENGTH.captures_iter(text) {
             let whole = found.get_match();
             let part = text[..whole.start()].rsplit('[').next().unwrap_or_default();
-            if BESIDE.iter().any(|begin| part.starts_with(begin)) {
+            if CONCURRENT_PHASES.iter().any(|begin| part.starts_with(begin)) {
                 continue;
             }
             self.longest = self.longest.max(nanos(&found["secs"], SECONDS));
-            self.is_cut_off = MORE.is_match(&text[whole.end()..]);
+            self.is_cut_off = CUT_OFF.is_match(&text[whole.end()..]);
         }
         let real = TIMES.captures_iter(text).filter_map(|found| nanos(&found["secs"], SECONDS)).max();
-        self.real = self.real.max(real.map(|real| real.saturating_sub(ROUNDED)));
+        self.real = self.real.max(real.map(|real| real.saturating_sub(REAL_TIME_ROUNDING)));
     }
 
     pub(super) fn longest(&self) -> Option<u64> {
         let length = self.longest?;
-        Some(self.real.filter(|real| *real > length + HELD_UP).unwrap_or(length))
+        Some(self.real.filter(|real| *real > length + LOG_WRITE_STALL).unwrap_or(length))
     }
 
     /// The pause or dump that this entry reports. Call this after all its text has been added.

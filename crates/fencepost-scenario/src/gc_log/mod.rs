@@ -21,7 +21,7 @@ use crate::words;
 use classic::Entry;
 use fencepost_model::Span;
 use regex::Regex;
-use stamp::{Clock, Form};
+use stamp::{Clock, LogFormat};
 
 /// How much longer, due to rounding, a GC pause can appear than the stop-the-world period that contains it.
 const ROUNDING: Span = Span::from_millis(1);
@@ -103,17 +103,18 @@ impl Reader {
         self.number += 1;
         let text = prefix::message(raw);
         if let Some(line) = other::line(&text) {
-            self.stamp(stamp::uptime(&text, Form::Go), raw);
+            self.stamp(stamp::uptime(&text, LogFormat::Go), raw);
             return self.take(line, self.number, raw);
         }
         if let Some(line) = unified::line(&text) {
             // Try both timestamp formats, because "threads were stopped" lines also occur in logs from before
             // JDK 9.
-            let uptime = stamp::uptime(&text, Form::Unified).or_else(|| stamp::uptime(&text, Form::Classic));
+            let uptime =
+                stamp::uptime(&text, LogFormat::Unified).or_else(|| stamp::uptime(&text, LogFormat::Classic));
             self.stamp(uptime, raw);
             return self.take(line, self.number, raw);
         }
-        self.stamp(stamp::uptime(&text, Form::Classic), raw);
+        self.stamp(stamp::uptime(&text, LogFormat::Classic), raw);
         let is_part = self.entry.as_ref().is_some_and(Entry::contains_next);
         let begins = classic::begins(&text).filter(|_| !is_part);
         if let Some(entry) = &mut self.entry {
@@ -123,7 +124,7 @@ impl Reader {
             return self.take(classic::detail(&text), self.number, raw);
         };
         self.end_of_entry();
-        self.entry = Some(Entry::new(self.number, words::clip_to(raw, SHOWN), &text[at..]));
+        self.entry = Some(Entry::new(self.number, words::truncate(raw, SHOWN), &text[at..]));
     }
 
     /// Records when a line was written. If the time decreases, the runtime was started again.
@@ -155,7 +156,7 @@ impl Reader {
             Line::Unknown => {
                 self.log.unreadable_lines += 1;
                 if self.log.examples.len() < EXAMPLES {
-                    self.log.examples.push((number, words::clip_to(line, SHOWN)));
+                    self.log.examples.push((number, words::truncate(line, SHOWN)));
                 }
             }
             _ => self.log.pause_lines += 1,

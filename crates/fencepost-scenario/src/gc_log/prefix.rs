@@ -10,11 +10,11 @@ use std::borrow::Cow;
 /// The JSON keys under which log shippers store the original line.
 const KEYS: [&str; 6] = ["log", "message", "msg", "MESSAGE", "textPayload", "line"];
 /// The maximum nesting depth: one log shipper may wrap the output of another.
-const DEEPEST: usize = 3;
+const MAX_DEPTH: usize = 3;
 
 pub(super) fn message(line: &str) -> Cow<'_, str> {
     let mut text = Cow::Borrowed(line.trim_end());
-    for _ in 0..DEEPEST {
+    for _ in 0..MAX_DEPTH {
         let Some(inner) = text.find('{').and_then(|at| in_object(&text[at..])) else { break };
         text = Cow::Owned(inner.trim_end().to_owned());
     }

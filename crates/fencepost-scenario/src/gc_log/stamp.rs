@@ -10,11 +10,11 @@ use std::sync::LazyLock;
 /// than as interleaved threads.
 const OUT_OF_ORDER: u64 = 1_000_000_000;
 /// The number of characters at the beginning of a line that are searched for timestamps.
-const HEAD: usize = 200;
+const SEARCHED_PREFIX: usize = 200;
 
 /// Log formats that contain the time since the runtime was started.
 #[derive(Clone, Copy)]
-pub(super) enum Form {
+pub(super) enum LogFormat {
     /// `[12.345s]`, `[12345ms]` or `[12345678ns]`, of Java since version 9.
     Unified,
     /// `12.345: `, used before Java 9.
@@ -35,11 +35,11 @@ static DATE: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?:Z|[+-]\d\d:?\d\d)?"));
 
 fn head(line: &str) -> &str {
-    line.char_indices().nth(HEAD).map_or(line, |(end, _)| &line[..end])
+    line.char_indices().nth(SEARCHED_PREFIX).map_or(line, |(end, _)| &line[..end])
 }
 
 /// Nanoseconds since the runtime was started, if the line says so.
-pub(super) fn uptime(line: &str, form: Form) -> Option<u64> {
+pub(super) fn uptime(line: &str, form: LogFormat) -> Option<u64> {
     let found = UPTIMES[form as usize].captures(head(line))?;
     let units = [("s", SECONDS), ("ms", MILLIS), ("ns", 0)];
     units.iter().find_map(|(unit, digits)| nanos(found.name(unit)?.as_str(), *digits))
@@ -88,8 +88,8 @@ fn days(year: i64, month: i64, day: i64) -> i64 {
 /// The time that the timestamps of a log cover, from uptimes and from dates.
 #[derive(Default)]
 pub(super) struct Clock {
-    uptime: Cover,
-    date: Cover,
+    uptime: Coverage,
+    date: Coverage,
 }
 
 impl Clock {
@@ -111,13 +111,13 @@ impl Clock {
 
 /// The time that timestamps of one kind cover, added up over restarts of the runtime.
 #[derive(Default)]
-struct Cover {
+struct Coverage {
     /// The time covered by earlier runs of the runtime, in nanoseconds.
     before: u64,
     run: Option<(u64, u64)>,
 }
 
-impl Cover {
+impl Coverage {
     /// Records a timestamp. Returns whether it jumps back far enough to indicate a restart.
     fn add(&mut self, stamp: u64) -> bool {
         match &mut self.run {
@@ -169,12 +169,12 @@ mod tests {
     #[test]
     fn uptimes_are_told_from_other_times() {
         for (line, form, expected) in [
-            ("[2022-10-04T15:44:48.045-0400][12,345s][info][gc] GC(1)", Form::Unified, Some(12_345)),
-            ("[5355ms] GC(0) Pause Remark 1.0ms", Form::Unified, Some(5_355)),
-            ("2015-02-20T14:50:39.533+0100: 16576,607: [GC", Form::Classic, Some(16_576_607)),
-            ("2015-02-20T14:50:39.533+0100: [GC", Form::Classic, None),
-            ("[node] took [500ms]", Form::Classic, None),
-            ("gc 1 @7.000s 0%: 0+1.9+0 ms clock", Form::Go, Some(7_000)),
+            ("[2022-10-04T15:44:48.045-0400][12,345s][info][gc] GC(1)", LogFormat::Unified, Some(12_345)),
+            ("[5355ms] GC(0) Pause Remark 1.0ms", LogFormat::Unified, Some(5_355)),
+            ("2015-02-20T14:50:39.533+0100: 16576,607: [GC", LogFormat::Classic, Some(16_576_607)),
+            ("2015-02-20T14:50:39.533+0100: [GC", LogFormat::Classic, None),
+            ("[node] took [500ms]", LogFormat::Classic, None),
+            ("gc 1 @7.000s 0%: 0+1.9+0 ms clock", LogFormat::Go, Some(7_000)),
         ] {
             assert_eq!(uptime(line, form), expected.map(|millis: u64| millis * 1_000_000), "{line}");
         }
@@ -182,13 +182,13 @@ mod tests {
 
     #[test]
     fn a_log_of_two_runs_covers_both() {
-        let mut cover = Cover::default();
+        let mut coverage = Coverage::default();
         let second = 1_000_000_000;
         // A jump back by half a second is just interleaved threads; a large jump back is a restart.
         let goes_back = [5, 9, 20, 19, 25, 1, 4]
-            .map(|at| cover.add(at * second + if at == 19 { 500_000_000 } else { 0 }));
+            .map(|at| coverage.add(at * second + if at == 19 { 500_000_000 } else { 0 }));
         assert_eq!(goes_back, [false, false, false, false, false, true, false]);
-        assert_eq!(cover.total(), Some(Span::from_secs(20 + 3)));
-        assert_eq!(Cover::default().total(), None);
+        assert_eq!(coverage.total(), Some(Span::from_secs(20 + 3)));
+        assert_eq!(Coverage::default().total(), None);
     }
 }

@@ -5,7 +5,7 @@ use super::KeyType::{
 };
 use super::quantile::{P50, P75, P90, P95, P99, P999, P9999};
 use super::{
-    ABSENT, ANY_TIME, HazardUnit, KeySpec, KeyType, LONGEST, MOST_PPM, REQUIRED, TableSpec, WordKind, key,
+    ABSENT, ANY_TIME, HazardUnit, KeySpec, KeyType, LONGEST, MAX_PPM, REQUIRED, TableSpec, WordKind, key,
 };
 use fencepost_model::Span;
 
@@ -72,8 +72,8 @@ pub const ENVIRONMENT: TableSpec = TableSpec {
 
 const MIN: KeySpec = key("min", DistributionPoint, "0s", "the smallest value seen");
 const MAX: KeySpec = key("max", DistributionPoint, REQUIRED, "the largest value seen");
-const EVER: KeyType = Time { min: Span::from_secs(1), max: LONGEST };
-const OVER: KeySpec = key("over", EVER, ABSENT, "the period in which they were measured");
+const OBSERVATION_PERIOD: KeyType = Time { min: Span::from_secs(1), max: LONGEST };
+const OVER: KeySpec = key("over", OBSERVATION_PERIOD, ABSENT, "the period in which they were measured");
 const COUNT: KeySpec = key("count", Count { min: 1, max: 1_000_000_000_000 }, ABSENT, "number of values");
 
 pub const SAMPLE: TableSpec = TableSpec {
@@ -130,7 +130,7 @@ pub const CLOCK_FIGURES: TableSpec = TableSpec {
     about: "The largest errors of the clocks, in either direction.",
     keys: &[
         key("step", ANY_TIME, ABSENT, "largest correction of a wall clock"),
-        key("drift", Ppm { min: 0, max: MOST_PPM }, ABSENT, "largest deviation of a clock's speed"),
+        key("drift", Ppm { min: 0, max: MAX_PPM }, ABSENT, "largest deviation of a clock's speed"),
     ],
 };
 

@@ -1,7 +1,7 @@
 //! Defines the tables of faults: when they fire, what happens, and which target they hit.
 
 use super::KeyType::{Distribution, Flag, OnlyTrue, Ppm, Rate, SignedDistribution, Table, Word};
-use super::{ABSENT, KeySpec, MOST_PPM, NTH, RANDOM_TIME, REQUIRED, TableSpec, WordKind, key};
+use super::{ABSENT, KeySpec, MAX_PPM, NTH, RANDOM_TIME, REQUIRED, TableSpec, WordKind, key};
 use fencepost_model::Span;
 
 const WHO: KeySpec = key("who", Word(WordKind::Target), REQUIRED, "the target");
@@ -130,7 +130,7 @@ pub const FAULT: TableSpec = TableSpec {
                 WHO,
                 key(
                     "ppm",
-                    Ppm { min: -MOST_PPM, max: MOST_PPM },
+                    Ppm { min: -MAX_PPM, max: MAX_PPM },
                     REQUIRED,
                     "how much faster, in parts per million"
                 ),
@@ -181,10 +181,10 @@ pub const FAULT: TableSpec = TableSpec {
 };
 
 /// The keys of `[[fault]]` that determine when it fires.
-pub const PLACINGS: &[&str] = &["at", "every", "on", "at-point"];
+pub const TIMING_KEYS: &[&str] = &["at", "every", "on", "at-point"];
 /// The keys of `[[fault]]` that determine what happens. They are also the words in `fired:<fault>`.
 pub fn fault_kinds() -> Vec<&'static str> {
-    FAULT.keys.iter().map(|key| key.name).filter(|name| !PLACINGS.contains(name)).collect()
+    FAULT.keys.iter().map(|key| key.name).filter(|name| !TIMING_KEYS.contains(name)).collect()
 }
 
 pub const ON: TableSpec = TableSpec {

@@ -102,7 +102,7 @@ pub enum WordKind {
 
 impl WordKind {
     /// The singular phrase for this kind in the documentation, such as `a lock`.
-    pub const fn one(self) -> &'static str {
+    pub const fn singular(self) -> &'static str {
         match self {
             WordKind::Name => "a name",
             WordKind::Lock => "a lock",
@@ -129,7 +129,7 @@ impl WordKind {
         }
     }
 
-    const fn several(self) -> &'static str {
+    const fn plural(self) -> &'static str {
         match self {
             WordKind::Lock => "names of locks",
             WordKind::Defect => "names of defects",
@@ -188,8 +188,8 @@ impl fmt::Display for KeyType {
             KeyType::Distribution { .. } => f.write_str("a time or a distribution"),
             KeyType::SignedDistribution => f.write_str("a signed time or a distribution"),
             KeyType::DistributionPoint => f.write_str("a time"),
-            KeyType::Word(noun) => f.write_str(noun.one()),
-            KeyType::Words(noun) => f.write_str(noun.several()),
+            KeyType::Word(noun) => f.write_str(noun.singular()),
+            KeyType::Words(noun) => f.write_str(noun.plural()),
             KeyType::WordsByVariant => f.write_str("a table by variant"),
             KeyType::Lock => f.write_str("a lock, or a table with a preset"),
             KeyType::Files => f.write_str("a path, or a list of paths"),
@@ -228,7 +228,7 @@ impl KeyType {
     pub(crate) fn ppms(&self) -> std::ops::RangeInclusive<i64> {
         match self {
             KeyType::Ppm { min, max } => *min..=*max,
-            KeyType::Least(HazardUnit::Ppm) => 0..=super::MOST_PPM,
+            KeyType::Least(HazardUnit::Ppm) => 0..=super::MAX_PPM,
             other => unreachable!("a key that takes {other} is read as parts per million"),
         }
     }

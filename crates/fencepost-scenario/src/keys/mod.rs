@@ -71,10 +71,10 @@ pub(crate) const DAY: Span = Span::from_secs(24 * 3600);
 pub(crate) const LONGEST: Span = Span::from_secs(9 * 31_557_600);
 /// The largest deviation of a clock's rate: an oscillator runs at half to one and a half times the
 /// true speed.
-pub(crate) const MOST_PPM: i64 = 500_000;
+pub(crate) const MAX_PPM: i64 = 500_000;
 
 const ANY_TIME: KeyType = KeyType::Time { min: Span::ZERO, max: LONGEST };
-const SOME_TIME: KeyType = KeyType::Time { min: Span::from_millis(1), max: LONGEST };
+const POSITIVE_TIME: KeyType = KeyType::Time { min: Span::from_millis(1), max: LONGEST };
 const RANDOM_TIME: KeyType = KeyType::Distribution { min: Span::ZERO };
 const NTH: KeyType = KeyType::Count { min: 1, max: 1_000_000 };
 

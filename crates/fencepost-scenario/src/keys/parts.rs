@@ -5,7 +5,9 @@ use super::KeyType::{
     WordsByVariant,
 };
 use super::quantile::{P50, P75, P90, P95, P99, P999, P9999};
-use super::{ABSENT, ANY_TIME, FAULT, MOST_PPM, RANDOM_TIME, REQUIRED, SOME_TIME, TableSpec, WordKind, key};
+use super::{
+    ABSENT, ANY_TIME, FAULT, MAX_PPM, POSITIVE_TIME, RANDOM_TIME, REQUIRED, TableSpec, WordKind, key,
+};
 
 pub const TOP: TableSpec = TableSpec {
     name: "the top of the file",
@@ -21,8 +23,8 @@ pub const TOP: TableSpec = TableSpec {
             ABSENT,
             "the most runs of each variant, even if more are requested: for slow scenarios",
         ),
-        key("length", SOME_TIME, "60s", "how long owners start work and faults happen"),
-        key("progress-bound", SOME_TIME, "60s", "the time limit for progress, if the lock gives none"),
+        key("length", POSITIVE_TIME, "60s", "how long owners start work and faults happen"),
+        key("progress-bound", POSITIVE_TIME, "60s", "the time limit for progress, if the lock gives none"),
         key("lock", Lock, ABSENT, "the lock of every variant that names none"),
         key("settings", Settings, ABSENT, "settings for the file's `lock`; variants may override them"),
         key(
@@ -88,11 +90,11 @@ pub const NETWORK: TableSpec = TableSpec {
         ),
         key(
             "retransmit",
-            SOME_TIME,
+            POSITIVE_TIME,
             "200ms",
             "the first retransmission time-out, which doubles with every attempt",
         ),
-        key("give-up", SOME_TIME, "15m", "how long a connection retransmits before it breaks"),
+        key("give-up", POSITIVE_TIME, "15m", "how long a connection retransmits before it breaks"),
     ],
 };
 
@@ -111,7 +113,7 @@ pub const CLOCK: TableSpec = TableSpec {
     name: "[clock]",
     about: "How wrong the clocks are. Every machine gets random values of its own.",
     keys: &[
-        key("drift", Ppm { min: 0, max: MOST_PPM }, "0ppm", "how much faster or slower a clock may run"),
+        key("drift", Ppm { min: 0, max: MAX_PPM }, "0ppm", "how much faster or slower a clock may run"),
         key("skew", ANY_TIME, "0s", "how far a wall clock may be ahead or behind"),
     ],
 };
@@ -144,10 +146,10 @@ pub const WORKLOAD: TableSpec = TableSpec {
             "as many as fit",
             "how often an owner tries to get the lock",
         ),
-        key("patience", SOME_TIME, "5s", "how long an acquire may wait"),
-        key("resource-timeout", SOME_TIME, "1s", "how long an owner waits for the resource"),
+        key("patience", POSITIVE_TIME, "5s", "how long an acquire may wait"),
+        key("resource-timeout", POSITIVE_TIME, "1s", "how long an owner waits for the resource"),
         key("obeys-deadline", Flag, "true", "whether an owner checks its deadline before it writes"),
-        key("extend-every", SOME_TIME, "never", "how often to extend the lease, if the lock can"),
+        key("extend-every", POSITIVE_TIME, "never", "how often to extend the lease, if the lock can"),
         key("ask-status", Rate, "0%", "how often an owner asks for the status of the lock"),
         key("transport", Word(WordKind::Transport), "stream", "how messages reach the resource"),
     ],

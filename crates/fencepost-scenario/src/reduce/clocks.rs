@@ -15,7 +15,7 @@ pub(super) fn clip(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
         keep_first(plan, limit, |plan, fault| fault.facts().impact == ClockStep && hits_server(plan, fault));
     }
     if let Some(limit) = limits.span(Assumption::BoundedSkew) {
-        keep_together(plan, limit, descriptor, is_server);
+        limit_skew(plan, limit, descriptor, is_server);
     }
     if let Some(limit) = limits.span(Assumption::ClientClocksAgree) {
         // Remove clock jumps aimed at the lock holder: they cannot be capped, because the holder is not known
@@ -23,7 +23,7 @@ pub(super) fn clip(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
         retain(plan, |_, fault| {
             fault.what.facts().impact != ClockStep || fault.what.target() != Some(&Target::Holder)
         });
-        keep_together(plan, limit, descriptor, |role| role == "client");
+        limit_skew(plan, limit, descriptor, |role| role == "client");
     }
 }
 
@@ -46,9 +46,9 @@ fn clip_rates(plan: &mut Plan, most: u64, of: fn(&str) -> bool) {
 
 /// Keeps the wall clocks of the roles selected by `of` within `limit / 2` of true time for the whole run.
 /// Half of that allowance is for drift, the rest for offsets and jumps.
-fn keep_together(plan: &mut Plan, limit: Span, descriptor: &Descriptor, of: fn(&str) -> bool) {
-    let lasts = longest_run(plan, descriptor);
-    let most_ppm = u128::from(limit.0 / 4) * 1_000_000 / u128::from(lasts.0.max(1));
+fn limit_skew(plan: &mut Plan, limit: Span, descriptor: &Descriptor, of: fn(&str) -> bool) {
+    let duration = longest_run(plan, descriptor);
+    let most_ppm = u128::from(limit.0 / 4) * 1_000_000 / u128::from(duration.0.max(1));
     clip_rates(plan, u64::try_from(most_ppm).unwrap_or(u64::MAX), of);
     let most = i64::try_from(limit.0 / 4).unwrap_or(i64::MAX);
     // Track how far each clock can be behind and ahead, whichever of its jumps have happened.

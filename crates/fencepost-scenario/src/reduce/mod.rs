@@ -30,27 +30,27 @@ pub(crate) mod work;
 use crate::limits::Limits;
 use fencepost_model::FaultImpact::{Lateness, Silence, Sleep, Stop};
 use fencepost_model::{Assumption, Descriptor, Plan, PlannedFault, Span, Target};
-use reserve::Pool;
+use reserve::SharedBudget;
 
-pub(crate) fn keep(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
+pub(crate) fn keep_within_claims(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
     occurrences::leave_out(plan, limits);
     clocks::clip(plan, limits, descriptor);
     work::clip(plan, limits);
-    share_reserve(plan, limits);
+    share_safety_margin(plan, limits);
     if let Some(limit) = limits.span(Assumption::MonotonicCountsSuspension) {
         // Suspensions add up however far apart they are, because an owner may hold the lock across all of
         // them.
         let suspends_client = |plan: &Plan, fault: &PlannedFault| {
             fault.what.facts().impact == Sleep && stops_client(plan, fault)
         };
-        let budget = Span(limit.0 / kinds_of_stops(plan));
-        Pool { budget, reach: None, of: &suspends_client }.share(plan);
+        let budget = Span(limit.0 / count_stop_kinds(plan));
+        SharedBudget { budget, reach: None, of: &suspends_client }.share(plan);
     }
 }
 
 /// Returns 2 if the plan both pauses and suspends clients, and 1 otherwise. The two kinds share one safety
 /// margin, no matter how far apart they are.
-fn kinds_of_stops(plan: &Plan) -> u64 {
+fn count_stop_kinds(plan: &Plan) -> u64 {
     let occurs = |suspension: bool| {
         let of_kind = |fault: &&PlannedFault| (fault.what.facts().impact == Sleep) == suspension;
         plan.faults.iter().filter(of_kind).any(|fault| stops_client(plan, fault))
@@ -60,22 +60,22 @@ fn kinds_of_stops(plan: &Plan) -> u64 {
 
 /// Limits pauses and delays. If they share a safety margin, what remains of it after network latency is split
 /// equally among the kinds that occur.
-fn share_reserve(plan: &mut Plan, limits: &Limits) {
+fn share_safety_margin(plan: &mut Plan, limits: &Limits) {
     let latency = plan.network.latency.max();
     let occurs = |of: fn(&Plan, &PlannedFault) -> bool| plan.faults.iter().any(|fault| of(plan, fault));
-    let stops = kinds_of_stops(plan);
+    let stops = count_stop_kinds(plan);
     let kinds = match (occurs(stops_client), occurs(delays)) {
         (true, true) => stops + 1,
         _ => stops,
     };
     let shared = limits.shared().map(|reserve| Span(reserve.saturating_sub(latency).0 / kinds));
-    let flight = limits.span(Assumption::BoundedDelay).map(|limit| limit.saturating_sub(latency));
+    let max_delay = limits.span(Assumption::BoundedDelay).map(|limit| limit.saturating_sub(latency));
     let pause = limits.span(Assumption::BoundedPause).map(|limit| Span(limit.0 / stops));
     if let Some(budget) = shared.into_iter().chain(pause).min() {
-        Pool { budget, reach: Some(budget), of: &stops_client }.share(plan);
+        SharedBudget { budget, reach: Some(budget), of: &stops_client }.share(plan);
     }
-    if let Some(budget) = shared.into_iter().chain(flight).min() {
-        Pool { budget, reach: limits.flight(), of: &delays }.share(plan);
+    if let Some(budget) = shared.into_iter().chain(max_delay).min() {
+        SharedBudget { budget, reach: limits.max_delay(), of: &delays }.share(plan);
     }
 }
 

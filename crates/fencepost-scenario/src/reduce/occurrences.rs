@@ -28,12 +28,12 @@ pub(super) fn leave_out(plan: &mut Plan, limits: &Limits) {
         // Remove server restarts and lost or duplicated messages, because the time that a client needs to
         // reconnect is unknown here.
         retain(plan, |plan, fault| {
-            let comes_back = restarts(&fault.what) && hits_server(plan, &fault.what);
-            !comes_back && !loses_or_duplicates(&fault.what)
+            let restarts_server = restarts(&fault.what) && hits_server(plan, &fault.what);
+            !restarts_server && !loses_or_duplicates(&fault.what)
         });
     }
     if limits.has(Assumption::MajorityAlive) {
-        spare_majority(plan);
+        keep_majority_alive(plan);
     }
 }
 
@@ -65,8 +65,8 @@ pub(super) fn hits_server(plan: &Plan, fault: &Fault) -> bool {
 /// Whether a primary may look dead to the others, so that a replica is promoted in its place. A
 /// silent replica is not replaced.
 fn silences_primary(plan: &Plan, fault: &Fault) -> bool {
-    let hits = |plays: fn(&str) -> bool| match fault.target() {
-        Some(Target::Named(name)) => role(plan, name).is_some_and(plays),
+    let hits = |has_role: fn(&str) -> bool| match fault.target() {
+        Some(Target::Named(name)) => role(plan, name).is_some_and(has_role),
         _ => false,
     };
     silences_server(plan, fault) && !hits(|role| role == "replica")
@@ -85,7 +85,7 @@ fn loses_or_duplicates(fault: &Fault) -> bool {
 
 /// Removes faults so that only a minority of the servers can become unreachable. Faults earlier in the plan
 /// are kept first.
-fn spare_majority(plan: &mut Plan) {
+fn keep_majority_alive(plan: &mut Plan) {
     let servers = plan.machines.iter().filter(|machine| is_server(&machine.role)).count();
     let minority = servers.saturating_sub(1) / 2;
     let mut hit: BTreeSet<String> = BTreeSet::new();

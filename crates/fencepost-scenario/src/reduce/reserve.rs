@@ -3,7 +3,7 @@
 use fencepost_model::{Fault, FaultParameter, Placement, Plan, PlannedFault, Span, Target};
 
 /// A time budget that several faults share.
-pub(super) struct Pool<'a> {
+pub(super) struct SharedBudget<'a> {
     pub(super) budget: Span,
     /// The maximum gap between two faults that still share the budget; `None` if all faults of a run share
     /// it.
@@ -19,25 +19,25 @@ struct Window {
     to: u64,
 }
 
-impl Pool<'_> {
+impl SharedBudget<'_> {
     /// Gives each fault an equal part of the budget, and removes a fault whose part is zero.
     ///
     /// A fault's share is the budget divided by the number of faults within `reach` of it, including itself.
     /// So faults whose effects add up never exceed the budget together.
     pub(super) fn share(&self, plan: &mut Plan) {
-        let drawing: Vec<bool> = plan.faults.iter().map(|fault| (self.of)(plan, fault)).collect();
-        if !drawing.contains(&true) {
+        let is_charged: Vec<bool> = plan.faults.iter().map(|fault| (self.of)(plan, fault)).collect();
+        if !is_charged.contains(&true) {
             return;
         }
-        let windows = windows(plan, &drawing, self.reach.unwrap_or(Span::LONGEST));
-        let crowds = crowds(&windows, self.reach.unwrap_or(Span::LONGEST));
-        let (mut drawing, mut crowds) = (drawing.into_iter(), crowds.into_iter());
+        let windows = windows(plan, &is_charged, self.reach.unwrap_or(Span::LONGEST));
+        let neighbour_counts = neighbour_counts(&windows, self.reach.unwrap_or(Span::LONGEST));
+        let (mut is_charged, mut neighbour_counts) = (is_charged.into_iter(), neighbour_counts.into_iter());
         let (latency, retransmit) = (plan.network.latency.max(), plan.network.retransmit);
         plan.faults.retain_mut(|fault| {
-            if drawing.next() != Some(true) {
+            if is_charged.next() != Some(true) {
                 return true;
             }
-            let Some(parts) = crowds.next() else { return false };
+            let Some(parts) = neighbour_counts.next() else { return false };
             clip(&mut fault.what, Span(self.budget.0 / parts), latency, retransmit)
         });
     }
@@ -45,19 +45,19 @@ impl Pool<'_> {
 
 /// The periods in which the faults that share the budget may be active. A fault that waits for a holder may
 /// begin as late as the end of the run, and one that waits for an event at any time.
-fn windows(plan: &Plan, drawing: &[bool], reach: Span) -> Vec<Window> {
+fn windows(plan: &Plan, is_charged: &[bool], reach: Span) -> Vec<Window> {
     let end = plan.length.0;
     let window = |fault: &PlannedFault| {
-        let lasts = lasts(&fault.what, reach);
+        let duration = duration(&fault.what, reach);
         match &fault.place {
             Placement::At(at) if fault.what.target() != Some(&Target::Holder) => {
-                Window { from: at.0, to: at.0.saturating_add(lasts) }
+                Window { from: at.0, to: at.0.saturating_add(duration) }
             }
-            Placement::At(at) => Window { from: at.0, to: end.max(at.0).saturating_add(lasts) },
+            Placement::At(at) => Window { from: at.0, to: end.max(at.0).saturating_add(duration) },
             _ => Window { from: 0, to: u64::MAX },
         }
     };
-    let drawn = plan.faults.iter().zip(drawing).filter(|(_, draws)| **draws);
+    let drawn = plan.faults.iter().zip(is_charged).filter(|(_, charged)| **charged);
     let mut windows: Vec<Window> = drawn.clone().map(|(fault, _)| window(fault)).collect();
     let waits = |fault: &PlannedFault| match (&fault.place, &fault.what) {
         (Placement::At(at), Fault::Pause { who: Target::Holder, .. }) => Some(at.0),
@@ -76,25 +76,25 @@ fn windows(plan: &Plan, drawing: &[bool], reach: Span) -> Vec<Window> {
 }
 
 /// The duration of a fault. Faults that will be shortened to fit the budget count as at most `reach`.
-fn lasts(fault: &Fault, reach: Span) -> u64 {
+fn duration(fault: &Fault, reach: Span) -> u64 {
     let hold = fault.clone().parameter_mut("hold").and_then(FaultParameter::amount).unwrap_or(0);
     if fault.facts().size == Some("hold") { hold.min(reach.0) } else { hold }
 }
 
 /// For each window, counts the windows at most `reach` away from it, including itself.
-fn crowds(windows: &[Window], reach: Span) -> Vec<u64> {
+fn neighbour_counts(windows: &[Window], reach: Span) -> Vec<u64> {
     let sorted = |of: fn(&Window) -> u64| {
         let mut ends: Vec<u64> = windows.iter().map(of).collect();
         ends.sort_unstable();
         ends
     };
     let (froms, tos) = (sorted(|window| window.from), sorted(|window| window.to));
-    let crowd = |window: &Window| {
+    let neighbours = |window: &Window| {
         let over_before = tos.partition_point(|to| to.saturating_add(reach.0) < window.from);
         let begun = froms.partition_point(|from| *from <= window.to.saturating_add(reach.0));
         (begun - over_before) as u64
     };
-    windows.iter().map(crowd).collect()
+    windows.iter().map(neighbours).collect()
 }
 
 /// Reduces a fault until it uses no more than `part`. Returns whether anything is left of it.

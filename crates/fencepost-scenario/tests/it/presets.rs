@@ -19,9 +19,9 @@ fn options_become_settings_and_keep_their_places() {
     let chosen = mine.preset.as_ref().expect("it came from a preset");
     assert_eq!(chosen.preset.name, "library");
     assert_eq!(chosen.options.span("expireAfter"), Span::from_secs(5));
-    let place = chosen.place("expireAfter").expect("it is written");
+    let place = chosen.position("expireAfter").expect("it is written");
     assert_eq!(&text[place], "expireAfter = \"5s\"");
-    assert_eq!(chosen.place("driftFactor"), None, "it is not written");
+    assert_eq!(chosen.position("driftFactor"), None, "it is not written");
 }
 
 #[test]

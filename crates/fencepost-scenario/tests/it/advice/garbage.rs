@@ -4,7 +4,7 @@ use super::{WHOLE, read};
 use crate::edited::edited;
 use proptest::prelude::*;
 
-fn answer(text: &str) {
+fn check_parse(text: &str) {
     if let Err(mistakes) = read(text) {
         assert!(!mistakes.is_empty());
         let message = mistakes.render(false);
@@ -13,7 +13,7 @@ fn answer(text: &str) {
 }
 
 /// TOML fragments to splice into a valid file. Each is valid in some places and wrong in others.
-const SCRAPS: &[&str] = &[
+const FRAGMENTS: &[&str] = &[
     "\"2s\"",
     "\"-2s\"",
     "\"30d\"",
@@ -55,24 +55,24 @@ proptest! {
     /// The parser does not panic if lines of a valid file are removed, duplicated, inserted or given another
     /// value.
     #[test]
-    fn mutated_files(edits in prop::collection::vec((any::<prop::sample::Index>(), 0..4u8, 0..SCRAPS.len()), 1..6)) {
-        answer(&edited(WHOLE, SCRAPS, edits));
+    fn mutated_files(edits in prop::collection::vec((any::<prop::sample::Index>(), 0..4u8, 0..FRAGMENTS.len()), 1..6)) {
+        check_parse(&edited(WHOLE, FRAGMENTS, edits));
     }
 
     /// The parser does not panic if a valid file is truncated, or has any piece removed or replaced.
     #[test]
-    fn torn_files(from in 0..WHOLE.len(), length in 0..200usize, scrap in prop::sample::select(SCRAPS)) {
+    fn torn_files(from in 0..WHOLE.len(), length in 0..200usize, fragment in prop::sample::select(FRAGMENTS)) {
         let to = (from + length).min(WHOLE.len());
-        answer(&format!("{}{}", &WHOLE[..from], &WHOLE[to..]));
-        answer(&format!("{}{scrap}{}", &WHOLE[..from], &WHOLE[to..]));
-        answer(&WHOLE[..from]);
+        check_parse(&format!("{}{}", &WHOLE[..from], &WHOLE[to..]));
+        check_parse(&format!("{}{fragment}{}", &WHOLE[..from], &WHOLE[to..]));
+        check_parse(&WHOLE[..from]);
     }
 
     /// The parser does not panic on arbitrary text.
     #[test]
-    fn any_text(text in any::<String>(), pieces in prop::collection::vec(prop::sample::select(SCRAPS), 0..12)) {
-        answer(&text);
-        answer(&pieces.join(" = "));
-        answer(&pieces.join("\n"));
+    fn any_text(text in any::<String>(), pieces in prop::collection::vec(prop::sample::select(FRAGMENTS), 0..12)) {
+        check_parse(&text);
+        check_parse(&pieces.join(" = "));
+        check_parse(&pieces.join("\n"));
     }
 }

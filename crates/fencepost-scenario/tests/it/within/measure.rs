@@ -54,7 +54,7 @@ pub fn longest_stop(plan: &Plan) -> u64 {
 
 /// An upper bound for the delay of a message: latency plus all faults within `LIMIT` of one
 /// instant.
-pub fn longest_flight(plan: &Plan) -> u64 {
+pub fn longest_delay(plan: &Plan) -> u64 {
     let latency = plan.network.latency.max().0;
     let mut late: Vec<(u64, u64, u64)> = Vec::new();
     for (begin, fault) in begins(plan).into_iter().zip(&plan.faults) {

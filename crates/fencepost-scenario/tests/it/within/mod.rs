@@ -10,7 +10,7 @@ use fencepost_model::{
     Quantity, SettingKind, SettingSpec, SettingValue, Settings, Span, Target, property_name,
 };
 use fencepost_scenario::{Scenario, Vocabulary, parse};
-use measure::{count, hits_server, is_server, longest_flight, longest_stop, restarts};
+use measure::{count, hits_server, is_server, longest_delay, longest_stop, restarts};
 
 const SEEDS: u64 = 500;
 const LIMIT: Span = Span::from_millis(900);
@@ -156,7 +156,7 @@ fn read(text: &str) -> Scenario {
 
 /// Asserts that `measure` stays within `limit` for every plan with `within = "claims"`, and exceeds it for
 /// some plan without that key.
-fn stays(rests_on: &str, measure: impl Fn(&Plan) -> u64, limit: u64) {
+fn assert_limited(rests_on: &str, measure: impl Fn(&Plan) -> u64, limit: u64) {
     let (within, without) = (read(&file(true, rests_on, "")), read(&file(false, rests_on, "")));
     let mut left = 0;
     for seed in 0..SEEDS {
@@ -178,17 +178,17 @@ fn stays(rests_on: &str, measure: impl Fn(&Plan) -> u64, limit: u64) {
 
 #[test]
 fn bounded_pause() {
-    stays("pause", longest_stop, LIMIT.0);
+    assert_limited("pause", longest_stop, LIMIT.0);
 }
 
 #[test]
 fn bounded_delay() {
-    stays("delay", longest_flight, LIMIT.0);
+    assert_limited("delay", longest_delay, LIMIT.0);
 }
 
 #[test]
 fn pause_and_delay_share_one_reserve() {
-    stays("pause-and-delay", |plan| longest_stop(plan) + longest_flight(plan), LIMIT.0);
+    assert_limited("pause-and-delay", |plan| longest_stop(plan) + longest_delay(plan), LIMIT.0);
 }
 
 /// A few oversized faults are reduced until they together use 90 % to 100 % of the lock's claimed limit.
@@ -234,7 +234,7 @@ fn bounded_drift() {
         let rates: Vec<i32> = plan.machines.iter().map(|machine| machine.ppm).chain(drifts).collect();
         rates.iter().max().zip(rates.iter().min()).map_or(0, |(max, min)| u64::from(max.abs_diff(*min)))
     };
-    stays("drift", apart, 100);
+    assert_limited("drift", apart, 100);
 }
 
 #[test]
@@ -264,12 +264,12 @@ fn bounded_skew() {
             (reach.iter().map(|(behind, _)| *behind).min(), reach.iter().map(|(_, ahead)| *ahead).max());
         ahead.zip(behind).map_or(0, |(ahead, behind)| ahead.abs_diff(behind))
     };
-    stays("skew", apart, LIMIT.0);
+    assert_limited("skew", apart, LIMIT.0);
 }
 
 #[test]
 fn no_wall_step() {
-    stays(
+    assert_limited(
         "wall-step",
         |plan| count(plan, |fault| matches!(fault, Fault::Jump { who, .. } if is_server(who))),
         0,
@@ -285,7 +285,7 @@ fn monotonic_clock_counts_suspension() {
         };
         plan.faults.iter().map(of).sum()
     };
-    stays("suspension", slept, LIMIT.0);
+    assert_limited("suspension", slept, LIMIT.0);
 }
 
 #[test]
@@ -297,22 +297,22 @@ fn renewals_get_through() {
         if sure > 0 {
             u64::MAX
         } else {
-            longest_stop(plan).max(longest_flight(plan) - plan.network.latency.max().0)
+            longest_stop(plan).max(longest_delay(plan) - plan.network.latency.max().0)
         }
     };
-    stays("renewals", worst, LIMIT.0 / 4);
+    assert_limited("renewals", worst, LIMIT.0 / 4);
 }
 
 #[test]
 fn work_within_the_lease() {
     let worked =
         |plan: &Plan| plan.workload.hold.max().0 + 2 * plan.workload.resource_timeout.0 + longest_stop(plan);
-    stays("work", worked, LIMIT.0);
+    assert_limited("work", worked, LIMIT.0);
 }
 
 #[test]
 fn durable_nodes() {
-    stays("durable", |plan| count(plan, restarts), 0);
+    assert_limited("durable", |plan| count(plan, restarts), 0);
 }
 
 #[test]
@@ -328,12 +328,12 @@ fn synchronous_replication() {
         );
         restarts(fault) || (silences && hits_server(fault))
     };
-    stays("replication", |plan| count(plan, silent), 0);
+    assert_limited("replication", |plan| count(plan, silent), 0);
 }
 
 #[test]
 fn no_eviction() {
-    stays("eviction", |plan| count(plan, |fault| matches!(fault, Fault::Evict { .. })), 0);
+    assert_limited("eviction", |plan| count(plan, |fault| matches!(fault, Fault::Evict { .. })), 0);
 }
 
 #[test]
@@ -343,7 +343,7 @@ fn no_loss_or_duplicate() {
         Fault::Message { effect, .. } => !matches!(effect, PacketFault::Delay(_)),
         _ => false,
     };
-    stays("doubled", |plan| count(plan, packet_faults), 0);
+    assert_limited("doubled", |plan| count(plan, packet_faults), 0);
 }
 
 #[test]
@@ -362,7 +362,7 @@ fn a_majority_is_spared() {
         names.dedup();
         names.len() as u64
     };
-    stays("majority", hit, 1);
+    assert_limited("majority", hit, 1);
 }
 
 /// Assumptions that no fault can break do not change a plan.

@@ -1,8 +1,8 @@
 //! Reads when a fault fires: `at`, `every`, `on` or `at-point`.
 
-use crate::draft::Placing;
+use crate::draft::Timing;
 use crate::fault_kind::message_kind;
-use crate::keys::PLACINGS;
+use crate::keys::TIMING_KEYS;
 use crate::read::Word;
 use crate::section::Section;
 use crate::target::{TargetSpec, Targets};
@@ -10,7 +10,7 @@ use crate::{Diagnostics, words};
 use fencepost_model::{PointKind, Span, TriggerEvent};
 
 /// The maximum number of faults in one plan.
-pub(crate) const MOST_FAULTS: u64 = 10_000;
+pub(crate) const MAX_FAULTS: u64 = 10_000;
 
 /// Whether the kind of fault determines when it fires.
 fn is_implied(kind: &str) -> bool {
@@ -19,16 +19,16 @@ fn is_implied(kind: &str) -> bool {
 
 /// Reads when a fault fires. The file must say this exactly once, or not at all if the kind of
 /// fault implies it.
-pub(crate) fn placing(
+pub(crate) fn timing(
     section: &Section<'_>,
     kind: &str,
     length: Span,
     targets: &Targets,
     errors: &mut Diagnostics,
-) -> Option<Placing> {
-    let given: Vec<&str> = PLACINGS.iter().copied().filter(|key| section.get(key).is_some()).collect();
+) -> Option<Timing> {
+    let given: Vec<&str> = TIMING_KEYS.iter().copied().filter(|key| section.get(key).is_some()).collect();
     match given[..] {
-        [] if is_implied(kind) => Some(Placing::Implied),
+        [] if is_implied(kind) => Some(Timing::Implied),
         [] => {
             let message = format!("the fault `{kind}` does not say when");
             let help = "add one of `at = \"20s\"`, `every = { min, max }`, `on = { event = \"acquired\" }` and \
@@ -56,16 +56,16 @@ pub(crate) fn placing(
     }
 }
 
-fn at(section: &Section<'_>, length: Span, errors: &mut Diagnostics) -> Option<Placing> {
+fn at(section: &Section<'_>, length: Span, errors: &mut Diagnostics) -> Option<Timing> {
     let distribution = section.distribution("at", errors)?;
     not_after(length, distribution.max(), "at", section, errors)?;
-    Some(Placing::At(distribution))
+    Some(Timing::At(distribution))
 }
 
-fn every(section: &Section<'_>, length: Span, errors: &mut Diagnostics) -> Option<Placing> {
+fn every(section: &Section<'_>, length: Span, errors: &mut Diagnostics) -> Option<Timing> {
     let distribution = section.distribution("every", errors)?;
     not_after(length, distribution.min(), "every", section, errors)?;
-    Some(Placing::Every(distribution))
+    Some(Timing::Every(distribution))
 }
 
 /// Reports a time that is after the end of the scenario, because no fault fires then.
@@ -85,7 +85,7 @@ fn not_after(
     None
 }
 
-fn on(section: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Option<Placing> {
+fn on(section: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Option<Timing> {
     let on = section.section("on", errors)?;
     let event = on.required_word("event", errors);
     let event =
@@ -97,23 +97,23 @@ fn on(section: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Opt
         Some(known) => Some(known?),
         None => None,
     };
-    Some(Placing::On { event: event?, owner, nth, after })
+    Some(Timing::On { event: event?, owner, nth, after })
 }
 
-fn at_point(section: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Option<Placing> {
+fn at_point(section: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Option<Timing> {
     let before = errors.len();
     let point = section.section("at-point", errors)?;
     let kind = point.required_word("kind", errors);
     let kind = kind.and_then(|word| {
-        let whole = "the kinds of decision points are";
-        word.one_of(PointKind::ALL, "unknown-decision-point", whole, errors)
+        let intro = "the kinds of decision points are";
+        word.one_of(PointKind::ALL, "unknown-decision-point", intro, errors)
     });
     let message = point.word("message", errors);
     let message = message.and_then(|word| point_message(kind, &word, errors));
     let who = point.word("who", errors).and_then(|word| point_who(kind, &word, targets, errors));
     let nth = point.count("nth", errors).unwrap_or(1) as u32;
     let kind = kind.filter(|_| errors.len() == before)?;
-    Some(Placing::AtPoint { kind, message, who, nth })
+    Some(Timing::AtPoint { kind, message, who, nth })
 }
 
 fn point_message(kind: Option<PointKind>, word: &Word<'_>, errors: &mut Diagnostics) -> Option<String> {
@@ -134,7 +134,7 @@ fn point_who(
     targets: &Targets,
     errors: &mut Diagnostics,
 ) -> Option<TargetSpec> {
-    let is_client = |who: &TargetSpec| !matches!(who, TargetSpec::Part(_)) && !who.is_behind();
+    let is_client = |who: &TargetSpec| !matches!(who, TargetSpec::Part(_)) && !who.is_resource_or_provider();
     let who = targets.point_in(word, errors)?;
     let wanted = match kind? {
         _ if who == TargetSpec::Holder => "a client, an owner or a machine by name",
@@ -151,11 +151,11 @@ fn point_who(
     None
 }
 
-impl Placing {
+impl Timing {
     /// The highest number of times that the fault can fire within `length`.
     pub(crate) fn most(&self, length: Span) -> u64 {
         match self {
-            Placing::Every(gap) => length.0 / gap.min().0.max(1),
+            Timing::Every(gap) => length.0 / gap.min().0.max(1),
             _ => 1,
         }
     }
@@ -163,11 +163,11 @@ impl Placing {
     /// The keyword for this timing, used in the name that seeds the fault's random draws.
     pub(crate) const fn word(&self) -> &'static str {
         match self {
-            Placing::At(_) => "at",
-            Placing::Every(_) => "every",
-            Placing::On { .. } => "on",
-            Placing::AtPoint { .. } => "at-point",
-            Placing::Implied => "implied",
+            Timing::At(_) => "at",
+            Timing::Every(_) => "every",
+            Timing::On { .. } => "on",
+            Timing::AtPoint { .. } => "at-point",
+            Timing::Implied => "implied",
         }
     }
 }
