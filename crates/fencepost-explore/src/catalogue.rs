@@ -63,7 +63,8 @@ impl Catalogue {
         Catalogue::default()
     }
 
-    /// Adds a lock. A name different from the descriptor's allows adding the same system twice.
+    /// Adds a lock under `name`. The name may differ from the one in the lock's descriptor, so the same lock
+    /// can be added twice.
     ///
     /// Panics if the name is taken.
     pub fn with(mut self, name: &str, system: impl SimSystem + 'static) -> Catalogue {
@@ -78,11 +79,11 @@ impl Catalogue {
 
     /// Marks the locks added so far as shipped. Locks that are added later are external.
     ///
-    /// In the folder [`COMPARISON`], every scenario runs each external lock as an additional variant. The
-    /// external lock must keep its claims. Outside them, it may break whatever the file allows any variant
-    /// without a defect to break. Other scenarios run an external lock only if it is named: `SCENARIO/LOCK`
-    /// expects what the file's `always` says. `SCENARIO/LOCK-as-VARIANT` uses the settings and the
-    /// gate of a variant of the file, and may break what that variant may break.
+    /// In the folder [`COMPARISON`], every scenario runs each external lock as an additional variant. It must
+    /// keep its own claims; beyond them, it may violate whatever the file allows any defect-free variant to
+    /// violate. Other scenarios run an external lock only on request. `SCENARIO/LOCK` expects every property
+    /// to hold. `SCENARIO/LOCK-as-VARIANT` copies the settings, the gate and the allowed violations of that
+    /// variant.
     #[must_use]
     pub fn mark_as_shipped(mut self) -> Catalogue {
         self.shipped = self.systems.len();

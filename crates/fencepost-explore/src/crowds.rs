@@ -9,7 +9,7 @@ use fencepost_scenario::{Scenario, parse};
 use fencepost_sim::{RunOptions, Runtime, run};
 use toml::Table;
 
-/// The numbers of contenders.
+/// The numbers of competing clients at which contention is measured.
 pub const CROWDS: [u64; 9] = [1, 3, 10, 30, 100, 300, 1_000, 3_000, 10_000];
 
 /// Divided by the number of clients to give a run's simulated length, so that runs with few clients last
@@ -24,7 +24,7 @@ pub fn measure_crowd(
     count: u64,
     runtime: Runtime,
 ) -> Result<ContentionMetrics, ReplayError> {
-    let mut file: Table = original.text().parse().expect("a scenario is TOML");
+    let mut file: Table = original.text().parse().expect("the scenario was parsed from this text");
     file.retain(|key, _| !["fault", "expect", "within", "length", "clients"].contains(&key));
     let rest: String = file.iter().map(|(key, value)| format!("{key} = {value}\n")).collect();
     let length = length(original, variant, count);
@@ -42,7 +42,8 @@ pub fn measure_crowd(
     Ok(result.measures.unwrap_or_default().contention)
 }
 
-/// Leaves time for the servers to elect a leader, and then for every client to be served or to give up.
+/// The simulated length of a run: enough for the servers to elect a leader, and then for every client to get
+/// the lock or give up.
 fn length(scenario: &Scenario, variant: &str, count: u64) -> Span {
     let plan = scenario.plan(variant, 0);
     let election = match plan.variant.settings.get("election-timeout") {

@@ -16,7 +16,8 @@ pub const EVENT_FORMAT: u32 = 1;
 #[serde(tag = "event", rename_all = "kebab-case")]
 pub enum RunEvent {
     Started(Started),
-    /// Runs done so far, out of all runs. The only event that depends on the speed of the machine.
+    /// The number of finished runs, and the total. This is the only event that depends on the speed of the
+    /// machine.
     Progress {
         done: u64,
         of: u64,
@@ -28,7 +29,7 @@ pub enum RunEvent {
     Finished(Summary),
 }
 
-/// The extent of a sweep that is about to start.
+/// The size and the options of a sweep, reported before its first run.
 #[derive(Clone, Debug, Serialize)]
 pub struct Started {
     /// The value of [`EVENT_FORMAT`].
@@ -54,7 +55,7 @@ pub struct Row {
     pub scenario: String,
     pub variant: String,
     pub lock: String,
-    /// The planted defects. A gate that is flawed on purpose counts as one.
+    /// The names of the bugs that were switched on deliberately, including a deliberately flawed gate.
     pub defects: Vec<String>,
     pub path: String,
     /// The scenario's name on the command line: its id, or its path if it cannot be found by id.
@@ -226,9 +227,9 @@ mod tests {
     /// A deliberately flawed check at the resource is listed as a planted defect, because stored results are
     /// judged from that list alone.
     #[test]
-    fn a_variant_with_a_flaw_has_something_in_its_list_of_defects() {
+    fn a_flawed_gate_is_listed_as_a_defect() {
         let selection = testing::selection();
-        let variant = selection.scenarios[0].variants().next().expect("there is one");
+        let variant = selection.scenarios[0].variants().next().expect("the scenario has a variant");
         for (gate, word, _) in Gate::ALL {
             for variant in [
                 Variant { gate: *gate, ..variant.clone() },

@@ -46,7 +46,7 @@ impl Exit {
     }
 
     fn rank(self) -> usize {
-        Exit::ALL.iter().position(|(exit, _)| *exit == self).expect("every code stands in the table")
+        Exit::ALL.iter().position(|(exit, _)| *exit == self).expect("`Exit::ALL` lists every code")
     }
 }
 
@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn the_graver_code_wins_from_either_side() {
+    fn the_worse_code_wins_in_either_order() {
         assert_eq!(Exit::Unclear.worst(Exit::Unexpected), Exit::Unexpected);
         assert_eq!(Exit::Internal.worst(Exit::AsExpected), Exit::Internal);
         assert_eq!(Exit::NotRepeated.worst(Exit::Unexpected), Exit::NotRepeated);

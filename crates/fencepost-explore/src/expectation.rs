@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 pub enum Opinion {
     #[default]
     Held,
-    /// The lock does not offer the property. This never counts as a pass.
+    /// The lock lacks the feature that the property is about, such as tokens. This never counts as a pass.
     NotOffered,
     /// The property broke, as the scenario expects.
     Expected,
@@ -55,9 +55,9 @@ impl Opinion {
 #[serde(rename_all = "kebab-case")]
 pub enum SightOpinion {
     Seen,
-    /// The condition names a fault that does not apply to this lock.
+    /// The `sometimes` condition requires a fault to fire whose target this lock does not have.
     NotOffered,
-    /// The condition has not occurred, but some of the scenario's seeds were not run.
+    /// The `sometimes` condition has not occurred, but some of the scenario's seeds were not run.
     Deferred,
     NeverSeen,
 }
@@ -103,6 +103,7 @@ impl RowStatus {
     }
 }
 
+/// The verdicts on one property, counted over all runs of a variant.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct VerdictCounts {
     pub runs: u64,
@@ -114,6 +115,7 @@ pub(crate) struct VerdictCounts {
     pub panicked: bool,
 }
 
+/// What the scenario file expects of one property of one variant.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PropertyExpectation {
     /// The property may break.
@@ -121,6 +123,7 @@ pub(crate) struct PropertyExpectation {
     /// The property must break in some run.
     pub must: bool,
     pub planted: bool,
+    /// Whether all seeds that the scenario declares were run.
     pub complete: bool,
 }
 
@@ -150,7 +153,8 @@ impl Opinion {
 }
 
 impl SightOpinion {
-    /// Judges a `sometimes` condition. `lacking` means that it names a fault that does not apply to the lock.
+    /// Judges a condition that the scenario expects in at least one run. `lacking` means that it names a
+    /// fault that does not apply to the lock; `complete` means that all declared seeds were run.
     pub(crate) const fn of(seen: bool, lacking: bool, complete: bool) -> SightOpinion {
         match (seen, lacking, complete) {
             (true, ..) => SightOpinion::Seen,
@@ -170,7 +174,8 @@ impl PropertyTally {
 }
 
 impl RunCounts {
-    /// Judges a `sometimes` condition. `complete` means that all declared seeds were run.
+    /// Judges the condition `word`, which the scenario expects in at least one run. `complete` means that all
+    /// declared seeds were run.
     pub(crate) fn sight(&self, word: &str, complete: bool) -> SightOpinion {
         let kind = word.strip_prefix("fired:").unwrap_or_default();
         let lacking = self.faults.iter().any(|it| it.word == kind && it.not_offered > 0 && it.not_fired == 0);
@@ -229,7 +234,7 @@ mod tests {
     }
 
     #[test]
-    fn inside_the_claims_nothing_excuses_but_a_defect() {
+    fn only_a_planted_defect_excuses_a_violation_inside_the_claims() {
         for listed_under in ["always", "broken", "may-break"] {
             assert_eq!(
                 opinion(listed_under, &inside_too(), false, true),
@@ -259,19 +264,19 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_said_is_unclear_and_what_is_not_offered_is_no_pass() {
+    fn unclear_and_not_offered_are_not_reported_as_held() {
         let unclear =
             PropertyTally { unclear: 1, first_unclear: Some((2, UnclearReason::NobodyAsked)), ..held() };
         assert_eq!(opinion("always", &unclear, false, true), Opinion::Unclear);
         assert_eq!(Opinion::Unclear.status().exit(), Exit::Unclear);
         let unclear = PropertyTally { unclear: 1, ..outside() };
-        assert_eq!(opinion("always", &unclear, false, true), Opinion::Broke, "the graver counts");
+        assert_eq!(opinion("always", &unclear, false, true), Opinion::Broke, "the worse result wins");
         let lacking = PropertyTally { not_offered: 10, ..held() };
         assert_eq!(opinion("always", &lacking, false, true), Opinion::NotOffered);
     }
 
     #[test]
-    fn a_checker_that_panics_is_a_mistake_of_ours_whatever_else_came() {
+    fn a_checker_panic_outranks_every_other_result() {
         let panicked = PropertyTally { first_panic: Some((2, "no idea".to_owned())), ..outside() };
         for listed_under in ["always", "broken"] {
             assert_eq!(
@@ -284,7 +289,7 @@ mod tests {
     }
 
     #[test]
-    fn a_sight_is_seen_never_seen_deferred_or_not_offered() {
+    fn a_sometimes_condition_is_seen_never_seen_deferred_or_not_offered() {
         let mut tally = RunCounts { seen: vec![("contention".to_owned(), 1)], ..RunCounts::default() };
         assert_eq!(tally.sight("contention", true), SightOpinion::Seen);
         assert_eq!(tally.sight("hand-over", true), SightOpinion::NeverSeen);
@@ -296,7 +301,7 @@ mod tests {
     }
 
     #[test]
-    fn the_gravest_status_wins() {
+    fn statuses_are_ordered_from_best_to_worst() {
         let all = [
             RowStatus::Ok,
             RowStatus::Deferred,

@@ -4,11 +4,13 @@ use crate::scenario_index::is_in_folder;
 use crate::{COMPARISON, Catalogue, Refused, ScenarioIndex, Selection, selection};
 use fencepost_scenario::{ExternalLock, Scenario, Vocabulary};
 
-/// Separates an external lock's name from the variant that it replaces, as in `mine-as-plain`.
+/// Separates the name of a user's lock from that of the variant whose configuration it copies, as in
+/// `mine-as-plain`.
 pub(crate) const STAND_IN_SEPARATOR: &str = "-as-";
 
-/// Adds each external lock to a scenario: under its own name, and in place of every variant without a defect.
-/// Skips invalid combinations, such as a token gate for a lock without tokens.
+/// Adds each of the user's locks to a scenario as new variants: one under the lock's own name, and one that
+/// copies the configuration of each defect-free variant. Skips invalid combinations, such as a token gate for
+/// a lock without tokens.
 pub(crate) fn add_external_locks(
     catalogue: &Catalogue,
     mut scenario: Scenario,
@@ -78,13 +80,13 @@ mod tests {
     }
 
     #[test]
-    fn a_guest_is_a_row_of_the_comparison_without_being_asked_for() {
+    fn an_external_lock_joins_the_comparison_by_default() {
         assert_eq!(rows("comparison", None).unwrap(), ["compared/stub", "compared/mine"]);
         assert_eq!(rows("comparison", Some("mine")).unwrap(), ["compared/mine"]);
     }
 
     #[test]
-    fn elsewhere_it_is_run_where_it_is_named() {
+    fn other_scenarios_run_an_external_lock_only_on_request() {
         assert_eq!(rows("steady", None).unwrap(), ["steady/left", "steady/right"]);
         assert_eq!(rows("steady", Some("mine")).unwrap(), ["steady/mine"]);
         assert_eq!(rows("steady/mine", None).unwrap(), ["steady/mine"]);
@@ -94,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn a_guest_may_break_in_a_comparison_what_the_others_may() {
+    fn in_a_comparison_an_external_lock_may_break_what_the_others_may() {
         let catalogue = catalogue();
         let index = ScenarioIndex::built_in(&catalogue);
         let compared = catalogue.scenario(&index, "compared").expect("it is built in");
@@ -103,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn a_case_of_a_guest_can_be_named_and_one_run_stays_one_run() {
+    fn external_locks_have_case_ids_and_keep_single_run_scenarios_unambiguous() {
         let catalogue = catalogue().with_scenario("one.toml", "title = 'One'\nseeds = 1\nlocks = ['stub']\n");
         let index = ScenarioIndex::built_in(&catalogue);
         let (plan, _) = plan_of(&catalogue, &index, "steady/mine@3").expect("a case");
@@ -113,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn what_ships_has_no_external_locks() {
+    fn only_locks_added_after_shipping_are_external() {
         assert_eq!(testing::catalogue().external_locks().count(), 0);
         assert_eq!(testing::catalogue().mark_as_shipped().external_locks().count(), 0);
         assert_eq!(catalogue().external_locks().collect::<Vec<_>>(), ["mine"]);

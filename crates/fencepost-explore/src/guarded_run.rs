@@ -39,7 +39,8 @@ pub(crate) fn lock_and_workload<'a>(
     Ok((system, workload))
 }
 
-/// Runs seeds of one variant, one after the other, and reuses whatever their runs have in common.
+/// Runs seeds of one variant, one after the other. Reuses the plan, the topology and the buffers between
+/// runs.
 pub struct SeedRunner<'a> {
     catalogue: &'a Catalogue,
     plans: PlanSeries<'a>,

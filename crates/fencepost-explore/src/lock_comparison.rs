@@ -39,7 +39,7 @@ const CAUSES_FIRST: &[&str] = &[
     name::FAIR,
 ];
 
-/// Two locks, and the scenarios in which they are compared.
+/// The user's lock, the built-in lock that it is compared with, and the scenarios in which both run.
 pub struct ComparedLocks {
     pub lock: String,
     pub reference: String,
@@ -49,11 +49,12 @@ pub struct ComparedLocks {
     pub left_out: BTreeMap<String, u64>,
 }
 
-/// The result of a comparison.
+/// The ways in which the user's lock did worse than the built-in lock that it was compared with.
 pub struct LockComparison {
-    /// The number of pairs of variants.
+    /// The number of scenario variants that were run with both locks.
     pub pairs: u64,
-    /// The differences, causes first. Each is a kind of failure that the reference does not have.
+    /// The kinds of failure that only the user's lock shows. A violation that can cause others is listed
+    /// before them.
     pub differences: Vec<LockDifference>,
     /// Runs that gave a different result when they were repeated.
     pub not_repeated: Vec<NotRepeated>,
@@ -65,14 +66,14 @@ pub struct LockComparison {
 /// A property that the user's lock violates, and the reference lock never or much less often.
 pub struct LockDifference {
     pub property: &'static str,
-    /// The scenario variants that show the difference, simplest first.
+    /// The scenario variants in which the user's lock did worse, those with the fewest kinds of faults first.
     pub rows: Vec<DifferentRow>,
-    /// The faults needed to reproduce the first example of this difference; `None` if unknown.
+    /// The faults needed to reproduce the first example of this violation; `None` if unknown.
     pub needed: Option<Vec<FaultNeed>>,
 }
 
 pub struct DifferentRow {
-    /// The case id (`scenario/variant@seed`) of the first run that shows the difference.
+    /// The case id (`scenario/variant@seed`) of the first run in which the user's lock violates the property.
     pub case: String,
     pub example: ViolationExample,
     /// The number of runs that violated the property: with the user's lock, and with the reference.
@@ -168,7 +169,8 @@ impl LockComparison {
         }
     }
 
-    /// Finds out which faults each difference needs, with a few more runs.
+    /// For each property in which the user's lock did worse, reruns an example to find out which faults it
+    /// needs.
     pub fn find_needed_faults(&mut self, catalogue: &Catalogue, index: &ScenarioIndex, runtime: Runtime) {
         for difference in &mut self.differences {
             // Do not rerun a case that may hang or crash the process: only a sweep can recover from that.
@@ -202,7 +204,8 @@ fn own_lock<'a>(catalogue: &'a Catalogue, asked: Option<&str>) -> Result<&'a str
     }
 }
 
-/// The lock to compare with: by default, the one from whose data sheet the user's lock was derived.
+/// The built-in lock to compare with: the requested one, or else the one whose descriptor the user's lock is
+/// based on.
 fn reference_of<'a>(catalogue: &'a Catalogue, lock: &str, asked: Option<&str>) -> Result<&'a str, Refused> {
     let own: Vec<&str> = catalogue.external_locks().collect();
     let shipped = || catalogue.descriptors().map(|it| it.name).filter(|name| !own.contains(name));
@@ -217,8 +220,8 @@ fn reference_of<'a>(catalogue: &'a Catalogue, lock: &str, asked: Option<&str>) -
     }
 }
 
-/// Fails if the user's lock dropped the `service_level` of the lock that it derives from. Four properties
-/// would then go unchecked, and the comparison would miss their violations.
+/// Fails if the user's lock is based on a built-in one but omits its `service_level`, the time limits for
+/// getting the lock. Four liveness properties would then go unchecked.
 fn check_service_level(catalogue: &Catalogue, lock: &str, reference: &str) -> Result<(), Refused> {
     let descriptor = |name| catalogue.system(name).map(|system| system.descriptor());
     let has_level = |descriptor: &Descriptor| {

@@ -22,8 +22,8 @@ impl Partition {
     pub(crate) fn takes(self, mut row: Digest, seed: u64) -> bool {
         row.write(b"partition");
         row.fold(seed);
-        // Hash once more. Otherwise the assignment to parts would correlate with the choice of runs for the
-        // determinism check, and one part in 8 would get all of those.
+        // Mix the hash once more. A similar hash selects the runs that are repeated to check determinism, and
+        // without this step all of those could land in the same part.
         row.fold(0);
         row.value() % self.of == self.part - 1
     }
@@ -73,7 +73,7 @@ mod tests {
     use crate::sweep_work::is_sample;
 
     #[test]
-    fn a_partition_is_a_part_of_how_many() {
+    fn a_partition_is_parsed_from_part_and_total() {
         assert_eq!("2/5".parse(), Ok(Partition { part: 2, of: 5 }));
         assert_eq!("1/1".parse(), Ok(Partition { part: 1, of: 1 }));
         for wrong in ["", "2", "0/5", "6/5", "1/0", "a/b", "1/2/3", "-1/2", "1/10001"] {
@@ -100,7 +100,7 @@ mod tests {
         let (row, mut repeats) = (row_digest("scenario", "variant"), [0; 8]);
         for seed in (0..80_000).filter(|seed| is_sample(row, *seed)) {
             let part = (1..=8).find(|part| Partition { part: *part, of: 8 }.takes(row, seed));
-            repeats[part.expect("it is in some part") as usize - 1] += 1;
+            repeats[part.expect("every run belongs to a part") as usize - 1] += 1;
         }
         assert!(repeats.iter().all(|count| (60..140).contains(count)), "{repeats:?}");
     }

@@ -1,6 +1,6 @@
-//! Shows another thread which plans are being run by searches, margins and shrinking. It does for
-//! edited plans what [`RunMonitor`](crate::RunMonitor) does for the seeds of a sweep. Edited plans cannot be
-//! named by a seed, so the plan itself is announced.
+//! Lets a watchdog thread see which plans searches, margin measurements and shrinking are running, so that it
+//! can detect a hang. [`RunMonitor`](crate::RunMonitor) does the same for sweeps. These plans are edited and
+//! cannot be named by a seed, so the whole plan is published.
 
 use crate::run_monitor::fatal_violation;
 use fencepost_model::{EndOfRun, Finding, Instant, Judgement, Plan, PropertyReport, Verdict, property_name};
@@ -28,7 +28,8 @@ struct Slots {
 struct Slot {
     heartbeat: &'static Heartbeat,
     plan: Option<Arc<Plan>>,
-    /// The branches of `plan` that are being run, if any, and the index of the current one.
+    /// If variations of `plan` with one extra fault each are being run: all of them, and the index of the
+    /// current one.
     branches: Option<(Arc<Vec<Branch>>, usize)>,
 }
 
@@ -105,8 +106,8 @@ impl PlanMonitor {
         slots.idle.push(slot);
     }
 
-    /// Monitors plans that share a simulated prefix with `trunk`. `run` must pass each branch's index to its
-    /// callback before running it.
+    /// Monitors the plans in `branches`, each of which adds one fault to `trunk`. `run` must pass each
+    /// branch's index to its callback before running it.
     pub(crate) fn monitor_branches<T>(
         &self,
         trunk: &Arc<Plan>,

@@ -5,7 +5,7 @@ use fencepost_scenario::{Diagnostics, nearest};
 use std::fmt;
 use std::path::Path;
 
-/// Why a selection or a replay is impossible. Users can fix all of these.
+/// An error in the user's input, such as an unknown name or an invalid file.
 #[derive(Clone, Debug)]
 pub enum Refused {
     /// An error without a position in a file.

@@ -12,8 +12,9 @@ use fencepost_sim::{RunResult, Runtime};
 use std::path::Path;
 use std::thread;
 
+/// A case that was run twice: once to record its history, and once to check that it repeats.
 pub struct Replayed {
-    /// The case as the user typed it.
+    /// The name of the run as the user typed it, such as `scenario/variant@seed`.
     pub called: String,
     pub plan: Plan,
     /// The scenario that the plan was drawn from; `None` if the plan came from a file.
@@ -112,7 +113,7 @@ pub fn plan_of(
     Ok((scenario.plan(&variant, seed), Some(scenario)))
 }
 
-/// Like [`plan_of`], but fails for a plan file, which has no scenario.
+/// Finds the plan and the scenario of a case. Fails if `what` names a plan file, which has no scenario.
 pub(crate) fn case_of(
     catalogue: &Catalogue,
     index: &ScenarioIndex,

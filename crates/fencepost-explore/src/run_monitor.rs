@@ -18,7 +18,7 @@ pub struct FatalRun {
     /// The index of the run's scenario variant among all selected ones.
     pub row: usize,
     pub seed: u64,
-    /// The misbehaviour of the code under test.
+    /// What the lock's code did in this run, such as hanging or aborting the process.
     pub finding: Finding,
 }
 
@@ -81,7 +81,8 @@ impl RunMonitor {
         (self.announce)(thread, row, seeds);
     }
 
-    /// Announces a batch that consists of one run, and records that this run begins.
+    /// Reports to the `announce` callback that this thread is about to run a single seed, and records it as
+    /// the thread's current run.
     pub(crate) fn announce_run(&self, thread: usize, row: usize, seed: u64) {
         self.announce(thread, row, Seeds::only(seed));
         self.begins(thread, seed);

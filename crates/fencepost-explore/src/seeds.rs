@@ -22,7 +22,8 @@ impl Seeds {
         Seeds { from: seed, to: seed + 1 }
     }
 
-    /// The requested seeds, or else those that the scenario declares; at most `seeds_max`.
+    /// The requested seeds, or else those that the scenario declares. Either is cut to the scenario's
+    /// `seeds-max`.
     pub fn of(scenario: &Scenario, asked: Option<Seeds>) -> Seeds {
         asked.unwrap_or(Seeds::first(scenario.seeds)).at_most(scenario.seeds_max)
     }
@@ -92,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn of_too_many_the_first_are_left() {
+    fn a_limit_keeps_the_first_seeds() {
         assert_eq!(Seeds::first(200).at_most(Some(3)), Seeds::first(3));
         assert_eq!(Seeds { from: 50, to: 100 }.at_most(Some(3)), Seeds { from: 50, to: 53 });
         assert_eq!(Seeds::first(2).at_most(Some(3)), Seeds::first(2));
@@ -100,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_declared_seeds_decide() {
+    fn a_range_covers_the_declared_seeds_only_if_it_has_all() {
         assert!(Seeds::first(500).cover(200));
         assert!(!Seeds::first(199).cover(200));
         assert!(!Seeds { from: 1, to: 500 }.cover(200));

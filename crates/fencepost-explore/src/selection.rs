@@ -12,6 +12,7 @@ pub const SUITES: [&str; 3] = [REGRESSIONS, "smoke", "classics"];
 /// The folder of scenarios that once failed. They run before all others.
 pub const REGRESSIONS: &str = "regressions";
 
+/// The scenarios that the user asks to run, and the filters on them.
 #[derive(Clone, Debug, Default)]
 pub struct RunRequest {
     /// Files, folders, scenario ids, `scenario/variant`, or globs of these; empty for [`SUITES`].
@@ -200,7 +201,7 @@ fn is_called(source: &ScenarioSource, word: &str) -> bool {
     source.id == word || (word.contains('/') && format!("{}/{}", source.folder, source.id) == word)
 }
 
-/// Finds a scenario by its id or path, as given at the start of a case id.
+/// Finds a scenario by its id or by the path of its file; `None` if there is neither.
 pub(crate) fn source_of(index: &ScenarioIndex, word: &str) -> Option<ScenarioSource> {
     let path = Path::new(word);
     if word.ends_with(".toml") && path.is_file() {
@@ -310,7 +311,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_named_is_every_suite_that_ships() {
+    fn the_default_selection_is_the_shipped_suites() {
         let all = ["steady/left", "steady/right", "pause/stub", "long-pause/stub"];
         assert_eq!(select(&[], None, None).unwrap(), all);
     }
@@ -354,13 +355,13 @@ mod tests {
             (vec![], None, Some("zoo"), Exit::Usage),
             (vec!["steady/middle"], None, None, Exit::Usage),
         ] {
-            let refused = select(&what, lock, scenario).expect_err("nothing fits");
+            let refused = select(&what, lock, scenario).expect_err("the selection is refused");
             assert_eq!(refused.exit(), exit, "{what:?} {lock:?} {scenario:?}: {refused}");
         }
     }
 
     #[test]
-    fn a_slip_of_the_fingers_gets_a_suggestion() {
+    fn a_typo_gets_a_suggestion() {
         let text_of = |what: &str| select(&[what], None, None).expect_err("it does not exist").to_string();
         assert_eq!(text_of("paus"), "error: no scenario is called `paus`\n  help: did you mean `pause`?");
         assert_eq!(

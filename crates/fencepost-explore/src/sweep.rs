@@ -56,8 +56,8 @@ impl Default for SweepOptions {
     }
 }
 
-/// Runs the selection and reports progress and results to `on_event`. If fencepost itself panics in a run, the
-/// panic is reported and the other runs continue. No run starts after `stop` is raised.
+/// Runs the selection and reports progress and results to `on_event`. If fencepost itself panics in a run,
+/// the panic is reported and the other runs continue. No run starts after `stop` is raised.
 pub fn sweep(
     catalogue: &Catalogue,
     selection: &Selection,
@@ -100,7 +100,7 @@ pub fn sweep_and_store(
     summary
 }
 
-/// Runs the suspect seeds one by one, without judging them, to find the run that hangs or crashes the
+/// Runs the suspect seeds one by one, and ignores their verdicts, to find the run that hangs or crashes the
 /// process. Each run is announced to `monitor` separately, as thread 0.
 pub fn find_fatal_run(
     catalogue: &Catalogue,
@@ -122,7 +122,8 @@ pub fn find_fatal_run(
     }
 }
 
-/// Stores the runs that are known to hang or end the process, each after the other runs of its variant.
+/// Queues a line in the store for each run that is known to hang or end the process. It is written after the
+/// other runs of its variant.
 fn store_fatal_runs(work: &SweepWork<'_>, store: &Store) {
     for (index, row_work) in work.rows.iter().enumerate() {
         if let Some(fatal_run) = row_work.fatal_run {
@@ -223,7 +224,7 @@ impl Worker<'_> {
             }
             let ended = tally.runs + tally.crashes;
             done.fetch_add(ended, Ordering::Relaxed);
-            let mut counted = counts[row].lock().expect("no thread panics while it counts");
+            let mut counted = counts[row].lock().expect("no thread panics while it holds the mutex");
             counted.tally.merge(tally);
             counted.missing -= ended;
             if counted.missing == 0 {
@@ -307,7 +308,7 @@ impl SweepReporter<'_, '_> {
         while self.rows.len() < ready {
             let index = self.rows.len();
             let row_work = &self.work.rows[index];
-            let mut counted = counts[index].lock().expect("no thread panics while it counts");
+            let mut counted = counts[index].lock().expect("no thread panics while it holds the mutex");
             let mut tally = std::mem::take(&mut counted.tally);
             if let Some(fatal_run) = row_work.fatal_run {
                 tally.add_fatal_run(fatal_run);
@@ -318,7 +319,7 @@ impl SweepReporter<'_, '_> {
             self.summary.add(&row);
             let event = RunEvent::Row(Box::new(row));
             (self.on_event)(&event);
-            let RunEvent::Row(row) = event else { unreachable!("it was made a row above") };
+            let RunEvent::Row(row) = event else { unreachable!("the event was just built from a row") };
             self.rows.push(*row);
         }
     }
@@ -351,7 +352,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mistake_of_ours_is_told_with_its_case_and_the_others_go_on() {
+    fn an_internal_panic_is_reported_with_its_case_and_other_runs_continue() {
         let (events, summary) = events(&StopFlag::new(), 2);
         let rows = rows(&events);
         assert_eq!(rows.len(), 4);

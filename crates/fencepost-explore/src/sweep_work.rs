@@ -28,6 +28,7 @@ pub(crate) struct RowWork<'a> {
     name: Digest,
 }
 
+/// All runs of a sweep, divided into numbered chunks of consecutive seeds.
 pub(crate) struct SweepWork<'a> {
     pub rows: Vec<RowWork<'a>>,
     /// The number of the first chunk of each scenario variant, followed by the total number of chunks.
@@ -54,7 +55,8 @@ impl<'a> SweepWork<'a> {
         SweepWork { rows, starts }
     }
 
-    /// The number of requested runs, including those that are skipped after a run that hangs.
+    /// The number of requested runs, including seeds that are skipped because an earlier seed hangs or
+    /// crashes the process.
     pub fn asked(&self) -> u64 {
         self.rows.iter().map(|row| row.count(row.asked)).sum()
     }
@@ -116,7 +118,7 @@ mod tests {
     use crate::testing;
 
     #[test]
-    fn chunks_cover_every_seed_of_every_lane_once() {
+    fn chunks_cover_every_seed_of_every_row_once() {
         let selection = testing::selection();
         for seeds in
             [None, Some(Seeds { from: 5, to: 6 }), Some(Seeds { from: 7, to: 7 + 3 * RUNS_PER_CHUNK })]

@@ -18,7 +18,8 @@ pub struct RunCounts {
     /// Runs that were completed.
     pub runs: u64,
     pub properties: Vec<PropertyTally>,
-    /// The number of runs in which each `sometimes` condition occurred.
+    /// For each condition that a scenario can expect to occur sometimes, such as `contention`: the number of
+    /// runs in which it did.
     pub seen: Vec<(String, u64)>,
     /// Counts for each kind of fault. Sorted only after all runs have been counted.
     pub faults: Vec<FaultTally>,
@@ -41,7 +42,8 @@ pub struct RunCounts {
     /// skipped.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lost: Option<u64>,
-    /// The runs to repeat, with their digests and the threads that ran them.
+    /// The runs that were selected to be repeated as a determinism check, with their digests and the threads
+    /// that ran them.
     #[serde(skip)]
     pub(crate) samples: Vec<Sample>,
 }
@@ -355,8 +357,8 @@ mod tests {
     use super::*;
     use fencepost_model::{Evidence, LockId};
 
-    /// Sample counts in which `seed` breaks a property inside the claims, and fencepost panics in the next
-    /// run.
+    /// Builds counts in which the run with `seed` violates a property inside the claims, and fencepost itself
+    /// panics in the next run.
     fn counts(seed: u64) -> RunCounts {
         let evidence = Evidence::NoHandOver { lock: LockId(0), since: Instant(seed), bound: Span(1) };
         let violation = Violation { at: Instant(seed), event: 0, evidence, standing: Standing::Inside };
@@ -403,7 +405,9 @@ mod tests {
             assert_eq!((property.broken, property.unclear, property.not_offered), (3, 9, 15));
             assert_eq!((property.first, property.first_unclear.as_ref().map(|it| it.0)), (Some(4), Some(4)));
             assert_eq!(property.first_panic, Some((4, "in 4".to_owned())));
-            let [standing] = property.standings.as_slice() else { panic!("they are of one kind") };
+            let [standing] = property.standings.as_slice() else {
+                panic!("all violations are inside the claims")
+            };
             assert_eq!((standing.runs, standing.example.seed), (3, 4));
             assert_eq!(standing.example.violation.at, Instant(4), "the violation is that of the seed");
         }

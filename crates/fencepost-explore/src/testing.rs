@@ -71,7 +71,7 @@ pub(crate) fn selection() -> Selection {
     Selection::resolve(&catalogue(), &ScenarioIndex::built_in(&catalogue()), &RunRequest::default()).unwrap()
 }
 
-/// A search result for a hazard whose size the advice file does not state.
+/// A minimal result of `advise` for one hazard, without a formula and without an amount from the user.
 pub(crate) fn row(hazard: Hazard, measured: MeasuredTolerance, headroom: Headroom) -> HazardResult {
     HazardResult {
         hazard,

@@ -1,4 +1,4 @@
-//! Distributes work to threads.
+//! Splits a list of work items among threads, and collects the results in order.
 
 use std::num::NonZero;
 use std::thread;

@@ -94,7 +94,7 @@ other = [\"fencing\"]
     }
 
     fn accepted(text: &str, change: ExpectationChange) -> String {
-        accept(text, &[change]).expect("it is TOML")
+        accept(text, &[change]).expect("the test file is valid TOML")
     }
 
     #[test]

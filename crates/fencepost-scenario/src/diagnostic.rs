@@ -7,6 +7,7 @@ use std::ops::Range;
 /// per byte.
 const MAX_ENTRIES: usize = 50;
 
+/// One error in a file, with its position and a hint on how to fix it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
     /// The kind of error, such as `unknown-target`.
@@ -76,8 +77,8 @@ impl Diagnostics {
         self.entries.push(Diagnostic { code, span, message, label, help });
     }
 
-    /// Reports a word that is not among the `valid` ones. `code` is `unknown-` and the kind of
-    /// word; `intro` introduces the list of valid words.
+    /// Reports an unknown word, and suggests the nearest of the `valid` ones. `code` is `unknown-` followed
+    /// by the kind of word. The help lists all valid words after the phrase `intro`.
     pub(crate) fn add_unknown(
         &mut self,
         code: &'static str,

@@ -56,7 +56,8 @@ pub(crate) enum Timing {
         who: Option<TargetSpec>,
         nth: u32,
     },
-    /// The kind of fault determines when it fires.
+    /// The file gives no time, because the kind of fault implies it: a clock skew exists from the start, and
+    /// a message fault fires with its message.
     Implied,
 }
 

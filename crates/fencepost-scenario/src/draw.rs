@@ -21,7 +21,8 @@ pub struct PlanSeries<'a> {
     scenario: &'a Scenario,
     variant: &'a Variant,
     servers: Vec<MachineSpec>,
-    /// With `within = "claims"`: the limits, and the workload before they are applied to it.
+    /// Set only if the scenario has `within = "claims"`: the limits from the lock's claims, and the original
+    /// workload, which each drawn plan may shorten.
     limits: Option<(Limits, WorkloadPlan)>,
     plan: Arc<Plan>,
 }
@@ -123,7 +124,8 @@ fn variant_plan(variant: &Variant) -> VariantPlan {
     }
 }
 
-/// The key that determines a random value: its name and which occurrence it is.
+/// The key of a random draw, made from the parts of its name, such as `["machine", "c1", "ppm"]`, and the
+/// number of the occurrence.
 pub(crate) fn cause(name: &[&str], n: u32) -> Cause {
     let mut digest = Digest::default();
     name.iter().for_each(|part| {

@@ -120,7 +120,7 @@ impl DrawParameters<TargetSpec, Distribution, SignedDistribution> for Values<'_>
         self.draws.resolve_target("who", who, self)
     }
 
-    /// Draws the other side of a partition. It equals the target only if several draws give nothing else.
+    /// Draws the other side of a partition. Retries a few times if that gives the fault's own target.
     fn split(&self, split: &Split<TargetSpec>) -> Split {
         let Split::Between(peer) = split else { return Split::Isolate };
         let who = self.draft.what.target().map(|who| self.target(who));

@@ -38,14 +38,15 @@ impl Expectations {
         self.broken.get(variant).is_some_and(|properties| properties.contains(&property))
     }
 
-    /// The 1-based line that states the expectation: the variant's own entry, else the entry of
-    /// `always`, else `[expect]`, else 1.
+    /// The 1-based line to point at when a verdict is unexpected. It is the first that exists of: the
+    /// variant's entry for the property, the property in the `always` list, the heading `[expect]`, and line
+    /// 1.
     pub fn line_of(&self, variant: &str, property: &str) -> usize {
         let of = |variant: &str| self.lines.get(&(variant.to_owned(), property.to_owned())).copied();
         of(variant).or_else(|| of("")).unwrap_or(self.line.max(1))
     }
 
-    /// The 1-based line of an entry of `sometimes`.
+    /// The 1-based line at which `expect.sometimes` names this event.
     pub fn line_of_event(&self, event: &str) -> usize {
         self.line_of("", event)
     }
@@ -65,7 +66,8 @@ pub(crate) fn expect(
     let line = words::line_at(&errors.text, section.span.start);
     let expect = Expectations { line, ..Expectations::default() };
     let mut reader = Reader { vocabulary, variants, kinds, within_claims, expect, errors };
-    // Every property must hold unless it is excused, so `always` is read only for its errors and its lines.
+    // Every property must hold unless `broken` or `may-break` lists it. So the list `always` is only
+    // validated, and its line numbers are recorded.
     for word in section.words("always", reader.errors).unwrap_or_default() {
         reader.property("", &word);
     }
@@ -145,7 +147,8 @@ impl<'a> Reader<'a> {
         map
     }
 
-    /// Finds a variant by name. Reports an unknown name, unless it belongs to a variant that has errors itself.
+    /// Finds a variant by name. Reports an unknown name, unless it belongs to a variant that has errors
+    /// itself.
     fn variant(&mut self, name: &Word<'_>) -> Option<&'a Variant> {
         let Variants { valid, invalid } = self.variants;
         if invalid.iter().any(|invalid| invalid == name.text) {

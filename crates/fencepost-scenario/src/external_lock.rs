@@ -38,7 +38,8 @@ impl Scenario {
         &self.variants[..self.own_variant_count]
     }
 
-    /// Adds a variant that the file does not name. The runs of all other variants stay the same.
+    /// Adds a user's lock as a variant that the file does not name. The runs of all other variants stay the
+    /// same.
     ///
     /// Fails if the external lock is invalid. The errors point into a short text that describes it,
     /// not into the file.
@@ -159,8 +160,8 @@ fn read(external: &ExternalLock, vocabulary: &Vocabulary) -> Result<Variant, Dia
     Ok(variant)
 }
 
-/// Merges the external lock's settings. Its own take precedence, then values on which the variants in
-/// `peers` agree, then defaults.
+/// Merges the settings of an external lock. Its own take precedence, then values on which the scenario's
+/// variants in `peers` agree, then defaults.
 fn merged(variant: &Variant, peers: &[&Variant], external: &ExternalLock) -> Settings {
     let mut settings = variant.settings.clone();
     for spec in variant.descriptor.settings {

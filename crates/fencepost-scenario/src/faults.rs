@@ -49,8 +49,8 @@ pub(crate) fn kinds(top: &Section<'_>) -> Vec<&'static str> {
     fault_kinds().into_iter().filter(|kind| has(kind)).collect()
 }
 
-/// Adds the maximum number of times that a fault can fire to `planned`. Reports the fault that takes the
-/// total over the limit.
+/// Adds the maximum number of times that a fault can fire to the running total `planned`, and returns the
+/// sum. Reports the fault that takes it over the limit for one plan.
 fn count_planned(
     planned: u64,
     draft: &FaultDraft,

@@ -93,8 +93,8 @@ impl Checker<'_, '_> {
         String::new()
     }
 
-    /// Adds an error at the value with this path of keys, or at `within` if the file does not set it. `fixes`
-    /// is the start of the help message.
+    /// Reports that a value of the file is outside the lock's claims. The error points at the value with this
+    /// path of keys, or at `within = "claims"` if the file does not set it. `fixes` begins the help.
     fn add(&mut self, path: &[&str], message: String, fixes: &str) {
         let value = self
             .top

@@ -16,7 +16,8 @@ pub(crate) struct Limits {
 }
 
 impl Limits {
-    /// The limits that the variant would have with these settings.
+    /// Collects the limits from the claims that the variant's lock makes with these settings and this
+    /// workload.
     pub(crate) fn of(variant: &Variant, settings: &Settings, workload: &WorkloadPlan) -> Limits {
         let context = ClaimContext { settings, gate: variant.gate, workload };
         let claims = variant.descriptor.claims_for(&context);

@@ -30,7 +30,8 @@ impl ChosenPreset {
         self.written.iter().find(|(name, _)| name == option).map(|(_, position)| position.clone())
     }
 
-    /// Applies the defaults of the chosen version to options that the file does not set.
+    /// If the file names an older version of the library, uses that version's defaults for options that the
+    /// file does not set.
     fn take_older_defaults(&mut self) {
         let Some(SettingValue::Word(version)) = self.options.get(VERSION).cloned() else { return };
         let older = self.preset.older_defaults.iter().filter(|older| older.version == version);
@@ -85,7 +86,8 @@ fn listed(vocabulary: &Vocabulary) -> String {
     if names.is_empty() { "none, for there are none".to_owned() } else { names.join(", ") }
 }
 
-/// Translates the options into settings. `position` is the position of the preset's name.
+/// Translates a library's options into a lock and its settings. `position` is the byte range of the preset's
+/// name, for error messages.
 fn to_settings(
     chosen: &ChosenPreset,
     vocabulary: &Vocabulary,
@@ -140,7 +142,7 @@ fn option_value(spec: &SettingSpec, value: &Value<'_>, errors: &mut Diagnostics)
     fitting
 }
 
-/// The newest listed version that is not newer than `text`, such as `5.0.8` or `v5`.
+/// Finds the newest of the `listed` library versions that is not newer than `text`, such as `5.0.8` or `v5`.
 fn listed_version(text: &str, listed: &[(&'static str, &str)]) -> Option<&'static str> {
     let parts = |text: &str| -> Option<Vec<u64>> {
         let numbers = text.trim().trim_start_matches('v').split(['-', '+']).next()?;

@@ -8,6 +8,7 @@ use crate::words;
 use std::ops::{Range, RangeInclusive};
 use toml::de::DeValue;
 
+/// A string from the file, with its byte range for error messages.
 #[derive(Clone, Debug)]
 pub(crate) struct Word<'a> {
     pub(crate) text: &'a str,
@@ -33,7 +34,7 @@ impl Word<'_> {
         known
     }
 
-    /// Like [`find`](Word::find), for a list of words.
+    /// Finds this word in the list `valid`, and reports an error if it is not there.
     pub(crate) fn among<'v>(
         &self,
         valid: &[&'v str],
@@ -44,7 +45,8 @@ impl Word<'_> {
         self.find(valid, |word| word, code, intro, errors).copied()
     }
 
-    /// Like [`find`](Word::find), for the variants of an enum, each with its name and its meaning.
+    /// Finds the enum variant that has this word as its name, and reports an error if there is none. `all`
+    /// lists each variant with its name and its meaning.
     pub(crate) fn one_of<T: Copy>(
         &self,
         all: &[(T, &str, &str)],
@@ -229,7 +231,7 @@ mod tests {
         assert_eq!(millionths("0.5 %"), Some(5_000));
         assert_eq!(millionths("0.0001%"), Some(1));
         assert_eq!(millionths("50000ppm"), Some(50_000));
-        assert_eq!(millionths("-0.5%"), Some(-5_000), "told as out of range, and not as no rate");
+        assert_eq!(millionths("-0.5%"), Some(-5_000), "a negative rate parses, and fails the range check");
         for text in ["5", "", "%", ".5%", "5.%", "0.00001%", "1e3%", "9999999999999999999%", "é%"] {
             assert_eq!(millionths(text), None, "{text}");
         }

@@ -54,7 +54,7 @@ pub struct Variant {
     pub settings: Settings,
     /// The names of the defects that are switched on.
     pub defects: Vec<String>,
-    /// The check at the resource.
+    /// The check that the protected resource makes before it accepts an operation.
     pub gate: Gate,
     pub commit: Commit,
     /// The check at the external provider; `None` if owners do not call one.
@@ -106,7 +106,8 @@ impl Variant {
         self.features().tokens
     }
 
-    /// The workload of the file, with this variant's values for `commit` and `provider`.
+    /// The workload that this variant runs: its own or else the file's, with its values for `commit` and
+    /// `provider`.
     pub(crate) fn workload(&self, of_file: &WorkloadPlan) -> WorkloadPlan {
         let workload = self.own_workload.as_ref().unwrap_or(of_file);
         WorkloadPlan { commit: self.commit, provider: self.provider, ..workload.clone() }

@@ -145,7 +145,8 @@ fn ppm(min: i64, max: i64) -> Value {
     ] })
 }
 
-/// The schema of an entry of `[floor]`: the amount of a hazard that the lock has to tolerate.
+/// The schema of an entry in the `[floor]` table of an advice file: the amount of a hazard that the lock must
+/// tolerate.
 fn least(measure: HazardUnit) -> Value {
     let hold = json!({ "type": "string", "enum": ["hold"] });
     match measure {

@@ -25,7 +25,8 @@ pub(crate) enum TargetSpec {
     /// A client or the resource, both of which exist in every variant. For `cancel` and `at-point` faults, it
     /// may also be a single owner.
     Machine(String),
-    /// A role or a server. The matching machine depends on the variant; there may be none.
+    /// A server, named directly or by its role, such as `store`. The matching machine depends on the variant;
+    /// there may be none.
     Part(String),
 }
 
@@ -235,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn one_more_moves_few_choices_and_only_to_itself() {
+    fn adding_a_choice_moves_few_draws_and_only_to_the_new_choice() {
         let ranks: Vec<u64> = (1..=10_000u64).map(|i| i.wrapping_mul(0x9e37_79b9_7f4a_7c15)).collect();
         let moved: Vec<_> =
             ranks.iter().filter(|rank| choose_index(5, **rank) != choose_index(6, **rank)).collect();

@@ -12,7 +12,8 @@ use fencepost_model::{PointKind, Span, TriggerEvent};
 /// The maximum number of faults in one plan.
 pub(crate) const MAX_FAULTS: u64 = 10_000;
 
-/// Whether the kind of fault determines when it fires.
+/// Whether this kind of fault takes no time or trigger: a clock skew exists from the start, and a message
+/// fault fires with its message.
 fn is_implied(kind: &str) -> bool {
     matches!(kind, "skew" | "message")
 }

@@ -18,7 +18,7 @@ pub(crate) struct Variants {
 /// The `lock` and `settings` at the top of the file, for variants that name no lock.
 enum Inherited {
     Absent,
-    /// The error has been reported.
+    /// The top-level lock or its settings have an error, which has already been reported.
     Invalid,
     Lock(Box<Variant>),
 }
@@ -175,7 +175,8 @@ fn settings(variant: &mut Variant, section: &Section<'_>, errors: &mut Diagnosti
     }
 }
 
-/// Reads a variant's `gate`, `provider` and `commit`. `has_valid_settings` says whether its settings are valid.
+/// Reads a variant's `gate`, `provider` and `commit`. `has_valid_settings` says whether its settings are
+/// valid.
 fn gates_and_commit(
     variant: &mut Variant,
     section: &Section<'_>,

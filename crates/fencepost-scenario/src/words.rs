@@ -122,13 +122,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_slip_of_the_fingers_is_understood() {
+    fn a_typo_gets_the_nearest_candidate() {
         assert_eq!(nearest("redsi", ["none", "redis"]), Some("redis"));
         assert_eq!(nearest("exclusive-believe", ["exclusive-belief", "fencing"]), Some("exclusive-belief"));
         assert_eq!(nearest("zookeeper", ["none", "redis"]), None);
         assert_eq!(nearest("aof", ["none", "aof-always"]), Some("aof-always"));
         assert_eq!(nearest("pause", ["a-pause-past-lease"]), Some("a-pause-past-lease"));
-        assert_eq!(nearest("x", ["a"]), None, "a word of which nothing is left was not meant");
+        assert_eq!(nearest("x", ["a"]), None, "no suggestion may replace every letter");
     }
 
     #[test]

@@ -116,7 +116,7 @@ fn drawn_as(section: &Section<'_>, errors: &mut Diagnostics) -> Option<DrawnAs> 
     }
 }
 
-/// Replaces a default if the file has a value.
+/// Overwrites the default in `target` if the file gives a value.
 pub(crate) fn set<T>(target: &mut T, value: Option<T>) {
     if let Some(value) = value {
         *target = value;

@@ -11,7 +11,7 @@ use std::fmt::Write;
 pub struct BaselineFigures {
     /// The longest that the lock is held; `None` if the file does not say.
     pub hold: Option<Span>,
-    /// The longest round trip.
+    /// The longest round trip between a client and the store.
     pub round_trip: Span,
     /// One sentence for each timing that the advice file leaves out, saying what is assumed instead.
     pub assumed: Vec<String>,
@@ -52,8 +52,8 @@ impl BaselineFigures {
         BaselineFigures { hold, round_trip, assumed }
     }
 
-    /// The time for which an owner works in a simulated run. Capped at 1.25 leases, because longer work would
-    /// only repeat renewals.
+    /// The time for which an owner works in a simulated run. If the lock has a lease, this is capped at 1.25
+    /// leases, because longer work would only repeat renewals.
     pub(crate) fn work(&self, advice: &Advice) -> Span {
         let Some(lease) = blocked_for(advice) else {
             return self.hold.unwrap_or(Span::from_secs(1)).min(LONGEST_WORK);
@@ -92,7 +92,7 @@ impl BaselineFigures {
         text + &lock(advice)
     }
 
-    /// The latency of one message: half a round trip.
+    /// The one-way latency, half a round trip, as a TOML value for a scenario file.
     pub(crate) fn latency(&self, advice: &Advice) -> String {
         let half = |span: Span| Span(span.0 / 2);
         match &advice.environment.round_trip {

@@ -6,13 +6,13 @@ use crate::margin::Axis;
 use fencepost_model::{Gate, Hazard, property_name};
 use fencepost_scenario::{Environment, Variant};
 
-/// The fault parameters to vary for a hazard; the worst result is used. Empty for the holder's death, which
-/// is measured differently.
+/// The fault parameters to vary for a hazard; the smallest tolerance among them counts. Empty for the
+/// holder's death, where the wait for the lock is measured instead.
 pub(super) fn axes(hazard: Hazard, variant: &Variant) -> &'static [Axis] {
     match hazard {
         Hazard::Pause => &[Axis::PauseHold],
-        // With replicas, only test cutting off the client: a server that refuses connections would be
-        // replaced.
+        // If the store has replicas, only cut off the client. A server that refused connections would cause a
+        // failover, which is a different hazard.
         Hazard::Unreachable if has_replicas(variant) => &[Axis::CutHold],
         Hazard::Unreachable => &[Axis::CutHold, Axis::RefusedHold],
         Hazard::Failover if has_replicas(variant) => &[Axis::ReplicationLag],
@@ -83,14 +83,15 @@ pub(super) const fn is_non_monotonic(axis: Axis) -> bool {
     )
 }
 
-/// The fault sizes to try for a hazard of size `user_amount`, in ascending order.
+/// The fault sizes to try, in ascending order: the user's amount, and also a quarter and a half of it if
+/// smaller faults can be worse.
 pub(super) fn amounts(axis: Axis, user_amount: u64) -> Vec<u64> {
     let parts: &[u64] = if is_non_monotonic(axis) { &[4, 2, 1] } else { &[1] };
     parts.iter().map(|part| user_amount / part).filter(|amount| *amount > 0).collect()
 }
 
-/// The largest fault size to try: twice the largest in `known`. Without a known size or a tolerance formula,
-/// it is at least twice the lease.
+/// The largest fault size to try: twice the largest size in `known`. If `known` has none, or the lock states
+/// no tolerance formula (`is_stated`), it is at least twice the lease.
 pub(super) fn largest_amount(axis: Axis, known: &[Option<u64>], is_stated: bool, variant: &Variant) -> u64 {
     let lease = lease_of(variant).map_or(1_000_000_000, |ttl| ttl.0);
     let known = known.iter().flatten().copied().max().unwrap_or(0);

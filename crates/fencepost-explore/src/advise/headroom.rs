@@ -14,7 +14,7 @@ pub enum MeasuredTolerance {
     Nothing,
     /// Safe up to `safe`, harmful at `breaks` and above.
     UpTo { safe: u64, breaks: u64 },
-    /// The lock of a dead holder was unavailable for this long at most, in nanoseconds.
+    /// The longest wait for the lock after its holder died, in nanoseconds.
     Within(u64),
     /// The lock of a dead holder never became free.
     Never,
@@ -55,8 +55,8 @@ pub enum Headroom {
     None,
 }
 
-/// Computes the headroom for the user's amount `user_amount`. If the formula promises no tolerance and a run shows
-/// harm, there is no headroom, even if smaller amounts were harmless.
+/// Computes the headroom between the measured tolerance and the user's amount. `limit` is the tolerance
+/// according to the lock's formula, and `agreement` says how the two tolerances compare.
 pub(super) fn headroom(
     measured: MeasuredTolerance,
     limit: Option<ToleratedAmount>,
@@ -88,16 +88,17 @@ pub(super) fn headroom(
 /// How the tolerance from the lock's formula compares with the one that the search measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Agreement {
-    /// There is no formula, or nothing was measured.
+    /// The lock has no tolerance formula for this hazard, or the search measured nothing.
     NoFormula,
     /// Formula and search give the same tolerance, within the accuracy of the search.
     Agree,
-    /// The formula says that no amount is safe, but the search found no harm, because that takes a second
-    /// fault.
+    /// The lock's formula says that no amount is safe, but the search found no harm. It injects one fault at
+    /// a time, and the harm needs two.
     NotShown,
     /// The search found harm where the formula promises none. This is a bug in fencepost.
     TooStrong,
-    /// The formula promises clearly less than the search found. This is a bug in fencepost.
+    /// The lock's formula gives a clearly smaller tolerance than the search measured. This is a bug in
+    /// fencepost.
     TooWeak,
 }
 
@@ -203,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn a_formula_that_promises_too_much_is_told() {
+    fn a_formula_that_promises_too_much_is_reported() {
         assert_eq!(of_pause(limit(2_000), up_to(2_050)), Agreement::Agree);
         assert_eq!(of_pause(limit(2_000), up_to(2_000)), Agreement::Agree);
         assert_eq!(of_pause(limit(2_000), up_to(1_900)), Agreement::TooStrong);
@@ -212,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn a_formula_that_promises_too_little_is_told() {
+    fn a_formula_that_promises_too_little_is_reported() {
         assert_eq!(of_pause(limit(2_000), up_to(2_200)), Agreement::TooWeak);
         let tried = MeasuredTolerance::Everything { tried: 4_000_000_000 };
         assert_eq!(of_pause(limit(2_000), tried), Agreement::TooWeak);
@@ -255,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn room_is_what_is_left() {
+    fn headroom_is_the_tolerance_minus_the_users_amount() {
         let left = |measured, user_amount| headroom(measured, None, Agreement::Agree, user_amount);
         assert_eq!(left(up_to(2_000), Some(500_000_000)), Headroom::Left(1_500_000_000));
         assert_eq!(left(up_to(2_000), Some(2_500_000_000)), Headroom::Short(500_000_000));

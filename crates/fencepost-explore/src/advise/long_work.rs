@@ -35,7 +35,7 @@ impl LongWork {
     }
 }
 
-/// A suggested lease exceeds the duration of the work by `1 / SPARE` of that duration.
+/// A suggested lease is longer than the work by the work's duration divided by this number.
 const MARGIN_DIVISOR: u64 = 4;
 
 /// Checks whether the work outlives its lease. `None` if it does not.

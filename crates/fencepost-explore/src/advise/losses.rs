@@ -17,7 +17,7 @@ pub struct ExpectedLoss {
     /// The share of the time in which a held lock is at risk, in parts per million. The estimate assumes that
     /// the hazard is as likely then as at any other time.
     pub held: Option<u64>,
-    /// Whether `held` covers only the time until a grant is replicated, rather than until the release.
+    /// Whether a lock is at risk only until its grant is replicated, rather than until it is released.
     pub unreplicated: bool,
     /// An upper bound on losses per year, in thousandths; `None` if the user's figures are insufficient.
     pub per_year: Option<u64>,
@@ -26,9 +26,10 @@ pub struct ExpectedLoss {
 /// The frequency of a hazard that exceeds the lock's tolerance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HazardFrequency {
-    /// Never observed during `over`. With 95 % confidence, it occurs fewer than three times in such a period.
+    /// No amount beyond the tolerance was observed during the period `over`. With 95 % confidence, it occurs
+    /// fewer than three times in such a period.
     NotSeen { over: Span },
-    /// Never observed, but the length of the observation is unknown.
+    /// No amount beyond the tolerance was observed, but the length of the observation is unknown.
     NotSeenAnyTime,
     /// At most this share of the samples exceeds the tolerance.
     Share {
@@ -176,7 +177,7 @@ mod tests {
         assert_eq!(yearly(tail, 500_000), Some(60_833));
         assert_eq!(yearly(HazardFrequency::Yearly(4), 500_000), Some(2_000));
         let unlimited = HazardFrequency::Share { ppm: 10_000, count: None, over: Some(month) };
-        assert_eq!(yearly(unlimited, 500_000), None, "nobody knows of how many");
+        assert_eq!(yearly(unlimited, 500_000), None, "the number of samples is unknown");
         let tolerated = super::tail(&sample, seconds(20));
         assert_eq!(tolerated, HazardFrequency::NotSeen { over: month }, "the longest pause did no harm");
     }

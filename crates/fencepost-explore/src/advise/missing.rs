@@ -9,7 +9,8 @@ use fencepost_scenario::{Advice, Variant};
 pub enum MissingFigure {
     /// The time for which the lock is held: `holds`.
     Holds,
-    /// The deployment of the store. [`deployment`] lists the missing keys.
+    /// How the store is deployed, such as its replication and persistence. [`deployment`] lists the missing
+    /// keys.
     Deployment,
 }
 

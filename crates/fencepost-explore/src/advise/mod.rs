@@ -45,6 +45,7 @@ use fencepost_scenario::{Advice, Scenario};
 use fencepost_sim::Runtime;
 use std::num::NonZero;
 
+/// The tolerance and the headroom of one lock for every hazard.
 pub struct AdviceResult {
     /// The figures for the fault-free run, including those that were assumed.
     pub calm: BaselineFigures,
@@ -70,7 +71,8 @@ pub struct HazardResult {
     pub formula: Option<Tolerance>,
     /// The tolerance that the search found.
     pub searched: MeasuredTolerance,
-    /// The smaller of `formula` and `searched`.
+    /// The tolerance to report: the smaller of the one from the lock's formula and the one that the search
+    /// found.
     pub measured: MeasuredTolerance,
     pub agreement: Agreement,
     /// The user's own amount of the hazard, if the file gives one.
@@ -131,8 +133,8 @@ impl AdviceResult {
         for change in cures.chain(remedies) {
             let known = largest.iter_mut().find(|known| known.option == change.option);
             match known.map(|known| (&mut known.then, &change.then)) {
-                // Keep a suggested duration of zero: it means omitting the option, which helps more than any
-                // value.
+                // Keep an earlier suggestion of zero: it means leaving the option out, such as a fixed lease,
+                // which helps more than any duration.
                 Some((SettingValue::Span(Span::ZERO), _)) => {}
                 Some((SettingValue::Span(then), SettingValue::Span(more))) => *then = (*then).max(*more),
                 Some(_) => {}

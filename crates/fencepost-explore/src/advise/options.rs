@@ -25,7 +25,8 @@ pub(crate) const DURABLE: &str = "aof-always";
 /// Options that describe the store's deployment rather than the lock itself.
 const DEPLOYMENT_OPTIONS: [&str; 4] = ["servers", "replicas", "promotion", "persistence"];
 
-/// The options of the file: those of the library if it names one, or else the settings of the lock.
+/// The options that the user can change, with their current values: those of the library preset if the advice
+/// file names one, or else the lock's settings.
 pub(crate) fn options(advice: &Advice) -> Vec<(SettingSpec, SettingValue)> {
     let variant = &advice.variant;
     let value = |settings: &Settings, spec: &SettingSpec| Some((*spec, settings.get(spec.name)?.clone()));

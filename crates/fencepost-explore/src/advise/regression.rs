@@ -10,7 +10,8 @@ use std::collections::BTreeMap;
 pub struct HeadroomLoss {
     pub hazard: Hazard,
     pub why: HeadroomLossReason,
-    /// The tolerance with the old settings, if they are known.
+    /// The tolerance before the settings were changed; `None` if there is no older advice file to compare
+    /// with.
     pub before: Option<MeasuredTolerance>,
     pub now: MeasuredTolerance,
     /// The 1-based line to blame in the advice file: the changed option, or else the `[floor]` entry.
@@ -113,8 +114,8 @@ pub fn changes(advice: &Advice, old: &Advice) -> Vec<OptionDifference> {
     names.map(difference).filter(|it| it.before != it.now).collect()
 }
 
-/// Everything that the file can set: options of the library or settings of the lock, gates, and the
-/// owner's behaviour.
+/// The configuration that an advice file chooses, by name: library options or lock settings, the gates, when
+/// owners commit, and whether they obey their deadline.
 fn configuration(advice: &Advice) -> BTreeMap<String, SettingValue> {
     let variant = &advice.variant;
     // An explicit setting overrides the preset's option of the same name.
@@ -155,13 +156,13 @@ mod tests {
         assert!(!is_met(MeasuredTolerance::UpTo { safe: 99, breaks: 100 }));
         assert!(is_met(MeasuredTolerance::Everything { tried: 100 }));
         assert!(!is_met(MeasuredTolerance::Everything { tried: 99 }), "more was not tried");
-        // For the holder's death, the required value is an upper limit on how long others wait.
+        // For the holder's death, the floor is an upper limit on how long others wait for the lock.
         assert!(is_met(MeasuredTolerance::Within(100)) && !is_met(MeasuredTolerance::Within(101)));
         assert!(!is_met(MeasuredTolerance::Never) && !is_met(MeasuredTolerance::NotTried));
     }
 
     #[test]
-    fn what_nobody_promises_keeps_no_floor() {
+    fn an_unguaranteed_tolerance_does_not_meet_a_floor() {
         let safe = MeasuredTolerance::Everything { tried: 100 };
         let holds =
             |headroom| meets_floor(&testing::row(Hazard::Pause, safe, headroom), LeastTolerance::Hold);

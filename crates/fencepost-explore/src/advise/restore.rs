@@ -94,7 +94,8 @@ pub(super) fn smallest_change(
     Some(SuggestedChange { option: option.name.clone(), now: option.now.into(), then: then.into() })
 }
 
-/// The smallest sufficient increase of an option, rounded as a person would type it.
+/// The smallest value above the option's current one that satisfies `is_sufficient`, rounded as a person
+/// would type it.
 fn smallest_increase(option: &TimeOption, is_sufficient: &dyn Fn(Span) -> bool) -> Option<Span> {
     // Suggest no increase if the option is zero or already large enough.
     if option.now == Span::ZERO || is_sufficient(option.now) {
@@ -117,7 +118,8 @@ fn smallest_increase(option: &TimeOption, is_sufficient: &dyn Fn(Span) -> bool) 
     Some(rounded.into_iter().find(|value| is_sufficient(*value)).unwrap_or(high))
 }
 
-/// The unit for rounding, so that a value has two or three digits.
+/// The power of ten, in nanoseconds, to which a duration is rounded so that at most three digits remain. At
+/// least a millisecond.
 fn rounding_unit(value: Span) -> u64 {
     let mut unit = 1_000_000;
     while value.0 / unit >= 1_000 {
@@ -141,12 +143,12 @@ mod tests {
         let enough = |name: &str, value: Span| {
             value >= Span::from_millis(if name == "lease" { 23_437 } else { 2_718 })
         };
-        let change = smallest_change(&options, enough).expect("both help");
+        let change = smallest_change(&options, enough).expect("both options are sufficient");
         assert_eq!(
             (&*change.option, change.then),
             ("threshold", SettingValue::Span(Span::from_millis(2_720)))
         );
-        let change = smallest_change(&options[..1], enough).expect("it helps");
+        let change = smallest_change(&options[..1], enough).expect("a longer lease is sufficient");
         assert_eq!(
             (change.now, change.then),
             (SettingValue::Span(Span::from_secs(10)), SettingValue::Span(Span::from_millis(23_500)))

@@ -41,7 +41,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_part_of_the_places_covers_every_kind() {
+    fn thinning_out_keeps_points_of_every_kind() {
         let places: Vec<usize> = (0..600).collect();
         let kept = thin_out(places.clone(), 60);
         assert!((50..70).contains(&kept.len()), "{}", kept.len());

@@ -120,7 +120,8 @@ impl<'a> HazardSearch<'a> {
         all
     }
 
-    /// Finds the first injection point at which this amount breaks one of the properties in `harm`.
+    /// Injects a fault of this size at each point in turn. Returns the first run that violates one of the
+    /// properties in `harm`.
     fn harm_at(&mut self, amount: u64, harm: &[&'static str]) -> Result<Option<Harm>, String> {
         let placements = self.placements(amount);
         if let Some(suspect) = self.suspect.and_then(|nth| placements.get(nth)) {
@@ -193,12 +194,13 @@ mod tests {
     use super::*;
 
     fn search(amounts: &[u64], is_harmful: impl Fn(u64) -> bool) -> (MeasuredTolerance, Option<u64>) {
-        threshold(amounts, 1, |amount| Ok(is_harmful(amount).then_some(amount))).expect("it cannot fail")
+        threshold(amounts, 1, |amount| Ok(is_harmful(amount).then_some(amount)))
+            .expect("the stub returns no error")
     }
 
     /// If harm appears, disappears and reappears as a fault grows, the search reports the lowest threshold.
     #[test]
-    fn of_several_stretches_of_harm_the_first_counts() {
+    fn the_lowest_of_several_thresholds_is_reported() {
         let is_harmful = |amount| (13..20).contains(&amount) || amount >= 40;
         let (measured, failing_run) = search(&[5, 15, 30, 60], is_harmful);
         assert_eq!((measured, failing_run), (MeasuredTolerance::UpTo { safe: 12, breaks: 13 }, Some(13)));

@@ -26,7 +26,8 @@ pub(super) fn on_one_member(advice: &Advice) -> Option<Advice> {
     Some(alone)
 }
 
-/// The same lock on a single server that loses nothing.
+/// Moves the variant's settings to the single-server lock `descriptor`, and makes that server sync every
+/// write to disk.
 pub(super) fn without_replicas(variant: &Variant, descriptor: Descriptor) -> Variant {
     let mut settings = Settings::defaults(descriptor.settings);
     for spec in descriptor.settings {
@@ -38,8 +39,8 @@ pub(super) fn without_replicas(variant: &Variant, descriptor: Descriptor) -> Var
     Variant { descriptor, settings, ..variant.clone() }
 }
 
-/// Slows down heartbeats if the lease is long. Sentinels have a fixed heartbeat, so managed failover replaces
-/// them.
+/// Slows down the servers' heartbeats if the lease is long, to save messages. Redis Sentinel's heartbeat
+/// cannot be changed, so a managed failover is simulated instead.
 pub(super) fn with_rare_heartbeats(mut advice: Advice) -> Advice {
     let Some(lease) = lease_of(&advice.variant).filter(|lease| *lease > LONG_LEASE) else { return advice };
     let settings = &mut advice.variant.settings;

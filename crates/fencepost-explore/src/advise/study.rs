@@ -51,7 +51,8 @@ pub struct HazardOutcome {
 }
 
 impl HazardOutcome {
-    /// The effect of killing the holder.
+    /// Summarises the runs in which the holder was killed. A lock that never became free counts as a
+    /// violation of `progress`.
     pub(crate) fn of_death(killed: &TakeOver) -> HazardOutcome {
         let mut broken: BTreeSet<&str> = killed.harm.keys().copied().collect();
         broken.extend(killed.longest.is_none().then_some(property_name::PROGRESS));
@@ -59,7 +60,7 @@ impl HazardOutcome {
     }
 }
 
-/// Why a lock may not tolerate something, although nothing broke.
+/// Why a lock may not tolerate a hazard, although no simulated run showed a violation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ToleranceDoubt {
     /// The result depends on a figure that the advice file leaves out.
@@ -77,7 +78,8 @@ const ATTEMPTS_PER_LEASE: u64 = 100;
 const POLLS_PER_LEASE: u64 = 500;
 
 impl<'a> Study<'a> {
-    /// Writes the fault-free run as a scenario. Fails if the lock does not accept the settings.
+    /// Prepares the fault-free run for the lock of an advice file. Fails if the lock does not accept the
+    /// settings.
     pub fn begin(
         catalogue: &'a Catalogue,
         advice: &Advice,
@@ -169,7 +171,8 @@ impl<'a> Study<'a> {
             return Ok((row, 0));
         }
         let is_broken = long_work.is_some_and(LongWork::does_harm);
-        // Detect a lock that excludes nobody: there is no wait to measure after its holder dies.
+        // A lock that has no formula for this hazard and tolerates no pause excludes nobody, so there is no
+        // wait to measure after its holder dies.
         let excludes_nobody = || {
             limit.is_none()
                 && self.formula(Hazard::Pause).is_some_and(|it| it.limit == ToleratedAmount::Nothing)
@@ -223,8 +226,8 @@ impl<'a> Study<'a> {
                 (MeasuredTolerance::UpTo { breaks, .. }, Some(limit)) if breaks <= limit => {
                     search.tolerance(&amounts, resolution.min(breaks / 50).max(1), &harm)?
                 }
-                // Also try a medium outage: it may deliver a reply late, where a longer one just fails the
-                // request.
+                // No harm was found, although the lock's formula has a limit. Also try an outage of 1.5 times
+                // that limit: it may deliver a reply late, where a longer one just fails the request.
                 (MeasuredTolerance::Everything { .. }, Some(limit)) if *axis == Axis::CutHold => {
                     let beyond = limit.saturating_add(limit / 2);
                     match search.is_harmless(&[beyond], &harm)? {
@@ -288,23 +291,24 @@ impl<'a> Study<'a> {
         (all, resolution)
     }
 
-    /// Prepares the search with one kind of fault, against competing clients that ask all the time.
+    /// Prepares a search that injects one kind of fault while competing clients retry their acquires very
+    /// often.
     fn search(&self, axis: Axis) -> Result<HazardSearch<'_>, String> {
         let AdviseOptions { jobs, places, .. } = self.options;
         HazardSearch::new(self.contended_target(axis)?, axis, threads(jobs), places, self.stop)
     }
 
-    /// Whether an amount of a hazard is harmless: one answer for each kind of fault that stands for the hazard.
-    /// An answer is `None` if there is nowhere to inject that fault.
+    /// Whether this amount of a hazard is harmless. A hazard may be simulated by several kinds of faults, and
+    /// each gives one answer: `None` if it cannot be injected anywhere.
     pub fn tolerates(&self, hazard: Hazard, amount: u64) -> Result<Vec<Option<bool>>, String> {
         let harm = blamed(hazard, harmful_properties(self.variant().gate));
         let along = |axis: &Axis| self.search(*axis)?.is_harmless(&amounts(*axis, amount), &harm);
         axes(hazard, self.variant()).iter().map(along).collect()
     }
 
-    /// Finds the properties that break with at most `user_amount` of a hazard. `harmful` is an amount that did harm
-    /// earlier, and is worth retrying because a larger one may do none. For the holder's death, use
-    /// [`Study::killed`].
+    /// Finds the properties that a hazard of up to `user_amount` violates. `harmful` is an amount that did
+    /// harm with other settings; it is tried too, because a larger one may do none. For the holder's death,
+    /// use [`Study::killed`].
     pub fn outcome(
         &self,
         hazard: Hazard,
@@ -340,8 +344,8 @@ impl<'a> Study<'a> {
         Ok(outcome)
     }
 
-    /// The amount of a hazard to try on this lock: the user's figure, or else `otherwise`. If both
-    /// are missing, a fault lasts for a whole lease.
+    /// The amount of a hazard to try on this lock: the figure in the advice file, or else `otherwise`. A
+    /// duration of zero is replaced by the length of the lease.
     pub fn amount(&self, hazard: Hazard, otherwise: u64) -> u64 {
         let amount = user_amount(hazard, &self.advice.environment, self.variant()).unwrap_or(otherwise);
         match hazard {
@@ -382,8 +386,8 @@ impl<'a> Study<'a> {
         }
         let mut target = target.with_settings(settings);
         if matches!(self.variant().settings.get("wait"), Some(SettingValue::Number(copies)) if *copies > 0) {
-            // Give owners a second attempt: the first acquire may fail because too few replicas acknowledge
-            // it.
+            // The lock waits for replicas to acknowledge it, so an owner's first acquire may fail. Give
+            // owners a second attempt.
             target = target.with_workload(|workload| workload.per_owner = Some(2));
         }
         let AdviseOptions { jobs, places, .. } = self.options;
@@ -412,7 +416,8 @@ impl<'a> Study<'a> {
         Span((lease.0 / ATTEMPTS_PER_LEASE).max(1_000_000))
     }
 
-    /// The fault-free run, with competing clients that ask all the time.
+    /// Prepares the fault-free run for a search along `axis`, with competing clients that retry their
+    /// acquires very often.
     pub fn contended_target(&self, axis: Axis) -> Result<SearchTarget<'_>, String> {
         let is_client_fault =
             matches!(axis, Axis::PauseHold | Axis::CutHold | Axis::LossCount | Axis::JumpBy);

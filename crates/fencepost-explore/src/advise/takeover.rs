@@ -15,7 +15,7 @@ use fencepost_sim::RunResult;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The results of killing the holder.
+/// The results of killing the lock's holder at each point of a run in turn.
 #[derive(Clone, Debug)]
 pub struct TakeOver {
     pub placements: usize,
@@ -56,7 +56,8 @@ impl TakeOver {
         TakeOver { placements: 0, longest: Some(Span::ZERO), failing_run: None, harm: BTreeMap::new() }
     }
 
-    /// Adds a run in which the client was killed.
+    /// Adds the result of one run in which `client` was killed. Violations of the properties in `harm` are
+    /// recorded.
     fn add(&mut self, run: &RunResult, plan: &Arc<Plan>, client: &str, harm: &'static [&'static str]) {
         self.placements += 1;
         for property in harm {

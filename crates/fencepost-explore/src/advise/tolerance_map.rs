@@ -22,12 +22,13 @@ pub struct ToleranceMap {
     pub cells: Vec<Vec<ToleranceCell>>,
 }
 
-/// The result for one combination of values.
+/// The result for one combination of option values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ToleranceCell {
     /// The options do not allow this combination.
     Misfit,
-    /// The tolerance by formula, and the result of the search.
+    /// The options can be combined. Holds the tolerance from the lock's formula, and whether simulation
+    /// confirmed it for the user's amount.
     Tolerated {
         /// `None` if there is no formula.
         limit: Option<ToleratedAmount>,
@@ -115,7 +116,7 @@ fn cell(study: &Study<'_>, hazard: Hazard) -> Result<ToleranceCell, String> {
     let Some(yours) = hazard::user_amount(hazard, &study.advice.environment, study.variant()) else {
         return Ok(ToleranceCell::Tolerated { limit, holds: None });
     };
-    // One harmful kind of fault decides the cell, and `false` is less than `true`.
+    // The amount is harmful if any kind of fault does harm; `min` works because `false` is less than `true`.
     let holds = study.tolerates(hazard, yours)?.into_iter().flatten().min();
     Ok(ToleranceCell::Tolerated { limit, holds })
 }

@@ -29,7 +29,7 @@ pub enum DetectionMethod {
     /// Runs the seeds of the scenario as it is written, with the faults that its author chose.
     AsWritten,
     Random,
-    /// The systematic strategy, with the kinds of faults that the file names.
+    /// Injects the kinds of faults that the scenario names at every point of a fault-free run.
     Systematic,
 }
 
@@ -61,7 +61,8 @@ impl DetectionMethod {
         DetectionMethod::ALL.iter().find(|(method, _)| *method == self).map_or("?", |(_, word)| word)
     }
 
-    /// The strategy for one attempt. Attempts with different `start` use different seeds.
+    /// Creates the search strategy for one attempt to find a defect. Attempts with different `start` use
+    /// different seeds.
     fn strategy(self, target: &SearchTarget<'_>, start: u64) -> Result<Box<dyn Strategy>, String> {
         let from = start * 1_000_000;
         Ok(match self {

@@ -90,7 +90,8 @@ impl Axis {
         target.with_settings(settings)
     }
 
-    /// Lists every way to inject a fault of this size into the fault-free run; `only_client` limits it to one client.
+    /// Lists every way to inject a fault of size `value` into the fault-free run. With `only_client`, only
+    /// points that involve this client are used.
     pub(crate) fn placements(
         self,
         baseline: &Plan,
@@ -230,8 +231,8 @@ fn cut_off(baseline: &Plan, place: &Placement, who: &str, hold: Span) -> Vec<Pla
     numbered(1, place, server_machines(baseline).map(cut))
 }
 
-/// Injection points for server faults: each message that the server or a client receives. The latter matter
-/// because they determine an owner's next step.
+/// Injection points for server faults, each with the server to hit: wherever that server or a client receives
+/// a message. A client's messages matter because they determine its next step.
 fn at_servers<'a>(
     places: &'a NamedPlaces<'a>,
     run: &'a RunResult,
@@ -304,7 +305,8 @@ fn drifts(baseline: &Plan, ppm: i32) -> Vec<Vec<PlannedFault>> {
     groups.flat_map(|group| [all_drift(&group, ppm), all_drift(&group, -ppm)]).collect()
 }
 
-/// Repeats the fault `first`, which loses one message, for `count` consecutive messages of the same kind.
+/// Given a fault that loses one message, plans the loss of `count` consecutive messages of that kind,
+/// starting with it.
 fn lost_in_a_row(first: &Fault, count: u64) -> Vec<PlannedFault> {
     let later = |by: u64| {
         let mut fault = first.clone();

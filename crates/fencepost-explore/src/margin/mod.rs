@@ -34,13 +34,13 @@ pub struct MarginOptions {
     pub steps: u64,
     /// Bisection stops once the safe and the failing value are this close.
     pub resolution: u64,
-    /// The fault, with its size, against which a setting is tested.
+    /// If a lock setting is varied: the kind and size of the fault that is injected at each of its values.
     pub against: Option<(Axis, u64)>,
 }
 
 impl MarginOptions {
-    /// The default range: up to four leases, or 5 % of drift, in twenty steps. The lease always exceeds the
-    /// `reserve` setting, because otherwise nobody could hold the lock.
+    /// The default range, in twenty steps: up to four leases, or 5 % of drift. If the lease itself is varied,
+    /// it starts above the lock's safety margin (`reserve`), because a shorter lease would be unusable.
     pub fn of(axis: Axis, target: &SearchTarget<'_>) -> MarginOptions {
         let lease = target.lease().0;
         let reserve = target.span("reserve").map_or(0, |reserve| reserve.0);
@@ -56,6 +56,7 @@ impl MarginOptions {
     }
 }
 
+/// The values of a fault size or lock setting at which each property starts to break.
 #[derive(Clone, Debug)]
 pub struct Margin {
     pub axis: Axis,
@@ -174,7 +175,7 @@ impl AxisSampler<'_> {
             let recorded = target.run(&baseline, true)?;
             self.baseline = Some((baseline, recorded));
         }
-        let (baseline, recorded) = self.baseline.as_ref().expect("it was recorded just now");
+        let (baseline, recorded) = self.baseline.as_ref().expect("the fault-free run was recorded above");
         let placements = axis.placements(baseline, recorded, None, size);
         self.placements = self.placements.max(placements.len());
         self.runs += placements.len() as u64;
@@ -211,7 +212,8 @@ pub(crate) fn broken_in(target: &SearchTarget<'_>, plan: &Arc<Plan>, run: &RunRe
     violated.filter(|(property, _)| target.variant.offers(property)).collect()
 }
 
-/// The results of runs with one set of faults each.
+/// The number of runs made while faults were injected at one point after another, and the properties that
+/// broke.
 pub(crate) struct TriedPlacements {
     pub runs: usize,
     pub broken: Broken,

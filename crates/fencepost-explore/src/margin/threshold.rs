@@ -37,6 +37,7 @@ pub enum ThresholdPattern {
     NotMonotone(Vec<(u64, u64)>),
 }
 
+/// A plan that violates a property, with the violation that it shows.
 #[derive(Clone, Debug)]
 pub struct FailingRun {
     pub plan: Arc<Plan>,
@@ -113,7 +114,8 @@ mod tests {
             tried += 1;
             Ok(is_broken(value))
         };
-        let found = pattern(grid, resolution, &StopFlag::new(), &mut breaks).expect("it cannot fail");
+        let found =
+            pattern(grid, resolution, &StopFlag::new(), &mut breaks).expect("the stub returns no error");
         (found, tried)
     }
 
@@ -139,7 +141,7 @@ mod tests {
 
     /// If only a middle range of values breaks the lock, both ends of that range are reported.
     #[test]
-    fn every_change_of_the_verdict_is_told() {
+    fn every_change_of_the_verdict_is_reported() {
         let (found, _) = pattern_of(&[0, 50, 100], 1, |value| (20..70).contains(&value));
         assert_eq!(found, ThresholdPattern::NotMonotone(vec![(19, 20), (69, 70)]));
     }

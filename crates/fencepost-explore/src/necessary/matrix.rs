@@ -29,7 +29,8 @@ pub struct Matrix {
     pub stopped: bool,
 }
 
-/// The result for one property and one assumption.
+/// How often one property broke while one assumption was exceeded, and whether the lock's claim lists that
+/// assumption.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AssumptionResult {
     pub property: &'static str,
@@ -70,14 +71,15 @@ pub fn matrix(
             break;
         }
     }
-    // Use the workload that outlasts the lease, because only it reveals a lease that ends early.
+    // Test leader changes with work that outlasts the lease, because only such work reveals a lease that ends
+    // early.
     let [.., ignoring_deadline] = &workloads;
     try_leader_changes(ignoring_deadline, &mut findings, stop)?;
     Ok(Matrix::of(target, findings, stop.is_raised()))
 }
 
-/// The workloads to try: as the scenario has it, work until just before the deadline, and work
-/// beyond the lease. For the last one, owners either obey or ignore their deadline.
+/// The workloads to try: the scenario's own, work until just before the deadline, and work for twice the
+/// lease. The last is tried both with owners that obey their deadline and with owners that ignore it.
 fn workloads<'a>(target: &SearchTarget<'a>) -> [SearchTarget<'a>; 4] {
     let lease = target.lease();
     let reserve = target.span("reserve").unwrap_or(Span::ZERO);

@@ -20,10 +20,11 @@ use std::sync::Arc;
 /// The smallest sufficient size of a fault is found to within `1 / PART` of its original size.
 const RESOLUTION_DIVISOR: u64 = 256;
 
+/// The faults of a run that are needed for one of its violations.
 #[derive(Clone, Debug)]
 pub struct Necessary {
     pub signature: ViolationSignature,
-    /// Each fault of the plan, in order.
+    /// Each fault of the plan in order, with whether the violation disappears if only that fault is removed.
     pub faults: Vec<FaultNeed>,
     /// A sufficient set of faults in which each is needed, found by removing one after the other.
     pub enough: Vec<FaultNeed>,

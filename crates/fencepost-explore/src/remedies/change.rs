@@ -20,12 +20,12 @@ pub enum RemedyChange {
     Replicated(u64),
     /// The owner commits while it has the lock, instead of after the release.
     CommitFirst,
-    /// The resource checks each write in this way.
+    /// The protected resource checks each write with this gate.
     Gate(Gate),
-    /// The provider accepts an idempotency key for each job.
+    /// The external provider, such as a payment service, gets an idempotency key with each job.
     Provider,
-    /// Another lock, whose servers sync to disk before they answer. It has the same lease, or a
-    /// longer one that outlasts the work if the lease is not renewed.
+    /// Switches to another lock, whose servers sync to disk before they answer. Its lease is the current one
+    /// or twice the duration of the work, whichever is longer.
     Lock {
         name: &'static str,
         /// The new lease; `None` if the lock has none.

@@ -14,7 +14,7 @@ use std::sync::Arc;
 /// The number of clients that compete.
 pub const CROWD: u32 = 4;
 
-/// The number of pieces of work for each client.
+/// The number of times that each client takes the lock and does its work.
 const JOBS_PER_CLIENT: u32 = 10;
 
 /// The number of fault-free runs from which the cost is measured.
@@ -26,19 +26,20 @@ const STRESS_RUNS: u64 = 200;
 /// The longest simulated work. Longer work would only add more polling by waiters.
 const LONGEST_WORK: Span = Span::from_secs(2);
 
-/// The cost of the work if nothing goes wrong, over all fault-free runs.
+/// The messages, disk syncs and wasted jobs of all fault-free runs together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct WorkCost {
-    /// Pieces of work that were begun.
+    /// The number of jobs that clients began after getting the lock.
     pub pieces: u64,
     /// Messages that were delivered, including those to the resource.
     pub messages: u64,
     pub syncs: u64,
-    /// Pieces of work that changed nothing at the resource: already done by others, or too late.
+    /// The number of jobs that changed nothing at the resource, because another client had done them or they
+    /// came too late.
     pub in_vain: u64,
 }
 
-/// The results of the runs with many faults.
+/// The number of stress runs, each with many faults, and the properties that broke in any of them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadDays {
     pub plans: u64,
@@ -53,7 +54,8 @@ pub(super) struct Contention<'a> {
 }
 
 impl<'a> Contention<'a> {
-    /// Creates this many clients, each on a machine of its own.
+    /// Builds a scenario in which `count` clients, each on its own machine, compete for the lock of the
+    /// advice file.
     pub fn of(
         catalogue: &'a Catalogue,
         advice: &Advice,
@@ -91,7 +93,8 @@ impl<'a> Contention<'a> {
         Ok(cost)
     }
 
-    /// Pauses clients, and loses, duplicates and delays messages to the resource.
+    /// Runs the stress tests: clients are paused, and their messages to the resource are lost, duplicated and
+    /// delayed.
     pub fn bad_days(&self, stop: &StopFlag) -> Result<BadDays, String> {
         let target = self.target()?;
         let mut found = BadDays { plans: 0, broken: BTreeSet::new() };

@@ -30,6 +30,7 @@ pub const REPORTED_PROPERTIES: [&str; 6] = [
     property_name::PROGRESS,
 ];
 
+/// The effect of each possible change to a lock on the hazards that it faces.
 pub struct Remedies {
     /// The hazards that were tried, each with its size (nanoseconds, parts per million or a count); 0 for the
     /// holder's death.
@@ -39,7 +40,7 @@ pub struct Remedies {
     pub stopped: bool,
 }
 
-/// The result of one change.
+/// The hazards that still do harm after one change to the lock, and what the change costs.
 #[derive(Clone, Debug)]
 pub struct RemedyResult {
     pub change: RemedyChange,
@@ -54,7 +55,8 @@ pub struct RemedyResult {
     pub costs: [WorkCost; 2],
     /// The longest wait for the lock after its holder dies; `None` if it never becomes free.
     pub free_after: Option<Span>,
-    /// Runs with many faults, for changes without a lock: the resource alone must prevent damage.
+    /// The results of stress runs with many faults. Set only if the change removes the lock, so that the
+    /// resource alone must prevent damage.
     pub bad_days: Option<BadDays>,
 }
 
@@ -223,7 +225,7 @@ mod tests {
         assert_eq!(
             size(&HazardResult { user_amount: Some(20), ..safe }),
             Some(20),
-            "another lock may not stand it"
+            "another lock may not tolerate it"
         );
         let by_hazard = |hazard| size(&row(hazard, MeasuredTolerance::Nothing, Headroom::NotAsked));
         assert_eq!((by_hazard(Hazard::Death), by_hazard(Hazard::LostReply)), (Some(0), Some(1)));

@@ -11,7 +11,7 @@ use std::sync::Arc;
 pub(super) struct DeviationLimits<'a> {
     /// The limits from the lock's claims; `None` if the search may exceed them.
     within: Option<&'a ClaimLimits>,
-    /// A copy of the plan, whose faults are reduced to what the claims allow.
+    /// A scratch copy of the plan. Candidate faults are put into it to see what the claims leave of them.
     scratch: Plan,
     /// Cache for `capped`: each fault with its capped form, or `None` if the claims forbid it.
     capped_faults: Vec<(Fault, Option<Fault>)>,
@@ -65,7 +65,7 @@ fn are_alike(one: &Fault, other: &Fault) -> bool {
     }
 }
 
-/// The fault `what` with the size of `like`.
+/// Copies the capped size from `like` to `what`. A fault on a single message keeps the message that it hits.
 fn with_size_of(what: Fault, like: Fault) -> Fault {
     match (what, like) {
         (Fault::Message { kind, nth, client, .. }, Fault::Message { effect, .. }) => {

@@ -8,7 +8,7 @@ use fencepost_sim::{BranchResult, RunResult};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// The results of consecutive runs. Findings of later runs are merged into those of earlier ones.
+/// The violations and statistics from a sequence of search runs. Those of later runs can be merged in.
 #[derive(Clone, Debug, Default)]
 pub struct SearchFindings {
     pub runs: u64,
@@ -76,7 +76,8 @@ impl SearchFindings {
         }
     }
 
-    /// Counts a run in which all properties hold. `plan` returns its plan, which is rarely needed.
+    /// Counts a run's duration, fingerprint and closest near miss, but not its verdicts. `plan` is called
+    /// only if the near miss is the closest so far.
     pub fn count_behaviour(&mut self, result: &BranchResult, plan: impl FnOnce() -> Arc<Plan>) {
         self.runs += 1;
         self.virtual_time += result.ended_at.since(Instant::START);
@@ -176,7 +177,8 @@ mod tests {
     use crate::testing::plan;
     use fencepost_model::{Evidence, LockId, Standing};
 
-    /// Findings of ten runs, with a first violation in the third and a closest near miss of `gap`.
+    /// Builds the findings of ten runs. The third run is the first with a violation, and the closest near
+    /// miss is `gap` nanoseconds.
     fn findings(behaviours: &[u64], gap: u64) -> SearchFindings {
         let plan = Arc::new(plan(gap));
         let evidence = Evidence::NoHandOver { lock: LockId(0), since: Instant::START, bound: Span(1) };
@@ -209,9 +211,9 @@ mod tests {
         assert_eq!(all.merge(findings(&[4], 6)), 0);
         assert_eq!((all.runs, all.virtual_time, all.crashes), (30, Span(15), 3));
         assert_eq!((all.merged, all.outside, all.behaviours.len()), (6, 9, 4));
-        let (nearest, plan) = all.nearest.expect("there is one");
+        let (nearest, plan) = all.nearest.expect("all findings have a near miss");
         assert_eq!((nearest, plan.case.seed), (Span(5), 5));
-        let [found] = all.breaks.as_slice() else { panic!("they are of one kind") };
+        let [found] = all.breaks.as_slice() else { panic!("all violations are of the same kind") };
         assert_eq!((found.run, found.runs, found.violation.at), (13, 4, Instant(5)), "the 13th run of all");
     }
 }

@@ -58,17 +58,18 @@ pub enum SearchEnd {
     Stopped,
 }
 
-/// The progress of a search. The findings cover all batches of runs before number `unit`.
+/// The findings of a search so far. They cover all numbered batches of runs before `unit`.
 #[derive(Clone, Debug, Default)]
 pub struct SearchProgress {
     pub unit: u64,
     pub findings: SearchFindings,
-    /// The number of new behaviours in recent runs, and the number of those runs (about a thousand).
+    /// The number of previously unseen run fingerprints among the most recent runs, and the number of those
+    /// runs (up to about a thousand).
     pub lately: (u64, u64),
 }
 
-/// Continues the search from `progress`, and reports to `on_progress` periodically. No run starts after `stop` is
-/// raised; the findings so far are kept.
+/// Continues the search from `progress`, and reports to `on_progress` periodically. No run starts after
+/// `stop` is raised; the findings so far are kept.
 pub fn search(
     target: &SearchTarget<'_>,
     strategy: &dyn Strategy,

@@ -23,7 +23,8 @@ pub struct Named<'a> {
     pub client: Option<&'a str>,
     /// The position among points or messages of the same kind, counted from 1.
     pub nth: u32,
-    /// The number of times that the same kind of point or message occurred in earlier simulation steps.
+    /// The number of times that the same kind of point or message occurred before the current step of the
+    /// simulator's event loop.
     pub passed: u32,
     /// Whether this is the first point of its kind in its process.
     pub is_first: bool,
@@ -31,7 +32,8 @@ pub struct Named<'a> {
     pub past_neighbour: Option<Span>,
     /// Whether the point is in a client, or at a message to or from one.
     pub is_client_visible: bool,
-    /// Whether this is a heartbeat or heartbeat reply, and the process already had one in the same period.
+    /// Whether this is a heartbeat or its reply, and the process already had one within the same heartbeat
+    /// interval. Searches skip such points.
     pub is_repeated: bool,
 }
 
@@ -89,7 +91,7 @@ struct Namer<'a> {
 #[derive(Clone, Copy, Default)]
 struct Count {
     all: u32,
-    /// The simulation step of the latest point. `passed` is the count before that step.
+    /// The step of the simulator's event loop in which this kind of point last occurred.
     step: u64,
     passed: u32,
 }
@@ -201,6 +203,7 @@ impl<'a> Heartbeats<'a> {
     }
 }
 
+/// All points of a recorded run at which a fault can be injected, in the order in which they occurred.
 pub struct NamedPlaces<'a>(Vec<Named<'a>>);
 
 impl<'a> NamedPlaces<'a> {

@@ -60,7 +60,9 @@ mod tests {
         for units in 0..20 {
             let of_part = |part| {
                 let partition = Partition { part, of: 3 };
-                PartialStrategy { whole: Box::new(Units(units)), partition }.units().expect("there is an end")
+                PartialStrategy { whole: Box::new(Units(units)), partition }
+                    .units()
+                    .expect("the stub has a finite number of units")
             };
             assert_eq!((1..=3).map(of_part).sum::<u64>(), units);
         }

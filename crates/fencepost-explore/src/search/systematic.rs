@@ -4,10 +4,10 @@
 //! extends a plan with one: the second is injected at or after the first. Plans with fewer deviations come
 //! first.
 //!
-//! One reduction saves runs. Suppose that a run with a deviation reaches the same state as an
-//! earlier run, which had at least as many deviations to come. Then both continue alike, and
-//! nothing after that place is tried again. [`FaultPlace::state`](fencepost_sim::FaultPlace::state) defines a
-//! state. Periodic heartbeats count as one place for each process and period: see `named_places`.
+//! Equivalent runs are pruned. If a run with one deviation reaches a state that an earlier run has reached,
+//! both would continue alike, so no further deviations are tried from there on.
+//! [`FaultPlace::state`](fencepost_sim::FaultPlace::state) defines a state. Periodic heartbeats count as one
+//! place for each process and period: see `named_places`.
 
 use super::deviation_limits::DeviationLimits;
 use super::menu::{Deviation, Menu};
@@ -23,8 +23,8 @@ use std::sync::{Arc, OnceLock};
 
 /// The number of runs per work unit, for plans with a single fault.
 const RUNS_PER_UNIT: usize = 16;
-/// Plans normally resume from a shared simulated prefix. One in this many is also run from the start, as a
-/// cross-check.
+/// Plans that differ only in their last fault normally share the simulation up to that fault. One in this
+/// many is also run from the start, to check that it gives the same result.
 const CROSS_CHECK_ONE_IN: usize = 100;
 
 /// The points of a run at which faults are injected.
@@ -44,7 +44,7 @@ pub struct SystematicOptions {
     pub kinds: Vec<Deviation>,
     /// The seed of the fault-free run.
     pub seed: u64,
-    /// Skips plans whose runs would continue like an earlier one.
+    /// Whether to skip further faults once a run reaches a state that an earlier run has reached.
     pub merge: bool,
 }
 
@@ -65,13 +65,14 @@ pub struct SystematicStrategy {
     first: Level,
     /// The limits set by the claims, if the search has to stay inside them.
     within: Option<ClaimLimits>,
-    /// For each single-fault plan, the point after which no further faults are tried: see `ends()`.
+    /// For each single-fault plan, the first injection point at which its run reaches an already known state.
+    /// No second fault is tried from there on. Computed on first use.
     ends: OnceLock<Vec<usize>>,
 }
 
 /// The faults that can be added to one run.
 struct Level {
-    /// Sorted by injection point, then in the order of `Menu::at`.
+    /// The candidate faults, sorted by injection point and then in the order of `Menu::at`.
     steps: Vec<Step>,
     places: usize,
     /// A digest of the simulation's state at each injection point.
@@ -174,7 +175,8 @@ impl SystematicStrategy {
         self.run_all(target, &mut buffers, &plan, &branches.into(), stop, findings)
     }
 
-    /// Runs the plan with each of these faults added.
+    /// Runs the plan `trunk` once for each of `branches`, with that branch's fault added. Returns `None` if
+    /// it was stopped.
     fn run_all(
         &self,
         target: &SearchTarget<'_>,
@@ -211,8 +213,8 @@ impl SystematicStrategy {
         Some(())
     }
 
-    /// For each single-fault plan, the first point from which its run continues like an earlier one;
-    /// `usize::MAX` if there is none.
+    /// For each single-fault plan, the index of the first injection point at which its run reaches a state
+    /// that an earlier run has reached; `usize::MAX` if there is none.
     fn ends(&self, target: &SearchTarget<'_>) -> &[usize] {
         self.ends.get_or_init(|| {
             let mut known_states: BTreeSet<u64> = self.first.states.iter().copied().collect();

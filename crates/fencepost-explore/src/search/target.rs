@@ -17,7 +17,7 @@ pub struct SearchTarget<'a> {
     pub scenario: &'a Scenario,
     /// The variant. Its settings may differ from those in the scenario.
     pub variant: Variant,
-    /// Replaces the workload of the scenario.
+    /// A workload to use instead of the scenario's; `None` to use the scenario's.
     workload_plan: Option<WorkloadPlan>,
     runtime: Runtime,
     /// Whether the final fault-free period begins as soon as all clients have finished: see
@@ -27,8 +27,8 @@ pub struct SearchTarget<'a> {
     workload: &'a dyn Workload<SimEnv>,
     rules: Arc<Rules>,
     monitor: Option<&'a PlanMonitor>,
-    /// Whether the lock is built in. External locks may keep state outside the simulation, so their runs
-    /// cannot resume from a shared prefix.
+    /// Whether the lock is built in. A user's lock may keep state outside the simulation, so each of its
+    /// plans must be run from the start.
     is_shipped: bool,
 }
 

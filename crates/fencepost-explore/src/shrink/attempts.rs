@@ -12,6 +12,7 @@ use fencepost_sim::{RunResult, Runtime};
 /// The maximum number of attempts, because a user is waiting for the result.
 const MAX_ATTEMPTS: u64 = 20_000;
 
+/// Runs smaller versions of a failing scenario, and counts how many of them still fail in the same way.
 pub(super) struct Attempts<'a> {
     catalogue: &'a Catalogue,
     vocabulary: Vocabulary,
@@ -71,8 +72,8 @@ impl<'a> Attempts<'a> {
         self.signature.violation(&result).is_some().then_some(result)
     }
 
-    /// Registers control runs (twins), which must violate nothing new as the scenario shrinks. Skips those
-    /// that cannot run `draft`.
+    /// Registers control runs (twins): copies of the scenario with one suspected cause removed. They must
+    /// violate nothing new as the scenario shrinks. Twins that are invalid for `draft` are skipped.
     pub fn add_twins(&mut self, twins: Vec<Twin>, draft: &ScenarioDraft) {
         for twin in twins {
             if let Some(broken) = self.broken_by(&twin, draft) {

@@ -41,11 +41,12 @@ pub struct ViolationSignature {
     /// Whether the violation involves the probe, an extra client that requests every lock at the end of a
     /// run. Shrinking must not bring in the probe, because real systems have none.
     pub needs_probe: bool,
-    /// The kind of evidence, such as a dead holder or a leftover key, and a number that distinguishes its
-    /// subtypes.
+    /// The kind of evidence, such as a dead holder or a leftover key, and a number for its details, such as
+    /// which call gave a false reply.
     symptom: (Discriminant<Evidence>, u8),
 }
 
+/// The smallest scenario that still shows a violation, with statistics on how it was found.
 pub struct Shrunk {
     pub signature: ViolationSignature,
     pub before: RunSize,
@@ -116,7 +117,8 @@ pub fn shrink_found(
     let mut draft = passes::smallest(draft, first, &mut attempts);
     (draft.title, draft.about) = (title::title(&draft.faults, signature.property), String::new());
     let (smallest_plan, smallest) = attempts.record_final_run(&draft).map_err(ReplayError::Internal)?;
-    let violation = signature.violation(&smallest).expect("every run that is kept has it").clone();
+    let violation =
+        signature.violation(&smallest).expect("shrinking keeps only runs that show the violation").clone();
     Ok(Shrunk {
         before: RunSize::of(plan, &result),
         after: RunSize::of(&smallest_plan, &smallest),
@@ -187,7 +189,8 @@ fn broken_in(result: &RunResult) -> Vec<ViolationSignature> {
     broken
 }
 
-/// Sort key: violations inside the claims first, then those with damage, then the others.
+/// The sort key for violations, most severe first: those inside the claims, then those that damage data, then
+/// the others.
 pub(crate) fn severity_rank(signature: &ViolationSignature) -> (bool, usize) {
     const ORDER: [&str; 5] = [
         property_name::EXCLUSIVE_EFFECT,

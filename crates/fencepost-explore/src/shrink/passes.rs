@@ -72,7 +72,7 @@ fn exhaust(pass: Pass, draft: &mut ScenarioDraft, run: &mut RunResult, attempts:
     }
 }
 
-/// Ends the run soon after the violation.
+/// Proposes shorter runs that end soon after the violation.
 fn ends_early(draft: &ScenarioDraft, last: &LastRun<'_>) -> Vec<ScenarioDraft> {
     let ends = simpler_times(draft.length).into_iter().filter(|end| *end > Span::ZERO && *end < draft.length);
     let unit = 100_000_000;
@@ -101,7 +101,7 @@ fn fewer_faults(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraft
     fewer.map(|faults| ScenarioDraft { faults, ..draft.clone() }).collect()
 }
 
-/// Replaces "holder" and "leader" by the name of the process that was hit.
+/// Replaces a fault's target `holder` or `leader` with the name of the process that it hit in the last run.
 fn named_targets(draft: &ScenarioDraft, last: &LastRun<'_>) -> Vec<ScenarioDraft> {
     let mut named = Vec::new();
     for (index, outcome) in last.fates.iter().enumerate() {
@@ -285,7 +285,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn everything_is_taken_away_first_and_single_entries_last() {
+    fn the_largest_removals_are_tried_first() {
         let fewer = without_some(&[1, 2, 3, 4]);
         assert_eq!(fewer[0], [0; 0]);
         assert_eq!(fewer[1..3], [vec![3, 4], vec![1, 2]]);

@@ -10,7 +10,7 @@ use toml::{Table, Value};
 /// The TOML tables that are copied from the scenario, in the order in which they are written.
 const TABLES: [&str; 5] = ["network", "disk", "clock", "workload", "budget"];
 
-/// A run as a scenario file.
+/// The editable parts of a scenario file that reproduces a single run.
 #[derive(Clone, Debug)]
 pub struct ScenarioDraft {
     pub(super) title: String,
@@ -49,7 +49,7 @@ impl ScenarioDraft {
 
     /// Builds a draft from a plan that was generated from this scenario.
     pub(super) fn of(plan: &Plan, scenario: &Scenario) -> ScenarioDraft {
-        let mut file: Table = scenario.text().parse().expect("a scenario is TOML");
+        let mut file: Table = scenario.text().parse().expect("the scenario was parsed from this text");
         merge_workload(&mut file, &plan.case.variant);
         let table = |name: &'static str| Some((name, file.get(name)?.as_table()?.clone()));
         let variant = scenario.variant(&plan.case.variant).expect("the plan was drawn from this scenario");

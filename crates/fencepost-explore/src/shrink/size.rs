@@ -3,7 +3,8 @@
 use fencepost_model::{Call, ClientEvent, EventKind, Instant, Plan, ProcessRole, Span};
 use fencepost_sim::{FaultOutcome, RunResult};
 
-/// The size of a run, as far as it matters to a reader.
+/// The numbers of clients, servers, operations and faults in a run. They are shown before and after
+/// shrinking.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RunSize {
     pub clients: usize,

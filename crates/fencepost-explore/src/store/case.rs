@@ -12,12 +12,12 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-/// The plan of a case, which is all that is needed to run it.
+/// The file with the plan of a case, which is all that is needed to run it.
 pub const PLAN_FILE: &str = "plan.json";
 pub const SCENARIO_FILE: &str = "scenario.toml";
-/// The history of the run, in the format of `fencepost check`.
+/// The file with the history of the run, in the format of `fencepost check`.
 pub const HISTORY_FILE: &str = "history.jsonl";
-/// The history of the run, as a drawing.
+/// The file with an SVG timeline of the run.
 pub const LANES_FILE: &str = "lanes.svg";
 
 impl Store {

@@ -51,13 +51,14 @@ pub struct PropertyChange {
 pub enum ChangeKind {
     /// The result got worse, from the first level to the second.
     Worse(BreakLevel, BreakLevel),
-    /// The result got worse, but the older sweep did not run the seed that shows it.
+    /// The result looks worse, but only on a seed that the older sweep did not run.
     Uncovered(BreakLevel, BreakLevel),
     Better(BreakLevel, BreakLevel),
     /// The severity is unchanged, but a different number of runs broke the property.
     Moved,
 }
 
+/// The differences between the results of an older and a newer sweep.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Comparison {
     /// The changed properties, in the order of the newer sweep.

@@ -77,6 +77,7 @@ pub struct MissingRuns {
     pub first: u64,
 }
 
+/// Adds up stored runs, one at a time, into one row of results per scenario variant.
 pub struct RowCounter {
     rows: Vec<StoredRow>,
     row_indices: RowIndices,
@@ -230,7 +231,8 @@ impl StoredProperty {
             }
             keep_smallest_seed(&mut self.first_unclear, Some(stored), |(seed, _)| *seed);
         }
-        // Count a run once for each set of exceeded assumptions, even if both the resource and the provider saw it.
+        // Count a run once for each set of exceeded assumptions, even if it violated the property both at the
+        // resource and at the provider.
         let mut kinds = Vec::new();
         for violation in &run.broken {
             let kind = || StandingKind::of(&violation.standing);

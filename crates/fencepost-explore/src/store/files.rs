@@ -88,7 +88,7 @@ pub struct RowHead {
     pub lock: String,
     /// Every setting of the lock, including defaults.
     pub settings: Settings,
-    /// The planted defects. A gate that is flawed on purpose counts as one.
+    /// The names of the bugs that were switched on deliberately, including a deliberately flawed gate.
     pub defects: Vec<String>,
     /// The gate of the resource, by its name in scenario files.
     pub gate: String,
@@ -97,7 +97,8 @@ pub struct RowHead {
     /// The gate of the provider; `None` if there is no provider.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub provider: Option<Gate>,
-    /// The name of the workload, if it is a [`UseCase`](fencepost_model::UseCase).
+    /// The name of the workload if it models a real application, such as a payment: see
+    /// [`UseCase`](fencepost_model::UseCase).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub use_case: Option<String>,
     pub seeds: Seeds,
@@ -144,7 +145,8 @@ pub struct StoredRun {
     pub messages: u64,
     pub events: u64,
     pub syncs: u64,
-    /// For each property, the first violation for each [`StandingKind`](crate::StandingKind).
+    /// The violations in this run. Of those that exceed the same assumptions, each property keeps only the
+    /// first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub broken: Vec<StoredViolation>,
     /// Properties without a clear verdict.
@@ -307,14 +309,14 @@ mod tests {
             lost: Some(Finding::Hung),
             ..StoredRun::default()
         };
-        let line = serde_json::to_string(&run).expect("it can be written");
-        assert_eq!(serde_json::from_str::<StoredRun>(&line).expect("it can be read"), run);
+        let line = serde_json::to_string(&run).expect("a run serialises");
+        assert_eq!(serde_json::from_str::<StoredRun>(&line).expect("the line was just written"), run);
         assert!(line.contains(r#""digest":"ffffffffffffffff""#), "{line}");
-        assert!(!line.contains("crash"), "what did not happen takes no room: {line}");
+        assert!(!line.contains("crash"), "absent fields are not written: {line}");
     }
 
     #[test]
-    fn what_was_asked_for_can_be_typed_again() {
+    fn a_request_is_quoted_for_the_shell() {
         let asked = Asked {
             what: vec!["zoo/*".to_owned(), "smoke".to_owned()],
             lock: Some("it's".to_owned()),

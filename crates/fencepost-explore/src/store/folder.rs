@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 pub const REPORTS: &str = "reports";
 pub const LATEST: &str = "latest";
-/// The maximum length of a suite's name.
+/// The maximum length of the part of a folder's name that says what was run.
 const MAX_NAME_LENGTH: usize = 40;
 
 #[derive(Debug)]

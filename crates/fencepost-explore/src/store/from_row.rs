@@ -10,7 +10,7 @@ impl StoredRow {
     /// `head` does not list the variant.
     pub fn of(row: &Row, head: &Head, renderer: &dyn TextRenderer) -> StoredRow {
         let is_it = |one: &&super::RowHead| one.scenario == row.scenario && one.variant == row.variant;
-        let row_head = head.rows.iter().find(is_it).expect("the head is of the same selection");
+        let row_head = head.rows.iter().find(is_it).expect("the header lists every row of its sweep");
         let of = head.scenarios.iter().find(|scenario| scenario.id == row.scenario);
         let tally = &row.tally;
         let fault = |fault: &crate::FaultTally| StoredFault {
@@ -26,7 +26,7 @@ impl StoredRow {
         let asked = tally.runs + tally.crashes + u64::from(tally.lost.is_some());
         StoredRow {
             head: row_head.clone(),
-            of: of.expect("the head is of the same selection").clone(),
+            of: of.expect("the header lists every row of its sweep").clone(),
             status: row.status,
             properties: row_head.properties.iter().map(known).collect(),
             sights: row.sights.clone(),

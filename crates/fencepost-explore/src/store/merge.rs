@@ -100,8 +100,8 @@ fn first_violations(rows: &[StoredRow]) -> BTreeSet<(String, String, u64)> {
     firsts
 }
 
-/// Copies the case folders of violations that are the first of their kind in the whole sweep, not just in
-/// their part.
+/// Copies the stored examples of violations. Each part stores its own first example of each kind; only the
+/// first in the whole sweep is kept.
 fn copy_cases(
     parts: &[&StoredSweep],
     firsts: &BTreeSet<(String, String, u64)>,
@@ -175,7 +175,7 @@ impl InOrder {
                 }
             }
             let Some((key, number)) = first else { return Ok(None) };
-            let run = self.parts[number].next().expect("it was there a line above")?;
+            let run = self.parts[number].next().expect("this part's next run was just peeked at")?;
             self.read[number] += 1;
             if self.last == Some(key) {
                 let message = format!("`{}/{}@{}` is in two parts", run.scenario, run.variant, run.seed);

@@ -21,6 +21,7 @@ pub(crate) const CASES: &str = "cases";
 pub(crate) const CASE_FILE: &str = "case.json";
 const EDITED_HELP: &str = "somebody has written into it: run it again";
 
+/// The folder of a stored sweep with its parsed `run.json`. The runs are read on demand.
 #[derive(Clone, Debug)]
 pub struct StoredSweep {
     pub dir: PathBuf,
@@ -35,7 +36,7 @@ pub struct CountedSweep {
     pub torn: bool,
     /// The requested runs that are missing, with one entry for each incomplete scenario variant.
     pub missing: Vec<MissingRuns>,
-    /// The number of stored runs, including those that were not completed.
+    /// The number of stored runs, including those that hung or in which fencepost itself panicked.
     pub runs: u64,
 }
 

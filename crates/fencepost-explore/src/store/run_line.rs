@@ -67,7 +67,7 @@ impl StoredRun {
 
     /// Serialises the run as a line of `runs.jsonl`, including the line break.
     pub(crate) fn line(&self) -> Vec<u8> {
-        let mut line = serde_json::to_vec(self).expect("a stored run has no maps with odd keys");
+        let mut line = serde_json::to_vec(self).expect("all map keys of a stored run are strings");
         line.push(b'\n');
         line
     }

@@ -25,6 +25,7 @@ const MAX_CHUNKS_AHEAD: u64 = 256;
 /// The marker file in a folder that is being written. Its content identifies the writer.
 pub(crate) const WRITING: &str = "writing";
 
+/// Writes the runs and the first violations of one sweep to a folder. All threads of the sweep share it.
 pub struct Store {
     pub dir: PathBuf,
     /// Renders the descriptions and diagrams of stored violations.
@@ -115,17 +116,23 @@ impl Store {
         self.measured == MeasurementScope::All || is_in_folder(&scenario.path, COMPARISON)
     }
 
-    /// Adds lines to write before this chunk, or at the end if there is no such chunk.
+    /// Queues extra lines for `runs.jsonl`. They are written before the chunk of runs with this number, or at
+    /// the end if there is no such chunk.
     pub(crate) fn before(&self, chunk: u64, lines: &[u8]) {
         self.state().before.entry(chunk).or_default().extend_from_slice(lines);
     }
 
-    /// Queues a chunk and writes all that are next in order. Blocks while this chunk is too far ahead.
+    /// Queues the lines for one numbered chunk of runs, and writes every chunk whose predecessors are
+    /// written. Blocks while this chunk is too far ahead of the others.
     pub(crate) fn chunk(&self, number: u64, lines: Vec<u8>, stop: &StopFlag) {
         let mut state = self.state();
         while number >= state.next + MAX_CHUNKS_AHEAD && !stop.is_raised() && state.failed.is_none() {
             let wait = std::time::Duration::from_millis(50);
-            state = self.progressed.wait_timeout(state, wait).expect("no thread panics while it writes").0;
+            state = self
+                .progressed
+                .wait_timeout(state, wait)
+                .expect("no thread panics while it holds the mutex")
+                .0;
         }
         state.waiting.insert(number, lines);
         let mut ready = Vec::new();
@@ -192,7 +199,7 @@ impl Store {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("no thread panics while it writes")
+        self.state.lock().expect("no thread panics while it holds the mutex")
     }
 }
 
@@ -244,7 +251,7 @@ pub(crate) fn write_atomically(path: &Path, bytes: &[u8]) -> Result<(), Refused>
 
 /// Formats a small value as pretty-printed JSON.
 pub(crate) fn json<T: serde::Serialize>(value: &T) -> Vec<u8> {
-    let mut text = serde_json::to_vec_pretty(value).expect("stored forms have no maps with odd keys");
+    let mut text = serde_json::to_vec_pretty(value).expect("all map keys of stored types are strings");
     text.push(b'\n');
     text
 }

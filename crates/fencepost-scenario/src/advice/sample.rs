@@ -47,7 +47,8 @@ pub(super) fn sample(name: &str, section: &Section<'_>, errors: &mut Diagnostics
     Some(TimeSample { over, count, ..of_points(&points, given) })
 }
 
-/// Builds a sample from quantiles; `shown` contains those that are reported.
+/// Builds a sample whose distribution passes through all of `points`. Reports list only the quantiles in
+/// `shown`.
 fn of_points(points: &[Point], shown: Vec<(&'static str, Span)>) -> TimeSample {
     let points: Vec<(u32, Span)> =
         points.iter().map(|(_, rank, value)| (*rank, Span(value.unsigned_abs()))).collect();

@@ -56,7 +56,7 @@ impl GcLog {
 enum Line {
     /// The collector paused the application.
     Pause(Span),
-    /// Two pauses of one collection.
+    /// The two pauses of one collection in Go: at its start and at its end.
     Pauses(Span, Span),
     /// The runtime stopped all threads, for whatever reason.
     Stop(Span),

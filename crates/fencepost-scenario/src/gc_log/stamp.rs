@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn uptimes_are_told_from_other_times() {
+    fn uptimes_are_distinguished_from_other_times() {
         for (line, form, expected) in [
             ("[2022-10-04T15:44:48.045-0400][12,345s][info][gc] GC(1)", LogFormat::Unified, Some(12_345)),
             ("[5355ms] GC(0) Pause Remark 1.0ms", LogFormat::Unified, Some(5_355)),

@@ -59,14 +59,14 @@ pub enum KeyType {
 pub enum HazardUnit {
     Time,
     Ppm,
-    /// The hazard happens or does not; it has no amount.
+    /// The hazard has no size: it either happens or does not, like a failover.
     Whole,
 }
 
 /// The kind of thing that a string value in a scenario file refers to, such as a lock or a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WordKind {
-    /// A user-chosen name.
+    /// A name that the user chooses, such as that of the lock in a workload.
     Name,
     Lock,
     /// A list of variants that several scenarios share.

@@ -44,8 +44,8 @@ fn clip_rates(plan: &mut Plan, most: u64, of: fn(&str) -> bool) {
     });
 }
 
-/// Keeps the wall clocks of the roles selected by `of` within `limit / 2` of true time for the whole run.
-/// Half of that allowance is for drift, the rest for offsets and jumps.
+/// Keeps the wall clocks of all machines whose role satisfies `of` within `limit / 2` of true time for the
+/// whole run. Half of that allowance is for drift, the rest for offsets and jumps.
 fn limit_skew(plan: &mut Plan, limit: Span, descriptor: &Descriptor, of: fn(&str) -> bool) {
     let duration = longest_run(plan, descriptor);
     let most_ppm = u128::from(limit.0 / 4) * 1_000_000 / u128::from(duration.0.max(1));

@@ -48,8 +48,8 @@ pub(crate) fn keep_within_claims(plan: &mut Plan, limits: &Limits, descriptor: &
     }
 }
 
-/// Returns 2 if the plan both pauses and suspends clients, and 1 otherwise. The two kinds share one safety
-/// margin, no matter how far apart they are.
+/// Returns 2 if the plan both pauses and suspends clients, and 1 otherwise. A lock's safety margin is divided
+/// by this number, because both kinds use it up, however far apart they are.
 fn count_stop_kinds(plan: &Plan) -> u64 {
     let occurs = |suspension: bool| {
         let of_kind = |fault: &&PlannedFault| (fault.what.facts().impact == Sleep) == suspension;

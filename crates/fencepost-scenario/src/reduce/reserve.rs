@@ -65,8 +65,9 @@ fn windows(plan: &Plan, is_charged: &[bool], reach: Span) -> Vec<Window> {
     };
     let waiting: Vec<Option<u64>> = drawn.map(|(fault, _)| waits(fault)).collect();
     for (window, at) in windows.iter_mut().zip(&waiting) {
-        // A pause aimed at the holder waits until somebody holds the lock. End its window soon after the next
-        // such pause is due: from then on, both would start together and overlap rather than add up.
+        // A pause aimed at the holder waits until somebody holds the lock, so it may start late. Treat it as
+        // over soon after the next such pause is due: if both were still waiting, they would start together
+        // and overlap rather than add up.
         let next = at.and_then(|at| waiting.iter().flatten().filter(|other| **other > at).min());
         if let Some(next) = next {
             window.to = window.to.min(next.saturating_add(reach.0));
@@ -75,13 +76,14 @@ fn windows(plan: &Plan, is_charged: &[bool], reach: Span) -> Vec<Window> {
     windows
 }
 
-/// The duration of a fault. Faults that will be shortened to fit the budget count as at most `reach`.
+/// The duration of a fault in nanoseconds. If the duration itself will be cut to fit the budget, it counts as
+/// at most `reach`.
 fn duration(fault: &Fault, reach: Span) -> u64 {
     let hold = fault.clone().parameter_mut("hold").and_then(FaultParameter::amount).unwrap_or(0);
     if fault.facts().size == Some("hold") { hold.min(reach.0) } else { hold }
 }
 
-/// For each window, counts the windows at most `reach` away from it, including itself.
+/// For each fault's time window, counts the windows at most `reach` away from it, including itself.
 fn neighbour_counts(windows: &[Window], reach: Span) -> Vec<u64> {
     let sorted = |of: fn(&Window) -> u64| {
         let mut ends: Vec<u64> = windows.iter().map(of).collect();

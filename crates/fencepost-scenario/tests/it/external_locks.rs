@@ -41,29 +41,29 @@ fn with(external: &ExternalLock) -> Scenario {
 
 fn error_text(external: &ExternalLock) -> String {
     match scenario(FILE).with_external_lock(external, &vocabulary()) {
-        Ok(_) => panic!("this guest was let in: {external:?}"),
+        Ok(_) => panic!("this external lock was accepted: {external:?}"),
         Err(mistakes) => mistakes.render(false),
     }
 }
 
 fn span(scenario: &Scenario, setting: &str) -> Span {
-    scenario.variant("mine").expect("it was let in").settings.span(setting)
+    scenario.variant("mine").expect("the external lock was added").settings.span(setting)
 }
 
 #[test]
-fn a_guest_has_what_the_sound_variants_say_alike() {
+fn an_external_lock_inherits_what_defect_free_variants_share() {
     let scenario = with(&external(None));
     assert_eq!(span(&scenario, "ttl"), Span::from_secs(2), "all but the planted one say so");
     assert_eq!(span(&scenario, "reserve"), Span::ZERO, "they differ, so it has its default");
-    let mine = scenario.variant("mine").expect("it was let in");
+    let mine = scenario.variant("mine").expect("the external lock was added");
     assert_eq!((mine.gate, mine.defects.len()), (Gate::None, 0));
     assert!(!scenario.expect.may_violate("mine", "exclusive-belief"), "nothing is excused by itself");
 }
 
 #[test]
-fn a_guest_that_is_like_a_variant_has_its_settings_its_gate_and_its_excuses() {
+fn like_copies_the_settings_the_gate_and_the_allowed_violations() {
     let scenario = with(&external(Some("fenced")));
-    let mine = scenario.variant("mine").expect("it was let in");
+    let mine = scenario.variant("mine").expect("the external lock was added");
     assert_eq!(mine.gate, Gate::Token);
     assert_eq!(mine.settings.get("fencing"), Some(&SettingValue::Flag(true)));
     assert!(scenario.expect.may_violate("mine", "exclusive-belief"));
@@ -72,14 +72,14 @@ fn a_guest_that_is_like_a_variant_has_its_settings_its_gate_and_its_excuses() {
 }
 
 #[test]
-fn a_lenient_guest_may_break_what_any_sound_variant_may() {
+fn a_lenient_lock_may_break_what_any_defect_free_variant_may() {
     let scenario = with(&ExternalLock { lenient: true, ..external(None) });
     assert!(scenario.expect.may_violate("mine", "exclusive-effect"));
     assert!(!scenario.expect.may_violate("mine", "ownership"), "only the planted one breaks it");
 }
 
 #[test]
-fn what_a_guest_says_itself_counts() {
+fn its_own_settings_override_inherited_ones() {
     let settings = vec![("ttl".to_owned(), "3s".to_owned()), ("fencing".to_owned(), "true".to_owned())];
     let broken = vec!["exclusive-belief".to_owned()];
     let scenario = with(&ExternalLock {
@@ -89,7 +89,7 @@ fn what_a_guest_says_itself_counts() {
         ..external(Some("plain"))
     });
     assert_eq!(span(&scenario, "ttl"), Span::from_secs(3));
-    assert_eq!(scenario.variant("mine").expect("it was let in").gate, Gate::TokenSeq);
+    assert_eq!(scenario.variant("mine").expect("the external lock was added").gate, Gate::TokenSeq);
     assert!(scenario.expect.must_violate("mine", "exclusive-belief"));
 }
 
@@ -102,20 +102,20 @@ fn the_others_stay_as_they_were() {
     }
     assert_eq!(after.own_variants().len(), 3);
     let (mine, fenced) = (after.plan("mine", 7), after.plan("fenced", 7));
-    assert_eq!((mine.faults, mine.machines), (fenced.faults, fenced.machines), "and it meets the same");
+    assert_eq!((mine.faults, mine.machines), (fenced.faults, fenced.machines), "it gets the same faults");
 }
 
 #[test]
-fn more_owners_may_come_and_nobody_may_be_missing() {
+fn clients_and_owners_can_be_added_but_not_removed() {
     let scenario = scenario(FILE);
     assert_eq!(scenario.clients_and_owners(), (5, 1));
-    let more = scenario.clone().with_clients(5, 3).expect("these are more");
+    let more = scenario.clone().with_clients(5, 3).expect("adding owners is allowed");
     assert_eq!(more.plan("plain", 0).clients[0].owners, ["c1.1", "c1.2", "c1.3"]);
     assert!(scenario.with_clients(4, 3).is_none());
 }
 
 #[test]
-fn what_cannot_be_is_told_in_the_words_of_files() {
+fn invalid_external_locks_get_the_same_errors_as_files() {
     let unknown_setting =
         ExternalLock { settings: vec![("tll".to_owned(), "2s".to_owned())], ..external(None) };
     assert!(error_text(&unknown_setting).contains("did you mean `ttl`?"), "{}", error_text(&unknown_setting));

@@ -121,7 +121,7 @@ fn pauses_of_the_form_since_jdk_9() {
 }
 
 #[test]
-fn stopped_times_are_the_truth_and_nothing_is_counted_twice() {
+fn safepoint_times_replace_gc_pauses() {
     assert_eq!(pauses(SAFEPOINTS), [214_780, 5_064_714]);
     assert_eq!(pauses(REGIONS), [125_500, 6_160_800]);
     assert_eq!(read(REGIONS).covered_time, Some(Span::from_secs(10)), "by the time since the start");
@@ -185,7 +185,7 @@ fn commas_line_ends_and_bare_messages() {
 }
 
 #[test]
-fn every_run_of_the_runtime_says_for_itself_how_it_tells_pauses() {
+fn each_start_of_the_runtime_may_log_pauses_differently() {
     // The JVM restarts within this log and reports safepoints only afterwards. Pauses from both parts must
     // count.
     let found = read(&format!("{G1}{SAFEPOINTS}"));
@@ -282,7 +282,7 @@ fn entries_with_the_number_of_their_collection() {
 /// A concurrent phase logged in the middle of a pause's entry is ignored, even if it lasts longer than the
 /// pause.
 #[test]
-fn a_phase_beside_the_application_is_no_pause() {
+fn a_concurrent_phase_is_not_a_pause() {
     let log = "\
 70.873: [GC pause (G1 Humongous Allocation) (young)70.887: [GC concurrent-root-region-scan-end, 9.0157002 secs]
 70.887: [GC concurrent-mark-start]
@@ -315,7 +315,7 @@ fn a_thread_that_waits_for_memory_stands_still() {
 
 /// A line gives the same result after a container runtime or log shipper has wrapped it.
 #[test]
-fn a_line_that_was_carried_elsewhere_is_the_same_line() {
+fn lines_wrapped_by_log_shippers_are_read() {
     let unified = "[9.505s][info][gc] GC(2) Pause Full (System.gc()) 200M->20M(256M) 1234.500ms";
     let classic = "9.505: [Full GC (System.gc()) 200K->20K(256K), 1.2345000 secs]";
     for line in [unified, classic] {

@@ -28,7 +28,7 @@ fn of_kind(plan: &Plan, kind: &str) -> Vec<(Placement, Fault)> {
 }
 
 #[test]
-fn a_plan_is_drawn_from_its_laws() {
+fn drawn_values_stay_within_their_distributions() {
     for seed in 0..50 {
         let plan = plan(3, &[PAUSES, JUMP], "redis", seed);
         let mut last = Span::ZERO;
@@ -100,7 +100,7 @@ fn variants_meet_the_same_faults() {
             assert_eq!(of_kind(&plans[0], "kill"), of_kind(other, "kill"), "clients are the same for all");
         }
         let aims: Vec<_> = plans.iter().map(|plan| of_kind(plan, "jump")[0].1.target().cloned()).collect();
-        assert_eq!(aims[1], Some(Target::Lacking("store".to_owned())), "told as not offered");
+        assert_eq!(aims[1], Some(Target::Lacking("store".to_owned())), "this lock has no store");
     }
 }
 
@@ -130,7 +130,7 @@ fn vectors() {
     let digest = |variant, seed| {
         let plan = plan(3, &[PAUSES, JUMP, KILLS], variant, seed);
         let mut digest = Digest::default();
-        digest.write(serde_json::to_string(&plan).expect("a plan is data").as_bytes());
+        digest.write(serde_json::to_string(&plan).expect("a plan serialises").as_bytes());
         digest.value()
     };
     let drawn = [digest("redis", 0), digest("redis", 1), digest("cluster", 0)];
@@ -141,7 +141,7 @@ const VECTORS: [u64; 3] = [0x9f27_0afe_5e66_7f4d, 0xc79b_c304_afd7_00a8, 0x8925_
 #[test]
 fn a_plan_survives_being_stored() {
     let plan = plan(3, &[PAUSES, JUMP, KILLS], "redis", 7);
-    let stored = serde_json::to_string(&plan).expect("a plan is data");
+    let stored = serde_json::to_string(&plan).expect("a plan serialises");
     assert_eq!(serde_json::from_str::<Plan>(&stored).expect("it can be read again"), plan);
 }
 
@@ -163,7 +163,7 @@ fn the_server_is_whichever_the_lock_has() {
 }
 
 #[test]
-fn without_seeds_no_more_are_declared_than_are_run() {
+fn the_default_number_of_seeds_respects_seeds_max() {
     let file = |head: &str| scenario(&format!("title = \"t\"\n{head}locks = [\"redis\"]\n"));
     assert_eq!((file("").seeds, file("").seeds_max), (100, None));
     assert_eq!((file("seeds-max = 3\n").seeds, file("seeds-max = 3\n").seeds_max), (3, Some(3)));
@@ -173,17 +173,17 @@ fn without_seeds_no_more_are_declared_than_are_run() {
 /// Stored plans must remain readable: evenly spaced quantiles are serialised as a plain list, and explicit
 /// percentiles as `points`.
 #[test]
-fn laws_are_stored_as_they_ever_were_and_points_by_their_ranks() {
+fn the_stored_form_of_distributions_is_stable() {
     let points =
         Distribution::from_quantiles(&[(0, Span(0)), (990_000, Span(210)), (1_000_000, Span(4_100))])
-            .expect("a law");
+            .expect("a valid distribution");
     for (distribution, stored) in [
         (Distribution::constant(Span(7)), "[7]"),
         (Distribution::uniform(Span(1), Span(9)), "[1,9]"),
         (points, "{\"points\":[[0,0],[990000,210],[1000000,4100]]}"),
     ] {
         assert_eq!(serde_json::to_string(&distribution).expect("text"), stored);
-        assert_eq!(serde_json::from_str::<Distribution>(stored).expect("a law"), distribution);
+        assert_eq!(serde_json::from_str::<Distribution>(stored).expect("a valid distribution"), distribution);
     }
     for (wrong, why) in [
         ("[3,2]", "may not fall"),

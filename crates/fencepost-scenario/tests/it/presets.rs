@@ -39,7 +39,7 @@ fn settings_beside_a_preset_override_it() {
 }
 
 #[test]
-fn what_is_wrong_is_told_where_it_stands() {
+fn invalid_presets_and_options_are_reported() {
     let wrong = |lock: &str| error_text(&file(lock, ""));
     let text = wrong("{ preset = \"libary\" }");
     assert!(text.contains("unknown preset `libary`") && text.contains("did you mean `library`?"), "{text}");

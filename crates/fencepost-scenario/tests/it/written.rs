@@ -86,7 +86,7 @@ fn a_run_without_some_clients_keeps_the_names_and_clocks_of_the_others() {
 }
 
 #[test]
-fn mistakes_in_them_are_told() {
+fn invalid_client_names_and_drawn_as_are_reported() {
     let clients = |names: &str| error_text(&format!("{HEAD}[clients]\n{names}\n"));
     assert!(clients("names = []").contains("error[no-clients]"));
     assert!(clients("names = [\"c1.1\"]").contains("error[bad-client]"));

@@ -68,7 +68,7 @@ fn a_file_that_says_next_to_nothing() {
 }
 
 #[test]
-fn every_figure_is_told_by_itself() {
+fn each_figure_is_optional() {
     let advice =
         advice("lock = \"redis\"\n[environment]\nclock = { drift = 50 }\nfailover = { detect = \"5s\" }\n");
     let (clock, failover) =

@@ -15,7 +15,8 @@ use measure::{count, hits_server, is_server, longest_delay, longest_stop, restar
 const SEEDS: u64 = 500;
 const LIMIT: Span = Span::from_millis(900);
 
-/// The values of the test lock's `rests-on` setting, which selects the assumptions behind its claim.
+/// The values of the test lock's `rests-on` setting. Each selects the assumptions on which the lock's claim
+/// depends.
 const RESTS_ON: &[(&str, &str)] = &[
     ("pause", ""),
     ("delay", ""),
