@@ -36,7 +36,7 @@ pub struct Catalogue {
     scenarios: Vec<EmbeddedScenario>,
     /// The file names of the scenarios, which must be unique.
     scenario_names: BTreeSet<&'static OsStr>,
-    plan_watch: Option<Arc<PlanMonitor>>,
+    plan_monitor: Option<Arc<PlanMonitor>>,
 }
 
 struct NamedSystem {
@@ -63,7 +63,8 @@ impl Catalogue {
         Catalogue::default()
     }
 
-    /// Adds a lock. A name different from the descriptor's allows adding the same system twice.
+    /// Adds a lock under `name`. The name may differ from the one in the lock's descriptor, so the same lock
+    /// can be added twice.
     ///
     /// Panics if the name is taken.
     pub fn with(mut self, name: &str, system: impl SimSystem + 'static) -> Catalogue {
@@ -78,11 +79,11 @@ impl Catalogue {
 
     /// Marks the locks added so far as shipped. Locks that are added later are external.
     ///
-    /// In the folder [`COMPARISON`], every scenario runs each external lock as an additional variant. The
-    /// external lock must keep its claims. Outside them, it may break whatever the file allows any variant
-    /// without a defect to break. Other scenarios run an external lock only if it is named: `SCENARIO/LOCK`
-    /// expects what the file's `always` says. `SCENARIO/LOCK-as-VARIANT` uses the settings and the
-    /// gate of a variant of the file, and may break what that variant may break.
+    /// In the folder [`COMPARISON`], every scenario runs each external lock as an additional variant. It must
+    /// keep its own claims; beyond them, it may violate whatever the file allows any defect-free variant to
+    /// violate. Other scenarios run an external lock only on request. `SCENARIO/LOCK` expects every property
+    /// to hold. `SCENARIO/LOCK-as-VARIANT` copies the settings, the gate and the allowed violations of that
+    /// variant.
     #[must_use]
     pub fn mark_as_shipped(mut self) -> Catalogue {
         self.shipped = self.systems.len();
@@ -140,13 +141,13 @@ impl Catalogue {
     /// Sets the monitor through which another thread detects lock code that hangs during a search or
     /// shrinking.
     #[must_use]
-    pub fn with_plan_monitor(mut self, watch: Arc<PlanMonitor>) -> Catalogue {
-        self.plan_watch = Some(watch);
+    pub fn with_plan_monitor(mut self, monitor: Arc<PlanMonitor>) -> Catalogue {
+        self.plan_monitor = Some(monitor);
         self
     }
 
-    pub(crate) fn plan_watch(&self) -> Option<&PlanMonitor> {
-        self.plan_watch.as_deref()
+    pub(crate) fn plan_monitor(&self) -> Option<&PlanMonitor> {
+        self.plan_monitor.as_deref()
     }
 
     pub fn system(&self, name: &str) -> Option<&dyn SimSystem> {

@@ -2,7 +2,7 @@
 //!
 //! Only [`RunEvent::Progress`] depends on the number of threads.
 
-use crate::expectation::Wanted;
+use crate::expectation::PropertyExpectation;
 use crate::{Exit, Opinion, Partition, PropertyTally, RowStatus, RunCounts, Seeds, SightOpinion};
 use fencepost_model::{CaseId, Span};
 use fencepost_scenario::{Scenario, Variant};
@@ -16,7 +16,8 @@ pub const EVENT_FORMAT: u32 = 1;
 #[serde(tag = "event", rename_all = "kebab-case")]
 pub enum RunEvent {
     Started(Started),
-    /// Runs done so far, out of all runs. The only event that depends on the speed of the machine.
+    /// The number of finished runs, and the total. This is the only event that depends on the speed of the
+    /// machine.
     Progress {
         done: u64,
         of: u64,
@@ -28,7 +29,7 @@ pub enum RunEvent {
     Finished(Summary),
 }
 
-/// The extent of a sweep that is about to start.
+/// The size and the options of a sweep, reported before its first run.
 #[derive(Clone, Debug, Serialize)]
 pub struct Started {
     /// The value of [`EVENT_FORMAT`].
@@ -54,7 +55,7 @@ pub struct Row {
     pub scenario: String,
     pub variant: String,
     pub lock: String,
-    /// The planted defects. A gate that is flawed on purpose counts as one.
+    /// The names of the bugs that were switched on deliberately, including a deliberately flawed gate.
     pub defects: Vec<String>,
     pub path: String,
     /// The scenario's name on the command line: its id, or its path if it cannot be found by id.
@@ -126,7 +127,7 @@ impl Row {
             let must = expect.must_violate(&variant.name, property.property);
             Opinion::of(
                 property.counts(tally.runs),
-                Wanted { may, must, planted: variant.is_planted(), complete },
+                PropertyExpectation { may, must, planted: variant.is_planted(), complete },
             )
         };
         let opinions: Vec<Opinion> = tally.properties.iter().map(opinion).collect();
@@ -137,7 +138,7 @@ impl Row {
             scenario: scenario.id.clone(),
             variant: variant.name.clone(),
             lock: variant.descriptor.name.to_owned(),
-            defects: planted_in(variant),
+            defects: planted_defects(variant),
             path: scenario.path.clone(),
             called: called.to_owned(),
             scenario_digest: scenario.digest,
@@ -199,7 +200,7 @@ impl Summary {
 }
 
 /// Lists the variant's planted defects, including deliberately flawed gates at the resource or the provider.
-pub(crate) fn planted_in(variant: &Variant) -> Vec<String> {
+pub(crate) fn planted_defects(variant: &Variant) -> Vec<String> {
     let gates = [("gate", Some(variant.gate)), ("provider", variant.provider)];
     let flawed = gates.into_iter().filter_map(|(kind, gate)| {
         gate.filter(|gate| gate.is_flawed()).map(|gate| format!("{kind} {}", gate.word()))
@@ -226,15 +227,15 @@ mod tests {
     /// A deliberately flawed check at the resource is listed as a planted defect, because stored results are
     /// judged from that list alone.
     #[test]
-    fn a_variant_with_a_flaw_has_something_in_its_list_of_defects() {
+    fn a_flawed_gate_is_listed_as_a_defect() {
         let selection = testing::selection();
-        let variant = selection.scenarios[0].variants().next().expect("there is one");
+        let variant = selection.scenarios[0].variants().next().expect("the scenario has a variant");
         for (gate, word, _) in Gate::ALL {
             for variant in [
                 Variant { gate: *gate, ..variant.clone() },
                 Variant { provider: Some(*gate), ..variant.clone() },
             ] {
-                assert_eq!(variant.is_planted(), !planted_in(&variant).is_empty(), "{word}");
+                assert_eq!(variant.is_planted(), !planted_defects(&variant).is_empty(), "{word}");
             }
         }
     }

@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 pub enum Opinion {
     #[default]
     Held,
-    /// The lock does not offer the property. This never counts as a pass.
+    /// The lock lacks the feature that the property is about, such as tokens. This never counts as a pass.
     NotOffered,
     /// The property broke, as the scenario expects.
     Expected,
@@ -55,9 +55,9 @@ impl Opinion {
 #[serde(rename_all = "kebab-case")]
 pub enum SightOpinion {
     Seen,
-    /// The condition names a fault that does not apply to this lock.
+    /// The `sometimes` condition requires a fault to fire whose target this lock does not have.
     NotOffered,
-    /// The condition has not occurred, but some of the scenario's seeds were not run.
+    /// The `sometimes` condition has not occurred, but some of the scenario's seeds were not run.
     Deferred,
     NeverSeen,
 }
@@ -103,8 +103,9 @@ impl RowStatus {
     }
 }
 
+/// The verdicts on one property, counted over all runs of a variant.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Counts {
+pub(crate) struct VerdictCounts {
     pub runs: u64,
     pub broken: u64,
     pub unclear: u64,
@@ -114,18 +115,20 @@ pub(crate) struct Counts {
     pub panicked: bool,
 }
 
+/// What the scenario file expects of one property of one variant.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Wanted {
+pub(crate) struct PropertyExpectation {
     /// The property may break.
     pub may: bool,
     /// The property must break in some run.
     pub must: bool,
     pub planted: bool,
+    /// Whether all seeds that the scenario declares were run.
     pub complete: bool,
 }
 
 impl Opinion {
-    pub(crate) fn of(counts: Counts, wanted: Wanted) -> Opinion {
+    pub(crate) fn of(counts: VerdictCounts, wanted: PropertyExpectation) -> Opinion {
         if counts.panicked {
             return Opinion::CheckerPanicked;
         }
@@ -150,7 +153,8 @@ impl Opinion {
 }
 
 impl SightOpinion {
-    /// Judges a `sometimes` condition. `lacking` means that it names a fault that does not apply to the lock.
+    /// Judges a condition that the scenario expects in at least one run. `lacking` means that it names a
+    /// fault that does not apply to the lock; `complete` means that all declared seeds were run.
     pub(crate) const fn of(seen: bool, lacking: bool, complete: bool) -> SightOpinion {
         match (seen, lacking, complete) {
             (true, ..) => SightOpinion::Seen,
@@ -162,15 +166,16 @@ impl SightOpinion {
 }
 
 impl PropertyTally {
-    pub(crate) fn counts(&self, runs: u64) -> Counts {
+    pub(crate) fn counts(&self, runs: u64) -> VerdictCounts {
         let PropertyTally { broken, unclear, not_offered, .. } = *self;
         let inside = self.standings.iter().any(|standing| standing.standing == StandingKind::Inside);
-        Counts { runs, broken, unclear, not_offered, inside, panicked: self.first_panic.is_some() }
+        VerdictCounts { runs, broken, unclear, not_offered, inside, panicked: self.first_panic.is_some() }
     }
 }
 
 impl RunCounts {
-    /// Judges a `sometimes` condition. `complete` means that all declared seeds were run.
+    /// Judges the condition `word`, which the scenario expects in at least one run. `complete` means that all
+    /// declared seeds were run.
     pub(crate) fn sight(&self, word: &str, complete: bool) -> SightOpinion {
         let kind = word.strip_prefix("fired:").unwrap_or_default();
         let lacking = self.faults.iter().any(|it| it.word == kind && it.not_offered > 0 && it.not_fired == 0);
@@ -181,7 +186,7 @@ impl RunCounts {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Example, FaultTally, StandingTally};
+    use crate::{FaultTally, StandingTally, ViolationExample};
     use fencepost_model::{Assumption, Cast, Evidence, Finding, Instant, Standing, UnclearReason, Violation};
     use std::sync::Arc;
 
@@ -195,7 +200,7 @@ mod tests {
         let evidence = Evidence::Misbehaviour { owner: None, finding: Finding::Spun };
         let violation = Violation { at: Instant(1), event: 1, evidence, standing: Standing::NotClaimed };
         let cast = Arc::new(Cast::default());
-        let example = Example::new(3, violation, cast);
+        let example = ViolationExample::new(3, violation, cast);
         let standing =
             |kind: &StandingKind| StandingTally { standing: kind.clone(), runs: 1, example: example.clone() };
         PropertyTally { broken: 1, first: Some(3), standings: kinds.iter().map(standing).collect(), ..held() }
@@ -209,8 +214,13 @@ mod tests {
         broken(&[StandingKind::Inside, StandingKind::Outside(vec![Assumption::BoundedPause])])
     }
 
-    fn opinion(said: &str, tally: &PropertyTally, planted: bool, complete: bool) -> Opinion {
-        let wanted = Wanted { may: said != "always", must: said == "broken", planted, complete };
+    fn opinion(listed_under: &str, tally: &PropertyTally, planted: bool, complete: bool) -> Opinion {
+        let wanted = PropertyExpectation {
+            may: listed_under != "always",
+            must: listed_under == "broken",
+            planted,
+            complete,
+        };
         Opinion::of(tally.counts(10), wanted)
     }
 
@@ -224,10 +234,18 @@ mod tests {
     }
 
     #[test]
-    fn inside_the_claims_nothing_excuses_but_a_defect() {
-        for said in ["always", "broken", "may-break"] {
-            assert_eq!(opinion(said, &inside_too(), false, true), Opinion::BrokeInsideClaims, "{said}");
-            assert_eq!(opinion(said, &inside_too(), false, false), Opinion::BrokeInsideClaims, "{said}");
+    fn only_a_planted_defect_excuses_a_violation_inside_the_claims() {
+        for listed_under in ["always", "broken", "may-break"] {
+            assert_eq!(
+                opinion(listed_under, &inside_too(), false, true),
+                Opinion::BrokeInsideClaims,
+                "{listed_under}"
+            );
+            assert_eq!(
+                opinion(listed_under, &inside_too(), false, false),
+                Opinion::BrokeInsideClaims,
+                "{listed_under}"
+            );
         }
         assert_eq!(opinion("broken", &inside_too(), true, true), Opinion::Planted);
         assert_eq!(
@@ -246,28 +264,32 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_said_is_unclear_and_what_is_not_offered_is_no_pass() {
+    fn unclear_and_not_offered_are_not_reported_as_held() {
         let unclear =
             PropertyTally { unclear: 1, first_unclear: Some((2, UnclearReason::NobodyAsked)), ..held() };
         assert_eq!(opinion("always", &unclear, false, true), Opinion::Unclear);
         assert_eq!(Opinion::Unclear.status().exit(), Exit::Unclear);
         let unclear = PropertyTally { unclear: 1, ..outside() };
-        assert_eq!(opinion("always", &unclear, false, true), Opinion::Broke, "the graver counts");
+        assert_eq!(opinion("always", &unclear, false, true), Opinion::Broke, "the worse result wins");
         let lacking = PropertyTally { not_offered: 10, ..held() };
         assert_eq!(opinion("always", &lacking, false, true), Opinion::NotOffered);
     }
 
     #[test]
-    fn a_checker_that_panics_is_a_mistake_of_ours_whatever_else_came() {
+    fn a_checker_panic_outranks_every_other_result() {
         let panicked = PropertyTally { first_panic: Some((2, "no idea".to_owned())), ..outside() };
-        for said in ["always", "broken"] {
-            assert_eq!(opinion(said, &panicked, false, true), Opinion::CheckerPanicked, "{said}");
+        for listed_under in ["always", "broken"] {
+            assert_eq!(
+                opinion(listed_under, &panicked, false, true),
+                Opinion::CheckerPanicked,
+                "{listed_under}"
+            );
         }
         assert_eq!(Opinion::CheckerPanicked.status().exit(), Exit::Internal);
     }
 
     #[test]
-    fn a_sight_is_seen_never_seen_deferred_or_not_offered() {
+    fn a_sometimes_condition_is_seen_never_seen_deferred_or_not_offered() {
         let mut tally = RunCounts { seen: vec![("contention".to_owned(), 1)], ..RunCounts::default() };
         assert_eq!(tally.sight("contention", true), SightOpinion::Seen);
         assert_eq!(tally.sight("hand-over", true), SightOpinion::NeverSeen);
@@ -279,7 +301,7 @@ mod tests {
     }
 
     #[test]
-    fn the_gravest_status_wins() {
+    fn statuses_are_ordered_from_best_to_worst() {
         let all = [
             RowStatus::Ok,
             RowStatus::Deferred,

@@ -1,27 +1,29 @@
 //! Runs external locks (added by the user, and named in no scenario file) as variants of every scenario.
 
+use crate::scenario_index::is_in_folder;
 use crate::{COMPARISON, Catalogue, Refused, ScenarioIndex, Selection, selection};
 use fencepost_scenario::{ExternalLock, Scenario, Vocabulary};
-use std::path::Path;
 
-/// Separates an external lock's name from the variant that it replaces, as in `mine-as-plain`.
-pub(crate) const AS: &str = "-as-";
+/// Separates the name of a user's lock from that of the variant whose configuration it copies, as in
+/// `mine-as-plain`.
+pub(crate) const STAND_IN_SEPARATOR: &str = "-as-";
 
-/// Adds each external lock to a scenario: under its own name, and in place of every variant without a defect.
-/// Skips invalid combinations, such as a token gate for a lock without tokens.
+/// Adds each of the user's locks to a scenario as new variants: one under the lock's own name, and one that
+/// copies the configuration of each defect-free variant. Skips invalid combinations, such as a token gate for
+/// a lock without tokens.
 pub(crate) fn add_external_locks(
     catalogue: &Catalogue,
     mut scenario: Scenario,
     vocabulary: &Vocabulary,
 ) -> Scenario {
-    let is_comparison = is_comparison(&scenario.path);
+    let is_comparison = is_in_folder(&scenario.path, COMPARISON);
     let sound = scenario.own_variants().iter().filter(|variant| !variant.is_planted());
     let others: Vec<String> = sound.map(|variant| variant.name.clone()).collect();
     for lock in catalogue.external_locks() {
         let external = ExternalLock { lock: lock.to_owned(), ..ExternalLock::default() };
         let alone = ExternalLock { name: lock.to_owned(), lenient: is_comparison, ..external.clone() };
         let like = |other: &String| ExternalLock {
-            name: stand_in(lock, other),
+            name: stand_in_name(lock, other),
             like: Some(other.clone()),
             ..external.clone()
         };
@@ -33,13 +35,8 @@ pub(crate) fn add_external_locks(
 }
 
 /// The name of the variant in which an external lock takes the place of another variant.
-pub(crate) fn stand_in(lock: &str, variant: &str) -> String {
-    format!("{lock}{AS}{variant}")
-}
-
-pub(crate) fn is_comparison(path: &str) -> bool {
-    let folder = Path::new(path).parent().and_then(Path::file_name);
-    folder.is_some_and(|folder| folder == COMPARISON)
+pub(crate) fn stand_in_name(lock: &str, variant: &str) -> String {
+    format!("{lock}{STAND_IN_SEPARATOR}{variant}")
 }
 
 impl Catalogue {
@@ -47,7 +44,8 @@ impl Catalogue {
     ///
     /// Fails if there is no such scenario, or if its file has errors.
     pub fn scenario(&self, index: &ScenarioIndex, name: &str) -> Result<Scenario, Refused> {
-        let source = selection::source_of(index, name).ok_or_else(|| index.unknown(name, selection::LIST))?;
+        let source =
+            selection::source_of(index, name).ok_or_else(|| index.unknown(name, selection::LIST_HELP))?;
         selection::read(self, &source, &self.vocabulary())
     }
 }
@@ -55,9 +53,9 @@ impl Catalogue {
 impl Selection {
     /// Selects one variant of a scenario. `None` if the scenario has no variant of this name.
     pub fn of(scenario: Scenario, variant: &str) -> Option<Selection> {
-        let place = scenario.variants.iter().position(|other| other.name == variant)?;
+        let index = scenario.variants.iter().position(|other| other.name == variant)?;
         let called = scenario.id.clone();
-        let chosen = selection::SelectedScenario { scenario, variants: vec![place], called };
+        let chosen = selection::SelectedScenario { scenario, variants: vec![index], called };
         Some(Selection { scenarios: vec![chosen], fatal_runs: Vec::new() })
     }
 }
@@ -82,13 +80,13 @@ mod tests {
     }
 
     #[test]
-    fn a_guest_is_a_row_of_the_comparison_without_being_asked_for() {
+    fn an_external_lock_joins_the_comparison_by_default() {
         assert_eq!(rows("comparison", None).unwrap(), ["compared/stub", "compared/mine"]);
         assert_eq!(rows("comparison", Some("mine")).unwrap(), ["compared/mine"]);
     }
 
     #[test]
-    fn elsewhere_it_is_run_where_it_is_named() {
+    fn other_scenarios_run_an_external_lock_only_on_request() {
         assert_eq!(rows("steady", None).unwrap(), ["steady/left", "steady/right"]);
         assert_eq!(rows("steady", Some("mine")).unwrap(), ["steady/mine"]);
         assert_eq!(rows("steady/mine", None).unwrap(), ["steady/mine"]);
@@ -98,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn a_guest_may_break_in_a_comparison_what_the_others_may() {
+    fn in_a_comparison_an_external_lock_may_break_what_the_others_may() {
         let catalogue = catalogue();
         let index = ScenarioIndex::built_in(&catalogue);
         let compared = catalogue.scenario(&index, "compared").expect("it is built in");
@@ -107,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn a_case_of_a_guest_can_be_named_and_one_run_stays_one_run() {
+    fn external_locks_have_case_ids_and_keep_single_run_scenarios_unambiguous() {
         let catalogue = catalogue().with_scenario("one.toml", "title = 'One'\nseeds = 1\nlocks = ['stub']\n");
         let index = ScenarioIndex::built_in(&catalogue);
         let (plan, _) = plan_of(&catalogue, &index, "steady/mine@3").expect("a case");
@@ -117,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn what_ships_has_no_external_locks() {
+    fn only_locks_added_after_shipping_are_external() {
         assert_eq!(testing::catalogue().external_locks().count(), 0);
         assert_eq!(testing::catalogue().mark_as_shipped().external_locks().count(), 0);
         assert_eq!(catalogue().external_locks().collect::<Vec<_>>(), ["mine"]);

@@ -3,8 +3,8 @@
 
 use crate::necessary::{FaultNeed, necessary};
 use crate::{
-    Catalogue, Crash, Example, Exit, NotRepeated, Opinion, Refused, Row, RunEvent, ScenarioIndex,
-    SelectedScenario, Selection, StandingKind, StopFlag, Summary, SweepOptions, exact_interval,
+    Catalogue, Crash, Exit, NotRepeated, Opinion, Refused, Row, RunEvent, ScenarioIndex, SelectedScenario,
+    Selection, StandingKind, StopFlag, Summary, SweepOptions, ViolationExample, exact_interval,
     external_locks, selection, sweep,
 };
 use fencepost_model::{Descriptor, SettingValue, Settings, property_name as name};
@@ -39,7 +39,7 @@ const CAUSES_FIRST: &[&str] = &[
     name::FAIR,
 ];
 
-/// Two locks, and the scenarios in which they are compared.
+/// The user's lock, the built-in lock that it is compared with, and the scenarios in which both run.
 pub struct ComparedLocks {
     pub lock: String,
     pub reference: String,
@@ -49,11 +49,12 @@ pub struct ComparedLocks {
     pub left_out: BTreeMap<String, u64>,
 }
 
-/// The result of a comparison.
+/// The ways in which the user's lock did worse than the built-in lock that it was compared with.
 pub struct LockComparison {
-    /// The number of pairs of variants.
+    /// The number of scenario variants that were run with both locks.
     pub pairs: u64,
-    /// The differences, causes first. Each is a kind of failure that the reference does not have.
+    /// The kinds of failure that only the user's lock shows. A violation that can cause others is listed
+    /// before them.
     pub differences: Vec<LockDifference>,
     /// Runs that gave a different result when they were repeated.
     pub not_repeated: Vec<NotRepeated>,
@@ -65,16 +66,16 @@ pub struct LockComparison {
 /// A property that the user's lock violates, and the reference lock never or much less often.
 pub struct LockDifference {
     pub property: &'static str,
-    /// The scenario variants that show the difference, simplest first.
+    /// The scenario variants in which the user's lock did worse, those with the fewest kinds of faults first.
     pub rows: Vec<DifferentRow>,
-    /// The faults needed to reproduce the first example of this difference; `None` if unknown.
+    /// The faults needed to reproduce the first example of this violation; `None` if unknown.
     pub needed: Option<Vec<FaultNeed>>,
 }
 
 pub struct DifferentRow {
-    /// The case id (`scenario/variant@seed`) of the first run that shows the difference.
+    /// The case id (`scenario/variant@seed`) of the first run in which the user's lock violates the property.
     pub case: String,
-    pub example: Example,
+    pub example: ViolationExample,
     /// The number of runs that violated the property: with the user's lock, and with the reference.
     pub broken: [u64; 2],
     pub runs: u64,
@@ -148,8 +149,8 @@ impl ComparedLocks {
         }
         differences.sort_by_key(|difference| rank(difference.property));
         for difference in &mut differences {
-            let often = |row: &DifferentRow| row.runs - row.broken[0];
-            difference.rows.sort_by_key(|row| (row.faults, often(row)));
+            let intact_runs = |row: &DifferentRow| row.runs - row.broken[0];
+            difference.rows.sort_by_key(|row| (row.faults, intact_runs(row)));
         }
         let crashes = rows.iter().filter_map(|row| row.tally.first_crash.clone()).collect();
         LockComparison { pairs: pairs.len() as u64, differences, not_repeated, crashes, summary }
@@ -168,7 +169,8 @@ impl LockComparison {
         }
     }
 
-    /// Finds out which faults each difference needs, with a few more runs.
+    /// For each property in which the user's lock did worse, reruns an example to find out which faults it
+    /// needs.
     pub fn find_needed_faults(&mut self, catalogue: &Catalogue, index: &ScenarioIndex, runtime: Runtime) {
         for difference in &mut self.differences {
             // Do not rerun a case that may hang or crash the process: only a sweep can recover from that.
@@ -185,15 +187,14 @@ fn own_lock<'a>(catalogue: &'a Catalogue, asked: Option<&str>) -> Result<&'a str
     let own: Vec<&str> = catalogue.external_locks().collect();
     let help = "`fencepost new lock mine` writes a project whose command line has a lock of your own";
     match (asked, own.as_slice()) {
-        (Some(asked), _) => own.iter().copied().find(|lock| *lock == asked).ok_or_else(|| {
-            let is_shipped = catalogue.system(asked).is_some();
-            match is_shipped {
-                true => {
+        (Some(asked), _) => {
+            own.iter().copied().find(|lock| *lock == asked).ok_or_else(|| match catalogue.system(asked) {
+                Some(_) => {
                     Refused::bad(format!("`{asked}` ships with fencepost, and is no lock of your own"), help)
                 }
-                false => Refused::no_such("lock of your own", asked, own.iter().copied(), help),
-            }
-        }),
+                None => Refused::no_such("lock of your own", asked, own.iter().copied(), help),
+            })
+        }
         (None, [only]) => Ok(only),
         (None, []) => Err(Refused::bad("there is no lock of your own to compare", help)),
         (None, _) => {
@@ -203,7 +204,8 @@ fn own_lock<'a>(catalogue: &'a Catalogue, asked: Option<&str>) -> Result<&'a str
     }
 }
 
-/// The lock to compare with: by default, the one from whose data sheet the user's lock was derived.
+/// The built-in lock to compare with: the requested one, or else the one whose descriptor the user's lock is
+/// based on.
 fn reference_of<'a>(catalogue: &'a Catalogue, lock: &str, asked: Option<&str>) -> Result<&'a str, Refused> {
     let own: Vec<&str> = catalogue.external_locks().collect();
     let shipped = || catalogue.descriptors().map(|it| it.name).filter(|name| !own.contains(name));
@@ -218,8 +220,8 @@ fn reference_of<'a>(catalogue: &'a Catalogue, lock: &str, asked: Option<&str>) -
     }
 }
 
-/// Fails if the user's lock dropped the `service_level` of the lock that it derives from. Four properties
-/// would then go unchecked, and the comparison would miss their violations.
+/// Fails if the user's lock is based on a built-in one but omits its `service_level`, the time limits for
+/// getting the lock. Four liveness properties would then go unchecked.
 fn check_service_level(catalogue: &Catalogue, lock: &str, reference: &str) -> Result<(), Refused> {
     let descriptor = |name| catalogue.system(name).map(|system| system.descriptor());
     let has_level = |descriptor: &Descriptor| {
@@ -245,7 +247,7 @@ fn pairs(
     left_out: &mut BTreeMap<String, u64>,
 ) -> Vec<usize> {
     let mut pairs = Vec::new();
-    for (place, variant) in scenario.own_variants().iter().enumerate() {
+    for (index, variant) in scenario.own_variants().iter().enumerate() {
         if variant.is_planted() || variant.descriptor.name != reference {
             continue;
         }
@@ -253,9 +255,9 @@ fn pairs(
             *left_out.entry(setting).or_default() += 1;
             continue;
         }
-        let name = external_locks::stand_in(own, &variant.name);
+        let name = external_locks::stand_in_name(own, &variant.name);
         match scenario.variants.iter().position(|other| other.name == name) {
-            Some(other) => pairs.extend([place, other]),
+            Some(other) => pairs.extend([index, other]),
             // Count the variant as skipped: its resource checks fencing tokens, which the user's lock does
             // not issue.
             None => *left_out.entry("gate".to_owned()).or_default() += 1,
@@ -285,10 +287,10 @@ fn difference(reference: &Row, own: &Row) -> Option<(&'static str, DifferentRow)
     let runs = own.tally.runs;
     let mut worse = Vec::new();
     for (tally, opinion) in own.properties() {
-        let theirs = reference.properties().find(|(other, _)| other.property == tally.property);
+        let in_reference = reference.properties().find(|(other, _)| other.property == tally.property);
         let is_unexpected = |opinion| matches!(opinion, Opinion::Broke | Opinion::BrokeInsideClaims);
-        let broken_there = theirs.map_or(0, |(other, _)| other.broken);
-        let is_worse = match theirs {
+        let broken_there = in_reference.map_or(0, |(other, _)| other.broken);
+        let is_worse = match in_reference {
             Some((_, there)) if is_unexpected(there) => false,
             _ if is_unexpected(opinion) => true,
             _ => is_more_often(tally.broken, broken_there, runs),

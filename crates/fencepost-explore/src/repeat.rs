@@ -9,16 +9,11 @@ use crate::replay::status_of;
 use crate::store::Store;
 use crate::sweep_work::SweepWork;
 use crate::tally::Sample;
-use crate::{Catalogue, NotRepeated, Replayed, Row, Seeds, StandingTally, SweepOptions};
+use crate::{Catalogue, NotRepeated, Replayed, Row, StandingTally, SweepOptions};
 use fencepost_sim::Runtime;
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::thread;
-
-pub(crate) struct Repeats {
-    tasks: Vec<Task>,
-    options: SweepOptions,
-}
 
 #[derive(Clone, Copy)]
 struct Task {
@@ -28,53 +23,39 @@ struct Task {
     is_first: bool,
 }
 
-impl Repeats {
-    /// Selects the runs of a finished sweep to repeat as a determinism check.
-    pub fn of(work: &SweepWork<'_>, rows: &[Row], options: SweepOptions) -> Repeats {
-        assert_eq!(work.lanes.len(), rows.len(), "every lane has its row");
-        let tasks = rows.iter().enumerate().flat_map(|(index, row)| tasks_of(index, row)).collect();
-        Repeats { tasks, options }
-    }
-
-    pub fn count(&self) -> u64 {
-        self.tasks.len() as u64
-    }
-
-    /// Repeats the runs, and returns those with a different digest, in the order of rows and seeds.
-    /// First violations are written to the store, if there is one.
-    pub fn run(
-        &self,
-        catalogue: &Catalogue,
-        work: &SweepWork<'_>,
-        store: Option<&Store>,
-    ) -> Vec<NotRepeated> {
-        let (differing, threads) = (Mutex::new(BTreeMap::new()), self.options.threads());
-        thread::scope(|scope| {
-            for thread in 0..threads {
-                let differing = &differing;
-                scope.spawn(move || {
-                    if let Some(watch) = self.options.watch {
-                        watch.follow_this_thread(thread);
-                    }
-                    // Repeat each run on the next-numbered thread, to expose results that depend on the
-                    // thread.
-                    let mine = |task: &&Task| (task.sample.worker + 1) % threads == thread;
-                    for task in self.tasks.iter().filter(mine) {
-                        let seed = task.sample.seed;
-                        if let Some(watch) = self.options.watch {
-                            watch.announce(thread, task.row, Seeds { from: seed, to: seed + 1 });
-                            watch.begins(thread, seed);
-                        }
-                        if let Some(found) = again(catalogue, work, *task, self.options.runtime, store) {
-                            let mut differing = differing.lock().expect("no thread panics while it adds");
-                            differing.insert((task.row, task.sample.seed), found);
-                        }
-                    }
-                });
+/// Repeats some runs of a finished sweep. Returns their number, and those with a different digest in the
+/// order of rows and seeds. First violations are written to the store, if there is one.
+pub(crate) fn check_determinism(
+    catalogue: &Catalogue,
+    work: &SweepWork<'_>,
+    rows: &[Row],
+    options: SweepOptions,
+    store: Option<&Store>,
+) -> (u64, Vec<NotRepeated>) {
+    let tasks: Vec<Task> = rows.iter().enumerate().flat_map(|(index, row)| tasks_of(index, row)).collect();
+    let (differing, threads) = (Mutex::new(BTreeMap::new()), options.threads());
+    let repeat_on = |thread: usize| {
+        if let Some(monitor) = options.watch {
+            monitor.follow_this_thread(thread);
+        }
+        // Repeat each run on the next-numbered thread, to expose results that depend on the thread.
+        for task in tasks.iter().filter(|task| (task.sample.worker + 1) % threads == thread) {
+            if let Some(monitor) = options.watch {
+                monitor.announce_run(thread, task.row, task.sample.seed);
             }
-        });
-        differing.into_inner().expect("no thread panics while it adds").into_values().collect()
-    }
+            if let Some(found) = repeat(catalogue, work, *task, options.runtime, store) {
+                let mut differing = differing.lock().expect("no thread panics while it holds the mutex");
+                differing.insert((task.row, task.sample.seed), found);
+            }
+        }
+    };
+    thread::scope(|scope| {
+        for thread in 0..threads {
+            scope.spawn(move || repeat_on(thread));
+        }
+    });
+    let differing = differing.into_inner().expect("no thread panics while it holds the mutex");
+    (tasks.len() as u64, differing.into_values().collect())
 }
 
 /// Lists the runs of one scenario variant to repeat, with each seed at most once.
@@ -82,8 +63,8 @@ fn tasks_of(index: usize, row: &Row) -> impl Iterator<Item = Task> + use<> {
     let standings = row.tally.properties.iter().flat_map(|property| &property.standings);
     let mut tasks: BTreeMap<u64, Task> = BTreeMap::new();
     // A run that hangs or ends the process is not repeated.
-    let comes_back = |standing: &&StandingTally| row.tally.lost != Some(standing.example.seed);
-    for standing in standings.filter(comes_back) {
+    let terminates = |standing: &&StandingTally| row.tally.lost != Some(standing.example.seed);
+    for standing in standings.filter(terminates) {
         let sample = standing.example.sample;
         tasks.insert(sample.seed, Task { row: index, sample, is_first: true });
     }
@@ -93,26 +74,27 @@ fn tasks_of(index: usize, row: &Row) -> impl Iterator<Item = Task> + use<> {
     tasks.into_values()
 }
 
-fn again(
+fn repeat(
     catalogue: &Catalogue,
     work: &SweepWork<'_>,
     task: Task,
     runtime: Runtime,
     store: Option<&Store>,
 ) -> Option<NotRepeated> {
-    let lane = &work.lanes[task.row];
+    let row_work = &work.rows[task.row];
     let Sample { seed, digest: first, .. } = task.sample;
-    let plan = lane.scenario.plan(&lane.variant.name, seed);
+    let plan = row_work.scenario.plan(&row_work.variant.name, seed);
     let result = run_guarded(catalogue, &plan, runtime, task.is_first).ok();
     let again = result.as_ref().map(|result| result.digest);
     let case = plan.case.clone();
     if let (Some(store), Some(result), true) = (store, result, task.is_first) {
-        let called = format!("{}/{}@{seed}", lane.called, lane.variant.name);
-        let status = status_of(&plan, Some(lane.scenario), &result);
-        let scenario = Some(lane.scenario.clone());
+        let called = format!("{}/{}@{seed}", row_work.called, row_work.variant.name);
+        let status = status_of(&plan, Some(row_work.scenario), &result);
+        let scenario = Some(row_work.scenario.clone());
         let replayed = Replayed { called, plan, scenario, result, second: Some(first), status };
-        store.keep_case(&replayed, &lane.variant.descriptor).unwrap_or_else(|refused| store.fail(refused));
+        store
+            .store_case(&replayed, &row_work.variant.descriptor)
+            .unwrap_or_else(|refused| store.fail(refused));
     }
-    let differs = again != Some(first);
-    differs.then_some(NotRepeated { case, first, again })
+    (again != Some(first)).then_some(NotRepeated { case, first, again })
 }

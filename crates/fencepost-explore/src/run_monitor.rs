@@ -18,12 +18,12 @@ pub struct FatalRun {
     /// The index of the run's scenario variant among all selected ones.
     pub row: usize,
     pub seed: u64,
-    /// The misbehaviour of the code under test.
+    /// What the lock's code did in this run, such as hanging or aborting the process.
     pub finding: Finding,
 }
 
 /// The violation to report for code that hangs or ends the process.
-pub(crate) fn violation_by(finding: &Finding) -> Violation {
+pub(crate) fn fatal_violation(finding: &Finding) -> Violation {
     let evidence = Evidence::Misbehaviour { owner: None, finding: finding.clone() };
     Violation { at: Instant::START, event: 0, evidence, standing: Standing::Inside }
 }
@@ -79,6 +79,13 @@ impl RunMonitor {
     pub(crate) fn announce(&self, thread: usize, row: usize, seeds: Seeds) {
         self.slots[thread].row.store(row as u64, Ordering::Relaxed);
         (self.announce)(thread, row, seeds);
+    }
+
+    /// Reports to the `announce` callback that this thread is about to run a single seed, and records it as
+    /// the thread's current run.
+    pub(crate) fn announce_run(&self, thread: usize, row: usize, seed: u64) {
+        self.announce(thread, row, Seeds::only(seed));
+        self.begins(thread, seed);
     }
 
     pub(crate) fn begins(&self, thread: usize, seed: u64) {

@@ -2,7 +2,7 @@
 //! two examples the one with the smaller seed is kept.
 
 use crate::FatalRun;
-use crate::run_monitor::violation_by;
+use crate::run_monitor::fatal_violation;
 use fencepost_check::measure::ContentionMetrics;
 use fencepost_model::{
     Assumption, Cast, Instant, Plan, PropertyReport, Span, Standing, UnclearReason, Verdict, Violation,
@@ -18,7 +18,8 @@ pub struct RunCounts {
     /// Runs that were completed.
     pub runs: u64,
     pub properties: Vec<PropertyTally>,
-    /// The number of runs in which each `sometimes` condition occurred.
+    /// For each condition that a scenario can expect to occur sometimes, such as `contention`: the number of
+    /// runs in which it did.
     pub seen: Vec<(String, u64)>,
     /// Counts for each kind of fault. Sorted only after all runs have been counted.
     pub faults: Vec<FaultTally>,
@@ -41,7 +42,8 @@ pub struct RunCounts {
     /// skipped.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lost: Option<u64>,
-    /// The runs to repeat, with their digests and the threads that ran them.
+    /// The runs that were selected to be repeated as a determinism check, with their digests and the threads
+    /// that ran them.
     #[serde(skip)]
     pub(crate) samples: Vec<Sample>,
 }
@@ -72,7 +74,7 @@ pub struct StandingTally {
     pub standing: StandingKind,
     pub runs: u64,
     /// The violation with the smallest seed.
-    pub example: Example,
+    pub example: ViolationExample,
 }
 
 /// Whether the lock's claims cover a violation. Like [`Standing`], but without the measured values.
@@ -89,7 +91,7 @@ pub enum StandingKind {
 
 /// One violation, with the seed of its run.
 #[derive(Clone, Debug, Serialize)]
-pub struct Example {
+pub struct ViolationExample {
     pub seed: u64,
     pub violation: Violation,
     /// The names for the numeric ids in the violation.
@@ -126,9 +128,9 @@ pub(crate) struct Sample {
     pub worker: usize,
 }
 
-impl Example {
-    pub fn new(seed: u64, violation: Violation, cast: Arc<Cast>) -> Example {
-        Example { seed, violation, cast, sample: Sample::default() }
+impl ViolationExample {
+    pub fn new(seed: u64, violation: Violation, cast: Arc<Cast>) -> ViolationExample {
+        ViolationExample { seed, violation, cast, sample: Sample::default() }
     }
 }
 
@@ -163,11 +165,11 @@ impl RunCounts {
         if is_sample {
             self.samples.push(sample);
         }
-        for (place, report) in result.judgement.properties.iter().enumerate() {
-            if place == self.properties.len() {
+        for (index, report) in result.judgement.properties.iter().enumerate() {
+            if index == self.properties.len() {
                 self.properties.push(PropertyTally { property: report.property, ..PropertyTally::default() });
             }
-            self.properties[place].add(report, sample, &result.cast);
+            self.properties[index].add(report, sample, &result.cast);
         }
         for word in &result.judgement.seen {
             match self.seen.iter_mut().find(|(known, _)| known == word) {
@@ -175,9 +177,9 @@ impl RunCounts {
                 None => self.seen.push((word.clone(), 1)),
             }
         }
-        for (fault, fate) in plan.faults.iter().zip(&result.fates) {
+        for (fault, outcome) in plan.faults.iter().zip(&result.fates) {
             let tally = self.fault(fault.what.word());
-            match fate {
+            match outcome {
                 FaultOutcome::Fired { .. } => tally.fired += 1,
                 FaultOutcome::NotFired => tally.not_fired += 1,
                 FaultOutcome::NotOffered => tally.not_offered += 1,
@@ -188,22 +190,22 @@ impl RunCounts {
     /// Counts a run in which fencepost itself panicked.
     pub(crate) fn add_crash(&mut self, crash: Crash) {
         self.crashes += 1;
-        keep_first(&mut self.first_crash, Some(crash), |crash| crash.seed);
+        keep_smallest_seed(&mut self.first_crash, Some(crash), |crash| crash.seed);
     }
 
     /// Counts a run that hangs or ends the process: it violates `well-behaved`.
-    pub(crate) fn add_lost(&mut self, lost: &FatalRun) {
+    pub(crate) fn add_fatal_run(&mut self, lost: &FatalRun) {
         self.lost = Some(lost.seed);
         let name = property_name::WELL_BEHAVED;
-        let place = self.properties.iter().position(|property| property.property == name);
-        let place = place.unwrap_or_else(|| {
+        let index = self.properties.iter().position(|property| property.property == name);
+        let index = index.unwrap_or_else(|| {
             self.properties.push(PropertyTally { property: name, ..PropertyTally::default() });
             self.properties.len() - 1
         });
-        let violation = violation_by(&lost.finding);
-        let property = &mut self.properties[place];
+        let violation = fatal_violation(&lost.finding);
+        let property = &mut self.properties[index];
         property.broken += 1;
-        keep_first(&mut property.first, Some(lost.seed), |seed| *seed);
+        keep_smallest_seed(&mut property.first, Some(lost.seed), |seed| *seed);
         let sample = Sample { seed: lost.seed, ..Sample::default() };
         property.add_violation(&StandingKind::Inside, &violation, sample, &Arc::new(Cast::default()));
     }
@@ -217,10 +219,10 @@ impl RunCounts {
         self.contention.merge(&other.contention);
         self.digest = self.digest.wrapping_add(other.digest);
         self.crashes += other.crashes;
-        keep_first(&mut self.first_crash, other.first_crash, |crash| crash.seed);
+        keep_smallest_seed(&mut self.first_crash, other.first_crash, |crash| crash.seed);
         self.samples.extend(other.samples);
-        for (place, property) in other.properties.into_iter().enumerate() {
-            match self.properties.get_mut(place) {
+        for (index, property) in other.properties.into_iter().enumerate() {
+            match self.properties.get_mut(index) {
                 Some(known) => known.merge(property),
                 None => self.properties.push(property),
             }
@@ -255,11 +257,11 @@ impl RunCounts {
     }
 
     fn fault(&mut self, word: &'static str) -> &mut FaultTally {
-        let place = self.faults.iter().position(|fault| fault.word == word).unwrap_or_else(|| {
+        let index = self.faults.iter().position(|fault| fault.word == word).unwrap_or_else(|| {
             self.faults.push(FaultTally { word, fired: 0, not_fired: 0, not_offered: 0 });
             self.faults.len() - 1
         });
-        &mut self.faults[place]
+        &mut self.faults[index]
     }
 }
 
@@ -273,7 +275,7 @@ impl PropertyTally {
                 self.unclear += 1;
                 if let UnclearReason::CheckerPanicked(message) = why {
                     let panic = Some((sample.seed, message.clone()));
-                    keep_first(&mut self.first_panic, panic, |(seed, _)| *seed);
+                    keep_smallest_seed(&mut self.first_panic, panic, |(seed, _)| *seed);
                 }
                 if self.first_unclear.as_ref().is_none_or(|(seed, _)| sample.seed < *seed) {
                     self.first_unclear = Some((sample.seed, why.clone()));
@@ -281,12 +283,12 @@ impl PropertyTally {
             }
             Verdict::Violated(violations) => {
                 self.broken += 1;
-                keep_first(&mut self.first, Some(sample.seed), |seed| *seed);
+                keep_smallest_seed(&mut self.first, Some(sample.seed), |seed| *seed);
                 // Count a run's violations once if they exceed the same assumptions, even by different
                 // amounts.
                 let kinds: Vec<_> = violations.iter().map(|one| StandingKind::of(&one.standing)).collect();
-                for (place, (violation, kind)) in violations.iter().zip(&kinds).enumerate() {
-                    if !kinds[..place].contains(kind) {
+                for (index, (violation, kind)) in violations.iter().zip(&kinds).enumerate() {
+                    if !kinds[..index].contains(kind) {
                         self.add_violation(kind, violation, sample, cast);
                     }
                 }
@@ -301,8 +303,12 @@ impl PropertyTally {
         sample: Sample,
         cast: &Arc<Cast>,
     ) {
-        let example =
-            || Example { seed: sample.seed, violation: violation.clone(), cast: cast.clone(), sample };
+        let example = || ViolationExample {
+            seed: sample.seed,
+            violation: violation.clone(),
+            cast: cast.clone(),
+            sample,
+        };
         match self.standings.iter_mut().find(|known| known.standing == *kind) {
             Some(known) => {
                 known.runs += 1;
@@ -318,10 +324,10 @@ impl PropertyTally {
 
     fn merge(&mut self, other: PropertyTally) {
         self.broken += other.broken;
-        keep_first(&mut self.first, other.first, |seed| *seed);
+        keep_smallest_seed(&mut self.first, other.first, |seed| *seed);
         self.unclear += other.unclear;
-        keep_first(&mut self.first_unclear, other.first_unclear, |(seed, _)| *seed);
-        keep_first(&mut self.first_panic, other.first_panic, |(seed, _)| *seed);
+        keep_smallest_seed(&mut self.first_unclear, other.first_unclear, |(seed, _)| *seed);
+        keep_smallest_seed(&mut self.first_panic, other.first_panic, |(seed, _)| *seed);
         self.not_offered += other.not_offered;
         for standing in other.standings {
             match self.standings.iter_mut().find(|known| known.standing == standing.standing) {
@@ -338,7 +344,7 @@ impl PropertyTally {
 }
 
 /// Keeps the value with the smaller seed.
-pub(crate) fn keep_first<T>(kept: &mut Option<T>, other: Option<T>, seed: impl Fn(&T) -> u64) {
+pub(crate) fn keep_smallest_seed<T>(kept: &mut Option<T>, other: Option<T>, seed: impl Fn(&T) -> u64) {
     if let Some(other) = other
         && kept.as_ref().is_none_or(|kept| seed(&other) < seed(kept))
     {
@@ -351,8 +357,8 @@ mod tests {
     use super::*;
     use fencepost_model::{Evidence, LockId};
 
-    /// Sample counts in which `seed` breaks a property inside the claims, and fencepost panics in the next
-    /// run.
+    /// Builds counts in which the run with `seed` violates a property inside the claims, and fencepost itself
+    /// panics in the next run.
     fn counts(seed: u64) -> RunCounts {
         let evidence = Evidence::NoHandOver { lock: LockId(0), since: Instant(seed), bound: Span(1) };
         let violation = Violation { at: Instant(seed), event: 0, evidence, standing: Standing::Inside };
@@ -399,7 +405,9 @@ mod tests {
             assert_eq!((property.broken, property.unclear, property.not_offered), (3, 9, 15));
             assert_eq!((property.first, property.first_unclear.as_ref().map(|it| it.0)), (Some(4), Some(4)));
             assert_eq!(property.first_panic, Some((4, "in 4".to_owned())));
-            let [standing] = property.standings.as_slice() else { panic!("they are of one kind") };
+            let [standing] = property.standings.as_slice() else {
+                panic!("all violations are inside the claims")
+            };
             assert_eq!((standing.runs, standing.example.seed), (3, 4));
             assert_eq!(standing.example.violation.at, Instant(4), "the violation is that of the seed");
         }

@@ -5,8 +5,9 @@ use std::ops::Range;
 
 /// The maximum number of errors to keep. Further ones are only counted, because garbage input can have one
 /// per byte.
-const MOST_ENTRIES: usize = 50;
+const MAX_ENTRIES: usize = 50;
 
+/// One error in a file, with its position and a hint on how to fix it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
     /// The kind of error, such as `unknown-target`.
@@ -41,6 +42,15 @@ impl Diagnostics {
         Diagnostics { entries: vec![diagnostic], ..Diagnostics::none(path, text) }
     }
 
+    /// Creates a list of one error that concerns the whole file, and so quotes no line of it.
+    pub(crate) fn of_file(path: &str, code: &'static str, message: String, help: &str) -> Diagnostics {
+        Diagnostics::one(
+            path,
+            "",
+            Diagnostic { code, span: 0..0, message, label: String::new(), help: help.to_owned() },
+        )
+    }
+
     /// The number of errors, including those that were counted but not kept.
     pub fn len(&self) -> usize {
         self.entries.len() + self.left_out
@@ -51,16 +61,6 @@ impl Diagnostics {
         self.len() == 0
     }
 
-    /// The errors in the order of the file, at most 50.
-    pub fn iter(&self) -> impl Iterator<Item = &Diagnostic> {
-        self.entries.iter()
-    }
-
-    /// The 1-based line of an error, for annotations.
-    pub fn line_of(&self, diagnostic: &Diagnostic) -> usize {
-        words::line_at(&self.text, diagnostic.span.start)
-    }
-
     pub(crate) fn add(
         &mut self,
         code: &'static str,
@@ -69,7 +69,7 @@ impl Diagnostics {
         label: impl Into<String>,
         help: impl Into<String>,
     ) {
-        if self.entries.len() == MOST_ENTRIES {
+        if self.entries.len() == MAX_ENTRIES {
             self.left_out += 1;
             return;
         }
@@ -77,15 +77,15 @@ impl Diagnostics {
         self.entries.push(Diagnostic { code, span, message, label, help });
     }
 
-    /// Reports a word that is not among the `valid` ones. `code` is `unknown-` and the kind of
-    /// word; `whole` introduces the list of valid words.
+    /// Reports an unknown word, and suggests the nearest of the `valid` ones. `code` is `unknown-` followed
+    /// by the kind of word. The help lists all valid words after the phrase `intro`.
     pub(crate) fn add_unknown(
         &mut self,
         code: &'static str,
         span: Range<usize>,
         word: &str,
         valid: &[&str],
-        whole: &str,
+        intro: &str,
     ) {
         let noun = code.trim_start_matches("unknown-").replace('-', " ");
         let label = match words::nearest(word, valid.iter().copied()) {
@@ -93,8 +93,8 @@ impl Diagnostics {
             None => format!("no {noun} has this name"),
         };
         let help = match valid {
-            [] => format!("{whole}: there are none"),
-            _ => format!("{whole}: {}", words::list(valid)),
+            [] => format!("{intro}: there are none"),
+            _ => format!("{intro}: {}", words::list(valid)),
         };
         self.add(code, span, format!("unknown {noun} {}", words::quote(word)), label, help);
     }

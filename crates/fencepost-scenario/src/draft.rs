@@ -35,13 +35,13 @@ pub(crate) struct FaultDraft {
     /// The name on which the fault's random draws depend. It does not contain the position, so that
     /// removing one fault does not change the others.
     pub(crate) identity: String,
-    pub(crate) placing: Placing,
+    pub(crate) timing: Timing,
     pub(crate) what: FaultAction,
 }
 
 /// The time or event at which a fault fires, before values are drawn.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Placing {
+pub(crate) enum Timing {
     At(Distribution),
     Every(Distribution),
     On {
@@ -56,7 +56,8 @@ pub(crate) enum Placing {
         who: Option<TargetSpec>,
         nth: u32,
     },
-    /// The kind of fault determines when it fires.
+    /// The file gives no time, because the kind of fault implies it: a clock skew exists from the start, and
+    /// a message fault fires with its message.
     Implied,
 }
 

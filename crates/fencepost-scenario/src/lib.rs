@@ -27,7 +27,6 @@
 mod accept;
 mod advice;
 mod clients;
-mod commit;
 mod diagnostic;
 mod draft;
 mod draw;
@@ -41,7 +40,6 @@ mod fixed_values;
 mod gc_log;
 pub mod keys;
 mod limits;
-mod placing;
 mod preset;
 mod quantiles;
 mod read;
@@ -55,6 +53,7 @@ mod setting;
 mod target;
 mod target_rules;
 mod times;
+mod timing;
 mod toml_text;
 mod variants;
 mod words;
@@ -63,8 +62,8 @@ mod world;
 
 pub use accept::{ExpectationChange, NewExpectation, accept};
 pub use advice::{
-    Advice, ClockFigures, Environment, FailoverFigures, HoldFigures, KeyPosition, KeyPositions,
-    LeastTolerance, LogSource, RequiredTolerance, TimeSample, parse_advice,
+    Advice, ClockFigures, Environment, FailoverFigures, HoldFigures, LeastTolerance, LogSource,
+    RequiredTolerance, TimeSample, parse_advice,
 };
 pub use diagnostic::{Diagnostic, Diagnostics};
 pub use draw::PlanSeries;

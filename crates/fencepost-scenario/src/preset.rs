@@ -3,10 +3,10 @@
 
 use crate::section::{Value, in_file_order, table_of};
 use crate::setting::setting_value;
-use crate::{Diagnostics, Vocabulary, read};
+use crate::{Diagnostics, Variant, Vocabulary, read};
 use fencepost_model::{
-    Descriptor, MappedSettings, OptionConflict, Preset, PresetOption, SettingKind, SettingSpec, SettingValue,
-    Settings, VERSION,
+    Descriptor, MappedSettings, OptionConflict, Preset, SettingKind, SettingSpec, SettingValue, Settings,
+    VERSION,
 };
 use std::ops::Range;
 use toml::de::DeValue;
@@ -26,28 +26,31 @@ pub struct ChosenPreset {
 
 impl ChosenPreset {
     /// The position of an option in the file; `None` if the file does not set it.
-    pub fn place(&self, option: &str) -> Option<Range<usize>> {
-        self.written.iter().find(|(name, _)| name == option).map(|(_, place)| place.clone())
+    pub fn position(&self, option: &str) -> Option<Range<usize>> {
+        self.written.iter().find(|(name, _)| name == option).map(|(_, position)| position.clone())
     }
 
-    /// Applies the defaults of the chosen version to options that the file does not set.
+    /// If the file names an older version of the library, uses that version's defaults for options that the
+    /// file does not set.
     fn take_older_defaults(&mut self) {
         let Some(SettingValue::Word(version)) = self.options.get(VERSION).cloned() else { return };
         let older = self.preset.older_defaults.iter().filter(|older| older.version == version);
         for (option, default) in older.flat_map(|older| older.defaults) {
-            if self.place(option).is_none() {
+            if self.position(option).is_none() {
                 self.options.set(option, default());
             }
         }
     }
 }
 
-/// Reads a table with the key `preset` and the options of a library.
+/// Reads a table with the key `preset` and the options of a library. If `name` is `None`, the variant is
+/// named after the preset.
 pub(crate) fn preset(
+    name: Option<&str>,
     value: &Value<'_>,
     vocabulary: &Vocabulary,
     errors: &mut Diagnostics,
-) -> Option<(Descriptor, Settings, ChosenPreset)> {
+) -> Option<Variant> {
     let table = table_of("lock", value, errors)?;
     let Some(named) = table.get(PRESET) else {
         let help = format!("add `preset`: one of {}", listed(vocabulary));
@@ -55,35 +58,27 @@ pub(crate) fn preset(
         return None;
     };
     let word = read::word(PRESET, named, errors)?;
-    let Some(preset) = vocabulary.preset(word.text) else {
-        let valid: Vec<&str> = vocabulary.presets.iter().map(|preset| preset.name).collect();
-        errors.add_unknown("unknown-preset", word.span, word.text, &valid, "the presets are");
-        return None;
-    };
+    let preset =
+        word.find(&vocabulary.presets, |preset| preset.name, "unknown-preset", "the presets are", errors)?;
     let before = errors.len();
-    let mut chosen = ChosenPreset { preset: *preset, options: defaults(preset), written: Vec::new() };
-    for (key, value) in in_file_order(table).into_iter().filter(|(key, _)| key.get_ref() != PRESET) {
-        let Some(option) = preset.options.iter().find(|option| option.spec.name == key.get_ref()) else {
-            let valid: Vec<&str> = preset.options.iter().map(|option| option.spec.name).collect();
-            let whole = format!("the options of `{}` are", preset.name);
-            errors.add_unknown("unknown-option", key.span(), key.get_ref(), &valid, &whole);
-            continue;
-        };
-        if let Some(parsed) = option_value(&option.spec, value, errors) {
-            chosen.options.set(option.spec.name, parsed);
-            chosen.written.push((option.spec.name.to_owned(), key.span().start..value.span().end));
+    let specs: Vec<SettingSpec> = preset.options.iter().map(|option| option.spec).collect();
+    let mut chosen =
+        ChosenPreset { preset: *preset, options: Settings::defaults(&specs), written: Vec::new() };
+    let intro = format!("the options of `{}` are", preset.name);
+    for (key, value) in in_file_order(table).into_iter().filter(|(key, _)| key.text != PRESET) {
+        let spec = key.find(&specs, |spec| spec.name, "unknown-option", &intro, errors);
+        if let Some(parsed) = spec.and_then(|spec| option_value(spec, value, errors)) {
+            chosen.options.set(key.text, parsed);
+            chosen.written.push((key.text.to_owned(), key.span.start..value.span().end));
         }
     }
     if errors.len() > before {
         return None;
     }
     chosen.take_older_defaults();
-    let (descriptor, settings) = settle(&chosen, vocabulary, errors, &word.span)?;
-    Some((descriptor, settings, chosen))
-}
-
-fn defaults(preset: &Preset) -> Settings {
-    Settings::defaults(&preset.options.iter().map(|option: &PresetOption| option.spec).collect::<Vec<_>>())
+    let (descriptor, settings) = to_settings(&chosen, vocabulary, errors, &word.span)?;
+    let defaults = Variant::with_defaults(name.unwrap_or(preset.name), &descriptor);
+    Some(Variant { settings, preset: Some(chosen), ..defaults })
 }
 
 fn listed(vocabulary: &Vocabulary) -> String {
@@ -91,18 +86,19 @@ fn listed(vocabulary: &Vocabulary) -> String {
     if names.is_empty() { "none, for there are none".to_owned() } else { names.join(", ") }
 }
 
-/// Translates the options into settings. `place` is the position of the preset's name.
-fn settle(
+/// Translates a library's options into a lock and its settings. `position` is the byte range of the preset's
+/// name, for error messages.
+fn to_settings(
     chosen: &ChosenPreset,
     vocabulary: &Vocabulary,
     errors: &mut Diagnostics,
-    place: &Range<usize>,
+    position: &Range<usize>,
 ) -> Option<(Descriptor, Settings)> {
     let MappedSettings { lock, settings: mapped } = match (chosen.preset.convert)(&chosen.options) {
         Ok(mapped) => mapped,
         Err(OptionConflict { option, why, instead }) => {
-            let place = chosen.place(option).unwrap_or(place.clone());
-            errors.add("misfit", place, format!("`{option}` does not fit: {why}"), "this", instead);
+            let position = chosen.position(option).unwrap_or(position.clone());
+            errors.add("misfit", position, format!("`{option}` does not fit: {why}"), "this", instead);
             return None;
         }
     };
@@ -116,7 +112,7 @@ fn settle(
         if spec.kind.check(&value).is_err() {
             let message = format!("these options make `{name}` of `{lock}` {value}, which is out of range");
             let help = format!("choose options under which it is {}", spec.kind);
-            errors.add("out-of-range", place.clone(), message, "this preset", help);
+            errors.add("out-of-range", position.clone(), message, "this preset", help);
             return None;
         }
         settings.set(name, value);
@@ -146,7 +142,7 @@ fn option_value(spec: &SettingSpec, value: &Value<'_>, errors: &mut Diagnostics)
     fitting
 }
 
-/// The newest listed version that is not newer than `text`, such as `5.0.8` or `v5`.
+/// Finds the newest of the `listed` library versions that is not newer than `text`, such as `5.0.8` or `v5`.
 fn listed_version(text: &str, listed: &[(&'static str, &str)]) -> Option<&'static str> {
     let parts = |text: &str| -> Option<Vec<u64>> {
         let numbers = text.trim().trim_start_matches('v').split(['-', '+']).next()?;

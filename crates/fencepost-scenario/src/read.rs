@@ -8,6 +8,7 @@ use crate::words;
 use std::ops::{Range, RangeInclusive};
 use toml::de::DeValue;
 
+/// A string from the file, with its byte range for error messages.
 #[derive(Clone, Debug)]
 pub(crate) struct Word<'a> {
     pub(crate) text: &'a str,
@@ -15,35 +16,45 @@ pub(crate) struct Word<'a> {
 }
 
 impl Word<'_> {
-    /// Finds this word among the valid ones. Reports an error that lists them after `whole` if it is missing.
-    pub(crate) fn among<'v>(
+    /// Finds the entry of `all` that has this word as its name. If there is none, reports an error with this
+    /// `code`, whose help lists all names after the phrase `intro`.
+    pub(crate) fn find<'v, T>(
         &self,
-        valid: &[&'v str],
+        all: &'v [T],
+        name_of: impl Fn(&'v T) -> &'v str,
         code: &'static str,
-        whole: &str,
+        intro: &str,
         errors: &mut Diagnostics,
-    ) -> Option<&'v str> {
-        let known = valid.iter().copied().find(|name| *name == self.text);
+    ) -> Option<&'v T> {
+        let known = all.iter().find(|entry| name_of(entry) == self.text);
         if known.is_none() {
-            errors.add_unknown(code, self.span.clone(), self.text, valid, whole);
+            let valid: Vec<&str> = all.iter().map(name_of).collect();
+            errors.add_unknown(code, self.span.clone(), self.text, &valid, intro);
         }
         known
     }
 
-    /// Finds the variant of an enum with this name. Reports an error with all names if there is none.
+    /// Finds this word in the list `valid`, and reports an error if it is not there.
+    pub(crate) fn among<'v>(
+        &self,
+        valid: &[&'v str],
+        code: &'static str,
+        intro: &str,
+        errors: &mut Diagnostics,
+    ) -> Option<&'v str> {
+        self.find(valid, |word| word, code, intro, errors).copied()
+    }
+
+    /// Finds the enum variant that has this word as its name, and reports an error if there is none. `all`
+    /// lists each variant with its name and its meaning.
     pub(crate) fn one_of<T: Copy>(
         &self,
         all: &[(T, &str, &str)],
         code: &'static str,
-        whole: &str,
+        intro: &str,
         errors: &mut Diagnostics,
     ) -> Option<T> {
-        let known = all.iter().find(|(_, name, _)| *name == self.text);
-        if known.is_none() {
-            let valid: Vec<&str> = all.iter().map(|(_, name, _)| *name).collect();
-            errors.add_unknown(code, self.span.clone(), self.text, &valid, whole);
-        }
-        known.map(|(variant, ..)| *variant)
+        self.find(all, |(_, name, _)| name, code, intro, errors).map(|(variant, ..)| *variant)
     }
 }
 
@@ -220,7 +231,7 @@ mod tests {
         assert_eq!(millionths("0.5 %"), Some(5_000));
         assert_eq!(millionths("0.0001%"), Some(1));
         assert_eq!(millionths("50000ppm"), Some(50_000));
-        assert_eq!(millionths("-0.5%"), Some(-5_000), "told as out of range, and not as no rate");
+        assert_eq!(millionths("-0.5%"), Some(-5_000), "a negative rate parses, and fails the range check");
         for text in ["5", "", "%", ".5%", "5.%", "0.00001%", "1e3%", "9999999999999999999%", "é%"] {
             assert_eq!(millionths(text), None, "{text}");
         }

@@ -6,11 +6,13 @@ use crate::preset::ChosenPreset;
 use crate::section::Section;
 use crate::target::Targets;
 use crate::{
-    Diagnostics, Expectations, Vocabulary, commit, expect, faults, fixed_values, keys, toml_text, variants,
-    workload, world,
+    Diagnostics, Expectations, Vocabulary, expect, faults, fixed_values, keys, toml_text, variants, workload,
+    world,
 };
 use fencepost_model::property_name::FENCING;
-use fencepost_model::{Commit, Descriptor, Digest, Gate, MachineSpec, Settings, UseCase, WorkloadPlan};
+use fencepost_model::{
+    Commit, Descriptor, Digest, Features, Gate, MachineSpec, Settings, UseCase, WorkloadPlan,
+};
 use std::hash::Hasher;
 
 /// A parsed scenario file. It lists lock variants, and yields the plan of one run for each variant and seed.
@@ -39,7 +41,7 @@ pub struct Scenario {
     pub digest: u64,
     pub(crate) draft: Draft,
     /// The number of variants that the file names; the remaining ones are external locks.
-    pub(crate) named: usize,
+    pub(crate) own_variant_count: usize,
     text: String,
 }
 
@@ -52,7 +54,7 @@ pub struct Variant {
     pub settings: Settings,
     /// The names of the defects that are switched on.
     pub defects: Vec<String>,
-    /// The check at the resource.
+    /// The check that the protected resource makes before it accepts an operation.
     pub gate: Gate,
     pub commit: Commit,
     /// The check at the external provider; `None` if owners do not call one.
@@ -64,6 +66,27 @@ pub struct Variant {
 }
 
 impl Variant {
+    /// A variant with the lock's default settings and no defects. Only an optimistic lock gets a gate.
+    pub fn with_defaults(name: &str, descriptor: &Descriptor) -> Variant {
+        let settings = Settings::defaults(descriptor.settings);
+        Variant {
+            name: name.to_owned(),
+            descriptor: *descriptor,
+            gate: if (descriptor.features)(&settings).optimistic { Gate::IfVersion } else { Gate::None },
+            settings,
+            defects: Vec::new(),
+            commit: Commit::AtOnce,
+            provider: None,
+            preset: None,
+            own_workload: None,
+        }
+    }
+
+    /// The features that the lock has with this variant's settings.
+    pub fn features(&self) -> Features {
+        (self.descriptor.features)(&self.settings)
+    }
+
     /// Whether the property applies to the lock. Only `fencing` may not: it needs tokens.
     pub fn offers(&self, property: &str) -> bool {
         property != FENCING || self.has_tokens()
@@ -76,14 +99,15 @@ impl Variant {
 
     /// Whether the lock hands out permits.
     pub fn is_semaphore(&self) -> bool {
-        (self.descriptor.features)(&self.settings).permits.is_some()
+        self.features().permits.is_some()
     }
 
     pub(crate) fn has_tokens(&self) -> bool {
-        (self.descriptor.features)(&self.settings).tokens
+        self.features().tokens
     }
 
-    /// The workload of the file, with this variant's values for `commit` and `provider`.
+    /// The workload that this variant runs: its own or else the file's, with its values for `commit` and
+    /// `provider`.
     pub(crate) fn workload(&self, of_file: &WorkloadPlan) -> WorkloadPlan {
         let workload = self.own_workload.as_ref().unwrap_or(of_file);
         WorkloadPlan { commit: self.commit, provider: self.provider, ..workload.clone() }
@@ -130,39 +154,39 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     let mut errors = Diagnostics::none(path, text);
     let found = &mut errors;
     let top = Section::open(&keys::TOP, document.get_ref(), 0..0, found);
-    let plain = world::top(&top, found);
+    let header = world::top(&top, found);
     let mut variants = variants::variants(&top, vocabulary, found);
-    let clients = Clients::read(top.section("clients", &keys::CLIENTS, found), found);
-    let network = world::network(top.section("network", &keys::NETWORK, found), found);
-    let disk = world::disk(top.section("disk", &keys::DISK, found), found);
-    let (drift, skew) = world::clock(top.section("clock", &keys::CLOCK, found), found);
-    let workload = workload::workload(top.section("workload", &keys::WORKLOAD, found), vocabulary, found);
-    workload::of_variants(&top, &mut variants.whole, &workload, vocabulary, found);
-    commit::check_transport(&top, &variants.whole, workload.datagrams, found);
-    let budget = world::budget(top.section("budget", &keys::BUDGET, found), found);
+    let clients = Clients::read(top.section("clients", found), found);
+    let network = world::network(top.section("network", found), found);
+    let disk = world::disk(top.section("disk", found), found);
+    let (drift, skew) = world::clock(top.section("clock", found), found);
+    let workload = workload::workload(top.section("workload", found), vocabulary, found);
+    workload::of_variants(&top, &mut variants.valid, &workload, vocabulary, found);
+    workload::check_transport(&top, &variants.valid, workload.datagrams, found);
+    let budget = world::budget(top.section("budget", found), found);
     let targets = Targets::new(clients.clone(), &variants, vocabulary);
-    let faults = faults::faults(&top, plain.length, &targets, workload.datagrams, found);
-    let section = top.section("expect", &keys::EXPECT, found);
+    let faults = faults::faults(&top, header.length, &targets, workload.datagrams, found);
+    let section = top.section("expect", found);
     let kinds = faults::kinds(&top);
-    let expect = expect::expect(section, vocabulary, &variants, &kinds, plain.within.is_some(), found);
-    if let Some(within) = &plain.within {
-        fixed_values::check(&top, within, &variants.whole, &network, &workload, found);
+    let expect = expect::expect(section, vocabulary, &variants, &kinds, header.within.is_some(), found);
+    if let Some(within) = &header.within {
+        fixed_values::check(&top, within, &variants.valid, &network, &workload, found);
     }
     if !errors.is_empty() {
         return Err(errors.sorted());
     }
-    let (length, progress_bound) = (plain.length, plain.progress_bound);
+    let (length, progress_bound) = (header.length, header.progress_bound);
     Ok(Scenario {
         id: id.to_owned(),
         path: path.to_owned(),
-        title: plain.title,
-        about: plain.about,
-        cure: plain.cure,
-        seeds: plain.seeds,
-        named: variants.whole.len(),
-        seeds_max: plain.seeds_max,
-        variants: variants.whole,
-        within_claims: plain.within.is_some(),
+        title: header.title,
+        about: header.about,
+        cure: header.cure,
+        seeds: header.seeds,
+        own_variant_count: variants.valid.len(),
+        seeds_max: header.seeds_max,
+        variants: variants.valid,
+        within_claims: header.within.is_some(),
         expect,
         digest: digest_of(text),
         draft: Draft {
@@ -176,7 +200,7 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
             progress_bound,
             budget,
             faults,
-            drawn_as: plain.drawn_as,
+            drawn_as: header.drawn_as,
         },
         text: text.to_owned(),
     })

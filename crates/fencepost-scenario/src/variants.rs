@@ -1,27 +1,24 @@
 //! Reads variants: locks with their settings, defects and gate, checked against their descriptors.
 
 use crate::keys;
-use crate::preset::{self, ChosenPreset};
+use crate::preset;
 use crate::read::{self, Word};
 use crate::section::{Section, Value, in_file_order, table_of};
 use crate::setting::setting_value;
 use crate::{Diagnostics, Variant, Vocabulary, toml_text, words};
-use fencepost_model::{Commit, Descriptor, Gate, Settings};
-use std::ops::Range;
-use toml::Spanned;
-use toml::de::{DeString, DeValue};
+use fencepost_model::{Commit, Descriptor, Gate};
 
 pub(crate) struct Variants {
     /// The valid variants, in the order of the file.
-    pub(crate) whole: Vec<Variant>,
+    pub(crate) valid: Vec<Variant>,
     /// Names of invalid variants. `[expect]` may name them without causing another error.
-    pub(crate) broken: Vec<String>,
+    pub(crate) invalid: Vec<String>,
 }
 
 /// The `lock` and `settings` at the top of the file, for variants that name no lock.
 enum Inherited {
     Absent,
-    /// The error has been reported.
+    /// The top-level lock or its settings have an error, which has already been reported.
     Invalid,
     Lock(Box<Variant>),
 }
@@ -31,10 +28,10 @@ pub(crate) fn variants(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut 
     let shared = top.word("lock-list", errors).and_then(|word| lock_list(&word, vocabulary, errors));
     let mut found: Vec<(usize, Variant)> =
         shared.unwrap_or_default().into_iter().map(|variant| (0, variant)).collect();
-    let mut broken: Vec<String> = Vec::new();
+    let mut invalid: Vec<String> = Vec::new();
     let mut add = |variant: Option<Variant>, name: Word<'_>, errors: &mut Diagnostics| {
         let Some(variant) = variant else {
-            broken.push(name.text.to_owned());
+            invalid.push(name.text.to_owned());
             return;
         };
         if found.iter().any(|(_, known)| known.name == variant.name) {
@@ -46,21 +43,20 @@ pub(crate) fn variants(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut 
     };
     for word in top.words("locks", errors).unwrap_or_default() {
         let system = lock(&word, vocabulary, errors);
-        add(system.map(|system| with_defaults(word.text, system)), word, errors);
+        add(system.map(|system| Variant::with_defaults(word.text, system)), word, errors);
     }
     let inherited = inherited(top, vocabulary, errors);
     if let Some(table) = top.get("variant").and_then(|value| table_of("variant", value, errors)) {
-        for (key, value) in in_file_order(table) {
-            let name = Word { text: key.get_ref(), span: key.span() };
-            add(variant(key, value, &inherited, vocabulary, errors), name, errors);
+        for (name, value) in in_file_order(table) {
+            add(variant(&name, value, &inherited, vocabulary, errors), name, errors);
         }
     }
     if found.is_empty() && errors.len() == before {
         let help = "add `locks = [\"…\"]`, or a table such as `[variant.plain]`";
         errors.add("no-variant", 0..0, "a scenario needs at least one variant", "no lock is named", help);
     }
-    found.sort_by_key(|(place, _)| *place);
-    Variants { whole: found.into_iter().map(|(_, variant)| variant).collect(), broken }
+    found.sort_by_key(|(position, _)| *position);
+    Variants { valid: found.into_iter().map(|(_, variant)| variant).collect(), invalid }
 }
 
 fn inherited(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> Inherited {
@@ -68,7 +64,7 @@ fn inherited(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostic
         return Inherited::Absent;
     }
     let before = errors.len();
-    let lock = top.require("lock", errors).and_then(|value| chosen(None, value, vocabulary, errors));
+    let lock = top.require("lock", errors).and_then(|value| lock_or_preset(None, value, vocabulary, errors));
     let Some(mut variant) = lock else { return Inherited::Invalid };
     settings(&mut variant, top, errors);
     let tables = top.get("variant").and_then(|value| value.get_ref().as_table());
@@ -81,11 +77,8 @@ fn inherited(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostic
 
 /// Reads a shared list of variants. Reports an unknown name; panics if a built-in list is invalid.
 fn lock_list(word: &Word<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> Option<Vec<Variant>> {
-    let Some(list) = vocabulary.lock_lists.iter().find(|list| list.name == word.text) else {
-        let valid: Vec<&str> = vocabulary.lock_lists.iter().map(|list| list.name).collect();
-        errors.add_unknown("unknown-lock-list", word.span.clone(), word.text, &valid, "the lists are");
-        return None;
-    };
+    let list =
+        word.find(&vocabulary.lock_lists, |list| list.name, "unknown-lock-list", "the lists are", errors)?;
     let path = format!("{}.toml", list.name);
     let mut own = Diagnostics::none(&path, list.text);
     let document = toml_text::document(&path, list.text, &toml_text::SCENARIO)
@@ -93,29 +86,7 @@ fn lock_list(word: &Word<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics)
     let top = Section::open(&keys::TOP, document.get_ref(), 0..0, &mut own);
     let variants = variants(&top, vocabulary, &mut own);
     assert!(own.is_empty(), "{}", own.render(false));
-    Some(variants.whole)
-}
-
-fn with_defaults(name: &str, system: &Descriptor) -> Variant {
-    Variant {
-        name: name.to_owned(),
-        descriptor: *system,
-        settings: Settings::defaults(system.settings),
-        defects: Vec::new(),
-        gate: if (system.features)(&Settings::defaults(system.settings)).optimistic {
-            Gate::IfVersion
-        } else {
-            Gate::None
-        },
-        commit: Commit::AtOnce,
-        provider: None,
-        preset: None,
-        own_workload: None,
-    }
-}
-
-fn of_preset(name: &str, (descriptor, settings, chosen): (Descriptor, Settings, ChosenPreset)) -> Variant {
-    Variant { settings, preset: Some(chosen), ..with_defaults(name, &descriptor) }
+    Some(variants.valid)
 }
 
 /// Finds a lock by its name. Reports an error if the name is unknown or belongs to a preset.
@@ -139,91 +110,84 @@ fn lock<'v>(word: &Word<'_>, vocabulary: &'v Vocabulary, errors: &mut Diagnostic
 }
 
 fn variant<'a>(
-    name: &'a Spanned<DeString<'a>>,
+    name: &Word<'_>,
     value: &'a Value<'a>,
     inherited: &Inherited,
     vocabulary: &Vocabulary,
     errors: &mut Diagnostics,
 ) -> Option<Variant> {
-    if !words::is_name(name.get_ref()) {
-        let message = format!("{} is no name for a variant", words::quote(name.get_ref()));
-        errors.add("bad-name", name.span(), message, "not a name", words::NAMES);
+    if !words::is_name(name.text) {
+        let message = format!("{} is no name for a variant", words::quote(name.text));
+        errors.add("bad-name", name.span.clone(), message, "not a name", words::NAME_HELP);
     }
     let before = errors.len();
     let section = Section::of(&keys::VARIANT, value, errors)?;
-    let mut variant = match (section.get("lock"), inherited, vocabulary.system(name.get_ref())) {
-        (Some(value), ..) => chosen(Some(name.get_ref()), value, vocabulary, errors)?,
+    let mut variant = match (section.get("lock"), inherited, vocabulary.system(name.text)) {
+        (Some(value), ..) => lock_or_preset(Some(name.text), value, vocabulary, errors)?,
         (None, Inherited::Invalid, _) => return None,
-        (None, Inherited::Absent, Some(system)) => with_defaults(name.get_ref(), system),
+        (None, Inherited::Absent, Some(system)) => Variant::with_defaults(name.text, system),
         (None, Inherited::Absent, None) => return section.require("lock", errors).and(None),
         (None, Inherited::Lock(top), Some(named)) if named.name != top.descriptor.name => {
             let message = format!("this variant could mean `{}` or `{}`", named.name, top.descriptor.name);
             let help = "give it a `lock` of its own, or another name";
-            errors.add("missing-key", name.span(), message, "the name of another lock", help);
+            errors.add("missing-key", name.span.clone(), message, "the name of another lock", help);
             return None;
         }
-        (None, Inherited::Lock(top), _) => Variant { name: name.get_ref().to_string(), ..(**top).clone() },
+        (None, Inherited::Lock(top), _) => Variant { name: name.text.to_owned(), ..(**top).clone() },
     };
     settings(&mut variant, &section, errors);
     for word in section.words("defects", errors).unwrap_or_default() {
-        defect(&mut variant, &word, errors);
+        let intro = format!("the defects of `{}` are", variant.descriptor.name);
+        let defect =
+            word.find(variant.descriptor.defects, |defect| defect.name, "unknown-defect", &intro, errors);
+        variant.defects.extend(defect.map(|defect| defect.name.to_owned()));
     }
-    let settled = errors.len() == before;
-    surroundings(&mut variant, &section, settled, errors);
+    let has_valid_settings = errors.len() == before;
+    gates_and_commit(&mut variant, &section, has_valid_settings, errors);
     (errors.len() == before).then_some(variant)
 }
 
 /// Reads the value of `lock`: a lock's name, or a preset with its options. If `name` is `None`, the
 /// variant is named after the lock or preset.
-fn chosen(
+fn lock_or_preset(
     name: Option<&str>,
     value: &Value<'_>,
     vocabulary: &Vocabulary,
     errors: &mut Diagnostics,
 ) -> Option<Variant> {
     if value.get_ref().is_table() {
-        let found = preset::preset(value, vocabulary, errors)?;
-        let name = name.unwrap_or(found.2.preset.name).to_owned();
-        return Some(of_preset(&name, found));
+        return preset::preset(name, value, vocabulary, errors);
     }
     let word = read::word("lock", value, errors)?;
-    Some(with_defaults(name.unwrap_or(word.text), lock(&word, vocabulary, errors)?))
+    Some(Variant::with_defaults(name.unwrap_or(word.text), lock(&word, vocabulary, errors)?))
 }
 
 fn settings(variant: &mut Variant, section: &Section<'_>, errors: &mut Diagnostics) {
-    if let Some(table) = section.get("settings").and_then(|value| table_of("settings", value, errors)) {
-        for (key, value) in in_file_order(table) {
-            setting(variant, key, value, errors);
+    let Some(table) = section.get("settings").and_then(|value| table_of("settings", value, errors)) else {
+        return;
+    };
+    let intro = format!("the settings of `{}` are", variant.descriptor.name);
+    for (key, value) in in_file_order(table) {
+        let spec = key.find(variant.descriptor.settings, |spec| spec.name, "unknown-setting", &intro, errors);
+        if let Some(value) = spec.and_then(|spec| setting_value(spec, value, errors)) {
+            variant.settings.set(key.text, value);
         }
     }
 }
 
-fn setting(variant: &mut Variant, key: &Spanned<DeString<'_>>, value: &Value<'_>, errors: &mut Diagnostics) {
-    let specs = variant.descriptor.settings;
-    let Some(spec) = specs.iter().find(|spec| spec.name == key.get_ref().as_ref()) else {
-        let valid: Vec<&str> = specs.iter().map(|spec| spec.name).collect();
-        let whole = format!("the settings of `{}` are", variant.descriptor.name);
-        errors.add_unknown("unknown-setting", key.span(), key.get_ref(), &valid, &whole);
-        return;
-    };
-    if let Some(value) = setting_value(spec, value, errors) {
-        variant.settings.set(spec.name, value);
-    }
-}
-
-fn defect(variant: &mut Variant, word: &Word<'_>, errors: &mut Diagnostics) {
-    let valid: Vec<&str> = variant.descriptor.defects.iter().map(|defect| defect.name).collect();
-    let whole = format!("the defects of `{}` are", variant.descriptor.name);
-    variant.defects.extend(word.among(&valid, "unknown-defect", &whole, errors).map(str::to_owned));
-}
-
-/// Reads a variant's `gate`, `provider` and `commit`. `settled` says whether its settings are valid.
-fn surroundings(variant: &mut Variant, section: &Section<'_>, settled: bool, errors: &mut Diagnostics) {
+/// Reads a variant's `gate`, `provider` and `commit`. `has_valid_settings` says whether its settings are
+/// valid.
+fn gates_and_commit(
+    variant: &mut Variant,
+    section: &Section<'_>,
+    has_valid_settings: bool,
+    errors: &mut Diagnostics,
+) {
     if let Some(word) = section.word("gate", errors) {
-        variant.gate = gate(variant, &word, settled, errors).unwrap_or_default();
+        variant.gate = gate(variant, &word, has_valid_settings, errors).unwrap_or_default();
     }
     if let Some(word) = section.word("provider", errors) {
-        let gate = gate(variant, &word, settled, errors);
+        let gate = gate(variant, &word, has_valid_settings, errors);
         variant.provider = gate.filter(|gate| fits_provider(*gate, &word, errors));
     }
     if let Some(word) = section.word("commit", errors) {
@@ -243,10 +207,15 @@ fn fits_provider(gate: Gate, word: &Word<'_>, errors: &mut Diagnostics) -> bool 
 }
 
 /// Reads a gate, and reports an error if it needs tokens that the lock does not issue. That check is skipped
-/// unless the settings are valid (`settled`).
-fn gate(variant: &Variant, word: &Word<'_>, settled: bool, errors: &mut Diagnostics) -> Option<Gate> {
+/// unless the settings are valid (`has_valid_settings`).
+fn gate(
+    variant: &Variant,
+    word: &Word<'_>,
+    has_valid_settings: bool,
+    errors: &mut Diagnostics,
+) -> Option<Gate> {
     let gate = word.one_of(Gate::ALL, "unknown-gate", "the gates are", errors)?;
-    if settled && gate.needs_tokens() && !variant.has_tokens() {
+    if has_valid_settings && gate.needs_tokens() && !variant.has_tokens() {
         let lock = variant.descriptor.name;
         let message = format!("gate `{}` compares tokens, and `{lock}` hands out none", gate.word());
         let label = "there is nothing to compare";
@@ -264,11 +233,14 @@ pub(crate) fn advised(
     errors: &mut Diagnostics,
 ) -> Option<Variant> {
     let before = errors.len();
-    let mut variant = chosen(None, top.require("lock", errors)?, vocabulary, errors)?;
+    let mut variant = lock_or_preset(None, top.require("lock", errors)?, vocabulary, errors)?;
     settings(&mut variant, top, errors);
-    let settled = errors.len() == before;
-    surroundings(&mut variant, top, settled, errors);
-    if settled && variant.is_semaphore() && (variant.gate != Gate::None || variant.provider.is_some()) {
+    let has_valid_settings = errors.len() == before;
+    gates_and_commit(&mut variant, top, has_valid_settings, errors);
+    if has_valid_settings
+        && variant.is_semaphore()
+        && (variant.gate != Gate::None || variant.provider.is_some())
+    {
         let message = "`advise` judges only the number of holders of a semaphore".to_owned();
         let help = "remove `gate` and `provider`, or name the mutex of the same store";
         errors.add("unknown-gate", top.key_span("lock"), message, "it protects no data", help);
@@ -276,19 +248,7 @@ pub(crate) fn advised(
     (errors.len() == before).then_some(variant)
 }
 
-/// The position of a value in `[variant.NAME]`; `None` if the file does not have it.
-pub(crate) fn place(top: &Section<'_>, variant: &str, key: &str) -> Option<Range<usize>> {
-    value(top, variant, key).map(Spanned::span)
-}
-
 /// A value in `[variant.NAME]`; `None` if the file does not have it.
 pub(crate) fn value<'a>(top: &Section<'a>, variant: &str, key: &str) -> Option<&'a Value<'a>> {
-    let mut value = top.get("variant")?;
-    for key in [variant, key] {
-        value = match value.get_ref() {
-            DeValue::Table(table) => table.get(key)?,
-            _ => return None,
-        };
-    }
-    Some(value)
+    top.get("variant")?.get_ref().get(variant)?.get_ref().get(key)
 }

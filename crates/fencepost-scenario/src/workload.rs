@@ -4,10 +4,10 @@ use crate::read::Word;
 use crate::section::Section;
 use crate::words::TRANSPORTS;
 use crate::world::set;
-use crate::{Diagnostics, Variant, Vocabulary, keys, words};
+use crate::{Diagnostics, Variant, Vocabulary, keys, variants, words};
 use fencepost_model::WorkloadPlan;
 
-const MOST_LOCKS: usize = 1_000;
+const MAX_LOCKS: usize = 1_000;
 
 pub(crate) fn workload(
     section: Option<Section<'_>>,
@@ -18,7 +18,7 @@ pub(crate) fn workload(
     let workload = WorkloadPlan { name, ..WorkloadPlan::default() };
     let Some(section) = section else { return workload };
     let datagrams = datagrams(&section, errors);
-    changed(WorkloadPlan { datagrams, ..workload }, &section, vocabulary, errors)
+    with_overrides(WorkloadPlan { datagrams, ..workload }, &section, vocabulary, errors)
 }
 
 /// Reads `workload` of each variant that has one. Its keys replace those of `[workload]`.
@@ -30,25 +30,35 @@ pub(crate) fn of_variants(
     errors: &mut Diagnostics,
 ) {
     for variant in variants {
-        let value = crate::variants::value(top, &variant.name, "workload");
+        let value = variants::value(top, &variant.name, "workload");
         let Some(section) = value.and_then(|value| Section::of(&keys::WORKLOAD, value, errors)) else {
             continue;
         };
         if section.get("transport").is_some() {
-            let message = "all variants have the same `transport`".to_owned();
-            errors.add(
-                "exclusive-keys",
-                section.key_span("transport"),
-                message,
-                "faults depend on it",
-                "move it to `[workload]`",
-            );
+            let (message, help) = ("all variants have the same `transport`", "move it to `[workload]`");
+            errors.add("exclusive-keys", section.key_span("transport"), message, "faults depend on it", help);
         }
-        variant.own_workload = Some(changed(of_file.clone(), &section, vocabulary, errors));
+        variant.own_workload = Some(with_overrides(of_file.clone(), &section, vocabulary, errors));
     }
 }
 
-fn changed(
+/// Reports variants that use a transaction over datagrams. A transaction needs a connection.
+pub(crate) fn check_transport(
+    top: &Section<'_>,
+    variants: &[Variant],
+    datagrams: bool,
+    errors: &mut Diagnostics,
+) {
+    for variant in variants.iter().filter(|variant| datagrams && variant.commit.is_transaction()) {
+        let message = format!("the transactions of `{}` need a stream to the resource", variant.name);
+        let label = "a transaction lives on a connection, and datagrams have none";
+        let help = "take `transport = \"datagram\"` away, or write `commit = \"at-once\"`";
+        let span = variants::value(top, &variant.name, "commit").map_or(0..0, |value| value.span());
+        errors.add("needs-stream", span, message, label, help);
+    }
+}
+
+fn with_overrides(
     mut workload: WorkloadPlan,
     section: &Section<'_>,
     vocabulary: &Vocabulary,
@@ -68,7 +78,6 @@ fn changed(
     set(&mut workload.obeys_deadline, section.flag("obeys-deadline", errors));
     workload.extend_every = section.span("extend-every", errors).or(workload.extend_every);
     set(&mut workload.ask_status, section.rate("ask-status", errors));
-
     workload
 }
 
@@ -79,21 +88,22 @@ pub(crate) fn workload_name(
     errors: &mut Diagnostics,
 ) -> Option<String> {
     let word = section.word(key, errors)?;
-    let valid: Vec<&str> = vocabulary.workloads.iter().map(|spec| spec.name).collect();
-    word.among(&valid, "unknown-workload", "the workloads are", errors).map(str::to_owned)
+    let spec =
+        word.find(&vocabulary.workloads, |spec| spec.name, "unknown-workload", "the workloads are", errors)?;
+    Some(spec.name.to_owned())
 }
 
 fn datagrams(section: &Section<'_>, errors: &mut Diagnostics) -> bool {
     let Some(word) = section.word("transport", errors) else { return false };
-    let valid: Vec<&str> = TRANSPORTS.iter().map(|(name, _)| *name).collect();
-    word.among(&valid, "unknown-transport", "the transports are", errors) == Some("datagram")
+    word.find(TRANSPORTS, |(name, _)| name, "unknown-transport", "the transports are", errors);
+    word.text == "datagram"
 }
 
 /// Reads the names of the locks, if the file gives any, and how many of them an owner holds at once.
 fn locks(section: &Section<'_>, errors: &mut Diagnostics) -> (Option<Vec<String>>, usize) {
     let one = section.word("lock", errors);
-    let locks = several("locks", 1, section, errors);
-    let together = several("takes", 2, section, errors);
+    let locks = lock_names("locks", 1, section, errors);
+    let together = lock_names("takes", 2, section, errors);
     let given: Vec<&str> =
         ["lock", "locks", "takes"].into_iter().filter(|key| section.get(key).is_some()).collect();
     if let [first, second, ..] = given[..] {
@@ -105,22 +115,22 @@ fn locks(section: &Section<'_>, errors: &mut Diagnostics) -> (Option<Vec<String>
     let named: Vec<Word<'_>> = one.into_iter().chain(locks.into_iter().chain(together).flatten()).collect();
     for word in named.iter().filter(|word| !words::is_name(word.text)) {
         let message = format!("{} is no name for a lock", words::quote(word.text));
-        errors.add("bad-name", word.span.clone(), message, "not a name", words::NAMES);
+        errors.add("bad-name", word.span.clone(), message, "not a name", words::NAME_HELP);
     }
     let names = (!named.is_empty()).then(|| named.iter().map(|word| word.text.to_owned()).collect());
     (names, takes)
 }
 
 /// Reads a list of names and checks that it has at least `least` of them.
-fn several<'a>(
+fn lock_names<'a>(
     key: &str,
     least: usize,
     section: &Section<'a>,
     errors: &mut Diagnostics,
 ) -> Option<Vec<Word<'a>>> {
     let names = section.words(key, errors)?;
-    if !(least..=MOST_LOCKS).contains(&names.len()) {
-        let bounds = format!("{least} to {MOST_LOCKS} names");
+    if !(least..=MAX_LOCKS).contains(&names.len()) {
+        let bounds = format!("{least} to {MAX_LOCKS} names");
         errors.add_out_of_range(section.key_span(key), key, "too few or too many names", &bounds);
     }
     Some(names)

@@ -1,7 +1,7 @@
 //! The fault-free run into which hazards are injected: two clients with the user's lock and timings.
 
-use super::hazard::WORST_DRIFT;
-use super::missing::{ends_under_work, lease_of, span_of};
+use super::hazard::DEFAULT_DRIFT_PPM;
+use super::missing::{lease_can_end_mid_work, lease_of, span_of};
 use fencepost_model::{SettingValue, Span};
 use fencepost_scenario::{Advice, TimeSample};
 use std::fmt::Write;
@@ -11,7 +11,7 @@ use std::fmt::Write;
 pub struct BaselineFigures {
     /// The longest that the lock is held; `None` if the file does not say.
     pub hold: Option<Span>,
-    /// The longest round trip.
+    /// The longest round trip between a client and the store.
     pub round_trip: Span,
     /// One sentence for each timing that the advice file leaves out, saying what is assumed instead.
     pub assumed: Vec<String>,
@@ -33,16 +33,16 @@ impl BaselineFigures {
             assumed.push(format!("`round-trip` is not given: taken as {ROUND_TRIP} at most"));
         }
         let hold = environment.holds.as_ref().map(|holds| holds.sample.max);
-        if hold.is_none() && !ends_under_work(advice) {
+        if hold.is_none() && !lease_can_end_mid_work(advice) {
             assumed.push("`holds` is not given: the work is taken to last longer than the lease".to_owned());
         }
-        let has_deadline = (advice.variant.descriptor.features)(&advice.variant.settings).deadline;
-        if has_deadline && advice.places.of("obeys-deadline").is_none() {
+        let has_deadline = advice.variant.features().deadline;
+        if has_deadline && advice.line_of("obeys-deadline").is_none() {
             let why = "hardly any program does; write `obeys-deadline = true` if yours stops there";
             assumed.push(format!("the owner is taken not to look at its deadline: {why}"));
         }
         if environment.clock.as_ref().and_then(|clock| clock.drift_ppm).is_none() {
-            assumed.push(format!("`clock.drift` is not given: taken as {WORST_DRIFT} ppm at most"));
+            assumed.push(format!("`clock.drift` is not given: taken as {DEFAULT_DRIFT_PPM} ppm at most"));
         }
         if advice.variant.is_semaphore() {
             assumed.push(
@@ -52,8 +52,8 @@ impl BaselineFigures {
         BaselineFigures { hold, round_trip, assumed }
     }
 
-    /// The time for which an owner works in a simulated run. Capped at 1.25 leases, because longer work would
-    /// only repeat renewals.
+    /// The time for which an owner works in a simulated run. If the lock has a lease, this is capped at 1.25
+    /// leases, because longer work would only repeat renewals.
     pub(crate) fn work(&self, advice: &Advice) -> Span {
         let Some(lease) = blocked_for(advice) else {
             return self.hold.unwrap_or(Span::from_secs(1)).min(LONGEST_WORK);
@@ -62,7 +62,7 @@ impl BaselineFigures {
         match self.hold {
             Some(hold) => hold.min(longer),
             // The hold time is unknown, so simulate work that ends well before the lease expires.
-            None if ends_under_work(advice) => Span(lease.0 / 2),
+            None if lease_can_end_mid_work(advice) => Span(lease.0 / 2),
             None => longer,
         }
     }
@@ -92,7 +92,7 @@ impl BaselineFigures {
         text + &lock(advice)
     }
 
-    /// The latency of one message: half a round trip.
+    /// The one-way latency, half a round trip, as a TOML value for a scenario file.
     pub(crate) fn latency(&self, advice: &Advice) -> String {
         let half = |span: Span| Span(span.0 / 2);
         match &advice.environment.round_trip {

@@ -14,7 +14,7 @@ pub enum MeasuredTolerance {
     Nothing,
     /// Safe up to `safe`, harmful at `breaks` and above.
     UpTo { safe: u64, breaks: u64 },
-    /// The lock of a dead holder was unavailable for this long at most, in nanoseconds.
+    /// The longest wait for the lock after its holder died, in nanoseconds.
     Within(u64),
     /// The lock of a dead holder never became free.
     Never,
@@ -55,20 +55,20 @@ pub enum Headroom {
     None,
 }
 
-/// Computes the headroom for the user's amount `yours`. If the formula promises no tolerance and a run shows
-/// harm, there is no headroom, even if smaller amounts were harmless.
+/// Computes the headroom between the measured tolerance and the user's amount. `limit` is the tolerance
+/// according to the lock's formula, and `agreement` says how the two tolerances compare.
 pub(super) fn headroom(
     measured: MeasuredTolerance,
     limit: Option<ToleratedAmount>,
     agreement: Agreement,
-    yours: Option<u64>,
+    user_amount: Option<u64>,
 ) -> Headroom {
-    match (measured, yours) {
+    match (measured, user_amount) {
         (MeasuredTolerance::NotTried, _) => Headroom::NotTried,
-        (MeasuredTolerance::UpTo { safe, .. }, Some(yours))
-            if agreement == Agreement::NotShown && yours > safe =>
+        (MeasuredTolerance::UpTo { safe, .. }, Some(user_amount))
+            if agreement == Agreement::NotShown && user_amount > safe =>
         {
-            Headroom::Short(yours - safe)
+            Headroom::Short(user_amount - safe)
         }
         _ if agreement == Agreement::NotShown => Headroom::NotPromised,
         (MeasuredTolerance::Never | MeasuredTolerance::Nothing, _) => Headroom::None,
@@ -77,8 +77,10 @@ pub(super) fn headroom(
         }
         (MeasuredTolerance::Everything { .. }, _) => Headroom::Unlimited,
         (MeasuredTolerance::UpTo { .. } | MeasuredTolerance::Within(_), None) => Headroom::NotAsked,
-        (MeasuredTolerance::UpTo { safe, .. }, Some(yours)) if yours <= safe => Headroom::Left(safe - yours),
-        (MeasuredTolerance::UpTo { safe, .. }, Some(yours)) => Headroom::Short(yours - safe),
+        (MeasuredTolerance::UpTo { safe, .. }, Some(user_amount)) if user_amount <= safe => {
+            Headroom::Left(safe - user_amount)
+        }
+        (MeasuredTolerance::UpTo { safe, .. }, Some(user_amount)) => Headroom::Short(user_amount - safe),
         (MeasuredTolerance::Within(_), Some(_)) => Headroom::NotAsked,
     }
 }
@@ -86,21 +88,25 @@ pub(super) fn headroom(
 /// How the tolerance from the lock's formula compares with the one that the search measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Agreement {
-    /// There is no formula, or nothing was measured.
+    /// The lock has no tolerance formula for this hazard, or the search measured nothing.
     NoFormula,
     /// Formula and search give the same tolerance, within the accuracy of the search.
     Agree,
-    /// The formula says that no amount is safe, but the search found no harm, because that takes a second
-    /// fault.
+    /// The lock's formula says that no amount is safe, but the search found no harm. It injects one fault at
+    /// a time, and the harm needs two.
     NotShown,
     /// The search found harm where the formula promises none. This is a bug in fencepost.
     TooStrong,
-    /// The formula promises clearly less than the search found. This is a bug in fencepost.
+    /// The lock's formula gives a clearly smaller tolerance than the search measured. This is a bug in
+    /// fencepost.
     TooWeak,
 }
 
 /// Caps the measured tolerance at the limit that the formula gives.
-pub(super) fn weaker(limit: Option<ToleratedAmount>, measured: MeasuredTolerance) -> MeasuredTolerance {
+pub(super) fn capped_at_formula(
+    limit: Option<ToleratedAmount>,
+    measured: MeasuredTolerance,
+) -> MeasuredTolerance {
     let Some(ToleratedAmount::UpTo(limit)) = limit else { return measured };
     let limit = amount(limit);
     match measured {
@@ -198,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn a_formula_that_promises_too_much_is_told() {
+    fn a_formula_that_promises_too_much_is_reported() {
         assert_eq!(of_pause(limit(2_000), up_to(2_050)), Agreement::Agree);
         assert_eq!(of_pause(limit(2_000), up_to(2_000)), Agreement::Agree);
         assert_eq!(of_pause(limit(2_000), up_to(1_900)), Agreement::TooStrong);
@@ -207,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn a_formula_that_promises_too_little_is_told() {
+    fn a_formula_that_promises_too_little_is_reported() {
         assert_eq!(of_pause(limit(2_000), up_to(2_200)), Agreement::TooWeak);
         let tried = MeasuredTolerance::Everything { tried: 4_000_000_000 };
         assert_eq!(of_pause(limit(2_000), tried), Agreement::TooWeak);
@@ -240,18 +246,18 @@ mod tests {
     fn the_smaller_value_counts() {
         let to = |safe, breaks| MeasuredTolerance::UpTo { safe, breaks };
         let second = 1_000_000_000;
-        let of = |measured| weaker(Some(limit(2_000)), measured);
+        let of = |measured| capped_at_formula(Some(limit(2_000)), measured);
         assert_eq!(of(MeasuredTolerance::Everything { tried: 4 * second }), to(2 * second, 4 * second));
         assert_eq!(of(to(3 * second, 4 * second)), to(2 * second, 4 * second));
         assert_eq!(of(to(second, 3 * second)), to(second, 3 * second), "the search found less");
         assert_eq!(of(MeasuredTolerance::Nothing), MeasuredTolerance::Nothing);
         let all = MeasuredTolerance::Everything { tried: second };
-        assert_eq!(weaker(Some(ToleratedAmount::Everything), all), all);
+        assert_eq!(capped_at_formula(Some(ToleratedAmount::Everything), all), all);
     }
 
     #[test]
-    fn room_is_what_is_left() {
-        let left = |measured, yours| headroom(measured, None, Agreement::Agree, yours);
+    fn headroom_is_the_tolerance_minus_the_users_amount() {
+        let left = |measured, user_amount| headroom(measured, None, Agreement::Agree, user_amount);
         assert_eq!(left(up_to(2_000), Some(500_000_000)), Headroom::Left(1_500_000_000));
         assert_eq!(left(up_to(2_000), Some(2_500_000_000)), Headroom::Short(500_000_000));
         assert_eq!(left(up_to(2_000), Some(2_000_000_000)), Headroom::Left(0), "just enough");

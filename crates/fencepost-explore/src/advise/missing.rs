@@ -9,29 +9,27 @@ use fencepost_scenario::{Advice, Variant};
 pub enum MissingFigure {
     /// The time for which the lock is held: `holds`.
     Holds,
-    /// The deployment of the store. [`deployment`] lists the missing keys.
+    /// How the store is deployed, such as its replication and persistence. [`deployment`] lists the missing
+    /// keys.
     Deployment,
 }
 
 /// The keys about the store's deployment that the advice file lacks, and that are needed to judge a failover.
 pub fn deployment(advice: &Advice) -> Vec<&'static str> {
     let variant = &advice.variant;
-    let is_said = |key: &str| {
-        let paths = [format!("lock.{key}"), format!("settings.{key}")];
-        paths.iter().any(|path| advice.places.of(path).is_some())
-    };
+    let is_stated = |key: &str| advice.line_of(&format!("lock.{key}")).is_some() || advice.overrides(key);
     if variant.settings.get("replication").is_some() {
         // Ask about a connection pooler only if the lock is tied to the database session.
         let is_of_session = is_set_to(variant, "scope", "session");
         let keys = ["replication"].into_iter().chain(is_of_session.then_some("pooler"));
-        return keys.filter(|key| !is_said(key)).collect();
+        return keys.filter(|key| !is_stated(key)).collect();
     }
-    let forgets = !["aof-always", "silent"].iter().any(|mode| is_set_to(variant, "persistence", *mode));
-    if variant.settings.get("mount").is_some() && !is_said("mount") {
+    let loses_data = !["aof-always", "silent"].iter().any(|mode| is_set_to(variant, "persistence", *mode));
+    if variant.settings.get("mount").is_some() && !is_stated("mount") {
         return vec!["mount"];
     }
     // If the known settings already show that a failover loses locks, ask for no others.
-    let is_lost = has_replicas(variant) || is_said("persistence") && forgets;
+    let is_lost = has_replicas(variant) || is_stated("persistence") && loses_data;
     if is_lost || variant.settings.get("persistence").is_none() {
         return Vec::new();
     }
@@ -41,10 +39,10 @@ pub fn deployment(advice: &Advice) -> Vec<&'static str> {
     };
     let is_one_server = (variant.descriptor.machines)(&variant.settings).len() == 1;
     let mut keys = Vec::new();
-    if is_one_server && option("replicas") && !is_said("replicas") {
+    if is_one_server && option("replicas") && !is_stated("replicas") {
         keys.push("replicas");
     }
-    if !is_said("persistence") {
+    if !is_stated("persistence") {
         keys.push("persistence");
     }
     keys
@@ -66,24 +64,24 @@ pub(super) fn missing(
     match hazard {
         Hazard::Failover => (!deployment(advice).is_empty()).then_some(MissingFigure::Deployment),
         Hazard::Death => None,
-        _ => (calm.hold.is_none() && !is_settled && ends_under_work(advice)).then_some(MissingFigure::Holds),
+        _ => (calm.hold.is_none() && !is_settled && lease_can_end_mid_work(advice))
+            .then_some(MissingFigure::Holds),
     }
 }
 
 /// Whether the lease can end while the owner works: it is not renewed, and the owner does not stop.
-pub(super) fn ends_under_work(advice: &Advice) -> bool {
+pub(super) fn lease_can_end_mid_work(advice: &Advice) -> bool {
     let variant = &advice.variant;
     lease_of(variant).is_some() && !is_renewed(variant) && !stops_at_deadline(advice)
 }
 
 pub(super) fn stops_at_deadline(advice: &Advice) -> bool {
-    advice.obeys_deadline && (advice.variant.descriptor.features)(&advice.variant.settings).deadline
+    advice.obeys_deadline && advice.variant.features().deadline
 }
 
 /// Whether the lease is renewed in the background.
 pub(super) fn is_renewed(variant: &Variant) -> bool {
-    (variant.descriptor.features)(&variant.settings).keep_alive
-        || span_of(variant, "renew").is_some_and(|every| every > Span::ZERO)
+    variant.features().keep_alive || span_of(variant, "renew").is_some_and(|every| every > Span::ZERO)
 }
 
 /// The time after which the store removes the lock; `None` if it has no expiry.

@@ -7,8 +7,8 @@ use fencepost_scenario::Advice;
 pub(crate) struct TimeOption {
     pub name: String,
     pub now: Span,
-    pub least: Span,
-    pub most: Span,
+    pub min: Span,
+    pub max: Span,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,17 +19,21 @@ pub struct SuggestedChange {
     pub then: SettingValue,
 }
 
-/// Options that describe the store's deployment rather than the lock itself.
-const OF_DEPLOYMENT: [&str; 4] = ["servers", "replicas", "promotion", "persistence"];
+/// The value of `persistence` with which a server syncs to disk before it answers, and so loses nothing.
+pub(crate) const DURABLE: &str = "aof-always";
 
-/// The options of the file: those of the library if it names one, or else the settings of the lock.
+/// Options that describe the store's deployment rather than the lock itself.
+const DEPLOYMENT_OPTIONS: [&str; 4] = ["servers", "replicas", "promotion", "persistence"];
+
+/// The options that the user can change, with their current values: those of the library preset if the advice
+/// file names one, or else the lock's settings.
 pub(crate) fn options(advice: &Advice) -> Vec<(SettingSpec, SettingValue)> {
     let variant = &advice.variant;
     let value = |settings: &Settings, spec: &SettingSpec| Some((*spec, settings.get(spec.name)?.clone()));
     match &variant.preset {
         Some(chosen) => {
             let specs = chosen.preset.options.iter().map(|option| &option.spec);
-            let own = specs.filter(|spec| !OF_DEPLOYMENT.contains(&spec.name));
+            let own = specs.filter(|spec| !DEPLOYMENT_OPTIONS.contains(&spec.name));
             own.filter_map(|spec| value(&chosen.options, spec)).collect()
         }
         None => {
@@ -41,7 +45,7 @@ pub(crate) fn options(advice: &Advice) -> Vec<(SettingSpec, SettingValue)> {
 pub(crate) fn time_options(advice: &Advice) -> Vec<TimeOption> {
     let option = |(spec, now): (SettingSpec, SettingValue)| match (spec.kind, now) {
         (SettingKind::Span { min, max }, SettingValue::Span(now)) => {
-            Some(TimeOption { name: spec.name.to_owned(), now, least: min, most: max })
+            Some(TimeOption { name: spec.name.to_owned(), now, min, max })
         }
         _ => None,
     };
@@ -69,8 +73,8 @@ pub(crate) fn with_option(advice: &Advice, option: &str, value: SettingValue) ->
         settings.set(name, value);
     }
     // Explicit settings in the file override those of the preset.
-    let said =
-        variant.settings.iter().filter(|(name, _)| advice.places.of(&format!("settings.{name}")).is_some());
-    said.for_each(|(name, value)| settings.set(name, value.clone()));
+    for (name, value) in variant.settings.iter().filter(|(name, _)| advice.overrides(name)) {
+        settings.set(name, value.clone());
+    }
     Some(settings)
 }

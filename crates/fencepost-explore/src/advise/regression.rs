@@ -1,7 +1,7 @@
 //! Detects changes of settings that take away required headroom, for continuous integration.
 
 use super::{AdviceResult, HazardResult, Headroom, MeasuredTolerance, amount};
-use fencepost_model::{Hazard, SettingValue, Settings};
+use fencepost_model::{Hazard, SettingValue};
 use fencepost_scenario::{Advice, LeastTolerance};
 use std::collections::BTreeMap;
 
@@ -10,7 +10,8 @@ use std::collections::BTreeMap;
 pub struct HeadroomLoss {
     pub hazard: Hazard,
     pub why: HeadroomLossReason,
-    /// The tolerance with the old settings, if they are known.
+    /// The tolerance before the settings were changed; `None` if there is no older advice file to compare
+    /// with.
     pub before: Option<MeasuredTolerance>,
     pub now: MeasuredTolerance,
     /// The 1-based line to blame in the advice file: the changed option, or else the `[floor]` entry.
@@ -46,8 +47,8 @@ pub fn headroom_losses(
     let mut all = Vec::new();
     for floor in &advice.floor {
         let Some(row) = advised.row(floor.hazard) else { continue };
-        if !keeps(row, floor.least) {
-            let of_floor = advice.places.of(&format!("floor.{}", floor.hazard)).map(|place| place.line);
+        if !meets_floor(row, floor.least) {
+            let of_floor = advice.line_of(&format!("floor.{}", floor.hazard));
             all.push(HeadroomLoss {
                 hazard: floor.hazard,
                 why: HeadroomLossReason::BelowFloor(floor.least),
@@ -58,9 +59,9 @@ pub fn headroom_losses(
         }
     }
     for now in &advised.rows {
-        let before_it = old.and_then(|(_, old)| old.row(now.hazard));
-        let is_weaker = before_it.is_some_and(|before| rank(now.headroom) < rank(before.headroom));
-        if is_weaker && all.iter().all(|undercut| undercut.hazard != now.hazard) {
+        let old_row = old.and_then(|(_, old)| old.row(now.hazard));
+        let is_weaker = old_row.is_some_and(|before| rank(now.headroom) < rank(before.headroom));
+        if is_weaker && all.iter().all(|loss| loss.hazard != now.hazard) {
             all.push(HeadroomLoss {
                 hazard: now.hazard,
                 why: HeadroomLossReason::NotEnoughAnyMore,
@@ -84,7 +85,7 @@ const fn rank(headroom: Headroom) -> u8 {
 
 /// Whether the tolerance meets the required minimum. It never does if nothing was tried, the formula promises
 /// nothing, or the holder's death does harm.
-fn keeps(row: &HazardResult, least: LeastTolerance) -> bool {
+fn meets_floor(row: &HazardResult, least: LeastTolerance) -> bool {
     if matches!(
         row.headroom,
         Headroom::NotPromised | Headroom::None | Headroom::NotKnown(_) | Headroom::BrokenAnyway
@@ -103,7 +104,7 @@ fn keeps(row: &HazardResult, least: LeastTolerance) -> bool {
 
 /// The options that differ between two advice files.
 pub fn changes(advice: &Advice, old: &Advice) -> Vec<OptionDifference> {
-    let (now, before) = (chosen(advice), chosen(old));
+    let (now, before) = (configuration(advice), configuration(old));
     let names = now.keys().chain(before.keys().filter(|name| !now.contains_key(*name)));
     let difference = |name: &String| OptionDifference {
         option: name.clone(),
@@ -113,23 +114,16 @@ pub fn changes(advice: &Advice, old: &Advice) -> Vec<OptionDifference> {
     names.map(difference).filter(|it| it.before != it.now).collect()
 }
 
-/// Everything that the file can set: options of the library or settings of the lock, gates, and the
-/// owner's behaviour.
-fn chosen(advice: &Advice) -> BTreeMap<String, SettingValue> {
+/// The configuration that an advice file chooses, by name: library options or lock settings, the gates, when
+/// owners commit, and whether they obey their deadline.
+fn configuration(advice: &Advice) -> BTreeMap<String, SettingValue> {
     let variant = &advice.variant;
-    let mut all = BTreeMap::new();
-    let mut take = |settings: &Settings, is_chosen: &dyn Fn(&str) -> bool| {
-        let those = settings.iter().filter(|(name, _)| is_chosen(name));
-        all.extend(those.map(|(name, value)| (name.to_owned(), value.clone())));
-    };
-    match &variant.preset {
-        Some(preset) => {
-            // An explicit setting overrides the preset's option of the same name.
-            take(&preset.options, &|_| true);
-            take(&variant.settings, &|name| advice.places.of(&format!("settings.{name}")).is_some());
-        }
-        None => take(&variant.settings, &|_| true),
-    }
+    // An explicit setting overrides the preset's option of the same name.
+    let options = variant.preset.iter().flat_map(|preset| preset.options.iter());
+    let settings =
+        variant.settings.iter().filter(|(name, _)| variant.preset.is_none() || advice.overrides(name));
+    let mut all: BTreeMap<_, _> =
+        options.chain(settings).map(|(name, value)| (name.to_owned(), value.clone())).collect();
     all.insert("gate".to_owned(), variant.gate.word().into());
     all.insert("commit".to_owned(), variant.commit.word().into());
     all.extend(variant.provider.map(|gate| ("provider".to_owned(), gate.word().into())));
@@ -141,12 +135,10 @@ fn chosen(advice: &Advice) -> BTreeMap<String, SettingValue> {
 /// key.
 fn line(advice: &Advice, old: Option<&Advice>) -> Option<usize> {
     let changes = changes(advice, old?);
-    let of = |path: &str| advice.places.of(path).map(|place| place.line);
-    let said = changes.iter().find_map(|change| {
-        let option = &change.option;
-        of(&format!("lock.{option}")).or_else(|| of(&format!("settings.{option}"))).or_else(|| of(option))
-    });
-    said.or_else(|| changes.first().and_then(|_| of("lock")))
+    let paths = |option: &String| [format!("lock.{option}"), format!("settings.{option}"), option.clone()];
+    let changed =
+        changes.iter().flat_map(|change| paths(&change.option)).find_map(|path| advice.line_of(&path));
+    changed.or_else(|| changes.first().and_then(|_| advice.line_of("lock")))
 }
 
 #[cfg(test)]
@@ -158,20 +150,22 @@ mod tests {
     #[test]
     fn a_floor_is_kept_up_to_the_last_nanosecond() {
         let least = LeastTolerance::UpTo(Quantity::Span(Span(100)));
-        let keeps_it = |measured| keeps(&testing::row(Hazard::Pause, measured, Headroom::NotAsked), least);
-        assert!(keeps_it(MeasuredTolerance::UpTo { safe: 100, breaks: 101 }));
-        assert!(!keeps_it(MeasuredTolerance::UpTo { safe: 99, breaks: 100 }));
-        assert!(keeps_it(MeasuredTolerance::Everything { tried: 100 }));
-        assert!(!keeps_it(MeasuredTolerance::Everything { tried: 99 }), "more was not tried");
-        // For the holder's death, the required value is an upper limit on how long others wait.
-        assert!(keeps_it(MeasuredTolerance::Within(100)) && !keeps_it(MeasuredTolerance::Within(101)));
-        assert!(!keeps_it(MeasuredTolerance::Never) && !keeps_it(MeasuredTolerance::NotTried));
+        let is_met =
+            |measured| meets_floor(&testing::row(Hazard::Pause, measured, Headroom::NotAsked), least);
+        assert!(is_met(MeasuredTolerance::UpTo { safe: 100, breaks: 101 }));
+        assert!(!is_met(MeasuredTolerance::UpTo { safe: 99, breaks: 100 }));
+        assert!(is_met(MeasuredTolerance::Everything { tried: 100 }));
+        assert!(!is_met(MeasuredTolerance::Everything { tried: 99 }), "more was not tried");
+        // For the holder's death, the floor is an upper limit on how long others wait for the lock.
+        assert!(is_met(MeasuredTolerance::Within(100)) && !is_met(MeasuredTolerance::Within(101)));
+        assert!(!is_met(MeasuredTolerance::Never) && !is_met(MeasuredTolerance::NotTried));
     }
 
     #[test]
-    fn what_nobody_promises_keeps_no_floor() {
+    fn an_unguaranteed_tolerance_does_not_meet_a_floor() {
         let safe = MeasuredTolerance::Everything { tried: 100 };
-        let holds = |headroom| keeps(&testing::row(Hazard::Pause, safe, headroom), LeastTolerance::Hold);
+        let holds =
+            |headroom| meets_floor(&testing::row(Hazard::Pause, safe, headroom), LeastTolerance::Hold);
         assert!(holds(Headroom::Unlimited));
         assert!(!holds(Headroom::NotPromised) && !holds(Headroom::None) && !holds(Headroom::BrokenAnyway));
     }

@@ -3,19 +3,19 @@
 use super::PlaceSample;
 use super::search::first_holder;
 use crate::StopFlag;
-use crate::margin::FailingRun;
+use crate::margin::{FailingRun, numbered};
 use crate::search::{NamedPlaces, SearchTarget};
-use crate::threads::in_parts;
+use crate::threads::in_parallel;
 use fencepost_check::Timeline;
 use fencepost_model::{
-    ClientEvent, Event, EventKind, Fault, OwnerId, Placement, Plan, PlannedFault, ProcessRole, Span, Target,
-    WorldEvent, property_name,
+    ClientEvent, Event, EventKind, Fault, OwnerId, Plan, PlannedFault, ProcessRole, Span, Target, WorldEvent,
+    property_name,
 };
 use fencepost_sim::RunResult;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The results of killing the holder.
+/// The results of killing the lock's holder at each point of a run in turn.
 #[derive(Clone, Debug)]
 pub struct TakeOver {
     pub placements: usize,
@@ -30,21 +30,21 @@ pub struct TakeOver {
 /// Kills the first holder at each point of the fault-free run in turn. Measures how long the others wait, and
 /// checks the properties in `harm`.
 pub(super) fn take_over(
-    field: &SearchTarget<'_>,
+    target: &SearchTarget<'_>,
     harm: &'static [&'static str],
     places: PlaceSample,
     threads: usize,
     stop: &StopFlag,
 ) -> Result<TakeOver, String> {
-    let calm = Arc::new(field.fault_free_plan(0));
-    let seen = field.history_with_places(&calm)?;
-    let client = first_holder(&seen);
-    let deaths: Vec<Vec<PlannedFault>> = places.of(deaths(&seen, &client)).collect();
-    let parts = in_parts(&deaths, field.threads(threads), |part| {
+    let baseline = Arc::new(target.fault_free_plan(0));
+    let recorded = target.history_with_places(&baseline)?;
+    let client = first_holder(&recorded);
+    let deaths: Vec<Vec<PlannedFault>> = places.of(deaths(&recorded, &client)).collect();
+    let parts = in_parallel(&deaths, target.threads(threads), |part| {
         let mut found = TakeOver::none();
         for faults in part.iter().take_while(|_| !stop.is_raised()) {
-            let plan = Arc::new(Plan { faults: faults.clone(), ..Plan::clone(&calm) });
-            found.add(&field.history(&plan)?, &plan, &client, harm);
+            let plan = Arc::new(Plan { faults: faults.clone(), ..Plan::clone(&baseline) });
+            found.add(&target.history(&plan)?, &plan, &client, harm);
         }
         Ok(found)
     })?;
@@ -56,12 +56,13 @@ impl TakeOver {
         TakeOver { placements: 0, longest: Some(Span::ZERO), failing_run: None, harm: BTreeMap::new() }
     }
 
-    /// Adds a run in which the client was killed.
+    /// Adds the result of one run in which `client` was killed. Violations of the properties in `harm` are
+    /// recorded.
     fn add(&mut self, run: &RunResult, plan: &Arc<Plan>, client: &str, harm: &'static [&'static str]) {
         self.placements += 1;
         for property in harm {
             if !self.harm.contains_key(property)
-                && let Some(failing_run) = broken(run, plan, property)
+                && let Some(failing_run) = failing_run_of(run, plan, property)
             {
                 self.harm.insert(property, failing_run);
             }
@@ -69,10 +70,10 @@ impl TakeOver {
         match waited(run, client) {
             Waited::NotLeftBehind => {}
             Waited::For(span) => self.longest = self.longest.map(|longest| longest.max(span)),
-            Waited::InVain => {
+            Waited::Forever => {
                 self.longest = None;
                 self.failing_run =
-                    self.failing_run.take().or_else(|| broken(run, plan, property_name::PROGRESS));
+                    self.failing_run.take().or_else(|| failing_run_of(run, plan, property_name::PROGRESS));
             }
         }
     }
@@ -91,18 +92,15 @@ impl TakeOver {
 
 /// One fault list for each of the client's injection points in a recorded run. Each kills the client there
 /// permanently.
-fn deaths(seen: &RunResult, client: &str) -> Vec<Vec<PlannedFault>> {
-    let places = NamedPlaces::of(seen).around(client).under_a_leader(seen);
+fn deaths(recorded: &RunResult, client: &str) -> Vec<Vec<PlannedFault>> {
+    let places = NamedPlaces::of(recorded).involving(client).after_first_election(recorded);
     let own = places.points().filter(|place| place.role == ProcessRole::Client);
-    let kill = |place: Placement| {
-        let what = Fault::Kill { who: Target::Named(client.to_owned()), restart_after: None };
-        vec![PlannedFault { name: "1".to_owned(), place, what }]
-    };
-    own.map(|place| kill(place.placement())).collect()
+    let kill = Fault::Kill { who: Target::Named(client.to_owned()), restart_after: None };
+    own.map(|place| numbered(1, &place.placement(), [kill.clone()])).collect()
 }
 
 /// The first violation of a property in a run.
-pub(super) fn broken(run: &RunResult, plan: &Arc<Plan>, property: &str) -> Option<FailingRun> {
+pub(super) fn failing_run_of(run: &RunResult, plan: &Arc<Plan>, property: &str) -> Option<FailingRun> {
     let violation = run.judgement.of(property)?.violations().first()?.clone();
     Some(FailingRun { plan: plan.clone(), violation, cast: run.cast.clone() })
 }
@@ -112,7 +110,7 @@ enum Waited {
     /// The client did not hold the lock when it died.
     NotLeftBehind,
     For(Span),
-    InVain,
+    Forever,
 }
 
 fn waited(run: &RunResult, client: &str) -> Waited {
@@ -124,7 +122,7 @@ fn waited(run: &RunResult, client: &str) -> Waited {
     if before.is_empty() || !before.iter().all(|belief| of_client(belief.owner)) {
         return Waited::NotLeftBehind;
     }
-    let Some(next) = after.iter().find(|belief| !of_client(belief.owner)) else { return Waited::InVain };
+    let Some(next) = after.iter().find(|belief| !of_client(belief.owner)) else { return Waited::Forever };
     // Measure the wait from the old holder's death or the next holder's request, whichever came later.
     let request = run.history[death..next.from].iter().rfind(|event| matches!(event.kind, EventKind::Client(ClientEvent::Invoked { tag, .. }) if tag.owner == next.owner));
     Waited::For(run.history[next.from].at.since(request.unwrap_or(&run.history[death]).at))

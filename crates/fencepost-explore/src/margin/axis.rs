@@ -82,74 +82,73 @@ impl Axis {
 
     /// Returns the search target with this axis's setting at `value`; unchanged if the axis is a kind of
     /// fault.
-    pub(super) fn tuned<'a>(self, field: &SearchTarget<'a>, value: u64) -> SearchTarget<'a> {
-        let mut settings = field.variant.settings.clone();
+    pub(super) fn with_setting_at<'a>(self, target: &SearchTarget<'a>, value: u64) -> SearchTarget<'a> {
+        let mut settings = target.variant.settings.clone();
         if let Some(name) = self.setting() {
             settings.set(name, SettingValue::Span(Span(value)));
         }
-        field.with_settings(settings)
+        target.with_settings(settings)
     }
 
-    /// Lists every way to inject a fault of this size into the fault-free run; `around` limits it to one client.
+    /// Lists every way to inject a fault of size `value` into the fault-free run. With `only_client`, only
+    /// points that involve this client are used.
     pub(crate) fn placements(
         self,
-        calm: &Plan,
+        baseline: &Plan,
         run: &RunResult,
-        around: Option<&str>,
+        only_client: Option<&str>,
         value: u64,
     ) -> Vec<Vec<PlannedFault>> {
         let all = NamedPlaces::of(run);
-        let places = match around {
-            Some(client) => all.around(client).under_a_leader(run),
+        let places = match only_client {
+            Some(client) => all.involving(client).after_first_election(run),
             None => all,
         };
-        let one = |place, what| vec![PlannedFault { name: "1".to_owned(), place, what }];
+        let one = |place, what| numbered(1, &place, [what]);
         let servers = at_servers(&places, run);
         match self {
             Axis::PauseHold | Axis::SuspendHold | Axis::CutHold | Axis::RefusedHold => {
                 let faults = |place, who: &str| match self {
-                    Axis::CutHold => cut_off(calm, &place, who, Span(value)),
+                    Axis::CutHold => cut_off(baseline, &place, who, Span(value)),
                     Axis::RefusedHold => all_down(run, &place, value),
-                    _ => one(place, stop(self, who, Span(value))),
+                    _ => one(place, pause_or_suspend(self, who, Span(value))),
                 };
                 let points = places.points().filter(|place| place.role == ProcessRole::Client);
                 let at_points = points.map(|place| faults(place.placement(), place.process));
                 let before = before_deadlines(run).into_iter();
-                let before = before.filter(|(_, who)| around.is_none_or(|client| client == who));
+                let before = before.filter(|(_, who)| only_client.is_none_or(|client| client == who));
                 at_points.chain(before.map(|(at, who)| faults(Placement::At(at), &who))).collect()
             }
             Axis::DownHold => servers
                 .flat_map(|(place, server)| {
-                    [false, true].map(|power| one(place.clone(), down(server, value, power)))
+                    [false, true].map(|cuts_power| one(place.clone(), down(server, value, cuts_power)))
                 })
                 .collect(),
             Axis::DelayBy => {
-                let late = |message: Fault| one(Placement::WithMessage, message);
-                places.messages(PacketFault::Delay(Span(value))).map(late).collect()
+                let late = places.messages(PacketFault::Delay(Span(value)));
+                late.map(|message| one(Placement::WithMessage, message)).collect()
             }
             Axis::LossCount => {
-                let lost = |message: Fault| (0..value).map(|more| lost_after(&message, more)).collect();
-                places.messages(PacketFault::Lose).map(lost).collect()
+                places.messages(PacketFault::Lose).map(|first| lost_in_a_row(&first, value)).collect()
             }
-            Axis::DriftPpm => drifts(calm, value as i32),
+            Axis::DriftPpm => drifts(baseline, value as i32),
             Axis::JumpBy => servers
-                .chain(at_clients_with_clocks(&places, calm))
+                .chain(at_clients_with_clocks(&places, baseline))
                 .flat_map(|(place, server)| {
                     [value as i64, -(value as i64)].map(|by| one(place.clone(), jump(server, by)))
                 })
                 .collect(),
-            Axis::ReplicationLag if lag(calm, Span(value)).is_empty() => Vec::new(),
+            Axis::ReplicationLag if replication_lag(baseline, Span(value)).is_empty() => Vec::new(),
             // A dying primary loses what it acknowledged but did not replicate yet, so kill it at
             // every message that anybody receives.
             Axis::ReplicationLag => {
-                let dies = primary(calm).into_iter().flat_map(|primary| {
-                    let die = move |place: &Placement| {
-                        [lag(calm, Span(value)), vec![killed(place.clone(), primary)]].concat()
-                    };
-                    let heard = places.points().filter(|place| is_handed(&place.place.what));
-                    heard.map(move |place| die(&place.placement()))
-                });
-                dies.collect()
+                let Some(primary) = machines(baseline, |role| role == "store").next() else {
+                    return Vec::new();
+                };
+                let deliveries = places.points().filter(|place| is_delivery(&place.place.what));
+                let die =
+                    |place| [replication_lag(baseline, Span(value)), vec![killed(place, primary)]].concat();
+                deliveries.map(|place| die(place.placement())).collect()
             }
             Axis::Ttl | Axis::Renew => Vec::new(),
         }
@@ -186,54 +185,65 @@ impl fmt::Display for Axis {
     }
 }
 
-fn is_handed_to_server(role: ProcessRole, what: &FaultPlaceKind) -> bool {
-    role == ProcessRole::Server && is_handed(what)
+/// Plans faults that all begin at `place`. Their names are consecutive numbers, starting at `first`.
+pub(crate) fn numbered(
+    first: u64,
+    place: &Placement,
+    faults: impl IntoIterator<Item = Fault>,
+) -> Vec<PlannedFault> {
+    let plan =
+        |(number, what): (u64, Fault)| PlannedFault { name: number.to_string(), place: place.clone(), what };
+    (first..).zip(faults).map(plan).collect()
 }
 
-fn is_handed(what: &FaultPlaceKind) -> bool {
+/// The names of the machines whose role satisfies `has_role`.
+fn machines(plan: &Plan, has_role: fn(&str) -> bool) -> impl Iterator<Item = &str> {
+    plan.machines.iter().filter(move |machine| has_role(&machine.role)).map(|machine| machine.name.as_str())
+}
+
+/// The names of the machines that run the lock's servers.
+pub(crate) fn server_machines(plan: &Plan) -> impl Iterator<Item = &str> {
+    machines(plan, |role| !matches!(role, "client" | "resource"))
+}
+
+fn server_processes(run: &RunResult) -> impl Iterator<Item = &str> {
+    let servers = run.cast.processes.iter().filter(|process| process.role == ProcessRole::Server);
+    servers.map(|process| &*process.name)
+}
+
+fn is_delivery(what: &FaultPlaceKind) -> bool {
     matches!(what, FaultPlaceKind::Point { kind: PointKind::Deliver, .. })
 }
 
-fn primary(calm: &Plan) -> Option<&str> {
-    calm.machines.iter().find(|machine| machine.role == "store").map(|machine| machine.name.as_str())
-}
-
-fn stop(axis: Axis, who: &str, hold: Span) -> Fault {
+fn pause_or_suspend(axis: Axis, who: &str, hold: Span) -> Fault {
     let who = Target::Named(who.to_owned());
     if axis == Axis::PauseHold { Fault::Pause { who, hold } } else { Fault::Suspend { who, hold } }
 }
 
 /// Cuts a client off from every server of the lock.
-fn cut_off(calm: &Plan, place: &Placement, who: &str, hold: Span) -> Vec<PlannedFault> {
-    let servers =
-        calm.machines.iter().filter(|machine| !matches!(machine.role.as_str(), "client" | "resource"));
-    let cut = |(nth, machine): (usize, &fencepost_model::MachinePlan)| PlannedFault {
-        name: (nth + 1).to_string(),
-        place: place.clone(),
-        what: Fault::Partition {
-            who: Target::Named(who.to_owned()),
-            split: Split::Between(Target::Named(machine.name.clone())),
-            direction: Direction::Both,
-            hold,
-        },
+fn cut_off(baseline: &Plan, place: &Placement, who: &str, hold: Span) -> Vec<PlannedFault> {
+    let cut = |server: &str| Fault::Partition {
+        who: Target::Named(who.to_owned()),
+        split: Split::Between(Target::Named(server.to_owned())),
+        direction: Direction::Both,
+        hold,
     };
-    servers.enumerate().map(cut).collect()
+    numbered(1, place, server_machines(baseline).map(cut))
 }
 
-/// Injection points for server faults: each message that the server or a client receives. The latter matter
-/// because they determine an owner's next step.
+/// Injection points for server faults, each with the server to hit: wherever that server or a client receives
+/// a message. A client's messages matter because they determine its next step.
 fn at_servers<'a>(
     places: &'a NamedPlaces<'a>,
     run: &'a RunResult,
 ) -> impl Iterator<Item = (Placement, &'a str)> {
-    let of_role = |role| run.cast.processes.iter().filter(move |process| process.role == role);
-    places.points().filter(|place| is_handed(&place.place.what)).flat_map(move |place| {
-        let meant: Vec<&str> = match place.role {
+    places.points().filter(|place| is_delivery(&place.place.what)).flat_map(move |place| {
+        let servers: Vec<&str> = match place.role {
             ProcessRole::Server => vec![place.process],
-            ProcessRole::Client => of_role(ProcessRole::Server).map(|process| &*process.name).collect(),
+            ProcessRole::Client => server_processes(run).collect(),
             _ => Vec::new(),
         };
-        meant.into_iter().map(move |server| (place.placement(), server))
+        servers.into_iter().map(move |server| (place.placement(), server))
     })
 }
 
@@ -241,32 +251,32 @@ fn at_servers<'a>(
 /// when a lease ends.
 fn at_clients_with_clocks<'a>(
     places: &'a NamedPlaces<'a>,
-    calm: &Plan,
+    baseline: &Plan,
 ) -> impl Iterator<Item = (Placement, &'a str)> {
-    let decide =
-        matches!(calm.variant.settings.get("clock"), Some(SettingValue::Word(word)) if word == "client");
-    let theirs = places.points().filter(move |place| decide && place.role == ProcessRole::Client);
-    theirs.map(|place| (place.placement(), place.process))
+    let clients_decide_expiry =
+        matches!(baseline.variant.settings.get("clock"), Some(SettingValue::Word(word)) if word == "client");
+    let in_clients =
+        places.points().filter(move |place| clients_decide_expiry && place.role == ProcessRole::Client);
+    in_clients.map(|place| (place.placement(), place.process))
 }
 
 /// Kills all servers and restarts them together. Their machines refuse connections in between.
 fn all_down(run: &RunResult, place: &Placement, hold: u64) -> Vec<PlannedFault> {
-    let servers = run.cast.processes.iter().filter(|process| process.role == ProcessRole::Server);
-    let down = |(nth, server): (usize, &fencepost_model::ProcessEntry)| PlannedFault {
-        name: (nth + 1).to_string(),
-        place: place.clone(),
-        what: down(&server.name, hold, false),
-    };
-    servers.enumerate().map(down).collect()
+    numbered(1, place, server_processes(run).map(|server| down(server, hold, false)))
+}
+
+/// A clock drift that lasts until all faults end.
+pub(crate) fn drift(who: &str, ppm: i32) -> Fault {
+    Fault::Drift { who: Target::Named(who.to_owned()), ppm, hold: None }
 }
 
 fn jump(who: &str, by: i64) -> Fault {
     Fault::Jump { who: Target::Named(who.to_owned()), by }
 }
 
-fn down(who: &str, hold: u64, power: bool) -> Fault {
+fn down(who: &str, hold: u64, cuts_power: bool) -> Fault {
     let (who, restart_after) = (Target::Named(who.to_owned()), Some(Span(hold)));
-    if power { Fault::PowerCut { who, restart_after } } else { Fault::Kill { who, restart_after } }
+    if cuts_power { Fault::PowerCut { who, restart_after } } else { Fault::Kill { who, restart_after } }
 }
 
 /// The times just before each holder's deadline, where a pause does most harm, with the holder's process.
@@ -284,61 +294,42 @@ fn before_deadlines(run: &RunResult) -> Vec<(Span, String)> {
 }
 
 /// The clock drifts to try: for each single machine, all clients and all servers, both fast and slow.
-fn drifts(calm: &Plan, ppm: i32) -> Vec<Vec<PlannedFault>> {
-    let names = |wanted: fn(&str) -> bool| -> Vec<&str> {
-        calm.machines
-            .iter()
-            .filter(|machine| wanted(&machine.role))
-            .map(|machine| machine.name.as_str())
-            .collect()
-    };
-    let (clients, servers) =
-        (names(|role| role == "client"), names(|role| !matches!(role, "client" | "resource")));
+fn drifts(baseline: &Plan, ppm: i32) -> Vec<Vec<PlannedFault>> {
+    let clients: Vec<&str> = machines(baseline, |role| role == "client").collect();
+    let servers: Vec<&str> = server_machines(baseline).collect();
     let alone = clients.iter().chain(&servers).map(|name| vec![*name]);
     let groups = alone.chain([clients.clone(), servers.clone()]);
-    let drift = |(place, (who, ppm)): (usize, (&str, i32))| PlannedFault {
-        name: (place + 1).to_string(),
-        place: Placement::At(Span::ZERO),
-        what: Fault::Drift { who: Target::Named(who.to_owned()), ppm, hold: None },
+    let all_drift = |group: &[&str], ppm| {
+        numbered(1, &Placement::At(Span::ZERO), group.iter().map(|who| drift(who, ppm)))
     };
-    let mut placements = Vec::new();
-    for group in groups {
-        for ppm in [ppm, -ppm] {
-            placements.push(group.iter().map(|name| (*name, ppm)).enumerate().map(drift).collect());
-        }
-    }
-    placements
+    groups.flat_map(|group| [all_drift(&group, ppm), all_drift(&group, -ppm)]).collect()
 }
 
-/// Copies a message fault so that it hits the message of the same kind that comes `more` messages later.
-fn lost_after(message: &Fault, more: u64) -> PlannedFault {
-    let mut what = message.clone();
-    if let Fault::Message { nth, .. } = &mut what {
-        *nth += more as u32;
-    }
-    PlannedFault { name: (more + 1).to_string(), place: Placement::WithMessage, what }
+/// Given a fault that loses one message, plans the loss of `count` consecutive messages of that kind,
+/// starting with it.
+fn lost_in_a_row(first: &Fault, count: u64) -> Vec<PlannedFault> {
+    let later = |by: u64| {
+        let mut fault = first.clone();
+        if let Fault::Message { nth, .. } = &mut fault {
+            *nth += by as u32;
+        }
+        fault
+    };
+    numbered(1, &Placement::WithMessage, (0..count).map(later))
 }
 
 /// Delays everything that is sent to replicas, for the whole run.
-fn lag(calm: &Plan, by: Span) -> Vec<PlannedFault> {
-    let replicas = calm.machines.iter().filter(|machine| machine.role == "replica").enumerate();
-    let late = |(place, machine): (usize, &fencepost_model::MachinePlan)| PlannedFault {
-        name: (place + 2).to_string(),
-        place: Placement::At(Span::ZERO),
-        what: Fault::Delay {
-            who: Target::Named(machine.name.clone()),
-            by,
-            direction: Direction::To,
-            hold: calm.length,
-        },
-    };
-    replicas.map(late).collect()
+fn replication_lag(baseline: &Plan, by: Span) -> Vec<PlannedFault> {
+    let (direction, hold) = (Direction::To, baseline.length);
+    let delay = |replica: &str| Fault::Delay { who: Target::Named(replica.to_owned()), by, direction, hold };
+    numbered(2, &Placement::At(Span::ZERO), machines(baseline, |role| role == "replica").map(delay))
 }
 
 /// One fault for each message that a server receives, which kills that server permanently.
 pub(crate) fn deaths(run: &RunResult) -> Vec<PlannedFault> {
     let places = NamedPlaces::of(run);
-    let handed = places.points().filter(|place| is_handed_to_server(place.role, &place.place.what));
+    let handed =
+        places.points().filter(|place| place.role == ProcessRole::Server && is_delivery(&place.place.what));
     handed.map(|place| killed(place.placement(), place.process)).collect()
 }
 

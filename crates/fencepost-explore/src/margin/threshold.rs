@@ -1,6 +1,6 @@
 //! Finds the values at which a lock changes from safe to broken.
 
-use super::{ClaimedTolerance, Scale};
+use super::{AxisSampler, ClaimedTolerance};
 use crate::StopFlag;
 use fencepost_model::{Cast, Plan, Violation};
 use std::sync::Arc;
@@ -37,6 +37,7 @@ pub enum ThresholdPattern {
     NotMonotone(Vec<(u64, u64)>),
 }
 
+/// A plan that violates a property, with the violation that it shows.
 #[derive(Clone, Debug)]
 pub struct FailingRun {
     pub plan: Arc<Plan>,
@@ -46,23 +47,23 @@ pub struct FailingRun {
 }
 
 /// Finds the thresholds of a property, by bisecting wherever the verdict changes along the grid.
-pub(super) fn edge(
-    scale: &mut Scale<'_>,
+pub(super) fn find_threshold(
+    sampler: &mut AxisSampler<'_>,
     grid: &[u64],
     property: &'static str,
 ) -> Result<PropertyThreshold, String> {
-    let (resolution, stop) = (scale.options.resolution, scale.stop);
-    let mut breaks = |value| Ok(scale.broken_at(value)?.contains_key(property));
+    let (resolution, stop) = (sampler.options.resolution, sampler.stop);
+    let mut breaks = |value| Ok(sampler.broken_at(value)?.contains_key(property));
     let shape = pattern(grid, resolution, stop, &mut breaks)?;
-    let shown = match &shape {
+    let failing_value = match &shape {
         ThresholdPattern::Untried | ThresholdPattern::Safe => None,
         ThresholdPattern::Broken => grid.first().copied(),
         ThresholdPattern::Below { breaks, .. } | ThresholdPattern::Above { breaks, .. } => Some(*breaks),
         ThresholdPattern::NotMonotone(_) => grid.iter().copied().find(|value| breaks(*value) == Ok(true)),
     };
-    let failing_run = shown.and_then(|value| scale.known[&value].get(property).cloned());
-    let shape = if scale.placements == 0 { ThresholdPattern::Untried } else { shape };
-    let formula = scale.formula(property);
+    let failing_run = failing_value.and_then(|value| sampler.results[&value].get(property).cloned());
+    let shape = if sampler.placements == 0 { ThresholdPattern::Untried } else { shape };
+    let formula = sampler.formula(property);
     Ok(PropertyThreshold { property, shape, failing_run, formula })
 }
 
@@ -76,11 +77,11 @@ fn pattern(
 ) -> Result<ThresholdPattern, String> {
     let broken = grid.iter().map(|value| breaks(*value)).collect::<Result<Vec<bool>, String>>()?;
     let mut changes = Vec::new();
-    for place in (1..grid.len()).filter(|place| broken[*place] != broken[place - 1]) {
-        let (mut low, mut high) = (grid[place - 1], grid[place]);
+    for index in (1..grid.len()).filter(|index| broken[*index] != broken[index - 1]) {
+        let (mut low, mut high) = (grid[index - 1], grid[index]);
         while high - low > resolution.max(1) && !stop.is_raised() {
             let middle = between(low, high, resolution);
-            *(if breaks(middle)? == broken[place] { &mut high } else { &mut low }) = middle;
+            *(if breaks(middle)? == broken[index] { &mut high } else { &mut low }) = middle;
         }
         changes.push((low, high));
     }
@@ -113,7 +114,8 @@ mod tests {
             tried += 1;
             Ok(is_broken(value))
         };
-        let found = pattern(grid, resolution, &StopFlag::new(), &mut breaks).expect("it cannot fail");
+        let found =
+            pattern(grid, resolution, &StopFlag::new(), &mut breaks).expect("the stub returns no error");
         (found, tried)
     }
 
@@ -139,7 +141,7 @@ mod tests {
 
     /// If only a middle range of values breaks the lock, both ends of that range are reported.
     #[test]
-    fn every_change_of_the_verdict_is_told() {
+    fn every_change_of_the_verdict_is_reported() {
         let (found, _) = pattern_of(&[0, 50, 100], 1, |value| (20..70).contains(&value));
         assert_eq!(found, ThresholdPattern::NotMonotone(vec![(19, 20), (69, 70)]));
     }

@@ -1,7 +1,7 @@
 //! Lists the possible changes to a lock that fails, one thing at a time.
 
 use crate::Catalogue;
-use crate::advise::{AdviceResult, SuggestedChange, deployment, is_set_to, span_of, with_option};
+use crate::advise::{AdviceResult, DURABLE, SuggestedChange, deployment, is_set_to, span_of, with_option};
 use fencepost_model::{Commit, Gate, SettingKind, SettingValue, Settings, Span};
 use fencepost_scenario::{Advice, Variant};
 
@@ -20,12 +20,12 @@ pub enum RemedyChange {
     Replicated(u64),
     /// The owner commits while it has the lock, instead of after the release.
     CommitFirst,
-    /// The resource checks each write in this way.
+    /// The protected resource checks each write with this gate.
     Gate(Gate),
-    /// The provider accepts an idempotency key for each job.
+    /// The external provider, such as a payment service, gets an idempotency key with each job.
     Provider,
-    /// Another lock, whose servers sync to disk before they answer. It has the same lease, or a
-    /// longer one that outlasts the work if the lease is not renewed.
+    /// Switches to another lock, whose servers sync to disk before they answer. Its lease is the current one
+    /// or twice the duration of the work, whichever is longer.
     Lock {
         name: &'static str,
         /// The new lease; `None` if the lock has none.
@@ -50,7 +50,7 @@ impl RemedyChange {
 pub(super) const NO_LOCK: &str = "none";
 
 /// The locks to suggest instead. None of them depends on a single server.
-const OTHERS: [&str; 3] = ["redlock", "paxos", "raft"];
+const REPLACEMENT_LOCKS: [&str; 3] = ["redlock", "paxos", "raft"];
 
 /// The checks that a resource can make without fencing tokens.
 const WITHOUT_TOKENS: [Gate; 2] = [Gate::OncePerKey, Gate::IfVersion];
@@ -69,42 +69,36 @@ pub(super) fn changes(
         return all;
     }
     all.extend(gates(advice));
-    all.extend(OTHERS.iter().filter_map(|name| {
-        let like = &advice.variant;
-        let mut variant = other(catalogue, name, like)?;
-        let ttl = lease(&variant, like, advised.calm.work(advice).max(advised.calm.hold.unwrap_or_default()));
+    all.extend(REPLACEMENT_LOCKS.iter().filter_map(|name| {
+        let original = &advice.variant;
+        let mut variant = other(catalogue, name, original)?;
+        let ttl =
+            lease(&variant, original, advised.calm.work(advice).max(advised.calm.hold.unwrap_or_default()));
         if let Some(ttl) = ttl {
             variant.settings.set("ttl", SettingValue::Span(ttl));
         }
         let name = variant.descriptor.name;
-        (name != like.descriptor.name).then(|| (RemedyChange::Lock { name, ttl }, with(advice, variant)))
+        (name != original.descriptor.name)
+            .then(|| (RemedyChange::Lock { name, ttl }, advice.with_variant(variant)))
     }));
     all.extend(WITHOUT_TOKENS.iter().filter_map(|gate| {
         let variant = other(catalogue, NO_LOCK, &advice.variant)?;
         let provider = variant.provider.map(|_| Gate::OncePerKey);
         let variant = Variant { gate: *gate, provider, ..variant };
-        Some((RemedyChange::NoLock(*gate), with(advice, variant)))
+        Some((RemedyChange::NoLock(*gate), advice.with_variant(variant)))
     }));
     all
 }
 
-fn with(advice: &Advice, variant: Variant) -> Advice {
-    Advice { variant, ..advice.clone() }
-}
-
-fn with_settings(advice: &Advice, settings: Settings) -> Advice {
-    with(advice, Variant { settings, ..advice.variant.clone() })
-}
-
 /// The changes of options that the advice suggests.
 fn other_options(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advice)> {
-    let turn = |change: SuggestedChange| {
-        let changed = with_settings(advice, with_option(advice, &change.option, change.then.clone())?);
+    let apply = |change: SuggestedChange| {
+        let changed = advice.with_settings(with_option(advice, &change.option, change.then.clone())?);
         Some((RemedyChange::Option(change), changed))
     };
     // Skip `persistence`, which the `Durable` remedy already covers.
     let all = advised.suggested_changes().into_iter().filter(|change| change.option != "persistence");
-    all.filter_map(turn).collect()
+    all.filter_map(apply).collect()
 }
 
 /// Remedies that turn on features of the lock that its current settings leave unused.
@@ -113,7 +107,7 @@ fn settings(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advic
     let set = |values: &[(&str, SettingValue)]| {
         let mut settings = variant.settings.clone();
         values.iter().for_each(|(name, value)| settings.set(name, value.clone()));
-        with_settings(advice, settings)
+        advice.with_settings(settings)
     };
     let is_off = |name| is_set_to(variant, name, false);
     let mut all = Vec::new();
@@ -124,7 +118,7 @@ fn settings(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advic
     } else if is_off("deadline") {
         let with_deadline = set(&[("deadline", SettingValue::Flag(true))]);
         all.push((RemedyChange::Deadline, Advice { obeys_deadline: true, ..with_deadline }));
-    } else if !advice.obeys_deadline && (variant.descriptor.features)(&variant.settings).deadline {
+    } else if !advice.obeys_deadline && variant.features().deadline {
         all.push((RemedyChange::Deadline, Advice { obeys_deadline: true, ..advice.clone() }));
     }
     if has(variant, "persistence", |kind| matches!(kind, SettingKind::Word(_)))
@@ -150,13 +144,10 @@ fn settings(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advic
     }
     if variant.commit == Commit::AfterRelease {
         let first = Variant { commit: Commit::BeforeRelease, ..variant.clone() };
-        all.push((RemedyChange::CommitFirst, with(advice, first)));
+        all.push((RemedyChange::CommitFirst, advice.with_variant(first)));
     }
     all
 }
-
-/// With this persistence, the store never loses what it has acknowledged.
-const DURABLE: &str = "aof-always";
 
 fn has(variant: &Variant, name: &str, is: impl Fn(SettingKind) -> bool) -> bool {
     variant.descriptor.settings.iter().any(|spec| spec.name == name && is(spec.kind))
@@ -178,15 +169,19 @@ fn gates(advice: &Advice) -> Vec<(RemedyChange, Advice)> {
     let mut all = Vec::new();
     if let Some(settings) = with_tokens(variant).filter(|_| !variant.gate.needs_tokens()) {
         let gate = Gate::TokenSeq;
-        all.push((RemedyChange::Gate(gate), with(advice, Variant { settings, gate, ..variant.clone() })));
+        all.push((
+            RemedyChange::Gate(gate),
+            advice.with_variant(Variant { settings, gate, ..variant.clone() }),
+        ));
     }
     let others = WITHOUT_TOKENS.into_iter().filter(|gate| *gate != variant.gate);
     if variant.provider.is_some_and(|gate| gate != Gate::OncePerKey) {
         let provider = Some(Gate::OncePerKey);
-        all.push((RemedyChange::Provider, with(advice, Variant { provider, ..variant.clone() })));
+        all.push((RemedyChange::Provider, advice.with_variant(Variant { provider, ..variant.clone() })));
     }
     all.extend(
-        others.map(|gate| (RemedyChange::Gate(gate), with(advice, Variant { gate, ..variant.clone() }))),
+        others
+            .map(|gate| (RemedyChange::Gate(gate), advice.with_variant(Variant { gate, ..variant.clone() }))),
     );
     all
 }
@@ -204,36 +199,27 @@ fn with_tokens(variant: &Variant) -> Option<Settings> {
 
 /// The lease for a replacement lock that does not renew: the current lease or twice the hold time, whichever
 /// is longer. `None` if the replacement does not accept that value.
-fn lease(other: &Variant, like: &Variant, hold: Span) -> Option<Span> {
-    let own = span_of(like, "ttl").unwrap_or_default();
+fn lease(other: &Variant, original: &Variant, hold: Span) -> Option<Span> {
+    let own = span_of(original, "ttl").unwrap_or_default();
     let least = own.max(hold.saturating_mul(2));
     let takes = |kind| matches!(kind, SettingKind::Span { min, max } if (min..=max).contains(&least));
     has(other, "ttl", takes).then_some(least)
 }
 
-/// Builds a replacement for `like` with the lock `name`, on servers that sync to disk before they answer.
-fn other(catalogue: &Catalogue, name: &str, like: &Variant) -> Option<Variant> {
+/// Builds a replacement for `original` with the lock `name`, on servers that sync to disk before they answer.
+fn other(catalogue: &Catalogue, name: &str, original: &Variant) -> Option<Variant> {
     let descriptor = catalogue.system(name)?.descriptor();
-    let mut variant = Variant {
-        name: name.to_owned(),
-        settings: Settings::defaults(descriptor.settings),
-        descriptor,
-        defects: Vec::new(),
-        gate: like.gate,
-        commit: like.commit,
-        own_workload: None,
-        provider: like.provider,
-        preset: None,
-    };
+    let Variant { gate, commit, provider, .. } = *original;
+    let mut variant = Variant { gate, commit, provider, ..Variant::with_defaults(name, &descriptor) };
     if has(&variant, "persistence", |kind| matches!(kind, SettingKind::Word(_))) {
         variant.settings.set("persistence", DURABLE.into());
     }
-    let needs = [Some(like.gate), like.provider].into_iter().flatten().any(Gate::needs_tokens);
+    let needs = [Some(original.gate), original.provider].into_iter().flatten().any(Gate::needs_tokens);
     match with_tokens(&variant).filter(|_| needs) {
         Some(settings) => variant.settings = settings,
         None => {
             let checked = |gate: Gate| if gate.needs_tokens() { Gate::None } else { gate };
-            (variant.gate, variant.provider) = (checked(like.gate), like.provider.map(checked));
+            (variant.gate, variant.provider) = (checked(original.gate), original.provider.map(checked));
         }
     }
     Some(variant)

@@ -30,6 +30,7 @@ pub const REPORTED_PROPERTIES: [&str; 6] = [
     property_name::PROGRESS,
 ];
 
+/// The effect of each possible change to a lock on the hazards that it faces.
 pub struct Remedies {
     /// The hazards that were tried, each with its size (nanoseconds, parts per million or a count); 0 for the
     /// holder's death.
@@ -39,7 +40,7 @@ pub struct Remedies {
     pub stopped: bool,
 }
 
-/// The result of one change.
+/// The hazards that still do harm after one change to the lock, and what the change costs.
 #[derive(Clone, Debug)]
 pub struct RemedyResult {
     pub change: RemedyChange,
@@ -54,7 +55,8 @@ pub struct RemedyResult {
     pub costs: [WorkCost; 2],
     /// The longest wait for the lock after its holder dies; `None` if it never becomes free.
     pub free_after: Option<Span>,
-    /// Runs with many faults, for changes without a lock: the resource alone must prevent damage.
+    /// The results of stress runs with many faults. Set only if the change removes the lock, so that the
+    /// resource alone must prevent damage.
     pub bad_days: Option<BadDays>,
 }
 
@@ -63,9 +65,13 @@ impl RemedyResult {
     pub fn harm(&self) -> Vec<&'static str> {
         let all = self.cells.iter().flat_map(|cell| &cell.broken);
         let bad_days = self.bad_days.iter().flat_map(|days| &days.broken);
-        let anyway = self.long_work.iter().flat_map(|work| &work.harm).map(|(property, _)| property);
-        let mut left: Vec<&str> =
-            all.chain(bad_days).chain(anyway).copied().filter(|property| self.is_harm(property)).collect();
+        let without_fault = self.long_work.iter().flat_map(|work| &work.harm).map(|(property, _)| property);
+        let mut left: Vec<&str> = all
+            .chain(bad_days)
+            .chain(without_fault)
+            .copied()
+            .filter(|property| self.is_harm(property))
+            .collect();
         left.sort_by_key(|property| REPORTED_PROPERTIES.iter().position(|text| text == property));
         left.dedup();
         left
@@ -103,7 +109,8 @@ pub fn remedies(
     stop: &StopFlag,
     on_progress: &mut dyn FnMut(&RemedyChange),
 ) -> Result<Remedies, ReplayError> {
-    let asked = Asked { catalogue, advised, options, stop, has_replicas: has_replicas(&advice.variant) };
+    let trial =
+        RemedyTrial { catalogue, advised, options, stop, has_replicas: has_replicas(&advice.variant) };
     let hazards: Vec<(Hazard, u64)> =
         advised.rows.iter().filter_map(|row| Some((row.hazard, size(row)?))).collect();
     let mut rows: Vec<RemedyResult> = Vec::new();
@@ -114,7 +121,7 @@ pub fn remedies(
             continue;
         }
         on_progress(&change);
-        let row = match asked.row(change, &advice, &hazards) {
+        let row = match trial.row(change, &advice, &hazards) {
             // Skip a change whose combination of settings the lock rejects.
             Err(ReplayError::Refused(_)) if !rows.is_empty() => continue,
             row => row?,
@@ -144,7 +151,7 @@ fn size(row: &HazardResult) -> Option<u64> {
     }
 }
 
-struct Asked<'a> {
+struct RemedyTrial<'a> {
     catalogue: &'a Catalogue,
     advised: &'a AdviceResult,
     options: AdviseOptions,
@@ -153,7 +160,7 @@ struct Asked<'a> {
     has_replicas: bool,
 }
 
-impl Asked<'_> {
+impl RemedyTrial<'_> {
     /// The smallest amount of a hazard that did harm to the unchanged lock.
     fn harmful(&self, hazard: Hazard) -> Option<u64> {
         match self.advised.row(hazard)?.searched {
@@ -179,12 +186,8 @@ impl Asked<'_> {
             Hazard::Death => Ok(HazardOutcome::of_death(&killed)),
             _ => {
                 let amount = if *hazard == Hazard::Failover && !is_comparable { 0 } else { *amount };
-                study.outcome(
-                    *hazard,
-                    study.amount(*hazard, amount),
-                    self.harmful(*hazard),
-                    &REPORTED_PROPERTIES,
-                )
+                let amount = study.amount(*hazard, amount);
+                study.outcome(*hazard, amount, self.harmful(*hazard), &REPORTED_PROPERTIES)
             }
         };
         let cells: Result<Vec<HazardOutcome>, String> = hazards.iter().map(outcome).collect();
@@ -222,7 +225,7 @@ mod tests {
         assert_eq!(
             size(&HazardResult { user_amount: Some(20), ..safe }),
             Some(20),
-            "another lock may not stand it"
+            "another lock may not tolerate it"
         );
         let by_hazard = |hazard| size(&row(hazard, MeasuredTolerance::Nothing, Headroom::NotAsked));
         assert_eq!((by_hazard(Hazard::Death), by_hazard(Hazard::LostReply)), (Some(0), Some(1)));

@@ -1,14 +1,14 @@
 //! The results of a search so far.
 
 use super::SearchTarget;
-use crate::shrink::gravity;
+use crate::shrink::severity_rank;
 use crate::{Crash, StandingKind, ViolationSignature};
 use fencepost_model::{Cast, Instant, Plan, Span, Verdict, Violation};
 use fencepost_sim::{BranchResult, RunResult};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// The results of consecutive runs. Findings of later runs are merged into those of earlier ones.
+/// The violations and statistics from a sequence of search runs. Those of later runs can be merged in.
 #[derive(Clone, Debug, Default)]
 pub struct SearchFindings {
     pub runs: u64,
@@ -51,7 +51,7 @@ pub struct FoundViolation {
 }
 
 impl SearchFindings {
-    pub fn count(&mut self, plan: &Arc<Plan>, ran: Result<RunResult, String>, field: &SearchTarget<'_>) {
+    pub fn count(&mut self, plan: &Arc<Plan>, ran: Result<RunResult, String>, target: &SearchTarget<'_>) {
         let result = match ran {
             Ok(result) => result,
             Err(message) => {
@@ -67,7 +67,7 @@ impl SearchFindings {
                 self.unclear = Some((report.property, plan.clone()));
             }
             let violations = report.verdict.violations();
-            if violations.is_empty() || !field.variant.offers(report.property) {
+            if violations.is_empty() || !target.variant.offers(report.property) {
                 continue;
             }
             for violation in violations {
@@ -76,7 +76,8 @@ impl SearchFindings {
         }
     }
 
-    /// Counts a run in which all properties hold. `plan` returns its plan, which is rarely needed.
+    /// Counts a run's duration, fingerprint and closest near miss, but not its verdicts. `plan` is called
+    /// only if the near miss is the closest so far.
     pub fn count_behaviour(&mut self, result: &BranchResult, plan: impl FnOnce() -> Arc<Plan>) {
         self.runs += 1;
         self.virtual_time += result.ended_at.since(Instant::START);
@@ -139,10 +140,10 @@ impl SearchFindings {
     }
 
     /// The violation to show first: unexpected before expected, then by severity.
-    pub fn most_severe<'a>(&'a self, field: &SearchTarget<'_>) -> Option<&'a FoundViolation> {
+    pub fn most_severe<'a>(&'a self, target: &SearchTarget<'_>) -> Option<&'a FoundViolation> {
         self.breaks.iter().min_by_key(|found| {
             let signature = ViolationSignature::of(found.property, &found.violation, &found.cast);
-            (!found.is_unexpected(field), gravity(&signature), found.run)
+            (!found.is_unexpected(target), severity_rank(&signature), found.run)
         })
     }
 
@@ -151,9 +152,9 @@ impl SearchFindings {
     /// `within = "claims"`.
     pub fn unexpected<'a>(
         &'a self,
-        field: &'a SearchTarget<'_>,
+        target: &'a SearchTarget<'_>,
     ) -> impl Iterator<Item = &'a FoundViolation> + 'a {
-        self.breaks.iter().filter(move |found| found.is_unexpected(field))
+        self.breaks.iter().filter(move |found| found.is_unexpected(target))
     }
 }
 
@@ -163,10 +164,10 @@ impl FoundViolation {
         self.violation.ends_the_run()
     }
 
-    pub fn is_unexpected(&self, field: &SearchTarget<'_>) -> bool {
-        let excused = field.variant.is_planted()
-            || (self.standing != StandingKind::Inside && !field.scenario.within_claims);
-        !excused || !field.scenario.expect.may_violate(&field.variant.name, self.property)
+    pub fn is_unexpected(&self, target: &SearchTarget<'_>) -> bool {
+        let excused = target.variant.is_planted()
+            || (self.standing != StandingKind::Inside && !target.scenario.within_claims);
+        !excused || !target.scenario.expect.may_violate(&target.variant.name, self.property)
     }
 }
 
@@ -176,7 +177,8 @@ mod tests {
     use crate::testing::plan;
     use fencepost_model::{Evidence, LockId, Standing};
 
-    /// Findings of ten runs, with a first violation in the third and a closest near miss of `gap`.
+    /// Builds the findings of ten runs. The third run is the first with a violation, and the closest near
+    /// miss is `gap` nanoseconds.
     fn findings(behaviours: &[u64], gap: u64) -> SearchFindings {
         let plan = Arc::new(plan(gap));
         let evidence = Evidence::NoHandOver { lock: LockId(0), since: Instant::START, bound: Span(1) };
@@ -209,9 +211,9 @@ mod tests {
         assert_eq!(all.merge(findings(&[4], 6)), 0);
         assert_eq!((all.runs, all.virtual_time, all.crashes), (30, Span(15), 3));
         assert_eq!((all.merged, all.outside, all.behaviours.len()), (6, 9, 4));
-        let (nearest, plan) = all.nearest.expect("there is one");
+        let (nearest, plan) = all.nearest.expect("all findings have a near miss");
         assert_eq!((nearest, plan.case.seed), (Span(5), 5));
-        let [found] = all.breaks.as_slice() else { panic!("they are of one kind") };
+        let [found] = all.breaks.as_slice() else { panic!("all violations are of the same kind") };
         assert_eq!((found.run, found.runs, found.violation.at), (13, 4, Instant(5)), "the 13th run of all");
     }
 }

@@ -9,7 +9,7 @@ use fencepost_sim::{FaultPlace, FaultPlaceKind, RunResult};
 use std::collections::BTreeMap;
 
 /// Messages that servers exchange periodically, whatever else happens.
-const STEADY: &[&str] = &["heartbeat", "heartbeat-reply", "ping", "pong", "hello"];
+const HEARTBEAT_KINDS: &[&str] = &["heartbeat", "heartbeat-reply", "ping", "pong", "hello"];
 
 /// A point at which a fault can be injected, with the names by which a plan refers to it.
 pub struct Named<'a> {
@@ -23,7 +23,8 @@ pub struct Named<'a> {
     pub client: Option<&'a str>,
     /// The position among points or messages of the same kind, counted from 1.
     pub nth: u32,
-    /// The number of times that the same kind of point or message occurred in earlier simulation steps.
+    /// The number of times that the same kind of point or message occurred before the current step of the
+    /// simulator's event loop.
     pub passed: u32,
     /// Whether this is the first point of its kind in its process.
     pub is_first: bool,
@@ -31,7 +32,8 @@ pub struct Named<'a> {
     pub past_neighbour: Option<Span>,
     /// Whether the point is in a client, or at a message to or from one.
     pub is_client_visible: bool,
-    /// Whether this is a heartbeat or heartbeat reply, and the process already had one in the same period.
+    /// Whether this is a heartbeat or its reply, and the process already had one within the same heartbeat
+    /// interval. Searches skip such points.
     pub is_repeated: bool,
 }
 
@@ -53,7 +55,7 @@ fn is_known(message: &str) -> bool {
 pub fn named<'a>(places: &'a [FaultPlace], cast: &'a Cast) -> Vec<Named<'a>> {
     let mut namer = Namer { cast, points: BTreeMap::new(), messages: BTreeMap::new() };
     let deliveries = deliveries(places);
-    let mut steady = Steady::of(places);
+    let mut heartbeats = Heartbeats::of(places);
     let name = |place: &'a FaultPlace| {
         let mut named = namer.name(place);
         if let FaultPlaceKind::Sent { target, arrives: Some(arrives), .. } = place.what {
@@ -61,7 +63,7 @@ pub fn named<'a>(places: &'a [FaultPlace], cast: &'a Cast) -> Vec<Named<'a>> {
                 deliveries.get(&target).and_then(|all| all.get(all.partition_point(|at| *at <= arrives)));
             named.past_neighbour = next.map(|next| next.since(arrives) + Span(1));
         }
-        named.is_repeated = steady.repeats(place);
+        named.is_repeated = heartbeats.repeats(place);
         named
     };
     places.iter().map(name).collect()
@@ -89,7 +91,7 @@ struct Namer<'a> {
 #[derive(Clone, Copy, Default)]
 struct Count {
     all: u32,
-    /// The simulation step of the latest point. `passed` is the count before that step.
+    /// The step of the simulator's event loop in which this kind of point last occurred.
     step: u64,
     passed: u32,
 }
@@ -160,15 +162,15 @@ impl<'a> Namer<'a> {
 }
 
 /// Detects injection points that only repeat an earlier heartbeat.
-struct Steady<'a> {
+struct Heartbeats<'a> {
     /// The shortest time between two messages of a kind, from the same sender to the same receiver.
     periods: BTreeMap<&'a str, Span>,
     /// The time of the last heartbeat that was not a repeat, by process and direction (`true` for sent).
     counted: BTreeMap<(ProcessId, bool), Instant>,
 }
 
-impl<'a> Steady<'a> {
-    fn of(places: &'a [FaultPlace]) -> Steady<'a> {
+impl<'a> Heartbeats<'a> {
+    fn of(places: &'a [FaultPlace]) -> Heartbeats<'a> {
         let mut last: BTreeMap<(&str, ProcessId, ProcessId), Instant> = BTreeMap::new();
         let mut periods: BTreeMap<&str, Span> = BTreeMap::new();
         for place in places {
@@ -179,8 +181,8 @@ impl<'a> Steady<'a> {
                 *period = (*period).min(gap);
             }
         }
-        periods.retain(|label, _| STEADY.contains(label));
-        Steady { periods, counted: BTreeMap::new() }
+        periods.retain(|label, _| HEARTBEAT_KINDS.contains(label));
+        Heartbeats { periods, counted: BTreeMap::new() }
     }
 
     fn repeats(&mut self, place: &FaultPlace) -> bool {
@@ -201,6 +203,7 @@ impl<'a> Steady<'a> {
     }
 }
 
+/// All points of a recorded run at which a fault can be injected, in the order in which they occurred.
 pub struct NamedPlaces<'a>(Vec<Named<'a>>);
 
 impl<'a> NamedPlaces<'a> {
@@ -218,7 +221,7 @@ impl<'a> NamedPlaces<'a> {
     /// Keeps only the injection points that involve this client: in its process, at its messages, and in its
     /// operations on servers.
     #[must_use]
-    pub fn around(mut self, client: &str) -> NamedPlaces<'a> {
+    pub fn involving(mut self, client: &str) -> NamedPlaces<'a> {
         let is_of = |owner: &str| owner.strip_prefix(client).is_some_and(|rest| rest.starts_with('.'));
         self.0.retain(|place| {
             place.process == client || place.client == Some(client) || place.owner.is_some_and(is_of)
@@ -229,7 +232,7 @@ impl<'a> NamedPlaces<'a> {
     /// Drops the injection points before the first leader election. Until then, clients only keep asking who
     /// the leader is.
     #[must_use]
-    pub fn under_a_leader(mut self, run: &RunResult) -> NamedPlaces<'a> {
+    pub fn after_first_election(mut self, run: &RunResult) -> NamedPlaces<'a> {
         let is_elected = |event: &&Event| {
             matches!(&event.kind, EventKind::Store(StoreEvent::Log { change: LogChange::Elected { .. }, .. }))
         };

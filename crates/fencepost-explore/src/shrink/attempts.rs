@@ -10,8 +10,9 @@ use fencepost_scenario::{Vocabulary, parse};
 use fencepost_sim::{RunResult, Runtime};
 
 /// The maximum number of attempts, because a user is waiting for the result.
-const MOST: u64 = 20_000;
+const MAX_ATTEMPTS: u64 = 20_000;
 
+/// Runs smaller versions of a failing scenario, and counts how many of them still fail in the same way.
 pub(super) struct Attempts<'a> {
     catalogue: &'a Catalogue,
     vocabulary: Vocabulary,
@@ -24,9 +25,6 @@ pub(super) struct Attempts<'a> {
     twins: Vec<(Twin, Vec<&'static str>)>,
     pub tried: u64,
     pub succeeded: u64,
-    /// The number of times that removing part of the scenario made the violation disappear, in the current
-    /// shrinking iteration.
-    pub vain_removals: u64,
 }
 
 impl<'a> Attempts<'a> {
@@ -48,13 +46,12 @@ impl<'a> Attempts<'a> {
             twins: Vec::new(),
             tried: 0,
             succeeded: 0,
-            vain_removals: 0,
         }
     }
 
     /// Whether the user has stopped the shrinking, or the limit on attempts is reached.
-    pub fn are_over(&self) -> bool {
-        self.stop.is_raised() || self.tried >= MOST
+    pub fn must_stop(&self) -> bool {
+        self.stop.is_raised() || self.tried >= MAX_ATTEMPTS
     }
 
     pub fn signature(&self) -> &ViolationSignature {
@@ -75,9 +72,9 @@ impl<'a> Attempts<'a> {
         self.signature.violation(&result).is_some().then_some(result)
     }
 
-    /// Registers control runs (twins), which must violate nothing new as the scenario shrinks. Skips those
-    /// that cannot run `draft`.
-    pub fn watch(&mut self, twins: Vec<Twin>, draft: &ScenarioDraft) {
+    /// Registers control runs (twins): copies of the scenario with one suspected cause removed. They must
+    /// violate nothing new as the scenario shrinks. Twins that are invalid for `draft` are skipped.
+    pub fn add_twins(&mut self, twins: Vec<Twin>, draft: &ScenarioDraft) {
         for twin in twins {
             if let Some(broken) = self.broken_by(&twin, draft) {
                 self.twins.push((twin, broken));
@@ -86,11 +83,11 @@ impl<'a> Attempts<'a> {
     }
 
     /// Describes each change that prevents the violation in the smallest scenario, such as "without faults".
-    pub fn survivors(&self) -> Vec<String> {
+    pub fn preventing_changes(&self) -> Vec<String> {
         self.twins
             .iter()
             .filter(|(_, broken)| !broken.contains(&self.signature.property))
-            .map(|(twin, _)| twin.words())
+            .map(|(twin, _)| twin.description())
             .collect()
     }
 
@@ -115,18 +112,19 @@ impl<'a> Attempts<'a> {
     }
 
     /// Runs a draft scenario and counts the attempt. Returns the result only if the violation remains and no
-    /// control run (twin) violates anything new.
+    /// control run (twin) violates anything new. Runs nothing once shrinking is stopped or out of attempts.
     pub fn attempt(&mut self, draft: &ScenarioDraft) -> Option<RunResult> {
-        self.tried += 1;
-        let result = self.run(draft).filter(|_| self.twins_survive(draft));
-        if result.is_some() {
-            self.succeeded += 1;
+        if self.must_stop() {
+            return None;
         }
-        result
+        self.tried += 1;
+        let result = self.run(draft).filter(|_| self.twins_survive(draft))?;
+        self.succeeded += 1;
+        Some(result)
     }
 
     /// Runs the final draft once more, with recording. Fails if fencepost itself panics.
-    pub fn conclude(&self, draft: &ScenarioDraft) -> Result<(Plan, RunResult), String> {
+    pub fn record_final_run(&self, draft: &ScenarioDraft) -> Result<(Plan, RunResult), String> {
         let plan = self.plan_of(draft).ok_or("the smallest draft is not a valid scenario")?;
         let result = run_guarded(self.catalogue, &plan, self.runtime, true)?;
         Ok((plan, result))

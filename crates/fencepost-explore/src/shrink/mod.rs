@@ -22,7 +22,8 @@ mod twin;
 pub use size::RunSize;
 
 use crate::guarded_run::run_guarded;
-use crate::{Catalogue, Refused, ReplayError, ScenarioIndex, StandingKind, StopFlag, plan_of};
+use crate::replay::case_of;
+use crate::{Catalogue, Refused, ReplayError, ScenarioIndex, StandingKind, StopFlag};
 use attempts::Attempts;
 use fencepost_model::{CaseId, Cast, Evidence, OwnerId, Plan, ProcessRole, Violation, property_name};
 use fencepost_scenario::Scenario;
@@ -40,11 +41,12 @@ pub struct ViolationSignature {
     /// Whether the violation involves the probe, an extra client that requests every lock at the end of a
     /// run. Shrinking must not bring in the probe, because real systems have none.
     pub needs_probe: bool,
-    /// The kind of evidence, such as a dead holder or a leftover key, and a number that distinguishes its
-    /// subtypes.
+    /// The kind of evidence, such as a dead holder or a leftover key, and a number for its details, such as
+    /// which call gave a false reply.
     symptom: (Discriminant<Evidence>, u8),
 }
 
+/// The smallest scenario that still shows a violation, with statistics on how it was found.
 pub struct Shrunk {
     pub signature: ViolationSignature,
     pub before: RunSize,
@@ -52,8 +54,6 @@ pub struct Shrunk {
     pub attempts: u64,
     /// The number of attempts that still showed the violation.
     pub successes: u64,
-    /// The number of failed attempts to remove a fault, client or owner in the last shrinking iteration.
-    pub vain_removals: u64,
     /// Whether shrinking was interrupted before it finished.
     pub stopped: bool,
     /// Changes that prevent the violation in the smallest run, such as "without the bug".
@@ -81,13 +81,9 @@ pub fn shrink(
     runtime: Runtime,
     stop: &StopFlag,
 ) -> Result<Shrunk, ReplayError> {
-    let (plan, scenario) = plan_of(catalogue, index, what)?;
-    let Some(scenario) = scenario else {
-        let help = "name a case, such as `pause-past-lease/plain@0`";
-        return Err(Refused::bad(format!("`{what}` is a plan, not a run of a scenario"), help).into());
-    };
+    let (plan, scenario) = case_of(catalogue, index, what)?;
     let result = run_guarded(catalogue, &plan, runtime, false).map_err(ReplayError::Internal)?;
-    shrink_found(catalogue, &scenario, &plan, &what_to_keep(&result, property, what)?, runtime, stop)
+    shrink_found(catalogue, &scenario, &plan, &violation_to_keep(&result, property, what)?, runtime, stop)
 }
 
 /// Shrinks a plan that a search has derived from this scenario, and keeps the given violation.
@@ -117,19 +113,20 @@ pub fn shrink_found(
         let help = "a scenario `within = \"claims\"` keeps its faults in bounds: leave that key out";
         return Err(Refused::bad(message, help).into());
     };
-    attempts.watch(twin::Twin::all(catalogue, scenario, plan, signature.property), &draft);
+    attempts.add_twins(twin::Twin::all(catalogue, scenario, plan, signature.property), &draft);
     let mut draft = passes::smallest(draft, first, &mut attempts);
     (draft.title, draft.about) = (title::title(&draft.faults, signature.property), String::new());
-    let (smallest_plan, smallest) = attempts.conclude(&draft).map_err(ReplayError::Internal)?;
-    let violation = signature.violation(&smallest).expect("every run that is kept has it").clone();
+    let (smallest_plan, smallest) = attempts.record_final_run(&draft).map_err(ReplayError::Internal)?;
+    let violation =
+        signature.violation(&smallest).expect("shrinking keeps only runs that show the violation").clone();
     Ok(Shrunk {
         before: RunSize::of(plan, &result),
         after: RunSize::of(&smallest_plan, &smallest),
         attempts: attempts.tried,
         successes: attempts.succeeded,
-        vain_removals: attempts.vain_removals,
-        stopped: attempts.are_over(),
-        holds: attempts.survivors(),
+
+        stopped: attempts.must_stop(),
+        holds: attempts.preventing_changes(),
         cast: smallest.cast.clone(),
         violation,
         text: draft.text(&properties_of(&broken_in(&smallest))),
@@ -140,7 +137,7 @@ pub fn shrink_found(
 }
 
 /// The violation to keep: that of the given property, or the most severe one.
-pub(crate) fn what_to_keep(
+pub(crate) fn violation_to_keep(
     result: &RunResult,
     property: Option<&str>,
     what: &str,
@@ -188,12 +185,13 @@ fn broken_in(result: &RunResult) -> Vec<ViolationSignature> {
             standings.map(|violation| ViolationSignature::of(report.property, violation, &result.cast))
         })
         .collect();
-    broken.sort_by_key(|signature| (gravity(signature), signature.property, signature.needs_probe));
+    broken.sort_by_key(|signature| (severity_rank(signature), signature.property, signature.needs_probe));
     broken
 }
 
-/// Sort key: violations inside the claims first, then those with damage, then the others.
-pub(crate) fn gravity(signature: &ViolationSignature) -> (bool, usize) {
+/// The sort key for violations, most severe first: those inside the claims, then those that damage data, then
+/// the others.
+pub(crate) fn severity_rank(signature: &ViolationSignature) -> (bool, usize) {
     const ORDER: [&str; 5] = [
         property_name::EXCLUSIVE_EFFECT,
         property_name::NO_LOST_UPDATE,

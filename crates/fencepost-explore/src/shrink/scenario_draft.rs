@@ -10,7 +10,7 @@ use toml::{Table, Value};
 /// The TOML tables that are copied from the scenario, in the order in which they are written.
 const TABLES: [&str; 5] = ["network", "disk", "clock", "workload", "budget"];
 
-/// A run as a scenario file.
+/// The editable parts of a scenario file that reproduces a single run.
 #[derive(Clone, Debug)]
 pub struct ScenarioDraft {
     pub(super) title: String,
@@ -49,7 +49,7 @@ impl ScenarioDraft {
 
     /// Builds a draft from a plan that was generated from this scenario.
     pub(super) fn of(plan: &Plan, scenario: &Scenario) -> ScenarioDraft {
-        let mut file: Table = scenario.text().parse().expect("a scenario is TOML");
+        let mut file: Table = scenario.text().parse().expect("the scenario was parsed from this text");
         merge_workload(&mut file, &plan.case.variant);
         let table = |name: &'static str| Some((name, file.get(name)?.as_table()?.clone()));
         let variant = scenario.variant(&plan.case.variant).expect("the plan was drawn from this scenario");
@@ -103,7 +103,7 @@ impl ScenarioDraft {
         if self.progress_bound != Span::from_secs(60) {
             let _ = writeln!(text, "progress-bound = \"{}\"", self.progress_bound);
         }
-        text += &self.who();
+        text += &self.clients_table();
         for name in TABLES {
             let Some(table) = self.tables.get(name).filter(|table| !table.is_empty()) else { continue };
             let _ = writeln!(text, "\n[{name}]");
@@ -111,7 +111,7 @@ impl ScenarioDraft {
                 let _ = writeln!(text, "{key} = {value}");
             }
         }
-        text += &self.what();
+        text += &self.variant_table();
         for fault in &self.faults {
             let _ = write!(text, "\n[[fault]]\n{}", write_fault(fault));
         }
@@ -121,9 +121,9 @@ impl ScenarioDraft {
         text
     }
 
-    fn who(&self) -> String {
+    fn clients_table(&self) -> String {
         let in_order =
-            self.clients.iter().enumerate().all(|(place, name)| *name == format!("c{}", place + 1));
+            self.clients.iter().enumerate().all(|(index, name)| *name == format!("c{}", index + 1));
         let who = if in_order {
             format!("count = {}", self.clients.len())
         } else {
@@ -135,7 +135,7 @@ impl ScenarioDraft {
     }
 
     /// The TOML table for the variant under test.
-    fn what(&self) -> String {
+    fn variant_table(&self) -> String {
         let mut text = format!("\n[variant.{}]\nlock = \"{}\"\n", self.variant, self.lock);
         if !self.settings.is_empty() {
             let plain = |(name, value): &(String, SettingValue)| format!("{name} = {}", value.to_toml());
@@ -163,8 +163,9 @@ impl ScenarioDraft {
 fn merge_workload(file: &mut Table, variant: &str) -> Option<()> {
     const LOCK_KEYS: [&str; 3] = ["lock", "locks", "takes"];
     let variants = file.get("variant")?;
-    let variant =
-        variants.get(variant).or_else(|| variants.get(variant.split_once(crate::external_locks::AS)?.1))?;
+    let variant = variants
+        .get(variant)
+        .or_else(|| variants.get(variant.split_once(crate::external_locks::STAND_IN_SEPARATOR)?.1))?;
     let own = variant.get("workload")?.as_table()?.clone();
     let shared = file.entry("workload").or_insert(Value::Table(Table::new())).as_table_mut()?;
     if LOCK_KEYS.iter().any(|key| own.contains_key(*key)) {

@@ -3,7 +3,8 @@
 use fencepost_model::{Call, ClientEvent, EventKind, Instant, Plan, ProcessRole, Span};
 use fencepost_sim::{FaultOutcome, RunResult};
 
-/// The size of a run, as far as it matters to a reader.
+/// The numbers of clients, servers, operations and faults in a run. They are shown before and after
+/// shrinking.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RunSize {
     pub clients: usize,
@@ -33,7 +34,11 @@ impl RunSize {
             clients: plan.clients.len(),
             servers: servers.count(),
             operations: result.history.iter().filter(|event| is_acquire(&event.kind)).count(),
-            faults: result.fates.iter().filter(|fate| matches!(fate, FaultOutcome::Fired { .. })).count(),
+            faults: result
+                .fates
+                .iter()
+                .filter(|outcome| matches!(outcome, FaultOutcome::Fired { .. }))
+                .count(),
             events: result.events,
             length: plan.length.min(result.ended_at.since(Instant::START)),
         }

@@ -51,13 +51,14 @@ pub struct PropertyChange {
 pub enum ChangeKind {
     /// The result got worse, from the first level to the second.
     Worse(BreakLevel, BreakLevel),
-    /// The result got worse, but the older sweep did not run the seed that shows it.
+    /// The result looks worse, but only on a seed that the older sweep did not run.
     Uncovered(BreakLevel, BreakLevel),
     Better(BreakLevel, BreakLevel),
     /// The severity is unchanged, but a different number of runs broke the property.
     Moved,
 }
 
+/// The differences between the results of an older and a newer sweep.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Comparison {
     /// The changed properties, in the order of the newer sweep.
@@ -74,17 +75,11 @@ impl Comparison {
     pub fn of(before: &[StoredRow], now: &[StoredRow]) -> Comparison {
         let mut comparison = Comparison::default();
         let name = |row: &StoredRow| format!("{}/{}", row.head.scenario, row.head.variant);
-        let twin = |rows: &'_ [StoredRow], row: &StoredRow| {
-            rows.iter().position(|other| {
-                other.head.scenario == row.head.scenario && other.head.variant == row.head.variant
-            })
-        };
         for row in now {
-            let Some(place) = twin(before, row) else {
+            let Some(older) = same_variant(before, row) else {
                 comparison.new.push(name(row));
                 continue;
             };
-            let older = &before[place];
             let id = &row.head.scenario;
             if older.of.digest != row.of.digest && !comparison.edited.contains(id) {
                 comparison.edited.push(id.clone());
@@ -92,7 +87,7 @@ impl Comparison {
             let changes = row.properties.iter().filter_map(|property| change(older, row, property));
             comparison.changes.extend(changes);
         }
-        let gone = before.iter().filter(|row| twin(now, row).is_none());
+        let gone = before.iter().filter(|row| same_variant(now, row).is_none());
         comparison.gone = gone.map(name).collect();
         comparison
     }
@@ -108,12 +103,18 @@ impl PropertyChange {
     }
 }
 
+/// Finds the row of another sweep that has the same scenario and variant.
+fn same_variant<'a>(rows: &'a [StoredRow], row: &StoredRow) -> Option<&'a StoredRow> {
+    rows.iter()
+        .find(|other| other.head.scenario == row.head.scenario && other.head.variant == row.head.variant)
+}
+
 fn change(before: &StoredRow, now: &StoredRow, property: &StoredProperty) -> Option<PropertyChange> {
     let empty = StoredProperty::empty(&property.property);
     let older = before.property(&property.property).unwrap_or(&empty);
-    let (was, (is, seed)) = (step(older).0, step(property));
+    let (was, (is, seed)) = (break_level(older).0, break_level(property));
     let kind = if is > was {
-        let both_ran = seed.is_some_and(|seed| before.seeds().contains(seed));
+        let both_ran = seed.is_some_and(|seed| before.head.seeds.contains(seed));
         if both_ran { ChangeKind::Worse(was, is) } else { ChangeKind::Uncovered(was, is) }
     } else if is < was {
         ChangeKind::Better(was, is)
@@ -133,7 +134,7 @@ fn change(before: &StoredRow, now: &StoredRow, property: &StoredProperty) -> Opt
 }
 
 /// How badly a property broke, and the first seed that shows it.
-fn step(property: &StoredProperty) -> (BreakLevel, Option<u64>) {
+fn break_level(property: &StoredProperty) -> (BreakLevel, Option<u64>) {
     let inside = property.standings.iter().find(|one| one.standing == StandingKind::Inside);
     match (inside, property.first) {
         (Some(inside), _) => (BreakLevel::Inside, Some(inside.example.seed)),

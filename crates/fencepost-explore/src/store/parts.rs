@@ -4,10 +4,10 @@ use super::files::{Head, quoted};
 use super::read::{RUN_FILE, StoredSweep, entries};
 use crate::{Partition, Refused};
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// At most this many missing parts are listed with their commands.
-const LISTED: usize = 8;
+const MAX_LISTED: usize = 8;
 
 /// Opens the parts of a split sweep. Each of `folders` holds either one part, or a subfolder per part.
 pub fn open_parts(folders: &[PathBuf]) -> Result<Vec<StoredSweep>, Refused> {
@@ -17,26 +17,21 @@ pub fn open_parts(folders: &[PathBuf]) -> Result<Vec<StoredSweep>, Refused> {
             parts.push(StoredSweep::open(folder)?);
             continue;
         }
-        let inside = parts_inside(folder)?;
+        let mut inside = entries(folder)?;
+        inside.retain(|dir| dir.join(RUN_FILE).is_file());
         if inside.is_empty() {
             let message = format!("`{}` contains no part of a run", folder.display());
             return Err(Refused::bad(message, "parts come from `fencepost run … --partition K/N --out DIR`"));
         }
-        parts.extend(inside);
+        for dir in inside {
+            parts.push(StoredSweep::open(&dir)?);
+        }
     }
     Ok(parts)
 }
 
-fn parts_inside(folder: &Path) -> Result<Vec<StoredSweep>, Refused> {
-    entries(folder)?
-        .iter()
-        .filter(|dir| dir.join(RUN_FILE).is_file())
-        .map(|dir| StoredSweep::open(dir))
-        .collect()
-}
-
 /// Sorts the parts by number. Fails unless all parts of one sweep are there, each of them once.
-pub(super) fn complete(parts: &[StoredSweep]) -> Result<Vec<&StoredSweep>, Refused> {
+pub(super) fn complete_set(parts: &[StoredSweep]) -> Result<Vec<&StoredSweep>, Refused> {
     let mut known: BTreeMap<u64, &StoredSweep> = BTreeMap::new();
     let mut of = None;
     for stored in parts {
@@ -62,30 +57,26 @@ pub(super) fn complete(parts: &[StoredSweep]) -> Result<Vec<&StoredSweep>, Refus
         }
     }
     let of = of.ok_or_else(|| Refused::bad("there is nothing to merge", "name the folders of the parts"))?;
-    let known: Vec<&StoredSweep> = known.into_values().collect();
-    known.iter().try_for_each(|other| belong_together(known[0], other))?;
-    let is_finished = |part: &u64| {
-        known.iter().any(|stored| {
-            stored.head.finished.is_some() && stored.head.partition == Some(Partition { part: *part, of })
-        })
-    };
+    let is_finished = |part: &u64| known.get(part).is_some_and(|stored| stored.head.finished.is_some());
     let missing: Vec<Partition> =
         (1..=of).filter(|part| !is_finished(part)).map(|part| Partition { part, of }).collect();
-    if missing.is_empty() { Ok(known) } else { Err(lacking(&known, &missing)) }
+    let known: Vec<&StoredSweep> = known.into_values().collect();
+    known.iter().try_for_each(|other| belong_together(known[0], other))?;
+    if missing.is_empty() { Ok(known) } else { Err(missing_parts_error(&known, &missing)) }
 }
 
 /// Names the parts that are missing or unfinished, with the commands that run them.
-fn lacking(known: &[&StoredSweep], missing: &[Partition]) -> Refused {
+fn missing_parts_error(known: &[&StoredSweep], missing: &[Partition]) -> Refused {
     let names: Vec<String> = missing.iter().map(Partition::to_string).collect();
     let message = match names.as_slice() {
         [one] => format!("part {one} is missing or not finished"),
         names => format!("{} parts are missing or not finished: {}", names.len(), names.join(", ")),
     };
     let mut help = "run what is missing, then merge again".to_owned();
-    for part in missing.iter().take(LISTED) {
+    for part in missing.iter().take(MAX_LISTED) {
         help += &format!("\n    {}", command(known, *part));
     }
-    if let Some(more) = missing.len().checked_sub(LISTED).filter(|more| *more > 0) {
+    if let Some(more) = missing.len().checked_sub(MAX_LISTED).filter(|more| *more > 0) {
         help += &format!("\n    and {more} more");
     }
     Refused::bad(message, help)

@@ -3,9 +3,9 @@
 use super::files::{StoredFault, StoredRun, StoredUnclear, StoredViolation};
 use super::text_renderer::TextRenderer;
 use crate::FatalRun;
-use crate::run_monitor::violation_by;
+use crate::run_monitor::fatal_violation;
 use fencepost_model::{
-    CaseId, Cast, Evidence, Finding, Instant, Plan, PropertyReport, Span, UnclearReason, Verdict, Violation,
+    CaseId, Cast, Evidence, Instant, Plan, PropertyReport, Span, UnclearReason, Verdict, Violation,
     property_name,
 };
 use fencepost_sim::{FaultOutcome, RunResult};
@@ -25,7 +25,7 @@ impl StoredRun {
             ..StoredRun::named(&plan.case)
         };
         for report in &result.judgement.properties {
-            run.take(report, &result.cast, renderer);
+            run.add_verdict(report, &result.cast, renderer);
         }
         run
     }
@@ -36,11 +36,11 @@ impl StoredRun {
     }
 
     /// Converts a run that hangs or ends the process. Nothing else is known about it.
-    pub(crate) fn lost(case: &CaseId, lost: &FatalRun, renderer: &dyn TextRenderer) -> StoredRun {
-        let violation = violation_by(&lost.finding);
+    pub(crate) fn fatal(case: &CaseId, lost: &FatalRun, renderer: &dyn TextRenderer) -> StoredRun {
+        let violation = fatal_violation(&lost.finding);
         let stored = StoredViolation::of(property_name::WELL_BEHAVED, &violation, &Cast::default(), renderer);
-        let finding: Option<Finding> = Some(lost.finding.clone());
-        StoredRun { broken: vec![stored], lost: finding, ..StoredRun::named(case) }
+
+        StoredRun { broken: vec![stored], lost: Some(lost.finding.clone()), ..StoredRun::named(case) }
     }
 
     fn named(case: &CaseId) -> StoredRun {
@@ -48,7 +48,7 @@ impl StoredRun {
         StoredRun { scenario, variant, seed, ..StoredRun::default() }
     }
 
-    fn take(&mut self, report: &PropertyReport, cast: &Cast, renderer: &dyn TextRenderer) {
+    fn add_verdict(&mut self, report: &PropertyReport, cast: &Cast, renderer: &dyn TextRenderer) {
         let property = report.property;
         match &report.verdict {
             Verdict::Holds => {}
@@ -67,7 +67,7 @@ impl StoredRun {
 
     /// Serialises the run as a line of `runs.jsonl`, including the line break.
     pub(crate) fn line(&self) -> Vec<u8> {
-        let mut line = serde_json::to_vec(self).expect("a stored run has no maps with odd keys");
+        let mut line = serde_json::to_vec(self).expect("all map keys of a stored run are strings");
         line.push(b'\n');
         line
     }
@@ -101,16 +101,16 @@ fn lasted(evidence: &Evidence) -> Option<Span> {
 
 fn faults(plan: &Plan, fates: &[FaultOutcome]) -> Vec<StoredFault> {
     let mut faults: Vec<StoredFault> = Vec::new();
-    for (fault, fate) in plan.faults.iter().zip(fates) {
+    for (fault, outcome) in plan.faults.iter().zip(fates) {
         let word = fault.what.word();
-        let place = faults.iter().position(|known| known.word == word).unwrap_or_else(|| {
+        let index = faults.iter().position(|known| known.word == word).unwrap_or_else(|| {
             faults.push(StoredFault { word: word.to_owned(), ..StoredFault::default() });
             faults.len() - 1
         });
-        match fate {
-            FaultOutcome::Fired { .. } => faults[place].fired += 1,
-            FaultOutcome::NotFired => faults[place].not_fired += 1,
-            FaultOutcome::NotOffered => faults[place].not_offered += 1,
+        match outcome {
+            FaultOutcome::Fired { .. } => faults[index].fired += 1,
+            FaultOutcome::NotFired => faults[index].not_fired += 1,
+            FaultOutcome::NotOffered => faults[index].not_offered += 1,
         }
     }
     faults

@@ -11,8 +11,8 @@
 use super::files::{Finished, Head, STORE_FORMAT};
 use super::read::{RUN_FILE, RUNS_FILE, StoredSweep};
 use super::text_renderer::TextRenderer;
-use crate::external_locks::is_comparison;
-use crate::{NotRepeated, Refused, StopFlag, Summary};
+use crate::scenario_index::is_in_folder;
+use crate::{COMPARISON, NotRepeated, Refused, StopFlag, Summary};
 use fencepost_scenario::Scenario;
 use std::collections::BTreeMap;
 use std::fs::{self, File, OpenOptions};
@@ -21,10 +21,11 @@ use std::path::{Path, PathBuf};
 use std::sync::{Condvar, Mutex, MutexGuard};
 
 /// The number of chunks that a thread may be ahead of the slowest one.
-const AHEAD: u64 = 256;
+const MAX_CHUNKS_AHEAD: u64 = 256;
 /// The marker file in a folder that is being written. Its content identifies the writer.
 pub(crate) const WRITING: &str = "writing";
 
+/// Writes the runs and the first violations of one sweep to a folder. All threads of the sweep share it.
 pub struct Store {
     pub dir: PathBuf,
     /// Renders the descriptions and diagrams of stored violations.
@@ -36,7 +37,7 @@ pub struct Store {
     token: String,
     state: Mutex<State>,
     /// Notified whenever lines were written.
-    moved: Condvar,
+    progressed: Condvar,
 }
 
 /// Selects the runs that are stored with measurements. These need more space than everything else.
@@ -77,7 +78,7 @@ impl Store {
     ) -> Result<Store, Refused> {
         clear_unfinished(dir, &head)?;
         begin(dir, token)?;
-        place(&dir.join(RUN_FILE), &json(&head))?;
+        write_atomically(&dir.join(RUN_FILE), &json(&head))?;
         let path = dir.join(RUNS_FILE);
         let file = OpenOptions::new().append(true).create_new(true).open(&path);
         let mut file = file.map_err(|error| cannot_write(&path, &error))?;
@@ -91,7 +92,7 @@ impl Store {
             measured,
             head,
             state: Mutex::new(state),
-            moved: Condvar::new(),
+            progressed: Condvar::new(),
         })
     }
 
@@ -112,20 +113,26 @@ impl Store {
 
     /// Whether the runs of this scenario are stored with measurements.
     pub(crate) fn measures(&self, scenario: &Scenario) -> bool {
-        self.measured == MeasurementScope::All || is_comparison(&scenario.path)
+        self.measured == MeasurementScope::All || is_in_folder(&scenario.path, COMPARISON)
     }
 
-    /// Adds lines to write before this chunk, or at the end if there is no such chunk.
+    /// Queues extra lines for `runs.jsonl`. They are written before the chunk of runs with this number, or at
+    /// the end if there is no such chunk.
     pub(crate) fn before(&self, chunk: u64, lines: &[u8]) {
         self.state().before.entry(chunk).or_default().extend_from_slice(lines);
     }
 
-    /// Queues a chunk and writes all that are next in order. Blocks while this chunk is too far ahead.
+    /// Queues the lines for one numbered chunk of runs, and writes every chunk whose predecessors are
+    /// written. Blocks while this chunk is too far ahead of the others.
     pub(crate) fn chunk(&self, number: u64, lines: Vec<u8>, stop: &StopFlag) {
         let mut state = self.state();
-        while number >= state.next + AHEAD && !stop.is_raised() && state.failed.is_none() {
+        while number >= state.next + MAX_CHUNKS_AHEAD && !stop.is_raised() && state.failed.is_none() {
             let wait = std::time::Duration::from_millis(50);
-            state = self.moved.wait_timeout(state, wait).expect("no thread panics while it writes").0;
+            state = self
+                .progressed
+                .wait_timeout(state, wait)
+                .expect("no thread panics while it holds the mutex")
+                .0;
         }
         state.waiting.insert(number, lines);
         let mut ready = Vec::new();
@@ -139,7 +146,7 @@ impl Store {
         if state.failed.is_some() {
             stop.raise();
         }
-        self.moved.notify_all();
+        self.progressed.notify_all();
     }
 
     fn append(&self, state: &mut State, lines: &[u8]) {
@@ -184,7 +191,7 @@ impl Store {
             exit: summary.exit,
         };
         let head = Head { finished: Some(finished), ..self.head.clone() };
-        let finished = place(&self.dir.join(RUN_FILE), &json(&head));
+        let finished = write_atomically(&self.dir.join(RUN_FILE), &json(&head));
         state.failed = finished.as_ref().err().cloned();
         finished?;
         let marker = self.dir.join(WRITING);
@@ -192,7 +199,7 @@ impl Store {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("no thread panics while it writes")
+        self.state.lock().expect("no thread panics while it holds the mutex")
     }
 }
 
@@ -204,7 +211,7 @@ pub(crate) fn begin(dir: &Path, token: &str) -> Result<(), Refused> {
         let message = format!("`{}` is not empty", dir.display());
         return Err(Refused::bad(message, "name another folder: nothing is overwritten"));
     }
-    place(&dir.join(WRITING), token.as_bytes())
+    write_atomically(&dir.join(WRITING), token.as_bytes())
 }
 
 pub(crate) fn first_line() -> String {
@@ -230,21 +237,21 @@ fn clear(dir: &Path) -> Result<(), Refused> {
 }
 
 /// Replaces a file atomically: other processes see either the old content or the new.
-pub(crate) fn place(path: &Path, bytes: &[u8]) -> Result<(), Refused> {
-    let beside = path.with_extension("tmp");
-    let written = File::create(&beside).and_then(|mut file| {
+pub(crate) fn write_atomically(path: &Path, bytes: &[u8]) -> Result<(), Refused> {
+    let temporary = path.with_extension("tmp");
+    let written = File::create(&temporary).and_then(|mut file| {
         file.write_all(bytes)?;
         file.sync_all()
     });
-    written.and_then(|()| fs::rename(&beside, path)).map_err(|error| {
-        let _ = fs::remove_file(&beside);
+    written.and_then(|()| fs::rename(&temporary, path)).map_err(|error| {
+        let _ = fs::remove_file(&temporary);
         cannot_write(path, &error)
     })
 }
 
 /// Formats a small value as pretty-printed JSON.
 pub(crate) fn json<T: serde::Serialize>(value: &T) -> Vec<u8> {
-    let mut text = serde_json::to_vec_pretty(value).expect("stored forms have no maps with odd keys");
+    let mut text = serde_json::to_vec_pretty(value).expect("all map keys of stored types are strings");
     text.push(b'\n');
     text
 }

@@ -31,8 +31,6 @@ pub struct TimeSample {
 pub struct LogSource {
     /// The log's file name as given in the advice file. Several files are separated by commas.
     pub file: String,
-    /// The number of lines that were understood, whether or not they report a pause.
-    pub understood: usize,
     pub unreadable_lines: usize,
     /// The first few unreadable lines: their 1-based numbers, counted across all files, and their truncated
     /// text.
@@ -49,7 +47,8 @@ pub(super) fn sample(name: &str, section: &Section<'_>, errors: &mut Diagnostics
     Some(TimeSample { over, count, ..of_points(&points, given) })
 }
 
-/// Builds a sample from quantiles; `shown` contains those that are reported.
+/// Builds a sample whose distribution passes through all of `points`. Reports list only the quantiles in
+/// `shown`.
 fn of_points(points: &[Point], shown: Vec<(&'static str, Span)>) -> TimeSample {
     let points: Vec<(u32, Span)> =
         points.iter().map(|(_, rank, value)| (*rank, Span(value.unsigned_abs()))).collect();
@@ -90,12 +89,8 @@ pub(super) fn pauses(
         errors.add("no-pauses", from.span(), message, label, help);
         return None;
     }
-    let from = LogSource {
-        file: names,
-        understood: log.understood(),
-        unreadable_lines: log.unreadable_lines,
-        examples: log.examples.clone(),
-    };
+    let from =
+        LogSource { file: names, unreadable_lines: log.unreadable_lines, examples: log.examples.clone() };
     Some(TimeSample { over: log.covered_time.or(over), from: Some(from), ..of_log(&log) })
 }
 
@@ -125,7 +120,7 @@ fn read_all(files: &[Word<'_>], logs: &Logs<'_>, errors: &mut Diagnostics) -> Op
             Err(why) => {
                 let message = format!("the log {} cannot be read", words::quote(file.text));
                 let help = "write its path as seen from the advice file";
-                errors.add("unreadable-log", file.span.clone(), message, words::clip_to(&why, 100), help);
+                errors.add("unreadable-log", file.span.clone(), message, words::truncate(&why, 100), help);
             }
         }
     }

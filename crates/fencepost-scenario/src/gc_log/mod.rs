@@ -21,7 +21,7 @@ use crate::words;
 use classic::Entry;
 use fencepost_model::Span;
 use regex::Regex;
-use stamp::{Clock, Form};
+use stamp::{Clock, LogFormat};
 
 /// How much longer, due to rounding, a GC pause can appear than the stop-the-world period that contains it.
 const ROUNDING: Span = Span::from_millis(1);
@@ -48,12 +48,7 @@ pub struct GcLog {
 
 impl GcLog {
     pub fn lines(&self) -> usize {
-        self.understood() + self.unreadable_lines
-    }
-
-    /// The number of lines that were understood, whether or not they report a pause.
-    pub fn understood(&self) -> usize {
-        self.pause_lines + self.other_lines
+        self.pause_lines + self.other_lines + self.unreadable_lines
     }
 }
 
@@ -61,7 +56,7 @@ impl GcLog {
 enum Line {
     /// The collector paused the application.
     Pause(Span),
-    /// Two pauses of one collection.
+    /// The two pauses of one collection in Go: at its start and at its end.
     Pauses(Span, Span),
     /// The runtime stopped all threads, for whatever reason.
     Stop(Span),
@@ -80,11 +75,8 @@ enum Line {
 /// Reads a log. This never fails: lines that look like a stop but cannot be read are counted.
 pub fn parse_gc_log(log: &[u8]) -> GcLog {
     let mut reader = Reader::default();
-    let mut rest = log;
-    while !rest.is_empty() {
-        let end = rest.iter().position(|byte| *byte == b'\n').unwrap_or(rest.len());
-        reader.line(&String::from_utf8_lossy(&rest[..end]));
-        rest = rest.get(end + 1..).unwrap_or_default();
+    for line in log.split_inclusive(|byte| *byte == b'\n') {
+        reader.line(&String::from_utf8_lossy(line.strip_suffix(b"\n").unwrap_or(line)));
     }
     reader.end()
 }
@@ -111,17 +103,18 @@ impl Reader {
         self.number += 1;
         let text = prefix::message(raw);
         if let Some(line) = other::line(&text) {
-            self.stamp(stamp::uptime(&text, Form::Go), raw);
+            self.stamp(stamp::uptime(&text, LogFormat::Go), raw);
             return self.take(line, self.number, raw);
         }
         if let Some(line) = unified::line(&text) {
             // Try both timestamp formats, because "threads were stopped" lines also occur in logs from before
             // JDK 9.
-            let uptime = stamp::uptime(&text, Form::Unified).or_else(|| stamp::uptime(&text, Form::Classic));
+            let uptime =
+                stamp::uptime(&text, LogFormat::Unified).or_else(|| stamp::uptime(&text, LogFormat::Classic));
             self.stamp(uptime, raw);
             return self.take(line, self.number, raw);
         }
-        self.stamp(stamp::uptime(&text, Form::Classic), raw);
+        self.stamp(stamp::uptime(&text, LogFormat::Classic), raw);
         let is_part = self.entry.as_ref().is_some_and(Entry::contains_next);
         let begins = classic::begins(&text).filter(|_| !is_part);
         if let Some(entry) = &mut self.entry {
@@ -131,7 +124,7 @@ impl Reader {
             return self.take(classic::detail(&text), self.number, raw);
         };
         self.end_of_entry();
-        self.entry = Some(Entry::new(self.number, words::clip_to(raw, SHOWN), &text[at..]));
+        self.entry = Some(Entry::new(self.number, words::truncate(raw, SHOWN), &text[at..]));
     }
 
     /// Records when a line was written. If the time decreases, the runtime was started again.
@@ -163,7 +156,7 @@ impl Reader {
             Line::Unknown => {
                 self.log.unreadable_lines += 1;
                 if self.log.examples.len() < EXAMPLES {
-                    self.log.examples.push((number, words::clip_to(line, SHOWN)));
+                    self.log.examples.push((number, words::truncate(line, SHOWN)));
                 }
             }
             _ => self.log.pause_lines += 1,

@@ -19,9 +19,9 @@ fn options_become_settings_and_keep_their_places() {
     let chosen = mine.preset.as_ref().expect("it came from a preset");
     assert_eq!(chosen.preset.name, "library");
     assert_eq!(chosen.options.span("expireAfter"), Span::from_secs(5));
-    let place = chosen.place("expireAfter").expect("it is written");
+    let place = chosen.position("expireAfter").expect("it is written");
     assert_eq!(&text[place], "expireAfter = \"5s\"");
-    assert_eq!(chosen.place("driftFactor"), None, "it is not written");
+    assert_eq!(chosen.position("driftFactor"), None, "it is not written");
 }
 
 #[test]
@@ -39,7 +39,7 @@ fn settings_beside_a_preset_override_it() {
 }
 
 #[test]
-fn what_is_wrong_is_told_where_it_stands() {
+fn invalid_presets_and_options_are_reported() {
     let wrong = |lock: &str| error_text(&file(lock, ""));
     let text = wrong("{ preset = \"libary\" }");
     assert!(text.contains("unknown preset `libary`") && text.contains("did you mean `library`?"), "{text}");
