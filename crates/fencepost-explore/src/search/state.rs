@@ -1,6 +1,7 @@
 //! Saves a search in a small file, so that it can continue later.
 
 use super::{SearchFindings, SearchProgress, SearchTarget, Strategy};
+use crate::tally::Crash;
 use fencepost_model::{Plan, Span};
 use serde::{Deserialize, Serialize};
 use std::fs;
@@ -8,7 +9,7 @@ use std::io;
 use std::path::Path;
 use std::sync::Arc;
 
-const FORMAT: u32 = 1;
+const FORMAT: u32 = 2;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -21,6 +22,9 @@ pub struct SearchState {
     runs: u64,
     virtual_time: Span,
     crashes: u64,
+    first_crash: Option<Crash>,
+    /// The first plan without a clear verdict. It is run again when the search continues.
+    unclear: Option<Plan>,
     merged: u64,
     outside: u64,
     behaviours: Vec<u64>,
@@ -73,6 +77,8 @@ impl SearchState {
             runs: findings.runs,
             virtual_time: findings.virtual_time,
             crashes: findings.crashes,
+            first_crash: findings.first_crash.clone(),
+            unclear: findings.unclear.as_ref().map(|(_, plan)| (**plan).clone()),
             merged: findings.merged,
             outside: findings.outside,
             behaviours: findings.behaviours.iter().copied().collect(),
@@ -117,15 +123,20 @@ impl SearchState {
     }
 
     fn progress(self, target: &SearchTarget<'_>) -> SearchProgress {
+        let run_again = |plan: Plan| {
+            let (plan, mut alone) = (Arc::new(plan), SearchFindings::default());
+            alone.count(&plan, target.run(&plan, false), target);
+            alone
+        };
         let mut findings = SearchFindings {
+            first_crash: self.first_crash,
+            unclear: self.unclear.and_then(|plan| run_again(plan).unclear),
             behaviours: self.behaviours.into_iter().collect(),
             nearest: self.nearest.map(|(gap, plan)| (gap, Arc::new(plan))),
             ..SearchFindings::default()
         };
         for stored in self.breaks {
-            let plan = Arc::new(stored.plan);
-            let mut alone = SearchFindings::default();
-            alone.count(&plan, target.run(&plan, false), target);
+            let alone = run_again(stored.plan);
             let is_same = |found: &super::FoundViolation| {
                 found.property == stored.property && format!("{:?}", found.standing) == stored.standing
             };
