@@ -17,9 +17,9 @@ impl Seeds {
         Seeds { from: 0, to: count }
     }
 
-    /// The range with only this seed.
+    /// The range with only this seed. It is empty for the largest seed, which no range can include.
     pub const fn only(seed: u64) -> Seeds {
-        Seeds { from: seed, to: seed + 1 }
+        Seeds { from: seed, to: seed.saturating_add(1) }
     }
 
     /// The requested seeds, or else those that the scenario declares. Either is cut to the scenario's
