@@ -36,9 +36,13 @@ impl Clients {
         Clients { numbers, owners: owners as u32 }
     }
 
-    /// Creates `count` clients, named `c1` and up.
-    pub(crate) fn numbered(count: u32, owners: u32) -> Clients {
-        Clients { numbers: up_to(u64::from(count)), owners }
+    /// Adds clients with the lowest unused numbers until there are `count`, and sets the owners in each.
+    pub(crate) fn grow(&mut self, count: u32, owners: u32) {
+        let unused = (1..).filter(|number| self.numbers.binary_search(number).is_err());
+        let added: Vec<u32> = unused.take(count.saturating_sub(self.count()) as usize).collect();
+        self.numbers.extend(added);
+        self.numbers.sort_unstable();
+        self.owners = owners;
     }
 
     pub(crate) fn numbers(&self) -> impl Iterator<Item = u32> + '_ {

@@ -123,11 +123,11 @@ impl Scenario {
         &self.text
     }
 
-    /// Changes the number of clients (`c1` and up) and of owners in each. Returns `None` if either
+    /// Changes the number of clients and of owners in each. Returns `None` if either
     /// is smaller than in the file, because a fault may name the missing one.
     pub fn with_clients(mut self, count: u32, owners: u32) -> Option<Scenario> {
         let (clients_here, owners_here) = self.clients_and_owners();
-        self.draft.clients = Clients::numbered(count, owners);
+        self.draft.clients.grow(count, owners);
         (count >= clients_here && owners >= owners_here).then_some(self)
     }
 

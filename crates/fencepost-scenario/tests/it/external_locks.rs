@@ -115,6 +115,16 @@ fn clients_and_owners_can_be_added_but_not_removed() {
 }
 
 #[test]
+fn clients_keep_their_names_when_more_are_added() {
+    let named = scenario(&format!("{FILE}\n[clients]\nnames = [\"c1\", \"c5\"]\n"));
+    let plan = named.with_clients(3, 1).expect("adding clients is allowed").plan("plain", 0);
+    assert_eq!(
+        plan.clients.iter().map(|client| client.name.as_str()).collect::<Vec<_>>(),
+        ["c1", "c2", "c5"]
+    );
+}
+
+#[test]
 fn invalid_external_locks_get_the_same_errors_as_files() {
     let unknown_setting =
         ExternalLock { settings: vec![("tll".to_owned(), "2s".to_owned())], ..external(None) };
