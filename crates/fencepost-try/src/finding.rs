@@ -129,28 +129,27 @@ const BRIEFLY: Span = Span::from_secs(2);
 
 /// Judges a run and compares it with the fault-free run `calm`. Pass `None` to judge the fault-free run
 /// itself.
-pub fn judge(outcome: &RunOutcome, locks: &Locks, copies: usize, calm: Option<&RunOutcome>) -> JudgedRun {
-    let history = History::of(&outcome.log, locks, copies);
+pub fn judge(outcome: &RunOutcome, locks: &Locks, calm: Option<&RunOutcome>) -> JudgedRun {
+    let history = History::of(&outcome.log, locks, outcome.copies);
     let mut judge = Judge::new(history.cast.clone(), Rules::default());
     history.events.iter().for_each(|event| judge.observe(event));
     let judgement = judge.finish(EndOfRun::Complete, outcome.ended_at);
-    let violations = |property| judgement.of(property).map_or(&[][..], Verdict::violations);
     let mut findings = Vec::new();
     if let Some(output) = &outcome.failed_check {
         findings.push(ProgramFinding::CheckFailed(output.clone()));
     }
-    let lost = violations(property_name::NO_LOST_UPDATE);
+    let lost = violations(&judgement, property_name::NO_LOST_UPDATE);
     findings
         .extend(lost.iter().filter_map(|violation| lost_update(violation, &history, outcome, calm, locks)));
     // Do not compare the final data with the fault-free run's if a program gave up on the lock: its work is
     // expected to be missing.
-    let comparable = calm.filter(|_| !gave_up(outcome, locks, copies));
-    let late = violations(property_name::EXCLUSIVE_EFFECT);
+    let comparable = calm.filter(|_| !gave_up(outcome, locks));
+    let late = violations(&judgement, property_name::EXCLUSIVE_EFFECT);
     let writes = late.iter().filter_map(|late| history.writes.get(&late.event));
     let mut late_keys: Vec<&StoreKey> =
         writes.filter(|write| !write.is_checked).map(|write| &write.key).collect();
     if findings.is_empty() {
-        findings.extend(comparable.and_then(|calm| result::wrong(outcome, calm, locks, copies, &late_keys)));
+        findings.extend(comparable.and_then(|calm| result::wrong(outcome, calm, locks, &late_keys)));
     }
     let destroyed = outcome.log.iter().find_map(|entry| match &entry.what {
         Observation::Vanished { key, .. } if calm?.data.get(key)?.expires.is_none() => Some(key.text()),
@@ -159,8 +158,8 @@ pub fn judge(outcome: &RunOutcome, locks: &Locks, copies: usize, calm: Option<&R
     if let Some(key) = destroyed {
         (findings, late_keys) = (vec![ProgramFinding::DataDestroyed(key)], Vec::new());
     }
-    findings.extend(jobs::wrong(outcome, comparable, copies));
-    findings.extend(stuck(outcome, locks, copies));
+    findings.extend(jobs::wrong(outcome, comparable));
+    findings.extend(stuck(outcome, locks));
     if outcome.end != StopReason::Complete && calm.is_some_and(|calm| calm.end == StopReason::Complete) {
         findings.push(ProgramFinding::NeverEnds);
     }
@@ -175,11 +174,11 @@ pub fn judge(outcome: &RunOutcome, locks: &Locks, copies: usize, calm: Option<&R
         matches!(event.kind, EventKind::Tenure(TenureEvent::Gone { reason: EndReason::RemovedByOther, .. }))
     };
     findings.extend(history.events.iter().any(is_foreign).then_some(ProgramFinding::RemovedForeignLock));
-    if calm.is_some_and(|calm| gave_up(outcome, locks, copies) && !gave_up(calm, locks, copies)) {
+    if calm.is_some_and(|calm| gave_up(outcome, locks) && !gave_up(calm, locks)) {
         findings.push(ProgramFinding::GaveUp);
     }
     let overlaps = |violation: &Violation| matches!(violation.evidence, Evidence::Overlap { .. });
-    let has_overlap = violations(property_name::EXCLUSIVE_BELIEF).iter().any(overlaps);
+    let has_overlap = violations(&judgement, property_name::EXCLUSIVE_BELIEF).iter().any(overlaps);
     findings.extend(has_overlap.then_some(ProgramFinding::Overlap));
     if let Some(permits) = locks.permits {
         semaphore::revise(&mut findings, &history, permits);
@@ -187,6 +186,11 @@ pub fn judge(outcome: &RunOutcome, locks: &Locks, copies: usize, calm: Option<&R
     findings.sort();
     findings.dedup();
     JudgedRun { history, judgement, findings }
+}
+
+/// The violations of a property; empty if it holds or was not judged.
+pub(crate) fn violations<'a>(judgement: &'a Judgement, property: &str) -> &'a [Violation] {
+    judgement.of(property).map_or(&[], Verdict::violations)
 }
 
 fn lost_update(
@@ -208,7 +212,6 @@ fn lost_update(
     if is_right || *is_checked && !differs() {
         return None;
     }
-    let expected = expected.filter(|expected| value.as_ref() != Some(expected));
     Some(ProgramFinding::LostUpdate { key: key.text(), value, expected })
 }
 
@@ -228,7 +231,7 @@ pub(crate) fn took(outcome: &RunOutcome, locks: &Locks, copy: usize) -> bool {
 }
 
 /// Whether a copy of the program ended without ever having held a lock, although the fault did not affect it.
-pub(crate) fn gave_up(outcome: &RunOutcome, locks: &Locks, copies: usize) -> bool {
+pub(crate) fn gave_up(outcome: &RunOutcome, locks: &Locks) -> bool {
     // Exempt programs that the fault hit, because they may legitimately fail. The others should only have had
     // to wait longer.
     let is_struck = |copy: usize| {
@@ -241,39 +244,39 @@ pub(crate) fn gave_up(outcome: &RunOutcome, locks: &Locks, copies: usize) -> boo
             _ => false,
         })
     };
-    let mut others = (0..copies).filter(|copy| !is_struck(*copy));
+    let mut others = (0..outcome.copies).filter(|copy| !is_struck(*copy));
     others.any(|copy| matches!(outcome.ended(copy), Some(Ended::Code(_))) && !took(outcome, locks, copy))
 }
 
-/// The longest time for which nobody could get a lock, because a copy of the program had taken it without
-/// knowing.
-fn stuck(outcome: &RunOutcome, locks: &Locks, copies: usize) -> Option<ProgramFinding> {
-    let times =
-        locks.leases.keys().flat_map(|key| (0..copies).filter_map(move |copy| keep_away(outcome, key, copy)));
-    match times.collect::<Option<Vec<Span>>>() {
-        None => Some(ProgramFinding::Stuck),
-        Some(times) => times.into_iter().max().filter(|time| *time > BRIEFLY).map(ProgramFinding::Blocked),
+/// Reports a lock that nobody could get, because a copy of the program had taken it without knowing.
+fn stuck(outcome: &RunOutcome, locks: &Locks) -> Option<ProgramFinding> {
+    let times = locks
+        .leases
+        .keys()
+        .flat_map(|key| (0..outcome.copies).map(move |copy| blocked_for(outcome, key, copy)));
+    match times.max()? {
+        Span::LONGEST => Some(ProgramFinding::Stuck),
+        time => (time > BRIEFLY).then_some(ProgramFinding::Blocked(time)),
     }
 }
 
-/// The time for which others were blocked by a lock that this program copy had taken without knowing. The
-/// inner `None` means until the end of the run. Time after the copy exits is excluded, because waiting for
-/// the lease to expire is then intended.
-fn keep_away(outcome: &RunOutcome, lock: &StoreKey, copy: usize) -> Option<Option<Span>> {
-    let mut unknown: Option<usize> = None;
-    let (mut since, mut longest) = (None::<Instant>, None::<Span>);
+/// The longest time for which others were blocked by a lock that this program copy had taken without
+/// knowing; [`Span::LONGEST`] if they never got it. Time after the copy exits is excluded, because waiting
+/// for the lease to expire is then intended.
+fn blocked_for(outcome: &RunOutcome, lock: &StoreKey, copy: usize) -> Span {
+    let (mut is_held_unknowingly, mut since, mut longest) = (false, None::<Instant>, Span::ZERO);
     for entry in &outcome.log {
         match &entry.what {
             Observation::Ended { copy: of, .. } if *of == copy => {
-                longest = longest.max(since.take().map(|since| entry.at.since(since)));
-                unknown = None;
+                longest = longest.max(entry.at.since(since.take().unwrap_or(entry.at)));
+                is_held_unknowingly = false;
             }
             Observation::Executed { copy: by, command, keys, .. } => {
                 let Some(change) = keys.iter().find(|change| change.key == *lock) else { continue };
                 if change.before.is_none() && change.after.is_some() {
-                    longest = longest.max(since.take().map(|since| entry.at.since(since)));
-                    unknown = (*by == copy && !is_answered(outcome, *command)).then_some(*command);
-                } else if unknown.is_some() && !change.is_written {
+                    longest = longest.max(entry.at.since(since.take().unwrap_or(entry.at)));
+                    is_held_unknowingly = *by == copy && !is_answered(outcome, *command);
+                } else if is_held_unknowingly && !change.is_written {
                     since.get_or_insert(entry.at);
                 }
             }
@@ -281,9 +284,9 @@ fn keep_away(outcome: &RunOutcome, lock: &StoreKey, copy: usize) -> Option<Optio
         }
     }
     match since {
-        Some(_) if outcome.end != StopReason::Complete => Some(None),
-        Some(since) => Some(Some(outcome.ended_at.since(since)).max(longest)),
-        None => longest.map(Some),
+        Some(_) if outcome.end != StopReason::Complete => Span::LONGEST,
+        Some(since) => outcome.ended_at.since(since).max(longest),
+        None => longest,
     }
 }
 

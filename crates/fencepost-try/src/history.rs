@@ -12,7 +12,6 @@ use crate::locks::{Locks, is_changed};
 use crate::log::{CommandId, LogEntry, LoggedKeyChange, Observation, StoreKey};
 use crate::output_lines::LineMeaning;
 use crate::story::name;
-
 use fencepost_check::Timeline;
 use fencepost_model::{
     BeliefEnd, Cast, ClientEvent, EndReason, Event, EventKind, Instant, LockId, MachineId, Mode, OpTag,
@@ -79,7 +78,6 @@ struct Datum {
 
 struct Writer<'a> {
     locks: &'a Locks,
-
     tenures: Vec<Tenure>,
     data: BTreeMap<StoreKey, Datum>,
     sent: BTreeMap<CommandId, Sending>,
@@ -91,7 +89,6 @@ impl History {
     pub fn of(log: &[LogEntry], locks: &Locks, copies: usize) -> History {
         let mut writer = Writer {
             locks,
-
             tenures: Vec::new(),
             data: BTreeMap::new(),
             sent: BTreeMap::new(),

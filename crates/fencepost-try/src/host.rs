@@ -1,11 +1,13 @@
 //! The interface between a run and the host that executes its programs, in virtual or real time.
 
 use fencepost_model::{Instant, Span};
+use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use std::ffi::OsString;
 use std::fmt;
 use std::fs::File;
 use std::io;
 use std::net::{SocketAddr, TcpStream};
+use std::os::fd::OwnedFd;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -89,13 +91,39 @@ pub struct Traffic {
     pub received: u64,
 }
 
-/// The number of short sleeps ([`moment`]) to wait at most for data to pass between two local sockets.
-pub const MAX_MOMENTS: usize = 1_000;
+/// Counts the injection points that a program has reached. See [`FaultMoment`](crate::fault::FaultMoment).
+#[derive(Debug, Default)]
+pub struct PlaceCounter {
+    pub reached: u64,
+    /// The host stops the program before its first send at or after this injection point.
+    pub hold_from: Option<u64>,
+}
+
+impl PlaceCounter {
+    /// Whether the host has to stop the program before it sends.
+    pub fn should_hold(&self) -> bool {
+        self.hold_from.is_some_and(|from| self.reached >= from)
+    }
+}
+
+/// The most calls of [`moment`] while waiting for data to pass between two local sockets.
+pub(crate) const MAX_MOMENTS: usize = 1_000;
 
 /// Sleeps for a short real time, so that other processes can run.
+pub(crate) fn moment() {
+    sleep(Duration::from_micros(50));
+}
+
 #[expect(clippy::disallowed_methods, reason = "what happens between processes takes real time")]
-pub fn moment() {
-    std::thread::sleep(Duration::from_micros(50));
+pub(crate) fn sleep(time: Duration) {
+    std::thread::sleep(time);
+}
+
+/// Creates a pipe for a program's output. Its reading end never blocks.
+pub(crate) fn output_pipe() -> io::Result<(File, OwnedFd)> {
+    let (read, write) = io::pipe()?;
+    fcntl(&read, FcntlArg::F_SETFL(OFlag::O_NONBLOCK))?;
+    Ok((OwnedFd::from(read).into(), write.into()))
 }
 
 /// Behaviour of a program that fencepost could not control, and that may make the result misleading.
@@ -190,15 +218,7 @@ pub trait Host {
     /// Kills a program with all of its processes.
     fn kill(&mut self, program: ProgramId);
 
-    /// The number of injection points that the program has reached. See
-    /// [`FaultMoment`](crate::fault::FaultMoment).
-    fn places(&self, program: ProgramId) -> u64;
-
-    /// Counts the injection point just before the program receives something, and returns its number.
-    fn reaches_place(&mut self, program: ProgramId) -> u64;
-
-    /// Stops the program before its first send at or after this injection point. `None` cancels this.
-    fn hold_from(&mut self, program: ProgramId, place: Option<u64>);
+    fn places(&mut self, program: ProgramId) -> &mut PlaceCounter;
 
     /// Whether a program's commands may be forwarded to the store. If not, ask again later.
     fn lets_pass(&mut self, program: ProgramId, commands: &[Vec<u8>]) -> bool;

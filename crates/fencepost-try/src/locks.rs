@@ -2,7 +2,6 @@
 
 use crate::frame;
 use crate::log::{LogEntry, LoggedKeyChange, LoggedValue, Observation, StoreKey};
-
 use crate::setup::Setup;
 use crate::store::{ServerKind, is_script, keys_of};
 use fencepost_model::{LockId, Span};

@@ -65,9 +65,8 @@ pub fn trouble_in_words(who: &str, trouble: &Trouble) -> String {
 /// The reason why a program cannot be tested, according to its run without faults. `program` is its
 /// name.
 pub fn obstacle(calm: &FaultFreeRun, program: &str) -> Option<Obstacle> {
-    let copies = calm.judged.history.cast.owners.len();
     if calm.locks.leases.is_empty() {
-        return without_lock(&calm.outcome, copies, program, &calm.setup);
+        return without_lock(&calm.outcome, program, &calm.setup);
     }
     if let Some(lease) = calm.locks.longest_lease().filter(|lease| *lease > LONGEST_LEASE) {
         let message = format!(
@@ -76,10 +75,10 @@ pub fn obstacle(calm: &FaultFreeRun, program: &str) -> Option<Obstacle> {
         );
         return Some((message, "let the program use a lease of at most an hour for the test".to_owned()));
     }
-    without_line(&calm.outcome, copies, &calm.setup.lines)
+    without_line(&calm.outcome, &calm.setup.lines)
 }
 
-fn without_lock(outcome: &RunOutcome, copies: usize, program: &str, setup: &Setup) -> Option<Obstacle> {
+fn without_lock(outcome: &RunOutcome, program: &str, setup: &Setup) -> Option<Obstacle> {
     let (_, port) = setup.servers[0];
     let obstacle = |message: String, help: &str| Some((message, help.to_owned()));
     if let Some((copy, _)) = outcome.troubles.iter().find(|(_, trouble)| *trouble == Trouble::Tls) {
@@ -92,7 +91,7 @@ fn without_lock(outcome: &RunOutcome, copies: usize, program: &str, setup: &Setu
         return obstacle(message.to_owned(), help);
     }
     let trouble = outcome.troubles.first().map(|(copy, trouble)| trouble_in_words(&name(*copy), trouble));
-    let failed = (0..copies).find_map(|copy| match outcome.ended(copy) {
+    let failed = (0..outcome.copies).find_map(|copy| match outcome.ended(copy) {
         Some(how @ (Ended::Code(1..) | Ended::Signal(_))) => Some((copy, how)),
         _ => None,
     });
@@ -132,7 +131,7 @@ fn without_lock(outcome: &RunOutcome, copies: usize, program: &str, setup: &Setu
     {
         let message = format!("a lock in {} is known only by what the program prints", kind.name());
         let help = "name the first and the last line of the critical section with `--inside REGEX` and `--outside REGEX`";
-        return without_line(outcome, copies, &setup.lines).or_else(|| obstacle(message, help));
+        return without_line(outcome, &setup.lines).or_else(|| obstacle(message, help));
     }
     let help = "if it takes one, name the key with `--lock KEY`, or type `--permits N` for a semaphore; the copies have to want it at the same time";
     obstacle("no key of the program looks like a lock".to_owned(), trouble.as_deref().unwrap_or(help))
@@ -145,7 +144,7 @@ pub(crate) fn is_sent(outcome: &RunOutcome, name: &[u8]) -> bool {
 
 /// Reports an `--inside`, `--outside` or `--effect` pattern that matched no line, which would otherwise go
 /// unnoticed.
-fn without_line(outcome: &RunOutcome, copies: usize, lines: &LinePatterns) -> Option<Obstacle> {
+fn without_line(outcome: &RunOutcome, lines: &LinePatterns) -> Option<Obstacle> {
     let printed = |is_it: fn(&LineMeaning) -> bool| {
         outcome.first(|it| matches!(it, Observation::Printed { meaning, .. } if is_it(meaning))).is_some()
     };
@@ -158,7 +157,7 @@ fn without_line(outcome: &RunOutcome, copies: usize, lines: &LinePatterns) -> Op
     } else {
         return None;
     };
-    let help = match (0..copies).find_map(|copy| last_line(outcome, copy)) {
+    let help = match (0..outcome.copies).find_map(|copy| last_line(outcome, copy)) {
         Some(line) => format!("correct the pattern; the last line was: {line}"),
         None => "the program printed nothing; it may write to a file instead".to_owned(),
     };

@@ -15,6 +15,13 @@ pub struct CandidatePlace {
     /// The command that is about to be sent if `is_send` is set, or else whose reply is about to arrive.
     pub command: CommandId,
     pub is_send: bool,
+    pub role: CommandRole,
+    pub at: Instant,
+}
+
+/// What a command does with the lock and with the data that the lock protects.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct CommandRole {
     /// Whether the command writes data that the lock protects.
     pub writes_data: bool,
     pub reads_data: bool,
@@ -23,7 +30,9 @@ pub struct CandidatePlace {
     pub concerns_lock: bool,
     /// Whether the command changes the lock. If the lock is not in Redis, any request to its server might.
     pub changes_lock: bool,
-    pub at: Instant,
+    /// Whether the command is a retry or a heartbeat that a program sends while it waits for the lock. These
+    /// are equivalent as injection points.
+    is_retry: bool,
 }
 
 /// The kinds of faults, in the order in which they are tried.
@@ -96,78 +105,69 @@ pub fn long_pause(locks: &Locks) -> Span {
         }
 }
 
-/// The commands of a run, classified by whether they use the lock, wait for it, or read or write the
-/// protected data.
-#[derive(Default)]
-struct Roles {
-    lock: BTreeSet<CommandId>,
-    changes: BTreeSet<CommandId>,
-    takes: BTreeSet<CommandId>,
-    /// Retries and heartbeats that a program sends while it waits for the lock. They are equivalent as fault
-    /// injection points.
-    waits: BTreeSet<CommandId>,
-    reads: BTreeSet<CommandId>,
-    writes: BTreeSet<CommandId>,
-}
+type Roles = BTreeMap<CommandId, CommandRole>;
 
-impl Roles {
-    fn of(log: &[LogEntry], locks: &Locks) -> Roles {
-        let (mut roles, mut tried) = (Roles::default(), BTreeSet::new());
-        for entry in log {
-            match &entry.what {
-                Observation::Sent { command, words, .. }
-                    if keys_of(words).iter().any(|name| locks.leases.keys().any(|key| key.name == *name)) =>
-                {
-                    roles.lock.insert(*command);
-                }
-                Observation::Queried { command, changed: 1.., .. } => drop(roles.writes.insert(*command)),
-                Observation::Executed { copy, command, keys, .. } => {
-                    for change in keys {
-                        let role = match (locks.leases.contains_key(&change.key), change.is_written) {
-                            (true, true) if change.before.is_none() => &mut roles.takes,
-                            (true, false) if change.after.is_some() && !tried.insert(*copy) => {
-                                &mut roles.waits
-                            }
-                            (true, true) => &mut roles.changes,
-                            (true, false) => &mut roles.lock,
-                            (false, true) => &mut roles.writes,
-                            (false, false) => &mut roles.reads,
-                        };
-                        role.insert(*command);
+/// Classifies the commands of a run.
+fn roles(log: &[LogEntry], locks: &Locks) -> Roles {
+    let (mut roles, mut tried) = (Roles::new(), BTreeSet::new());
+    for entry in log {
+        match &entry.what {
+            Observation::Sent { command, words, .. }
+                if keys_of(words).iter().any(|name| locks.leases.keys().any(|key| key.name == *name)) =>
+            {
+                roles.entry(*command).or_default().concerns_lock = true;
+            }
+            Observation::Queried { command, changed: 1.., .. } => {
+                roles.entry(*command).or_default().writes_data = true
+            }
+            Observation::Executed { copy, command, keys, .. } => {
+                let role = roles.entry(*command).or_default();
+                for change in keys {
+                    match (locks.leases.contains_key(&change.key), change.is_written) {
+                        (true, true) if change.before.is_none() => role.takes_lock = true,
+                        (true, false) if change.after.is_some() && !tried.insert(*copy) => {
+                            role.is_retry = true
+                        }
+                        (true, true) => role.changes_lock = true,
+                        (true, false) => role.concerns_lock = true,
+                        (false, true) => role.writes_data = true,
+                        (false, false) => role.reads_data = true,
                     }
                 }
-                _ => {}
             }
+            _ => {}
         }
-        if locks.is_by_lines() {
-            roles.add_by_lines(log, locks);
-        }
-        if locks.permits.is_some() {
-            // A semaphore's own keys look like data, but faults matter most during the work.
-            roles.writes = sent_inside(log);
-        }
-        roles
     }
+    if locks.is_by_lines() {
+        add_roles_by_lines(&mut roles, log, locks);
+    }
+    if locks.permits.is_some() {
+        // Treat everything in a semaphore's critical section as a write, and nothing else: its own keys look
+        // like data, but faults matter most during the work.
+        roles.values_mut().for_each(|role| role.writes_data = false);
+        sent_inside(log).into_iter().for_each(|command| roles.entry(command).or_default().writes_data = true);
+    }
+    roles
+}
 
-    /// Classifies commands by printed lines: the last request to the lock's server before the critical
-    /// section is the acquire.
-    fn add_by_lines(&mut self, log: &[LogEntry], locks: &Locks) {
-        let mut asked = BTreeMap::<usize, Vec<(Instant, CommandId)>>::new();
-        for entry in log {
-            if let Observation::Sent { copy, command, server: Some(server), .. } = entry.what
-                && locks.servers.contains(&server)
-            {
-                self.lock.insert(command);
-                self.changes.insert(command);
-                asked.entry(copy).or_default().push((entry.at, command));
-            }
-            let requests = entry.enters().and_then(|copy| asked.remove(&copy)).unwrap_or_default();
-            let Some(((_, last), earlier)) = requests.split_last() else { continue };
-            self.takes.insert(*last);
-            let waits =
-                earlier.iter().filter(|(at, _)| at.since(requests[0].0).min(entry.at.since(*at)) > ONE_TRY);
-            self.waits.extend(waits.map(|(_, command)| command));
+/// Classifies commands by printed lines: the last request to the lock's server before the critical section is
+/// the acquire.
+fn add_roles_by_lines(roles: &mut Roles, log: &[LogEntry], locks: &Locks) {
+    let mut asked = BTreeMap::<usize, Vec<(Instant, CommandId)>>::new();
+    for entry in log {
+        if let Observation::Sent { copy, command, server: Some(server), .. } = entry.what
+            && locks.servers.contains(&server)
+        {
+            let role = roles.entry(command).or_default();
+            (role.concerns_lock, role.changes_lock) = (true, true);
+            asked.entry(copy).or_default().push((entry.at, command));
         }
+        let requests = entry.enters().and_then(|copy| asked.remove(&copy)).unwrap_or_default();
+        let Some(((_, last), earlier)) = requests.split_last() else { continue };
+        roles.entry(*last).or_default().takes_lock = true;
+        let retries =
+            earlier.iter().filter(|(at, _)| at.since(requests[0].0).min(entry.at.since(*at)) > ONE_TRY);
+        retries.for_each(|(_, command)| roles.entry(*command).or_default().is_retry = true);
     }
 }
 
@@ -187,7 +187,7 @@ fn sent_inside(log: &[LogEntry]) -> BTreeSet<CommandId> {
 
 /// Finds the points of a run at which a fault can make a difference.
 pub fn spots(log: &[LogEntry], locks: &Locks) -> Vec<CandidatePlace> {
-    let Roles { lock, changes, takes, waits, reads, writes } = Roles::of(log, locks);
+    let roles = roles(log, locks);
     let (mut spots, mut interested) = (Vec::new(), BTreeMap::<usize, bool>::new());
     for entry in log {
         let (copy, place, command, is_send) = match &entry.what {
@@ -198,30 +198,19 @@ pub fn spots(log: &[LogEntry], locks: &Locks) -> Vec<CandidatePlace> {
             _ => continue,
         };
         let is_interested = interested.entry(copy).or_default();
-        *is_interested |= lock.contains(&command);
-        if !*is_interested || waits.contains(&command) {
+        let role = roles.get(&command).copied().unwrap_or_default();
+        *is_interested |= role.concerns_lock;
+        if !*is_interested || role.is_retry {
             continue;
         }
-        let [writes_data, reads_data, takes_lock, concerns_lock, changes_lock] =
-            [&writes, &reads, &takes, &lock, &changes].map(|role| role.contains(&command));
         let (place, at) = (FaultMoment { copy, number: place }, entry.at);
         // Pipelined commands share one injection point. Prefer to label it with a command that writes data or
         // changes the lock.
-        if writes_data || takes_lock || changes_lock && !locks.is_by_lines() {
+        if role.writes_data || role.takes_lock || role.changes_lock && !locks.is_by_lines() {
             spots.pop_if(|last: &mut CandidatePlace| last.place == place);
         }
         if spots.last().is_none_or(|last| last.place != place) {
-            spots.push(CandidatePlace {
-                place,
-                command,
-                is_send,
-                writes_data,
-                reads_data,
-                takes_lock,
-                concerns_lock,
-                changes_lock,
-                at,
-            });
+            spots.push(CandidatePlace { place, command, is_send, role, at });
         }
     }
     spots
@@ -234,9 +223,9 @@ pub fn plan(spots: &[CandidatePlace], locks: &Locks, kinds: &[FaultType]) -> Vec
     let mut plan = Vec::new();
     for spot in spots {
         let is_first = spots.iter().find(|it| it.place.copy == spot.place.copy) == Some(spot);
-        let write = spot.is_send && spot.writes_data;
-        let read = !spot.is_send && spot.reads_data;
-        let taken = !spot.is_send && spot.takes_lock;
+        let write = spot.is_send && spot.role.writes_data;
+        let read = !spot.is_send && spot.role.reads_data;
+        let taken = !spot.is_send && spot.role.takes_lock;
         let candidates = [
             (InjectedFault::Pause(long), true),
             (InjectedFault::Cut, true),
@@ -245,8 +234,8 @@ pub fn plan(spots: &[CandidatePlace], locks: &Locks, kinds: &[FaultType]) -> Vec
             // At a read the holder's work is still ahead, so a waiter has time to take the lost lock.
             (InjectedFault::Restart { keeps_data: false }, write || read),
             (InjectedFault::Restart { keeps_data: true }, write || read),
-            (InjectedFault::Failover, spot.is_send && spot.takes_lock),
-            (InjectedFault::Error, spot.is_send && !(locks.is_by_lines() && spot.concerns_lock)),
+            (InjectedFault::Failover, spot.is_send && spot.role.takes_lock),
+            (InjectedFault::Error, spot.is_send && !(locks.is_by_lines() && spot.role.concerns_lock)),
             (InjectedFault::Refuse(OUTAGE), spot.is_send || read),
             (InjectedFault::Silence(long), spot.is_send || taken),
             (InjectedFault::SetStoreClock(step), taken && !is_first),

@@ -131,7 +131,7 @@ impl ProgramConnection {
         is_redis: bool,
     ) -> (Vec<Vec<u8>>, bool) {
         let Some(client) = &mut self.client else { return (Vec::new(), false) };
-        let has_sent = std::mem::replace(&mut self.places, host.places(program)) != self.places;
+        let has_sent = std::mem::replace(&mut self.places, host.places(program).reached) != self.places;
         let traffic =
             self.socket.filter(|_| has_sent).and_then(|socket| host.traffic(socket)).unwrap_or_default();
         let mut is_closed = false;

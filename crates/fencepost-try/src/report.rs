@@ -10,14 +10,13 @@ use crate::output_lines::LineMeaning;
 use crate::places::FaultType;
 use crate::run::{RunOutcome, StopReason};
 use crate::search::{FaultFreeRun, FaultRun};
-use wording::{after, describe, describe_for, flags, lasting, word};
-
 use crate::story::{name, story, time};
 use crate::tolerance::{FaultTolerance, HarmfulFault};
 use fencepost_model::{Span, UseCase};
 use fencepost_report::HistoryDiagram;
 use fencepost_report::program::{Found, Program};
 use std::collections::{BTreeMap, BTreeSet};
+use wording::{after, describe, describe_for, flags, lasting, word};
 
 #[derive(Debug)]
 pub struct Results<'a> {
@@ -133,7 +132,7 @@ impl<'a> Results<'a> {
     }
 
     /// The damage that the programs do without any fault; `None` if they do none.
-    pub fn without_any_fault(&self) -> Option<Found> {
+    fn without_any_fault(&self) -> Option<Found> {
         let finding = self.calm.judged.findings.first().filter(|finding| finding.is_harm())?;
         Some(self.found(finding, &self.calm.clone().into(), &[Vec::new()]))
     }
@@ -218,8 +217,7 @@ impl<'a> Results<'a> {
     }
 
     fn setting(&self) -> String {
-        let copies = self.calm.judged.history.cast.owners.len();
-        format!("{copies} copies of `{}`, with {}", self.command, self.store)
+        format!("{} copies of `{}`, with {}", self.calm.outcome.copies, self.command, self.store)
     }
 
     fn without_faults(&self) -> String {
@@ -286,13 +284,11 @@ impl<'a> Results<'a> {
         for (copy, trouble) in &outcome.troubles {
             self.unclear.insert(trouble_in_words(&name(*copy), trouble));
         }
-        let (locks, copies) = (&self.calm.locks, self.calm.judged.history.cast.owners.len());
+        let locks = &self.calm.locks;
         let is_left = |(key, lease): (_, &Option<Span>)| {
             lease.is_none() && (locks.permits.is_some() || outcome.data.contains_key(key))
         };
-        if locks.leases.iter().any(is_left)
-            && gave_up(outcome, locks, copies)
-            && !gave_up(&self.calm.outcome, locks, copies)
+        if locks.leases.iter().any(is_left) && gave_up(outcome, locks) && !gave_up(&self.calm.outcome, locks)
         {
             let text =
                 "a copy gave up waiting for a lock without a known lease, which may stay taken for ever";

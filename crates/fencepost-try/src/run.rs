@@ -42,6 +42,8 @@ pub struct RunOutcome {
     pub log: Vec<LogEntry>,
     pub end: StopReason,
     pub ended_at: Instant,
+    /// The number of copies of the program that ran.
+    pub copies: usize,
     /// The content of the store.
     pub data: BTreeMap<StoreKey, LoggedValue>,
     /// Program behaviour that fencepost could not control, such as TLS, each with the index of the program
@@ -126,11 +128,10 @@ pub fn run(setup: &Setup, mut host: Box<dyn Host>, faults: &[PlacedFault]) -> io
         deadline: Instant::START,
         failing: None,
     };
-    if let Some(before) = &setup.before {
-        run.check(before)?.map_or(Ok(()), |failure| {
-            Err(io::Error::other(format!("the command that prepares the data failed: {failure}")))
-        })?;
-        run.log.clear();
+    if let Some(before) = &setup.before
+        && let Some(failure) = run.check(before)?
+    {
+        return Err(io::Error::other(format!("the command that prepares the data failed: {failure}")));
     }
     run.begin(&setup.copies)?;
     let start = run.host.now();
@@ -232,9 +233,7 @@ impl Run<'_> {
         let copies = &mut self.copies;
         let mut drain = || copies.iter_mut().map(|copy| copy.output.drain()).max().unwrap_or(0);
         for _ in 0..MOST_PIPES {
-            if !self.host.settle(&mut || {
-                drain();
-            })? {
+            if !self.host.settle(&mut || _ = drain())? {
                 return Ok(false);
             }
             if drain() < FULL_PIPE {
@@ -341,10 +340,8 @@ impl Run<'_> {
         let ended_at = Instant(self.host.now().since(start).0);
         let connections = self.copies.iter().map(|copy| copy.connections.len()).max().unwrap_or(0);
         let succeeded = self.copies.iter().filter(|copy| copy.ended == Some(Ended::Code(0))).count();
-        for copy in 0..self.copies.len() {
-            if self.copies[copy].ended.is_none() {
-                self.host.kill(self.copies[copy].program);
-            }
+        for copy in self.copies.iter().filter(|copy| copy.ended.is_none()) {
+            self.host.kill(copy.program);
         }
         let (mut data, mut failed_check) = (BTreeMap::new(), None);
         let troubles = self.troubles();
@@ -358,7 +355,8 @@ impl Run<'_> {
         }
         self.log.iter_mut().for_each(|entry| entry.count_from(start));
         majority::combine(&mut self.log);
-        Ok(RunOutcome { end, ended_at, data, troubles, failed_check, connections, log: self.log })
+        let copies = self.setup.copies.len();
+        Ok(RunOutcome { end, ended_at, copies, data, troubles, failed_check, connections, log: self.log })
     }
 
     /// Reads all keys of all Redis servers.

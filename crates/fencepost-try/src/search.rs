@@ -87,7 +87,7 @@ impl FaultSearch {
         {
             calm = self.calm_run(self.setup.clone(), None, job)?;
         }
-        if gave_up(&calm.outcome, &calm.locks, self.setup.copies.len())
+        if gave_up(&calm.outcome, &calm.locks)
             && let Some(apart) = calm.locks.longest_lease().and_then(|lease| self.apart(&self.setup, lease))
         {
             // Reuse the known locks: a staggered run has no contention from which to learn them.
@@ -115,7 +115,7 @@ impl FaultSearch {
         if !locks.servers.is_empty() {
             setup.lock_servers.clone_from(&locks.servers);
         }
-        let judged = judge(&outcome, &locks, setup.copies.len(), None);
+        let judged = judge(&outcome, &locks, None);
         let spots = spots(&outcome.log, &locks);
         Ok(FaultFreeRun { setup, is_apart: false, outcome, locks, judged, spots })
     }
@@ -175,7 +175,7 @@ impl FaultSearch {
         let attempt = |setup: &Setup| {
             let setup = Setup { limit, ..setup.clone() };
             let outcome = run(&setup, self.host(job)?, faults)?;
-            let judged = judge(&outcome, &calm.locks, setup.copies.len(), Some(&calm.outcome));
+            let judged = judge(&outcome, &calm.locks, Some(&calm.outcome));
             Ok::<_, io::Error>(FaultRun { faults: faults.to_vec(), outcome, judged })
         };
         let first = attempt(&calm.setup)?;

@@ -1,16 +1,15 @@
 //! Describes a run as a short story: the few events that matter, each with its time.
 
 use crate::fault::InjectedFault;
-use crate::finding::{JudgedRun, ProgramFinding};
+use crate::finding::{JudgedRun, ProgramFinding, violations};
 use crate::host::Ended;
 use crate::locks::{Locks, commands, round};
 use crate::log::{CommandId, LoggedKeyChange, NextAction, Observation, StoreKey};
 use crate::output_lines::{LineMeaning, is_message};
 use crate::run::RunOutcome;
 use crate::store::ServerKind;
+use fencepost_model::{Evidence, Instant, Span, property_name};
 use fencepost_report::program::Moment;
-
-use fencepost_model::{Evidence, Instant, Span, Verdict, property_name};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Describes the events of a run that matter.
@@ -171,7 +170,7 @@ fn harmful(judged: &JudgedRun) -> BTreeSet<CommandId> {
     if !judged.findings.iter().any(|finding| matches!(finding, ProgramFinding::LostUpdate { .. })) {
         return BTreeSet::new();
     }
-    let lost = judged.judgement.of(property_name::NO_LOST_UPDATE).map_or(&[][..], Verdict::violations);
+    let lost = violations(&judged.judgement, property_name::NO_LOST_UPDATE);
     let late = lost.iter().filter_map(|violation| match &violation.evidence {
         Evidence::LostUpdate { second, .. } => Some(second.op as usize - 1),
         _ => None,
@@ -182,7 +181,7 @@ fn harmful(judged: &JudgedRun) -> BTreeSet<CommandId> {
 /// The output lines, with their times, in which a former lock holder reported finishing its work after a
 /// newer holder had.
 fn late_lines(judged: &JudgedRun) -> BTreeSet<(Instant, &String)> {
-    let late = judged.judgement.of(property_name::EXCLUSIVE_EFFECT).map_or(&[][..], Verdict::violations);
+    let late = violations(&judged.judgement, property_name::EXCLUSIVE_EFFECT);
     let line =
         |event: u64| Some((judged.history.events.get(event as usize)?.at, judged.history.lines.get(&event)?));
     late.iter().filter_map(|violation| line(violation.event)).collect()

@@ -5,7 +5,6 @@ use crate::host::Ended;
 use crate::locks::Locks;
 use crate::log::{LoggedValue, Observation, StoreKey};
 use crate::run::{RunOutcome, StopReason};
-
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Reports a key whose final value differs from that in the fault-free run `calm`. A difference counts only
@@ -14,21 +13,20 @@ pub(super) fn wrong(
     outcome: &RunOutcome,
     calm: &RunOutcome,
     locks: &Locks,
-    copies: usize,
     late: &[&StoreKey],
 ) -> Option<ProgramFinding> {
-    if !all_succeeded(calm, copies) {
+    if !all_succeeded(calm) {
         return None;
     }
-    let counts =
-        |key: &StoreKey| all_succeeded(outcome, copies) || all_finished(outcome) && late.contains(&key);
+    let counts = |key: &StoreKey| all_succeeded(outcome) || all_finished(outcome) && late.contains(&key);
     let key = differing_keys(outcome, calm, locks, late).into_iter().find(counts)?;
     let [value, expected] = [outcome, calm].map(|run| texts(&run.data, locks).remove(&key));
     Some(ProgramFinding::WrongResult { key: key.text(), value, expected })
 }
 
-pub(super) fn all_succeeded(outcome: &RunOutcome, copies: usize) -> bool {
-    outcome.end == StopReason::Complete && (0..copies).all(|copy| outcome.ended(copy) == Some(Ended::Code(0)))
+pub(super) fn all_succeeded(outcome: &RunOutcome) -> bool {
+    outcome.end == StopReason::Complete
+        && (0..outcome.copies).all(|copy| outcome.ended(copy) == Some(Ended::Code(0)))
 }
 
 /// The keys whose values differ from those of the run without faults.
@@ -43,13 +41,13 @@ pub(super) fn differing_keys(
     late: &[&StoreKey],
 ) -> Vec<StoreKey> {
     let (now, before) = (texts(&outcome.data, locks), texts(&calm.data, locks));
-    let by_program: BTreeSet<StoreKey> =
-        written_by_program(calm).union(&written_by_program(outcome)).cloned().collect();
+    let by_program = &written_by_program(calm) | &written_by_program(outcome);
     let counts = |texts: &BTreeMap<StoreKey, String>| -> BTreeSet<String> {
         texts.iter().filter(|(key, _)| !by_program.contains(key)).map(|(_, text)| text.clone()).collect()
     };
     let (counts_now, counts_before) = (counts(&now), counts(&before));
     let keys: BTreeSet<&StoreKey> = now.keys().chain(before.keys()).collect();
+    let number = |text: Option<&String>| text?.parse::<i64>().ok();
     let differs = |key: &&StoreKey| {
         let (value, expected) = (now.get(key), before.get(key));
         let is_token = value.is_some_and(|it| counts_now.contains(it))
@@ -65,10 +63,6 @@ fn texts(data: &BTreeMap<StoreKey, LoggedValue>, locks: &Locks) -> BTreeMap<Stor
     let lasting =
         data.iter().filter(|(key, value)| value.expires.is_none() && !locks.leases.contains_key(key));
     lasting.map(|(key, value)| (key.clone(), value.text())).collect()
-}
-
-fn number(text: Option<&String>) -> Option<i64> {
-    text?.parse().ok()
 }
 
 /// The keys whose values were computed by the program and not by the store.

@@ -8,8 +8,8 @@ mod processes;
 mod store_port;
 
 use crate::host::{
-    Ended, Host, IncomingConnection, ProgramCommand, ProgramId, Socket, StartedProgram, Traffic, Trouble,
-    moment,
+    Ended, Host, IncomingConnection, PlaceCounter, ProgramCommand, ProgramId, Socket, StartedProgram,
+    Traffic, Trouble, moment, output_pipe, sleep,
 };
 use crate::runtimes;
 use fencepost_explore::StopFlag;
@@ -17,10 +17,8 @@ use fencepost_model::{Instant, Span};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use process_guard::ProcessGuard;
-use std::fs::File;
 use std::io;
 use std::net::TcpStream;
-use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::process::{Child, Stdio};
 use std::time::Duration;
@@ -60,8 +58,7 @@ struct Program {
     is_copy: bool,
     /// Connections that [`Host::accept`] has not returned yet.
     opened: Vec<TcpStream>,
-    places: u64,
-    hold_from: Option<u64>,
+    places: PlaceCounter,
     state: State,
     /// Whether the injection point for the program's pending commands has been counted. Prevents counting it
     /// again after they were held back.
@@ -98,11 +95,6 @@ impl Clock {
     fn now(&self) -> Instant {
         Instant(self.begun.elapsed().as_nanos() as u64)
     }
-}
-
-#[expect(clippy::disallowed_methods, reason = "programs that run in real time")]
-fn sleep(time: Duration) {
-    std::thread::sleep(time);
 }
 
 impl RealTimeHost {
@@ -234,14 +226,13 @@ impl Host for RealTimeHost {
         // Give the program its own process group, so that Ctrl-C reaches only fencepost, which then kills the
         // program.
         starting.env(processes::MARK, &mark).process_group(0);
-        starting.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        let ((output, write_output), (errors, write_errors)) = (output_pipe()?, output_pipe()?);
+        starting.stdin(Stdio::null()).stdout(write_output).stderr(write_errors);
         let mut root = starting.spawn().map_err(|error| {
             // Keep the error kind (missing or not executable), and use the program's name as the message.
             io::Error::new(error.kind(), command.program.to_string_lossy())
         })?;
         let guard = ProcessGuard::of(&mut root, &mark)?;
-        let output = reader(root.stdout.take().expect("it is piped").into())?;
-        let errors = reader(root.stderr.take().expect("it is piped").into())?;
         self.programs.push(Program {
             root,
             mark,
@@ -251,8 +242,7 @@ impl Host for RealTimeHost {
             first_sent: None,
             is_copy: !ports.is_empty(),
             opened: Vec::new(),
-            places: 0,
-            hold_from: None,
+            places: PlaceCounter::default(),
             state: State::Runs,
             is_counted: false,
             troubles: Vec::new(),
@@ -262,11 +252,8 @@ impl Host for RealTimeHost {
 
     fn accept(&mut self, program: ProgramId) -> Vec<IncomingConnection> {
         let port = self.port;
-        self.programs[program.0]
-            .opened
-            .drain(..)
-            .map(|client| IncomingConnection { client, socket: None, port })
-            .collect()
+        let opened = self.programs[program.0].opened.drain(..);
+        opened.map(|client| IncomingConnection { client, socket: None, port }).collect()
     }
 
     /// Always `None`: in real time, bytes in transit are simply read a little later.
@@ -291,17 +278,8 @@ impl Host for RealTimeHost {
         self.programs[program.0].signal(Signal::SIGKILL);
     }
 
-    fn places(&self, program: ProgramId) -> u64 {
-        self.programs[program.0].places
-    }
-
-    fn reaches_place(&mut self, program: ProgramId) -> u64 {
-        self.programs[program.0].places += 1;
-        self.programs[program.0].places
-    }
-
-    fn hold_from(&mut self, program: ProgramId, place: Option<u64>) {
-        self.programs[program.0].hold_from = place;
+    fn places(&mut self, program: ProgramId) -> &mut PlaceCounter {
+        &mut self.programs[program.0].places
     }
 
     fn lets_pass(&mut self, program: ProgramId, commands: &[Vec<u8>]) -> bool {
@@ -317,9 +295,9 @@ impl Host for RealTimeHost {
             return false;
         }
         if !std::mem::take(&mut program.is_counted) {
-            program.places += 1;
+            program.places.reached += 1;
         }
-        let is_held = program.hold_from.is_some_and(|from| program.places >= from);
+        let is_held = program.places.should_hold();
         if is_held {
             program.state = State::Held(first.clone());
         }
@@ -341,7 +319,7 @@ impl Host for RealTimeHost {
 
     fn release(&mut self, program: ProgramId) -> io::Result<()> {
         let program = &mut self.programs[program.0];
-        program.hold_from = None;
+        program.places.hold_from = None;
         match std::mem::replace(&mut program.state, State::Runs) {
             State::Runs => {}
             State::Held(_) => program.is_counted = true,
@@ -379,11 +357,4 @@ impl Drop for RealTimeHost {
             let _ = program.root.wait();
         }
     }
-}
-
-/// Makes the reading end of a pipe non-blocking.
-fn reader(pipe: OwnedFd) -> io::Result<File> {
-    let flags = nix::fcntl::FcntlArg::F_SETFL(nix::fcntl::OFlag::O_NONBLOCK);
-    nix::fcntl::fcntl(pipe.as_fd(), flags)?;
-    Ok(File::from(pipe))
 }

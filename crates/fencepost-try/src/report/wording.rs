@@ -159,7 +159,6 @@ pub(super) fn word(kind: FaultType, count: usize) -> String {
     };
     match (kind, count) {
         (_, 1) => word.to_owned(),
-
         (FaultType::Kill, _) => "killed copies".to_owned(),
         (FaultType::Error, _) => "error replies".to_owned(),
         _ => format!("{word}s"),

@@ -18,7 +18,7 @@ impl Run<'_> {
     /// Tells the host to stop this program copy at the injection point of its next fault.
     pub(super) fn await_next_fault(&mut self, copy: usize) {
         let places = self.faults.iter().map(|planned| planned.place).filter(|place| place.copy == copy);
-        self.host.hold_from(self.copies[copy].program, places.map(|place| place.number).min());
+        self.host.places(self.copies[copy].program).hold_from = places.map(|place| place.number).min();
     }
 
     /// Removes and returns this program copy's first fault that is due at or before `place`.
@@ -59,7 +59,8 @@ impl Run<'_> {
             return Ok(false);
         }
         let about = NextAction::Send(protocol::words(self.setup.kind_at(port), bytes));
-        let Some(planned) = self.take_fault(copy, self.host.places(program), |_| true) else {
+        let place = self.host.places(program).reached;
+        let Some(planned) = self.take_fault(copy, place, |_| true) else {
             return Ok(false);
         };
         let mut to_port = self.connections();
@@ -100,7 +101,7 @@ impl Run<'_> {
             InjectedFault::SlowWork(_) => {
                 self.copies[copy].held_until = until;
                 // Slow work delays only one thread, so let the program's other threads keep sending.
-                self.host.hold_from(program, None);
+                self.host.places(program).hold_from = None;
             }
             InjectedFault::Kill => {
                 self.host.kill(program);

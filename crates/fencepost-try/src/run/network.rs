@@ -58,7 +58,7 @@ impl Run<'_> {
             let (commands, is_closed) =
                 connected.receive(&mut *self.host, program, kind == ServerKind::Redis);
             for bytes in commands {
-                let (command, place) = (self.commands, self.host.places(program));
+                let (command, place) = (self.commands, self.host.places(program).reached);
                 self.commands += 1;
                 let words = protocol::words(kind, &bytes);
                 self.note(Observation::Sent { copy, place, server, command, words });
@@ -193,7 +193,9 @@ impl Run<'_> {
             return Ok(());
         }
         let Some(place) = delayed_at else {
-            let place = self.host.reaches_place(self.copies[copy].program);
+            let places = self.host.places(self.copies[copy].program);
+            places.reached += 1;
+            let place = places.reached;
             let arrives = self.inject_before_answer(via, place)?;
             // Start again, because the fault may delay the reply.
             return if arrives { self.answer(via, Some(bytes), Some(place)) } else { Ok(()) };

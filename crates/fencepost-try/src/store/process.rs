@@ -173,12 +173,10 @@ impl TestServer for ServerProcess {
     }
 
     fn restart(&mut self, host: &mut dyn Host, keeps_data: bool) -> io::Result<()> {
-        if !keeps_data || self.recipe.kind != ServerKind::Redis {
-            return self.relaunch(host, keeps_data);
+        match self.recipe.kind {
+            ServerKind::Redis if keeps_data => saved::restart_with_data(self, host),
+            _ => self.relaunch(host, keeps_data),
         }
-        let commands = saved::commands(self, host)?;
-        self.relaunch(host, false)?;
-        saved::restore(self, host, &commands)
     }
 
     fn step_clock(&mut self, host: &mut dyn Host, nanos: i64) {
@@ -196,13 +194,8 @@ fn readable<'a>(streams: impl Iterator<Item = &'a TcpStream>) -> Vec<bool> {
 
 /// Returns everything that has arrived, and whether the other end has closed the connection.
 pub fn read_available(stream: &mut TcpStream) -> (Vec<u8>, bool) {
-    let (mut bytes, mut buffer) = (Vec::new(), [0; 16 * 1024]);
-    loop {
-        match stream.read(&mut buffer) {
-            Ok(0) => return (bytes, true),
-            Ok(read) => bytes.extend_from_slice(&buffer[..read]),
-            Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
-            Err(error) => return (bytes, error.kind() != io::ErrorKind::WouldBlock),
-        }
-    }
+    let mut bytes = Vec::with_capacity(16 * 1024);
+    let is_open =
+        stream.read_to_end(&mut bytes).is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock);
+    (bytes, !is_open)
 }

@@ -45,11 +45,8 @@ impl ReplicatedRedis {
             ReplicatedRedis { replication: replication.clone(), nodes: Vec::new(), current: PRIMARY };
         let [primary, replica] = ANNOUNCED;
         redis.add(host, "--repl-diskless-sync-delay 0", None)?;
-        redis.add(
-            host,
-            &format!("--replicaof 127.0.0.1 {primary} --replica-announce-port {replica}"),
-            None,
-        )?;
+        let options = format!("--replicaof 127.0.0.1 {primary} --replica-announce-port {replica}");
+        redis.add(host, &options, None)?;
         // Wait for the replica's first acknowledgement, which comes within a second. The primary streams no
         // changes before it.
         let synced = host.now() + Span::from_secs(3);
@@ -63,11 +60,8 @@ impl ReplicatedRedis {
         }
         if let Replication::Sentinel { name, .. } = replication {
             let monitor = format!("sentinel monitor {name} 127.0.0.1 {primary} 1\n");
-            redis.add(
-                host,
-                "--sentinel",
-                Some(format!("{monitor}sentinel down-after-milliseconds {name} 1000\n")),
-            )?;
+            let time_out = format!("sentinel down-after-milliseconds {name} 1000\n");
+            redis.add(host, "--sentinel", Some(monitor + &time_out))?;
         }
         Ok(redis)
     }

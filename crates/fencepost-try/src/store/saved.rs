@@ -1,41 +1,17 @@
 //! Saves and restores a Redis server's data across a restart, because the server runs without persistence.
 
-use super::{TestServer, ask_one};
+use super::{ServerProcess, TestServer, ask, ask_one};
 use crate::frame;
 use crate::host::Host;
 use std::io;
 
-/// The commands that restore all data of the server. Time must stand still until they are used, or
-/// keys live a little longer.
-pub(super) fn commands(store: &mut dyn TestServer, host: &mut dyn Host) -> io::Result<Vec<Vec<Vec<u8>>>> {
-    let link = store.connect(host)?;
-    let mut ask = |words: &[&[u8]]| ask_one(store, host, link, words);
-    let mut restore = Vec::new();
-    for database in databases(&ask(&[b"INFO", b"keyspace"])?) {
-        ask(&[b"SELECT", database.as_bytes()])?;
-        restore.push(vec!["SELECT".into(), database.into()]);
-        for key in frame::words(&ask(&[b"KEYS", b"*"])?) {
-            let value = frame::words(&array_of_one(&ask(&[b"DUMP", &key])?));
-            let expires = frame::integer(&ask(&[b"PTTL", &key])?);
-            let (Some(value), Some(expires @ -1..)) = (value.first(), expires) else { continue };
-            // `RESTORE` takes a TTL of 0 to mean no expiry. So map -1 (no expiry) to 0, and 0 (about to
-            // expire) to 1.
-            let expires = if expires < 0 { 0 } else { expires.max(1) }.to_string();
-            restore.push(vec!["RESTORE".into(), key, expires.into(), value.clone()]);
-        }
-    }
-    store.close(link);
-    Ok(restore)
-}
-
-pub(super) fn restore(
-    store: &mut dyn TestServer,
-    host: &mut dyn Host,
-    commands: &[Vec<Vec<u8>>],
-) -> io::Result<()> {
+/// Restarts the server and gives it its data back. In real time, keys live a little longer than before.
+pub(super) fn restart_with_data(store: &mut ServerProcess, host: &mut dyn Host) -> io::Result<()> {
+    let commands = restore_commands(store, host)?;
+    store.relaunch(host, false)?;
     let link = store.connect(host)?;
     for command in commands {
-        let answer = ask_one(store, host, link, &Vec::from_iter(command.iter().map(Vec::as_slice)))?;
+        let answer = ask(store, host, link, &command, 1, &mut Vec::new())?.swap_remove(0);
         if answer.starts_with(b"-") {
             let text = String::from_utf8_lossy(&answer);
             return Err(io::Error::other(format!("Redis did not take its data back: {}", text.trim())));
@@ -43,6 +19,28 @@ pub(super) fn restore(
     }
     store.close(link);
     Ok(())
+}
+
+/// The encoded commands that restore all data of the server.
+fn restore_commands(store: &mut ServerProcess, host: &mut dyn Host) -> io::Result<Vec<Vec<u8>>> {
+    let link = store.connect(host)?;
+    let mut ask = |words: &[&[u8]]| ask_one(store, host, link, words);
+    let mut restore = Vec::new();
+    for database in databases(&ask(&[b"INFO", b"keyspace"])?) {
+        ask(&[b"SELECT", database.as_bytes()])?;
+        restore.push(frame::command(&[b"SELECT", database.as_bytes()]));
+        for key in frame::words(&ask(&[b"KEYS", b"*"])?) {
+            let value = frame::words(&array_of_one(&ask(&[b"DUMP", &key])?));
+            let expires = frame::integer(&ask(&[b"PTTL", &key])?);
+            let (Some(value), Some(expires @ -1..)) = (value.first(), expires) else { continue };
+            // `RESTORE` takes a TTL of 0 to mean no expiry. So map -1 (no expiry) to 0, and 0 (about to
+            // expire) to 1.
+            let expires = if expires < 0 { 0 } else { expires.max(1) }.to_string();
+            restore.push(frame::command(&[b"RESTORE", &key, expires.as_bytes(), value]));
+        }
+    }
+    store.close(link);
+    Ok(restore)
 }
 
 /// The numbers of the databases with data, from lines such as `db0:keys=1,expires=0`.

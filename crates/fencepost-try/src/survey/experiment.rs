@@ -80,7 +80,6 @@ impl Experiment {
         options: &str,
     ) -> io::Result<Rc<Experiment>> {
         let (_, servers) = servers_of(survey.worker.store);
-
         let options =
             format!("{servers} {options} --server real --stagger 200ms --limit 20m --inside ^{WORKING}");
         let mut words: Vec<String> = options.split_whitespace().map(String::from).collect();
@@ -108,23 +107,23 @@ impl Experiment {
         };
         let places = || self.calm.spots.iter().filter(|spot| spot.place.copy == 0);
         let done = began + self.work;
-        let renewals =
-            places().filter(|spot| spot.is_send && spot.changes_lock && (began..done).contains(&spot.at));
+        let renewals = places()
+            .filter(|spot| spot.is_send && spot.role.changes_lock && (began..done).contains(&spot.at));
         let renewal = first_regular(began, renewals.map(|spot| spot.at));
-        let write =
-            places().find(|spot| spot.is_send && spot.at >= done && spot.writes_data && !spot.concerns_lock);
+        let write = places().find(|spot| {
+            spot.is_send && spot.at >= done && spot.role.writes_data && !spot.role.concerns_lock
+        });
         let request = places().filter(|spot| spot.is_send).find(|spot| match step {
-            Step::Acquire => spot.takes_lock,
-            Step::Read => spot.at >= began && spot.reads_data && !spot.concerns_lock,
-            Step::Renewal => Some(spot.at) == renewal && spot.changes_lock,
+            Step::Acquire => spot.role.takes_lock,
+            Step::Read => spot.at >= began && spot.role.reads_data && !spot.role.concerns_lock,
+            Step::Renewal => Some(spot.at) == renewal && spot.role.changes_lock,
             Step::Write => write.is_some_and(|write| write.place == spot.place),
             // Take the first lock change strictly after the write as the release, because a renewal may
             // coincide with the write.
-            Step::Release => write.is_some_and(|write| spot.at > write.at) && spot.changes_lock,
+            Step::Release => write.is_some_and(|write| spot.at > write.at) && spot.role.changes_lock,
         })?;
         match at {
             At::Request(_) | At::Waiter => Some(request),
-
             At::Reply(_) => places().find(|spot| !spot.is_send && spot.command == request.command),
         }
     }
@@ -158,23 +157,16 @@ impl Experiment {
         // lease, any failed release blocks waiters; dead holders are surveyed separately.
         let may_go_on = self.calm.locks.longest_lease().is_some()
             && run.faults.iter().all(|it| it.fault != InjectedFault::Kill);
+        let is_foreign = run.judged.findings.contains(&ProgramFinding::RemovedForeignLock);
         let defects = [
             (may_go_on && consequence == Consequence::Stuck).then_some(LibraryDefect::Hang),
-            run.judged
-                .findings
-                .contains(&ProgramFinding::RemovedForeignLock)
-                .then_some(LibraryDefect::ForeignRelease),
+            is_foreign.then_some(LibraryDefect::ForeignRelease),
             has_crashed(&run).then_some(LibraryDefect::Crash),
         ];
         let reported =
             SurveyRun { summary: format!("{what}. {}", consequence.words().1), command: repeat, story };
-        Ok(Trial {
-            experiment: self.clone(),
-            run,
-            consequence,
-            defects: defects.into_iter().flatten().collect(),
-            reported,
-        })
+        let defects = defects.into_iter().flatten().collect();
+        Ok(Trial { experiment: self.clone(), run, consequence, defects, reported })
     }
 }
 

@@ -41,11 +41,8 @@ impl LibrarySurvey<'_> {
             let mut cell = subject.ask(*question)?;
             for trial in &cell.trials {
                 for defect in &trial.defects {
-                    if findings
-                        .defects
-                        .get(defect)
-                        .is_none_or(|known| known.story.len() > trial.reported.story.len())
-                    {
+                    let known = findings.defects.get(defect);
+                    if known.is_none_or(|known| known.story.len() > trial.reported.story.len()) {
                         findings.defects.insert(*defect, trial.reported.clone());
                     }
                 }

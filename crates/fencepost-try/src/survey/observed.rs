@@ -7,7 +7,6 @@ use crate::log::Observation;
 use crate::output_lines::LineMeaning;
 use crate::run::RunOutcome;
 use crate::search::FaultRun;
-
 use fencepost_model::{Instant, Span};
 use fencepost_report::libraries::SurveyGrade;
 use std::collections::BTreeSet;

@@ -8,7 +8,6 @@ use super::observed::{
     roughly,
 };
 use crate::fault::InjectedFault;
-
 use crate::places::{OUTAGE, long_pause};
 use crate::story::time;
 use crate::tolerance::HarmfulFault;

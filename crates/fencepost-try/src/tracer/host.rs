@@ -1,20 +1,21 @@
 //! Implements [`Host`] for the tracer, so that a run uses virtual time.
 
+use super::clocks::WALL_AT_START;
 use super::thread::State;
-use super::{Redirect, Tracer, WALL_AT_START, sys};
+use super::{Tracer, sys, traffic};
 use crate::host::{
-    Ended, Host, IncomingConnection, MAX_MOMENTS, ProgramCommand, ProgramId, Socket, StartedProgram, Traffic,
-    Trouble, Woken, moment,
+    Ended, Host, IncomingConnection, MAX_MOMENTS, PlaceCounter, ProgramCommand, ProgramId, Socket,
+    StartedProgram, Traffic, Trouble, Woken, moment,
 };
-use fencepost_model::Instant;
+use fencepost_model::{Instant, Span};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
+use std::collections::BTreeMap;
 use std::io;
 use std::net::{Ipv4Addr, TcpListener};
-use std::time::Duration;
 
-/// The time for which programs may run without blocking. Both CPU time and real time must exceed it.
-const PATIENCE: Duration = Duration::from_secs(20);
+/// A busy-wait loop that takes longer than this probably never ends.
+const ENDLESS_LOOP: Span = Span::from_secs(10);
 
 impl Host for Tracer {
     fn now(&self) -> Instant {
@@ -30,7 +31,7 @@ impl Host for Tracer {
     }
 
     fn settle(&mut self, meanwhile: &mut dyn FnMut()) -> io::Result<bool> {
-        Ok(self.settle(PATIENCE, meanwhile)?)
+        Ok(self.run_until_blocked(meanwhile)?)
     }
 
     fn narrow(&mut self, woken: Woken) {
@@ -43,7 +44,7 @@ impl Host for Tracer {
 
     fn await_answer(&mut self, _: &mut dyn FnMut() -> bool) -> io::Result<()> {
         self.woken = Woken::Servers;
-        self.settle(PATIENCE, &mut || {})?;
+        self.run_until_blocked(&mut || {})?;
         Ok(())
     }
 
@@ -53,20 +54,20 @@ impl Host for Tracer {
     }
 
     fn start(&mut self, command: &ProgramCommand, ports: &[u16]) -> io::Result<StartedProgram> {
-        let (mut listeners, mut redirects) = (Vec::new(), Vec::new());
+        let (mut listeners, mut redirects) = (Vec::new(), BTreeMap::new());
         for from in ports {
             let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
             listener.set_nonblocking(true)?;
-            redirects.push(Redirect { from: *from, to: listener.local_addr()?.port() });
+            redirects.insert(*from, listener.local_addr()?.port());
             listeners.push((*from, listener));
         }
-        let started = self.start(command, redirects)?;
+        let started = self.spawn(command, redirects)?;
         self.programs[started.program.0].listeners = listeners;
         Ok(started)
     }
 
     fn start_server(&mut self, command: &ProgramCommand, peers: &[(u16, u16)]) -> io::Result<StartedProgram> {
-        self.start(command, peers.iter().map(|&(from, to)| Redirect { from, to }).collect())
+        self.spawn(command, peers.iter().copied().collect())
     }
 
     fn accept(&mut self, program: ProgramId) -> Vec<IncomingConnection> {
@@ -75,7 +76,7 @@ impl Host for Tracer {
             let it = &self.programs[program.0];
             for (port, listener) in &it.listeners {
                 while let Ok((client, from)) = listener.accept() {
-                    let socket = self.socket(program, from.port());
+                    let socket = traffic::socket_at(it, from.port());
                     accepted.push(IncomingConnection { client, socket, port: *port });
                 }
             }
@@ -89,12 +90,11 @@ impl Host for Tracer {
     }
 
     fn traffic(&self, socket: Socket) -> Option<Traffic> {
-        self.traffic(socket)
+        traffic::of(socket)
     }
 
     fn next_deadline(&self, program: ProgramId) -> Option<Instant> {
-        let threads = self.threads.values().filter(|thread| thread.program == program.0);
-        let waits = threads.filter_map(|thread| thread.deadline());
+        let waits = self.threads_of(program).filter_map(|thread| thread.deadline());
         waits.chain(self.timers.next(&self.programs[program.0])).min()
     }
 
@@ -115,7 +115,7 @@ impl Host for Tracer {
     }
 
     fn only_reads_clock(&self, program: ProgramId) -> bool {
-        self.only_reads_clock(program)
+        self.threads_of(program).any(|thread| matches!(thread.state, State::Spins { since, .. } if self.now.since(since) > ENDLESS_LOOP))
     }
 
     fn ended_by(&self, program: ProgramId) -> Option<Ended> {
@@ -123,24 +123,14 @@ impl Host for Tracer {
     }
 
     fn kill(&mut self, program: ProgramId) {
-        let threads = self.threads.values().filter(|thread| thread.program == program.0);
-        for thread in threads {
+        for thread in self.threads_of(program) {
             // Ignore errors: the process may already have exited.
             let _ = kill(Pid::from_raw(thread.process), Signal::SIGKILL);
         }
     }
 
-    fn places(&self, program: ProgramId) -> u64 {
-        self.programs[program.0].places
-    }
-
-    fn reaches_place(&mut self, program: ProgramId) -> u64 {
-        self.programs[program.0].places += 1;
-        self.programs[program.0].places
-    }
-
-    fn hold_from(&mut self, program: ProgramId, place: Option<u64>) {
-        self.programs[program.0].hold_from = place;
+    fn places(&mut self, program: ProgramId) -> &mut PlaceCounter {
+        &mut self.programs[program.0].places
     }
 
     /// Always true: the tracer stops a program before it sends, so whatever has arrived can be forwarded.
@@ -149,8 +139,8 @@ impl Host for Tracer {
     }
 
     fn held(&self, program: ProgramId) -> Option<(u16, &[u8])> {
-        self.threads.values().find_map(|thread| match &thread.state {
-            State::Held(port, bytes) if thread.program == program.0 => Some((*port, bytes.as_slice())),
+        self.threads_of(program).find_map(|thread| match &thread.state {
+            State::Held(port, bytes) => Some((*port, bytes.as_slice())),
             _ => None,
         })
     }
@@ -159,7 +149,7 @@ impl Host for Tracer {
     fn pause(&mut self, _: ProgramId) {}
 
     fn release(&mut self, program: ProgramId) -> io::Result<()> {
-        self.programs[program.0].hold_from = None;
+        self.programs[program.0].places.hold_from = None;
         for (id, thread) in &mut self.threads {
             if thread.program == program.0 && matches!(thread.state, State::Held(..)) {
                 thread.state = State::Works;

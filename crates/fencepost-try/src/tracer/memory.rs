@@ -45,10 +45,7 @@ pub(super) fn timeval(thread: pid_t, address: u64) -> nix::Result<i64> {
 
 fn seconds_and(thread: pid_t, address: u64, unit: i64) -> nix::Result<i64> {
     let both: [u8; 16] = read(thread, address)?;
-    let [seconds, fraction] = [0, 8].map(|at| {
-        let word = both[at..at + 8].try_into().expect("eight bytes");
-        i64::from_ne_bytes(word)
-    });
+    let [seconds, fraction] = [0, 1].map(|word| i64::from_ne_bytes(both.as_chunks::<8>().0[word]));
     Ok(seconds.saturating_mul(SECOND).saturating_add(fraction.saturating_mul(unit)))
 }
 

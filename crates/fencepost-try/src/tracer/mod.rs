@@ -4,8 +4,8 @@
 //! another process. Ptrace then answers the call. Nothing is loaded into the program, so this works
 //! for every language and for static binaries.
 //!
-//! Time stands still while any thread of any program works. [`Tracer::settle`] returns when all of
-//! them wait. Then the caller has to deliver a message or let the next deadline expire.
+//! Time stands still while any thread of any program works. [`settle`](crate::host::Host::settle)
+//! returns when all of them wait. Then the caller has to deliver a message or let the next deadline expire.
 
 mod clocks;
 mod descriptor;
@@ -25,11 +25,7 @@ mod timer;
 mod traffic;
 mod wait;
 
-pub use crate::host::{Ended, ProgramCommand, ProgramId, StartedProgram, Trouble};
-pub use clocks::WALL_AT_START;
-pub use redirect::Redirect;
-
-use crate::host::Woken;
+use crate::host::{Ended, ProgramCommand, ProgramId, StartedProgram, Trouble, Woken};
 use fencepost_model::Instant;
 use libc::{pid_t, user_regs_struct};
 use nix::errno::Errno;
@@ -40,6 +36,9 @@ use sys::Change;
 use thread::{Activity, State, Thread};
 use timer::Timers;
 use wait::Wait;
+
+/// The time for which programs may run without blocking. Both CPU time and real time must exceed it.
+const BUSY_LIMIT: Duration = Duration::from_secs(20);
 
 /// Programs that share a virtual clock. Only the thread that created the tracer may use it.
 #[derive(Debug)]
@@ -78,10 +77,11 @@ impl Tracer {
 
     /// Lets the programs run until all threads are blocked. Calls `meanwhile` to drain pipes.
     ///
-    /// Returns false if they used more than `patience` of processor time without waiting. Real time
+    /// Returns false if they used more than [`BUSY_LIMIT`] of processor time without waiting. Real time
     /// alone would be unfair to programs on a busy machine.
-    pub fn settle(&mut self, patience: Duration, meanwhile: &mut dyn FnMut()) -> nix::Result<bool> {
-        let (since, mut used_before) = (timer::Stopwatch::start(), None);
+    #[expect(clippy::disallowed_types, reason = "it bounds the real time of a run, and no run depends on it")]
+    fn run_until_blocked(&mut self, meanwhile: &mut dyn FnMut()) -> nix::Result<bool> {
+        let (since, mut used_before) = (std::time::Instant::now(), None);
         let woken = std::mem::replace(&mut self.woken, Woken::Any);
         for (number, program) in self.programs.iter_mut().enumerate() {
             program.is_watched = false;
@@ -104,10 +104,10 @@ impl Tracer {
                     look = true;
                     meanwhile();
                     self.tick.slow_down()?;
-                    if since.passed(patience) {
+                    if since.elapsed() > BUSY_LIMIT {
                         let used = self.threads.values().map(Thread::processor_time);
                         let used = used.map(|used| used.user + used.kernel).sum::<Duration>();
-                        if used.saturating_sub(*used_before.get_or_insert(used)) > patience {
+                        if used.saturating_sub(*used_before.get_or_insert(used)) > BUSY_LIMIT {
                             return Ok(false);
                         }
                     }
@@ -142,6 +142,10 @@ impl Tracer {
             crate::host::moment();
             self.look_idle() && turns(self) == before
         }
+    }
+
+    fn threads_of(&self, program: ProgramId) -> impl Iterator<Item = &Thread> {
+        self.threads.values().filter(move |thread| thread.program == program.0)
     }
 
     fn watched(&self) -> impl Iterator<Item = (&pid_t, &Thread)> {
@@ -285,8 +289,7 @@ impl Tracer {
         let thread = self.threads.get_mut(&id).expect("it is stopped");
         let program = &self.programs[thread.program];
         let Some(mut wait) = Wait::of(id, call, &program.clocks, now)? else {
-            sys::resume(id, 0)?;
-            return Ok(true);
+            return sys::resume(id, 0).map(|()| true);
         };
         if matches!(call.orig_rax as i64, libc::SYS_recvfrom | libc::SYS_recvmsg) {
             let patience = program.patience(thread.process, call.rdi as i32);
@@ -323,7 +326,6 @@ impl Tracer {
             }
             State::Works | State::Held(..) | State::Spins { .. } => {}
         }
-        sys::resume(id, 0)?;
-        Ok(true)
+        sys::resume(id, 0).map(|()| true)
     }
 }

@@ -1,25 +1,23 @@
 //! A traced program with all its processes.
 
-use super::Redirect;
 use super::clocks::Clocks;
 use super::descriptor::OpenFiles;
-use crate::host::{Ended, Trouble};
+use crate::host::{Ended, PlaceCounter, Trouble};
 use libc::pid_t;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::TcpListener;
 
 #[derive(Debug, Default)]
 pub(super) struct Program {
     pub root: pid_t,
     pub clocks: Clocks,
-    pub redirects: Vec<Redirect>,
+    /// Maps each port that the program may connect to, on any host, to the port on 127.0.0.1 that it reaches.
+    pub redirects: BTreeMap<u16, u16>,
     /// Listeners for the program's connections, by the port to which it connects.
     pub listeners: Vec<(u16, TcpListener)>,
     pub ended: Option<Ended>,
     pub threads: u32,
-    /// The number of injection points that the program has reached.
-    pub places: u64,
-    pub hold_from: Option<u64>,
+    pub places: PlaceCounter,
     /// The number of connections that the program has opened to fencepost.
     pub connects: usize,
     pub accepted: usize,
@@ -39,7 +37,7 @@ pub(super) struct Program {
 }
 
 impl Program {
-    pub fn new(root: pid_t, number: usize, redirects: Vec<Redirect>) -> Program {
+    pub fn new(root: pid_t, number: usize, redirects: BTreeMap<u16, u16>) -> Program {
         Program {
             root,
             clocks: Clocks::of_machine(number),

@@ -5,7 +5,7 @@
 
 use super::clocks::Clock;
 use super::thread::{ProcessorTime, State};
-use super::{ProgramId, Tracer, sys};
+use super::{Tracer, sys};
 use fencepost_model::{Instant, Span};
 use libc::{pid_t, user_regs_struct};
 use nix::errno::Errno;
@@ -21,8 +21,6 @@ const FEW_DEPTHS: u32 = 16;
 const SHORTEST: Span = Span::from_micros(1);
 /// A busy-wait loop overshoots by at most `1 / PRECISION` of its duration.
 const PRECISION: u64 = 100;
-/// A loop that takes longer than this probably never ends.
-const LONG: Span = Span::from_secs(10);
 
 /// The clock readings of a thread since its last wait.
 #[derive(Clone, Copy, Debug, Default)]
@@ -100,10 +98,5 @@ impl Tracer {
             Err(Errno::ESRCH) => Ok(()),
             shown => shown.map(drop),
         }
-    }
-
-    pub fn only_reads_clock(&self, program: ProgramId) -> bool {
-        let mut threads = self.threads.values().filter(|thread| thread.program == program.0);
-        threads.any(|it| matches!(it.state, State::Spins { since, .. } if self.now.since(since) > LONG))
     }
 }

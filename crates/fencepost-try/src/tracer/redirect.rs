@@ -4,15 +4,6 @@ use super::{Tracer, Trouble, memory, sys, thread::State};
 use libc::{pid_t, user_regs_struct};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
-/// Redirects connections to a port on this machine, no matter which host the program names.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Redirect {
-    /// The port that the program connects to.
-    pub from: u16,
-    /// The port on 127.0.0.1 that receives the connections.
-    pub to: u16,
-}
-
 /// A socket address in the program's memory that is replaced during a call.
 #[derive(Debug)]
 pub(super) struct ReplacedAddress {
@@ -34,8 +25,7 @@ pub(super) const UNIX_SOCKET: u16 = 0;
 
 impl Tracer {
     pub(super) fn connects(&mut self, id: pid_t, call: user_regs_struct) -> nix::Result<bool> {
-        let length = (call.rdx as usize).min(LARGEST);
-        let mut bytes = vec![0; length];
+        let mut bytes = vec![0; (call.rdx as usize).min(LARGEST)];
         memory::read_into(id, call.rsi, &mut bytes)?;
         let (process, socket) = (self.threads[&id].process, call.rdi as i32);
         let program = &mut self.programs[self.threads[&id].program];
@@ -45,23 +35,21 @@ impl Tracer {
                 program.troubles.insert(Trouble::UnixSocket(path));
                 return refuse(id, call);
             }
-            sys::resume(id, 0)?;
-            return Ok(true);
+            return sys::resume(id, 0).map(|()| true);
         };
-        let redirect = program.redirects.iter().find(|redirect| redirect.from == address.port()).copied();
-        if let Some(redirect) = redirect.filter(|_| !program.refuses) {
-            let (to, original) = (redirect.to, bytes.clone());
+        let redirect = program.redirects.get(&address.port()).copied();
+        if let Some(to) = redirect.filter(|_| !program.refuses) {
+            let original = bytes.clone();
             write_loopback(&mut bytes, to);
             memory::write(id, call.rsi, &bytes)?;
-            program.carried.insert(process, socket, redirect.from);
+            program.carried.insert(process, socket, address.port());
             let rewritten = ReplacedAddress { address: call.rsi, original };
             self.threads.get_mut(&id).expect("it is stopped").state = State::Connects(rewritten);
             sys::resume_until_return(id)?;
             return Ok(false);
         }
         if program.listening.contains(&address.port()) || is_datagram(process, socket) {
-            sys::resume(id, 0)?;
-            return Ok(true);
+            return sys::resume(id, 0).map(|()| true);
         }
         if redirect.is_none() {
             program.troubles.insert(Trouble::Refused(address));

@@ -9,14 +9,13 @@ impl Tracer {
         let thread = self.threads.get_mut(&id).expect("it is stopped");
         let program = &mut self.programs[thread.program];
         if let Some(port) = program.port_of(thread.process, call.rdi as i32) {
-            program.places += 1;
-            if program.hold_from.is_some_and(|from| program.places >= from) {
+            program.places.reached += 1;
+            if program.places.should_hold() {
                 thread.state = State::Held(port, outgoing(id, call));
                 return Ok(false);
             }
         }
-        sys::resume(id, 0)?;
-        Ok(true)
+        sys::resume(id, 0).map(|()| true)
     }
 
     /// Remembers a port on which the program listens, because it may connect to that port itself.

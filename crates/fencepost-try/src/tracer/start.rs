@@ -4,14 +4,13 @@ use super::launch::Launch;
 use super::program::Program;
 use super::sys::{self, Change};
 use super::thread::{State, Thread};
-use super::{Ended, ProgramCommand, ProgramId, Redirect, StartedProgram, Tracer, memory};
-use crate::host::Host;
+use super::{Ended, ProgramCommand, ProgramId, StartedProgram, Tracer, memory};
+use crate::host::{Host, output_pipe};
 use libc::{pid_t, user_regs_struct};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
-use std::fs::File;
+use std::collections::BTreeMap;
 use std::io;
-use std::os::fd::OwnedFd;
 
 /// Entries of the auxiliary vector that the kernel gives to a program (`linux/auxvec.h`).
 const VDSO: u64 = 33;
@@ -20,15 +19,15 @@ const RANDOM: u64 = 25;
 const IGNORE: u64 = 1;
 
 impl Tracer {
-    /// Starts a program. It does nothing until [`Tracer::settle`] is called.
+    /// Starts a program. It does nothing until [`Host::settle`] is called.
     ///
     /// Fails if the program cannot be executed, or if this machine does not allow tracing.
-    pub fn start(
+    pub(super) fn spawn(
         &mut self,
         command: &ProgramCommand,
-        redirects: Vec<Redirect>,
+        redirects: BTreeMap<u16, u16>,
     ) -> io::Result<StartedProgram> {
-        let ((output, write_output), (errors, write_errors)) = (pipe()?, pipe()?);
+        let ((output, write_output), (errors, write_errors)) = (output_pipe()?, output_pipe()?);
         let launch = Launch::new(command, write_output, write_errors, self.processor)?;
         let root = sys::start(&launch)?;
         let number = self.programs.len();
@@ -59,8 +58,7 @@ impl Tracer {
             self.early.remove(place);
             sys::resume(child, 0)?;
         }
-        sys::resume(id, 0)?;
-        Ok(true)
+        sys::resume(id, 0).map(|()| true)
     }
 
     /// Handles a process that now executes another program. All its other threads are gone.
@@ -75,8 +73,7 @@ impl Tracer {
         let registers = sys::registers(id)?;
         let random = self.programs[program].random_bytes(16);
         edit_auxiliary_vector(id, &registers, &random)?;
-        sys::resume(id, 0)?;
-        Ok(true)
+        sys::resume(id, 0).map(|()| true)
     }
 
     pub(super) fn ended(&mut self, id: pid_t, status: i32) {
@@ -108,13 +105,6 @@ impl Drop for Tracer {
             }
         }
     }
-}
-
-/// Creates a pipe whose reading end never blocks.
-fn pipe() -> io::Result<(File, OwnedFd)> {
-    let (read, write) = nix::unistd::pipe2(nix::fcntl::OFlag::O_CLOEXEC)?;
-    nix::fcntl::fcntl(&read, nix::fcntl::FcntlArg::F_SETFL(nix::fcntl::OFlag::O_NONBLOCK))?;
-    Ok((File::from(read), write))
 }
 
 fn is_thread_of(id: pid_t, process: pid_t) -> bool {

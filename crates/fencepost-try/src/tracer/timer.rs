@@ -15,7 +15,6 @@ use nix::time::ClockId;
 use nix::unistd::{Pid, gettid};
 use std::collections::BTreeMap;
 use std::os::fd::{AsRawFd, OwnedFd};
-use std::time::Duration;
 
 /// The armed timers of all programs.
 #[derive(Debug, Default)]
@@ -179,20 +178,5 @@ impl Tick {
 
     pub fn reset(&mut self) -> nix::Result<()> {
         if std::mem::take(&mut self.count) >= SLOWER { self.every(TICK) } else { Ok(()) }
-    }
-}
-
-/// Measures real time, to give up on a program that never waits.
-#[expect(clippy::disallowed_types, reason = "it bounds the real time of a run, and no run depends on it")]
-pub(super) struct Stopwatch(std::time::Instant);
-
-impl Stopwatch {
-    #[expect(clippy::disallowed_types, reason = "see the type")]
-    pub fn start() -> Stopwatch {
-        Stopwatch(std::time::Instant::now())
-    }
-
-    pub fn passed(&self, time: Duration) -> bool {
-        self.0.elapsed() > time
     }
 }

@@ -1,7 +1,8 @@
 //! Counts the bytes that a program's socket has sent and received. The counts reveal messages in flight,
 //! which must arrive before virtual time advances.
 
-use super::{ProgramId, Tracer, redirect, sys};
+use super::program::Program;
+use super::{redirect, sys};
 use crate::host::{Socket, Traffic};
 use std::os::fd::AsRawFd;
 
@@ -9,19 +10,17 @@ use std::os::fd::AsRawFd;
 const RECEIVED: usize = 128;
 const SENT: usize = 200;
 
-impl Tracer {
-    /// The socket of the program that is connected to fencepost from this port.
-    pub fn socket(&self, program: ProgramId, port: u16) -> Option<Socket> {
-        let mut carried = self.programs[program.0].carried.descriptors();
-        let (process, descriptor) = carried
-            .find(|(process, descriptor)| redirect::local_port(*process, *descriptor) == Some(port))?;
-        Some(Socket { process, descriptor })
-    }
+/// The socket of the program that is connected to fencepost from this port.
+pub(super) fn socket_at(program: &Program, port: u16) -> Option<Socket> {
+    let mut carried = program.carried.descriptors();
+    let (process, descriptor) =
+        carried.find(|(process, descriptor)| redirect::local_port(*process, *descriptor) == Some(port))?;
+    Some(Socket { process, descriptor })
+}
 
-    pub fn traffic(&self, socket: Socket) -> Option<Traffic> {
-        let copy = sys::copy_descriptor(socket.process, socket.descriptor).ok()?;
-        let info = sys::tcp_info(copy.as_raw_fd()).ok()?;
-        let number = |at: usize| Some(u64::from_ne_bytes(info.get(at..at + 8)?.try_into().ok()?));
-        Some(Traffic { sent: number(SENT)?, received: number(RECEIVED)? })
-    }
+pub(super) fn of(socket: Socket) -> Option<Traffic> {
+    let copy = sys::copy_descriptor(socket.process, socket.descriptor).ok()?;
+    let info = sys::tcp_info(copy.as_raw_fd()).ok()?;
+    let number = |at: usize| Some(u64::from_ne_bytes(info.get(at..at + 8)?.try_into().ok()?));
+    Some(Traffic { sent: number(SENT)?, received: number(RECEIVED)? })
 }

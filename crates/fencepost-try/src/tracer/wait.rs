@@ -45,7 +45,6 @@ impl Wait {
     pub fn endless(&self) -> user_regs_struct {
         let mut call = self.entered;
         match call.orig_rax as i64 {
-            _ if self.deadline.is_none() => {}
             libc::SYS_futex | libc::SYS_futex_waitv | libc::SYS_epoll_pwait2 | libc::SYS_semtimedop => {
                 call.r10 = 0
             }
@@ -123,8 +122,8 @@ impl Wait {
         }
         let words = call.rdi.div_ceil(64) as usize;
         let empty = vec![0; words * size_of::<u64>()];
-        let sets = [call.rsi, call.rdx, call.r10].into_iter().filter(|set| *set != 0);
-        sets.into_iter().try_for_each(|set| memory::write(thread, set, &empty))
+        let mut sets = [call.rsi, call.rdx, call.r10].into_iter().filter(|set| *set != 0);
+        sets.try_for_each(|set| memory::write(thread, set, &empty))
     }
 }
 

@@ -14,7 +14,6 @@ mod time;
 use fencepost_try::finding::ProgramFinding;
 use fencepost_try::host::ProgramCommand;
 use fencepost_try::log::{LogEntry, Observation};
-
 use fencepost_try::places::FaultType;
 use fencepost_try::search::{FaultRun, FaultSearch};
 use fencepost_try::setup::Setup;

@@ -31,7 +31,7 @@ fn paused(search: &FaultSearch) -> FaultRun {
     assert_eq!(calm.judged.findings, [], "without faults");
     assert!(calm.locks.are_lines_inside);
     let plan = search.plan(&calm);
-    let is_asked = |spot: &&CandidatePlace| spot.place.copy == 0 && !spot.is_send && !spot.takes_lock;
+    let is_asked = |spot: &&CandidatePlace| spot.place.copy == 0 && !spot.is_send && !spot.role.takes_lock;
     let asked = calm.spots.iter().find(is_asked).expect("it asks").place;
     let planned = plan.into_iter().find(|planned| planned.place == asked).expect("a pause is planned there");
     search.attempt(&calm, &[planned], 0).expect("it has run before")

@@ -5,11 +5,9 @@ use fencepost_model::Span;
 use fencepost_try::fault::{FaultMoment, InjectedFault, PlacedFault};
 use fencepost_try::host::ProgramCommand;
 use fencepost_try::log::Observation;
-
 use fencepost_try::places::FaultType;
 use serde::Deserialize;
 use std::collections::BTreeSet;
-
 use std::path::Path;
 
 /// The languages whose programs are run here. `cargo xtask programs` prepares more.

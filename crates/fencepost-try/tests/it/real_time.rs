@@ -1,7 +1,6 @@
 //! Tests programs in real time. Their lease is short, because the tests have to wait for its end.
 
 use crate::{loses_update, pauses, shell_on};
-
 use fencepost_model::Span;
 use fencepost_try::fault::{InjectedFault, PlacedFault};
 use fencepost_try::search::FaultSearch;

@@ -1,23 +1,17 @@
 //! Tests virtual time, as a program sees it.
 
 use crate::command;
-use fencepost_model::Span;
-use fencepost_try::host::Host;
-use fencepost_try::tracer::{Ended, StartedProgram, Tracer, Trouble};
+use fencepost_try::host::{Ended, Host, StartedProgram, Trouble};
+use fencepost_try::tracer::Tracer;
 use std::io::Read;
-use std::time::Duration;
 
 /// Runs a shell script to its end, one deadline after the other. Returns the tracer and the output.
 fn run(script: &str) -> (Tracer, StartedProgram, String) {
     let mut tracer = Tracer::new(None).expect("this machine allows tracing");
-    let mut started =
-        tracer.start(&command(&["sh", "-c", script], None), Vec::new()).expect("there is a shell");
+    let mut started = tracer.start(&command(&["sh", "-c", script], None), &[]).expect("there is a shell");
     let mut printed = String::new();
     while tracer.ended_by(started.program).is_none() {
-        assert!(
-            tracer.settle(Duration::from_secs(20), &mut || {}).expect("it is traced"),
-            "`{script}` is busy"
-        );
+        assert!(tracer.settle(&mut || {}).expect("it is traced"), "`{script}` is busy");
         let _ = started.output.read_to_string(&mut printed);
         let Some(next) = tracer.next_deadline(started.program) else { continue };
         tracer.advance(next);
@@ -31,7 +25,7 @@ fn a_program_sleeps_in_virtual_time() {
     let (tracer, started, printed) = run("a=$(date +%s); sleep 1000; b=$(date +%s); echo $((b - a))");
     assert_eq!(tracer.ended_by(started.program), Some(Ended::Code(0)));
     assert_eq!(printed, "1000\n");
-    assert_eq!(tracer.now().0 / 1_000_000_000, Span::from_secs(1000).0 / 1_000_000_000);
+    assert_eq!(tracer.now().0 / 1_000_000_000, 1000);
 }
 
 /// All processes of a program have the same clock, and the tracer waits for all of them.
@@ -71,9 +65,8 @@ fn a_timer_that_cannot_be_controlled_is_reported() {
 fn nothing_is_left_running() {
     let mut tracer = Tracer::new(None).expect("this machine allows tracing");
     let script = "trap '' TERM INT HUP; setsid sleep 987654 & echo $!; sleep 987654";
-    let mut started =
-        tracer.start(&command(&["sh", "-c", script], None), Vec::new()).expect("there is a shell");
-    assert!(tracer.settle(Duration::from_secs(20), &mut || {}).expect("it is traced"));
+    let mut started = tracer.start(&command(&["sh", "-c", script], None), &[]).expect("there is a shell");
+    assert!(tracer.settle(&mut || {}).expect("it is traced"));
     let mut printed = String::new();
     let _ = started.output.read_to_string(&mut printed);
     // A killed process stays in `/proc` as a zombie until its parent reaps it.
