@@ -11,18 +11,12 @@ pub struct RedisDatabase {
     entries: BTreeMap<Bytes, DatabaseEntry>,
     /// The wall clock when the current command began, in milliseconds since the epoch.
     pub now: i64,
-    changes: Changes,
+    /// The changed keys in order of change, possibly with duplicates.
+    changed: Vec<Bytes>,
+    /// The number of `changed` keys that have been reported to clients that use `CLIENT TRACKING`.
+    reported: usize,
     /// The count of random numbers drawn so far.
     draws: u32,
-}
-
-/// The keys that have changed.
-#[derive(Clone, Debug, Default)]
-struct Changes {
-    /// The changed keys in order of change, possibly with duplicates.
-    keys: Vec<Bytes>,
-    /// The number of `keys` that have been reported to clients that use `CLIENT TRACKING`.
-    reported: usize,
 }
 
 /// A value and its expiry.
@@ -64,8 +58,8 @@ impl RedisDatabase {
         if !self.exists(key) {
             let mut value = T::default();
             let (result, changed) = change(&mut value);
-            if changed && !value.is_spent() {
-                self.put(key, DatabaseEntry { value: value.into(), expires_at: None });
+            if changed {
+                self.store(key, value);
             }
             return Ok(result);
         }
@@ -75,7 +69,7 @@ impl RedisDatabase {
         if value.is_spent() {
             self.remove(key);
         } else if changed {
-            self.changes.keys.push(key.to_vec());
+            self.changed.push(key.to_vec());
         }
         Ok(result)
     }
@@ -92,7 +86,7 @@ impl RedisDatabase {
     /// Sets the entry of a key, and replaces the old one.
     pub fn put(&mut self, key: &[u8], entry: DatabaseEntry) {
         self.entries.insert(key.to_vec(), entry);
-        self.changes.keys.push(key.to_vec());
+        self.changed.push(key.to_vec());
     }
 
     /// Sets a key to a value that does not expire, or removes it if the value is an empty collection.
@@ -108,7 +102,7 @@ impl RedisDatabase {
     pub fn remove(&mut self, key: &[u8]) -> Option<DatabaseEntry> {
         let removed = self.entries.remove(key);
         if removed.is_some() {
-            self.changes.keys.push(key.to_vec());
+            self.changed.push(key.to_vec());
         }
         removed
     }
@@ -117,15 +111,15 @@ impl RedisDatabase {
     pub fn set_expiry(&mut self, key: &[u8], expires_at: Option<i64>) {
         if let Some(entry) = self.entries.get_mut(key) {
             entry.expires_at = expires_at;
-            self.changes.keys.push(key.to_vec());
+            self.changed.push(key.to_vec());
         }
     }
 
     /// Removes all keys. Tracking clients are not told of each key: they get one message for all of
     /// them.
     pub fn clear(&mut self) {
-        self.changes.keys.extend(std::mem::take(&mut self.entries).into_keys());
-        self.changes.reported = self.changes.keys.len();
+        self.changed.extend(std::mem::take(&mut self.entries).into_keys());
+        self.reported = self.changed.len();
     }
 
     /// All keys, expired or not.
@@ -135,8 +129,8 @@ impl RedisDatabase {
 
     /// Marks these keys as changed, without notifying clients that use `CLIENT TRACKING`.
     pub fn touch(&mut self, keys: &[Bytes]) {
-        self.changes.keys.extend_from_slice(keys);
-        self.changes.reported = self.changes.keys.len();
+        self.changed.extend_from_slice(keys);
+        self.reported = self.changed.len();
     }
 
     /// All entries that have not expired, in the order of their keys.
@@ -147,21 +141,22 @@ impl RedisDatabase {
 
     /// The keys that changed since the last call.
     pub fn take_changed(&mut self) -> Vec<Bytes> {
-        std::mem::take(&mut self.changes).keys
+        self.reported = 0;
+        std::mem::take(&mut self.changed)
     }
 
     /// The changed keys that have not yet been reported to clients that use `CLIENT TRACKING`.
     pub fn untold(&mut self) -> &[Bytes] {
-        let reported = std::mem::replace(&mut self.changes.reported, self.changes.keys.len());
-        &self.changes.keys[reported..]
+        let reported = std::mem::replace(&mut self.reported, self.changed.len());
+        &self.changed[reported..]
     }
 
     pub fn remove_expired(&mut self) {
         let is_over = |(_, entry): &(&Bytes, &DatabaseEntry)| is_expired(entry.expires_at, self.now);
         let expired: Vec<Bytes> = self.entries.iter().filter(is_over).map(|(key, _)| key.clone()).collect();
-        expired.iter().for_each(|key| {
-            self.remove(key);
-        });
+        for key in expired {
+            self.remove(&key);
+        }
     }
 
     /// The earliest expiry of any key, in milliseconds since the epoch.

@@ -11,9 +11,9 @@ use fencepost_model::Wall;
 /// Number of databases, as in Redis' default configuration.
 const DATABASES: usize = 16;
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Dataset {
-    pub databases: Vec<RedisDatabase>,
+    pub databases: Box<[RedisDatabase; DATABASES]>,
     /// The wall clock when the current command began.
     pub now: Wall,
     pub subscriptions: Subscriptions,
@@ -32,16 +32,6 @@ pub struct Caller {
 }
 
 impl Dataset {
-    pub fn new(now: Wall) -> Dataset {
-        Dataset {
-            databases: vec![RedisDatabase::default(); DATABASES],
-            now,
-            subscriptions: Subscriptions::default(),
-            tracking: Tracking::default(),
-            published: Vec::new(),
-        }
-    }
-
     /// Returns a database, with its clock set to the current time.
     pub fn database(&mut self, number: usize) -> &mut RedisDatabase {
         let now = self.now.as_millis();
@@ -83,7 +73,7 @@ impl Dataset {
 
     /// Records the keys that `author` has changed, for clients that track keys.
     pub fn note_changes(&mut self, author: Option<ClientId>) {
-        for database in &mut self.databases {
+        for database in self.databases.iter_mut() {
             self.tracking.change(author, database.untold());
         }
     }

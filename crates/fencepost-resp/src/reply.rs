@@ -18,9 +18,9 @@ pub struct Failure(pub Cow<'static, str>);
 pub enum Protocol {
     /// The version with which every connection begins.
     #[default]
-    Resp2,
+    Resp2 = 2,
     /// The version after `HELLO 3`.
-    Resp3,
+    Resp3 = 3,
 }
 
 /// One reply. Version 2 of the protocol has no maps, sets and doubles, and writes them as arrays and strings.

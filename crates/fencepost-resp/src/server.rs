@@ -22,7 +22,7 @@ pub type ServerOutput = Vec<(ClientId, Vec<u8>)>;
 /// A Redis server that speaks the real protocol, without sockets, clocks or threads: the same calls
 /// return the same bytes. A clone has the same data and connections, but the two do not affect each
 /// other. So a clone can try out what would happen next.
-#[derive(Clone, Debug)]
+#[derive(Clone, Default)]
 pub struct RespServer {
     pub(super) dataset: Dataset,
     pub(super) sessions: BTreeMap<ClientId, ClientSession>,
@@ -40,17 +40,7 @@ pub struct RespServer {
 
 impl RespServer {
     pub fn new(now: Wall) -> RespServer {
-        RespServer {
-            dataset: Dataset::new(now),
-            sessions: BTreeMap::new(),
-            scripts: Scripts::default(),
-            started: now,
-            last_connection: 0,
-            waiting: Vec::new(),
-            resumed: Vec::new(),
-            output: Vec::new(),
-            missing: BTreeMap::new(),
-        }
+        RespServer { dataset: Dataset { now, ..Dataset::default() }, started: now, ..RespServer::default() }
     }
 
     pub fn connect(&mut self) -> ClientId {
@@ -161,7 +151,7 @@ impl RespServer {
             count(SubscriptionKind::Pattern),
             count(SubscriptionKind::ShardChannel),
             session.transaction.as_ref().map_or(-1, |transaction| transaction.commands.len() as i64),
-            if session.caller.protocol == Protocol::Resp3 { 3 } else { 2 },
+            session.caller.protocol as i64,
         )
     }
 
@@ -334,20 +324,16 @@ impl RespServer {
 
     /// Resumes unblocked connections and sends pending invalidations. Returns all output of the server.
     fn end_turn(&mut self) -> ServerOutput {
-        self.resume();
-        for (connection, keys) in self.dataset.tracking.take_broadcasts() {
-            self.invalidate(connection, keys);
-        }
-        std::mem::take(&mut self.output)
-    }
-
-    /// Runs the commands that have arrived on connections whose blocked command has ended.
-    fn resume(&mut self) {
+        // Run the commands that have arrived on connections whose blocked command has ended.
         while !self.resumed.is_empty() {
             for connection in std::mem::take(&mut self.resumed) {
                 self.read_commands(connection);
             }
         }
+        for (connection, keys) in self.dataset.tracking.take_broadcasts() {
+            self.invalidate(connection, keys);
+        }
+        std::mem::take(&mut self.output)
     }
 
     /// Handles the effects that a command of `author` has on other clients. Transactions whose keys

@@ -6,7 +6,7 @@ use super::server::ClientId;
 use super::table::CommandSpec;
 use super::waiting::Blocked;
 
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Default)]
 pub struct ClientSession {
     pub caller: Caller,
     /// The name that the client gave itself.

@@ -15,13 +15,12 @@ impl SortedSet {
         self.scores.get(member).copied()
     }
 
-    /// Adds a member, or changes its score. Returns the old score.
-    pub fn insert(&mut self, member: &[u8], score: f64) -> Option<f64> {
-        let before = self.remove(member);
+    /// Adds a member, or changes its score.
+    pub fn insert(&mut self, member: &[u8], score: f64) {
+        self.remove(member);
         let at = self.place(score, member).unwrap_or_else(|at| at);
         self.ordered.insert(at, (score, member.to_vec()));
         self.scores.insert(member.to_vec(), score);
-        before
     }
 
     /// Removes a member. Returns its score.
@@ -56,9 +55,9 @@ impl SortedSet {
 impl FromIterator<(Bytes, f64)> for SortedSet {
     fn from_iter<I: IntoIterator<Item = (Bytes, f64)>>(members: I) -> SortedSet {
         let mut set = SortedSet::default();
-        members.into_iter().for_each(|(member, score)| {
+        for (member, score) in members {
             set.insert(&member, score);
-        });
+        }
         set
     }
 }

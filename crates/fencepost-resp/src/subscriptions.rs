@@ -78,10 +78,8 @@ impl Subscriptions {
         let direct = self.0.get(&(topic, channel.to_vec())).into_iter().flatten();
         let mut messages: Vec<_> = direct.map(|connection| (*connection, push(kind, &[channel]))).collect();
         if topic == SubscriptionKind::Channel {
-            for ((_, pattern), subscribers) in
-                self.0.iter().filter(|((kind, _), _)| *kind == SubscriptionKind::Pattern)
-            {
-                if glob::matches(pattern, channel) {
+            for ((kind, pattern), subscribers) in &self.0 {
+                if *kind == SubscriptionKind::Pattern && glob::matches(pattern, channel) {
                     let message = push("pmessage", &[pattern, channel]);
                     messages.extend(subscribers.iter().map(|connection| (*connection, message.clone())));
                 }

@@ -16,7 +16,6 @@ use super::server::{ClientId, RespServer};
 use super::subscriptions::SubscriptionKind;
 use super::waiting::{BlockingCommand, timeout};
 use Handler::{Blocking, Dataset as Data, Keys, Server};
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
@@ -97,19 +96,15 @@ pub fn find(words: &[Bytes]) -> Result<(&'static CommandSpec, &[Bytes]), NotFoun
     let name = String::from_utf8_lossy(&words[0]).to_ascii_lowercase();
     let Some(command) = BY_NAME.get(name.as_str()) else {
         let failure = Failure::new(unknown_command(words));
-        return Err(NotFound {
-            name: name.to_ascii_uppercase(),
-            is_missing: true,
-            has_wrong_arity: false,
-            failure,
-        });
+        let name = name.to_ascii_uppercase();
+        return Err(NotFound { name, is_missing: true, has_wrong_arity: false, failure });
     };
     let (command, arguments) = match words {
         [_, second, rest @ ..] if command.has_subcommands() => (subcommand(command, second)?, rest),
         _ => (*command, &words[1..]),
     };
     let (count, arity) = (words.len(), usize::from(command.arity.unsigned_abs()));
-    if if command.arity < 0 { count >= arity } else { count == arity } {
+    if count == arity || command.arity < 0 && count > arity {
         return Ok((command, arguments));
     }
     let failure = Failure::arity(command.name);
@@ -133,9 +128,9 @@ fn subcommand(command: &CommandSpec, second: &[u8]) -> Result<&'static CommandSp
 /// The error for an unknown command. Redis repeats up to 128 bytes of the arguments in it.
 fn unknown_command(words: &[Bytes]) -> String {
     const LONGEST: usize = 128;
-    let cut = |word: &Bytes, length: usize| -> Cow<'static, str> {
+    let cut = |word: &Bytes, length: usize| {
         let end = word.iter().position(|byte| *byte == 0).unwrap_or(word.len());
-        String::from_utf8_lossy(&word[..end.min(length)]).into_owned().into()
+        String::from_utf8_lossy(&word[..end.min(length)]).into_owned()
     };
     let mut arguments = String::new();
     for word in &words[1..] {

@@ -71,10 +71,8 @@ impl Tracking {
             TrackingMode::OptOut => !tracker.is_exception,
             TrackingMode::Prefixes(_) => false,
         };
-        if remembers {
-            keys.for_each(|key| {
-                self.readers.entry(key.clone()).or_default().insert(connection);
-            });
+        for key in keys.filter(|_| remembers) {
+            self.readers.entry(key.clone()).or_default().insert(connection);
         }
     }
 

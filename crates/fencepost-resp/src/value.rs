@@ -112,9 +112,8 @@ impl Value {
 /// The members of a set. If all of them are whole numbers, they are in numerical order, as in Redis
 /// for a small set.
 pub fn members(set: &Set) -> Vec<Bytes> {
-    let numbers: Option<Vec<i64>> = set.iter().map(|member| parse_integer(member)).collect();
     let mut members: Vec<Bytes> = set.iter().cloned().collect();
-    if numbers.is_some() {
+    if set.iter().all(|member| parse_integer(member).is_some()) {
         members.sort_by_key(|member| parse_integer(member));
     }
     members

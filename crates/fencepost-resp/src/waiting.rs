@@ -5,7 +5,6 @@ use super::database::RedisDatabase;
 use super::number::parse_double;
 use super::reply::{Bytes, CommandResult, Failure, RespReply};
 use super::value::{Kind, Value};
-use std::fmt;
 use std::rc::Rc;
 
 /// Tries to complete a blocking command with data from one key. Returns `None` if the key has no data.
@@ -24,21 +23,12 @@ pub struct BlockingCommand {
 }
 
 /// A blocking command that is waiting.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct Blocked {
     pub wait: BlockingCommand,
     pub database: usize,
     /// The last millisecond of the wait, on the wall clock; `None` if there is no limit.
     pub deadline: Option<i64>,
-}
-
-impl fmt::Debug for BlockingCommand {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Wait")
-            .field("keys", &self.keys)
-            .field("timeout", &self.timeout)
-            .finish_non_exhaustive()
-    }
 }
 
 impl BlockingCommand {

@@ -26,15 +26,16 @@ pub fn hello(server: &mut RespServer, connection: ClientId, arguments: &[Bytes])
     let mut options = arguments.iter().skip(1);
     while let Some(option) = options.next() {
         match option.to_ascii_uppercase().as_slice() {
-            b"AUTH" if options.len() >= 2 => check_user(options.next())?,
+            b"AUTH" if options.len() >= 2 => {
+                check_user(options.next())?;
+                // Skip the password.
+                options.next();
+            }
             b"SETNAME" if options.len() >= 1 => name = options.next(),
             _ => {
                 let option = String::from_utf8_lossy(option);
                 return Err(Failure::new(format!("ERR Syntax error in HELLO option '{option}'")));
             }
-        }
-        if option.eq_ignore_ascii_case(b"AUTH") {
-            options.next();
         }
     }
     let session = server.session(connection);
@@ -42,11 +43,10 @@ pub fn hello(server: &mut RespServer, connection: ClientId, arguments: &[Bytes])
         session.name = checked_name(name)?;
     }
     session.caller.protocol = protocol;
-    let version = if protocol == Protocol::Resp3 { 3 } else { 2 };
     let facts = [
         ("server", RespReply::bulk("redis")),
         ("version", RespReply::bulk(VERSION)),
-        ("proto", RespReply::Integer(version)),
+        ("proto", RespReply::Integer(protocol as i64)),
         ("id", RespReply::Integer(connection.0 as i64)),
         ("mode", RespReply::bulk("standalone")),
         ("role", RespReply::bulk("master")),
@@ -155,8 +155,7 @@ pub fn list(server: &mut RespServer, _: ClientId, arguments: &[Bytes]) -> Comman
     };
     let known = server.connections();
     let listed = known.filter(|connection| ids.as_ref().is_none_or(|ids| ids.contains(&connection.0)));
-    let lines: Vec<String> = listed.collect::<Vec<_>>().into_iter().map(|it| server.describe(it)).collect();
-    Ok(RespReply::Verbatim(lines.concat()))
+    Ok(RespReply::Verbatim(listed.map(|connection| server.describe(connection)).collect()))
 }
 
 /// `CLIENT KILL`, by client id. An address never matches, because the model has no addresses.

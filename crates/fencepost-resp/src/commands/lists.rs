@@ -126,9 +126,9 @@ pub fn remove(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResul
         }
         places.truncate(limit);
         places.sort_unstable();
-        places.iter().rev().for_each(|at| {
+        for at in places.iter().rev() {
             list.remove(*at);
-        });
+        }
         (RespReply::count(places.len()), !places.is_empty())
     })
 }

@@ -1,6 +1,6 @@
 //! Commands that load and run scripts.
 
-use crate::dataset::{Caller, Dataset};
+use crate::dataset::Caller;
 use crate::number::integer;
 use crate::reply::{Bytes, CommandResult, Failure, Protocol, RespReply};
 use crate::scripts::{Running, Scripts};
@@ -23,10 +23,9 @@ pub fn eval(
         .split_at_checked(count)
         .ok_or(Failure::new("ERR Number of keys can't be greater than number of args"))?;
     let digest = find(&mut server.scripts, &arguments[0])?;
-    let now = server.dataset.now;
     let database = server.session(connection).caller.database;
     let running = Running {
-        dataset: std::mem::replace(&mut server.dataset, Dataset::new(now)),
+        dataset: std::mem::take(&mut server.dataset),
         caller: Caller { connection, database, protocol: Protocol::Resp2 },
         is_read_only,
         instructions: 0,

@@ -8,7 +8,6 @@ use crate::reply::{Bytes, CommandResult, Failure, RespReply};
 use crate::server::{ClientId, RespServer};
 use crate::table::{COMMANDS, CommandSpec};
 use crate::waiting::BlockingCommand;
-use std::fmt::Write as _;
 use std::rc::Rc;
 
 /// Settings that clients ask for, with their values in a server without a configuration file.
@@ -101,8 +100,7 @@ fn keyspace(dataset: &mut Dataset) -> String {
         let keys = database.entries().count();
         let expires = database.entries().filter(|(_, entry)| entry.expires_at.is_some()).count();
         if keys > 0 {
-            write!(text, "db{number}:keys={keys},expires={expires},avg_ttl=0\r\n")
-                .expect("a string takes everything");
+            text += &format!("db{number}:keys={keys},expires={expires},avg_ttl=0\r\n");
         }
     }
     text

@@ -54,12 +54,7 @@ pub fn pop(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
     let all = database.read::<Set>(key)?.map(members).unwrap_or_default();
     let chosen = random::different(database, count.unwrap_or(1), all.len());
     let chosen: Vec<Bytes> = chosen.into_iter().map(|at| all[at].clone()).collect();
-    database.edit(key, |set: &mut Set| {
-        chosen.iter().for_each(|member| {
-            set.remove(member);
-        });
-        ((), !chosen.is_empty())
-    })?;
+    remove(database, &[&arguments[..1], &chosen].concat())?;
     let mut chosen = chosen.into_iter().map(RespReply::Bulk);
     Ok(match count {
         None => chosen.next().unwrap_or(RespReply::Null),

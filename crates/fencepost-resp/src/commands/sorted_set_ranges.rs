@@ -16,7 +16,7 @@ pub enum RangeKind {
     Name,
 }
 
-pub enum MemberRange {
+enum MemberRange {
     Ranks { first: i64, last: i64 },
     Scores { low: RangeLimit<f64>, high: RangeLimit<f64> },
     Names { low: RangeLimit<NameLimit>, high: RangeLimit<NameLimit> },
@@ -24,14 +24,14 @@ pub enum MemberRange {
 
 /// The limit at one end of a range.
 #[derive(Clone, Debug)]
-pub struct RangeLimit<T> {
+struct RangeLimit<T> {
     at: T,
     is_excluded: bool,
 }
 
 /// A bound of a lexicographic range: a member name, `-` or `+`.
 #[derive(Clone, Debug, PartialEq, PartialOrd)]
-pub enum NameLimit {
+enum NameLimit {
     First,
     Is(Bytes),
     Last,
@@ -65,7 +65,7 @@ impl<T: PartialOrd> RangeLimit<T> {
 }
 
 impl MemberRange {
-    pub fn parse(by: RangeKind, start: &[u8], end: &[u8]) -> Result<MemberRange, Failure> {
+    fn parse(by: RangeKind, start: &[u8], end: &[u8]) -> Result<MemberRange, Failure> {
         Ok(match by {
             RangeKind::Rank => MemberRange::Ranks { first: integer(start)?, last: integer(end)? },
             RangeKind::Score => MemberRange::Scores { low: score_limit(start)?, high: score_limit(end)? },
@@ -103,7 +103,7 @@ pub fn with_score((score, member): &Member) -> (RespReply, RespReply) {
 }
 
 /// The range and the options of `ZRANGE`, or of an older command such as `ZREVRANGE`.
-pub struct RangeQuery {
+struct RangeQuery {
     part: MemberRange,
     is_reversed: bool,
     with_scores: bool,
@@ -114,7 +114,7 @@ pub struct RangeQuery {
 impl RangeQuery {
     /// Parses `start end [options]`. For older commands such as `ZREVRANGE`, which take fewer options,
     /// `older` gives the kind of range and whether it is reversed.
-    pub fn parse(
+    fn parse(
         arguments: &[Bytes],
         older: Option<(RangeKind, bool)>,
         stores: bool,
@@ -196,9 +196,9 @@ pub fn remove(database: &mut RedisDatabase, arguments: &[Bytes], by: RangeKind) 
     let part = MemberRange::parse(by, &arguments[1], &arguments[2])?;
     database.edit(&arguments[0], |set: &mut SortedSet| {
         let members = set.members()[part.places(set, false)].to_vec();
-        members.iter().for_each(|(_, member)| {
+        for (_, member) in &members {
             set.remove(member);
-        });
+        }
         (RespReply::count(members.len()), !members.is_empty())
     })
 }

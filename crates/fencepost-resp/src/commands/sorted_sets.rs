@@ -156,22 +156,21 @@ fn take(
             true => members.iter().rev().take(count).cloned().collect(),
             false => members[..count].to_vec(),
         };
-        taken.iter().for_each(|(_, member)| {
+        for (_, member) in &taken {
             set.remove(member);
-        });
+        }
         (taken.iter().map(with_score).collect(), count > 0)
     })
-}
-
-fn flat(pairs: Vec<(RespReply, RespReply)>) -> Vec<RespReply> {
-    pairs.into_iter().flat_map(|(member, score)| [member, score]).collect()
 }
 
 /// `ZPOPMIN` and `ZPOPMAX`.
 pub fn pop(database: &mut RedisDatabase, arguments: &[Bytes], highest: bool) -> CommandResult {
     let count = super::pop_count(&arguments[1..], Failure::SYNTAX)?;
     let popped = take(database, &arguments[0], highest, count.unwrap_or(1))?;
-    Ok(if count.is_some() { RespReply::Pairs(popped) } else { RespReply::Array(flat(popped)) })
+    Ok(match count {
+        Some(_) => RespReply::Pairs(popped),
+        None => RespReply::Array(popped.into_iter().flat_map(|(member, score)| [member, score]).collect()),
+    })
 }
 
 /// `BZPOPMIN` and `BZPOPMAX`.

@@ -40,10 +40,8 @@ pub fn set(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
             }
         }
     }
-    let expires_at = match expires {
-        Some((unit, amount)) => Some(expiry::in_future(unit, amount, database.now, "set")?),
-        None => None,
-    };
+    let expires_at =
+        expires.map(|(unit, amount)| expiry::in_future(unit, amount, database.now, "set")).transpose()?;
     let old = if returns_old { get(database, arguments)? } else { RespReply::Null };
     let exists = database.exists(key);
     if condition == If::Absent && exists || condition == If::Present && !exists {
@@ -96,8 +94,7 @@ pub fn get_and_expire(database: &mut RedisDatabase, arguments: &[Bytes]) -> Comm
         (None, _) => None,
         (Some(b"PERSIST"), [_]) => Some(None),
         (Some(name), [_, amount]) => {
-            let unit = TimeFormat::of_option(name).ok_or(Failure::SYNTAX)?;
-            Some(Some((unit, amount)))
+            Some(Some((TimeFormat::of_option(name).ok_or(Failure::SYNTAX)?, amount)))
         }
         _ => return Err(Failure::SYNTAX),
     };

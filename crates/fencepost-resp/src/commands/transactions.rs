@@ -27,9 +27,9 @@ pub fn watch(server: &mut RespServer, connection: ClientId, arguments: &[Bytes])
     }
     let database = session.caller.database;
     // Remove expired keys now, so that `WATCH` does not later mistake their removal for a change.
-    arguments.iter().for_each(|key| {
+    for key in arguments {
         server.dataset.database(database).exists(key);
-    });
+    }
     server.apply_effects(Some(connection));
     server.session(connection).watched.extend(arguments.iter().map(|key| (database, key.clone())));
     Ok(RespReply::OK)
@@ -43,11 +43,10 @@ pub fn unwatch(server: &mut RespServer, connection: ClientId, _: &[Bytes]) -> Co
 pub fn execute(server: &mut RespServer, connection: ClientId, _: &[Bytes]) -> CommandResult {
     let session = server.session(connection);
     let transaction = session.transaction.take().ok_or(Failure::new("ERR EXEC without MULTI"))?;
-    let watched = std::mem::take(&mut session.watched);
-    for (database, key) in &watched {
-        server.dataset.database(*database).exists(key);
+    // Remove watched keys that have expired, which counts as a change.
+    for (database, key) in session.watched.clone() {
+        server.dataset.database(database).exists(&key);
     }
-    server.session(connection).watched = watched;
     server.apply_effects(Some(connection));
     let session = server.session(connection);
     let watch_failed = session.watch_failed;

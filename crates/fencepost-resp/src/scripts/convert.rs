@@ -33,11 +33,9 @@ fn table_to_reply(table: &Table, protocol: Protocol) -> mlua::Result<RespReply> 
     if let Some(status) = text("ok")? {
         return Ok(RespReply::Status(status.replace(['\r', '\n'], " ").into()));
     }
-    if let Some(number) = table.raw_get::<Value>("double")?.as_number() {
+    let double = table.raw_get::<Value>("double")?;
+    if let Some(number) = double.as_number().or(double.as_integer().map(|integer| integer as f64)) {
         return Ok(RespReply::Double(number));
-    }
-    if let Some(integer) = table.raw_get::<Value>("double")?.as_integer() {
-        return Ok(RespReply::Double(integer as f64));
     }
     let pairs = |table: &Table| table.pairs::<Value, Value>().collect::<mlua::Result<Vec<_>>>();
     if let Value::Table(map) = table.raw_get("map")? {

@@ -36,7 +36,6 @@ pub fn library(lua: &Lua) -> mlua::Result<Table> {
 }
 
 fn encode(value: &Value, depth: usize, out: &mut Vec<u8>) -> Result<(), String> {
-    let refused = |what: &str| Err(format!("Cannot serialise {what}: type not supported"));
     match value {
         Value::Nil => out.extend_from_slice(b"null"),
         value if value.is_null() => out.extend_from_slice(b"null"),
@@ -51,7 +50,7 @@ fn encode(value: &Value, depth: usize, out: &mut Vec<u8>) -> Result<(), String> 
             return Err(format!("Cannot serialise, excessive depth ({})", depth + 1));
         }
         Value::Table(table) => return encode_table(table, depth + 1, out),
-        other => return refused(other.type_name()),
+        other => return Err(format!("Cannot serialise {}: type not supported", other.type_name())),
     }
     Ok(())
 }

@@ -132,18 +132,12 @@ fn run_command(running: &mut Running, arguments: &[Value]) -> Result<RespReply, 
 
 /// The line number that the script is currently executing.
 fn line(lua: &Lua, (): ()) -> mlua::Result<Option<usize>> {
-    for level in 0.. {
-        let found = lua.inspect_stack(level, |frame| {
-            let is_script = frame.source().source.as_deref() == Some(CHUNK);
-            (is_script, frame.current_line())
-        });
-        match found {
-            None => return Ok(None),
-            Some((true, line)) => return Ok(line),
-            Some((false, _)) => {}
-        }
-    }
-    Ok(None)
+    let mut frames = (0..).map_while(|level| {
+        lua.inspect_stack(level, |frame| {
+            (frame.source().source.as_deref() == Some(CHUNK), frame.current_line())
+        })
+    });
+    Ok(frames.find(|(is_script, _)| *is_script).and_then(|(_, line)| line))
 }
 
 /// Records that a script needs a library that Redis has and the model lacks.

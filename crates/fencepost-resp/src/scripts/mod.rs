@@ -12,7 +12,6 @@ use mlua::chunk::ChunkMode;
 use mlua::{Error, Function, Lua, Value};
 use sha1::{Digest, Sha1};
 use std::collections::BTreeMap;
-use std::fmt;
 
 /// The name of the script in error messages.
 const CHUNK: &str = "@user_script";
@@ -48,12 +47,6 @@ impl Clone for Scripts {
     /// A clone recompiles its scripts.
     fn clone(&self) -> Scripts {
         Scripts { texts: self.texts.clone(), interpreter: None }
-    }
-}
-
-impl fmt::Debug for Scripts {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_set().entries(self.texts.keys()).finish()
     }
 }
 
