@@ -79,9 +79,7 @@ fn events(text: &str) -> Vec<HistoryEvent> {
 }
 
 fn judged(rules: HistoryRules, events: &[HistoryEvent]) -> bool {
-    let mut examiner = HistoryJudge::new(rules);
-    events.iter().for_each(|event| examiner.take(event));
-    match examiner.finish().worst() {
+    match HistoryJudge::new(rules).judge(events).worst() {
         HistoryVerdict::Violated(_) => false,
         HistoryVerdict::Holds | HistoryVerdict::NotOffered => true,
         HistoryVerdict::Unclear(doubt) => panic!("a history within the assumptions is unclear: {doubt:?}"),

@@ -19,7 +19,7 @@ mod taken;
 fn main() {
     let each: u64 = std::env::args().nth(1).and_then(|text| text.parse().ok()).unwrap_or(100_000);
     for family in generate::FAMILIES {
-        let compare::VerdictCounts { legal, unclear, timid } = compare::compare(family, 0, each);
+        let compare::VerdictCounts { legal, unclear, timid } = compare::compare(family, each);
         println!(
             "{:<32} {each} histories, {legal} legal, {unclear} unclear ({timid} without need), no difference",
             family.name

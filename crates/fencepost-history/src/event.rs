@@ -61,7 +61,7 @@ pub enum Atom {
     Word(u32),
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum CallValue {
     #[default]
     None,

@@ -42,9 +42,7 @@ impl Model {
         ("cas-register", "a register: read, write, compare and set"),
         ("set-full", "a set: add, read"),
     ];
-}
 
-impl Model {
     /// Whether this model allows the action. Observations by the service or the resource are always allowed.
     pub const fn has_call(self, action: Action) -> bool {
         match action {

@@ -4,12 +4,13 @@ use super::event::{Action, HistoryEvent, Phase, Stamp};
 use super::names::{HistoryOwnerId, ObjectId};
 use fencepost_model::Span;
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum HistoryVerdict {
     Holds,
     Violated(CounterExample),
     Unclear(Uncertainty),
     /// The history contains nothing that the property applies to.
+    #[default]
     NotOffered,
 }
 
@@ -175,7 +176,7 @@ impl HistoryVerdict {
     }
 
     pub(super) fn keep_worse(&mut self, other: HistoryVerdict) {
-        *self = std::mem::replace(self, HistoryVerdict::Holds).worse(other);
+        *self = std::mem::take(self).worse(other);
     }
 
     /// The counterexample, whether the violation is certain or not.

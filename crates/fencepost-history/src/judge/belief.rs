@@ -13,13 +13,15 @@
 //!
 //! Takes one pass; memory grows with the number of owners.
 
-use super::super::verdict::{CitedEvent, CounterExample, HistoryVerdict, Uncertainty};
 use super::flaw::{Flaw, FlawChoice};
 use super::tenure_state::{
     Intruder, LeaseState, ending, is_surely_between, nearly, ran_out, renewal, span, within,
 };
 use super::tenures::TenureRules;
-use crate::{Action, HistoryEvent, HistoryOwnerId, HistoryRules, LeaseTerm, ObjectId, Phase, Stamp};
+use crate::{
+    Action, CitedEvent, CounterExample, HistoryEvent, HistoryOwnerId, HistoryRules, HistoryVerdict,
+    LeaseTerm, ObjectId, Phase, Stamp, Uncertainty,
+};
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
@@ -43,8 +45,8 @@ struct Belief {
     count: u32,
     acquired: CitedEvent,
     renewed: Option<i64>,
-    /// When the owner called release, or was told that it had lost the lock.
-    ended: Option<(Stamp, Action)>,
+    /// The owner's call of release, or the notice that it had lost the lock.
+    ended: Option<CitedEvent>,
     /// Its last read or write under the lock.
     used: Option<CitedEvent>,
     intruder: Option<Intruder>,
@@ -93,7 +95,7 @@ impl<F: FlawChoice> Beliefs<F> {
                     && belief.count == 1
                     && !F::has(Flaw::BelievesPastRelease)
                 {
-                    belief.ended = Some((event.stamp, Action::Release));
+                    belief.ended = Some(ending(event.who, event.stamp, Action::Release, Phase::Invoke));
                 }
             }
             (Action::Release, Phase::Ok | Phase::Info | Phase::Fail) => self.released(event),
@@ -101,7 +103,7 @@ impl<F: FlawChoice> Beliefs<F> {
                 if let Some(belief) = self.believers.get_mut(&event.who)
                     && belief.ended.is_none()
                 {
-                    belief.ended = Some((event.stamp, Action::Lost));
+                    belief.ended = Some(ending(event.who, event.stamp, Action::Lost, Phase::Ok));
                     self.over(event, EndEvidence::Sure);
                 }
             }
@@ -142,7 +144,8 @@ impl<F: FlawChoice> Beliefs<F> {
             }
         }
         let error = self.rules.error();
-        self.recent.retain(|belief| belief.ended.is_some_and(|(ended, _)| nearly(ended, event.stamp, error)));
+        self.recent
+            .retain(|belief| belief.ended.is_some_and(|ended| nearly(ended.stamp, event.stamp, error)));
         for mut belief in std::mem::take(&mut self.recent) {
             if belief.acquired.who != event.who && meets(&belief, &new, error) {
                 let acquired = new.acquired;
@@ -194,7 +197,7 @@ impl<F: FlawChoice> Beliefs<F> {
     fn settle(&mut self, belief: &Belief, key: ObjectId, how: EndEvidence) {
         let Some(intruder) = belief.intruder else { return };
         let (came, error) = (intruder.acquired.stamp, self.rules.error());
-        let until = belief.ended.map(|(until, _)| until);
+        let until = belief.ended.map(|ended| ended.stamp);
         let used = belief.used.filter(|used| !within(came, used.stamp, error));
         if until.is_some_and(|until| came.n > until.n && !nearly(until, came, error)) {
             return;
@@ -202,22 +205,18 @@ impl<F: FlawChoice> Beliefs<F> {
         let is_certain = is_surely_between(belief.acquired.stamp, came, until, error)
             && !matches!(how, EndEvidence::Bare(_));
         let lasted = span(came, until.or(used.map(|used| used.stamp)));
-        let mut events = vec![belief.acquired, intruder.acquired];
-        let end = match (how, belief.ended) {
-            (EndEvidence::Bare(stamp), _) => Some((stamp, Action::Release, Phase::Ok)),
-            (_, Some((stamp, Action::Lost))) => Some((stamp, Action::Lost, Phase::Ok)),
-            (_, Some((stamp, action))) => Some((stamp, action, Phase::Invoke)),
-            (_, None) => None,
+        let end = match how {
+            EndEvidence::Bare(stamp) => Some(ending(belief.acquired.who, stamp, Action::Release, Phase::Ok)),
+            _ => belief.ended,
         };
-        events.extend(used);
-        events.extend(end.map(|(stamp, action, phase)| ending(belief.acquired.who, stamp, action, phase)));
+        let events = [belief.acquired, intruder.acquired].into_iter().chain(used).chain(end).collect();
         let example = CounterExample::overlap(key, is_certain, lasted, events);
-        let may_have_known = match (how, belief.ended) {
+        let may_have_known = match (how, belief.ended.map(|ended| ended.action)) {
             _ if self.is_complete => false,
             _ if !intruder.is_later => true,
             _ if used.is_some() => false,
             (EndEvidence::Silent, _) => true,
-            (EndEvidence::Bare(_), _) | (EndEvidence::Sure, Some((_, Action::Lost))) => false,
+            (EndEvidence::Bare(_), _) | (EndEvidence::Sure, Some(Action::Lost)) => false,
             (EndEvidence::Sure, _) => intruder.ran != LeaseState::On,
             (EndEvidence::Tried, _) => {
                 intruder.ran != LeaseState::On || self.rules.lease == LeaseTerm::Unknown
@@ -242,6 +241,6 @@ impl<F: FlawChoice> Beliefs<F> {
 
 /// Whether a new holder conflicts with an earlier one that may still think it holds the lock.
 fn meets(belief: &Belief, new: &Belief, error: i64) -> bool {
-    let is_over = belief.ended.is_some_and(|(ended, _)| !nearly(ended, new.acquired.stamp, error));
+    let is_over = belief.ended.is_some_and(|ended| !nearly(ended.stamp, new.acquired.stamp, error));
     !(is_over || belief.shared && new.shared)
 }

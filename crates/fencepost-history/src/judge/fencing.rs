@@ -8,17 +8,18 @@
 //! `tenures`) do not overlap, so the tenures have a total order. Comparing each token with the
 //! largest before it therefore compares all pairs.
 
-use super::super::verdict::{
-    Certainty, CitedEvent, CounterExample, HistoryVerdict, Uncertainty, ViolationKind,
-};
 use super::flaw::{Flaw, FlawChoice};
 use super::tenure_state::within;
-use crate::{HistoryEvent, HistoryOwnerId, ObjectId, Stamp};
+use crate::{
+    Certainty, CitedEvent, CounterExample, HistoryEvent, HistoryOwnerId, HistoryVerdict, ObjectId, Stamp,
+    Uncertainty, ViolationKind,
+};
 
 pub(super) struct Fencing {
-    largest: Option<(u64, CitedEvent)>,
+    /// The acquire with the largest token so far.
+    largest: Option<CitedEvent>,
     error: i64,
-    opinion: Option<HistoryVerdict>,
+    opinion: HistoryVerdict,
 }
 
 /// Two tenures whose tokens are out of order, if they were granted in this order.
@@ -32,17 +33,16 @@ pub(super) struct BadToken {
 
 impl Fencing {
     pub fn new(error: i64) -> Fencing {
-        Fencing { largest: None, error, opinion: None }
+        Fencing { largest: None, error, opinion: HistoryVerdict::Holds }
     }
 
     /// Records a new token, and returns the offending pair of tenures if it is not larger than all earlier
     /// ones. The caller decides whether they were really granted in this order.
     pub fn next<F: FlawChoice>(&mut self, event: &HistoryEvent) -> Option<BadToken> {
-        let token = event.token?;
-        self.opinion.get_or_insert(HistoryVerdict::Holds);
+        let token = Some(event.token?);
         let is_fine = |largest| token > largest || (F::has(Flaw::TokenMayRepeat) && token == largest);
-        let Some((_, before)) = self.largest.filter(|(largest, _)| !is_fine(*largest)) else {
-            self.largest = Some((token, CitedEvent::of(event)));
+        let Some(before) = self.largest.filter(|largest| !is_fine(largest.token)) else {
+            self.largest = Some(CitedEvent::of(event));
             return None;
         };
         let is_ordered = event.invoked.is_some_and(|asked| is_before(before.stamp, asked, self.error));
@@ -63,11 +63,11 @@ impl Fencing {
             }
             other => other,
         };
-        self.opinion.get_or_insert(HistoryVerdict::Holds).keep_worse(opinion);
+        self.opinion.keep_worse(opinion);
     }
 
     pub fn finish(self) -> HistoryVerdict {
-        self.opinion.unwrap_or(HistoryVerdict::NotOffered)
+        if self.largest.is_some() { self.opinion } else { HistoryVerdict::NotOffered }
     }
 }
 

@@ -36,8 +36,6 @@ macro_rules! flaws {
         impl Flaw {
             pub const ALL: &[Flaw] = &[$(Flaw::$name),*];
         }
-
-
     };
 }
 

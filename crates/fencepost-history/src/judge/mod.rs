@@ -28,10 +28,10 @@ mod tenure_state;
 mod tenures;
 mod tokens;
 
-use super::event::{Action, HistoryEvent, Phase};
-use super::names::ObjectId;
-use super::verdict::{HistoryVerdict, PropertyVerdict, Report, Uncertainty};
-use super::{HistoryRules, Model};
+use crate::{
+    Action, HistoryEvent, HistoryRules, HistoryVerdict, LeaseTerm, Model, ObjectId, Phase, PropertyVerdict,
+    Report, Uncertainty,
+};
 use belief::Beliefs;
 use calls::Calls;
 use fencepost_model::property_name;
@@ -91,6 +91,12 @@ impl<F: FlawChoice> HistoryJudge<F> {
         self.count(event);
         let one = self.keys.entry(event.key).or_insert_with(|| LockJudge::new(&self.rules));
         one.take(event, &self.rules);
+    }
+
+    /// Judges a history that is already in memory.
+    pub fn judge(mut self, events: &[HistoryEvent]) -> Report {
+        events.iter().for_each(|event| self.take(event));
+        self.finish()
     }
 
     fn count(&mut self, event: &HistoryEvent) {
@@ -153,9 +159,9 @@ impl<F: FlawChoice> LockJudge<F> {
         }
         match event.action {
             Action::GuardedRead | Action::GuardedWrite => {
-                return self.resource.get_or_insert_with(Resource::new).take::<F>(event);
+                return self.resource.get_or_insert_default().take::<F>(event);
             }
-            Action::Charge => return self.provider.get_or_insert_with(Resource::new).take::<F>(event),
+            Action::Charge => return self.provider.get_or_insert_default().take::<F>(event),
             Action::Granted | Action::GrantedShared | Action::Ended => {
                 return self.service.get_or_insert_with(|| ServiceGrants::new(rules)).take(event);
             }
@@ -249,7 +255,7 @@ fn decide(rules: &HistoryRules, key: ObjectId, rows: &mut [PropertyVerdict], who
     let other_doubts =
         rows.iter().any(|row| matches!(row.opinion, HistoryVerdict::Unclear(_)) && !is_open(row));
     let knows_all = !other_doubts
-        && rules.lease == super::LeaseTerm::Never
+        && rules.lease == LeaseTerm::Never
         && rules.error() == 0
         && calls.iter().all(|call| call.action != Action::Lost);
     for row in rows {

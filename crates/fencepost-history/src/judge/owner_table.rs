@@ -6,21 +6,15 @@ use std::collections::BTreeMap;
 const PAGE: u32 = 8;
 
 /// Maps owners to values. A lookup takes a few nanoseconds; memory grows with the pages in use.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct OwnerTable<T> {
     pages: BTreeMap<u32, Box<[T; PAGE as usize]>>,
 }
 
 impl<T: Default> OwnerTable<T> {
-    pub fn new() -> OwnerTable<T> {
-        OwnerTable { pages: BTreeMap::new() }
-    }
-
     /// Returns the entry of an owner, creating it on first use.
     pub fn of(&mut self, who: HistoryOwnerId) -> &mut T {
-        let page =
-            self.pages.entry(who.0 / PAGE).or_insert_with(|| Box::new(std::array::from_fn(|_| T::default())));
-        &mut page[(who.0 % PAGE) as usize]
+        &mut self.pages.entry(who.0 / PAGE).or_default()[(who.0 % PAGE) as usize]
     }
 
     /// Returns the entry of an owner; `None` if its page is not in use.
@@ -30,11 +24,7 @@ impl<T: Default> OwnerTable<T> {
 
     /// All entries on allocated pages, ordered by owner. Includes default entries for owners that were never
     /// looked up.
-    pub fn iter_mut(&mut self) -> impl Iterator<Item = (HistoryOwnerId, &mut T)> {
-        self.pages.iter_mut().flat_map(|(page, entries)| {
-            (0..PAGE)
-                .zip(entries.iter_mut())
-                .map(move |(place, entry)| (HistoryOwnerId(page * PAGE + place), entry))
-        })
+    pub fn values_mut(&mut self) -> impl Iterator<Item = &mut T> {
+        self.pages.values_mut().flat_map(|page| page.iter_mut())
     }
 }

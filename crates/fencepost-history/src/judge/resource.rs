@@ -13,7 +13,7 @@ use crate::{
 };
 use fencepost_model::property_name;
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Resource {
     by_tenure: Mark,
     by_token: Mark,
@@ -24,10 +24,6 @@ pub(super) struct Resource {
 type Mark = Option<(u64, CitedEvent)>;
 
 impl Resource {
-    pub fn new() -> Resource {
-        Resource { by_tenure: None, by_token: None, opinion: HistoryVerdict::NotOffered }
-    }
-
     pub fn take<F: FlawChoice>(&mut self, event: &HistoryEvent) {
         let (order, mark) = match (event.tenure, event.token) {
             _ if event.phase != Phase::Ok => return,

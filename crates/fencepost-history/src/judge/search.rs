@@ -19,7 +19,7 @@
 use super::calls::{Call, invocations_and_returns};
 use super::spec::{self, State};
 use crate::{
-    Action, Atom, CallValue, CounterExample, HistoryOwnerId, HistoryVerdict, Model, ObjectId, Uncertainty,
+    Action, CallValue, CounterExample, HistoryOwnerId, HistoryVerdict, Model, ObjectId, Uncertainty,
     ViolationKind,
 };
 use std::collections::{BTreeMap, VecDeque};
@@ -66,12 +66,9 @@ pub(super) fn judge(key: ObjectId, model: Model, calls: &[Call], budget: u64) ->
             match search.place_at_return(place) {
                 None => return HistoryVerdict::Unclear(Uncertainty::Budget { steps: budget }),
                 Some(false) => {
-                    let events = call.cited_events();
-                    return HistoryVerdict::Violated(CounterExample {
-                        key,
-                        story: ViolationKind::NoOrder,
-                        events,
-                    });
+                    let example =
+                        CounterExample { key, story: ViolationKind::NoOrder, events: call.cited_events() };
+                    return HistoryVerdict::Violated(example);
                 }
                 Some(true) => {}
             }
@@ -89,15 +86,9 @@ pub(super) fn judge(key: ObjectId, model: Model, calls: &[Call], budget: u64) ->
 }
 
 /// Calls of unknown outcome are interchangeable if this key is equal.
-fn likeness(model: Model, call: &Call) -> (Action, Option<HistoryOwnerId>, Vec<Atom>) {
+fn likeness(model: Model, call: &Call) -> (Action, Option<HistoryOwnerId>, &CallValue) {
     let knows_owner = !matches!(model, Model::Mutex | Model::OwnerlessSemaphore(_) | Model::CasRegister);
-    let values = match &call.value {
-        CallValue::None => Vec::new(),
-        CallValue::One(value) => vec![*value],
-        CallValue::Pair(old, new) => vec![*old, *new],
-        CallValue::Many(values) => values.to_vec(),
-    };
-    (call.action, knows_owner.then_some(call.who), values)
+    (call.action, knows_owner.then_some(call.who), &call.value)
 }
 
 impl Search<'_> {

@@ -16,18 +16,15 @@
 //!
 //! Source: our own argument. Tests compare it with a complete search.
 
-use super::super::verdict::{
-    CitedEvent, CounterExample, HistoryVerdict, PropertyVerdict, Uncertainty, ViolationKind,
-};
 use super::flaw::{Flaw, FlawChoice};
 use super::owner_table::OwnerTable;
-use crate::{Action, HistoryEvent, HistoryOwnerId, Phase};
+use crate::{
+    Action, CitedEvent, CounterExample, HistoryEvent, HistoryOwnerId, HistoryVerdict, Phase, PropertyVerdict,
+    Uncertainty, ViolationKind,
+};
 use fencepost_model::property_name;
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
-
-/// The property that no more permits are held than exist.
-const CAPACITY: &str = "capacity";
 
 #[derive(Clone, Debug, Default)]
 struct Owner {
@@ -64,7 +61,7 @@ impl<F: FlawChoice> Semaphore<F> {
     pub fn new(permits: u32) -> Semaphore<F> {
         Semaphore {
             permits: permits + u32::from(F::has(Flaw::OnePermitTooMany)),
-            owners: OwnerTable::new(),
+            owners: OwnerTable::default(),
             out: 0,
             holders: BTreeMap::new(),
             releasing: BTreeMap::new(),
@@ -173,7 +170,7 @@ impl<F: FlawChoice> Semaphore<F> {
 
     pub fn finish(self) -> Vec<PropertyVerdict> {
         vec![
-            PropertyVerdict { property: CAPACITY, opinion: self.capacity },
+            PropertyVerdict { property: property_name::CAPACITY, opinion: self.capacity },
             PropertyVerdict { property: property_name::OWNERSHIP, opinion: self.ownership },
         ]
     }

@@ -6,9 +6,11 @@
 //!
 //! Takes one pass; memory grows with the number of open grants.
 
-use super::super::verdict::{CitedEvent, CounterExample, HistoryVerdict, Uncertainty};
 use super::tenure_state::{ending, is_surely_between, span};
-use crate::{Action, HistoryEvent, HistoryOwnerId, HistoryRules, ObjectId, Phase, Stamp};
+use crate::{
+    Action, CitedEvent, CounterExample, HistoryEvent, HistoryOwnerId, HistoryRules, HistoryVerdict, ObjectId,
+    Phase, Stamp, Uncertainty,
+};
 use std::collections::BTreeMap;
 
 #[derive(Debug)]

@@ -12,11 +12,11 @@
 //!
 //! Source: `set-full` of Jepsen, with linearizable reads.
 
-use super::super::verdict::{
-    CitedEvent, CounterExample, HistoryVerdict, PropertyVerdict, Uncertainty, ViolationKind,
-};
 use super::flaw::{Flaw, FlawChoice};
-use crate::{Action, Atom, CallValue, HistoryEvent, ObjectId, Phase};
+use crate::{
+    Action, Atom, CallValue, CitedEvent, CounterExample, HistoryEvent, HistoryVerdict, ObjectId, Phase,
+    PropertyVerdict, Uncertainty, ViolationKind,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 const SET_FULL: &str = "set-full";

@@ -55,10 +55,7 @@ impl<R: BufRead> Forms<R> {
             self.lexer.bytes = 0;
             let mut values = 0;
             match token {
-                Token::OpenMap => {
-                    let map = map(&mut self.lexer, 1, &mut values)?;
-                    return Ok(Some((line, map)));
-                }
+                Token::OpenMap => return Ok(Some((line, map(&mut self.lexer, 1, &mut values)?))),
                 Token::Open if self.outer.is_none() => self.outer = Some(false),
                 Token::Close if self.outer == Some(false) => self.outer = Some(true),
                 Token::Tag => {}
@@ -102,7 +99,7 @@ fn form<R: BufRead>(lexer: &mut Lexer<R>, depth: u32, values: &mut u32) -> Resul
                 Form::List(items)
             }
             Token::Text(text) => Form::Text(text),
-            Token::Word(word) => scalar(word, lexer.syntax()),
+            Token::Word(word) => scalar(word, lexer.syntax),
         }));
     }
 }

@@ -20,7 +20,6 @@
 
 use super::form::{Form, Forms};
 use super::json_lines::{short, too_many};
-use super::lexer::Lexer;
 use super::limits::{KEYS, OWNERS, WORDS};
 use super::lines::Lines;
 use super::{ReadError, Skipped, log};
@@ -31,17 +30,14 @@ use std::io::BufRead;
 /// The names of pseudo-processes whose records are observations instead of client calls.
 const OBSERVERS: [&str; 4] = ["service", "owner", "resource", "provider"];
 
-enum Records<R> {
+/// The records of a file, in one of two syntaxes.
+pub(super) enum Records<R> {
     Forms(Forms<R>),
     Log(Lines<R>),
 }
 
 pub(super) struct JepsenReader<R> {
     records: Records<R>,
-    pub translator: Translator,
-}
-
-pub(super) struct Translator {
     pub owners: NameTable,
     pub keys: NameTable,
     words: NameTable,
@@ -66,43 +62,9 @@ struct Open {
 }
 
 impl<R: BufRead> JepsenReader<R> {
-    pub fn forms(lexer: Lexer<R>) -> JepsenReader<R> {
-        JepsenReader { records: Records::Forms(Forms::new(lexer)), translator: Translator::new() }
-    }
-
-    pub fn log(lines: Lines<R>) -> JepsenReader<R> {
-        JepsenReader { records: Records::Log(lines), translator: Translator::new() }
-    }
-
-    pub fn next_event(&mut self) -> Result<Option<HistoryEvent>, ReadError> {
-        let translator = &mut self.translator;
-        loop {
-            let (line, record) = match &mut self.records {
-                Records::Forms(forms) => match forms.next_form()? {
-                    Some(record) => record,
-                    None => return Ok(None),
-                },
-                Records::Log(lines) => {
-                    let Some((number, text)) = lines.next_line()? else { return translator.end_of_log() };
-                    match log::record(number, text)? {
-                        Some(record) => (number, record),
-                        None => {
-                            translator.skipped.other_lines += 1;
-                            continue;
-                        }
-                    }
-                }
-            };
-            if let Some(event) = translator.event(line, &record)? {
-                return Ok(Some(event));
-            }
-        }
-    }
-}
-
-impl Translator {
-    fn new() -> Translator {
-        Translator {
+    pub fn new(records: Records<R>) -> JepsenReader<R> {
+        JepsenReader {
+            records,
             owners: NameTable::new(OWNERS),
             keys: NameTable::new(KEYS),
             words: NameTable::new(WORDS),
@@ -115,7 +77,31 @@ impl Translator {
         }
     }
 
-    fn end_of_log(&self) -> Result<Option<HistoryEvent>, ReadError> {
+    pub fn next_event(&mut self) -> Result<Option<HistoryEvent>, ReadError> {
+        while let Some((line, record)) = self.next_record()? {
+            match self.event(line, &record)? {
+                Some(event) => {
+                    self.events += 1;
+                    return Ok(Some(event));
+                }
+                None => self.skipped.not_calls += 1,
+            }
+        }
+        Ok(None)
+    }
+
+    /// The next record, with the line in which it begins; `None` at the end.
+    fn next_record(&mut self) -> Result<Option<(u64, Form)>, ReadError> {
+        let lines = match &mut self.records {
+            Records::Forms(forms) => return forms.next_form(),
+            Records::Log(lines) => lines,
+        };
+        while let Some((line, text)) = lines.next_line()? {
+            match log::record(line, text)? {
+                Some(record) => return Ok(Some((line, record))),
+                None => self.skipped.other_lines += 1,
+            }
+        }
         if self.events == 0 {
             let help = "give JSON Lines, EDN, JSON, or log lines such as `0 :invoke :acquire nil`";
             return Err(ReadError::new(1, "there is no event of a history in it", help));
@@ -133,39 +119,27 @@ impl Translator {
         let process = match record.get("process") {
             Some(Form::Int(process)) => *process,
             Some(Form::Word(reporter) | Form::Text(reporter)) if OBSERVERS.contains(&reporter.as_str()) => {
-                let Some(event) = self.read_record(stamp, reporter, record)? else {
-                    return Ok(self.no_call());
-                };
-                self.events += 1;
-                return Ok(Some(event));
+                return self.observation(stamp, reporter, record);
             }
-            Some(Form::Word(_)) | None => return Ok(self.no_call()),
-            Some(Form::Text(name)) if name == "nemesis" => return Ok(self.no_call()),
+            Some(Form::Word(_)) | None => return Ok(None),
+            Some(Form::Text(name)) if name == "nemesis" => return Ok(None),
             Some(_) => return Err(refuse(line, "`process` is neither a number nor `nemesis`")),
         };
         let kind = record.get("type").and_then(Form::name).unwrap_or_default();
         let event = match kind {
-            "invoke" => Some(self.invoked(stamp, process, record)?),
-            "ok" => Some(self.completed(stamp, process, record, Phase::Ok)?),
-            "fail" => Some(self.completed(stamp, process, record, Phase::Fail)?),
-            "info" if self.open.contains_key(&process) => {
-                Some(self.completed(stamp, process, record, Phase::Info)?)
-            }
-            "info" => self.no_call(),
-            _ => return Err(refuse(line, format!("there is no type `{}`", short(kind)))),
+            "invoke" => self.invoked(stamp, process, record),
+            "ok" => self.completed(stamp, process, record, Phase::Ok),
+            "fail" => self.completed(stamp, process, record, Phase::Fail),
+            "info" if self.open.contains_key(&process) => self.completed(stamp, process, record, Phase::Info),
+            "info" => return Ok(None),
+            _ => Err(refuse(line, format!("there is no type `{}`", short(kind)))),
         };
-        self.events += u64::from(event.is_some());
-        Ok(event)
-    }
-
-    fn no_call(&mut self) -> Option<HistoryEvent> {
-        self.skipped.not_calls += 1;
-        None
+        event.map(Some)
     }
 
     /// Reads an observation by the service, an owner, the resource or the provider; `None` if the record is
     /// not one.
-    fn read_record(
+    fn observation(
         &mut self,
         stamp: Stamp,
         process: &str,
@@ -187,19 +161,10 @@ impl Translator {
             ("provider", "charge") => Action::Charge,
             _ => return Ok(None),
         };
-        let (phase, who) = (if is("accepted", "false") { Phase::Fail } else { Phase::Ok }, client);
-        let (who, token, tenure) = (self.name(stamp.line, who)?, fence(value), tenure(value));
-        Ok(Some(HistoryEvent {
-            stamp,
-            invoked: None,
-            key,
-            who,
-            action,
-            phase,
-            token,
-            tenure,
-            value: CallValue::None,
-        }))
+        let phase = if is("accepted", "false") { Phase::Fail } else { Phase::Ok };
+        let (who, token, tenure) = (self.name(stamp.line, client)?, fence(value), tenure(value));
+        let (invoked, value) = (None, CallValue::None);
+        Ok(Some(HistoryEvent { stamp, invoked, key, who, action, phase, token, tenure, value }))
     }
 
     fn invoked(&mut self, stamp: Stamp, process: i64, record: &Form) -> Result<HistoryEvent, ReadError> {

@@ -158,11 +158,8 @@ fn not_json(number: u64, error: &serde_json::Error) -> ReadError {
     // Drop the parser's own line number: it sees only this line.
     let text = text.split(" at line ").next().unwrap_or(&text).to_owned();
     let message = format!("column {}: {text}", error.column());
-    ReadError::new(
-        number,
-        message,
-        r#"a line is {"t": 1, "who": "a", "lock": "l", "op": "acquired", "token": 7}"#,
-    )
+    let help = r#"a line is {"t": 1, "who": "a", "lock": "l", "op": "acquired", "token": 7}"#;
+    ReadError::new(number, message, help)
 }
 
 fn missing(number: u64, field: &str) -> ReadError {

@@ -31,7 +31,7 @@ pub(super) enum Token {
 
 pub(super) struct Lexer<R> {
     source: R,
-    syntax: Syntax,
+    pub syntax: Syntax,
     pub line: u64,
     /// Bytes of text read since the record began.
     pub bytes: usize,
@@ -40,10 +40,6 @@ pub(super) struct Lexer<R> {
 impl<R: BufRead> Lexer<R> {
     pub fn new(source: R, syntax: Syntax) -> Lexer<R> {
         Lexer { source, syntax, line: 1, bytes: 0 }
-    }
-
-    pub fn syntax(&self) -> Syntax {
-        self.syntax
     }
 
     pub fn refuse(&self, message: impl Into<String>) -> ReadError {
@@ -79,10 +75,7 @@ impl<R: BufRead> Lexer<R> {
     }
 
     fn comment(&mut self) -> Result<(), ReadError> {
-        while let Some(byte) = self.peek()? {
-            if byte == b'\n' {
-                break;
-            }
+        while let Some(byte) = self.peek()?.filter(|byte| *byte != b'\n') {
             self.skip(byte);
         }
         Ok(())
@@ -106,8 +99,7 @@ impl<R: BufRead> Lexer<R> {
                     return Err(self.refuse("the file ends inside a value"));
                 };
                 self.skip(first);
-                let rest = self.bare(vec![b'\\', first])?;
-                Ok(Token::Word(rest))
+                self.bare(vec![b'\\', first]).map(Token::Word)
             }
             _ => Ok(Token::Word(self.bare(Vec::new())?)),
         }
@@ -124,10 +116,7 @@ impl<R: BufRead> Lexer<R> {
                 self.skip(b'_');
                 Ok(Token::Discard)
             }
-            Some(_) => {
-                self.bare(Vec::new())?;
-                Ok(Token::Tag)
-            }
+            Some(_) => self.bare(Vec::new()).map(|_| Token::Tag),
             None => Err(self.refuse("the file ends inside a value")),
         }
     }

@@ -20,7 +20,8 @@ mod lines;
 mod log;
 
 use super::{Action, HistoryEvent, Model, NameTable};
-use jepsen::JepsenReader;
+use form::Forms;
+use jepsen::{JepsenReader, Records};
 use json_lines::JsonLinesReader;
 use lexer::{Lexer, Syntax};
 use lines::Lines;
@@ -112,12 +113,12 @@ impl<'a> Reader<'a> {
             None => detect_format(&head)?,
         };
         let source: Source<'a> = BufReader::with_capacity(1 << 16, Box::new(Cursor::new(head).chain(source)));
-        let jepsen = |reader| FormatReader::Jepsen(Box::new(reader));
+        let jepsen = |records| FormatReader::Jepsen(Box::new(JepsenReader::new(records)));
         let importer = match format {
             Format::Lines => FormatReader::Own(Box::new(JsonLinesReader::new(Lines::new(source)))),
-            Format::Edn => jepsen(JepsenReader::forms(Lexer::new(source, Syntax::Edn))),
-            Format::Json => jepsen(JepsenReader::forms(Lexer::new(source, Syntax::Json))),
-            Format::Log => jepsen(JepsenReader::log(Lines::new(source))),
+            Format::Edn => jepsen(Records::Forms(Forms::new(Lexer::new(source, Syntax::Edn)))),
+            Format::Json => jepsen(Records::Forms(Forms::new(Lexer::new(source, Syntax::Json)))),
+            Format::Log => jepsen(Records::Log(Lines::new(source))),
         };
         let clocks = TimeRequirements::default();
         Ok(Reader { format, importer, clocks, newest: None, ahead: VecDeque::new() })
@@ -223,7 +224,7 @@ impl<'a> Reader<'a> {
     pub fn owners(&self) -> &NameTable {
         match &self.importer {
             FormatReader::Own(own) => &own.owners,
-            FormatReader::Jepsen(jepsen) => &jepsen.translator.owners,
+            FormatReader::Jepsen(jepsen) => &jepsen.owners,
         }
     }
 
@@ -231,14 +232,14 @@ impl<'a> Reader<'a> {
     pub fn keys(&self) -> &NameTable {
         match &self.importer {
             FormatReader::Own(own) => &own.keys,
-            FormatReader::Jepsen(jepsen) => &jepsen.translator.keys,
+            FormatReader::Jepsen(jepsen) => &jepsen.keys,
         }
     }
 
     pub fn skipped(&self) -> Skipped {
         match &self.importer {
             FormatReader::Own(_) => Skipped::default(),
-            FormatReader::Jepsen(jepsen) => jepsen.translator.skipped,
+            FormatReader::Jepsen(jepsen) => jepsen.skipped,
         }
     }
 }
@@ -286,11 +287,8 @@ fn detect_format(head: &[u8]) -> Result<Format, ReadError> {
                 return Err(ReadError::new(1, message, "begin with an event, or with the header"));
             }
             None => {
-                return Err(ReadError::new(
-                    1,
-                    "there is nothing in it",
-                    "give a history with at least one event",
-                ));
+                let help = "give a history with at least one event";
+                return Err(ReadError::new(1, "there is nothing in it", help));
             }
             Some(_) => return Ok(Format::Log),
         }

@@ -15,8 +15,7 @@ pub fn with_losses(events: Vec<HistoryEvent>, chance: &mut Chance) -> Vec<Histor
         }
         let invoked = event.invoked.map(|invoked| places[invoked.n as usize]);
         let HistoryEvent { who, action, phase, token, value, .. } = event;
-        push(&mut reported, who.0 as usize, action, phase, token, invoked, value);
-        places.push(reported[reported.len() - 1].stamp);
+        places.push(push(&mut reported, who.0 as usize, action, phase, token, invoked, value));
     }
     reported
 }

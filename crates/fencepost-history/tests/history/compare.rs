@@ -7,11 +7,7 @@ use fencepost_history::{HistoryEvent, HistoryJudge, HistoryVerdict, LeaseTerm};
 
 /// Whether the checker accepts the history; `None` if its verdict is unclear.
 pub fn says<F: FlawChoice>(family: &Family, events: &[HistoryEvent]) -> Option<bool> {
-    let mut examiner = HistoryJudge::<F>::flawed(family.rules());
-    for event in events {
-        examiner.take(event);
-    }
-    let report = examiner.finish();
+    let report = HistoryJudge::<F>::flawed(family.rules()).judge(events);
     let opinion = match family.view {
         View::Belief => report.of("exclusive-belief"),
         View::Effect => report.of("exclusive-effect"),
@@ -50,9 +46,9 @@ pub struct VerdictCounts {
 }
 
 /// Panics at the first wrong verdict, or if the checker leaves too many histories undecided.
-pub fn compare(family: &Family, from: u64, until: u64) -> VerdictCounts {
+pub fn compare(family: &Family, count: u64) -> VerdictCounts {
     let mut tally = VerdictCounts::default();
-    for number in from..until {
+    for number in 0..count {
         let events = history(family, number);
         let (truth, said) = (truth(family, &events), says::<Sound>(family, &events));
         tally.legal += u64::from(truth == Some(true));
@@ -61,7 +57,7 @@ pub fn compare(family: &Family, from: u64, until: u64) -> VerdictCounts {
         let is_wrong = is_wrong(family, said, truth);
         assert!(!is_wrong, "{} {number}: {said:?}, not {truth:?}\n{}", family.name, shown(&events));
     }
-    let most = (until - from) / 10;
+    let most = count / 10;
     assert!(tally.timid <= most, "{}: undecided without need: {tally:?}", family.name);
     tally
 }

@@ -20,7 +20,7 @@ fn caught<F: FlawChoice>(limit: u64) -> Option<(&'static str, u64)> {
 #[test]
 fn checkers_agree_with_a_complete_search() {
     for family in FAMILIES {
-        let VerdictCounts { legal, .. } = compare(family, 0, 1_500);
+        let VerdictCounts { legal, .. } = compare(family, 1_500);
         assert!((300..1_470).contains(&legal), "{}: {legal} of 1500 are legal: too one-sided", family.name);
     }
 }

@@ -28,8 +28,7 @@ pub fn history(chance: &mut Chance) -> Vec<HistoryEvent> {
                 } else {
                     (Action::Read, CallValue::None)
                 };
-                push(&mut events, who, action, Phase::Invoke, None, None, value.clone());
-                let asked = events[events.len() - 1].stamp;
+                let asked = push(&mut events, who, action, Phase::Invoke, None, None, value.clone());
                 open[who] = Some(Open { asked, action, value, seen: None });
             }
             Some(Open { asked, action, value, seen: None }) => {

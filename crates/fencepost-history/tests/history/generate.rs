@@ -95,7 +95,7 @@ impl Family {
 }
 
 struct Open {
-    asked: usize,
+    asked: Stamp,
     action: Action,
     value: CallValue,
     outcome: Option<(Phase, Option<u64>, CallValue)>,
@@ -144,8 +144,8 @@ fn calls(model: Model, family: &Family, chance: &mut Chance) -> Vec<HistoryEvent
                 made += 1;
                 let action = wanted(model, family, &service, who, chance);
                 let value = argument(action, chance);
-                open[who] = Some(Open { asked: events.len(), action, value: value.clone(), outcome: None });
-                push(&mut events, who, action, Phase::Invoke, None, None, value);
+                let asked = push(&mut events, who, action, Phase::Invoke, None, None, value.clone());
+                open[who] = Some(Open { asked, action, value, outcome: None });
             }
             Some(call) if call.outcome.is_none() => {
                 let outcome = service.serve(model, who, call.action, &call.value, chance);
@@ -164,8 +164,7 @@ fn calls(model: Model, family: &Family, chance: &mut Chance) -> Vec<HistoryEvent
                         continue;
                     }
                 }
-                let stamp = events[asked].stamp;
-                push(&mut events, who, action, phase, token, Some(stamp), result);
+                push(&mut events, who, action, phase, token, Some(asked), result);
             }
         }
     }
@@ -198,6 +197,7 @@ fn argument(action: Action, chance: &mut Chance) -> CallValue {
     }
 }
 
+/// Appends an event, 10 ns after the previous one, and returns its stamp.
 pub fn push(
     events: &mut Vec<HistoryEvent>,
     who: usize,
@@ -206,20 +206,12 @@ pub fn push(
     token: Option<u64>,
     invoked: Option<Stamp>,
     value: CallValue,
-) {
+) -> Stamp {
     let n = events.len() as u64;
     let stamp = Stamp { n, line: n + 1, at: Some(n as i64 * 10) };
-    events.push(HistoryEvent {
-        stamp,
-        invoked,
-        key: ObjectId(0),
-        who: HistoryOwnerId(who as u32),
-        action,
-        phase,
-        token,
-        tenure: None,
-        value,
-    });
+    let (key, who) = (ObjectId(0), HistoryOwnerId(who as u32));
+    events.push(HistoryEvent { stamp, invoked, key, who, action, phase, token, tenure: None, value });
+    stamp
 }
 
 impl Service {

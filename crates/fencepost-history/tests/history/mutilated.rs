@@ -54,13 +54,8 @@ fn hostile_files_are_refused_at_their_line() {
     ];
     for (head, piece, line, part) in cases {
         let mut reader = Reader::open(endless(head, piece, 100 << 20), None).expect(head);
-        let refusal = loop {
-            match reader.next_event() {
-                Ok(Some(_)) => {}
-                Ok(None) => panic!("{head} was read"),
-                Err(refusal) => break refusal,
-            }
-        };
+        let refusal =
+            std::iter::from_fn(|| reader.next_event().transpose()).find_map(Result::err).expect(head);
         assert_eq!(refusal.line, line, "{head}: {refusal:?}");
         assert!(refusal.message.contains(part), "{head}: {refusal:?}");
     }

@@ -4,18 +4,20 @@ use super::reading::events;
 use fencepost_history::read::{Reader, TimeRequirements};
 use fencepost_history::{
     Certainty, HistoryJudge, HistoryRules, HistoryVerdict, LeaseTerm, Model, Phase, Report, Uncertainty,
-    ViolationKind,
+    ViolationKind, judge_all,
 };
 use fencepost_model::Span;
 
 pub fn judged(text: &str, rules: HistoryRules) -> Report {
-    let mut examiner = HistoryJudge::new(rules);
-    events(text.as_bytes(), None).unwrap().iter().for_each(|event| examiner.take(event));
-    examiner.finish()
+    HistoryJudge::new(rules).judge(&events(text.as_bytes(), None).unwrap())
 }
 
 fn strict(model: &str) -> HistoryRules {
     HistoryRules { lease: LeaseTerm::Never, ..HistoryRules::of(model.parse().unwrap()) }
+}
+
+fn with_beliefs(model: &str) -> HistoryRules {
+    HistoryRules { order_shows_beliefs: true, ..HistoryRules::of(model.parse().unwrap()) }
 }
 
 const CLEAN: &str = "
@@ -123,18 +125,17 @@ fn an_overlap_within_the_clock_error_is_only_possible() {
 {"t": 100, "who": "b", "op": "acquired"}
 {"t": 150, "who": "a", "op": "releasing"}
 {"t": 300, "who": "b", "op": "releasing"}"#;
-    let by = |nanos| judged(text, HistoryRules { clock_error: Some(Span(nanos)), ..strict("owned-mutex") });
-    assert!(matches!(by(49).worst(), HistoryVerdict::Violated(_)));
-    assert!(matches!(by(50).worst(), HistoryVerdict::Unclear(Uncertainty::Possible(_))));
-    let apart = text.replace("\"t\": 100", "\"t\": 160");
-    let rules = |nanos| HistoryRules { clock_error: Some(Span(nanos)), ..strict("owned-mutex") };
-    let sorted = {
-        let mut lines: Vec<&str> = apart.lines().collect();
-        lines.swap(1, 2);
-        lines.join("\n")
+    let by = |text: &str, nanos| {
+        judged(text, HistoryRules { clock_error: Some(Span(nanos)), ..strict("owned-mutex") })
     };
-    assert_eq!(judged(&sorted, rules(10)).worst(), &HistoryVerdict::Holds);
-    assert!(matches!(judged(&sorted, rules(11)).worst(), HistoryVerdict::Unclear(Uncertainty::Possible(_))));
+    assert!(matches!(by(text, 49).worst(), HistoryVerdict::Violated(_)));
+    assert!(matches!(by(text, 50).worst(), HistoryVerdict::Unclear(Uncertainty::Possible(_))));
+    let apart = text.replace("\"t\": 100", "\"t\": 160");
+    let mut lines: Vec<&str> = apart.lines().collect();
+    lines.swap(1, 2);
+    let sorted = lines.join("\n");
+    assert_eq!(by(&sorted, 10).worst(), &HistoryVerdict::Holds);
+    assert!(matches!(by(&sorted, 11).worst(), HistoryVerdict::Unclear(Uncertainty::Possible(_))));
 }
 
 /// A release that was refused or never answered does not prove that the lease was still running.
@@ -169,7 +170,7 @@ fn each_of_the_three_views_is_judged_by_its_own_lines() {
 {"t": 8, "who": "b", "op": "read", "tenure": 2}
 {"t": 9, "who": "a", "op": "write", "tenure": 1}
 {"t": 9, "who": "a", "op": "lost", "tenure": 1}"#;
-    let trusted = HistoryRules { order_shows_beliefs: true, ..HistoryRules::of(Model::Fenced) };
+    let trusted = with_beliefs("fenced");
     let is_broken = |text: &str, property| {
         matches!(judged(text, trusted).of(property), Some(HistoryVerdict::Violated(_)))
     };
@@ -197,8 +198,7 @@ fn a_belief_past_the_lease_is_unclear() {
 {"t": 60, "who": "a", "op": "releasing"}
 {"t": 61, "who": "a", "op": "refused"}"#;
     let by = |text: &str, nanos| {
-        let lease = LeaseTerm::Of(Span(nanos));
-        let rules = HistoryRules { lease, order_shows_beliefs: true, ..HistoryRules::of(Model::OwnedMutex) };
+        let rules = HistoryRules { lease: LeaseTerm::Of(Span(nanos)), ..with_beliefs("owned-mutex") };
         judged(text, rules).of("exclusive-belief").cloned()
     };
     assert!(matches!(by(text, 51), Some(HistoryVerdict::Violated(_))));
@@ -219,7 +219,7 @@ fn who_still_writes_still_believes() {
 {"t": 50, "who": "b", "op": "acquiring"}
 {"t": 51, "who": "b", "op": "acquired"}
 {"t": 60, "who": "a", "op": "write"}"#;
-    let rules = HistoryRules { order_shows_beliefs: true, ..HistoryRules::of(Model::OwnedMutex) };
+    let rules = with_beliefs("owned-mutex");
     let belief = |text: &str, rules| judged(text, rules).of("exclusive-belief").cloned();
     let Some(HistoryVerdict::Violated(shown)) = belief(text, rules) else {
         panic!("{:?}", belief(text, rules))
@@ -256,8 +256,7 @@ fn a_release_of_unknown_outcome_counts_for_the_belief() {
 {"t": 5, "who": "a", "op": "releasing"}
 {"t": 6, "who": "a", "op": "released"}
 {"t": 7, "who": "b", "op": "acquired"}"#;
-    let model = "reentrant:3".parse().expect("it is a model");
-    let rules = HistoryRules { order_shows_beliefs: true, ..HistoryRules::of(model) };
+    let rules = with_beliefs("reentrant:3");
     assert_eq!(judged(text, rules).of("exclusive-belief"), Some(&HistoryVerdict::Holds));
     let refused = text.replace("unknown", "refused");
     assert_ne!(
@@ -387,13 +386,8 @@ fn times_are_asked_for_where_verdicts_hang_on_them() {
     let read = |clocks| {
         let mut reader = Reader::open(&text[..], None).unwrap();
         reader.require_times(clocks);
-        loop {
-            match reader.next_event() {
-                Ok(Some(_)) => {}
-                Ok(None) => return None,
-                Err(refusal) => return Some((refusal.line, refusal.message)),
-            }
-        }
+        let refusal = std::iter::from_fn(|| reader.next_event().transpose()).find_map(Result::err)?;
+        Some((refusal.line, refusal.message))
     };
     assert_eq!(read(TimeRequirements::default()), None);
     assert_eq!(
@@ -444,11 +438,7 @@ fn an_extension_prolongs_the_belief() {
         )
     };
     let extended = "{\"t\": 8, \"who\": \"a\", \"op\": \"extending\"}\n{\"t\": 9, \"who\": \"a\", \"op\": \"extended\"}\n";
-    let rules = HistoryRules {
-        lease: LeaseTerm::Of(Span(10)),
-        order_shows_beliefs: true,
-        ..HistoryRules::of(Model::OwnedMutex)
-    };
+    let rules = HistoryRules { lease: LeaseTerm::Of(Span(10)), ..with_beliefs("owned-mutex") };
     let belief = |text: &str| judged(text, rules).of("exclusive-belief").cloned();
     assert!(matches!(belief(&text(extended)), Some(HistoryVerdict::Violated(_))));
     assert!(matches!(belief(&text("")), Some(HistoryVerdict::Unclear(_))), "its lease had run out");
@@ -456,12 +446,11 @@ fn an_extension_prolongs_the_belief() {
 
 #[test]
 fn an_overlap_that_never_ends_names_its_own_lock() {
-    use fencepost_history::{HistoryRules, Model, judge_all};
     let lines = br#"{"who": "a", "lock": "stock", "op": "acquired"}
         {"who": "b", "lock": "orders", "op": "acquired"}
         {"who": "c", "lock": "orders", "op": "acquired"}"#;
     let mut reader = Reader::open(&lines[..], None).unwrap();
-    let rules = HistoryRules { order_shows_beliefs: true, ..HistoryRules::of(Model::OwnedMutex) };
+    let rules = with_beliefs("owned-mutex");
     let report = judge_all(&mut reader, rules).unwrap();
     for property in ["exclusive-grant", "exclusive-belief"] {
         let example = report.of(property).unwrap().example().unwrap();

@@ -5,9 +5,5 @@ use fencepost_history::read::{Format, ReadError, Reader};
 
 pub fn events(text: &[u8], format: Option<Format>) -> Result<Vec<HistoryEvent>, ReadError> {
     let mut reader = Reader::open(text, format)?;
-    let mut events = Vec::new();
-    while let Some(event) = reader.next_event()? {
-        events.push(event);
-    }
-    Ok(events)
+    std::iter::from_fn(|| reader.next_event().transpose()).collect()
 }

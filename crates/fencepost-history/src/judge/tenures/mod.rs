@@ -32,14 +32,14 @@
 mod overlap;
 mod token;
 
-use super::super::verdict::{
-    CitedEvent, CounterExample, HistoryVerdict, PropertyVerdict, Uncertainty, ViolationKind,
-};
 use super::fencing::Fencing;
 use super::flaw::{Flaw, FlawChoice};
 use super::owner_table::OwnerTable;
 use super::tenure_state::{End, LeaseState, Owner, Tenure, ran_out, renewal};
-use crate::{Action, HistoryEvent, HistoryOwnerId, HistoryRules, LeaseTerm, ObjectId, Phase, Stamp};
+use crate::{
+    Action, CitedEvent, CounterExample, HistoryEvent, HistoryOwnerId, HistoryRules, HistoryVerdict,
+    LeaseTerm, ObjectId, Phase, PropertyVerdict, Stamp, Uncertainty, ViolationKind,
+};
 use fencepost_model::property_name;
 use std::marker::PhantomData;
 
@@ -71,7 +71,7 @@ impl<F: FlawChoice> Tenures<F> {
         Tenures {
             kind,
             rules,
-            owners: OwnerTable::new(),
+            owners: OwnerTable::default(),
             live: Vec::new(),
             recent: Vec::new(),
             fencing: Fencing::new(rules.error()),
@@ -305,7 +305,7 @@ impl<F: FlawChoice> Tenures<F> {
 
     pub fn finish(mut self, key: ObjectId) -> Vec<PropertyVerdict> {
         let left: Vec<Box<Tenure>> =
-            self.owners.iter_mut().filter_map(|(_, owner)| owner.tenure.take()).collect();
+            self.owners.values_mut().filter_map(|owner| owner.tenure.take()).collect();
         for tenure in left {
             // Treat a release that never returned as having an unknown outcome: it may have taken effect
             // immediately.

@@ -5,14 +5,16 @@
 //! before the first tenure was granted, the overlap is only a *possible violation*. It counts once the
 //! history proves that the intruder still held the lock later.
 
-use super::super::super::verdict::{CitedEvent, CounterExample, HistoryVerdict, Uncertainty};
 use super::super::flaw::{Flaw, FlawChoice};
 use super::super::tenure_state::{
     End, Intruder, LeaseState, PossibleViolation, Tenure, ending, is_surely_between, nearly, ran_out, span,
     within,
 };
 use super::Tenures;
-use crate::{Action, HistoryEvent, HistoryOwnerId, LeaseTerm, ObjectId, Phase};
+use crate::{
+    Action, CitedEvent, CounterExample, HistoryEvent, HistoryOwnerId, HistoryVerdict, LeaseTerm, ObjectId,
+    Phase, Uncertainty,
+};
 
 impl<F: FlawChoice> Tenures<F> {
     /// Records that another owner acquired the lock while `who` held it. Returns `false` if later acquires
@@ -62,12 +64,10 @@ impl<F: FlawChoice> Tenures<F> {
         for charge in charges {
             match charge {
                 PossibleViolation::Grant(example) => {
-                    let opinion = self.sure(&[example.events[0].who, acquired.who], example);
-                    self.grant.keep_worse(opinion);
+                    self.grant.keep_worse(self.sure(&[example.events[0].who, acquired.who], example))
                 }
                 PossibleViolation::Token(example) => {
-                    let opinion = self.sure(&[example.events[0].who, acquired.who], example);
-                    self.fencing.say(opinion);
+                    self.fencing.say(self.sure(&[example.events[0].who, acquired.who], example))
                 }
             }
         }

@@ -45,8 +45,7 @@ impl<F: FlawChoice> Tenures<F> {
         if tenure.token != event.token && !F::has(Flaw::IgnoresSecondToken) {
             let events = vec![tenure.acquired, CitedEvent::of(event)];
             let example = CounterExample { key: event.key, story: ViolationKind::TwoTokens, events };
-            let opinion = self.sure(&[event.who], example);
-            self.fencing.say(opinion);
+            self.fencing.say(self.sure(&[event.who], example));
         }
     }
 }
