@@ -1,7 +1,7 @@
 //! The keys of a server: values of any type, each with an optional expiry.
 
 use super::reply::{Bytes, Failure};
-use super::value::{Kind, Value};
+use super::value::{Value, ValueType};
 use fencepost_model::{Cause, DrawKey, DrawPurpose, Origin};
 use std::collections::BTreeMap;
 
@@ -42,7 +42,7 @@ impl RedisDatabase {
     }
 
     /// The value of a key, which has to be of this type. `None` if there is no such key.
-    pub fn read<T: Kind>(&mut self, key: &[u8]) -> Result<Option<&T>, Failure> {
+    pub fn read<T: ValueType>(&mut self, key: &[u8]) -> Result<Option<&T>, Failure> {
         let Some(entry) = self.entry(key) else { return Ok(None) };
         T::of(&entry.value).map(Some).ok_or(Failure::WRONG_TYPE)
     }
@@ -50,7 +50,7 @@ impl RedisDatabase {
     /// Changes the value of a key, which has to be of this type. A new key starts with an empty
     /// value. The closure also returns whether it changed anything. A collection that is empty
     /// afterwards is removed.
-    pub fn edit<T: Kind, R>(
+    pub fn edit<T: ValueType, R>(
         &mut self,
         key: &[u8],
         change: impl FnOnce(&mut T) -> (R, bool),
@@ -63,10 +63,10 @@ impl RedisDatabase {
             }
             return Ok(result);
         }
-        let entry = self.entries.get_mut(key).expect("it exists");
+        let entry = self.entries.get_mut(key).expect("the key was just found");
         let value = T::of_mut(&mut entry.value).ok_or(Failure::WRONG_TYPE)?;
         let (result, changed) = change(value);
-        if value.is_spent() {
+        if value.is_empty_collection() {
             self.remove(key);
         } else if changed {
             self.changed.push(key.to_vec());
@@ -90,8 +90,8 @@ impl RedisDatabase {
     }
 
     /// Sets a key to a value that does not expire, or removes it if the value is an empty collection.
-    pub fn store<T: Kind>(&mut self, key: &[u8], value: T) {
-        if value.is_spent() {
+    pub fn store<T: ValueType>(&mut self, key: &[u8], value: T) {
+        if value.is_empty_collection() {
             self.remove(key);
         } else {
             self.put(key, DatabaseEntry { value: value.into(), expires_at: None });
@@ -146,7 +146,7 @@ impl RedisDatabase {
     }
 
     /// The changed keys that have not yet been reported to clients that use `CLIENT TRACKING`.
-    pub fn untold(&mut self) -> &[Bytes] {
+    pub fn take_unreported(&mut self) -> &[Bytes] {
         let reported = std::mem::replace(&mut self.reported, self.changed.len());
         &self.changed[reported..]
     }

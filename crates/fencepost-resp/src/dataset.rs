@@ -63,7 +63,7 @@ impl Dataset {
             Handler::Server(_) => Err(Failure::new("ERR This Redis command is not allowed from script")),
         };
         if !self.tracking.trackers.is_empty() {
-            self.note_changes(Some(caller.connection));
+            self.record_changes(Some(caller.connection));
             if command.has_flag("readonly") {
                 self.tracking.read(caller.connection, command.keys_of(arguments));
             }
@@ -72,9 +72,9 @@ impl Dataset {
     }
 
     /// Records the keys that `author` has changed, for clients that track keys.
-    pub fn note_changes(&mut self, author: Option<ClientId>) {
+    pub fn record_changes(&mut self, author: Option<ClientId>) {
         for database in self.databases.iter_mut() {
-            self.tracking.change(author, database.untold());
+            self.tracking.change(author, database.take_unreported());
         }
     }
 }

@@ -75,7 +75,7 @@ mod tests {
             ("3", "-3", "0"),
             ("0", "1e30", "1000000000000000000024696061952"),
         ] {
-            let sum = sum(first.as_bytes(), second.as_bytes()).expect("two numbers");
+            let sum = sum(first.as_bytes(), second.as_bytes()).expect("both operands are numbers");
             assert_eq!(String::from_utf8_lossy(&sum), expected, "{first} + {second}");
         }
         assert_eq!(sum(b"x", b"1"), Err(Error::First));

@@ -96,31 +96,31 @@ impl RespReply {
 
     /// Appends the reply to `out` in wire format.
     pub fn encode(&self, protocol: Protocol, out: &mut Vec<u8>) {
-        let three = protocol == Protocol::Resp3;
+        let is_resp3 = protocol == Protocol::Resp3;
         match self {
             RespReply::Status(text) => line(out, '+', text),
             RespReply::Error(Failure(text)) => line(out, '-', text.replace(['\r', '\n'], " ")),
             RespReply::Integer(number) => line(out, ':', number),
-            RespReply::Double(number) if three => line(out, ',', format_double(*number)),
+            RespReply::Double(number) if is_resp3 => line(out, ',', format_double(*number)),
             RespReply::Double(number) => bulk(out, format_double(*number).as_bytes()),
             RespReply::Bulk(bytes) => bulk(out, bytes),
-            RespReply::Verbatim(text) if three => {
+            RespReply::Verbatim(text) if is_resp3 => {
                 line(out, '=', text.len() + 4);
                 out.extend_from_slice(b"txt:");
                 out.extend_from_slice(text.as_bytes());
                 out.extend_from_slice(b"\r\n");
             }
             RespReply::Verbatim(text) => bulk(out, text.as_bytes()),
-            RespReply::Null | RespReply::NullArray if three => line(out, '_', ""),
+            RespReply::Null | RespReply::NullArray if is_resp3 => line(out, '_', ""),
             RespReply::Null => line(out, '$', -1),
             RespReply::NullArray => line(out, '*', -1),
-            RespReply::Boolean(yes) if three => line(out, '#', if *yes { 't' } else { 'f' }),
+            RespReply::Boolean(yes) if is_resp3 => line(out, '#', if *yes { 't' } else { 'f' }),
             RespReply::Boolean(yes) => line(out, ':', u8::from(*yes)),
             RespReply::Array(items) => list(out, '*', items, protocol),
-            RespReply::Set(items) => list(out, if three { '~' } else { '*' }, items, protocol),
-            RespReply::Push(items) => list(out, if three { '>' } else { '*' }, items, protocol),
+            RespReply::Set(items) => list(out, if is_resp3 { '~' } else { '*' }, items, protocol),
+            RespReply::Push(items) => list(out, if is_resp3 { '>' } else { '*' }, items, protocol),
             RespReply::Map(pairs) => {
-                let (kind, length) = if three { ('%', pairs.len()) } else { ('*', 2 * pairs.len()) };
+                let (kind, length) = if is_resp3 { ('%', pairs.len()) } else { ('*', 2 * pairs.len()) };
                 line(out, kind, length);
                 for (key, value) in pairs {
                     key.encode(protocol, out);
@@ -128,9 +128,9 @@ impl RespReply {
                 }
             }
             RespReply::Pairs(pairs) => {
-                line(out, '*', if three { pairs.len() } else { 2 * pairs.len() });
+                line(out, '*', if is_resp3 { pairs.len() } else { 2 * pairs.len() });
                 for (first, second) in pairs {
-                    if three {
+                    if is_resp3 {
                         line(out, '*', 2);
                     }
                     first.encode(protocol, out);
@@ -143,7 +143,7 @@ impl RespReply {
 }
 
 fn line(out: &mut Vec<u8>, kind: char, rest: impl std::fmt::Display) {
-    write!(out, "{kind}{rest}\r\n").expect("a vector takes everything");
+    write!(out, "{kind}{rest}\r\n").expect("writing to a vector cannot fail");
 }
 
 fn bulk(out: &mut Vec<u8>, bytes: &[u8]) {

@@ -15,7 +15,7 @@ pub fn next_command(input: &mut Bytes) -> Result<Option<Vec<Bytes>>, Failure> {
     let command = match reader.input.first() {
         None => return Ok(None),
         Some(b'*') => reader.array()?,
-        Some(_) => reader.typed_line()?,
+        Some(_) => reader.inline_command()?,
     };
     if command.is_some() {
         let read = reader.at;
@@ -50,7 +50,7 @@ impl<'a> Reader<'a> {
         Ok(Some(arguments))
     }
 
-    fn typed_line(&mut self) -> Result<Option<Vec<Bytes>>, Failure> {
+    fn inline_command(&mut self) -> Result<Option<Vec<Bytes>>, Failure> {
         let rest = &self.input[self.at..];
         let Some(end) = rest.iter().position(|byte| *byte == b'\n') else {
             let too_long = rest.len() > MAX_LINE;
@@ -145,7 +145,7 @@ mod tests {
 
     fn all(input: &[u8]) -> Vec<Vec<Bytes>> {
         let mut input = input.to_vec();
-        std::iter::from_fn(|| next_command(&mut input).expect("correct")).collect()
+        std::iter::from_fn(|| next_command(&mut input).expect("the input is valid")).collect()
     }
 
     #[test]

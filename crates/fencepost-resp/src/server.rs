@@ -63,15 +63,15 @@ impl RespServer {
         self.sessions.contains_key(&connection)
     }
 
-    /// Takes bytes from a client: a part of a command, or several. Returns everything that the server sends, to this
-    /// client and to others, in order.
+    /// Takes bytes from a client: a part of a command, or several. Returns everything that the server sends,
+    /// to this client and to others, in order.
     pub fn receive(&mut self, connection: ClientId, bytes: &[u8], now: Wall) -> ServerOutput {
-        self.move_clock(now);
+        self.set_time(now);
         if let Some(session) = self.sessions.get_mut(&connection) {
             session.input.extend_from_slice(bytes);
             self.read_commands(connection);
         }
-        self.end_turn()
+        self.flush_output()
     }
 
     /// The next time at which the server acts without a request: a blocked command times out, or a
@@ -87,8 +87,8 @@ impl RespServer {
 
     /// Does everything that is due until `now`, such as time-outs. Returns what the server sends.
     pub fn advance(&mut self, now: Wall) -> ServerOutput {
-        self.move_clock(now);
-        self.end_turn()
+        self.set_time(now);
+        self.flush_output()
     }
 
     /// Restarts the server process, with its data if it was saved. All connections are closed.
@@ -187,7 +187,7 @@ impl RespServer {
             Ok((command, arguments)) => {
                 let outcome = self.queue_or_run(connection, command, arguments).transpose();
                 if !command.name.starts_with("client|") && self.session(connection).transaction.is_none() {
-                    self.dataset.tracking.end_exception(connection);
+                    self.dataset.tracking.end_caching_override(connection);
                 }
                 outcome
             }
@@ -207,7 +207,7 @@ impl RespServer {
         let session = self.session(connection);
         if !is_exec {
             if let Some(transaction) = &mut session.transaction {
-                transaction.is_spoilt = true;
+                transaction.has_errors = true;
             }
             return failure;
         }
@@ -299,7 +299,7 @@ impl RespServer {
         self.send(connection, reply);
     }
 
-    fn move_clock(&mut self, now: Wall) {
+    fn set_time(&mut self, now: Wall) {
         self.dataset.now = now;
         if !self.dataset.tracking.trackers.is_empty() {
             for number in 0..self.dataset.databases.len() {
@@ -307,10 +307,10 @@ impl RespServer {
             }
             self.apply_effects(None);
         }
-        self.end_waits(now);
+        self.time_out_blocked(now);
     }
 
-    fn end_waits(&mut self, now: Wall) {
+    fn time_out_blocked(&mut self, now: Wall) {
         let deadline = |(connection, session): (&ClientId, &ClientSession)| {
             Some((session.blocked.as_ref()?.deadline?, *connection))
         };
@@ -318,12 +318,15 @@ impl RespServer {
         let mut over: Vec<_> = deadlines.filter(|(deadline, _)| *deadline < now.as_millis()).collect();
         over.sort();
         for (_, connection) in over {
-            self.unblock(connection, &self.reply_on_timeout(connection).expect("it waits"));
+            self.unblock(
+                connection,
+                &self.reply_on_timeout(connection).expect("a waiting connection has a blocked command"),
+            );
         }
     }
 
     /// Resumes unblocked connections and sends pending invalidations. Returns all output of the server.
-    fn end_turn(&mut self) -> ServerOutput {
+    fn flush_output(&mut self) -> ServerOutput {
         // Run the commands that have arrived on connections whose blocked command has ended.
         while !self.resumed.is_empty() {
             for connection in std::mem::take(&mut self.resumed) {
@@ -340,7 +343,7 @@ impl RespServer {
     /// have changed fail, blocked commands are served, and clients that track keys are told.
     pub(super) fn apply_effects(&mut self, author: Option<ClientId>) {
         if !self.dataset.tracking.trackers.is_empty() {
-            self.dataset.note_changes(author);
+            self.dataset.record_changes(author);
         }
         for number in 0..self.dataset.databases.len() {
             loop {
@@ -349,8 +352,8 @@ impl RespServer {
                     break;
                 }
                 for session in self.sessions.values_mut().filter(|session| !session.watched.is_empty()) {
-                    let is_hit = |(at, key): &(usize, Bytes)| *at == number && changed.contains(key);
-                    session.watch_failed |= session.watched.iter().any(is_hit);
+                    let is_match = |(at, key): &(usize, Bytes)| *at == number && changed.contains(key);
+                    session.watch_failed |= session.watched.iter().any(is_match);
                 }
                 if !self.waiting.is_empty() {
                     changed.iter().for_each(|key| self.serve(number, key));
@@ -380,7 +383,8 @@ impl RespServer {
     /// Serves the commands that wait for this key, the longest wait first.
     fn serve(&mut self, number: usize, key: &Bytes) {
         for connection in self.waiting.clone() {
-            let blocked = self.session(connection).blocked.clone().expect("it waits");
+            let blocked =
+                self.session(connection).blocked.clone().expect("a waiting connection has a blocked command");
             if blocked.database != number || !blocked.wait.keys.contains(key) {
                 continue;
             }
@@ -391,7 +395,7 @@ impl RespServer {
                     Ok(Some(reply)) => self.unblock(connection, &reply),
                     Err(failure) => self.unblock(connection, &RespReply::Error(failure)),
                 }
-                self.dataset.note_changes(Some(connection));
+                self.dataset.record_changes(Some(connection));
             }
         }
     }

@@ -31,7 +31,7 @@ pub struct ClientSession {
 pub struct QueuedCommands {
     pub commands: Vec<(&'static CommandSpec, Vec<Bytes>)>,
     /// Whether one of the commands was refused, so that `EXEC` will be refused too.
-    pub is_spoilt: bool,
+    pub has_errors: bool,
 }
 
 /// The setting of `CLIENT REPLY`.

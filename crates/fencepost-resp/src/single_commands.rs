@@ -74,14 +74,14 @@ impl SingleCommands {
         dataset.now = now;
         dataset.databases[0] = RedisDatabase::of(entries);
         dataset.subscriptions = Default::default();
-        for (place, channel) in channels.enumerate() {
-            let subscriber = ClientId(self.client.0 + 1 + place as u64);
+        for (index, channel) in channels.enumerate() {
+            let subscriber = ClientId(self.client.0 + 1 + index as u64);
             dataset.subscriptions.subscribe(subscriber, SubscriptionKind::Channel, channel.as_bytes());
         }
         let reply = self.server.run_words(self.client, words);
         let dataset = &mut self.server.dataset;
-        let place = |subscriber: ClientId| (subscriber.0 - self.client.0 - 1) as usize;
-        let messages = take(&mut dataset.published).into_iter().map(|(subscriber, _)| place(subscriber));
+        let index = |subscriber: ClientId| (subscriber.0 - self.client.0 - 1) as usize;
+        let messages = take(&mut dataset.published).into_iter().map(|(subscriber, _)| index(subscriber));
         let mut database = take(&mut dataset.databases[0]);
         CommandEffect {
             reply,

@@ -18,7 +18,7 @@ impl SortedSet {
     /// Adds a member, or changes its score.
     pub fn insert(&mut self, member: &[u8], score: f64) {
         self.remove(member);
-        let at = self.place(score, member).unwrap_or_else(|at| at);
+        let at = self.search(score, member).unwrap_or_else(|at| at);
         self.ordered.insert(at, (score, member.to_vec()));
         self.scores.insert(member.to_vec(), score);
     }
@@ -26,14 +26,14 @@ impl SortedSet {
     /// Removes a member. Returns its score.
     pub fn remove(&mut self, member: &[u8]) -> Option<f64> {
         let score = self.scores.remove(member)?;
-        let at = self.place(score, member).expect("both tables have the same members");
+        let at = self.search(score, member).expect("both tables have the same members");
         self.ordered.remove(at);
         Some(score)
     }
 
     /// Number of members before this one; `None` if it is not in the set.
     pub fn rank(&self, member: &[u8]) -> Option<usize> {
-        self.place(self.score(member)?, member).ok()
+        self.search(self.score(member)?, member).ok()
     }
 
     pub fn members(&self) -> &[(f64, Bytes)] {
@@ -44,7 +44,7 @@ impl SortedSet {
         self.ordered.is_empty()
     }
 
-    fn place(&self, score: f64, member: &[u8]) -> Result<usize, usize> {
+    fn search(&self, score: f64, member: &[u8]) -> Result<usize, usize> {
         self.ordered.binary_search_by(|(other, name)| {
             let by_score = other.partial_cmp(&score).expect("a score is a number");
             by_score.then_with(|| name.as_slice().cmp(member))

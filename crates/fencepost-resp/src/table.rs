@@ -41,11 +41,12 @@ const MISSING: [&str; 11] = [
 #[derive(Debug)]
 pub struct CommandSpec {
     pub name: &'static str,
-    /// Number of words, including the name. A negative number is a minimum.
+    /// The number of arguments, including the command name. A negative number is a minimum.
     pub arity: i8,
     /// The flags that `COMMAND` reports, separated by spaces.
     pub flags: &'static str,
-    /// Position of the first and the last key among the words, and the distance between two keys.
+    /// The positions of the first and the last key in the command, and the step between keys, as in
+    /// `COMMAND`.
     pub keys: (i64, i64, i64),
     pub run: Handler,
 }
@@ -206,7 +207,7 @@ pub static COMMANDS: &[CommandSpec] = &[
     row("client|caching", 3, "noscript", (0, 0, 0), Server(tracking::cache_next)),
     row("client|getredir", 2, "noscript", (0, 0, 0), Server(tracking::redirection)),
     row("client|tracking", -3, "noscript", (0, 0, 0), Server(tracking::track)),
-    row("client|trackinginfo", 2, "noscript", (0, 0, 0), Server(tracking::tell)),
+    row("client|trackinginfo", 2, "noscript", (0, 0, 0), Server(tracking::info)),
     row("client|unblock", -3, "noscript", (0, 0, 0), Server(connection::unblock)),
     row("client|no-evict", 3, "admin noscript", (0, 0, 0), Server(connection::accept)),
     row("cluster", -2, "", (0, 0, 0), Data(server::refuse_cluster)),
@@ -233,7 +234,7 @@ pub static COMMANDS: &[CommandSpec] = &[
     row("exists", -2, "readonly fast", (1, -1, 1), Keys(keys::exists)),
     row("expire", -3, "write fast", (1, 1, 1), Keys(|db, args| expiry::expire(db, args, TimeFormat::Seconds, "expire"))),
     row("expireat", -3, "write fast", (1, 1, 1), Keys(|db, args| expiry::expire(db, args, TimeFormat::AtSecond, "expireat"))),
-    row("expiretime", 2, "readonly fast", (1, 1, 1), Keys(|db, args| expiry::tell(db, args, TimeFormat::AtSecond))),
+    row("expiretime", 2, "readonly fast", (1, 1, 1), Keys(|db, args| expiry::time_to_live(db, args, TimeFormat::AtSecond))),
     row("flushall", -1, "write", (0, 0, 0), Data(keys::flush_all)),
     row("flushdb", -1, "write", (0, 0, 0), Data(keys::flush)),
     row("get", 2, "readonly fast", (1, 1, 1), Keys(strings::get)),
@@ -287,11 +288,11 @@ pub static COMMANDS: &[CommandSpec] = &[
     row("persist", 2, "write fast", (1, 1, 1), Keys(expiry::persist)),
     row("pexpire", -3, "write fast", (1, 1, 1), Keys(|db, args| expiry::expire(db, args, TimeFormat::Millis, "pexpire"))),
     row("pexpireat", -3, "write fast", (1, 1, 1), Keys(|db, args| expiry::expire(db, args, TimeFormat::AtMilli, "pexpireat"))),
-    row("pexpiretime", 2, "readonly fast", (1, 1, 1), Keys(|db, args| expiry::tell(db, args, TimeFormat::AtMilli))),
+    row("pexpiretime", 2, "readonly fast", (1, 1, 1), Keys(|db, args| expiry::time_to_live(db, args, TimeFormat::AtMilli))),
     row("ping", -1, "fast", (0, 0, 0), Server(connection::ping)),
     row("psetex", 4, "write denyoom", (1, 1, 1), Keys(|db, args| strings::set_with_expiry(db, args, TimeFormat::Millis, "psetex"))),
     row("psubscribe", -2, "pubsub noscript loading stale", (0, 0, 0), Server(|server, from, args| pubsub::subscribe(server, from, args, SubscriptionKind::Pattern))),
-    row("pttl", 2, "readonly fast", (1, 1, 1), Keys(|db, args| expiry::tell(db, args, TimeFormat::Millis))),
+    row("pttl", 2, "readonly fast", (1, 1, 1), Keys(|db, args| expiry::time_to_live(db, args, TimeFormat::Millis))),
     row("publish", 3, "pubsub loading stale fast", (0, 0, 0), Data(|data, _, args| pubsub::publish(data, args, SubscriptionKind::Channel))),
     row("pubsub", -2, "", (0, 0, 0), Data(|_, _, _| Err(Failure::SYNTAX))),
     row("pubsub|channels", -2, "pubsub", (0, 0, 0), Data(|data, _, args| pubsub::channels(data, args, SubscriptionKind::Channel))),
@@ -349,7 +350,7 @@ pub static COMMANDS: &[CommandSpec] = &[
     row("swapdb", 3, "write fast", (0, 0, 0), Data(keys::swap)),
     row("time", 1, "loading stale fast", (0, 0, 0), Data(server::time)),
     row("touch", -2, "readonly fast", (1, -1, 1), Keys(keys::exists)),
-    row("ttl", 2, "readonly fast", (1, 1, 1), Keys(|db, args| expiry::tell(db, args, TimeFormat::Seconds))),
+    row("ttl", 2, "readonly fast", (1, 1, 1), Keys(|db, args| expiry::time_to_live(db, args, TimeFormat::Seconds))),
     row("type", 2, "readonly fast", (1, 1, 1), Keys(keys::type_of)),
     row("unlink", -2, "write fast", (1, -1, 1), Keys(keys::delete)),
     row("unsubscribe", -1, "pubsub noscript loading stale", (0, 0, 0), Server(|server, from, args| pubsub::unsubscribe(server, from, args, SubscriptionKind::Channel))),

@@ -6,14 +6,14 @@ use fencepost_model::Wall;
 const EPOCH: i64 = 1_700_000_000_000;
 
 /// A server, and the milliseconds by which its clock has moved.
-struct Bench {
+struct Fixture {
     server: RespServer,
     millis: i64,
 }
 
-impl Bench {
-    fn new() -> Bench {
-        Bench { server: RespServer::new(Wall(EPOCH * 1_000_000)), millis: 0 }
+impl Fixture {
+    fn new() -> Fixture {
+        Fixture { server: RespServer::new(Wall(EPOCH * 1_000_000)), millis: 0 }
     }
 
     fn now(&self) -> Wall {
@@ -23,115 +23,116 @@ impl Bench {
     /// Sends lines as typed by a person. Returns the replies to the same client.
     fn send(&mut self, client: ClientId, lines: &str) -> String {
         let bytes = format!("{lines}\r\n");
-        shown(self.server.receive(client, bytes.as_bytes(), self.now()), client)
+        replies_to(self.server.receive(client, bytes.as_bytes(), self.now()), client)
     }
 
     fn advance(&mut self, client: ClientId) -> String {
-        shown(self.server.advance(self.now()), client)
+        replies_to(self.server.advance(self.now()), client)
     }
 }
 
-fn shown(output: super::ServerOutput, client: ClientId) -> String {
+fn replies_to(output: super::ServerOutput, client: ClientId) -> String {
     let own = output.into_iter().filter(|(receiver, _)| *receiver == client).flat_map(|(_, bytes)| bytes);
     String::from_utf8_lossy(&own.collect::<Vec<u8>>()).replace("\r\n", " ").trim_end().to_owned()
 }
 
 #[test]
 fn a_lock_is_free_when_its_lease_is_over() {
-    let mut bench = Bench::new();
-    let (one, two) = (bench.server.connect(), bench.server.connect());
-    assert_eq!(bench.send(one, "SET lock:stock a NX PX 30000"), "+OK");
-    bench.millis = 30_000;
-    assert_eq!(bench.send(two, "SET lock:stock b NX PX 30000"), "$-1");
-    bench.millis = 30_001;
-    assert_eq!(bench.send(two, "SET lock:stock b NX PX 30000"), "+OK");
-    assert_eq!(bench.send(one, "GET lock:stock"), "$1 b");
+    let mut fixture = Fixture::new();
+    let (one, two) = (fixture.server.connect(), fixture.server.connect());
+    assert_eq!(fixture.send(one, "SET lock:stock a NX PX 30000"), "+OK");
+    fixture.millis = 30_000;
+    assert_eq!(fixture.send(two, "SET lock:stock b NX PX 30000"), "$-1");
+    fixture.millis = 30_001;
+    assert_eq!(fixture.send(two, "SET lock:stock b NX PX 30000"), "+OK");
+    assert_eq!(fixture.send(one, "GET lock:stock"), "$1 b");
 }
 
 #[test]
 fn a_blocked_command_ends_at_its_deadline() {
-    let mut bench = Bench::new();
-    let client = bench.server.connect();
-    assert_eq!(bench.server.next_deadline(), None);
-    assert_eq!(bench.send(client, "BLPOP queue 1.5\r\nPING"), "", "what was sent after it waits too");
-    let deadline = bench.server.next_deadline().expect("the command has a time-out");
+    let mut fixture = Fixture::new();
+    let client = fixture.server.connect();
+    assert_eq!(fixture.server.next_deadline(), None);
+    assert_eq!(fixture.send(client, "BLPOP queue 1.5\r\nPING"), "", "what was sent after it waits too");
+    let deadline = fixture.server.next_deadline().expect("the command has a time-out");
     assert_eq!(deadline, Wall((EPOCH + 1_501) * 1_000_000));
-    bench.millis = 1_500;
-    assert_eq!(bench.advance(client), "");
-    bench.millis = 1_501;
-    assert_eq!(bench.advance(client), "*-1 +PONG");
-    assert_eq!(bench.server.next_deadline(), None);
+    fixture.millis = 1_500;
+    assert_eq!(fixture.advance(client), "");
+    fixture.millis = 1_501;
+    assert_eq!(fixture.advance(client), "*-1 +PONG");
+    assert_eq!(fixture.server.next_deadline(), None);
 }
 
 #[test]
 fn a_restart_closes_connections_and_may_lose_the_data() {
     for keeps_data in [true, false] {
-        let mut bench = Bench::new();
-        let client = bench.server.connect();
-        bench.send(client, "SET stock 5\r\nSET lock a PX 1000");
-        bench.millis = 500;
-        let now = bench.now();
-        bench.server.restart(keeps_data, now);
-        assert!(!bench.server.is_open(client));
-        let again = bench.server.connect();
+        let mut fixture = Fixture::new();
+        let client = fixture.server.connect();
+        fixture.send(client, "SET stock 5\r\nSET lock a PX 1000");
+        fixture.millis = 500;
+        let now = fixture.now();
+        fixture.server.restart(keeps_data, now);
+        assert!(!fixture.server.is_open(client));
+        let again = fixture.server.connect();
         assert_ne!(again, client);
         let expected = if keeps_data { "$1 5 :500" } else { "$-1 :-2" };
-        assert_eq!(bench.send(again, "GET stock\r\nPTTL lock"), expected);
+        assert_eq!(fixture.send(again, "GET stock\r\nPTTL lock"), expected);
     }
 }
 
 #[test]
 fn a_clone_goes_its_own_way() {
-    let mut bench = Bench::new();
-    let client = bench.server.connect();
+    let mut fixture = Fixture::new();
+    let client = fixture.server.connect();
     let script = "EVAL \"return redis.call('incr', KEYS[1])\" 1 stock";
-    assert_eq!(bench.send(client, script), ":1");
-    let mut other = Bench { server: bench.server.clone(), millis: 0 };
+    assert_eq!(fixture.send(client, script), ":1");
+    let mut other = Fixture { server: fixture.server.clone(), millis: 0 };
     assert_eq!(other.send(client, script), ":2");
     assert_eq!(other.send(client, script), ":3");
-    assert_eq!(bench.send(client, script), ":2");
+    assert_eq!(fixture.send(client, script), ":2");
 }
 
 #[test]
 fn what_the_model_lacks_is_named() {
-    let mut bench = Bench::new();
-    let client = bench.server.connect();
-    assert!(bench.send(client, "GEOADD a 1 2 b").starts_with("-ERR unknown command 'GEOADD'"));
-    bench.send(client, "geoadd a 1 2 b\r\nCONFIG SET notify-keyspace-events Ex\r\nCLIENT SETINFO a b\r\nGET");
-    bench.send(client, "EVAL \"return struct.pack('I', 1)\" 0");
+    let mut fixture = Fixture::new();
+    let client = fixture.server.connect();
+    assert!(fixture.send(client, "GEOADD a 1 2 b").starts_with("-ERR unknown command 'GEOADD'"));
+    fixture
+        .send(client, "geoadd a 1 2 b\r\nCONFIG SET notify-keyspace-events Ex\r\nCLIENT SETINFO a b\r\nGET");
+    fixture.send(client, "EVAL \"return struct.pack('I', 1)\" 0");
     let missing: Vec<_> =
-        bench.server.missing_features().iter().map(|(name, count)| (name.as_str(), *count)).collect();
+        fixture.server.missing_features().iter().map(|(name, count)| (name.as_str(), *count)).collect();
     assert_eq!(missing, [("CONFIG SET notify-keyspace-events", 1), ("GEOADD", 2), ("struct in a script", 1)]);
 }
 
 #[test]
 fn a_connection_is_closed_after_quit_and_after_garbage() {
-    let mut bench = Bench::new();
+    let mut fixture = Fixture::new();
     for (bytes, reply) in [("QUIT\r\nPING", "+OK"), ("*x", "-ERR Protocol error: invalid multibulk length")] {
-        let client = bench.server.connect();
-        assert_eq!(bench.send(client, bytes), reply);
-        assert!(!bench.server.is_open(client));
-        assert_eq!(bench.send(client, "PING"), "", "nobody listens");
+        let client = fixture.server.connect();
+        assert_eq!(fixture.send(client, bytes), reply);
+        assert!(!fixture.server.is_open(client));
+        assert_eq!(fixture.send(client, "PING"), "", "nobody listens");
     }
 }
 
 #[test]
 fn a_script_without_an_end_is_stopped() {
-    let mut bench = Bench::new();
-    let client = bench.server.connect();
-    let reply = bench.send(client, "EVAL \"while true do end\" 0");
+    let mut fixture = Fixture::new();
+    let client = fixture.server.connect();
+    let reply = fixture.send(client, "EVAL \"while true do end\" 0");
     assert!(reply.contains("the script runs for too long"), "{reply}");
-    assert_eq!(bench.send(client, "EVAL \"return 1\" 0"), ":1");
+    assert_eq!(fixture.send(client, "EVAL \"return 1\" 0"), ":1");
 }
 
 /// Replies that are random or unordered in real Redis are deterministic in the model.
 #[test]
 fn the_same_commands_get_the_same_bytes() {
     let run = || {
-        let mut bench = Bench::new();
-        let client = bench.server.connect();
+        let mut fixture = Fixture::new();
+        let client = fixture.server.connect();
         let fields = (0..300).map(|n| format!("f{n} {n}")).collect::<Vec<_>>().join(" ");
-        let mut replies = bench.send(client, &format!("HSET h {fields}\r\nSADD s {fields}"));
+        let mut replies = fixture.send(client, &format!("HSET h {fields}\r\nSADD s {fields}"));
         for command in [
             "HGETALL h",
             "HRANDFIELD h 5",
@@ -146,7 +147,7 @@ fn the_same_commands_get_the_same_bytes() {
             "INFO",
             "CLIENT LIST",
         ] {
-            replies += &bench.send(client, command);
+            replies += &fixture.send(client, command);
         }
         replies
     };

@@ -14,7 +14,7 @@ pub struct Tracker {
     /// Whether the client gets no messages about its own changes.
     pub skips_own: bool,
     /// Whether `CLIENT CACHING` has opted the next command in or out of tracking.
-    pub is_exception: bool,
+    pub has_caching_override: bool,
 }
 
 /// The keys for which a client gets invalidation messages.
@@ -56,9 +56,9 @@ impl Tracking {
     }
 
     /// Resets `CLIENT CACHING`, which applies to one command only.
-    pub fn end_exception(&mut self, connection: ClientId) {
+    pub fn end_caching_override(&mut self, connection: ClientId) {
         if let Some(tracker) = self.trackers.get_mut(&connection) {
-            tracker.is_exception = false;
+            tracker.has_caching_override = false;
         }
     }
 
@@ -67,8 +67,8 @@ impl Tracking {
         let Some(tracker) = self.trackers.get(&connection) else { return };
         let remembers = match tracker.mode {
             TrackingMode::Read => true,
-            TrackingMode::OptIn => tracker.is_exception,
-            TrackingMode::OptOut => !tracker.is_exception,
+            TrackingMode::OptIn => tracker.has_caching_override,
+            TrackingMode::OptOut => !tracker.has_caching_override,
             TrackingMode::Prefixes(_) => false,
         };
         for key in keys.filter(|_| remembers) {
@@ -80,7 +80,7 @@ impl Tracking {
     pub fn change(&mut self, author: Option<ClientId>, keys: &[Bytes]) {
         for key in keys {
             for reader in self.readers.remove(key).into_iter().flatten() {
-                if !self.trackers[&reader].is_spared(reader, author) {
+                if !self.trackers[&reader].ignores_change(reader, author) {
                     self.messages.push((reader, Some(vec![key.clone()])));
                 }
             }
@@ -108,7 +108,7 @@ impl Tracking {
             let TrackingMode::Prefixes(prefixes) = &tracker.mode else { continue };
             let fits = |(key, author): &(&Bytes, &Option<ClientId>)| {
                 prefixes.iter().any(|prefix| key.starts_with(prefix))
-                    && !tracker.is_spared(*connection, **author)
+                    && !tracker.ignores_change(*connection, **author)
             };
             let own: Vec<Bytes> = changed.iter().filter(fits).map(|(key, _)| key.clone()).collect();
             if !own.is_empty() {
@@ -120,7 +120,7 @@ impl Tracking {
 }
 
 impl Tracker {
-    fn is_spared(&self, connection: ClientId, author: Option<ClientId>) -> bool {
+    fn ignores_change(&self, connection: ClientId, author: Option<ClientId>) -> bool {
         self.skips_own && author == Some(connection)
     }
 }

@@ -25,13 +25,13 @@ pub type Set = BTreeSet<Bytes>;
 pub type Hash = IndexMap<Bytes, Bytes>;
 
 /// A Redis data type, such as string, list or hash.
-pub trait Kind: Default + Into<Value> {
+pub trait ValueType: Default + Into<Value> {
     /// The value, if it is of this type.
     fn of(value: &Value) -> Option<&Self>;
     /// The value, if it is of this type.
     fn of_mut(value: &mut Value) -> Option<&mut Self>;
     /// Whether the key is to be removed: true for an empty collection, never for a string.
-    fn is_spent(&self) -> bool;
+    fn is_empty_collection(&self) -> bool;
 }
 
 macro_rules! kinds {
@@ -41,14 +41,14 @@ macro_rules! kinds {
                 Value::$variant(value)
             }
         }
-        impl Kind for $kind {
+        impl ValueType for $kind {
             fn of(value: &Value) -> Option<&$kind> {
                 if let Value::$variant(value) = value { Some(value) } else { None }
             }
             fn of_mut(value: &mut Value) -> Option<&mut $kind> {
                 if let Value::$variant(value) = value { Some(value) } else { None }
             }
-            fn is_spent(&self) -> bool {
+            fn is_empty_collection(&self) -> bool {
                 $spent(self)
             }
         }

@@ -4,7 +4,7 @@
 use super::database::RedisDatabase;
 use super::number::parse_double;
 use super::reply::{Bytes, CommandResult, Failure, RespReply};
-use super::value::{Kind, Value};
+use super::value::{Value, ValueType};
 use std::rc::Rc;
 
 /// Tries to complete a blocking command with data from one key. Returns `None` if the key has no data.
@@ -33,7 +33,7 @@ pub struct Blocked {
 
 impl BlockingCommand {
     /// A command that waits without a limit until one of the keys holds a `T`, and then runs `serve` on it.
-    pub fn until<T: Kind>(
+    pub fn until<T: ValueType>(
         keys: &[Bytes],
         serve: impl Fn(&mut RedisDatabase, &[u8]) -> CommandResult + 'static,
     ) -> BlockingCommand {

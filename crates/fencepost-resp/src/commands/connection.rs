@@ -164,7 +164,7 @@ pub fn kill(server: &mut RespServer, connection: ClientId, arguments: &[Bytes]) 
         return Err(Failure::new("ERR No such client"));
     }
     let mut wanted = None;
-    let mut spares_itself = true;
+    let mut skips_caller = true;
     for filter in arguments.chunks(2) {
         let [name, value] = filter else { return Err(Failure::SYNTAX) };
         match name.to_ascii_uppercase().as_slice() {
@@ -172,16 +172,16 @@ pub fn kill(server: &mut RespServer, connection: ClientId, arguments: &[Bytes]) 
                 let id = parse_integer(value).filter(|id| *id > 0);
                 wanted = Some(id.ok_or(Failure::new("ERR client-id should be greater than 0"))?);
             }
-            b"SKIPME" => spares_itself = value.eq_ignore_ascii_case(b"yes"),
+            b"SKIPME" => skips_caller = value.eq_ignore_ascii_case(b"yes"),
             _ => {
                 server.record_missing("CLIENT KILL by anything but ID");
                 return Ok(RespReply::Integer(0));
             }
         }
     }
-    let is_hit =
-        |it: &ClientId| wanted.is_none_or(|id| it.0 as i64 == id) && !(spares_itself && *it == connection);
-    let killed: Vec<ClientId> = server.connections().filter(is_hit).collect();
+    let is_match =
+        |it: &ClientId| wanted.is_none_or(|id| it.0 as i64 == id) && !(skips_caller && *it == connection);
+    let killed: Vec<ClientId> = server.connections().filter(is_match).collect();
     for victim in &killed {
         if *victim == connection {
             server.session(connection).is_closing = true;
@@ -208,7 +208,7 @@ pub fn unblock(server: &mut RespServer, _: ClientId, arguments: &[Bytes]) -> Com
     Ok(RespReply::Integer(1))
 }
 
-/// Answers `OK` to an option that changes nothing here, such as `CLIENT NO-EVICT`.
+/// Answers `OK` to a command that has no effect in the model, such as `CLIENT NO-EVICT`.
 pub fn accept(_: &mut RespServer, _: ClientId, _: &[Bytes]) -> CommandResult {
     Ok(RespReply::OK)
 }

@@ -44,7 +44,7 @@ fn invalid(command: &str) -> Failure {
 
 /// The expiry of a key that is set now, in milliseconds since the epoch. The amount has to be
 /// greater than zero.
-pub fn in_future(unit: TimeFormat, amount: &[u8], now: i64, command: &str) -> Result<i64, Failure> {
+pub fn future_expiry(unit: TimeFormat, amount: &[u8], now: i64, command: &str) -> Result<i64, Failure> {
     let amount = integer(amount)?;
     let instant = unit.instant(amount, now).filter(|_| amount > 0);
     instant.ok_or_else(|| invalid(command))
@@ -123,7 +123,7 @@ pub fn persist(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResu
 }
 
 /// `TTL` and related commands: the remaining time to live, or the expiry.
-pub fn tell(database: &mut RedisDatabase, arguments: &[Bytes], unit: TimeFormat) -> CommandResult {
+pub fn time_to_live(database: &mut RedisDatabase, arguments: &[Bytes], unit: TimeFormat) -> CommandResult {
     let now = database.now;
     let Some(entry) = database.entry(&arguments[0]) else { return Ok(RespReply::Integer(-2)) };
     let Some(expires_at) = entry.expires_at else { return Ok(RespReply::Integer(-1)) };

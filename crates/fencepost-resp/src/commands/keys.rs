@@ -1,6 +1,6 @@
 //! Commands on keys of any type.
 
-use super::scan::{self, Scan};
+use super::scan::{self, ScanOptions};
 use crate::database::RedisDatabase;
 use crate::dataset::{Caller, Dataset};
 use crate::glob;
@@ -31,11 +31,11 @@ pub fn keys(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult 
 
 pub fn scan(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
     let cursor = scan::cursor(&arguments[0])?;
-    let options = Scan::parse(&arguments[1..], true)?;
+    let options = ScanOptions::parse(&arguments[1..], true)?;
     let entries =
-        database.entries().map(|(key, entry)| (key.clone(), options.fits_type(entry.value.type_name())));
+        database.entries().map(|(key, entry)| (key.clone(), options.matches_type(entry.value.type_name())));
     let (next, keys) = scan::step(cursor, options.count, entries);
-    let keys = keys.into_iter().filter(|(key, fits)| *fits && options.fits_name(key)).map(|(key, _)| key);
+    let keys = keys.into_iter().filter(|(key, fits)| *fits && options.matches_name(key)).map(|(key, _)| key);
     Ok(scan::reply(next, keys.map(RespReply::Bulk).collect()))
 }
 

@@ -96,20 +96,20 @@ pub fn trim(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult 
 }
 
 /// The position of an element. A negative index counts from the end.
-fn place(index: i64, length: usize) -> Option<usize> {
+fn resolve_index(index: i64, length: usize) -> Option<usize> {
     let index = if index < 0 { index.checked_add(length as i64)? } else { index };
     usize::try_from(index).ok().filter(|index| *index < length)
 }
 
 pub fn index(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
     let Some(list) = database.read::<List>(&arguments[0])? else { return Ok(RespReply::Null) };
-    let element = place(integer(&arguments[1])?, list.len()).map(|at| list[at].clone());
+    let element = resolve_index(integer(&arguments[1])?, list.len()).map(|at| list[at].clone());
     Ok(element.map_or(RespReply::Null, RespReply::Bulk))
 }
 
 pub fn set(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
     let Some(list) = database.read::<List>(&arguments[0])? else { return Err(Failure::NO_SUCH_KEY) };
-    let at = place(integer(&arguments[1])?, list.len()).ok_or(Failure::OUT_OF_RANGE)?;
+    let at = resolve_index(integer(&arguments[1])?, list.len()).ok_or(Failure::OUT_OF_RANGE)?;
     database.edit(&arguments[0], |list: &mut List| {
         list[at] = arguments[2].clone();
         (RespReply::OK, true)
@@ -119,17 +119,17 @@ pub fn set(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
 pub fn remove(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
     let count = integer(&arguments[1])?;
     database.edit(&arguments[0], |list: &mut List| {
-        let mut places: Vec<usize> = (0..list.len()).filter(|at| list[*at] == arguments[2]).collect();
-        let limit = if count == 0 { places.len() } else { count.unsigned_abs() as usize };
+        let mut indexes: Vec<usize> = (0..list.len()).filter(|at| list[*at] == arguments[2]).collect();
+        let limit = if count == 0 { indexes.len() } else { count.unsigned_abs() as usize };
         if count < 0 {
-            places.reverse();
+            indexes.reverse();
         }
-        places.truncate(limit);
-        places.sort_unstable();
-        for at in places.iter().rev() {
+        indexes.truncate(limit);
+        indexes.sort_unstable();
+        for at in indexes.iter().rev() {
             list.remove(*at);
         }
-        (RespReply::count(places.len()), !places.is_empty())
+        (RespReply::count(indexes.len()), !indexes.is_empty())
     })
 }
 
@@ -202,7 +202,7 @@ pub fn pop_and_push(arguments: &[Bytes], from: ListEnd, to: ListEnd) -> Blocking
 
 /// `BLPOP` and `BRPOP`.
 pub fn wait_and_pop(arguments: &[Bytes], end: ListEnd) -> Result<BlockingCommand, Failure> {
-    let (last, keys) = arguments.split_last().expect("two arguments at least");
+    let (last, keys) = arguments.split_last().expect("the arity was checked");
     let command = BlockingCommand::until::<List>(keys, move |database, key| {
         Ok(RespReply::strings([key.to_vec(), take(database, key, end, 1)?.remove(0)]))
     });

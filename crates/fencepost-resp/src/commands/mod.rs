@@ -36,7 +36,7 @@ fn pop_count(options: &[Bytes], too_many: Failure) -> Result<Option<usize>, Fail
     }
 }
 
-/// Reads `[SYNC | ASYNC]`, which makes no difference in the model.
+/// Parses the optional `SYNC` or `ASYNC` of a flush command, which makes no difference in the model.
 fn flush_option(options: &[Bytes], error: Failure) -> Result<(), Failure> {
     match options {
         [] => Ok(()),

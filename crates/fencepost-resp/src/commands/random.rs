@@ -3,11 +3,11 @@
 use crate::database::RedisDatabase;
 use crate::number::integer;
 use crate::reply::{Bytes, CommandResult, Failure, RespReply};
-use crate::value::Kind;
+use crate::value::ValueType;
 
 /// `HRANDFIELD`, `SRANDMEMBER` and `ZRANDMEMBER`: `key [count [WITHVALUES]]`, where `option` is the name of
 /// that last word. `pairs` lists the elements with their values. A negative count allows repeats.
-pub fn choose<T: Kind>(
+pub fn choose<T: ValueType>(
     database: &mut RedisDatabase,
     arguments: &[Bytes],
     option: &[u8],
@@ -28,14 +28,14 @@ pub fn choose<T: Kind>(
     };
     let chosen = match count {
         None => return Ok(pairs[database.random_below(pairs.len())].0.clone()),
-        Some(count @ 0..) => different(database, count as usize, pairs.len()),
+        Some(count @ 0..) => distinct_indexes(database, count as usize, pairs.len()),
         Some(count) => (count..0).map(|_| database.random_below(pairs.len())).collect(),
     };
     Ok(RespReply::elements(chosen.into_iter().map(|at| pairs[at].clone()), with_values))
 }
 
 /// Returns up to `count` distinct random indexes below `length`, sorted.
-pub fn different(database: &mut RedisDatabase, count: usize, length: usize) -> Vec<usize> {
+pub fn distinct_indexes(database: &mut RedisDatabase, count: usize, length: usize) -> Vec<usize> {
     let mut left: Vec<usize> = (0..length).collect();
     while left.len() > count {
         let at = database.random_below(left.len());

@@ -8,23 +8,23 @@ use crate::database::RedisDatabase;
 use crate::glob;
 use crate::number::integer;
 use crate::reply::{Bytes, CommandResult, Failure, RespReply};
-use crate::value::Kind;
+use crate::value::ValueType;
 
 /// Redis returns a collection of up to this many elements in a single reply.
-const SMALL: usize = 128;
+const MAX_SINGLE_REPLY: usize = 128;
 
 /// The name of an element of a collection, and its value if it has one.
 type Element = (Bytes, Option<Bytes>);
 
-pub struct Scan {
+pub struct ScanOptions {
     pattern: Option<Bytes>,
     type_name: Option<Bytes>,
     pub count: usize,
 }
 
-impl Scan {
-    pub fn parse(options: &[Bytes], takes_type: bool) -> Result<Scan, Failure> {
-        let mut scan = Scan { pattern: None, type_name: None, count: 10 };
+impl ScanOptions {
+    pub fn parse(options: &[Bytes], takes_type: bool) -> Result<ScanOptions, Failure> {
+        let mut scan = ScanOptions { pattern: None, type_name: None, count: 10 };
         let mut options = options.iter();
         while let Some(option) = options.next() {
             let value = options.next().ok_or(Failure::SYNTAX)?;
@@ -41,11 +41,11 @@ impl Scan {
         Ok(scan)
     }
 
-    pub fn fits_name(&self, name: &[u8]) -> bool {
+    pub fn matches_name(&self, name: &[u8]) -> bool {
         self.pattern.as_ref().is_none_or(|pattern| glob::matches(pattern, name))
     }
 
-    pub fn fits_type(&self, name: &str) -> bool {
+    pub fn matches_type(&self, name: &str) -> bool {
         self.type_name.as_ref().is_none_or(|wanted| wanted == name.as_bytes())
     }
 }
@@ -58,28 +58,28 @@ pub fn cursor(text: &[u8]) -> Result<u64, Failure> {
 /// Returns the next `count` items, starting at `cursor`, and the next cursor, which is 0 at the end.
 pub fn step<T>(cursor: u64, count: usize, items: impl Iterator<Item = (Bytes, T)>) -> (u64, Vec<(Bytes, T)>) {
     let mut rest: Vec<(u64, (Bytes, T))> =
-        items.map(|item| (place(&item.0), item)).filter(|(place, _)| *place >= cursor).collect();
+        items.map(|item| (hash_of(&item.0), item)).filter(|(position, _)| *position >= cursor).collect();
     rest.sort_by(|left, right| (left.0, &left.1.0).cmp(&(right.0, &right.1.0)));
     // Return names with the same hash in the same reply, because a cursor cannot tell them apart.
-    let last = rest.get(count - 1).map_or(u64::MAX, |(place, _)| *place);
-    let next = rest.iter().map(|(place, _)| *place).find(|place| *place > last);
-    let taken = rest.into_iter().take_while(|(place, _)| *place <= last);
+    let last = rest.get(count - 1).map_or(u64::MAX, |(position, _)| *position);
+    let next = rest.iter().map(|(position, _)| *position).find(|position| *position > last);
+    let taken = rest.into_iter().take_while(|(position, _)| *position <= last);
     (next.unwrap_or(0), taken.map(|(_, item)| item).collect())
 }
 
 /// `HSCAN`, `SSCAN` and `ZSCAN`. `items` lists the elements of the collection. As in Redis, a small
 /// collection is returned all at once.
-pub fn collection<T: Kind>(
+pub fn collection<T: ValueType>(
     database: &mut RedisDatabase,
     arguments: &[Bytes],
     items: fn(&T) -> Vec<Element>,
 ) -> CommandResult {
     let cursor = cursor(&arguments[1])?;
     let Some(items) = database.read(&arguments[0])?.map(items) else { return Ok(reply(0, Vec::new())) };
-    let options = Scan::parse(&arguments[2..], false)?;
-    let is_whole = items.len() <= SMALL && cursor == 0;
+    let options = ScanOptions::parse(&arguments[2..], false)?;
+    let is_whole = items.len() <= MAX_SINGLE_REPLY && cursor == 0;
     let (next, found) = if is_whole { (0, items) } else { step(cursor, options.count, items.into_iter()) };
-    let found = found.into_iter().filter(|(name, _)| options.fits_name(name));
+    let found = found.into_iter().filter(|(name, _)| options.matches_name(name));
     let strings = found.flat_map(|(name, value)| [name].into_iter().chain(value));
     Ok(reply(next, strings.map(RespReply::Bulk).collect()))
 }
@@ -89,7 +89,7 @@ pub fn reply(next: u64, items: Vec<RespReply>) -> RespReply {
 }
 
 /// The hash of a name (FNV-1a, folded to 48 bits so that every client can hold it), never 0.
-fn place(name: &[u8]) -> u64 {
+fn hash_of(name: &[u8]) -> u64 {
     let hash = name.iter().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
         (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3)
     });

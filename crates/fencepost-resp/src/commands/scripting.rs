@@ -3,7 +3,7 @@
 use crate::dataset::Caller;
 use crate::number::integer;
 use crate::reply::{Bytes, CommandResult, Failure, Protocol, RespReply};
-use crate::scripts::{Running, Scripts};
+use crate::scripts::{ScriptContext, Scripts};
 use crate::server::{ClientId, RespServer};
 
 /// Finds the script that the first argument names, and returns its digest.
@@ -24,7 +24,7 @@ pub fn eval(
         .ok_or(Failure::new("ERR Number of keys can't be greater than number of args"))?;
     let digest = find(&mut server.scripts, &arguments[0])?;
     let database = server.session(connection).caller.database;
-    let running = Running {
+    let running = ScriptContext {
         dataset: std::mem::take(&mut server.dataset),
         caller: Caller { connection, database, protocol: Protocol::Resp2 },
         is_read_only,

@@ -10,7 +10,7 @@ use crate::table::{COMMANDS, CommandSpec};
 use crate::waiting::BlockingCommand;
 use std::rc::Rc;
 
-/// Settings that clients ask for, with their values in a server without a configuration file.
+/// The settings that `CONFIG GET` returns, with their values in a server without a configuration file.
 const SETTINGS: [(&str, &str); 17] = [
     ("appendfsync", "everysec"),
     ("appendonly", "no"),

@@ -52,7 +52,7 @@ pub fn pop(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
     let key = &arguments[0];
     let count = super::pop_count(&arguments[1..], Failure::SYNTAX)?;
     let all = database.read::<Set>(key)?.map(members).unwrap_or_default();
-    let chosen = random::different(database, count.unwrap_or(1), all.len());
+    let chosen = random::distinct_indexes(database, count.unwrap_or(1), all.len());
     let chosen: Vec<Bytes> = chosen.into_iter().map(|at| all[at].clone()).collect();
     remove(database, &[&arguments[..1], &chosen].concat())?;
     let mut chosen = chosen.into_iter().map(RespReply::Bulk);

@@ -75,15 +75,15 @@ impl MemberRange {
 
     /// The positions of the members in this range. If the order is reversed, ranks count from the
     /// other end.
-    fn places(&self, set: &SortedSet, is_reversed: bool) -> std::ops::Range<usize> {
+    fn indexes(&self, set: &SortedSet, is_reversed: bool) -> std::ops::Range<usize> {
         let members = set.members();
         let (start, end) = match self {
             MemberRange::Ranks { first, last } => {
-                let places = slice_range(*first, *last, members.len());
+                let indexes = slice_range(*first, *last, members.len());
                 if is_reversed {
-                    return members.len() - places.end..members.len() - places.start;
+                    return members.len() - indexes.end..members.len() - indexes.start;
                 }
-                return places;
+                return indexes;
             }
             MemberRange::Scores { low, high } => (
                 members.partition_point(|(score, _)| !low.is_below(score)),
@@ -104,7 +104,7 @@ pub fn with_score((score, member): &Member) -> (RespReply, RespReply) {
 
 /// The range and the options of `ZRANGE`, or of an older command such as `ZREVRANGE`.
 struct RangeQuery {
-    part: MemberRange,
+    bounds: MemberRange,
     is_reversed: bool,
     with_scores: bool,
     /// Number of members to skip, and the largest number to return. A negative number means all.
@@ -113,13 +113,13 @@ struct RangeQuery {
 
 impl RangeQuery {
     /// Parses `start end [options]`. For older commands such as `ZREVRANGE`, which take fewer options,
-    /// `older` gives the kind of range and whether it is reversed.
+    /// `legacy` gives the kind of range and whether it is reversed.
     fn parse(
         arguments: &[Bytes],
-        older: Option<(RangeKind, bool)>,
+        legacy: Option<(RangeKind, bool)>,
         stores: bool,
     ) -> Result<RangeQuery, Failure> {
-        let (mut by, mut is_reversed) = older.unwrap_or((RangeKind::Rank, false));
+        let (mut by, mut is_reversed) = legacy.unwrap_or((RangeKind::Rank, false));
         let (mut with_scores, mut limit) = (false, None);
         let mut options = arguments[2..].iter();
         while let Some(option) = options.next() {
@@ -131,9 +131,9 @@ impl RangeQuery {
                     };
                     limit = Some((integer(skipped)?, integer(count)?));
                 }
-                b"REV" if older.is_none() => is_reversed = true,
-                b"BYSCORE" if older.is_none() => by = RangeKind::Score,
-                b"BYLEX" if older.is_none() => by = RangeKind::Name,
+                b"REV" if legacy.is_none() => is_reversed = true,
+                b"BYSCORE" if legacy.is_none() => by = RangeKind::Score,
+                b"BYLEX" if legacy.is_none() => by = RangeKind::Name,
                 _ => return Err(Failure::SYNTAX),
             }
         }
@@ -149,11 +149,11 @@ impl RangeQuery {
         if is_reversed && by != RangeKind::Rank {
             (start, end) = (end, start);
         }
-        Ok(RangeQuery { part: MemberRange::parse(by, start, end)?, is_reversed, with_scores, limit })
+        Ok(RangeQuery { bounds: MemberRange::parse(by, start, end)?, is_reversed, with_scores, limit })
     }
 
     fn of(&self, set: &SortedSet) -> Vec<Member> {
-        let members = set.members()[self.part.places(set, self.is_reversed)].iter();
+        let members = set.members()[self.bounds.indexes(set, self.is_reversed)].iter();
         let (skipped, count) = self.limit.unwrap_or((0, -1));
         let Ok(skipped) = usize::try_from(skipped) else { return Vec::new() };
         let count = usize::try_from(count).unwrap_or(usize::MAX);
@@ -168,9 +168,9 @@ impl RangeQuery {
 pub fn range(
     database: &mut RedisDatabase,
     arguments: &[Bytes],
-    older: Option<(RangeKind, bool)>,
+    legacy: Option<(RangeKind, bool)>,
 ) -> CommandResult {
-    let range = RangeQuery::parse(&arguments[1..], older, false)?;
+    let range = RangeQuery::parse(&arguments[1..], legacy, false)?;
     let members = database.read::<SortedSet>(&arguments[0])?.map(|set| range.of(set)).unwrap_or_default();
     Ok(RespReply::elements(members.iter().map(with_score), range.with_scores))
 }
@@ -186,16 +186,16 @@ pub fn range_and_store(database: &mut RedisDatabase, arguments: &[Bytes]) -> Com
 
 /// `ZCOUNT` and `ZLEXCOUNT`.
 pub fn count(database: &mut RedisDatabase, arguments: &[Bytes], by: RangeKind) -> CommandResult {
-    let part = MemberRange::parse(by, &arguments[1], &arguments[2])?;
+    let bounds = MemberRange::parse(by, &arguments[1], &arguments[2])?;
     let set = database.read::<SortedSet>(&arguments[0])?;
-    Ok(RespReply::count(set.map_or(0, |set| part.places(set, false).len())))
+    Ok(RespReply::count(set.map_or(0, |set| bounds.indexes(set, false).len())))
 }
 
 /// `ZREMRANGEBYRANK` and related commands.
 pub fn remove(database: &mut RedisDatabase, arguments: &[Bytes], by: RangeKind) -> CommandResult {
-    let part = MemberRange::parse(by, &arguments[1], &arguments[2])?;
+    let bounds = MemberRange::parse(by, &arguments[1], &arguments[2])?;
     database.edit(&arguments[0], |set: &mut SortedSet| {
-        let members = set.members()[part.places(set, false)].to_vec();
+        let members = set.members()[bounds.indexes(set, false)].to_vec();
         for (_, member) in &members {
             set.remove(member);
         }

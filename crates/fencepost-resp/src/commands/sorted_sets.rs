@@ -16,7 +16,7 @@ const NOT_A_NUMBER: Failure =
 
 /// The options of `ZADD`.
 #[derive(Default)]
-struct Add {
+struct AddOptions {
     only_new: bool,
     only_present: bool,
     only_greater: bool,
@@ -25,10 +25,10 @@ struct Add {
     increments: bool,
 }
 
-impl Add {
+impl AddOptions {
     /// Reads the options. Returns the arguments after them, too.
-    fn parse(mut arguments: &[Bytes]) -> Result<(Add, &[Bytes]), Failure> {
-        let mut add = Add::default();
+    fn parse(mut arguments: &[Bytes]) -> Result<(AddOptions, &[Bytes]), Failure> {
+        let mut add = AddOptions::default();
         while let [option, rest @ ..] = arguments {
             match option.to_ascii_uppercase().as_slice() {
                 b"NX" => add.only_new = true,
@@ -71,7 +71,7 @@ impl Add {
 }
 
 pub fn add(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
-    let (add, pairs) = Add::parse(&arguments[1..])?;
+    let (add, pairs) = AddOptions::parse(&arguments[1..])?;
     let mut members = Vec::new();
     for pair in pairs.chunks(2) {
         members.push((double(&pair[0])?, &pair[1]));
@@ -175,7 +175,7 @@ pub fn pop(database: &mut RedisDatabase, arguments: &[Bytes], highest: bool) -> 
 
 /// `BZPOPMIN` and `BZPOPMAX`.
 pub fn wait_and_pop(arguments: &[Bytes], highest: bool) -> Result<BlockingCommand, Failure> {
-    let (last, keys) = arguments.split_last().expect("two arguments at least");
+    let (last, keys) = arguments.split_last().expect("the arity was checked");
     let command = BlockingCommand::until::<SortedSet>(keys, move |database, key| {
         let (member, score) = take(database, key, highest, 1)?.remove(0);
         Ok(RespReply::Array(vec![RespReply::bulk(key), member, score]))
@@ -232,23 +232,23 @@ impl CombineOptions {
         how: SetOperation,
         stores: bool,
     ) -> Result<CombineOptions, Failure> {
-        let mut mix = CombineOptions { weights: vec![1.0; keys], aggregate: sum, with_scores: false };
+        let mut combining = CombineOptions { weights: vec![1.0; keys], aggregate: sum, with_scores: false };
         while let [option, rest @ ..] = options {
             options = match option.to_ascii_uppercase().as_slice() {
                 b"WITHSCORES" if !stores => {
-                    mix.with_scores = true;
+                    combining.with_scores = true;
                     rest
                 }
                 b"WEIGHTS" if how != SetOperation::Difference => {
                     let (weights, rest) = rest.split_at_checked(keys).ok_or(Failure::SYNTAX)?;
                     let weights: Option<Vec<f64>> =
                         weights.iter().map(|weight| parse_double(weight)).collect();
-                    mix.weights = weights.ok_or(Failure::new("ERR weight value is not a float"))?;
+                    combining.weights = weights.ok_or(Failure::new("ERR weight value is not a float"))?;
                     rest
                 }
                 b"AGGREGATE" if how != SetOperation::Difference => {
                     let [name, rest @ ..] = rest else { return Err(Failure::SYNTAX) };
-                    mix.aggregate = match name.to_ascii_uppercase().as_slice() {
+                    combining.aggregate = match name.to_ascii_uppercase().as_slice() {
                         b"SUM" => sum,
                         b"MIN" => f64::min,
                         b"MAX" => f64::max,
@@ -259,7 +259,7 @@ impl CombineOptions {
                 _ => return Err(Failure::SYNTAX),
             };
         }
-        Ok(mix)
+        Ok(combining)
     }
 }
 
@@ -280,25 +280,25 @@ fn scores_of(database: &mut RedisDatabase, key: &[u8]) -> Result<Vec<(Bytes, f64
     }
 }
 
-fn mixed(sets: Vec<Vec<(Bytes, f64)>>, mix: &CombineOptions, how: SetOperation) -> SortedSet {
+fn combined(sets: Vec<Vec<(Bytes, f64)>>, combining: &CombineOptions, how: SetOperation) -> SortedSet {
     let weigh = |(set, weight): (Vec<(Bytes, f64)>, &f64)| {
         // Redis treats zero times infinity as 0 here.
         let weighted = |score: f64| if (score * weight).is_nan() { 0.0 } else { score * weight };
         set.into_iter().map(|(member, score)| (member, weighted(score))).collect::<SortedSet>()
     };
-    let sets = sets.into_iter().zip(&mix.weights).map(weigh);
+    let sets = sets.into_iter().zip(&combining.weights).map(weigh);
     let combine = |mut left: SortedSet, right: SortedSet| {
         if how == SetOperation::Union {
             for (score, member) in right.members() {
                 let before = left.score(member);
-                left.insert(member, before.map_or(*score, |before| (mix.aggregate)(before, *score)));
+                left.insert(member, before.map_or(*score, |before| (combining.aggregate)(before, *score)));
             }
             return left;
         }
         let kept = left.members().iter().filter_map(|(score, member)| match (how, right.score(member)) {
             (SetOperation::Difference, None) => Some((member.clone(), *score)),
             (SetOperation::Intersection, Some(other)) => {
-                Some((member.clone(), (mix.aggregate)(*score, other)))
+                Some((member.clone(), (combining.aggregate)(*score, other)))
             }
             _ => None,
         });
@@ -324,9 +324,9 @@ pub fn combine(
 ) -> CommandResult {
     let (keys, options) = keys_of(arguments, name)?;
     let sets = all_scores(database, keys)?;
-    let mix = CombineOptions::parse(keys.len(), options, how, false)?;
-    let set = mixed(sets, &mix, how);
-    Ok(RespReply::elements(set.members().iter().map(with_score), mix.with_scores))
+    let combining = CombineOptions::parse(keys.len(), options, how, false)?;
+    let set = combined(sets, &combining, how);
+    Ok(RespReply::elements(set.members().iter().map(with_score), combining.with_scores))
 }
 
 /// `ZUNIONSTORE`, `ZINTERSTORE` and `ZDIFFSTORE`.
@@ -338,8 +338,8 @@ pub fn combine_and_store(
 ) -> CommandResult {
     let (keys, options) = keys_of(&arguments[1..], name)?;
     let sets = all_scores(database, keys)?;
-    let mix = CombineOptions::parse(keys.len(), options, how, true)?;
-    let set = mixed(sets, &mix, how);
+    let combining = CombineOptions::parse(keys.len(), options, how, true)?;
+    let set = combined(sets, &combining, how);
     let size = set.members().len();
     database.store(&arguments[0], set);
     Ok(RespReply::count(size))
@@ -347,7 +347,7 @@ pub fn combine_and_store(
 
 pub fn size_of_intersection(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
     let (keys, limit) = super::keys_and_limit(arguments, "ERR syntax error")?;
-    let mix = CombineOptions::parse(keys.len(), &[], SetOperation::Intersection, false)?;
-    let size = mixed(all_scores(database, keys)?, &mix, SetOperation::Intersection).members().len();
+    let combining = CombineOptions::parse(keys.len(), &[], SetOperation::Intersection, false)?;
+    let size = combined(all_scores(database, keys)?, &combining, SetOperation::Intersection).members().len();
     Ok(RespReply::count(if limit == 0 { size } else { size.min(limit) }))
 }

@@ -12,7 +12,7 @@ const MAX_LENGTH: usize = 512 * 1024 * 1024;
 
 /// The condition under which `SET` writes.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum If {
+enum SetCondition {
     Always,
     Absent,
     Present,
@@ -25,12 +25,13 @@ pub fn get(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
 
 pub fn set(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
     let [key, value, options @ ..] = arguments else { return Err(Failure::arity("set")) };
-    let (mut condition, mut returns_old, mut keeps_expiry, mut expires) = (If::Always, false, false, None);
+    let (mut condition, mut returns_old, mut keeps_expiry, mut expires) =
+        (SetCondition::Always, false, false, None);
     let mut options = options.iter();
     while let Some(option) = options.next() {
         match option.to_ascii_uppercase().as_slice() {
-            b"NX" if condition != If::Present => condition = If::Absent,
-            b"XX" if condition != If::Absent => condition = If::Present,
+            b"NX" if condition != SetCondition::Present => condition = SetCondition::Absent,
+            b"XX" if condition != SetCondition::Absent => condition = SetCondition::Present,
             b"GET" => returns_old = true,
             b"KEEPTTL" if expires.is_none() => keeps_expiry = true,
             name => {
@@ -41,10 +42,10 @@ pub fn set(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
         }
     }
     let expires_at =
-        expires.map(|(unit, amount)| expiry::in_future(unit, amount, database.now, "set")).transpose()?;
+        expires.map(|(unit, amount)| expiry::future_expiry(unit, amount, database.now, "set")).transpose()?;
     let old = if returns_old { get(database, arguments)? } else { RespReply::Null };
     let exists = database.exists(key);
-    if condition == If::Absent && exists || condition == If::Present && !exists {
+    if condition == SetCondition::Absent && exists || condition == SetCondition::Present && !exists {
         return Ok(old);
     }
     let kept = database.entry(key).and_then(|entry| entry.expires_at).filter(|_| keeps_expiry);
@@ -61,7 +62,7 @@ pub fn set_with_expiry(
     unit: TimeFormat,
     name: &str,
 ) -> CommandResult {
-    let expires_at = expiry::in_future(unit, &arguments[1], database.now, name)?;
+    let expires_at = expiry::future_expiry(unit, &arguments[1], database.now, name)?;
     let value = Text(arguments[2].clone()).into();
     database.put(&arguments[0], DatabaseEntry { value, expires_at: Some(expires_at) });
     Ok(RespReply::OK)
@@ -106,7 +107,7 @@ pub fn get_and_expire(database: &mut RedisDatabase, arguments: &[Bytes]) -> Comm
         None => {}
         Some(None) => database.set_expiry(key, None),
         Some(Some((unit, amount))) => {
-            let expires_at = expiry::in_future(unit, amount, database.now, "getex")?;
+            let expires_at = expiry::future_expiry(unit, amount, database.now, "getex")?;
             database.set_expiry(key, Some(expires_at));
             database.exists(key);
         }

@@ -46,18 +46,18 @@ pub fn track(server: &mut RespServer, connection: ClientId, arguments: &[Bytes])
         (_, _, true) => TrackingMode::OptOut,
         _ => TrackingMode::Read,
     };
-    if before.is_some_and(|before| before != mode && [before, mode.clone()].iter().all(is_by_choice)) {
+    if before.is_some_and(|before| before != mode && [before, mode.clone()].iter().all(is_opt_in_or_out)) {
         return Err(Failure::new(
             "ERR You can't switch OPTIN/OPTOUT mode before disabling tracking for this client, and then re-enabling it \
              with a different mode.",
         ));
     }
-    let tracker = Tracker { mode, redirect, skips_own, is_exception: false };
+    let tracker = Tracker { mode, redirect, skips_own, has_caching_override: false };
     server.dataset.tracking.trackers.insert(connection, tracker);
     Ok(RespReply::OK)
 }
 
-fn is_by_choice(mode: &TrackingMode) -> bool {
+fn is_opt_in_or_out(mode: &TrackingMode) -> bool {
     [TrackingMode::OptIn, TrackingMode::OptOut].contains(mode)
 }
 
@@ -79,11 +79,11 @@ fn all_prefixes(before: Option<&TrackingMode>, new: Vec<Bytes>) -> Result<Vec<By
             String::from_utf8_lossy(other)
         ))
     };
-    for (place, prefix) in new.iter().enumerate() {
+    for (index, prefix) in new.iter().enumerate() {
         if let Some(other) = old.iter().find(|other| overlap(prefix, other)) {
             return Err(refuse(prefix, "an existing", other));
         }
-        if let Some(other) = new[place + 1..].iter().find(|other| overlap(prefix, other)) {
+        if let Some(other) = new[index + 1..].iter().find(|other| overlap(prefix, other)) {
             return Err(refuse(prefix, "another provided", other));
         }
     }
@@ -113,7 +113,7 @@ pub fn cache_next(server: &mut RespServer, connection: ClientId, arguments: &[By
     if tracker.mode != mode {
         return Err(Failure::new(error));
     }
-    tracker.is_exception = true;
+    tracker.has_caching_override = true;
     Ok(RespReply::OK)
 }
 
@@ -123,16 +123,16 @@ pub fn redirection(server: &mut RespServer, connection: ClientId, _: &[Bytes]) -
     Ok(RespReply::Integer(tracker.map_or(-1, |tracker| tracker.redirect.map_or(0, |it| it.0 as i64))))
 }
 
-pub fn tell(server: &mut RespServer, connection: ClientId, arguments: &[Bytes]) -> CommandResult {
+pub fn info(server: &mut RespServer, connection: ClientId, arguments: &[Bytes]) -> CommandResult {
     let redirect = redirection(server, connection, arguments)?;
     let (mut flags, mut prefixes) = (vec!["off"], Vec::new());
     if let Some(tracker) = server.dataset.tracking.trackers.get(&connection) {
         flags = vec!["on"];
         match &tracker.mode {
             TrackingMode::Read => {}
-            TrackingMode::OptIn if tracker.is_exception => flags.extend(["optin", "caching-yes"]),
+            TrackingMode::OptIn if tracker.has_caching_override => flags.extend(["optin", "caching-yes"]),
             TrackingMode::OptIn => flags.push("optin"),
-            TrackingMode::OptOut if tracker.is_exception => flags.extend(["optout", "caching-no"]),
+            TrackingMode::OptOut if tracker.has_caching_override => flags.extend(["optout", "caching-no"]),
             TrackingMode::OptOut => flags.push("optout"),
             TrackingMode::Prefixes(all) => {
                 flags.push("bcast");

@@ -51,7 +51,7 @@ pub fn execute(server: &mut RespServer, connection: ClientId, _: &[Bytes]) -> Co
     let session = server.session(connection);
     let watch_failed = session.watch_failed;
     session.unwatch();
-    if transaction.is_spoilt {
+    if transaction.has_errors {
         return Err(Failure::new("EXECABORT Transaction discarded because of previous errors."));
     }
     if watch_failed {

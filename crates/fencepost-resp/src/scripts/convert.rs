@@ -10,7 +10,7 @@ pub fn to_reply(value: &Value, protocol: Protocol) -> mlua::Result<RespReply> {
         Value::Boolean(yes) if protocol == Protocol::Resp3 => RespReply::Boolean(*yes),
         Value::Boolean(true) => RespReply::Integer(1),
         Value::Integer(number) => RespReply::Integer(*number),
-        Value::Number(number) => RespReply::Integer(whole(*number)),
+        Value::Number(number) => RespReply::Integer(truncate(*number)),
         Value::String(text) => RespReply::bulk(&text.as_bytes()[..]),
         Value::Table(table) => table_to_reply(table, protocol)?,
         _ => RespReply::Null,
@@ -18,7 +18,7 @@ pub fn to_reply(value: &Value, protocol: Protocol) -> mlua::Result<RespReply> {
 }
 
 /// Truncates to an integer. A number out of range becomes `i64::MIN`, as in C on x86.
-fn whole(number: f64) -> i64 {
+fn truncate(number: f64) -> i64 {
     const END: f64 = 9_223_372_036_854_775_808.0;
     if (-END..END).contains(&number) { number as i64 } else { i64::MIN }
 }
@@ -59,7 +59,7 @@ fn table_to_reply(table: &Table, protocol: Protocol) -> mlua::Result<RespReply> 
 
 /// Converts the reply to a command that a script has called.
 pub fn to_value(lua: &Lua, reply: &RespReply, protocol: Protocol) -> mlua::Result<Value> {
-    let three = protocol == Protocol::Resp3;
+    let is_resp3 = protocol == Protocol::Resp3;
     let string = |bytes: &[u8]| lua.create_string(bytes).map(Value::String);
     let array = |items: &[RespReply]| {
         let items: mlua::Result<Vec<Value>> =
@@ -71,29 +71,29 @@ pub fn to_value(lua: &Lua, reply: &RespReply, protocol: Protocol) -> mlua::Resul
         RespReply::Status(text) => tagged("ok", string(text.as_bytes())?),
         RespReply::Error(Failure(text)) => tagged("err", string(text.as_bytes())?),
         RespReply::Integer(number) => Ok(Value::Number(*number as f64)),
-        RespReply::Double(number) if three => tagged("double", Value::Number(*number)),
+        RespReply::Double(number) if is_resp3 => tagged("double", Value::Number(*number)),
         RespReply::Double(number) => string(crate::number::format_double(*number).as_bytes()),
         RespReply::Bulk(bytes) => string(bytes),
         RespReply::Verbatim(text) => string(text.as_bytes()),
-        RespReply::Null | RespReply::NullArray if three => Ok(Value::Nil),
+        RespReply::Null | RespReply::NullArray if is_resp3 => Ok(Value::Nil),
         RespReply::Null | RespReply::NullArray => Ok(Value::Boolean(false)),
-        RespReply::Boolean(yes) if three => Ok(Value::Boolean(*yes)),
+        RespReply::Boolean(yes) if is_resp3 => Ok(Value::Boolean(*yes)),
         RespReply::Boolean(yes) => Ok(Value::Number(f64::from(u8::from(*yes)))),
-        RespReply::Map(pairs) if three => {
+        RespReply::Map(pairs) if is_resp3 => {
             let map = lua.create_table()?;
             for (key, value) in pairs {
                 map.raw_set(to_value(lua, key, protocol)?, to_value(lua, value, protocol)?)?;
             }
             tagged("map", Value::Table(map))
         }
-        RespReply::Set(members) if three => {
+        RespReply::Set(members) if is_resp3 => {
             let set = lua.create_table()?;
             for member in members {
                 set.raw_set(to_value(lua, member, protocol)?, true)?;
             }
             tagged("set", Value::Table(set))
         }
-        RespReply::Pairs(pairs) if three => {
+        RespReply::Pairs(pairs) if is_resp3 => {
             let pair = |(first, second): &(RespReply, RespReply)| {
                 RespReply::Array(vec![first.clone(), second.clone()])
             };

@@ -1,12 +1,12 @@
 //! The Lua library `cjson`.
 
-use super::library::error_with_place;
+use super::library::error_with_line;
 use mlua::{Lua, Table, Value, Variadic};
 
 /// Largest depth of nested arrays and objects.
 const MAX_DEPTH: usize = 1000;
 /// An array that is longer than this is refused if more than half of its elements are missing.
-const LONG: usize = 10;
+const MAX_SPARSE_LENGTH: usize = 10;
 
 pub fn library(lua: &Lua) -> mlua::Result<Table> {
     let cjson = lua.create_table()?;
@@ -15,8 +15,8 @@ pub fn library(lua: &Lua) -> mlua::Result<Table> {
         let mut text = Vec::new();
         match values.first().map(|value| encode(value, 0, &mut text)) {
             Some(Ok(())) => lua.create_string(&text),
-            Some(Err(why)) => Err(error_with_place(lua, &why)),
-            None => Err(error_with_place(lua, "bad argument #1 to 'encode' (expected 1 argument)")),
+            Some(Err(why)) => Err(error_with_line(lua, &why)),
+            None => Err(error_with_line(lua, "bad argument #1 to 'encode' (expected 1 argument)")),
         }
     };
     cjson.set("encode", lua.create_function(encode)?)?;
@@ -24,11 +24,11 @@ pub fn library(lua: &Lua) -> mlua::Result<Table> {
         let Value::String(text) = &text else {
             let found = text.type_name();
             let why = format!("bad argument #1 to 'decode' (string expected, got {found})");
-            return Err(error_with_place(lua, &why));
+            return Err(error_with_line(lua, &why));
         };
         match serde_json::from_slice(&text.as_bytes()) {
             Ok(value) => decode(lua, &value),
-            Err(error) => Err(error_with_place(lua, &format!("Expected valid JSON but found {error}"))),
+            Err(error) => Err(error_with_line(lua, &format!("Expected valid JSON but found {error}"))),
         }
     };
     cjson.set("decode", lua.create_function(decode)?)?;
@@ -40,11 +40,11 @@ fn encode(value: &Value, depth: usize, out: &mut Vec<u8>) -> Result<(), String> 
         Value::Nil => out.extend_from_slice(b"null"),
         value if value.is_null() => out.extend_from_slice(b"null"),
         Value::Boolean(yes) => out.extend_from_slice(yes.to_string().as_bytes()),
-        Value::Integer(number) => out.extend_from_slice(short(*number as f64).as_bytes()),
+        Value::Integer(number) => out.extend_from_slice(format_number(*number as f64).as_bytes()),
         Value::Number(number) if !number.is_finite() => {
             return Err("Cannot serialise number: must not be NaN or Inf".into());
         }
-        Value::Number(number) => out.extend_from_slice(short(*number).as_bytes()),
+        Value::Number(number) => out.extend_from_slice(format_number(*number).as_bytes()),
         Value::String(text) => quote(&text.as_bytes(), out),
         Value::Table(_) if depth >= MAX_DEPTH => {
             return Err(format!("Cannot serialise, excessive depth ({})", depth + 1));
@@ -60,11 +60,11 @@ fn encode_table(table: &Table, depth: usize, out: &mut Vec<u8>) -> Result<(), St
     let pairs = pairs.map_err(|error| error.to_string())?;
     if let Some(length) = array_length(&pairs)? {
         out.push(b'[');
-        for place in 1..=length {
-            if place > 1 {
+        for index in 1..=length {
+            if index > 1 {
                 out.push(b',');
             }
-            let item = table.raw_get(place).map_err(|error| error.to_string())?;
+            let item = table.raw_get(index).map_err(|error| error.to_string())?;
             encode(&item, depth, out)?;
         }
         out.push(b']');
@@ -77,8 +77,8 @@ fn encode_table(table: &Table, depth: usize, out: &mut Vec<u8>) -> Result<(), St
         }
         match key {
             Value::String(name) => quote(&name.as_bytes(), out),
-            Value::Integer(number) => quote(short(*number as f64).as_bytes(), out),
-            Value::Number(number) => quote(short(*number).as_bytes(), out),
+            Value::Integer(number) => quote(format_number(*number as f64).as_bytes(), out),
+            Value::Number(number) => quote(format_number(*number).as_bytes(), out),
             _ => return Err("Cannot serialise table: table key must be a number or string".into()),
         }
         out.push(b':');
@@ -91,21 +91,21 @@ fn encode_table(table: &Table, depth: usize, out: &mut Vec<u8>) -> Result<(), St
 /// The length of a Lua table, or `None` if it is not an array. An array is not empty and has only positive
 /// integer keys.
 fn array_length(pairs: &[(Value, Value)]) -> Result<Option<usize>, String> {
-    let place = |(key, _): &(Value, Value)| match key {
+    let index = |(key, _): &(Value, Value)| match key {
         Value::Integer(number) => usize::try_from(*number).ok().filter(|number| *number > 0),
         Value::Number(number) if number.fract() == 0.0 && *number >= 1.0 => Some(*number as usize),
         _ => None,
     };
-    let places: Option<Vec<usize>> = pairs.iter().map(place).collect();
+    let places: Option<Vec<usize>> = pairs.iter().map(index).collect();
     let Some(length) = places.and_then(|places| places.into_iter().max()) else { return Ok(None) };
-    if length > LONG && length > pairs.len() * 2 {
+    if length > MAX_SPARSE_LENGTH && length > pairs.len() * 2 {
         return Err("Cannot serialise table: excessively sparse array".into());
     }
     Ok(Some(length))
 }
 
 /// A number with up to 14 significant digits.
-fn short(number: f64) -> String {
+fn format_number(number: f64) -> String {
     crate::number::format_digits(number, 14)
 }
 

@@ -2,7 +2,7 @@
 //! `library.lua`.
 
 use super::convert::to_value;
-use super::{CHUNK, Running, bit, digest, json};
+use super::{CHUNK, ScriptContext, bit, digest, json};
 use crate::commands::connection::VERSION;
 use crate::number::format_double;
 use crate::reply::{Bytes, Failure, Protocol, RespReply};
@@ -13,7 +13,7 @@ use std::fmt;
 /// The maximum number of instructions that a script may run. A time limit would not work, because virtual
 /// time stands still during a script.
 const MAX_INSTRUCTIONS: u32 = 100_000_000;
-const LOOK_EVERY: u32 = 1_000_000;
+const HOOK_INTERVAL: u32 = 1_000_000;
 
 const WRONG_ARGUMENTS: &[u8] = b"ERR wrong number or type of arguments";
 
@@ -29,10 +29,10 @@ pub fn interpreter() -> mlua::Result<(Lua, Function)> {
     native.set("redis", redis(&lua)?)?;
     native.set("bit", bit::library(&lua)?)?;
     native.set("cjson", json::library(&lua)?)?;
-    let triggers = HookTriggers::new().every_nth_instruction(LOOK_EVERY);
+    let triggers = HookTriggers::new().every_nth_instruction(HOOK_INTERVAL);
     lua.set_hook(triggers, |lua, _| {
-        let Some(mut running) = lua.app_data_mut::<Running>() else { return Ok(VmState::Continue) };
-        running.instructions = running.instructions.saturating_add(LOOK_EVERY);
+        let Some(mut running) = lua.app_data_mut::<ScriptContext>() else { return Ok(VmState::Continue) };
+        running.instructions = running.instructions.saturating_add(HOOK_INTERVAL);
         match running.instructions < MAX_INSTRUCTIONS {
             true => Ok(VmState::Continue),
             false => Err(mlua::Error::runtime("the script runs for too long")),
@@ -42,8 +42,8 @@ pub fn interpreter() -> mlua::Result<(Lua, Function)> {
     Ok((lua, run))
 }
 
-fn running(lua: &Lua) -> mlua::AppDataRefMut<'_, Running> {
-    lua.app_data_mut::<Running>().expect("a script is running")
+fn running(lua: &Lua) -> mlua::AppDataRefMut<'_, ScriptContext> {
+    lua.app_data_mut::<ScriptContext>().expect("a script is running")
 }
 
 /// The error of a command, which scripts see as a table with the field `err`.
@@ -63,7 +63,7 @@ fn raised(text: &'static str) -> mlua::Error {
 }
 
 /// An error that names the line of the script, as Lua's own errors do.
-pub fn error_with_place(lua: &Lua, text: &str) -> mlua::Error {
+pub fn error_with_line(lua: &Lua, text: &str) -> mlua::Error {
     match line(lua, ()) {
         Ok(Some(line)) => mlua::Error::runtime(format!("user_script:{line}: {text}")),
         _ => mlua::Error::runtime(text),
@@ -99,7 +99,7 @@ fn call(lua: &Lua, arguments: &[Value], raises: bool) -> mlua::Result<Value> {
     to_value(lua, &reply, protocol)
 }
 
-fn run_command(running: &mut Running, arguments: &[Value]) -> Result<RespReply, Failure> {
+fn run_command(running: &mut ScriptContext, arguments: &[Value]) -> Result<RespReply, Failure> {
     if arguments.is_empty() {
         return Err(Failure::new("ERR Please specify at least one argument for this redis lib call"));
     }

@@ -33,7 +33,7 @@ struct Interpreter {
 }
 
 /// The data that a running script works on. It is moved into the interpreter while the script runs.
-pub struct Running {
+pub struct ScriptContext {
     pub dataset: Dataset,
     pub caller: Caller,
     pub is_read_only: bool,
@@ -80,10 +80,10 @@ impl Scripts {
     pub fn run(
         &mut self,
         digest: &str,
-        running: Running,
+        running: ScriptContext,
         keys: &[Bytes],
         arguments: &[Bytes],
-    ) -> (CommandResult, Running) {
+    ) -> (CommandResult, ScriptContext) {
         let text = self.texts.get(digest).cloned().unwrap_or_default();
         let function = match self.compile(digest, &text) {
             Ok(function) => function,
@@ -91,9 +91,9 @@ impl Scripts {
         };
         let is_read_only = running.is_read_only || is_marked_read_only(&text);
         let Interpreter { lua, run, .. } = self.interpreter();
-        lua.set_app_data(Running { is_read_only, ..running });
+        lua.set_app_data(ScriptContext { is_read_only, ..running });
         let result = call(lua, run, function, keys, arguments);
-        let running = lua.remove_app_data::<Running>().expect("it was put there");
+        let running = lua.remove_app_data::<ScriptContext>().expect("the context was set before the call");
         let outcome = result.unwrap_or_else(|error| Err(Failure::new(format!("ERR {error}"))));
         let named = outcome.map_err(|Failure(text)| Failure::new(text.replace("{digest}", digest)));
         (named, running)
@@ -137,7 +137,8 @@ fn call(
         lua.create_sequence_from(strings?)
     };
     let (succeeded, result): (bool, Value) = run.call((script, strings(keys)?, strings(arguments)?))?;
-    let protocol = lua.app_data_ref::<Running>().map_or(Protocol::Resp2, |running| running.caller.protocol);
+    let protocol =
+        lua.app_data_ref::<ScriptContext>().map_or(Protocol::Resp2, |running| running.caller.protocol);
     if succeeded {
         return to_reply(&result, protocol).map(Ok);
     }
