@@ -173,20 +173,20 @@ impl SequentialSpec for Lock {
         }
     }
 
-    fn is_valid_step(&mut self, op: &Op, text: &u64) -> bool {
+    fn is_valid_step(&mut self, op: &Op, token: &u64) -> bool {
         let is_legal = match op {
-            Op::Acquire(_) => self.holder.is_none() && *text > self.token,
+            Op::Acquire(_) => self.holder.is_none() && *token > self.token,
             Op::Release(who) => self.holder == Some(*who),
         };
         if is_legal {
             self.invoke(op);
-            self.token = self.token.max(*text);
+            self.token = self.token.max(*token);
         }
         is_legal
     }
 }
 
-fn stateright_says(events: &[HistoryEvent]) -> bool {
+fn stateright_accepts(events: &[HistoryEvent]) -> bool {
     let mut tester = LinearizabilityTester::new(Lock::default());
     for event in events {
         let who = event.who.0;
@@ -207,13 +207,13 @@ fn baseline(criterion: &mut Criterion) {
     for calls in [100, 300, 1_000, 3_000] {
         let events = events(&text(Shape { calls, clients: 2, unknown: 0, planted: false }));
         let rules = HistoryRules::of(Model::Fenced);
-        assert!(judged(rules, &events) && stateright_says(&events), "both say that it is legal");
+        assert!(judged(rules, &events) && stateright_accepts(&events), "both say that it is legal");
         group.throughput(Throughput::Elements(calls_of(&events)));
         group.bench_function(BenchmarkId::new("judge", calls), |bencher| {
             bencher.iter(|| judged(rules, black_box(&events)));
         });
         group.bench_function(BenchmarkId::new("stateright", calls), |bencher| {
-            bencher.iter(|| stateright_says(black_box(&events)));
+            bencher.iter(|| stateright_accepts(black_box(&events)));
         });
     }
     group.finish();

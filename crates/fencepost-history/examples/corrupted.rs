@@ -1,10 +1,10 @@
 //! Feeds the readers millions of randomly corrupted files of one format, and checks that they never
-//! panic: `timeout 600 cargo run --release -p fencepost-history --example mutilated -- edn`.
+//! panic: `timeout 600 cargo run --release -p fencepost-history --example corrupted -- edn`.
 
-#[path = "../tests/history/chance.rs"]
-mod chance;
-#[path = "../tests/history/mutilate.rs"]
-mod mutilate;
+#[path = "../tests/history/corrupt.rs"]
+mod corrupt;
+#[path = "../tests/history/random.rs"]
+mod random;
 
 use fencepost_history::read::Format;
 
@@ -20,7 +20,7 @@ fn main() {
     let millions: u64 = words.next().and_then(|text| text.parse().ok()).unwrap_or(1_000);
     for million in 0..millions {
         let files = million * 1_000_000..(million + 1) * 1_000_000;
-        let refused = files.filter(|number| mutilate::survive(format, *number)).count();
+        let refused = files.filter(|number| corrupt::is_corrupted_file_refused(format, *number)).count();
         println!("million {}: no panic, {refused} refused", million + 1);
     }
 }

@@ -4,11 +4,11 @@ use super::names::{HistoryOwnerId, ObjectId};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Stamp {
-    /// Position among all events, from 0. This is their true order, unless clocks may be off.
+    /// The event's position in the history, from 0. This is the true order unless there is a clock error.
     pub n: u64,
     /// Line in the file, from 1.
     pub line: u64,
-    /// By the recorder's clock, in nanoseconds.
+    /// The timestamp in nanoseconds; `None` if the record has none.
     pub at: Option<i64>,
 }
 
@@ -78,7 +78,7 @@ pub struct HistoryEvent {
     /// When the completed call began. `None` for an invocation, and for a completion that was recorded
     /// without one.
     pub invoked: Option<Stamp>,
-    /// The lock, register or set.
+    /// The lock, register or set that the event is about.
     pub key: ObjectId,
     pub who: HistoryOwnerId,
     pub action: Action,

@@ -49,13 +49,13 @@ pub fn judge_all(reader: &mut Reader<'_>, rules: HistoryRules) -> Result<Report,
     let disorder = rules.clock_error.map(|_| rules.error());
     let needed = matches!(rules.lease, LeaseTerm::Of(_)) || rules.clock_error.is_some();
     reader.require_times(TimeRequirements { needed, max_disorder: disorder });
-    let mut examiner = HistoryJudge::new(rules);
+    let mut judge = HistoryJudge::new(rules);
     while let Some(event) = reader.next_event()? {
         if !rules.model.has_call(event.action) {
             let message = format!("`{}` is no call of the model `{}`", event.action.word(), rules.model);
             return Err(ReadError::new(event.stamp.line, message, "name the model with --model"));
         }
-        examiner.take(&event);
+        judge.take(&event);
     }
-    Ok(examiner.finish())
+    Ok(judge.finish())
 }

@@ -171,7 +171,7 @@ impl HistoryVerdict {
     /// Returns the worse verdict. On a tie, returns the one that occurs earlier in the history.
     #[must_use]
     pub fn worse(self, other: HistoryVerdict) -> HistoryVerdict {
-        let key = |opinion: &HistoryVerdict| (opinion.rank(), std::cmp::Reverse(opinion.first()));
+        let key = |opinion: &HistoryVerdict| (opinion.rank(), std::cmp::Reverse(opinion.last_event()));
         if key(&other) > key(&self) { other } else { self }
     }
 
@@ -193,7 +193,7 @@ impl HistoryVerdict {
     }
 
     /// The number of the last event in the example.
-    fn first(&self) -> u64 {
+    fn last_event(&self) -> u64 {
         let last = self.example().and_then(|example| example.events.iter().map(|event| event.stamp.n).max());
         last.unwrap_or(u64::MAX)
     }

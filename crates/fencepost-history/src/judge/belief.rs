@@ -15,7 +15,8 @@
 
 use super::flaw::{Flaw, FlawChoice};
 use super::tenure_state::{
-    Intruder, LeaseState, ending, is_surely_between, nearly, ran_out, renewal, span, within,
+    Intruder, LeaseState, cited_end, is_surely_between, is_within_clock_error, lease_state, may_be_reversed,
+    renewal, span,
 };
 use super::tenures::TenureRules;
 use crate::{
@@ -35,7 +36,7 @@ pub(super) struct Beliefs<F> {
     recent: Vec<Belief>,
     /// Whether the history records every time that an owner stops thinking it holds the lock.
     is_complete: bool,
-    opinion: HistoryVerdict,
+    verdict: HistoryVerdict,
     flaw: PhantomData<F>,
 }
 
@@ -47,7 +48,7 @@ struct Belief {
     renewed: Option<i64>,
     /// The owner's call of release, or the notice that it had lost the lock.
     ended: Option<CitedEvent>,
-    /// Its last read or write under the lock.
+    /// The owner's last read or write under the lock.
     used: Option<CitedEvent>,
     intruder: Option<Intruder>,
 }
@@ -60,7 +61,7 @@ enum EndEvidence {
     /// A release that was refused, or whose outcome is unknown.
     Tried,
     /// A successful release that was logged only when it returned.
-    Bare(Stamp),
+    ReturnOnly(Stamp),
     /// Neither a release nor a loss of the lock was logged.
     Silent,
 }
@@ -74,7 +75,7 @@ impl<F: FlawChoice> Beliefs<F> {
             live: Vec::new(),
             recent: Vec::new(),
             is_complete: false,
-            opinion: HistoryVerdict::Holds,
+            verdict: HistoryVerdict::Holds,
             flaw: PhantomData,
         }
     }
@@ -82,7 +83,7 @@ impl<F: FlawChoice> Beliefs<F> {
     pub fn take(&mut self, event: &HistoryEvent) {
         match (event.action, event.phase) {
             (Action::Granted | Action::GrantedShared, _) => self.is_complete = true,
-            (Action::Acquire | Action::AcquireShared, Phase::Ok) => self.begins(event),
+            (Action::Acquire | Action::AcquireShared, Phase::Ok) => self.begin_belief(event),
             (Action::Extend, Phase::Ok) => {
                 if let Some(belief) = self.believers.get_mut(&event.who) {
                     belief.renewed = belief.renewed.max(renewal::<F>(event));
@@ -95,7 +96,7 @@ impl<F: FlawChoice> Beliefs<F> {
                     && belief.count == 1
                     && !F::has(Flaw::BelievesPastRelease)
                 {
-                    belief.ended = Some(ending(event.who, event.stamp, Action::Release, Phase::Invoke));
+                    belief.ended = Some(cited_end(event.who, event.stamp, Action::Release, Phase::Invoke));
                 }
             }
             (Action::Release, Phase::Ok | Phase::Info | Phase::Fail) => self.released(event),
@@ -103,22 +104,22 @@ impl<F: FlawChoice> Beliefs<F> {
                 if let Some(belief) = self.believers.get_mut(&event.who)
                     && belief.ended.is_none()
                 {
-                    belief.ended = Some(ending(event.who, event.stamp, Action::Lost, Phase::Ok));
-                    self.over(event, EndEvidence::Sure);
+                    belief.ended = Some(cited_end(event.who, event.stamp, Action::Lost, Phase::Ok));
+                    self.end_belief(event, EndEvidence::Sure);
                 }
             }
             _ => {}
         }
     }
 
-    fn begins(&mut self, event: &HistoryEvent) {
+    fn begin_belief(&mut self, event: &HistoryEvent) {
         if let Some(belief) = self.believers.get_mut(&event.who) {
             if belief.count < self.kind.depth && belief.ended.is_none() {
                 belief.count += 1;
                 belief.renewed = renewal::<F>(event).or(belief.renewed);
                 return;
             }
-            self.over(event, EndEvidence::Silent);
+            self.end_belief(event, EndEvidence::Silent);
         }
         let shared = self.kind.shared && event.action == Action::AcquireShared;
         let new = Belief {
@@ -130,28 +131,33 @@ impl<F: FlawChoice> Beliefs<F> {
             used: None,
             intruder: None,
         };
-        let is_late = ran_out(&self.rules, new.renewed, event.stamp) != LeaseState::On;
+        let is_late = lease_state(&self.rules, new.renewed, event.stamp) != LeaseState::Running;
         let mut place = 0;
         while let Some(who) = self.live.get(place).copied() {
             let Some(belief) = self.believers.get_mut(&who) else { continue };
-            if meets(belief, &new, self.rules.error()) {
-                let ran = ran_out(&self.rules, belief.renewed, event.stamp);
+            if conflicts(belief, &new, self.rules.error()) {
+                let lease_state = lease_state(&self.rules, belief.renewed, event.stamp);
                 belief.intruder =
-                    Some(Intruder { acquired: new.acquired, ran, late: is_late, is_later: !is_late });
+                    Some(Intruder { acquired: new.acquired, lease_state, late: is_late, is_later: !is_late });
                 self.live.swap_remove(place);
             } else {
                 place += 1;
             }
         }
         let error = self.rules.error();
-        self.recent
-            .retain(|belief| belief.ended.is_some_and(|ended| nearly(ended.stamp, event.stamp, error)));
+        self.recent.retain(|belief| {
+            belief.ended.is_some_and(|ended| is_within_clock_error(ended.stamp, event.stamp, error))
+        });
         for mut belief in std::mem::take(&mut self.recent) {
-            if belief.acquired.who != event.who && meets(&belief, &new, error) {
+            if belief.acquired.who != event.who && conflicts(&belief, &new, error) {
                 let acquired = new.acquired;
-                belief.intruder =
-                    Some(Intruder { acquired, ran: LeaseState::On, late: false, is_later: true });
-                self.settle(&belief, event.key, EndEvidence::Sure);
+                belief.intruder = Some(Intruder {
+                    acquired,
+                    lease_state: LeaseState::Running,
+                    late: false,
+                    is_later: true,
+                });
+                self.judge_ended(&belief, event.key, EndEvidence::Sure);
             }
             belief.intruder = None;
             self.recent.push(belief);
@@ -177,36 +183,38 @@ impl<F: FlawChoice> Beliefs<F> {
             return;
         }
         let how = match (event.phase, event.invoked) {
-            (Phase::Ok, None) => EndEvidence::Bare(event.stamp),
+            (Phase::Ok, None) => EndEvidence::ReturnOnly(event.stamp),
             (Phase::Ok, Some(_)) => EndEvidence::Sure,
             _ => EndEvidence::Tried,
         };
-        self.over(event, how);
+        self.end_belief(event, how);
     }
 
-    fn over(&mut self, event: &HistoryEvent, how: EndEvidence) {
+    fn end_belief(&mut self, event: &HistoryEvent, how: EndEvidence) {
         let Some(belief) = self.believers.remove(&event.who) else { return };
         self.live.retain(|live| *live != event.who);
-        self.settle(&belief, event.key, how);
+        self.judge_ended(&belief, event.key, how);
         if self.rules.error() > 0 && belief.ended.is_some() {
             self.recent.push(belief);
         }
     }
 
     /// Reports an overlap if a conflicting owner got the lock while this one still thought it held it.
-    fn settle(&mut self, belief: &Belief, key: ObjectId, how: EndEvidence) {
+    fn judge_ended(&mut self, belief: &Belief, key: ObjectId, how: EndEvidence) {
         let Some(intruder) = belief.intruder else { return };
-        let (came, error) = (intruder.acquired.stamp, self.rules.error());
+        let (intruded, error) = (intruder.acquired.stamp, self.rules.error());
         let until = belief.ended.map(|ended| ended.stamp);
-        let used = belief.used.filter(|used| !within(came, used.stamp, error));
-        if until.is_some_and(|until| came.n > until.n && !nearly(until, came, error)) {
+        let used = belief.used.filter(|used| !may_be_reversed(intruded, used.stamp, error));
+        if until.is_some_and(|until| intruded.n > until.n && !is_within_clock_error(until, intruded, error)) {
             return;
         }
-        let is_certain = is_surely_between(belief.acquired.stamp, came, until, error)
-            && !matches!(how, EndEvidence::Bare(_));
-        let lasted = span(came, until.or(used.map(|used| used.stamp)));
+        let is_certain = is_surely_between(belief.acquired.stamp, intruded, until, error)
+            && !matches!(how, EndEvidence::ReturnOnly(_));
+        let lasted = span(intruded, until.or(used.map(|used| used.stamp)));
         let end = match how {
-            EndEvidence::Bare(stamp) => Some(ending(belief.acquired.who, stamp, Action::Release, Phase::Ok)),
+            EndEvidence::ReturnOnly(stamp) => {
+                Some(cited_end(belief.acquired.who, stamp, Action::Release, Phase::Ok))
+            }
             _ => belief.ended,
         };
         let events = [belief.acquired, intruder.acquired].into_iter().chain(used).chain(end).collect();
@@ -216,31 +224,32 @@ impl<F: FlawChoice> Beliefs<F> {
             _ if !intruder.is_later => true,
             _ if used.is_some() => false,
             (EndEvidence::Silent, _) => true,
-            (EndEvidence::Bare(_), _) | (EndEvidence::Sure, Some(Action::Lost)) => false,
-            (EndEvidence::Sure, _) => intruder.ran != LeaseState::On,
+            (EndEvidence::ReturnOnly(_), _) | (EndEvidence::Sure, Some(Action::Lost)) => false,
+            (EndEvidence::Sure, _) => intruder.lease_state != LeaseState::Running,
             (EndEvidence::Tried, _) => {
-                intruder.ran != LeaseState::On || self.rules.lease == LeaseTerm::Unknown
+                intruder.lease_state != LeaseState::Running || self.rules.lease == LeaseTerm::Unknown
             }
         };
-        let opinion = if may_have_known && !F::has(Flaw::BelievesPastLease) {
+        let verdict = if may_have_known && !F::has(Flaw::BelievesPastLease) {
             HistoryVerdict::Unclear(Uncertainty::SilentOwner(example))
         } else {
             example.verdict(!is_certain, Uncertainty::Possible)
         };
-        self.opinion.keep_worse(opinion);
+        self.verdict.keep_worse(verdict);
     }
 
     pub fn finish(mut self, key: ObjectId) -> HistoryVerdict {
         for (_, belief) in std::mem::take(&mut self.believers) {
             let how = if belief.ended.is_some() { EndEvidence::Tried } else { EndEvidence::Silent };
-            self.settle(&belief, key, how);
+            self.judge_ended(&belief, key, how);
         }
-        self.opinion
+        self.verdict
     }
 }
 
 /// Whether a new holder conflicts with an earlier one that may still think it holds the lock.
-fn meets(belief: &Belief, new: &Belief, error: i64) -> bool {
-    let is_over = belief.ended.is_some_and(|ended| !nearly(ended.stamp, new.acquired.stamp, error));
+fn conflicts(belief: &Belief, new: &Belief, error: i64) -> bool {
+    let is_over =
+        belief.ended.is_some_and(|ended| !is_within_clock_error(ended.stamp, new.acquired.stamp, error));
     !(is_over || belief.shared && new.shared)
 }

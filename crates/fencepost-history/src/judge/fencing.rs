@@ -9,7 +9,7 @@
 //! largest before it therefore compares all pairs.
 
 use super::flaw::{Flaw, FlawChoice};
-use super::tenure_state::within;
+use super::tenure_state::may_be_reversed;
 use crate::{
     Certainty, CitedEvent, CounterExample, HistoryEvent, HistoryOwnerId, HistoryVerdict, ObjectId, Stamp,
     Uncertainty, ViolationKind,
@@ -19,7 +19,7 @@ pub(super) struct Fencing {
     /// The acquire with the largest token so far.
     largest: Option<CitedEvent>,
     error: i64,
-    opinion: HistoryVerdict,
+    verdict: HistoryVerdict,
 }
 
 /// Two tenures whose tokens are out of order, if they were granted in this order.
@@ -33,7 +33,7 @@ pub(super) struct BadToken {
 
 impl Fencing {
     pub fn new(error: i64) -> Fencing {
-        Fencing { largest: None, error, opinion: HistoryVerdict::Holds }
+        Fencing { largest: None, error, verdict: HistoryVerdict::Holds }
     }
 
     /// Records a new token, and returns the offending pair of tenures if it is not larger than all earlier
@@ -49,30 +49,30 @@ impl Fencing {
         Some(BadToken { before, after: CitedEvent::of(event), is_ordered })
     }
 
-    pub fn say(&mut self, opinion: HistoryVerdict) {
+    pub fn record(&mut self, verdict: HistoryVerdict) {
         // Downgrade the violation to "unclear" if clock error could have reversed the order of the two
         // acquires.
-        let opinion = match opinion {
+        let verdict = match verdict {
             HistoryVerdict::Violated(mut example)
                 if self.error > 0
                     && matches!(example.story, ViolationKind::TokenNotLarger { .. })
-                    && within(example.events[0].stamp, example.events[1].stamp, self.error) =>
+                    && may_be_reversed(example.events[0].stamp, example.events[1].stamp, self.error) =>
             {
                 example.story = ViolationKind::TokenNotLarger { certainty: Certainty::Possible };
                 HistoryVerdict::Unclear(Uncertainty::Possible(example))
             }
             other => other,
         };
-        self.opinion.keep_worse(opinion);
+        self.verdict.keep_worse(verdict);
     }
 
     pub fn finish(self) -> HistoryVerdict {
-        if self.largest.is_some() { self.opinion } else { HistoryVerdict::NotOffered }
+        if self.largest.is_some() { self.verdict } else { HistoryVerdict::NotOffered }
     }
 }
 
 fn is_before(first: Stamp, second: Stamp, error: i64) -> bool {
-    first.n < second.n && (error == 0 || !within(first, second, error))
+    first.n < second.n && (error == 0 || !may_be_reversed(first, second, error))
 }
 
 impl BadToken {

@@ -40,27 +40,27 @@ macro_rules! flaws {
 }
 
 flaws! {
-    /// A tenure ends when its release returns, not when it is called.
+    /// Wrongly ends a tenure when its release returns, instead of when it is called.
     EndsAtReturn,
     RefusedReleaseEnds,
     UnknownReleaseEndsNothing,
     UnknownAcquireTakes,
-    /// A release by an owner without a tenure is accepted.
+    /// Wrongly accepts a release by an owner that does not hold the lock.
     ForgivesReleases,
     TokenMayRepeat,
     IgnoresSecondToken,
-    /// The owner of a re-entrant lock may take it once too often.
+    /// Wrongly lets the owner of a re-entrant lock take it once too often.
     OneTooDeep,
     FreedByFirstRelease,
     OnePermitTooMany,
     RefusedReleaseGivesBack,
-    /// An owner without a permit may return one.
+    /// Wrongly lets an owner without a permit return one.
     ForgivesPermits,
     /// Linearizes the pending call that returns last, instead of the one that returns first.
     LatestDeadline,
     /// Wrongly assumes that calls with an unknown outcome never take effect.
     NoUnknowns,
-    /// The lease runs from the reply, not from the call.
+    /// Wrongly counts the lease from the reply instead of the call.
     LeaseFromReply,
     ExtensionIgnored,
     /// Wrongly treats a release with an unknown outcome as proof that the lock was still held.
@@ -68,14 +68,14 @@ flaws! {
     /// Wrongly assumes that an owner thinks it holds the lock until its release returns.
     BelievesPastRelease,
     BelievesPastLease,
-    /// The clock error is ignored.
+    /// Wrongly ignores the stated clock error.
     TrustsClocks,
     /// Ignores holders that released so recently that clock error may hide an overlap.
     ForgetsRecentEnds,
     IgnoresReads,
     /// Ignores reads as evidence that an element was in the set.
     KnownByAddOnly,
-    /// Reads are ordered by their returns, not by their invocations.
+    /// Wrongly orders the reads of a set by their returns instead of their invocations.
     ReadsByReturn,
     ModesSwapped,
 }

@@ -63,7 +63,7 @@ struct LockJudge<F> {
     resource: Option<Resource>,
     provider: Option<Resource>,
     /// The whole history, kept for a search; `None` unless the rules ask for one.
-    whole: Option<Calls>,
+    all_calls: Option<Calls>,
 }
 
 enum Algorithm<F> {
@@ -89,8 +89,8 @@ impl<F: FlawChoice> HistoryJudge<F> {
     /// Processes the next event. Events must be passed in the order in which they happened.
     pub fn take(&mut self, event: &HistoryEvent) {
         self.count(event);
-        let one = self.keys.entry(event.key).or_insert_with(|| LockJudge::new(&self.rules));
-        one.take(event, &self.rules);
+        let lock = self.keys.entry(event.key).or_insert_with(|| LockJudge::new(&self.rules));
+        lock.take(event, &self.rules);
     }
 
     /// Judges a history that is already in memory.
@@ -116,8 +116,8 @@ impl<F: FlawChoice> HistoryJudge<F> {
 
     pub fn finish(self) -> Report {
         let HistoryJudge { rules, keys, mut report } = self;
-        for (key, one) in keys {
-            for row in one.finish(&rules, key) {
+        for (key, lock) in keys {
+            for row in lock.finish(&rules, key) {
                 match report.rows.iter_mut().find(|known| known.property == row.property) {
                     Some(known) => known.opinion.keep_worse(row.opinion),
                     None => report.rows.push(row),
@@ -138,15 +138,15 @@ impl<F: FlawChoice> LockJudge<F> {
             _ => Algorithm::Whole(Calls::default()),
         };
         let is_one_pass = matches!(judge, Algorithm::Tenures(_) | Algorithm::Semaphore(_));
-        let shown = kind.filter(|_| rules.order_shows_beliefs);
+        let belief_rules = kind.filter(|_| rules.order_shows_beliefs);
         LockJudge {
             judge,
-            beliefs: shown.map(|kind| Box::new(Beliefs::new(kind, *rules))),
+            beliefs: belief_rules.map(|kind| Box::new(Beliefs::new(kind, *rules))),
             service: None,
             tokens: Tokens::default(),
             resource: None,
             provider: None,
-            whole: (rules.search && is_one_pass).then(Calls::default),
+            all_calls: (rules.search && is_one_pass).then(Calls::default),
         }
     }
 
@@ -173,8 +173,8 @@ impl<F: FlawChoice> LockJudge<F> {
             Algorithm::Whole(calls) => calls.take(event),
             Algorithm::Set(set) => set.take::<F>(event),
         }
-        if let Some(whole) = &mut self.whole {
-            whole.take(event);
+        if let Some(all_calls) = &mut self.all_calls {
+            all_calls.take(event);
         }
     }
 
@@ -197,8 +197,8 @@ impl<F: FlawChoice> LockJudge<F> {
         let fencing =
             self.tokens.finish().filter(|_| tenure_rules(rules.model).is_some_and(|kind| kind.fenced));
         set_verdict(&mut rows, 2, property_name::FENCING, fencing);
-        if let Some(whole) = self.whole {
-            decide(rules, key, &mut rows, whole);
+        if let Some(all_calls) = self.all_calls {
+            decide_by_search(rules, key, &mut rows, all_calls);
         }
         // The resource and the provider may both give a verdict on the same property. The caller keeps the
         // worse one.
@@ -244,13 +244,13 @@ fn linearize<F: FlawChoice>(rules: &HistoryRules, key: ObjectId, calls: &[calls:
 
 /// Searches for a linearization if the one-pass check was inconclusive. The search ignores expired and lost
 /// locks, so the verdict stays unclear if those could explain its failure.
-fn decide(rules: &HistoryRules, key: ObjectId, rows: &mut [PropertyVerdict], whole: Calls) {
+fn decide_by_search(rules: &HistoryRules, key: ObjectId, rows: &mut [PropertyVerdict], all_calls: Calls) {
     let is_open =
         |row: &PropertyVerdict| matches!(row.opinion, HistoryVerdict::Unclear(Uncertainty::NeedsSearch(_)));
     if !rows.iter().any(is_open) {
         return;
     }
-    let calls = whole.finish();
+    let calls = all_calls.finish();
     let found = search::judge(key, rules.model, &calls, rules.max_search_steps);
     let other_doubts =
         rows.iter().any(|row| matches!(row.opinion, HistoryVerdict::Unclear(_)) && !is_open(row));

@@ -22,21 +22,21 @@ use crate::{Action, CounterExample, HistoryVerdict, ObjectId, ViolationKind};
 use std::collections::BTreeSet;
 
 /// The event at which a call returns, and the call's index.
-type Due = (u64, usize);
+type Deadline = (u64, usize);
 
-struct Placing<'a> {
+struct Linearization<'a> {
     calls: &'a [Call],
     permits: u32,
     held: u32,
-    acquires: BTreeSet<Due>,
-    releases: BTreeSet<Due>,
+    acquires: BTreeSet<Deadline>,
+    releases: BTreeSet<Deadline>,
     /// The last acquire and the last release added to the linearization order.
     last: [Option<usize>; 2],
 }
 
 /// Judges the calls of one lock, which must be ordered by their invocations.
 pub(super) fn judge<F: FlawChoice>(key: ObjectId, permits: u32, calls: &[Call]) -> HistoryVerdict {
-    let mut placing = Placing {
+    let mut linearization = Linearization {
         calls,
         permits: permits + u32::from(F::has(Flaw::OnePermitTooMany)),
         held: 0,
@@ -47,22 +47,22 @@ pub(super) fn judge<F: FlawChoice>(key: ObjectId, permits: u32, calls: &[Call]) 
     for (_, returns, place) in invocations_and_returns(calls) {
         let call = &calls[place];
         if returns {
-            if !placing.place_at_return::<F>(place) {
-                return HistoryVerdict::Violated(placing.example(key, place));
+            if !linearization.place_at_return::<F>(place) {
+                return HistoryVerdict::Violated(linearization.example(key, place));
             }
         } else if call.returned.is_some() || !F::has(Flaw::NoUnknowns) {
-            placing.open(call.action).insert((due(call), place));
+            linearization.open(call.action).insert((deadline(call), place));
         }
     }
     HistoryVerdict::Holds
 }
 
-fn due(call: &Call) -> u64 {
+fn deadline(call: &Call) -> u64 {
     call.returned.map_or(u64::MAX, |returned| returned.n)
 }
 
-impl Placing<'_> {
-    fn open(&mut self, action: Action) -> &mut BTreeSet<Due> {
+impl Linearization<'_> {
+    fn open(&mut self, action: Action) -> &mut BTreeSet<Deadline> {
         if action == Action::Release { &mut self.releases } else { &mut self.acquires }
     }
 
@@ -74,7 +74,7 @@ impl Placing<'_> {
     /// necessary. Returns `false` if no order is legal.
     fn place_at_return<F: FlawChoice>(&mut self, place: usize) -> bool {
         let call = &self.calls[place];
-        if !self.open(call.action).contains(&(due(call), place)) {
+        if !self.open(call.action).contains(&(deadline(call), place)) {
             return true;
         }
         if !self.is_legal(call.action) {
@@ -90,7 +90,7 @@ impl Placing<'_> {
 
     fn put(&mut self, place: usize) {
         let call = &self.calls[place];
-        self.open(call.action).remove(&(due(call), place));
+        self.open(call.action).remove(&(deadline(call), place));
         if call.action == Action::Release {
             self.held -= 1;
             self.last[1] = Some(place);

@@ -15,13 +15,13 @@ use fencepost_model::property_name;
 
 #[derive(Debug, Default)]
 pub(super) struct Resource {
-    by_tenure: Mark,
-    by_token: Mark,
+    by_tenure: NewestOperation,
+    by_token: NewestOperation,
     opinion: HistoryVerdict,
 }
 
 /// The newest tenure with an accepted operation, and its first such operation.
-type Mark = Option<(u64, CitedEvent)>;
+type NewestOperation = Option<(u64, CitedEvent)>;
 
 impl Resource {
     pub fn take<F: FlawChoice>(&mut self, event: &HistoryEvent) {

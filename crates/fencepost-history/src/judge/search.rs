@@ -59,7 +59,7 @@ pub(super) fn judge(key: ObjectId, model: Model, calls: &[Call], budget: u64) ->
         configurations: vec![first],
         steps: budget,
     };
-    let mut alike = BTreeMap::new();
+    let mut kind_indexes = BTreeMap::new();
     for (_, returns, place) in invocations_and_returns(calls) {
         let call = &calls[place];
         if returns {
@@ -75,7 +75,7 @@ pub(super) fn judge(key: ObjectId, model: Model, calls: &[Call], budget: u64) ->
         } else if call.returned.is_some() {
             search.open.push(place);
         } else if call.action != Action::Read && call.action != Action::Extend {
-            let kind = *alike.entry(likeness(model, call)).or_insert(search.kinds.len());
+            let kind = *kind_indexes.entry(equivalence_key(model, call)).or_insert(search.kinds.len());
             if kind == search.kinds.len() {
                 search.kinds.push(UnknownCalls { call: place, asked: 0 });
             }
@@ -86,7 +86,7 @@ pub(super) fn judge(key: ObjectId, model: Model, calls: &[Call], budget: u64) ->
 }
 
 /// Calls of unknown outcome are interchangeable if this key is equal.
-fn likeness(model: Model, call: &Call) -> (Action, Option<HistoryOwnerId>, &CallValue) {
+fn equivalence_key(model: Model, call: &Call) -> (Action, Option<HistoryOwnerId>, &CallValue) {
     let knows_owner = !matches!(model, Model::Mutex | Model::OwnerlessSemaphore(_) | Model::CasRegister);
     (call.action, knows_owner.then_some(call.who), &call.value)
 }
@@ -109,7 +109,7 @@ impl Search<'_> {
             }
         }
         while let Some(configuration) = queue.pop_front() {
-            if !seen.admits(&configuration) {
+            if !seen.insert(&configuration) {
                 continue;
             }
             self.steps = self.steps.checked_sub(1 + self.open.len() as u64 + self.kinds.len() as u64)?;
@@ -153,7 +153,7 @@ struct Frontier(BTreeMap<(State, Vec<usize>), Vec<Vec<u32>>>);
 
 impl Frontier {
     /// Adds a search state. Returns `false` if an existing one makes it redundant.
-    fn admits(&mut self, configuration: &Configuration) -> bool {
+    fn insert(&mut self, configuration: &Configuration) -> bool {
         let Configuration { state, placed, used } = configuration;
         let group = self.0.entry((state.clone(), placed.clone())).or_default();
         let covers = |less: &[u32], more: &[u32]| less.iter().zip(more).all(|(less, more)| less <= more);
@@ -169,7 +169,7 @@ impl Frontier {
 fn undominated(configurations: Vec<Configuration>) -> Vec<Configuration> {
     let mut frontier = Frontier::default();
     for configuration in configurations {
-        frontier.admits(&configuration);
+        frontier.insert(&configuration);
     }
     let flat = frontier.0.into_iter().flat_map(|((state, placed), group)| {
         group.into_iter().map(move |used| Configuration {

@@ -31,12 +31,13 @@ struct Owner {
     permits: u32,
     open: u32,
     unknown: bool,
-    outlived: bool,
+    has_overlapping_calls: bool,
 }
 
 /// The highest number of permits held at once since a release was called.
 #[derive(Clone, Debug)]
 struct Peak {
+    /// The event number of the call of the release.
     asked: u64,
     count: u32,
     at: Option<CitedEvent>,
@@ -51,7 +52,7 @@ pub(super) struct Semaphore<F> {
     /// Open releases, which are assumed to succeed.
     releasing: BTreeMap<HistoryOwnerId, Peak>,
     /// Whether an owner made further calls after an unknown outcome, so that counts may be too high.
-    outlived: bool,
+    has_overlapping_calls: bool,
     capacity: HistoryVerdict,
     ownership: HistoryVerdict,
     flaw: PhantomData<F>,
@@ -65,7 +66,7 @@ impl<F: FlawChoice> Semaphore<F> {
             out: 0,
             holders: BTreeMap::new(),
             releasing: BTreeMap::new(),
-            outlived: false,
+            has_overlapping_calls: false,
             capacity: HistoryVerdict::Holds,
             ownership: HistoryVerdict::Holds,
             flaw: PhantomData,
@@ -76,14 +77,14 @@ impl<F: FlawChoice> Semaphore<F> {
         let owner = self.owners.of(event.who);
         match (event.phase, event.invoked) {
             (Phase::Invoke, _) => {
-                owner.outlived |= owner.open > 0 || owner.unknown;
+                owner.has_overlapping_calls |= owner.open > 0 || owner.unknown;
                 owner.open += 1;
             }
             (_, Some(_)) => owner.open = owner.open.saturating_sub(1),
             (_, None) => {}
         }
         owner.unknown |= event.phase == Phase::Info;
-        self.outlived |= owner.outlived;
+        self.has_overlapping_calls |= owner.has_overlapping_calls;
         match (event.action, event.phase) {
             (Action::Acquire, Phase::Ok) => self.acquired(event),
             (Action::Release, Phase::Invoke) => self.releasing(event),
@@ -135,7 +136,7 @@ impl<F: FlawChoice> Semaphore<F> {
         if F::has(Flaw::ForgivesPermits) {
             return;
         }
-        let is_in_doubt = self.owners.of(event.who).outlived;
+        let is_in_doubt = self.owners.of(event.who).has_overlapping_calls;
         self.ownership
             .keep_worse(CounterExample::not_held(event).verdict(is_in_doubt, Uncertainty::NeedsSearch));
     }
@@ -165,7 +166,7 @@ impl<F: FlawChoice> Semaphore<F> {
         events.sort_by_key(|event| event.stamp.n);
         let story = ViolationKind::TooMany { permits: self.permits };
         let example = CounterExample { key: event.key, story, events };
-        self.capacity.keep_worse(example.verdict(self.outlived, Uncertainty::NeedsSearch));
+        self.capacity.keep_worse(example.verdict(self.has_overlapping_calls, Uncertainty::NeedsSearch));
     }
 
     pub fn finish(self) -> Vec<PropertyVerdict> {

@@ -6,7 +6,7 @@
 //!
 //! Takes one pass; memory grows with the number of open grants.
 
-use super::tenure_state::{ending, is_surely_between, span};
+use super::tenure_state::{cited_end, is_surely_between, span};
 use crate::{
     Action, CitedEvent, CounterExample, HistoryEvent, HistoryOwnerId, HistoryRules, HistoryVerdict, ObjectId,
     Phase, Stamp, Uncertainty,
@@ -16,16 +16,16 @@ use std::collections::BTreeMap;
 #[derive(Debug)]
 pub(super) struct ServiceGrants {
     error: i64,
-    standing: BTreeMap<Holding, Promise>,
+    open_grants: BTreeMap<Holding, OpenGrant>,
     /// Grants that no conflicting one has overlapped yet: exclusive ones, then shared ones.
     alone: [Vec<Holding>; 2],
-    opinion: HistoryVerdict,
+    verdict: HistoryVerdict,
 }
 
 type Holding = (HistoryOwnerId, Option<u64>);
 
 #[derive(Clone, Copy, Debug)]
-struct Promise {
+struct OpenGrant {
     granted: CitedEvent,
     /// The first conflicting grant that began during this one.
     intruder: Option<CitedEvent>,
@@ -35,9 +35,9 @@ impl ServiceGrants {
     pub fn new(rules: &HistoryRules) -> ServiceGrants {
         ServiceGrants {
             error: rules.error(),
-            standing: BTreeMap::new(),
+            open_grants: BTreeMap::new(),
             alone: Default::default(),
-            opinion: HistoryVerdict::Holds,
+            verdict: HistoryVerdict::Holds,
         }
     }
 
@@ -54,36 +54,36 @@ impl ServiceGrants {
         // Shared grants do not conflict with each other.
         let conflicting = if shared { &mut self.alone[..1] } else { &mut self.alone[..] };
         for other in conflicting.iter_mut().flat_map(std::mem::take) {
-            if let Some(promise) = self.standing.get_mut(&other) {
-                promise.intruder.get_or_insert(granted);
+            if let Some(grant) = self.open_grants.get_mut(&other) {
+                grant.intruder.get_or_insert(granted);
             }
         }
-        if let Some(again) = self.standing.insert(holding, Promise { granted, intruder: None }) {
-            self.settle(event.key, again, None);
+        if let Some(again) = self.open_grants.insert(holding, OpenGrant { granted, intruder: None }) {
+            self.judge_ended(event.key, again, None);
         }
         self.alone[usize::from(shared)].push(holding);
     }
 
     fn ended(&mut self, event: &HistoryEvent) {
         let holding = (event.who, event.tenure);
-        let Some(promise) = self.standing.remove(&holding) else { return };
+        let Some(grant) = self.open_grants.remove(&holding) else { return };
         self.alone.iter_mut().for_each(|alone| alone.retain(|other| *other != holding));
-        self.settle(event.key, promise, Some(event.stamp));
+        self.judge_ended(event.key, grant, Some(event.stamp));
     }
 
-    fn settle(&mut self, key: ObjectId, promise: Promise, until: Option<Stamp>) {
-        let (Promise { granted, .. }, Some(intruder)) = (promise, promise.intruder) else { return };
+    fn judge_ended(&mut self, key: ObjectId, grant: OpenGrant, until: Option<Stamp>) {
+        let (OpenGrant { granted, .. }, Some(intruder)) = (grant, grant.intruder) else { return };
         let is_certain = is_surely_between(granted.stamp, intruder.stamp, until, self.error);
-        let end = until.map(|until| ending(granted.who, until, Action::Ended, Phase::Ok));
+        let end = until.map(|until| cited_end(granted.who, until, Action::Ended, Phase::Ok));
         let events = [granted, intruder].into_iter().chain(end).collect();
         let example = CounterExample::overlap(key, is_certain, span(intruder.stamp, until), events);
-        self.opinion.keep_worse(example.verdict(!is_certain, Uncertainty::Possible));
+        self.verdict.keep_worse(example.verdict(!is_certain, Uncertainty::Possible));
     }
 
     pub fn finish(mut self, key: ObjectId) -> HistoryVerdict {
-        for (_, promise) in std::mem::take(&mut self.standing) {
-            self.settle(key, promise, None);
+        for (_, grant) in std::mem::take(&mut self.open_grants) {
+            self.judge_ended(key, grant, None);
         }
-        self.opinion
+        self.verdict
     }
 }

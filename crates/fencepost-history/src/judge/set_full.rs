@@ -57,7 +57,7 @@ impl SetFull {
         }
         let asked = event.invoked.filter(|_| !F::has(Flaw::ReadsByReturn)).unwrap_or(event.stamp).n;
         for (value, element) in &mut self.elements {
-            let text = if seen.contains(value) {
+            let latest = if seen.contains(value) {
                 if !F::has(Flaw::KnownByAddOnly) {
                     element.known.get_or_insert(cited);
                 }
@@ -65,8 +65,8 @@ impl SetFull {
             } else {
                 &mut element.absent
             };
-            if text.is_none_or(|(before, _)| before < asked) {
-                *text = Some((asked, cited));
+            if latest.is_none_or(|(before, _)| before < asked) {
+                *latest = Some((asked, cited));
             }
         }
     }
@@ -81,7 +81,7 @@ impl SetFull {
             opinion.keep_worse(HistoryVerdict::Violated(example));
         }
         for element in self.elements.values() {
-            if let Some((story, events)) = element.fault() {
+            if let Some((story, events)) = element.violation() {
                 opinion.keep_worse(HistoryVerdict::Violated(CounterExample { key, story, events }));
             }
         }
@@ -95,7 +95,7 @@ impl Element {
         self.present.is_some_and(|(asked, _)| absent.is_none_or(|absent| absent < asked))
     }
 
-    fn fault(&self) -> Option<(ViolationKind, Vec<CitedEvent>)> {
+    fn violation(&self) -> Option<(ViolationKind, Vec<CitedEvent>)> {
         let (known, (asked, missing)) = (self.known?, self.absent?);
         if asked < known.stamp.n {
             return None;

@@ -16,7 +16,7 @@ pub(super) enum State {
     /// Number of permits that each owner has.
     Permits(BTreeMap<HistoryOwnerId, u32>),
     /// The number of permits in use, for a semaphore without owners.
-    Out(u32),
+    InUse(u32),
     Shared {
         readers: BTreeSet<HistoryOwnerId>,
         writer: Option<HistoryOwnerId>,
@@ -26,7 +26,7 @@ pub(super) enum State {
 
 pub(super) fn start(model: Model) -> State {
     match model {
-        Model::Mutex | Model::OwnerlessSemaphore(_) => State::Out(0),
+        Model::Mutex | Model::OwnerlessSemaphore(_) => State::InUse(0),
         Model::OwnedMutex | Model::Fenced | Model::Reentrant(_) | Model::ReentrantFenced(_) => {
             State::Owned { who: None, count: 0, token: None, largest: 0 }
         }
@@ -39,8 +39,8 @@ pub(super) fn start(model: Model) -> State {
 /// The state after a call; `None` if the call is not legal.
 pub(super) fn step(model: Model, state: &State, call: &Call) -> Option<State> {
     match (state, model) {
-        (State::Out(out), Model::OwnerlessSemaphore(permits)) => count(*out, permits.get(), call),
-        (State::Out(out), _) => count(*out, 1, call),
+        (State::InUse(out), Model::OwnerlessSemaphore(permits)) => count(*out, permits.get(), call),
+        (State::InUse(out), _) => count(*out, 1, call),
         (State::Owned { .. }, Model::Reentrant(depth)) => owned(state, depth.get(), false, call),
         (State::Owned { .. }, Model::ReentrantFenced(depth)) => owned(state, depth.get(), true, call),
         (State::Owned { .. }, _) => owned(state, 1, model == Model::Fenced, call),
@@ -53,8 +53,8 @@ pub(super) fn step(model: Model, state: &State, call: &Call) -> Option<State> {
 
 fn count(out: u32, permits: u32, call: &Call) -> Option<State> {
     match call.action {
-        Action::Acquire if out < permits => Some(State::Out(out + 1)),
-        Action::Release if out > 0 => Some(State::Out(out - 1)),
+        Action::Acquire if out < permits => Some(State::InUse(out + 1)),
+        Action::Release if out > 0 => Some(State::InUse(out - 1)),
         _ => None,
     }
 }

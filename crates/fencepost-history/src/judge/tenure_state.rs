@@ -10,15 +10,15 @@ use fencepost_model::Span;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Owner {
     pub tenure: Option<Box<Tenure>>,
-    /// Calls in flight.
+    /// The number of the owner's calls in flight.
     pub open: u32,
-    /// Whether one of its calls had an unknown outcome.
+    /// Whether one of the owner's calls had an unknown outcome.
     pub unknown: bool,
     /// Whether the owner made further calls after an unknown outcome, or two calls at once. The one-pass
     /// check cannot prove a violation by such an owner.
-    pub went_on: bool,
-    /// Whether it was told that it lost the lock. A release after that is not a violation.
-    pub reported: bool,
+    pub has_overlapping_calls: bool,
+    /// Whether the owner was told that it lost the lock. A release after that is not a violation.
+    pub was_told_of_loss: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -35,9 +35,9 @@ pub(super) struct Tenure {
     /// one, `intruder`, may be due to clock error.
     pub second: Option<Intruder>,
     pub bad_token: Option<BadToken>,
-    /// Whether its lease may have run out before its acquire returned.
+    /// Whether the lease may have run out before the acquire returned.
     pub late: bool,
-    /// Owners whose tenures it overlaps, if it is unclear which grant came first.
+    /// The owners whose tenures overlap this one, if it is unclear which grant came first.
     pub overlaps_with: Vec<HistoryOwnerId>,
     /// Suspected violations that only count once the history proves that this owner still held the lock when
     /// its acquire returned.
@@ -56,7 +56,7 @@ pub(super) enum PossibleViolation {
 pub(super) struct Intruder {
     pub acquired: CitedEvent,
     /// Whether the previous holder's lease had run out when this owner got the lock.
-    pub ran: LeaseState,
+    pub lease_state: LeaseState,
     /// Whether this owner's lease may have run out before its acquire returned.
     pub late: bool,
     /// Whether this owner was certainly granted the lock after the holder that it overlaps. If not, it may
@@ -67,8 +67,8 @@ pub(super) struct Intruder {
 /// Whether a lease had run out. Clock error can make this impossible to tell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum LeaseState {
-    On,
-    Out,
+    Running,
+    Expired,
     Unknown,
 }
 
@@ -79,22 +79,22 @@ pub(super) enum End {
     /// Ended by a release, called at this time, that is not known to have succeeded.
     Tried(Stamp),
     /// Ended by a successful release that was logged only when it returned.
-    Bare(Stamp),
+    ReturnOnly(Stamp),
     /// Ended when the owner was notified that it had lost the lock.
     Lost(Stamp),
     /// Neither a release nor a loss of the lock was logged.
     Silent,
 }
 
-pub(super) fn ran_out(rules: &HistoryRules, renewed: Option<i64>, now: Stamp) -> LeaseState {
-    let LeaseTerm::Of(lease) = rules.lease else { return LeaseState::On };
+pub(super) fn lease_state(rules: &HistoryRules, renewed: Option<i64>, now: Stamp) -> LeaseState {
+    let LeaseTerm::Of(lease) = rules.lease else { return LeaseState::Running };
     let (Some(renewed), Some(now)) = (renewed, now.at) else { return LeaseState::Unknown };
     let lease = i64::try_from(lease.as_nanos()).unwrap_or(i64::MAX);
     let since = now.saturating_sub(renewed);
     if since < lease.saturating_sub(rules.error()) {
-        LeaseState::On
+        LeaseState::Running
     } else if since >= lease.saturating_add(rules.error()) {
-        LeaseState::Out
+        LeaseState::Expired
     } else {
         LeaseState::Unknown
     }
@@ -106,7 +106,7 @@ pub(super) fn renewal<F: FlawChoice>(event: &HistoryEvent) -> Option<i64> {
 }
 
 /// Whether the clock error could reverse the order of two events.
-pub(super) fn within(earlier: Stamp, later: Stamp, error: i64) -> bool {
+pub(super) fn may_be_reversed(earlier: Stamp, later: Stamp, error: i64) -> bool {
     if error == 0 {
         return later.n < earlier.n;
     }
@@ -118,13 +118,13 @@ pub(super) fn within(earlier: Stamp, later: Stamp, error: i64) -> bool {
 
 /// Whether the later of two events may really have been the earlier one. Always false without a
 /// clock error.
-pub(super) fn nearly(earlier: Stamp, later: Stamp, error: i64) -> bool {
-    error > 0 && within(earlier, later, error.saturating_sub(1).max(1))
+pub(super) fn is_within_clock_error(earlier: Stamp, later: Stamp, error: i64) -> bool {
+    error > 0 && may_be_reversed(earlier, later, error.saturating_sub(1).max(1))
 }
 
 /// Whether an event lies between two others for every clock error. `until` is `None` for "for ever".
 pub(super) fn is_surely_between(from: Stamp, event: Stamp, until: Option<Stamp>, error: i64) -> bool {
-    !within(from, event, error) && until.is_none_or(|until| !within(event, until, error))
+    !may_be_reversed(from, event, error) && until.is_none_or(|until| !may_be_reversed(event, until, error))
 }
 
 /// The time between two events; `None` if one is missing or has no time, or their times are reversed.
@@ -132,6 +132,6 @@ pub(super) fn span(from: Stamp, until: Option<Stamp>) -> Option<Span> {
     u64::try_from(until?.at?.checked_sub(from.at?)?).ok().map(Span)
 }
 
-pub(super) fn ending(who: HistoryOwnerId, stamp: Stamp, action: Action, phase: Phase) -> CitedEvent {
+pub(super) fn cited_end(who: HistoryOwnerId, stamp: Stamp, action: Action, phase: Phase) -> CitedEvent {
     CitedEvent { stamp, who, action, phase, token: None }
 }

@@ -16,52 +16,52 @@ use crate::{
 };
 use std::collections::BTreeMap;
 
-const REMEMBERED: usize = 1024;
+const MAX_REMEMBERED_TENURES: usize = 1024;
 
 #[derive(Debug, Default)]
 pub(super) struct Tokens {
     known: BTreeMap<u64, CitedEvent>,
-    opinion: Option<HistoryVerdict>,
+    verdict: Option<HistoryVerdict>,
 }
 
 impl Tokens {
     /// Checks the token of a grant or a successful acquire. Other events are ignored.
     pub fn take<F: FlawChoice>(&mut self, event: &HistoryEvent) {
-        let tells = matches!(
+        let is_grant = matches!(
             (event.action, event.phase),
             (Action::Granted | Action::GrantedShared | Action::Acquire | Action::AcquireShared, Phase::Ok)
         );
-        let (true, Some(tenure), Some(token)) = (tells, event.tenure, event.token) else { return };
-        self.opinion.get_or_insert(HistoryVerdict::Holds);
+        let (true, Some(tenure), Some(token)) = (is_grant, event.tenure, event.token) else { return };
+        self.verdict.get_or_insert(HistoryVerdict::Holds);
         let new = CitedEvent::of(event);
         if let Some(before) = self.known.get(&tenure) {
             if before.token != Some(token) && !F::has(Flaw::IgnoresSecondToken) {
-                self.say(event.key, ViolationKind::TwoTokens, [*before, new]);
+                self.record(event.key, ViolationKind::TwoTokens, [*before, new]);
             }
             return;
         }
         let story = ViolationKind::TokenNotLarger { certainty: Certainty::Certain };
         let older = self.known.range(..tenure).next_back().map(|(_, older)| *older);
         if let Some(older) = older.filter(|older| older.token >= Some(token)) {
-            self.say(event.key, story, [older, new]);
+            self.record(event.key, story, [older, new]);
         }
         let newer = self.known.range(tenure..).next().map(|(_, newer)| *newer);
         if let Some(newer) = newer.filter(|newer| newer.token <= Some(token)) {
-            self.say(event.key, story, [new, newer]);
+            self.record(event.key, story, [new, newer]);
         }
         self.known.insert(tenure, new);
-        if self.known.len() > REMEMBERED {
+        if self.known.len() > MAX_REMEMBERED_TENURES {
             self.known.pop_first();
         }
     }
 
-    fn say(&mut self, key: ObjectId, story: ViolationKind, events: [CitedEvent; 2]) {
+    fn record(&mut self, key: ObjectId, story: ViolationKind, events: [CitedEvent; 2]) {
         let example = CounterExample { key, story, events: events.to_vec() };
-        self.opinion.get_or_insert(HistoryVerdict::Holds).keep_worse(HistoryVerdict::Violated(example));
+        self.verdict.get_or_insert(HistoryVerdict::Holds).keep_worse(HistoryVerdict::Violated(example));
     }
 
     /// The verdict; `None` if no numbered tenure had a token.
     pub fn finish(self) -> Option<HistoryVerdict> {
-        self.opinion
+        self.verdict
     }
 }

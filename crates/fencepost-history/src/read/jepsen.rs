@@ -19,7 +19,7 @@
 //! not to have used the lock.
 
 use super::form::{Form, Forms};
-use super::json_lines::{short, too_many};
+use super::json_lines::{shortened, too_many};
 use super::limits::{KEYS, OWNERS, WORDS};
 use super::lines::Lines;
 use super::{ReadError, Skipped, log};
@@ -132,7 +132,7 @@ impl<R: BufRead> JepsenReader<R> {
             "fail" => self.completed(stamp, process, record, Phase::Fail),
             "info" if self.open.contains_key(&process) => self.completed(stamp, process, record, Phase::Info),
             "info" => return Ok(None),
-            _ => Err(refuse(line, format!("there is no type `{}`", short(kind)))),
+            _ => Err(refuse(line, format!("there is no type `{}`", shortened(kind)))),
         };
         event.map(Some)
     }
@@ -173,7 +173,7 @@ impl<R: BufRead> JepsenReader<R> {
         }
         let call = record.get("f").and_then(Form::name).unwrap_or_default();
         let Some(action) = action(call) else {
-            let message = format!("`{}` is no call of a lock, a register or a set", short(call));
+            let message = format!("`{}` is no call of a lock, a register or a set", shortened(call));
             return Err(refuse(stamp.line, message));
         };
         let value = record.get("value").unwrap_or(&Form::Nil);
@@ -203,11 +203,11 @@ impl<R: BufRead> JepsenReader<R> {
         let found = record.get("value").unwrap_or(&Form::Nil);
         let phase = if phase == Phase::Ok && is_try && is_false(found) { Phase::Fail } else { phase };
         if phase == Phase::Ok {
-            let (told_key, found) = match (self.keyed, found) {
+            let (completed_key, found) = match (self.keyed, found) {
                 (Some(true), Form::Nil) => (key, found),
                 (keyed, found) => self.key(stamp.line, keyed == Some(true), found)?,
             };
-            if told_key != key {
+            if completed_key != key {
                 return Err(refuse(stamp.line, "it completes a call of another key"));
             }
             who = self.named(stamp.line, process, found)?.unwrap_or(who);
@@ -230,7 +230,7 @@ impl<R: BufRead> JepsenReader<R> {
     ) -> Result<(ObjectId, &'a Form), ReadError> {
         let (name, value) = match value {
             value if !keyed => ("lock".to_owned(), value),
-            Form::List(pair) if pair.len() == 2 => (spelled(&pair[0]), &pair[1]),
+            Form::List(pair) if pair.len() == 2 => (to_text(&pair[0]), &pair[1]),
             _ => {
                 return Err(refuse(line, "here a tuple of key and value was expected, as in the first call"));
             }
@@ -289,7 +289,7 @@ impl<R: BufRead> JepsenReader<R> {
             Form::Nil => Ok(Atom::Nil),
             Form::Int(number) => Ok(Atom::Int(*number)),
             other => {
-                let word = self.words.number(&spelled(other));
+                let word = self.words.number(&to_text(other));
                 word.map(Atom::Word).ok_or_else(|| too_many(line, "values", WORDS))
             }
         }
@@ -347,14 +347,14 @@ fn tenure(value: &Form) -> Option<u64> {
     }
 }
 
-fn spelled(value: &Form) -> String {
+fn to_text(value: &Form) -> String {
     match value {
         Form::Nil => "nil".to_owned(),
         Form::Int(number) => number.to_string(),
         Form::Word(text) | Form::Text(text) => text.clone(),
-        Form::List(items) => format!("[{}]", items.iter().map(spelled).collect::<Vec<_>>().join(" ")),
+        Form::List(items) => format!("[{}]", items.iter().map(to_text).collect::<Vec<_>>().join(" ")),
         Form::Map(pairs) => {
-            let pairs = pairs.iter().map(|(key, value)| format!("{} {}", spelled(key), spelled(value)));
+            let pairs = pairs.iter().map(|(key, value)| format!("{} {}", to_text(key), to_text(value)));
             format!("{{{}}}", pairs.collect::<Vec<_>>().join(" "))
         }
     }

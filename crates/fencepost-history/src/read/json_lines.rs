@@ -44,7 +44,7 @@ pub(super) struct JsonLinesReader<R> {
 }
 
 enum LineMeaning {
-    Asks(Action),
+    Invokes(Action),
     Done(Action),
     /// The open call was refused, or its outcome is unknown.
     Ends(Phase),
@@ -97,7 +97,7 @@ impl<R: BufRead> JsonLinesReader<R> {
         caller: (HistoryOwnerId, ObjectId),
     ) -> Result<(Action, Phase, Option<Stamp>), ReadError> {
         Ok(match (meaning, self.open.entry(caller)) {
-            (LineMeaning::Asks(action), _) => {
+            (LineMeaning::Invokes(action), _) => {
                 self.open.insert(caller, (stamp, action));
                 (action, Phase::Invoke, None)
             }
@@ -127,11 +127,11 @@ fn meaning(number: u64, op: &str, line: &Line<'_>) -> Result<LineMeaning, ReadEr
         Some(mode) => return refuse(format!("there is no mode `{mode}`"), "`exclusive` or `shared`"),
     };
     Ok(match op {
-        "acquiring" => LineMeaning::Asks(acquire),
+        "acquiring" => LineMeaning::Invokes(acquire),
         "acquired" => LineMeaning::Done(acquire),
-        "releasing" => LineMeaning::Asks(Action::Release),
+        "releasing" => LineMeaning::Invokes(Action::Release),
         "released" => LineMeaning::Done(Action::Release),
-        "extending" => LineMeaning::Asks(Action::Extend),
+        "extending" => LineMeaning::Invokes(Action::Extend),
         "extended" => LineMeaning::Done(Action::Extend),
         "refused" => LineMeaning::Ends(Phase::Fail),
         "unknown" => LineMeaning::Ends(Phase::Info),
@@ -141,7 +141,7 @@ fn meaning(number: u64, op: &str, line: &Line<'_>) -> Result<LineMeaning, ReadEr
         "read" => LineMeaning::Observed(Action::GuardedRead, at_resource),
         "write" => LineMeaning::Observed(Action::GuardedWrite, at_resource),
         "charge" => LineMeaning::Observed(Action::Charge, at_resource),
-        _ => return refuse(format!("there is no op `{}`", short(op)), &format!("one of {OPS}")),
+        _ => return refuse(format!("there is no op `{}`", shortened(op)), &format!("one of {OPS}")),
     })
 }
 
@@ -149,7 +149,7 @@ fn header(number: u64, history: &str, version: Option<u64>) -> Result<(), ReadEr
     if history == "fencepost" && version == Some(VERSION) {
         return Ok(());
     }
-    let message = format!("the header names `{}` in version {version:?}", short(history));
+    let message = format!("the header names `{}` in version {version:?}", shortened(history));
     Err(ReadError::new(number, message, r#"this reads {"history": "fencepost", "version": 1}"#))
 }
 
@@ -170,7 +170,7 @@ pub(super) fn too_many(number: u64, what: &str, limit: usize) -> ReadError {
     ReadError::new(number, format!("there are more than {limit} {what}"), "give the history in parts")
 }
 
-pub(super) fn short(text: &str) -> String {
+pub(super) fn shortened(text: &str) -> String {
     let kept: String = text.chars().take(40).collect();
     if kept.len() < text.len() { kept + "…" } else { kept }
 }

@@ -15,7 +15,7 @@ impl<R: BufRead> Lines<R> {
         Lines { source, number: 0, line: Vec::new() }
     }
 
-    /// Fails if the line is too long or not UTF-8.
+    /// Returns the next line with its number; `None` at the end. Fails if it is too long or not UTF-8.
     pub fn next_line(&mut self) -> Result<Option<(u64, &str)>, ReadError> {
         self.line.clear();
         self.number += 1;

@@ -90,7 +90,7 @@ enum FormatReader<'a> {
 
 pub struct Reader<'a> {
     format: Format,
-    importer: FormatReader<'a>,
+    inner: FormatReader<'a>,
     clocks: TimeRequirements,
     newest: Option<i64>,
     /// Events that were read in advance to guess the model.
@@ -98,15 +98,15 @@ pub struct Reader<'a> {
 }
 
 /// Number of bytes that are looked at to detect the format.
-const PEEK: u64 = 4096;
+const PEEK_BYTES: u64 = 4096;
 /// Number of events that are looked at to guess the model.
-const AHEAD: usize = 1024;
+const LOOKAHEAD_EVENTS: usize = 1024;
 
 impl<'a> Reader<'a> {
-    /// If `format` is `None`, it is detected from the first bytes. Fails if that is not possible.
+    /// Starts reading a history. If `format` is `None`, it is detected from the first bytes, which may fail.
     pub fn open(mut source: impl Read + 'a, format: Option<Format>) -> Result<Reader<'a>, ReadError> {
         let mut head = Vec::new();
-        let peeked = source.by_ref().take(PEEK).read_to_end(&mut head);
+        let peeked = source.by_ref().take(PEEK_BYTES).read_to_end(&mut head);
         peeked.map_err(|error| unreadable(1, &error))?;
         let format = match format {
             Some(format) => format,
@@ -114,14 +114,14 @@ impl<'a> Reader<'a> {
         };
         let source: Source<'a> = BufReader::with_capacity(1 << 16, Box::new(Cursor::new(head).chain(source)));
         let jepsen = |records| FormatReader::Jepsen(Box::new(JepsenReader::new(records)));
-        let importer = match format {
+        let inner = match format {
             Format::Lines => FormatReader::Own(Box::new(JsonLinesReader::new(Lines::new(source)))),
             Format::Edn => jepsen(Records::Forms(Forms::new(Lexer::new(source, Syntax::Edn)))),
             Format::Json => jepsen(Records::Forms(Forms::new(Lexer::new(source, Syntax::Json)))),
             Format::Log => jepsen(Records::Log(Lines::new(source))),
         };
         let clocks = TimeRequirements::default();
-        Ok(Reader { format, importer, clocks, newest: None, ahead: VecDeque::new() })
+        Ok(Reader { format, inner, clocks, newest: None, ahead: VecDeque::new() })
     }
 
     pub fn require_times(&mut self, clocks: TimeRequirements) {
@@ -137,13 +137,14 @@ impl<'a> Reader<'a> {
     /// be read.
     pub fn is_one_clock(&mut self) -> Result<bool, ReadError> {
         self.look_ahead(|_| Some(()))?;
-        Ok(match &self.importer {
+        Ok(match &self.inner {
             FormatReader::Own(own) => own.is_one_clock,
             FormatReader::Jepsen(_) => true,
         })
     }
 
-    /// Fails at the first record that cannot be read, or whose time does not meet the requirements.
+    /// Returns the next event; `None` at the end. Fails if its record cannot be read, or if its timestamp is
+    /// missing or out of order although [`Reader::require_times`] forbids that.
     pub fn next_event(&mut self) -> Result<Option<HistoryEvent>, ReadError> {
         let event = match self.ahead.pop_front() {
             Some(event) => Some(event),
@@ -156,7 +157,7 @@ impl<'a> Reader<'a> {
     }
 
     fn read(&mut self) -> Result<Option<HistoryEvent>, ReadError> {
-        match &mut self.importer {
+        match &mut self.inner {
             FormatReader::Own(own) => own.next_event(),
             FormatReader::Jepsen(jepsen) => jepsen.next_event(),
         }
@@ -207,14 +208,14 @@ impl<'a> Reader<'a> {
 
     fn look_ahead<T>(
         &mut self,
-        mut tells: impl FnMut(&HistoryEvent) -> Option<T>,
+        mut inspect: impl FnMut(&HistoryEvent) -> Option<T>,
     ) -> Result<Option<T>, ReadError> {
-        for place in 0..AHEAD {
+        for place in 0..LOOKAHEAD_EVENTS {
             if place == self.ahead.len() {
                 let Some(event) = self.read()? else { break };
                 self.ahead.push_back(event);
             }
-            if let Some(value) = tells(&self.ahead[place]) {
+            if let Some(value) = inspect(&self.ahead[place]) {
                 return Ok(Some(value));
             }
         }
@@ -222,7 +223,7 @@ impl<'a> Reader<'a> {
     }
 
     pub fn owners(&self) -> &NameTable {
-        match &self.importer {
+        match &self.inner {
             FormatReader::Own(own) => &own.owners,
             FormatReader::Jepsen(jepsen) => &jepsen.owners,
         }
@@ -230,14 +231,14 @@ impl<'a> Reader<'a> {
 
     /// The names of locks, registers or sets.
     pub fn keys(&self) -> &NameTable {
-        match &self.importer {
+        match &self.inner {
             FormatReader::Own(own) => &own.keys,
             FormatReader::Jepsen(jepsen) => &jepsen.keys,
         }
     }
 
     pub fn skipped(&self) -> Skipped {
-        match &self.importer {
+        match &self.inner {
             FormatReader::Own(_) => Skipped::default(),
             FormatReader::Jepsen(jepsen) => jepsen.skipped,
         }
@@ -282,8 +283,8 @@ fn detect_format(head: &[u8]) -> Result<Format, ReadError> {
                 rest = &rest[1..];
             }
             Some(b'{') => break,
-            None if head.len() as u64 == PEEK => {
-                let message = format!("its first {PEEK} bytes are white space and comments");
+            None if head.len() as u64 == PEEK_BYTES => {
+                let message = format!("its first {PEEK_BYTES} bytes are white space and comments");
                 return Err(ReadError::new(1, message, "begin with an event, or with the header"));
             }
             None => {

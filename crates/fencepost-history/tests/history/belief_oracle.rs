@@ -1,23 +1,23 @@
 //! A brute-force reference check for whether two owners thought they held a lock at the same time.
 
-use super::chance::Chance;
 use super::generate::push;
+use super::random::Rng;
 use fencepost_history::{Action, CallValue, HistoryEvent, LeaseTerm, Phase, Stamp};
 use fencepost_model::Span;
 
 /// Inserts "lock lost" events at random positions.
-pub fn with_losses(events: Vec<HistoryEvent>, chance: &mut Chance) -> Vec<HistoryEvent> {
-    let mut reported: Vec<HistoryEvent> = Vec::new();
+pub fn with_losses(events: Vec<HistoryEvent>, rng: &mut Rng) -> Vec<HistoryEvent> {
+    let mut result: Vec<HistoryEvent> = Vec::new();
     let mut places: Vec<Stamp> = Vec::new();
     for event in events {
-        if chance.percent(8) {
-            push(&mut reported, event.who.0 as usize, Action::Lost, Phase::Ok, None, None, CallValue::None);
+        if rng.percent(8) {
+            push(&mut result, event.who.0 as usize, Action::Lost, Phase::Ok, None, None, CallValue::None);
         }
         let invoked = event.invoked.map(|invoked| places[invoked.n as usize]);
         let HistoryEvent { who, action, phase, token, value, .. } = event;
-        places.push(push(&mut reported, who.0 as usize, action, phase, token, invoked, value));
+        places.push(push(&mut result, who.0 as usize, action, phase, token, invoked, value));
     }
-    reported
+    result
 }
 
 struct Belief {
@@ -33,9 +33,9 @@ struct Belief {
 }
 
 /// Whether no two conflicting owners thought they held the lock at once; `None` if the log cannot decide it.
-pub fn truth(events: &[HistoryEvent], lease: LeaseTerm) -> Option<bool> {
+pub fn verdict(events: &[HistoryEvent], lease: LeaseTerm) -> Option<bool> {
     let beliefs: Vec<Belief> = events.iter().filter_map(|event| belief(events, event, lease)).collect();
-    let mut truth = Some(true);
+    let mut expected = Some(true);
     for (place, later) in beliefs.iter().enumerate() {
         for earlier in &beliefs[..place] {
             let is_apart =
@@ -49,10 +49,10 @@ pub fn truth(events: &[HistoryEvent], lease: LeaseTerm) -> Option<bool> {
             if !may_be_apart {
                 return Some(false);
             }
-            truth = None;
+            expected = None;
         }
     }
-    truth
+    expected
 }
 
 fn belief(events: &[HistoryEvent], acquired: &HistoryEvent, lease: LeaseTerm) -> Option<Belief> {

@@ -1,12 +1,12 @@
 //! Compares the checkers with their oracles.
 
 use super::generate::{Family, View, history};
-use super::{believed, elements, oracle, taken};
+use super::{belief_oracle, effect_oracle, oracle, set_oracle};
 use fencepost_history::judge::flaw::{FlawChoice, Sound};
 use fencepost_history::{HistoryEvent, HistoryJudge, HistoryVerdict, LeaseTerm};
 
 /// Whether the checker accepts the history; `None` if its verdict is unclear.
-pub fn says<F: FlawChoice>(family: &Family, events: &[HistoryEvent]) -> Option<bool> {
+pub fn checker_verdict<F: FlawChoice>(family: &Family, events: &[HistoryEvent]) -> Option<bool> {
     let report = HistoryJudge::<F>::flawed(family.rules()).judge(events);
     let opinion = match family.view {
         View::Belief => report.of("exclusive-belief"),
@@ -21,20 +21,20 @@ pub fn says<F: FlawChoice>(family: &Family, events: &[HistoryEvent]) -> Option<b
 }
 
 /// Whether the oracle accepts the history; `None` if it cannot be decided.
-pub fn truth(family: &Family, events: &[HistoryEvent]) -> Option<bool> {
+pub fn oracle_verdict(family: &Family, events: &[HistoryEvent]) -> Option<bool> {
     match family.view {
-        View::Calls => oracle::truth(family.model.parse().unwrap(), events, family.lease, family.error),
-        View::Belief => believed::truth(events, family.lease),
-        View::Effect => taken::truth(events),
-        View::Set => elements::truth(events),
+        View::Calls => oracle::verdict(family.model.parse().unwrap(), events, family.lease, family.error),
+        View::Belief => belief_oracle::verdict(events, family.lease),
+        View::Effect => effect_oracle::verdict(events),
+        View::Set => set_oracle::verdict(events),
     }
 }
 
 /// Whether the checker disagrees with the oracle. With leases or clock errors, it is allowed to answer
 /// "unclear".
-pub fn is_wrong(family: &Family, said: Option<bool>, truth: Option<bool>) -> bool {
+pub fn is_wrong(family: &Family, verdict: Option<bool>, expected: Option<bool>) -> bool {
     let may_doubt = family.lease != LeaseTerm::Never || family.error.is_some();
-    said != truth && !(said.is_none() && may_doubt)
+    verdict != expected && !(verdict.is_none() && may_doubt)
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -42,7 +42,7 @@ pub struct VerdictCounts {
     pub legal: u64,
     pub unclear: u64,
     /// The number of histories that the oracle decides but the checker does not.
-    pub timid: u64,
+    pub needlessly_unclear: u64,
 }
 
 /// Panics at the first wrong verdict, or if the checker leaves too many histories undecided.
@@ -50,19 +50,25 @@ pub fn compare(family: &Family, count: u64) -> VerdictCounts {
     let mut tally = VerdictCounts::default();
     for number in 0..count {
         let events = history(family, number);
-        let (truth, said) = (truth(family, &events), says::<Sound>(family, &events));
-        tally.legal += u64::from(truth == Some(true));
-        tally.unclear += u64::from(said.is_none());
-        tally.timid += u64::from(said.is_none() && truth.is_some());
-        let is_wrong = is_wrong(family, said, truth);
-        assert!(!is_wrong, "{} {number}: {said:?}, not {truth:?}\n{}", family.name, shown(&events));
+        let (expected, verdict) =
+            (oracle_verdict(family, &events), checker_verdict::<Sound>(family, &events));
+        tally.legal += u64::from(expected == Some(true));
+        tally.unclear += u64::from(verdict.is_none());
+        tally.needlessly_unclear += u64::from(verdict.is_none() && expected.is_some());
+        let is_wrong = is_wrong(family, verdict, expected);
+        assert!(
+            !is_wrong,
+            "{} {number}: {verdict:?}, not {expected:?}\n{}",
+            family.name,
+            format_events(&events)
+        );
     }
     let most = count / 10;
-    assert!(tally.timid <= most, "{}: undecided without need: {tally:?}", family.name);
+    assert!(tally.needlessly_unclear <= most, "{}: undecided without need: {tally:?}", family.name);
     tally
 }
 
-pub fn shown(events: &[HistoryEvent]) -> String {
+pub fn format_events(events: &[HistoryEvent]) -> String {
     let line = |event: &HistoryEvent| {
         let HistoryEvent { stamp, who, action, phase, token, tenure, value, .. } = event;
         let token = token.map(|token| format!(" token {token}")).unwrap_or_default();

@@ -1,14 +1,14 @@
 //! Corrupts files at random, and checks that readers do not panic and that each error names a line
 //! of the file.
 
-use super::chance::Chance;
+use super::random::Rng;
 use fencepost_history::read::{Format, Reader};
 use fencepost_history::{HistoryRules, LeaseTerm, Model, judge_all};
 use fencepost_model::Span;
 use std::num::NonZero;
 
 /// Valid files of each format: one that uses everything in the format, and one with a lock.
-pub const GOOD: [(&str, Format); 8] = [
+pub const VALID_FILES: [(&str, Format); 8] = [
     (
         "{\"t\": 1, \"who\": \"a\", \"op\": \"acquiring\", \"mode\": \"shared\"}\n{\"t\": 2, \"who\": \"a\", \"op\": \"granted\", \"tenure\": 1, \"token\": 9}\n{\"t\": 2, \"who\": \"a\", \"op\": \"acquired\", \"mode\": \"shared\", \"tenure\": 1}\n{\"t\": 3, \"who\": \"b\", \"op\": \"acquired\", \"token\": 4}\n{\"t\": 3, \"who\": \"a\", \"op\": \"extending\"}\n{\"t\": 4, \"who\": \"a\", \"op\": \"unknown\"}\n{\"t\": 5, \"who\": \"a\", \"op\": \"read\", \"tenure\": 2}\n{\"t\": 5, \"who\": \"a\", \"op\": \"releasing\"}\n{\"t\": 6, \"who\": \"a\", \"op\": \"ended\", \"tenure\": 1}\n{\"t\": 6, \"who\": \"a\", \"op\": \"released\"}\n{\"t\": 7, \"who\": \"b\", \"op\": \"released\"}\n",
         Format::Lines,
@@ -43,46 +43,46 @@ pub const GOOD: [(&str, Format); 8] = [
     ),
 ];
 
-fn mutilate(text: &mut Vec<u8>, chance: &mut Chance) {
-    let at = |text: &Vec<u8>, chance: &mut Chance| chance.below(text.len().max(1) as u64) as usize;
-    let place = at(text, chance);
-    const SPICE: &[u8] = b"{}[]()\"\\;#_:,\n \t\x00\xff\xc3nN-9e.";
-    match chance.below(6) {
-        _ if text.is_empty() => text.extend_from_slice(SPICE),
-        0 => text[place] = SPICE[chance.below(SPICE.len() as u64) as usize],
+fn corrupt(text: &mut Vec<u8>, rng: &mut Rng) {
+    let at = |text: &Vec<u8>, rng: &mut Rng| rng.below(text.len().max(1) as u64) as usize;
+    let place = at(text, rng);
+    const SPECIAL_BYTES: &[u8] = b"{}[]()\"\\;#_:,\n \t\x00\xff\xc3nN-9e.";
+    match rng.below(6) {
+        _ if text.is_empty() => text.extend_from_slice(SPECIAL_BYTES),
+        0 => text[place] = SPECIAL_BYTES[rng.below(SPECIAL_BYTES.len() as u64) as usize],
         1 => drop(text.remove(place)),
-        2 => text.insert(place, SPICE[chance.below(SPICE.len() as u64) as usize]),
+        2 => text.insert(place, SPECIAL_BYTES[rng.below(SPECIAL_BYTES.len() as u64) as usize]),
         3 => text.truncate(place),
         4 => {
-            let until = (place + chance.below(30) as usize).min(text.len());
+            let until = (place + rng.below(30) as usize).min(text.len());
             let piece: Vec<u8> = text[place..until].to_vec();
-            let to = at(text, chance);
+            let to = at(text, rng);
             text.splice(to..to, piece);
         }
-        _ => text[place] = chance.below(256) as u8,
+        _ => text[place] = rng.below(256) as u8,
     }
 }
 
 /// Reads and judges a corrupted file, by random rules. Returns whether it was refused.
 ///
 /// Panics if a reader or a checker does, or if the error names a line that does not exist.
-pub fn survive(format: Format, number: u64) -> bool {
-    let mut chance = Chance(number);
-    let good: Vec<&str> = GOOD.iter().filter(|(_, of)| *of == format).map(|(text, _)| *text).collect();
-    let mut text = good[chance.below(good.len() as u64) as usize].as_bytes().to_vec();
-    for _ in 0..1 + chance.below(8) {
-        mutilate(&mut text, &mut chance);
+pub fn is_corrupted_file_refused(format: Format, number: u64) -> bool {
+    let mut rng = Rng(number);
+    let good: Vec<&str> = VALID_FILES.iter().filter(|(_, of)| *of == format).map(|(text, _)| *text).collect();
+    let mut text = good[rng.below(good.len() as u64) as usize].as_bytes().to_vec();
+    for _ in 0..1 + rng.below(8) {
+        corrupt(&mut text, &mut rng);
     }
     let lines = text.split(|byte| *byte == b'\n').count() as u64;
-    let reported = chance.percent(70).then_some(format);
-    let rules = rules(&mut chance);
-    let judged = Reader::open(&text[..], reported).and_then(|mut reader| judge_all(&mut reader, rules));
+    let stated_format = rng.percent(70).then_some(format);
+    let rules = rules(&mut rng);
+    let judged = Reader::open(&text[..], stated_format).and_then(|mut reader| judge_all(&mut reader, rules));
     let Err(refusal) = judged else { return false };
     assert!((1..=lines).contains(&refusal.line), "{refusal:?} of {lines} lines: {}", text.escape_ascii());
     true
 }
 
-fn rules(chance: &mut Chance) -> HistoryRules {
+fn rules(rng: &mut Rng) -> HistoryRules {
     const MODELS: [Model; 8] = [
         Model::Mutex,
         Model::OwnedMutex,
@@ -95,11 +95,11 @@ fn rules(chance: &mut Chance) -> HistoryRules {
     ];
     const TWO: NonZero<u32> = NonZero::new(2).unwrap();
     HistoryRules {
-        lease: [LeaseTerm::Unknown, LeaseTerm::Never, LeaseTerm::Of(Span(2))][chance.below(3) as usize],
-        clock_error: chance.percent(30).then_some(Span(1)),
-        order_shows_beliefs: chance.percent(50),
-        search: chance.percent(50),
+        lease: [LeaseTerm::Unknown, LeaseTerm::Never, LeaseTerm::Of(Span(2))][rng.below(3) as usize],
+        clock_error: rng.percent(30).then_some(Span(1)),
+        order_shows_beliefs: rng.percent(50),
+        search: rng.percent(50),
         max_search_steps: 1_000,
-        ..HistoryRules::of(MODELS[chance.below(MODELS.len() as u64) as usize])
+        ..HistoryRules::of(MODELS[rng.below(MODELS.len() as u64) as usize])
     }
 }

@@ -1,31 +1,31 @@
 //! Tests that corrupted, hostile and huge files cause no panic and use little memory, and that
 //! errors name the line.
 
-use super::mutilate::{GOOD, survive};
+use super::corrupt::{VALID_FILES, is_corrupted_file_refused};
 use super::reading::events;
 use fencepost_history::read::{Format, Reader};
 use std::io::{BufReader, Read};
 
 #[test]
 fn good_files_are_read() {
-    for (text, format) in GOOD {
+    for (text, format) in VALID_FILES {
         assert!(events(text.as_bytes(), Some(format)).is_ok(), "{:?}", events(text.as_bytes(), Some(format)));
         assert_eq!(Reader::open(text.as_bytes(), None).map(|reader| reader.format()), Ok(format));
     }
 }
 
 #[test]
-fn mutilated_files_are_read_or_refused() {
+fn corrupted_files_are_read_or_refused() {
     for format in [Format::Lines, Format::Edn, Format::Json, Format::Log] {
-        let refused = (0..10_000).filter(|number| survive(format, *number)).count();
+        let refused = (0..10_000).filter(|number| is_corrupted_file_refused(format, *number)).count();
         assert!((1_000..9_990).contains(&refused), "{format:?}: {refused} of 10000 refused: too one-sided");
     }
 }
 
 fn endless(head: &str, piece: &'static [u8], bytes: u64) -> impl std::io::BufRead {
     let piece = piece.repeat(4096 / piece.len());
-    struct Again(Vec<u8>, usize);
-    impl Read for Again {
+    struct Repeating(Vec<u8>, usize);
+    impl Read for Repeating {
         fn read(&mut self, into: &mut [u8]) -> std::io::Result<usize> {
             let rest = &self.0[self.1..];
             let count = rest.len().min(into.len());
@@ -35,7 +35,7 @@ fn endless(head: &str, piece: &'static [u8], bytes: u64) -> impl std::io::BufRea
         }
     }
     let head = std::io::Cursor::new(head.as_bytes().to_vec());
-    BufReader::new(head.chain(Again(piece, 0).take(bytes)))
+    BufReader::new(head.chain(Repeating(piece, 0).take(bytes)))
 }
 
 /// Files designed to exhaust memory or overflow the stack are rejected, with the offending line number.

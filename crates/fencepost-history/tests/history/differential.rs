@@ -1,7 +1,7 @@
 //! Tests that the checkers agree with the oracle, and that every deliberate flaw in a checker is
 //! found.
 
-use super::compare::{VerdictCounts, compare, is_wrong, says, truth};
+use super::compare::{VerdictCounts, checker_verdict, compare, is_wrong, oracle_verdict};
 use super::generate::{FAMILIES, history};
 use fencepost_history::judge::flaw::{Flaw, FlawChoice, Mutant};
 
@@ -11,7 +11,7 @@ fn caught<F: FlawChoice>(limit: u64) -> Option<(&'static str, u64)> {
     (0..limit).find_map(|number| {
         FAMILIES.iter().find_map(|family| {
             let events = history(family, number);
-            is_wrong(family, says::<F>(family, &events), truth(family, &events))
+            is_wrong(family, checker_verdict::<F>(family, &events), oracle_verdict(family, &events))
                 .then_some((family.name, number))
         })
     })

@@ -1,20 +1,20 @@
 //! Random operations at a resource, and an oracle that compares every pair.
 
-use super::chance::Chance;
 use super::generate::push;
+use super::random::Rng;
 use fencepost_history::{Action, CallValue, HistoryEvent, Phase};
 
-pub fn history(chance: &mut Chance) -> Vec<HistoryEvent> {
+pub fn history(rng: &mut Rng) -> Vec<HistoryEvent> {
     let mut events = Vec::new();
-    let is_numbered = chance.percent(50);
+    let is_numbered = rng.percent(50);
     let mut newest = 1;
-    for _ in 0..3 + chance.below(5) {
-        newest += chance.below(2);
-        let action = if chance.percent(50) { Action::GuardedRead } else { Action::GuardedWrite };
-        let phase = if chance.percent(15) { Phase::Fail } else { Phase::Ok };
-        let late = if chance.percent(15) { chance.below(newest) } else { 0 };
-        let tenure = Some(newest - late).filter(|_| chance.percent(95));
-        push(&mut events, chance.below(3) as usize, action, phase, tenure, None, CallValue::None);
+    for _ in 0..3 + rng.below(5) {
+        newest += rng.below(2);
+        let action = if rng.percent(50) { Action::GuardedRead } else { Action::GuardedWrite };
+        let phase = if rng.percent(15) { Phase::Fail } else { Phase::Ok };
+        let late = if rng.percent(15) { rng.below(newest) } else { 0 };
+        let tenure = Some(newest - late).filter(|_| rng.percent(95));
+        push(&mut events, rng.below(3) as usize, action, phase, tenure, None, CallValue::None);
     }
     for event in events.iter_mut().filter(|_| is_numbered) {
         event.tenure = event.token.take();
@@ -23,7 +23,7 @@ pub fn history(chance: &mut Chance) -> Vec<HistoryEvent> {
 }
 
 /// Whether no write of an older tenure was accepted after an operation of a newer one.
-pub fn truth(events: &[HistoryEvent]) -> Option<bool> {
+pub fn verdict(events: &[HistoryEvent]) -> Option<bool> {
     let taken: Vec<&HistoryEvent> = events.iter().filter(|event| event.phase == Phase::Ok).collect();
     let order = |event: &HistoryEvent| event.tenure.or(event.token);
     let is_late = |place: usize| {

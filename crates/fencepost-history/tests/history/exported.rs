@@ -23,16 +23,16 @@ fn written_after(restarts: u16, calls: &[(u32, Call, Option<Outcome>)]) -> Strin
         ..Cast::default()
     };
     let mut events = Vec::new();
-    let mut tell = |client| {
+    let mut emit = |client| {
         let n = events.len() as u64;
         events.push(Event { n, at: Instant(n * 1_000), kind: EventKind::Client(client) });
     };
     for (op, (owner, call, outcome)) in (1..).zip(calls) {
         let (call, lock) = (*call, LockId(0));
         let tag = OpTag { owner: OwnerId(*owner), incarnation: restarts, attempt: op, op };
-        tell(ClientEvent::Invoked { tag, call, lock });
+        emit(ClientEvent::Invoked { tag, call, lock });
         if let Some(outcome) = outcome {
-            tell(ClientEvent::Returned { tag, call, lock, outcome: *outcome });
+            emit(ClientEvent::Returned { tag, call, lock, outcome: *outcome });
         }
     }
     export::edn(&Arc::new(cast), &Arc::new(fencepost_check::Rules::default()), &events)

@@ -1,8 +1,8 @@
 //! Generates small random histories that are almost correct. Both the lock and its owners occasionally
 //! misbehave. Then some tokens are swapped or repeated, and some outcomes are lost.
 
-use super::chance::Chance;
-use super::{believed, elements, taken};
+use super::random::Rng;
+use super::{belief_oracle, effect_oracle, set_oracle};
 use fencepost_history::{
     Action, Atom, CallValue, HistoryEvent, HistoryOwnerId, HistoryRules, LeaseTerm, Model, ObjectId, Phase,
     Stamp,
@@ -18,7 +18,7 @@ pub struct Family {
     /// Largest difference between two clocks, in nanoseconds.
     pub error: Option<u64>,
     /// Whether owners make further calls after an unknown outcome.
-    pub outlives: bool,
+    pub continues_after_unknown: bool,
     pub view: View,
 }
 
@@ -36,11 +36,18 @@ pub enum View {
 }
 
 const fn family(name: &'static str, model: &'static str) -> Family {
-    Family { name, model, lease: LeaseTerm::Never, error: None, outlives: false, view: View::Calls }
+    Family {
+        name,
+        model,
+        lease: LeaseTerm::Never,
+        error: None,
+        continues_after_unknown: false,
+        view: View::Calls,
+    }
 }
 
-const fn outliving(name: &'static str, model: &'static str) -> Family {
-    Family { outlives: true, ..family(name, model) }
+const fn continuing(name: &'static str, model: &'static str) -> Family {
+    Family { continues_after_unknown: true, ..family(name, model) }
 }
 
 const fn leased(name: &'static str, model: &'static str, lease: LeaseTerm, error: Option<u64>) -> Family {
@@ -69,11 +76,11 @@ pub const FAMILIES: &[Family] = &[
     leased("owned-mutex, clocks off", "owned-mutex", LeaseTerm::Never, Some(25)),
     leased("rw, clocks off", "rw", LeaseTerm::Never, Some(25)),
     leased("owned-mutex, lease, clocks off", "owned-mutex", of(65), Some(25)),
-    outliving("fenced, owners go on", "fenced"),
-    outliving("reentrant, owners go on", "reentrant-fenced:2"),
-    outliving("semaphore, owners go on", "semaphore:2"),
-    outliving("rw, owners go on", "rw"),
-    Family { lease: LeaseTerm::Unknown, ..outliving("fenced, lease unknown, go on", "fenced") },
+    continuing("fenced, owners go on", "fenced"),
+    continuing("reentrant, owners go on", "reentrant-fenced:2"),
+    continuing("semaphore, owners go on", "semaphore:2"),
+    continuing("rw, owners go on", "rw"),
+    Family { lease: LeaseTerm::Unknown, ..continuing("fenced, lease unknown, go on", "fenced") },
     Family { view: View::Belief, ..family("belief", "owned-mutex") },
     Family { view: View::Belief, ..family("belief, rw", "rw") },
     Family { view: View::Belief, ..leased("belief, lease", "fenced", of(60), None) },
@@ -88,7 +95,7 @@ impl Family {
             lease: self.lease,
             clock_error: self.error.map(Span),
             order_shows_beliefs: self.view == View::Belief,
-            search: self.outlives,
+            search: self.continues_after_unknown,
             ..HistoryRules::of(self.model.parse().unwrap())
         }
     }
@@ -112,27 +119,27 @@ struct Service {
 
 pub fn history(family: &Family, number: u64) -> Vec<HistoryEvent> {
     let model: Model = family.model.parse().unwrap();
-    let mut chance = Chance(number.wrapping_mul(0xD134_2543_DE82_EF95) ^ family.name.len() as u64);
+    let mut rng = Rng(number.wrapping_mul(0xD134_2543_DE82_EF95) ^ family.name.len() as u64);
     match family.view {
-        View::Calls => calls(model, family, &mut chance),
-        View::Belief => believed::with_losses(calls(model, family, &mut chance), &mut chance),
-        View::Effect => taken::history(&mut chance),
-        View::Set => elements::history(&mut chance),
+        View::Calls => calls(model, family, &mut rng),
+        View::Belief => belief_oracle::with_losses(calls(model, family, &mut rng), &mut rng),
+        View::Effect => effect_oracle::history(&mut rng),
+        View::Set => set_oracle::history(&mut rng),
     }
 }
 
-fn calls(model: Model, family: &Family, chance: &mut Chance) -> Vec<HistoryEvent> {
-    let owners = 2 + chance.below(2) as usize;
+fn calls(model: Model, family: &Family, rng: &mut Rng) -> Vec<HistoryEvent> {
+    let owners = 2 + rng.below(2) as usize;
     let mut service = Service::default();
     let mut open: Vec<Option<Open>> = (0..owners).map(|_| None).collect();
     let mut silent = vec![false; owners];
     let mut events: Vec<HistoryEvent> = Vec::new();
-    let calls = 3 + chance.below(6);
+    let calls = 3 + rng.below(6);
     let mut made = 0;
     for _ in 0..80 {
-        let who = chance.below(owners as u64) as usize;
+        let who = rng.below(owners as u64) as usize;
         // Occasionally expire a lease without logging it.
-        if family.lease != LeaseTerm::Never && chance.percent(3) {
+        if family.lease != LeaseTerm::Never && rng.percent(3) {
             service.has[who] = 0;
         }
         if silent[who] {
@@ -142,25 +149,25 @@ fn calls(model: Model, family: &Family, chance: &mut Chance) -> Vec<HistoryEvent
             None if made == calls => {}
             None => {
                 made += 1;
-                let action = wanted(model, family, &service, who, chance);
-                let value = argument(action, chance);
+                let action = choose_action(model, family, &service, who, rng);
+                let value = argument(action, rng);
                 let asked = push(&mut events, who, action, Phase::Invoke, None, None, value.clone());
                 open[who] = Some(Open { asked, action, value, outcome: None });
             }
             Some(call) if call.outcome.is_none() => {
-                let outcome = service.serve(model, who, call.action, &call.value, chance);
-                if outcome.0 == Phase::Ok || chance.percent(40) {
+                let outcome = service.serve(model, who, call.action, &call.value, rng);
+                if outcome.0 == Phase::Ok || rng.percent(40) {
                     call.outcome = Some(outcome);
                 }
             }
             Some(_) => {
                 let Open { asked, action, value, outcome } = open[who].take().unwrap();
                 let (mut phase, mut token, mut result) = outcome.unwrap();
-                if chance.percent(15) {
+                if rng.percent(15) {
                     (phase, token, result) = (Phase::Info, None, value);
-                    silent[who] = !family.outlives;
+                    silent[who] = !family.continues_after_unknown;
                     // Sometimes omit the call's completion, as if the process had crashed.
-                    if chance.percent(30) && !family.outlives {
+                    if rng.percent(30) && !family.continues_after_unknown {
                         continue;
                     }
                 }
@@ -168,28 +175,28 @@ fn calls(model: Model, family: &Family, chance: &mut Chance) -> Vec<HistoryEvent
             }
         }
     }
-    spoil(&mut events, chance);
+    corrupt_tokens(&mut events, rng);
     events
 }
 
-fn wanted(model: Model, family: &Family, service: &Service, who: usize, chance: &mut Chance) -> Action {
+fn choose_action(model: Model, family: &Family, service: &Service, who: usize, rng: &mut Rng) -> Action {
     if model == Model::CasRegister {
-        return [Action::Read, Action::Write, Action::Cas][chance.below(3) as usize];
+        return [Action::Read, Action::Write, Action::Cas][rng.below(3) as usize];
     }
     let acquire = match model {
-        Model::Rw if chance.percent(50) => Action::AcquireShared,
+        Model::Rw if rng.percent(50) => Action::AcquireShared,
         _ => Action::Acquire,
     };
-    if family.lease != LeaseTerm::Never && service.has[who] != 0 && chance.percent(25) {
+    if family.lease != LeaseTerm::Never && service.has[who] != 0 && rng.percent(25) {
         return Action::Extend;
     }
     let sensible = if service.has[who] != 0 { Action::Release } else { acquire };
     let other = if sensible == Action::Release { acquire } else { Action::Release };
-    if chance.percent(80) { sensible } else { other }
+    if rng.percent(80) { sensible } else { other }
 }
 
-fn argument(action: Action, chance: &mut Chance) -> CallValue {
-    let mut number = || Atom::Int(chance.below(3) as i64);
+fn argument(action: Action, rng: &mut Rng) -> CallValue {
+    let mut number = || Atom::Int(rng.below(3) as i64);
     match action {
         Action::Write => CallValue::One(number()),
         Action::Cas => CallValue::Pair(number(), number()),
@@ -221,9 +228,9 @@ impl Service {
         who: usize,
         action: Action,
         value: &CallValue,
-        chance: &mut Chance,
+        rng: &mut Rng,
     ) -> (Phase, Option<u64>, CallValue) {
-        let errs = chance.percent(8);
+        let misbehaves = rng.percent(8);
         let done = |token| (Phase::Ok, token, value.clone());
         let refused = (Phase::Fail, None, value.clone());
         let others = |wanted: i64| {
@@ -240,7 +247,7 @@ impl Service {
                     Model::Reentrant(_) | Model::ReentrantFenced(_) => (others(1) == 0, self.has[who] < 2),
                     _ => (others(sign) == 0, self.has[who] == 0),
                 };
-                if !(errs || room && mine) {
+                if !(misbehaves || room && mine) {
                     return refused;
                 }
                 if self.has[who] == 0 {
@@ -248,7 +255,7 @@ impl Service {
                     self.given[who] = self.token;
                 }
                 self.has[who] += sign;
-                let fenced = matches!(model, Model::Fenced | Model::ReentrantFenced(_)) && chance.percent(95);
+                let fenced = matches!(model, Model::Fenced | Model::ReentrantFenced(_)) && rng.percent(95);
                 done(fenced.then_some(self.given[who]))
             }
             Action::Release => {
@@ -258,14 +265,14 @@ impl Service {
                 } else {
                     who
                 };
-                if self.has[holder] == 0 && !errs || chance.percent(5) {
+                if self.has[holder] == 0 && !misbehaves || rng.percent(5) {
                     return refused;
                 }
                 self.has[holder] -= self.has[holder].signum();
                 done(None)
             }
-            Action::Extend if self.has[who] != 0 || errs => done(None),
-            Action::Read if errs => (Phase::Ok, None, CallValue::One(Atom::Int(chance.below(3) as i64))),
+            Action::Extend if self.has[who] != 0 || misbehaves => done(None),
+            Action::Read if misbehaves => (Phase::Ok, None, CallValue::One(Atom::Int(rng.below(3) as i64))),
             Action::Read => (Phase::Ok, None, CallValue::One(self.register)),
             Action::Write => {
                 let CallValue::One(new) = value else { return refused };
@@ -274,7 +281,7 @@ impl Service {
             }
             Action::Cas => {
                 let CallValue::Pair(old, new) = value else { return refused };
-                if self.register != *old && !errs {
+                if self.register != *old && !misbehaves {
                     return refused;
                 }
                 self.register = *new;
@@ -286,14 +293,14 @@ impl Service {
 }
 
 /// Sometimes swaps two tokens, or repeats one.
-fn spoil(events: &mut [HistoryEvent], chance: &mut Chance) {
+fn corrupt_tokens(events: &mut [HistoryEvent], rng: &mut Rng) {
     let tokens: Vec<usize> = (0..events.len()).filter(|place| events[*place].token.is_some()).collect();
-    if tokens.len() < 2 || !chance.percent(25) {
+    if tokens.len() < 2 || !rng.percent(25) {
         return;
     }
-    let first = tokens[chance.below(tokens.len() as u64) as usize];
-    let second = tokens[chance.below(tokens.len() as u64) as usize];
-    if chance.percent(50) {
+    let first = tokens[rng.below(tokens.len() as u64) as usize];
+    let second = tokens[rng.below(tokens.len() as u64) as usize];
+    if rng.percent(50) {
         let token = events[first].token;
         events[first].token = std::mem::replace(&mut events[second].token, token);
     } else {

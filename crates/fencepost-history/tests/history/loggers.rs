@@ -81,7 +81,7 @@ fn java() {
 }
 
 #[test]
-fn go() {
+fn search() {
     let folder = scratch("go");
     std::fs::create_dir(folder.join("fencepostlog")).unwrap();
     std::fs::copy(loggers().join("fencepostlog.go"), folder.join("fencepostlog/log.go")).unwrap();

@@ -1,18 +1,18 @@
 //! Tests for judging histories: the checkers against an exhaustive search, the readers against
 //! corrupted files, and the loggers for other languages.
 
-mod believed;
-mod chance;
+mod belief_oracle;
 mod compare;
+mod corrupt;
+mod corrupted;
 mod differential;
-mod elements;
+mod effect_oracle;
+mod exported;
 mod generate;
-mod lasting;
 mod loggers;
-mod mutilate;
-mod mutilated;
+mod long_histories;
 mod oracle;
+mod random;
 mod readers;
 mod reading;
-mod taken;
-mod written;
+mod set_oracle;

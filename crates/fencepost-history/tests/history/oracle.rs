@@ -32,16 +32,16 @@ enum Kind {
 
 /// Whether some order of the calls is legal. `None` if that depends on an unknown lease, or on
 /// clocks that may be off by `error`.
-pub fn truth(model: Model, events: &[HistoryEvent], lease: LeaseTerm, error: Option<u64>) -> Option<bool> {
+pub fn verdict(model: Model, events: &[HistoryEvent], lease: LeaseTerm, error: Option<u64>) -> Option<bool> {
     let Some(error) = error else { return at_these_times(model, events, lease) };
     let shifts = [-(error as i64) / 2, 0, error.div_ceil(2) as i64];
-    let mut truths = BTreeSet::new();
+    let mut verdicts = BTreeSet::new();
     for number in 0..27 {
         let shift =
             |who: HistoryOwnerId| shifts[[number % 3, number / 3 % 3, number / 9][who.0 as usize % 3]];
-        truths.insert(at_these_times(model, &retimed(events, shift), lease));
+        verdicts.insert(at_these_times(model, &retimed(events, shift), lease));
     }
-    if truths.len() == 1 { truths.pop_first().flatten() } else { None }
+    if verdicts.len() == 1 { verdicts.pop_first().flatten() } else { None }
 }
 
 fn at_these_times(model: Model, events: &[HistoryEvent], lease: LeaseTerm) -> Option<bool> {
@@ -93,7 +93,7 @@ fn is_linearizable(model: Model, events: &[HistoryEvent], expiry: Expiry) -> boo
     }
     let mut seen = BTreeSet::new();
     let state = State { holder: -1, count: 0, token: 0, largest: 0, acquired: usize::MAX, many: [0; 8] };
-    go(model, &ops, 0, state, &mut seen)
+    search(model, &ops, 0, state, &mut seen)
 }
 
 fn number(atom: Atom) -> i64 {
@@ -183,7 +183,7 @@ struct State {
     many: [i64; 8],
 }
 
-fn go(model: Model, ops: &[Op], done: u64, state: State, seen: &mut BTreeSet<(u64, State)>) -> bool {
+fn search(model: Model, ops: &[Op], done: u64, state: State, seen: &mut BTreeSet<(u64, State)>) -> bool {
     let is_left = |place: usize| done & (1 << place) == 0;
     let left = || (0..ops.len()).filter(|place| is_left(*place));
     if left().all(|place| ops[place].until == u64::MAX) {
@@ -195,7 +195,7 @@ fn go(model: Model, ops: &[Op], done: u64, state: State, seen: &mut BTreeSet<(u6
     let soonest = left().map(|place| ops[place].until).min().unwrap_or(u64::MAX);
     left().filter(|place| ops[*place].from < soonest || ops[*place].until == soonest).any(|place| {
         let next = apply(model, ops, done, state, place);
-        next.is_some_and(|next| go(model, ops, done | 1 << place, next, seen))
+        next.is_some_and(|next| search(model, ops, done | 1 << place, next, seen))
     })
 }
 

@@ -1,7 +1,7 @@
 //! Random histories of sets that lose elements, and an oracle for them.
 
-use super::chance::Chance;
 use super::generate::push;
+use super::random::Rng;
 use fencepost_history::{Action, Atom, CallValue, HistoryEvent, Phase, Stamp};
 
 struct Open {
@@ -11,18 +11,18 @@ struct Open {
     seen: Option<Vec<Atom>>,
 }
 
-pub fn history(chance: &mut Chance) -> Vec<HistoryEvent> {
+pub fn history(rng: &mut Rng) -> Vec<HistoryEvent> {
     let mut events: Vec<HistoryEvent> = Vec::new();
     let mut set: Vec<Atom> = Vec::new();
     let mut open: [Option<Open>; 3] = [None, None, None];
-    let (mut made, calls, mut next) = (0, 4 + chance.below(6), 0);
+    let (mut made, calls, mut next) = (0, 4 + rng.below(6), 0);
     for _ in 0..60 {
-        let who = chance.below(3) as usize;
+        let who = rng.below(3) as usize;
         match open[who].take() {
             None if made == calls => {}
             None => {
                 made += 1;
-                let (action, value) = if chance.percent(45) {
+                let (action, value) = if rng.percent(45) {
                     next += 1;
                     (Action::Add, CallValue::One(Atom::Int(next)))
                 } else {
@@ -38,9 +38,9 @@ pub fn history(chance: &mut Chance) -> Vec<HistoryEvent> {
                 // Sometimes inject a bug: an element disappears, permanently or for this read only, or
                 // appears twice.
                 let mut seen = set.clone();
-                if !seen.is_empty() && chance.percent(12) {
-                    let place = chance.below(seen.len() as u64) as usize;
-                    match chance.below(3) {
+                if !seen.is_empty() && rng.percent(12) {
+                    let place = rng.below(seen.len() as u64) as usize;
+                    match rng.below(3) {
                         0 => drop(set.remove(place)),
                         1 => drop(seen.remove(place)),
                         _ => seen.push(seen[place]),
@@ -50,7 +50,7 @@ pub fn history(chance: &mut Chance) -> Vec<HistoryEvent> {
             }
             Some(Open { asked, action, value, seen: Some(seen) }) => {
                 let phase = [Phase::Ok, Phase::Ok, Phase::Ok, Phase::Ok, Phase::Fail, Phase::Info]
-                    [chance.below(6) as usize];
+                    [rng.below(6) as usize];
                 let reported = match (action, phase) {
                     (Action::Read, Phase::Ok) => CallValue::Many(seen.into()),
                     _ => value,
@@ -64,7 +64,7 @@ pub fn history(chance: &mut Chance) -> Vec<HistoryEvent> {
 
 /// Whether no read missed an element known to be in the set, or returned one twice. `None` if the last read
 /// saw no element.
-pub fn truth(events: &[HistoryEvent]) -> Option<bool> {
+pub fn verdict(events: &[HistoryEvent]) -> Option<bool> {
     let reads: Vec<(u64, u64, &[Atom])> = events
         .iter()
         .filter_map(|event| match (event.action, event.phase, &event.value) {

@@ -35,7 +35,7 @@ mod token;
 use super::fencing::Fencing;
 use super::flaw::{Flaw, FlawChoice};
 use super::owner_table::OwnerTable;
-use super::tenure_state::{End, LeaseState, Owner, Tenure, ran_out, renewal};
+use super::tenure_state::{End, LeaseState, Owner, Tenure, lease_state, renewal};
 use crate::{
     Action, CitedEvent, CounterExample, HistoryEvent, HistoryOwnerId, HistoryRules, HistoryVerdict,
     LeaseTerm, ObjectId, Phase, PropertyVerdict, Stamp, Uncertainty, ViolationKind,
@@ -85,14 +85,14 @@ impl<F: FlawChoice> Tenures<F> {
         let owner = self.owners.of(event.who);
         match (event.phase, event.invoked) {
             (Phase::Invoke, _) => {
-                owner.went_on |= owner.open > 0 || owner.unknown;
+                owner.has_overlapping_calls |= owner.open > 0 || owner.unknown;
                 owner.open += 1;
             }
             (_, Some(_)) => owner.open = owner.open.saturating_sub(1),
             // A "lock lost" notification is not a call, so it does not affect the tracking of concurrent
             // calls.
             (_, None) if event.action == Action::Lost => {}
-            (_, None) => owner.went_on |= owner.open > 0 || owner.unknown,
+            (_, None) => owner.has_overlapping_calls |= owner.open > 0 || owner.unknown,
         }
         owner.unknown |= event.phase == Phase::Info;
         match (event.action, event.phase) {
@@ -100,10 +100,12 @@ impl<F: FlawChoice> Tenures<F> {
             (Action::Acquire, Phase::Info) if F::has(Flaw::UnknownAcquireTakes) => self.acquired(event),
             (Action::Release, Phase::Invoke) => self.releasing(event),
             (Action::Release, Phase::Ok) => self.released(event),
-            (Action::Release, Phase::Info) if F::has(Flaw::UnknownReleaseEndsNothing) => self.kept(event.who),
+            (Action::Release, Phase::Info) if F::has(Flaw::UnknownReleaseEndsNothing) => {
+                self.release_refused(event.who)
+            }
             (Action::Release, Phase::Info) => self.released(event),
             (Action::Release, Phase::Fail) if F::has(Flaw::RefusedReleaseEnds) => self.released(event),
-            (Action::Release, Phase::Fail) => self.kept(event.who),
+            (Action::Release, Phase::Fail) => self.release_refused(event.who),
             (Action::Extend, Phase::Ok) => self.extended(event),
             (Action::Lost, Phase::Ok) => self.lost(event),
             _ => {}
@@ -111,7 +113,7 @@ impl<F: FlawChoice> Tenures<F> {
     }
 
     fn acquired(&mut self, event: &HistoryEvent) {
-        if self.taken_again(event) {
+        if self.try_reentry(event) {
             return;
         }
         let shared =
@@ -130,10 +132,10 @@ impl<F: FlawChoice> Tenures<F> {
             overlaps_with: Vec::new(),
             possible_violations: Vec::new(),
         };
-        match self.ran(&tenure, event.stamp) {
-            LeaseState::Out => return self.acquired_late(event, tenure),
+        match self.lease_state(&tenure, event.stamp) {
+            LeaseState::Expired => return self.acquired_late(event, tenure),
             LeaseState::Unknown => tenure.late = true,
-            LeaseState::On => {}
+            LeaseState::Running => {}
         }
         let mut place = 0;
         while let Some(who) = self.live.get(place).copied() {
@@ -143,11 +145,11 @@ impl<F: FlawChoice> Tenures<F> {
                 place += 1;
             }
         }
-        self.ended_just_before(event, shared);
-        self.new_token(event, &mut tenure);
+        self.check_recent_ends(event, shared);
+        self.check_new_token(event, &mut tenure);
         let owner = self.owners.of(event.who);
         owner.tenure = Some(Box::new(tenure));
-        owner.reported = false;
+        owner.was_told_of_loss = false;
         self.live.push(event.who);
     }
 
@@ -155,13 +157,13 @@ impl<F: FlawChoice> Tenures<F> {
     /// overlap is uncertain, because this tenure may already have expired.
     fn acquired_late(&mut self, event: &HistoryEvent, mut tenure: Tenure) {
         tenure.late = true;
-        self.ended_just_before(event, tenure.shared);
+        self.check_recent_ends(event, tenure.shared);
         let others = self.live.iter().filter(|who| **who != event.who);
-        let mut standing = others.filter_map(|who| self.owners.get(*who)?.tenure.as_ref());
+        let mut holders = others.filter_map(|who| self.owners.get(*who)?.tenure.as_ref());
         // Find a conflicting tenure. Expired ones count because they may still be extended, and those being
         // released because the release may fail.
-        let beside = standing.find(|other| !(tenure.shared && other.shared));
-        if let Some(other) = beside {
+        let overlapping = holders.find(|other| !(tenure.shared && other.shared));
+        if let Some(other) = overlapping {
             let example =
                 CounterExample::overlap(event.key, false, None, vec![other.acquired, tenure.acquired]);
             self.grant.keep_worse(HistoryVerdict::Unclear(Uncertainty::Possible(example)));
@@ -170,8 +172,8 @@ impl<F: FlawChoice> Tenures<F> {
             && let Some(bad) = self.fencing.next::<F>(event)
         {
             let example = bad.example(event.key);
-            self.fencing.say(match bad.is_ordered {
-                true => self.sure(&[event.who], example),
+            self.fencing.record(match bad.is_ordered {
+                true => self.violation_by(&[event.who], example),
                 false => HistoryVerdict::Unclear(Uncertainty::Possible(example)),
             });
         }
@@ -181,14 +183,14 @@ impl<F: FlawChoice> Tenures<F> {
     }
 
     /// Handles an acquire by an owner that already holds the lock. Returns whether re-entry is allowed.
-    fn taken_again(&mut self, event: &HistoryEvent) -> bool {
+    fn try_reentry(&mut self, event: &HistoryEvent) -> bool {
         let Some(mut tenure) = self.owners.of(event.who).tenure.take() else { return false };
         let depth = self.kind.depth + u32::from(F::has(Flaw::OneTooDeep));
-        let ran = self.ran(&tenure, event.stamp);
-        if tenure.count < depth && ran != LeaseState::Out {
+        let lease_state = self.lease_state(&tenure, event.stamp);
+        if tenure.count < depth && lease_state != LeaseState::Expired {
             tenure.count += 1;
             tenure.renewed = renewal::<F>(event).or(tenure.renewed);
-            self.inner_token(&mut tenure, event);
+            self.check_reentry_token(&mut tenure, event);
             self.owners.of(event.who).tenure = Some(tenure);
             return true;
         }
@@ -198,15 +200,15 @@ impl<F: FlawChoice> Tenures<F> {
             story: ViolationKind::TakenAgain,
             events: vec![tenure.acquired, CitedEvent::of(event)],
         };
-        let opinion = match (self.rules.lease, ran) {
-            (_, LeaseState::Out) => HistoryVerdict::Holds,
+        let opinion = match (self.rules.lease, lease_state) {
+            (_, LeaseState::Expired) => HistoryVerdict::Holds,
             (LeaseTerm::Unknown, _) | (_, LeaseState::Unknown) => {
                 HistoryVerdict::Unclear(Uncertainty::SilentOwner(again))
             }
-            _ => self.sure(&[event.who], again),
+            _ => self.violation_by(&[event.who], again),
         };
         self.grant.keep_worse(opinion);
-        self.settle(event.key, &tenure, End::Silent);
+        self.judge_ended(event.key, &tenure, End::Silent);
         false
     }
 
@@ -217,7 +219,7 @@ impl<F: FlawChoice> Tenures<F> {
         }
     }
 
-    fn kept(&mut self, who: HistoryOwnerId) {
+    fn release_refused(&mut self, who: HistoryOwnerId) {
         if let Some(tenure) = &mut self.owners.of(who).tenure {
             tenure.releasing = None;
         }
@@ -226,7 +228,7 @@ impl<F: FlawChoice> Tenures<F> {
     fn released(&mut self, event: &HistoryEvent) {
         let owner = self.owners.of(event.who);
         let Some(mut tenure) = owner.tenure.take() else {
-            if event.phase == Phase::Ok && !owner.reported && !F::has(Flaw::ForgivesReleases) {
+            if event.phase == Phase::Ok && !owner.was_told_of_loss && !F::has(Flaw::ForgivesReleases) {
                 self.not_held(event);
             }
             return;
@@ -243,9 +245,9 @@ impl<F: FlawChoice> Tenures<F> {
                 End::Released(tenure.releasing.unwrap_or(invoked))
             }
             Some(invoked) => End::Tried(tenure.releasing.unwrap_or(invoked)),
-            None => End::Bare(event.stamp),
+            None => End::ReturnOnly(event.stamp),
         };
-        self.settle(event.key, &tenure, end);
+        self.judge_ended(event.key, &tenure, end);
     }
 
     fn extended(&mut self, event: &HistoryEvent) {
@@ -262,45 +264,46 @@ impl<F: FlawChoice> Tenures<F> {
         if matches!(rules.lease, LeaseTerm::Of(_)) {
             let renewed = tenure.renewed;
             for intruder in tenure.intruder.iter_mut().chain(&mut tenure.second) {
-                intruder.ran = match ran_out(&rules, renewed, intruder.acquired.stamp) {
-                    LeaseState::On if intruder.late => LeaseState::Unknown,
-                    ran => ran,
+                intruder.lease_state = match lease_state(&rules, renewed, intruder.acquired.stamp) {
+                    LeaseState::Running if intruder.late => LeaseState::Unknown,
+                    lease_state => lease_state,
                 };
             }
         }
         if rules.lease != LeaseTerm::Unknown {
             return;
         }
-        let (charges, beside) =
+        let (suspected, overlapping) =
             (std::mem::take(&mut tenure.possible_violations), std::mem::take(&mut tenure.overlaps_with));
-        let reported = tenure.clone();
-        self.confirm(&reported.acquired, charges, &beside);
-        if reported.intruder.is_some_and(|intruder| intruder.acquired.stamp.n < asked.n) {
-            self.settle(event.key, &reported, End::Released(asked));
+        let extended = tenure.clone();
+        self.confirm(&extended.acquired, suspected, &overlapping);
+        if extended.intruder.is_some_and(|intruder| intruder.acquired.stamp.n < asked.n) {
+            self.judge_ended(event.key, &extended, End::Released(asked));
         }
     }
 
     fn not_held(&mut self, event: &HistoryEvent) {
-        self.ownership.keep_worse(self.sure(&[event.who], CounterExample::not_held(event)));
+        self.ownership.keep_worse(self.violation_by(&[event.who], CounterExample::not_held(event)));
     }
 
     fn lost(&mut self, event: &HistoryEvent) {
         let owner = self.owners.of(event.who);
-        owner.reported = true;
+        owner.was_told_of_loss = true;
         let Some(tenure) = owner.tenure.take() else { return };
         self.live.retain(|who| *who != event.who);
-        self.settle(event.key, &tenure, End::Lost(event.stamp));
+        self.judge_ended(event.key, &tenure, End::Lost(event.stamp));
     }
 
     /// Returns a violation, unless one of these owners made further calls after an unknown outcome. Then only
     /// the full search can decide.
-    fn sure(&self, who: &[HistoryOwnerId], example: CounterExample) -> HistoryVerdict {
-        let outlived = who.iter().any(|who| self.owners.get(*who).is_some_and(|owner| owner.went_on));
-        example.verdict(outlived, Uncertainty::NeedsSearch)
+    fn violation_by(&self, who: &[HistoryOwnerId], example: CounterExample) -> HistoryVerdict {
+        let has_overlapping_calls =
+            who.iter().any(|who| self.owners.get(*who).is_some_and(|owner| owner.has_overlapping_calls));
+        example.verdict(has_overlapping_calls, Uncertainty::NeedsSearch)
     }
 
-    fn ran(&self, tenure: &Tenure, now: Stamp) -> LeaseState {
-        ran_out(&self.rules, tenure.renewed, now)
+    fn lease_state(&self, tenure: &Tenure, now: Stamp) -> LeaseState {
+        lease_state(&self.rules, tenure.renewed, now)
     }
 
     pub fn finish(mut self, key: ObjectId) -> Vec<PropertyVerdict> {
@@ -315,7 +318,7 @@ impl<F: FlawChoice> Tenures<F> {
                 Some(stamp) => End::Tried(stamp),
                 None => End::Silent,
             };
-            self.settle(key, &tenure, end);
+            self.judge_ended(key, &tenure, end);
         }
         let mut rows =
             vec![PropertyVerdict { property: property_name::EXCLUSIVE_GRANT, opinion: self.grant }];

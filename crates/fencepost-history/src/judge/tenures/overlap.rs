@@ -7,8 +7,8 @@
 
 use super::super::flaw::{Flaw, FlawChoice};
 use super::super::tenure_state::{
-    End, Intruder, LeaseState, PossibleViolation, Tenure, ending, is_surely_between, nearly, ran_out, span,
-    within,
+    End, Intruder, LeaseState, PossibleViolation, Tenure, cited_end, is_surely_between,
+    is_within_clock_error, lease_state, may_be_reversed, span,
 };
 use super::Tenures;
 use crate::{
@@ -30,21 +30,22 @@ impl<F: FlawChoice> Tenures<F> {
         if new.shared && tenure.shared {
             return false;
         }
-        let ran = match ran_out(&rules, tenure.renewed, event.stamp) {
-            LeaseState::On if new.late => LeaseState::Unknown,
-            ran => ran,
+        let lease_state = match lease_state(&rules, tenure.renewed, event.stamp) {
+            LeaseState::Running if new.late => LeaseState::Unknown,
+            lease_state => lease_state,
         };
         let asked = event.invoked.unwrap_or(event.stamp);
         let is_later = rules.lease != LeaseTerm::Unknown || asked.n > tenure.acquired.stamp.n;
-        let intruder = Intruder { acquired: new.acquired, ran, late: new.late, is_later };
+        let intruder = Intruder { acquired: new.acquired, lease_state, late: new.late, is_later };
         if !is_later {
             new.overlaps_with.push(who);
         }
         // Two acquires within the clock error of each other are only weak evidence of an overlap, so prefer a
         // later acquire as evidence.
         let began = tenure.acquired.stamp;
-        let is_weak =
-            |intruder: &Intruder| rules.error() > 0 && within(began, intruder.acquired.stamp, rules.error());
+        let is_weak = |intruder: &Intruder| {
+            rules.error() > 0 && may_be_reversed(began, intruder.acquired.stamp, rules.error())
+        };
         let place = if tenure.intruder.is_none() { &mut tenure.intruder } else { &mut tenure.second };
         if place.as_ref().is_none_or(is_weak) {
             *place = Some(intruder);
@@ -58,20 +59,20 @@ impl<F: FlawChoice> Tenures<F> {
     pub(super) fn confirm(
         &mut self,
         acquired: &CitedEvent,
-        charges: Vec<PossibleViolation>,
-        beside: &[HistoryOwnerId],
+        suspected: Vec<PossibleViolation>,
+        overlapping: &[HistoryOwnerId],
     ) {
-        for charge in charges {
-            match charge {
+        for violation in suspected {
+            match violation {
                 PossibleViolation::Grant(example) => {
-                    self.grant.keep_worse(self.sure(&[example.events[0].who, acquired.who], example))
+                    self.grant.keep_worse(self.violation_by(&[example.events[0].who, acquired.who], example))
                 }
                 PossibleViolation::Token(example) => {
-                    self.fencing.say(self.sure(&[example.events[0].who, acquired.who], example))
+                    self.fencing.record(self.violation_by(&[example.events[0].who, acquired.who], example))
                 }
             }
         }
-        for who in beside {
+        for who in overlapping {
             if let Some(tenure) = &mut self.owners.of(*who).tenure
                 && let Some(intruder) = &mut tenure.intruder
                 && intruder.acquired.stamp == acquired.stamp
@@ -82,49 +83,49 @@ impl<F: FlawChoice> Tenures<F> {
     }
 
     /// Judges a tenure that has ended against those that began while it was open.
-    pub(super) fn settle(&mut self, key: ObjectId, tenure: &Tenure, end: End) {
+    pub(super) fn judge_ended(&mut self, key: ObjectId, tenure: &Tenure, end: End) {
         if let End::Released(_) = end {
             self.confirm(&tenure.acquired, tenure.possible_violations.clone(), &tenure.overlaps_with);
         } else {
-            for charge in tenure.possible_violations.iter().cloned() {
-                match charge {
+            for violation in tenure.possible_violations.iter().cloned() {
+                match violation {
                     PossibleViolation::Grant(example) => {
                         self.grant.keep_worse(HistoryVerdict::Unclear(Uncertainty::SilentOwner(example)));
                     }
                     PossibleViolation::Token(example) => {
-                        self.fencing.say(HistoryVerdict::Unclear(Uncertainty::Possible(example)));
+                        self.fencing.record(HistoryVerdict::Unclear(Uncertainty::Possible(example)));
                     }
                 }
             }
         }
         if self.rules.error() > 0
-            && let End::Released(stamp) | End::Tried(stamp) | End::Lost(stamp) | End::Bare(stamp) = end
+            && let End::Released(stamp) | End::Tried(stamp) | End::Lost(stamp) | End::ReturnOnly(stamp) = end
         {
             let ended =
                 CitedEvent { stamp, action: Action::Release, phase: Phase::Invoke, ..tenure.acquired };
             self.recent.push((ended, tenure.shared));
         }
         let intruders = tenure.intruder.into_iter().chain(tenure.second);
-        let clashes = intruders.filter_map(|intruder| self.clash(key, tenure, intruder, end));
-        let Some(opinion) = clashes.reduce(HistoryVerdict::worse) else {
+        let overlaps = intruders.filter_map(|intruder| self.judge_overlap(key, tenure, intruder, end));
+        let Some(verdict) = overlaps.reduce(HistoryVerdict::worse) else {
             if let Some(bad) = tenure.bad_token {
-                let opinion = match tenure.late {
+                let verdict = match tenure.late {
                     true => HistoryVerdict::Unclear(Uncertainty::Possible(bad.example(key))),
-                    false => self.sure(&bad.owners(), bad.example(key)),
+                    false => self.violation_by(&bad.owners(), bad.example(key)),
                 };
-                self.fencing.say(opinion);
+                self.fencing.record(verdict);
             }
             return;
         };
         // The second owner's reply may have arrived after its lease had run out. Then the violation stays
         // uncertain until its tenure is shown to have existed later.
         let Some(Intruder { acquired, is_later: false, .. }) = tenure.intruder else {
-            return self.grant.keep_worse(opinion);
+            return self.grant.keep_worse(verdict);
         };
         let (HistoryVerdict::Violated(example) | HistoryVerdict::Unclear(Uncertainty::NeedsSearch(example))) =
-            opinion
+            verdict
         else {
-            return self.grant.keep_worse(opinion);
+            return self.grant.keep_worse(verdict);
         };
         match &mut self.owners.of(acquired.who).tenure {
             Some(other) if other.acquired.stamp == acquired.stamp => {
@@ -136,52 +137,62 @@ impl<F: FlawChoice> Tenures<F> {
 
     /// Judges whether `intruder` got the lock while `tenure` still held it, given how `tenure` ended. `None`
     /// if they did not overlap.
-    fn clash(&self, key: ObjectId, tenure: &Tenure, intruder: Intruder, end: End) -> Option<HistoryVerdict> {
+    fn judge_overlap(
+        &self,
+        key: ObjectId,
+        tenure: &Tenure,
+        intruder: Intruder,
+        end: End,
+    ) -> Option<HistoryVerdict> {
         let mut events = vec![tenure.acquired, intruder.acquired];
-        let came = intruder.acquired.stamp;
+        let intruded = intruder.acquired.stamp;
         let until = match end {
             // A lost lock proves no overlap, because the grant may have ended long before its owner was told.
             End::Lost(_) => return None,
             // An acquire after the release is no overlap, unless clock error could reverse their order.
             End::Released(stamp) | End::Tried(stamp)
-                if came.n > stamp.n && !nearly(stamp, came, self.rules.error()) =>
+                if intruded.n > stamp.n && !is_within_clock_error(stamp, intruded, self.rules.error()) =>
             {
                 return None;
             }
-            _ if intruder.ran == LeaseState::Out => return None,
+            _ if intruder.lease_state == LeaseState::Expired => return None,
             End::Released(stamp) | End::Tried(stamp) => Some(stamp),
-            End::Bare(_) | End::Silent => None,
+            End::ReturnOnly(_) | End::Silent => None,
         };
-        let certain = is_surely_between(tenure.acquired.stamp, came, until, self.rules.error());
+        let certain = is_surely_between(tenure.acquired.stamp, intruded, until, self.rules.error());
         match end {
             End::Released(stamp) | End::Tried(stamp) => {
-                events.push(ending(tenure.acquired.who, stamp, Action::Release, Phase::Invoke));
+                events.push(cited_end(tenure.acquired.who, stamp, Action::Release, Phase::Invoke));
             }
-            End::Bare(stamp) => events.push(ending(tenure.acquired.who, stamp, Action::Release, Phase::Ok)),
+            End::ReturnOnly(stamp) => {
+                events.push(cited_end(tenure.acquired.who, stamp, Action::Release, Phase::Ok))
+            }
             End::Lost(_) | End::Silent => {}
         }
-        let example = CounterExample::overlap(key, certain, span(came, until), events);
-        Some(match (end, self.rules.lease, intruder.ran) {
+        let example = CounterExample::overlap(key, certain, span(intruded, until), events);
+        Some(match (end, self.rules.lease, intruder.lease_state) {
             (End::Silent | End::Tried(_), LeaseTerm::Unknown, _) | (End::Silent, _, LeaseState::Unknown) => {
                 HistoryVerdict::Unclear(Uncertainty::SilentOwner(example))
             }
-            (End::Bare(_), ..) | (End::Released(_) | End::Tried(_), _, LeaseState::Unknown) => {
+            (End::ReturnOnly(_), ..) | (End::Released(_) | End::Tried(_), _, LeaseState::Unknown) => {
                 HistoryVerdict::Unclear(Uncertainty::Possible(example))
             }
             _ if !certain => HistoryVerdict::Unclear(Uncertainty::Possible(example)),
-            _ => self.sure(&[tenure.acquired.who, intruder.acquired.who], example),
+            _ => self.violation_by(&[tenure.acquired.who, intruder.acquired.who], example),
         })
     }
 
     /// Reports a possible overlap with a tenure that ended within the clock error.
-    pub(super) fn ended_just_before(&mut self, event: &HistoryEvent, shared: bool) {
+    pub(super) fn check_recent_ends(&mut self, event: &HistoryEvent, shared: bool) {
         let error = self.rules.error();
         if error == 0 || F::has(Flaw::ForgetsRecentEnds) {
             return;
         }
-        self.recent.retain(|(ended, _)| within(ended.stamp, event.stamp, error));
+        self.recent.retain(|(ended, _)| may_be_reversed(ended.stamp, event.stamp, error));
         let near = self.recent.iter().find(|(ended, was_shared)| {
-            ended.who != event.who && !(shared && *was_shared) && nearly(ended.stamp, event.stamp, error)
+            ended.who != event.who
+                && !(shared && *was_shared)
+                && is_within_clock_error(ended.stamp, event.stamp, error)
         });
         let Some((ended, _)) = near else { return };
         let example = CounterExample::overlap(event.key, false, None, vec![*ended, CitedEvent::of(event)]);

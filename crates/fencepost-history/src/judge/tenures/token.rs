@@ -8,7 +8,7 @@ use crate::{
 };
 
 impl<F: FlawChoice> Tenures<F> {
-    pub(super) fn new_token(&mut self, event: &HistoryEvent, tenure: &mut Tenure) {
+    pub(super) fn check_new_token(&mut self, event: &HistoryEvent, tenure: &mut Tenure) {
         if !self.kind.fenced {
             return;
         }
@@ -20,7 +20,7 @@ impl<F: FlawChoice> Tenures<F> {
         // done, so their tokens are judged then.
         let earlier = bad.before;
         if bad.is_ordered && earlier.who != event.who {
-            return self.fencing.say(HistoryVerdict::Violated(bad.example(event.key)));
+            return self.fencing.record(HistoryVerdict::Violated(bad.example(event.key)));
         }
         if let Some(tenure) = &mut self.owners.of(earlier.who).tenure
             && tenure.acquired.stamp == earlier.stamp
@@ -28,24 +28,24 @@ impl<F: FlawChoice> Tenures<F> {
             tenure.bad_token.get_or_insert(bad);
             return;
         }
-        self.fencing.say(match tenure.late && !bad.is_ordered {
+        self.fencing.record(match tenure.late && !bad.is_ordered {
             true => HistoryVerdict::Unclear(Uncertainty::Possible(bad.example(event.key))),
-            false => self.sure(&bad.owners(), bad.example(event.key)),
+            false => self.violation_by(&bad.owners(), bad.example(event.key)),
         });
     }
 
-    pub(super) fn inner_token(&mut self, tenure: &mut Tenure, event: &HistoryEvent) {
+    pub(super) fn check_reentry_token(&mut self, tenure: &mut Tenure, event: &HistoryEvent) {
         if !self.kind.fenced || event.token.is_none() {
             return;
         }
         if tenure.token.is_none() {
             tenure.token = event.token;
-            return self.new_token(event, tenure);
+            return self.check_new_token(event, tenure);
         }
         if tenure.token != event.token && !F::has(Flaw::IgnoresSecondToken) {
             let events = vec![tenure.acquired, CitedEvent::of(event)];
             let example = CounterExample { key: event.key, story: ViolationKind::TwoTokens, events };
-            self.fencing.say(self.sure(&[event.who], example));
+            self.fencing.record(self.violation_by(&[event.who], example));
         }
     }
 }
