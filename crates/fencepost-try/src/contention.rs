@@ -25,25 +25,30 @@ use std::collections::{BTreeMap, BTreeSet};
 /// to justify a tighter limit.
 const HAND_OVER: Span = Span::from_secs(1);
 
-/// Returns the metrics to export, for the fault-free run `calm` and for the runs with faults. Alert
+/// Returns the metrics to export, for the fault-free run `baseline` and for the runs with faults. Alert
 /// thresholds are derived from the lease and the fault-free run, because a real program declares no limits.
-pub fn monitored(program: &str, calm: &FaultFreeRun, with_faults: &ContentionMetrics) -> Vec<MonitoredLock> {
-    let usual = measure(&calm.outcome, &calm.judged.history, &calm.locks);
+pub fn monitored(
+    program: &str,
+    baseline: &FaultFreeRun,
+    with_faults: &ContentionMetrics,
+) -> Vec<MonitoredLock> {
+    let fault_free = measure(&baseline.outcome, &baseline.judged.history, &baseline.locks);
     let mut rules = Rules::default();
-    if let Some(lease) = calm.locks.longest_lease() {
-        let hand_over = Span::from_micros(2 * usual.longest_blocked).max(HAND_OVER);
-        let renewal = (usual.renewals > 0).then(|| Span::from_micros(usual.longest_unrenewed));
+    if let Some(lease) = baseline.locks.longest_lease() {
+        let hand_over = Span::from_micros(2 * fault_free.longest_blocked).max(HAND_OVER);
+        let renewal = (fault_free.renewals > 0).then(|| Span::from_micros(fault_free.longest_unrenewed));
         rules.features.service_level =
             Some(ServiceLevel { renewal, ..ServiceLevel::of_lease(lease, hand_over) });
         rules.bounds = Some(Bounds { hand_over, dead_holder: lease, orphan: hand_over });
     }
-    let runs = [("none", &usual), ("injected", with_faults)].into_iter().filter(|(_, it)| it.observed > 0);
+    let runs =
+        [("none", &fault_free), ("injected", with_faults)].into_iter().filter(|(_, it)| it.observed > 0);
     let locks = runs.map(|(faults, metrics)| MonitoredLock {
         labels: vec![("program", program.to_owned()), ("faults", faults.to_owned())],
         metrics: metrics.clone(),
-        is_store_visible: !calm.locks.is_by_lines(),
+        is_store_visible: !baseline.locks.is_by_lines(),
         rules: rules.clone(),
-        longest_work: Span::from_micros(usual.longest_hold),
+        longest_work: Span::from_micros(fault_free.longest_hold),
     });
     locks.collect()
 }
@@ -51,24 +56,24 @@ pub fn monitored(program: &str, calm: &FaultFreeRun, with_faults: &ContentionMet
 /// Computes the wait times, hold times and other contention metrics of one run.
 pub fn measure(outcome: &RunOutcome, history: &History, locks: &Locks) -> ContentionMetrics {
     let judge = Judge::with(history.cast.clone(), Rules::default(), Vec::new()).with_measures();
-    let mut calls = Calls { judge, open: BTreeMap::new(), started: BTreeSet::new(), count: 0 };
+    let mut tracker = AcquireTracker { judge, open: BTreeMap::new(), started: BTreeSet::new(), count: 0 };
     let (words, mut events) = (commands(&outcome.log), history.events.iter().peekable());
     for entry in &outcome.log {
         while let Some(event) = events.next_if(|event| event.at < entry.at) {
-            calls.take_event(event);
+            tracker.observe_event(event);
         }
         let is_release =
             matches!(&entry.what, Observation::Executed { command, .. } if locks.is_release(words[command]));
         if !is_release {
-            calls.take_entry(entry, locks);
+            tracker.observe_entry(entry, locks);
         }
     }
-    events.for_each(|event| calls.take_event(event));
-    calls.judge.finish_measured(EndOfRun::Complete, outcome.ended_at).1.unwrap_or_default().contention
+    events.for_each(|event| tracker.observe_event(event));
+    tracker.judge.finish_measured(EndOfRun::Complete, outcome.ended_at).1.unwrap_or_default().contention
 }
 
 /// Infers when each acquire began and ended, and feeds these events to `judge` along with the recorded ones.
-struct Calls {
+struct AcquireTracker {
     judge: Judge,
     open: BTreeMap<(OwnerId, LockId), OpTag>,
     /// The copies that have sent a request to the lock's server.
@@ -76,8 +81,8 @@ struct Calls {
     count: u32,
 }
 
-impl Calls {
-    fn take_entry(&mut self, entry: &LogEntry, locks: &Locks) {
+impl AcquireTracker {
+    fn observe_entry(&mut self, entry: &LogEntry, locks: &Locks) {
         match &entry.what {
             Observation::Executed { copy, keys, .. } => {
                 let taken = keys.iter().filter(|change| change.after.is_some());
@@ -103,7 +108,7 @@ impl Calls {
         }
     }
 
-    fn take_event(&mut self, event: &Event) {
+    fn observe_event(&mut self, event: &Event) {
         if let EventKind::Client(ClientEvent::BeliefStarted { tag, lock, .. }) = event.kind {
             self.end(tag.owner, lock, Outcome::Granted { deadline: None, token: None }, event.at);
         }
@@ -117,16 +122,16 @@ impl Calls {
         self.count += 1;
         let tag = OpTag { owner, incarnation: 0, attempt: self.count, op: self.count };
         self.open.insert((owner, lock), tag);
-        self.tell(ClientEvent::Invoked { tag, call: Call::Acquire, lock }, at);
+        self.emit(ClientEvent::Invoked { tag, call: Call::Acquire, lock }, at);
     }
 
     fn end(&mut self, owner: OwnerId, lock: LockId, outcome: Outcome, at: Instant) {
         if let Some(tag) = self.open.remove(&(owner, lock)) {
-            self.tell(ClientEvent::Returned { tag, call: Call::Acquire, lock, outcome }, at);
+            self.emit(ClientEvent::Returned { tag, call: Call::Acquire, lock, outcome }, at);
         }
     }
 
-    fn tell(&mut self, event: ClientEvent, at: Instant) {
+    fn emit(&mut self, event: ClientEvent, at: Instant) {
         self.judge.observe(&Event { n: 0, at, kind: EventKind::Client(event) });
     }
 }

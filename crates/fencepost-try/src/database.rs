@@ -2,7 +2,7 @@
 //!
 //! The database runs in real time while virtual time stands still, so queries take no time.
 
-use crate::host::moment;
+use crate::host::short_sleep;
 use crate::protocol::postgres::{asks_for_encryption, expects_answer, is_complete};
 use crate::store::read_available;
 use std::io::{self, Write};
@@ -26,7 +26,7 @@ pub struct DatabaseSession {
 
 /// The maximum number of polls for the database's answer, with a short sleep in between. The wait is bounded
 /// because the query may be blocked by another client's row lock.
-const PATIENCE: usize = 500;
+const MAX_POLLS: usize = 500;
 
 impl DatabaseSession {
     pub fn open(database: &DatabaseRoute) -> io::Result<DatabaseSession> {
@@ -50,24 +50,24 @@ impl DatabaseSession {
         if !self.owes_answer {
             return Ok(Vec::new());
         }
-        Ok(self.answer(PATIENCE))
+        Ok(self.answer(MAX_POLLS))
     }
 
     /// Returns the answer to a request that another client had blocked. Empty if there is none yet.
     pub fn late_answer(&mut self) -> Vec<u8> {
-        if self.owes_answer { self.answer(PATIENCE / 10) } else { Vec::new() }
+        if self.owes_answer { self.answer(MAX_POLLS / 10) } else { Vec::new() }
     }
 
-    fn answer(&mut self, patience: usize) -> Vec<u8> {
+    fn answer(&mut self, max_polls: usize) -> Vec<u8> {
         let mut answer = Vec::new();
-        for _ in 0..patience {
+        for _ in 0..max_polls {
             let (bytes, is_closed) = read_available(&mut self.stream);
             answer.extend(bytes);
             if is_closed || is_complete(&answer) {
                 self.owes_answer = false;
                 return answer;
             }
-            moment();
+            short_sleep();
         }
         answer
     }

@@ -6,7 +6,7 @@ mod semaphore;
 
 use crate::fault::InjectedFault;
 use crate::history::{History, ObservedWrite};
-use crate::host::Ended;
+use crate::host::ProgramExit;
 use crate::locks::Locks;
 use crate::log::{LogEntry, LoggedValue, Observation, StoreKey};
 use crate::run::{RunOutcome, StopReason};
@@ -21,11 +21,11 @@ use std::collections::BTreeMap;
 /// Something that went wrong in a run, sorted by severity. Harmful findings come first.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ProgramFinding {
-    /// The user's own check failed. Contains the last line that it printed.
+    /// The user's `--after` command failed. Contains the last line that it printed.
     CheckFailed(String),
     /// A copy of the program overwrote what another copy had written in the meantime.
     LostUpdate {
-        /// The key that was overwritten.
+        /// The Redis key that was overwritten.
         key: String,
         value: Option<String>,
         /// The value after a run without faults; `None` if it is the same or not comparable.
@@ -124,12 +124,12 @@ impl JudgedRun {
     }
 }
 
-/// A lock counts as stuck if nobody can get it for longer than this.
-const BRIEFLY: Span = Span::from_secs(2);
+/// A lock is reported as blocked if nobody can get it for longer than this.
+const MAX_HARMLESS_WAIT: Span = Span::from_secs(2);
 
-/// Judges a run and compares it with the fault-free run `calm`. Pass `None` to judge the fault-free run
+/// Judges a run and compares it with the fault-free run `baseline`. Pass `None` to judge the fault-free run
 /// itself.
-pub fn judge(outcome: &RunOutcome, locks: &Locks, calm: Option<&RunOutcome>) -> JudgedRun {
+pub fn judge(outcome: &RunOutcome, locks: &Locks, baseline: Option<&RunOutcome>) -> JudgedRun {
     let history = History::of(&outcome.log, locks, outcome.copies);
     let mut judge = Judge::new(history.cast.clone(), Rules::default());
     history.events.iter().for_each(|event| judge.observe(event));
@@ -139,28 +139,33 @@ pub fn judge(outcome: &RunOutcome, locks: &Locks, calm: Option<&RunOutcome>) -> 
         findings.push(ProgramFinding::CheckFailed(output.clone()));
     }
     let lost = violations(&judgement, property_name::NO_LOST_UPDATE);
-    findings
-        .extend(lost.iter().filter_map(|violation| lost_update(violation, &history, outcome, calm, locks)));
+    findings.extend(
+        lost.iter().filter_map(|violation| lost_update(violation, &history, outcome, baseline, locks)),
+    );
     // Do not compare the final data with the fault-free run's if a program gave up on the lock: its work is
     // expected to be missing.
-    let comparable = calm.filter(|_| !gave_up(outcome, locks));
+    let comparable = baseline.filter(|_| !gave_up(outcome, locks));
     let late = violations(&judgement, property_name::EXCLUSIVE_EFFECT);
     let writes = late.iter().filter_map(|late| history.writes.get(&late.event));
     let mut late_keys: Vec<&StoreKey> =
         writes.filter(|write| !write.is_checked).map(|write| &write.key).collect();
     if findings.is_empty() {
-        findings.extend(comparable.and_then(|calm| result::wrong(outcome, calm, locks, &late_keys)));
+        findings.extend(
+            comparable.and_then(|baseline| result::wrong_result(outcome, baseline, locks, &late_keys)),
+        );
     }
     let destroyed = outcome.log.iter().find_map(|entry| match &entry.what {
-        Observation::Vanished { key, .. } if calm?.data.get(key)?.expires.is_none() => Some(key.text()),
+        Observation::Vanished { key, .. } if baseline?.data.get(key)?.expires.is_none() => Some(key.text()),
         _ => None,
     });
     if let Some(key) = destroyed {
         (findings, late_keys) = (vec![ProgramFinding::DataDestroyed(key)], Vec::new());
     }
-    findings.extend(jobs::wrong(outcome, comparable));
+    findings.extend(jobs::findings(outcome, comparable));
     findings.extend(stuck(outcome, locks));
-    if outcome.end != StopReason::Complete && calm.is_some_and(|calm| calm.end == StopReason::Complete) {
+    if outcome.end != StopReason::Complete
+        && baseline.is_some_and(|baseline| baseline.end == StopReason::Complete)
+    {
         findings.push(ProgramFinding::NeverEnds);
     }
     if !findings.iter().any(ProgramFinding::is_harm) {
@@ -174,7 +179,7 @@ pub fn judge(outcome: &RunOutcome, locks: &Locks, calm: Option<&RunOutcome>) -> 
         matches!(event.kind, EventKind::Tenure(TenureEvent::Gone { reason: EndReason::RemovedByOther, .. }))
     };
     findings.extend(history.events.iter().any(is_foreign).then_some(ProgramFinding::RemovedForeignLock));
-    if calm.is_some_and(|calm| gave_up(outcome, locks) && !gave_up(calm, locks)) {
+    if baseline.is_some_and(|baseline| gave_up(outcome, locks) && !gave_up(baseline, locks)) {
         findings.push(ProgramFinding::GaveUp);
     }
     let overlaps = |violation: &Violation| matches!(violation.evidence, Evidence::Overlap { .. });
@@ -197,15 +202,17 @@ fn lost_update(
     violation: &Violation,
     history: &History,
     outcome: &RunOutcome,
-    calm: Option<&RunOutcome>,
+    baseline: Option<&RunOutcome>,
     locks: &Locks,
 ) -> Option<ProgramFinding> {
     let ObservedWrite { key, is_checked } = history.writes.get(&violation.event)?;
-    let differs = || calm.is_some_and(|calm| result::differing_keys(outcome, calm, locks, &[]).contains(key));
+    let differs = || {
+        baseline.is_some_and(|baseline| result::differing_keys(outcome, baseline, locks, &[]).contains(key))
+    };
     let text = |data: &BTreeMap<StoreKey, LoggedValue>| data.get(key).map(LoggedValue::text);
     // Compare the final data with the fault-free run's only if no program was killed.
-    let comparable = calm.filter(|_| all_finished(outcome));
-    let (expected, value) = (comparable.and_then(|calm| text(&calm.data)), text(&outcome.data));
+    let comparable = baseline.filter(|_| all_finished(outcome));
+    let (expected, value) = (comparable.and_then(|baseline| text(&baseline.data)), text(&outcome.data));
     // It is not a lost update if the final value is right: a script may have checked the old value, or a flag
     // such as `done` was set twice.
     let is_right = value.is_some() && value == expected;
@@ -216,17 +223,18 @@ fn lost_update(
 }
 
 fn all_finished(outcome: &RunOutcome) -> bool {
-    let killed = |entry: &LogEntry| matches!(entry.what, Observation::Ended { how: Ended::Signal(_), .. });
+    let killed =
+        |entry: &LogEntry| matches!(entry.what, Observation::Ended { how: ProgramExit::Signal(_), .. });
     outcome.end == StopReason::Complete && !outcome.log.iter().any(killed)
 }
 
 /// Whether a copy of the program has ever had a lock.
-pub(crate) fn took(outcome: &RunOutcome, locks: &Locks, copy: usize) -> bool {
+pub(crate) fn has_held_lock(outcome: &RunOutcome, locks: &Locks, copy: usize) -> bool {
     outcome.log.iter().any(|entry| match &entry.what {
         Observation::Executed { copy: by, keys, .. } if *by == copy => {
             keys.iter().any(|change| change.is_written && locks.leases.contains_key(&change.key))
         }
-        _ => entry.enters() == Some(copy),
+        _ => entry.entering_copy() == Some(copy),
     })
 }
 
@@ -234,7 +242,7 @@ pub(crate) fn took(outcome: &RunOutcome, locks: &Locks, copy: usize) -> bool {
 pub(crate) fn gave_up(outcome: &RunOutcome, locks: &Locks) -> bool {
     // Exempt programs that the fault hit, because they may legitimately fail. The others should only have had
     // to wait longer.
-    let is_struck = |copy: usize| {
+    let is_affected = |copy: usize| {
         outcome.log.iter().any(|entry| match entry.what {
             Observation::FaultInjected {
                 fault: InjectedFault::Refuse(_) | InjectedFault::Failover | InjectedFault::Restart { .. },
@@ -244,8 +252,10 @@ pub(crate) fn gave_up(outcome: &RunOutcome, locks: &Locks) -> bool {
             _ => false,
         })
     };
-    let mut others = (0..outcome.copies).filter(|copy| !is_struck(*copy));
-    others.any(|copy| matches!(outcome.ended(copy), Some(Ended::Code(_))) && !took(outcome, locks, copy))
+    let mut others = (0..outcome.copies).filter(|copy| !is_affected(*copy));
+    others.any(|copy| {
+        matches!(outcome.ended(copy), Some(ProgramExit::Code(_))) && !has_held_lock(outcome, locks, copy)
+    })
 }
 
 /// Reports a lock that nobody could get, because a copy of the program had taken it without knowing.
@@ -256,7 +266,7 @@ fn stuck(outcome: &RunOutcome, locks: &Locks) -> Option<ProgramFinding> {
         .flat_map(|key| (0..outcome.copies).map(move |copy| blocked_for(outcome, key, copy)));
     match times.max()? {
         Span::LONGEST => Some(ProgramFinding::Stuck),
-        time => (time > BRIEFLY).then_some(ProgramFinding::Blocked(time)),
+        time => (time > MAX_HARMLESS_WAIT).then_some(ProgramFinding::Blocked(time)),
     }
 }
 
@@ -299,12 +309,12 @@ fn is_answered(outcome: &RunOutcome, command: usize) -> bool {
 impl LoggedValue {
     pub fn text(&self) -> String {
         let text = String::from_utf8_lossy(&self.content);
-        let lines: Vec<&str> = text.lines().filter(|line| !is_head(line)).collect();
+        let lines: Vec<&str> = text.lines().filter(|line| !is_length_header(line)).collect();
         lines.join(" ")
     }
 }
 
 /// Whether this Redis protocol line is a length header, such as `$5` or `*2`.
-fn is_head(line: &str) -> bool {
+fn is_length_header(line: &str) -> bool {
     line.starts_with(['$', '*', '%', '~']) && line[1..].bytes().all(|byte| byte.is_ascii_digit())
 }

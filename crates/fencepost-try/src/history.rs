@@ -11,7 +11,7 @@ use crate::fault::InjectedFault;
 use crate::locks::{Locks, is_changed};
 use crate::log::{CommandId, LogEntry, LoggedKeyChange, Observation, StoreKey};
 use crate::output_lines::LineMeaning;
-use crate::story::name;
+use crate::story::copy_name;
 use fencepost_check::Timeline;
 use fencepost_model::{
     BeliefEnd, Cast, ClientEvent, EndReason, Event, EventKind, Instant, LockId, MachineId, Mode, OpTag,
@@ -28,16 +28,17 @@ pub struct History {
     pub cast: Arc<Cast>,
     pub events: Vec<Event>,
     pub timeline: Timeline,
-    /// The commands that named a lock whose latest grant went to their sender, each with the lock's key.
+    /// The commands that used a lock's key and came from that lock's most recent holder, each with the key.
     pub by_holder: BTreeSet<(CommandId, StoreKey)>,
+    /// Writes to Redis keys other than locks, keyed by event number.
     pub writes: BTreeMap<u64, ObservedWrite>,
-    /// Statements that changed a database.
+    /// SQL statements that changed rows, keyed by event number.
     pub statements: BTreeMap<u64, String>,
     /// Printed lines that report finished work without naming a job, keyed by event number.
     pub lines: BTreeMap<u64, String>,
 }
 
-/// A write that may depend on what the program has read before.
+/// A write to a Redis key, which may be based on a stale read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ObservedWrite {
     pub key: StoreKey,
@@ -49,7 +50,8 @@ struct Tenure {
     id: TenureId,
     copy: usize,
     lock: LockId,
-    by: CommandId,
+    /// The command that acquired the lock.
+    acquired_by: CommandId,
     expires: Option<Instant>,
     is_promised: bool,
     /// Whether the program copy has seen that it got the lock, and has not given it back.
@@ -60,15 +62,15 @@ struct Tenure {
 }
 
 #[derive(Clone, Copy)]
-struct Sending {
+struct SentCommand {
     at: Instant,
     /// The index of the tenure under which the command was sent. That tenure may end before the command is
     /// executed.
-    under: Option<usize>,
+    tenure: Option<usize>,
 }
 
-/// A key that is not a lock.
-struct Datum {
+/// The versions of a Redis key that holds data rather than a lock.
+struct DataKey {
     version: u64,
     /// The time of each change, with the version before it.
     changes: Vec<(Instant, u64)>,
@@ -76,18 +78,18 @@ struct Datum {
     known: BTreeMap<usize, u64>,
 }
 
-struct Writer<'a> {
+struct Converter<'a> {
     locks: &'a Locks,
     tenures: Vec<Tenure>,
-    data: BTreeMap<StoreKey, Datum>,
-    sent: BTreeMap<CommandId, Sending>,
+    data: BTreeMap<StoreKey, DataKey>,
+    sent: BTreeMap<CommandId, SentCommand>,
     history: History,
     ended: BTreeSet<usize>,
 }
 
 impl History {
     pub fn of(log: &[LogEntry], locks: &Locks, copies: usize) -> History {
-        let mut writer = Writer {
+        let mut converter = Converter {
             locks,
             tenures: Vec::new(),
             data: BTreeMap::new(),
@@ -96,16 +98,16 @@ impl History {
             ended: BTreeSet::new(),
         };
         for entry in log {
-            writer.let_promises_end(entry.at);
-            writer.take(entry);
+            converter.end_expired_grants(entry.at);
+            converter.convert(entry);
         }
         let cast = Arc::new(cast(locks, copies));
-        History { timeline: Timeline::of(&cast, &writer.history.events), cast, ..writer.history }
+        History { timeline: Timeline::of(&cast, &converter.history.events), cast, ..converter.history }
     }
 }
 
 fn cast(locks: &Locks, copies: usize) -> Cast {
-    let (store, copies) = (locks.store.name().to_lowercase(), Vec::from_iter((0..copies).map(name)));
+    let (store, copies) = (locks.store.name().to_lowercase(), Vec::from_iter((0..copies).map(copy_name)));
     let mut processes = vec![(store.as_str(), ProcessRole::Server)];
     processes.extend(copies.iter().map(|name| (name.as_str(), ProcessRole::Client)));
     let keys: Vec<String> = locks.leases.keys().map(StoreKey::text).collect();
@@ -116,8 +118,8 @@ fn process_of(copy: usize) -> ProcessId {
     ProcessId(copy as u32 + 1)
 }
 
-impl Writer<'_> {
-    fn tell(&mut self, at: Instant, kind: EventKind) {
+impl Converter<'_> {
+    fn emit(&mut self, at: Instant, kind: EventKind) {
         self.history.events.push(Event { n: self.history.events.len() as u64, at, kind });
     }
 
@@ -127,7 +129,7 @@ impl Writer<'_> {
     }
 
     /// Adds an event for each lease that has expired by now.
-    fn let_promises_end(&mut self, now: Instant) {
+    fn end_expired_grants(&mut self, now: Instant) {
         let is_over =
             |tenure: &Tenure| tenure.is_promised && tenure.expires.is_some_and(|expires| expires <= now);
         while let Some(index) = (0..self.tenures.len())
@@ -136,17 +138,17 @@ impl Writer<'_> {
         {
             let tenure = &mut self.tenures[index];
             tenure.is_promised = false;
-            let (id, at) = (tenure.id, tenure.expires.expect("it has run out"));
+            let (id, at) = (tenure.id, tenure.expires.expect("an expired lease has an expiry time"));
             let at = at.max(self.history.events.last().map_or(Instant::START, |event| event.at));
-            self.tell(at, EventKind::Tenure(TenureEvent::PromiseEnded { tenure: id, node: STORE }));
+            self.emit(at, EventKind::Tenure(TenureEvent::PromiseEnded { tenure: id, node: STORE }));
         }
     }
 
-    fn take(&mut self, entry: &LogEntry) {
+    fn convert(&mut self, entry: &LogEntry) {
         let at = entry.at;
         match &entry.what {
             Observation::Sent { copy, command, words, .. } => {
-                self.sent.insert(*command, Sending { at, under: self.held_by(*copy) });
+                self.sent.insert(*command, SentCommand { at, tenure: self.held_by(*copy) });
                 if self.locks.is_release(words) {
                     self.stop_believing(*copy, at, BeliefEnd::Released);
                 }
@@ -154,35 +156,35 @@ impl Writer<'_> {
             Observation::Executed { copy, command, keys, .. } => {
                 for change in keys {
                     match self.locks.id(&change.key) {
-                        Some(lock) => self.lock_changes(*copy, *command, lock, change, at),
-                        None => self.data_are_used(*copy, *command, change, at),
+                        Some(lock) => self.lock_key_used(*copy, *command, lock, change, at),
+                        None => self.data_key_used(*copy, *command, change, at),
                     }
                 }
             }
-            Observation::Vanished { key, .. } => self.vanishes(key, at),
+            Observation::Vanished { key, .. } => self.key_vanished(key, at),
             Observation::Queried { command, statement, changed: 1.., .. } => {
-                self.database_changes(*command, statement, at);
+                self.rows_changed(*command, statement, at);
             }
             Observation::Answered { copy, command: Some(command), .. } if !self.locks.is_by_lines() => {
-                self.sees_grant(*copy, *command, at);
+                self.reply_received(*copy, *command, at);
             }
             Observation::Printed { copy, line, meaning } => match meaning {
-                LineMeaning::Inside => self.enters(*copy, at),
-                LineMeaning::Outside => self.leaves(*copy, at),
+                LineMeaning::Inside => self.section_entered(*copy, at),
+                LineMeaning::Outside => self.section_left(*copy, at),
                 LineMeaning::Effect { job } => {
                     // Report late work only if the printed line names no job. Named jobs are checked for
                     // duplicates instead.
                     let line = job.is_none().then_some(line.as_str());
-                    self.says_it_is_done(*copy, line, at);
+                    self.work_reported(*copy, line, at);
                 }
                 LineMeaning::Nothing => {}
             },
             Observation::Ended { copy, .. } if self.ended.insert(*copy) => {
                 self.stop_believing(*copy, at, BeliefEnd::TaskEnded);
             }
-            Observation::FaultInjected { copy, fault, .. } => self.strikes(*copy, *fault, at),
+            Observation::FaultInjected { copy, fault, .. } => self.fault_injected(*copy, *fault, at),
             Observation::FaultEnded { copy, fault: InjectedFault::Pause(_) } => {
-                self.tell(at, EventKind::World(WorldEvent::Resumed { process: process_of(*copy) }));
+                self.emit(at, EventKind::World(WorldEvent::Resumed { process: process_of(*copy) }));
             }
             Observation::Queried { .. }
             | Observation::Answered { .. }
@@ -191,7 +193,7 @@ impl Writer<'_> {
         }
     }
 
-    fn strikes(&mut self, copy: usize, fault: InjectedFault, at: Instant) {
+    fn fault_injected(&mut self, copy: usize, fault: InjectedFault, at: Instant) {
         let process = process_of(copy);
         let world = match fault {
             InjectedFault::Pause(_) => WorldEvent::Paused { process },
@@ -210,29 +212,29 @@ impl Writer<'_> {
             | InjectedFault::Silence(_)
             | InjectedFault::Refuse(_) => return,
         };
-        self.tell(at, EventKind::World(world));
+        self.emit(at, EventKind::World(world));
     }
 
     /// Ends the grant early if the store has lost the lock's key.
-    fn vanishes(&mut self, key: &StoreKey, at: Instant) {
+    fn key_vanished(&mut self, key: &StoreKey, at: Instant) {
         if let Some(lock) = self.locks.id(key) {
             self.end_promise(lock, at);
         }
     }
 
     fn end_promise(&mut self, lock: LockId, at: Instant) {
-        if let Some(tenure) = self.standing(lock) {
+        if let Some(tenure) = self.current_grant(lock) {
             tenure.expires = Some(at);
-            self.let_promises_end(at);
+            self.end_expired_grants(at);
         }
     }
 
     /// The tenure whose grant of this lock is still in force.
-    fn standing(&mut self, lock: LockId) -> Option<&mut Tenure> {
+    fn current_grant(&mut self, lock: LockId) -> Option<&mut Tenure> {
         self.tenures.iter_mut().rev().find(|tenure| tenure.lock == lock && tenure.is_promised)
     }
 
-    fn lock_changes(
+    fn lock_key_used(
         &mut self,
         copy: usize,
         command: CommandId,
@@ -244,16 +246,16 @@ impl Writer<'_> {
             self.history.by_holder.insert((command, change.key.clone()));
         }
         let node = STORE;
-        let holder = self.standing(lock).map(|tenure| (tenure.id, tenure.copy));
+        let holder = self.current_grant(lock).map(|tenure| (tenure.id, tenure.copy));
         let gone = |tenure, reason| EventKind::Tenure(TenureEvent::Gone { tenure, node, reason });
         let Some(after) = &change.after else {
             if let (Some((id, holder)), Some(_)) = (holder, &change.before) {
-                self.standing(lock).expect("it stands").is_promised = false;
+                self.current_grant(lock).expect("the lock has a holder").is_promised = false;
                 let reason = if holder == copy { EndReason::Released } else { EndReason::RemovedByOther };
                 // The owner stops believing that it holds the lock now at the latest. A release inside a
                 // transaction is recognised only when it executes.
                 self.stop_believing(copy, at, BeliefEnd::Released);
-                self.tell(at, gone(id, reason));
+                self.emit(at, gone(id, reason));
             }
             return;
         };
@@ -261,10 +263,12 @@ impl Writer<'_> {
             return;
         }
         let promised = after.expires.map(|expires| expires.since(at));
-        if let Some(held) = self.standing(lock).filter(|held| held.copy == copy && change.before.is_some()) {
+        if let Some(held) =
+            self.current_grant(lock).filter(|held| held.copy == copy && change.before.is_some())
+        {
             held.expires = after.expires;
             let extended = TenureEvent::Extended { tenure: held.id, node, promised };
-            return self.tell(at, EventKind::Tenure(extended));
+            return self.emit(at, EventKind::Tenure(extended));
         }
         // If the key of a standing grant was lost or overwritten, the lock is now granted twice.
         self.grant(copy, command, lock, after.expires, at);
@@ -284,7 +288,7 @@ impl Writer<'_> {
             id,
             copy,
             lock,
-            by: command,
+            acquired_by: command,
             expires,
             is_promised: true,
             is_held: false,
@@ -293,7 +297,7 @@ impl Writer<'_> {
         });
         let (tag, slot, mode) = (Self::tag(copy, command, command), Slot(0), Mode::Exclusive);
         let granted = TenureEvent::Granted { tenure: id, node, tag, lock, slot, mode, promised, token: None };
-        self.tell(at, EventKind::Tenure(granted));
+        self.emit(at, EventKind::Tenure(granted));
     }
 
     /// The newest tenure that a copy of the program holds, as far as it knows.
@@ -303,61 +307,61 @@ impl Writer<'_> {
 
     /// Handles a reply reaching a program. If the command acquired a lock, the program now holds it. It also
     /// starts believing so, unless the user's `--inside` pattern marks that moment.
-    fn sees_grant(&mut self, copy: usize, command: CommandId, at: Instant) {
-        for tenure in self.tenures.iter_mut().filter(|tenure| tenure.by == command) {
+    fn reply_received(&mut self, copy: usize, command: CommandId, at: Instant) {
+        for tenure in self.tenures.iter_mut().filter(|tenure| tenure.acquired_by == command) {
             (tenure.is_held, tenure.held_from) = (true, at);
         }
-        if !self.locks.are_lines_inside {
-            self.believe(copy, at);
+        if !self.locks.has_inside_lines {
+            self.start_believing(copy, at);
         }
     }
 
     /// Handles a line that says that the program entered the critical section. If grants are not observable,
     /// the line also counts as a grant.
-    fn enters(&mut self, copy: usize, at: Instant) {
+    fn section_entered(&mut self, copy: usize, at: Instant) {
         if self.locks.is_by_lines() && self.held_by(copy).is_none_or(|held| !self.tenures[held].is_believed) {
             self.stop_believing(copy, at, BeliefEnd::Released);
             self.end_promise(LockId(0), at);
             // No command belongs to this grant, so make up a unique command id.
             let attempt = self.tenures.len();
             self.grant(copy, attempt, LockId(0), None, at);
-            self.sees_grant(copy, attempt, at);
+            self.reply_received(copy, attempt, at);
         }
-        self.believe(copy, at);
+        self.start_believing(copy, at);
     }
 
     /// Handles a line that says that the program left the critical section. Later writes still belong to that
     /// tenure.
-    fn leaves(&mut self, copy: usize, at: Instant) {
+    fn section_left(&mut self, copy: usize, at: Instant) {
         let Some(held) = self.held_by(copy).map(|index| &mut self.tenures[index]) else { return };
         if std::mem::take(&mut held.is_believed) {
             let ended = ClientEvent::BeliefEnded { tenure: held.id, why: BeliefEnd::Released };
-            self.tell(at, EventKind::Client(ended));
+            self.emit(at, EventKind::Client(ended));
         }
     }
 
     /// Emits `BeliefStarted` for every lock that this instance of the program holds.
-    fn believe(&mut self, copy: usize, at: Instant) {
+    fn start_believing(&mut self, copy: usize, at: Instant) {
         while let Some(held) =
             self.tenures.iter_mut().find(|it| it.copy == copy && it.is_held && !it.is_believed)
         {
             held.is_believed = true;
-            let (tenure, lock, command) = (held.id, held.lock, held.by);
+            let (tenure, lock, command) = (held.id, held.lock, held.acquired_by);
             let (tag, slot, mode) = (Self::tag(copy, command, command), Slot(0), Mode::Exclusive);
             let started =
                 ClientEvent::BeliefStarted { tenure, tag, lock, slot, mode, deadline: None, token: None };
-            self.tell(at, EventKind::Client(started));
+            self.emit(at, EventKind::Client(started));
         }
     }
 
     fn stop_believing(&mut self, copy: usize, at: Instant, why: BeliefEnd) {
         while let Some(held) = self.tenures.iter_mut().find(|it| it.copy == copy && it.is_held) {
             held.is_held = false;
-            for datum in self.data.values_mut() {
-                datum.known.remove(&copy);
+            for key_state in self.data.values_mut() {
+                key_state.known.remove(&copy);
             }
             if let Some(tenure) = std::mem::take(&mut held.is_believed).then_some(held.id) {
-                self.tell(at, EventKind::Client(ClientEvent::BeliefEnded { tenure, why }));
+                self.emit(at, EventKind::Client(ClientEvent::BeliefEnded { tenure, why }));
             }
         }
     }

@@ -53,16 +53,16 @@ pub struct StartedProgram {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ended {
+pub enum ProgramExit {
     Code(i32),
     Signal(i32),
 }
 
-impl fmt::Display for Ended {
+impl fmt::Display for ProgramExit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Ended::Code(code) => write!(f, "ended with code {code}"),
-            Ended::Signal(signal) => write!(f, "was ended by signal {signal}"),
+            ProgramExit::Code(code) => write!(f, "ended with code {code}"),
+            ProgramExit::Signal(signal) => write!(f, "was ended by signal {signal}"),
         }
     }
 }
@@ -106,11 +106,11 @@ impl PlaceCounter {
     }
 }
 
-/// The most calls of [`moment`] while waiting for data to pass between two local sockets.
-pub(crate) const MAX_MOMENTS: usize = 1_000;
+/// The most calls of [`short_sleep`] while waiting for data to pass between two local sockets.
+pub(crate) const MAX_SHORT_SLEEPS: usize = 1_000;
 
 /// Sleeps for a short real time, so that other processes can run.
-pub(crate) fn moment() {
+pub(crate) fn short_sleep() {
     sleep(Duration::from_micros(50));
 }
 
@@ -164,14 +164,14 @@ pub trait Host {
     /// Moves time forward to this instant. Virtual time jumps, real time has to pass.
     fn advance(&mut self, to: Instant);
 
-    /// Lets the programs run; in virtual time, until all are blocked. Calls `meanwhile` periodically to drain
-    /// pipes. Returns false if a program ran for too long without blocking.
-    fn settle(&mut self, meanwhile: &mut dyn FnMut()) -> io::Result<bool>;
+    /// Lets the programs run; in virtual time, until all are blocked. Calls `drain_pipes` periodically.
+    /// Returns false if a program ran for too long without blocking.
+    fn settle(&mut self, drain_pipes: &mut dyn FnMut()) -> io::Result<bool>;
 
     /// Restricts the next [`Host::settle`] to the programs that may have woken, which makes it much faster.
-    fn narrow(&mut self, _: Woken) {}
+    fn restrict_to(&mut self, _: Woken) {}
 
-    /// Whether a program may have done something since this was last asked.
+    /// Whether the program may have run since the last call. If not, its output and sockets need no check.
     fn has_run(&mut self, _: ProgramId) -> bool {
         true
     }
@@ -179,8 +179,8 @@ pub trait Host {
     /// Waits until a server has answered, or until it is clear that it will not answer now.
     fn await_answer(&mut self, has_answered: &mut dyn FnMut() -> bool) -> io::Result<()>;
 
-    /// Waits briefly for an answer that has been due since `since`. Returns false if none will come.
-    fn may_answer_yet(&mut self, since: Instant) -> io::Result<bool>;
+    /// Waits briefly for a server's answer to a request sent at `since`. Returns false if none will come.
+    fn keep_waiting(&mut self, since: Instant) -> io::Result<bool>;
 
     /// Starts a program. Its connections to these ports are returned by [`Host::accept`].
     fn start(&mut self, command: &ProgramCommand, ports: &[u16]) -> io::Result<StartedProgram>;
@@ -213,7 +213,7 @@ pub trait Host {
     }
 
     /// How the program ended; `None` if it is still running.
-    fn ended_by(&self, program: ProgramId) -> Option<Ended>;
+    fn exit_of(&self, program: ProgramId) -> Option<ProgramExit>;
 
     /// Kills a program with all of its processes.
     fn kill(&mut self, program: ProgramId);
@@ -221,7 +221,7 @@ pub trait Host {
     fn places(&mut self, program: ProgramId) -> &mut PlaceCounter;
 
     /// Whether a program's commands may be forwarded to the store. If not, ask again later.
-    fn lets_pass(&mut self, program: ProgramId, commands: &[Vec<u8>]) -> bool;
+    fn may_forward(&mut self, program: ProgramId, commands: &[Vec<u8>]) -> bool;
 
     /// The port and the first bytes of what the program is about to send, if it is stopped before that.
     fn held(&self, program: ProgramId) -> Option<(u16, &[u8])>;

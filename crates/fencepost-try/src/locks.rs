@@ -16,7 +16,7 @@ pub struct Locks {
     /// Whether a copy of the program took a lock more than once.
     pub was_taken_again: bool,
     /// Whether the program prints a line when it is in the critical section.
-    pub are_lines_inside: bool,
+    pub has_inside_lines: bool,
     /// The kind of server that keeps the locks.
     pub store: ServerKind,
     /// The indices of the servers that store the locks.
@@ -54,7 +54,7 @@ impl Locks {
             {
                 let candidate = candidates.entry(change.key.clone()).or_default();
                 candidate.servers.insert(*server);
-                candidate.take(*copy, words[command], change, entry);
+                candidate.observe(*copy, words[command], change, entry);
             }
         }
         let named = !names.is_empty();
@@ -64,8 +64,8 @@ impl Locks {
         if !named && candidates.values().any(|it| it.lease.is_some()) {
             candidates.retain(|_, it| it.lease.is_some());
         }
-        let are_lines_inside = log.iter().any(|entry| entry.enters().is_some());
-        let mut locks = Locks { are_lines_inside, ..Locks::default() };
+        let has_inside_lines = log.iter().any(|entry| entry.entering_copy().is_some());
+        let mut locks = Locks { has_inside_lines, ..Locks::default() };
         for (key, candidate) in candidates {
             locks.leases.insert(key, candidate.lease);
             locks.servers.extend(candidate.servers);
@@ -75,23 +75,25 @@ impl Locks {
         locks
     }
 
-    /// If no Redis key is a lock, assumes that the lock is in the first non-Redis server. This requires the
-    /// program to print when it holds the lock. A semaphore is always known by these lines, in Redis too.
+    /// Falls back to the program's `--inside` and `--outside` lines to tell who holds the lock. This applies
+    /// to
+    /// semaphores, and if no Redis key is a lock: the lock is then assumed to be in the first non-Redis server.
     pub fn or_by_lines(mut self, log: &[LogEntry], setup: &Setup, lease: Option<Span>) -> Locks {
         let other = setup.servers.iter().position(|(kind, _)| *kind != ServerKind::Redis);
-        let is_told = self.are_lines_inside && setup.lines.has_outside();
+        let has_both_lines = self.has_inside_lines && setup.lines.has_outside();
         if setup.permits.is_some() {
             self =
-                Locks { are_lines_inside: self.are_lines_inside, permits: setup.permits, ..Locks::default() };
+                Locks { has_inside_lines: self.has_inside_lines, permits: setup.permits, ..Locks::default() };
         }
-        if let Some(server) = other.or(setup.permits.map(|_| 0)).filter(|_| is_told && self.leases.is_empty())
+        if let Some(server) =
+            other.or(setup.permits.map(|_| 0)).filter(|_| has_both_lines && self.leases.is_empty())
         {
             (self.store, self.servers) = (setup.servers[server].0, vec![server]);
             let kind = if self.permits.is_some() { "permit" } else { "lock" };
             let name = format!("a {kind} in {}", self.store.name()).into_bytes();
             self.leases.insert(StoreKey { database: u32::MAX, name }, lease);
             self.was_taken_again =
-                log.iter().filter(|entry| entry.enters().is_some()).count() > setup.copies.len();
+                log.iter().filter(|entry| entry.entering_copy().is_some()).count() > setup.copies.len();
         }
 
         self
@@ -118,10 +120,10 @@ impl Locks {
 }
 
 impl Candidate {
-    fn take(&mut self, copy: usize, words: &[Vec<u8>], change: &LoggedKeyChange, entry: &LogEntry) {
+    fn observe(&mut self, copy: usize, words: &[Vec<u8>], change: &LoggedKeyChange, entry: &LogEntry) {
         // The lease may be set by a second command, as in `SETNX` and `EXPIRE`.
         let expires = change.after.as_ref().and_then(|after| after.expires).filter(|_| change.is_written);
-        self.lease = self.lease.max(expires.map(|expires| round(expires.since(entry.at))));
+        self.lease = self.lease.max(expires.map(|expires| round_lease(expires.since(entry.at))));
         match (&change.before, &change.after) {
             (None, Some(_)) => {
                 // If the key was held before and has since vanished, its lease expired.
@@ -148,7 +150,7 @@ impl Candidate {
 
 /// Rounds a measured lease to the value that the program has probably set. The store counts whole
 /// milliseconds, and in real time a few of them pass before it is asked.
-pub fn round(lease: Span) -> Span {
+pub fn round_lease(lease: Span) -> Span {
     let millis = (lease.0 + 500_000) / 1_000_000;
     let named = (millis + 50) / 100 * 100;
     Span::from_millis(if named > 0 && named.abs_diff(millis) <= 10 { named } else { millis })

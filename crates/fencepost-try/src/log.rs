@@ -1,7 +1,7 @@
 //! The log of a run: everything that was observed, in the order in which it happened.
 
 use crate::fault::InjectedFault;
-use crate::host::Ended;
+use crate::host::ProgramExit;
 use crate::output_lines::LineMeaning;
 use fencepost_model::Instant;
 
@@ -63,7 +63,7 @@ pub enum Observation {
     },
     Ended {
         copy: usize,
-        how: Ended,
+        how: ProgramExit,
     },
     /// A fault was injected.
     FaultInjected {
@@ -73,7 +73,7 @@ pub enum Observation {
         place: u64,
         fault: InjectedFault,
         /// The message that the program was about to send or receive when the fault was injected.
-        about: NextAction,
+        next_action: NextAction,
     },
     /// The effect of a fault ended.
     FaultEnded {
@@ -86,7 +86,7 @@ pub enum Observation {
 pub enum NextAction {
     Send(Vec<Vec<u8>>),
     /// Receive the reply to this command, or an unsolicited message if `None`.
-    See(Option<CommandId>),
+    Receive(Option<CommandId>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -119,7 +119,7 @@ pub struct LoggedValue {
 impl LogEntry {
     /// If this entry is a printed line about entering the critical section, the index of the program copy
     /// that printed it.
-    pub fn enters(&self) -> Option<usize> {
+    pub fn entering_copy(&self) -> Option<usize> {
         match self.what {
             Observation::Printed { copy, meaning: LineMeaning::Inside, .. } => Some(copy),
             _ => None,
@@ -127,7 +127,7 @@ impl LogEntry {
     }
 
     /// Makes all times in the entry relative to `start`.
-    pub(crate) fn count_from(&mut self, start: Instant) {
+    pub(crate) fn rebase_times(&mut self, start: Instant) {
         self.at.0 = self.at.0.saturating_sub(start.0);
         let Observation::Executed { keys, .. } = &mut self.what else { return };
         for value in keys.iter_mut().flat_map(|change| [&mut change.before, &mut change.after]).flatten() {

@@ -1,14 +1,14 @@
 //! Explains why a program cannot be tested, or why a result is unclear, and what to do about it.
 
 use crate::frame;
-use crate::host::{Ended, Trouble};
+use crate::host::{ProgramExit, Trouble};
 use crate::log::Observation;
 use crate::output_lines::{LineMeaning, LinePatterns, is_message};
 use crate::run::{RunOutcome, StopReason};
 use crate::search::FaultFreeRun;
 use crate::setup::Setup;
 use crate::store::ServerKind;
-use crate::story::{name, shorten, time};
+use crate::story::{copy_name, shorten, time};
 use fencepost_model::Span;
 
 /// The reason why a program cannot be tested, and the next step. Both are sentences without a full
@@ -30,7 +30,7 @@ const USUAL_PORTS: [(u16, &str, &str); 6] = [
 ];
 
 /// Describes something that could not be controlled, and what to do about it.
-pub fn trouble_in_words(who: &str, trouble: &Trouble) -> String {
+pub fn describe_trouble(who: &str, trouble: &Trouble) -> String {
     match trouble {
         Trouble::Call(call) => {
             format!("{who} uses `{call}`, whose time cannot be controlled; try `--real-time`")
@@ -64,41 +64,42 @@ pub fn trouble_in_words(who: &str, trouble: &Trouble) -> String {
 
 /// The reason why a program cannot be tested, according to its run without faults. `program` is its
 /// name.
-pub fn obstacle(calm: &FaultFreeRun, program: &str) -> Option<Obstacle> {
-    if calm.locks.leases.is_empty() {
-        return without_lock(&calm.outcome, program, &calm.setup);
+pub fn obstacle(baseline: &FaultFreeRun, program: &str) -> Option<Obstacle> {
+    if baseline.locks.leases.is_empty() {
+        return why_no_lock(&baseline.outcome, program, &baseline.setup);
     }
-    if let Some(lease) = calm.locks.longest_lease().filter(|lease| *lease > LONGEST_LEASE) {
+    if let Some(lease) = baseline.locks.longest_lease().filter(|lease| *lease > LONGEST_LEASE) {
         let message = format!(
             "the lease lasts {}, and a longer pause would take too long even in virtual time",
             time(lease)
         );
         return Some((message, "let the program use a lease of at most an hour for the test".to_owned()));
     }
-    without_line(&calm.outcome, &calm.setup.lines)
+    unmatched_pattern(&baseline.outcome, &baseline.setup.lines)
 }
 
-fn without_lock(outcome: &RunOutcome, program: &str, setup: &Setup) -> Option<Obstacle> {
+fn why_no_lock(outcome: &RunOutcome, program: &str, setup: &Setup) -> Option<Obstacle> {
     let (_, port) = setup.servers[0];
     let obstacle = |message: String, help: &str| Some((message, help.to_owned()));
     if let Some((copy, _)) = outcome.troubles.iter().find(|(_, trouble)| *trouble == Trouble::Tls) {
         let help = "switch TLS off for the test: connect to `redis://`, not `rediss://`";
-        return obstacle(format!("{} speaks TLS to Redis", name(*copy)), help);
+        return obstacle(format!("{} speaks TLS to Redis", copy_name(*copy)), help);
     }
     if is_sent(outcome, b"SENTINEL") && setup.replication.is_none() {
         let help = "name its port and its primary, as in `--sentinel 26379=mymaster`";
         let message = "the program expects a Redis Sentinel, and this test has a single Redis server";
         return obstacle(message.to_owned(), help);
     }
-    let trouble = outcome.troubles.first().map(|(copy, trouble)| trouble_in_words(&name(*copy), trouble));
+    let trouble =
+        outcome.troubles.first().map(|(copy, trouble)| describe_trouble(&copy_name(*copy), trouble));
     let failed = (0..outcome.copies).find_map(|copy| match outcome.ended(copy) {
-        Some(how @ (Ended::Code(1..) | Ended::Signal(_))) => Some((copy, how)),
+        Some(how @ (ProgramExit::Code(1..) | ProgramExit::Signal(_))) => Some((copy, how)),
         _ => None,
     });
     if let Some((copy, how)) = failed {
         let (printed, help) = match last_line(outcome, copy) {
             Some(line) => (format!(": {line}"), "it has to work without faults first; run it by hand"),
-            None if how == Ended::Code(127) => {
+            None if how == ProgramExit::Code(127) => {
                 let help = "a script needs a first line such as `#!/usr/bin/env python3`";
                 return obstacle(format!("`{program}` could not be started"), help);
             }
@@ -106,7 +107,7 @@ fn without_lock(outcome: &RunOutcome, program: &str, setup: &Setup) -> Option<Ob
                 (", and printed nothing".to_owned(), "run it by hand first; it has to work without faults")
             }
         };
-        let message = format!("{} {how} before it took a lock{printed}", name(copy));
+        let message = format!("{} {how} before it took a lock{printed}", copy_name(copy));
         return obstacle(message, trouble.as_deref().unwrap_or(help));
     }
     if outcome.end == StopReason::EndlessLoop {
@@ -131,7 +132,7 @@ fn without_lock(outcome: &RunOutcome, program: &str, setup: &Setup) -> Option<Ob
     {
         let message = format!("a lock in {} is known only by what the program prints", kind.name());
         let help = "name the first and the last line of the critical section with `--inside REGEX` and `--outside REGEX`";
-        return without_line(outcome, &setup.lines).or_else(|| obstacle(message, help));
+        return unmatched_pattern(outcome, &setup.lines).or_else(|| obstacle(message, help));
     }
     let help = "if it takes one, name the key with `--lock KEY`, or type `--permits N` for a semaphore; the copies have to want it at the same time";
     obstacle("no key of the program looks like a lock".to_owned(), trouble.as_deref().unwrap_or(help))
@@ -144,9 +145,9 @@ pub(crate) fn is_sent(outcome: &RunOutcome, name: &[u8]) -> bool {
 
 /// Reports an `--inside`, `--outside` or `--effect` pattern that matched no line, which would otherwise go
 /// unnoticed.
-fn without_line(outcome: &RunOutcome, lines: &LinePatterns) -> Option<Obstacle> {
-    let printed = |is_it: fn(&LineMeaning) -> bool| {
-        outcome.first(|it| matches!(it, Observation::Printed { meaning, .. } if is_it(meaning))).is_some()
+fn unmatched_pattern(outcome: &RunOutcome, lines: &LinePatterns) -> Option<Obstacle> {
+    let printed = |is_wanted: fn(&LineMeaning) -> bool| {
+        outcome.first(|it| matches!(it, Observation::Printed { meaning, .. } if is_wanted(meaning))).is_some()
     };
     let option = if lines.has_inside() && !printed(|it| *it == LineMeaning::Inside) {
         "--inside"

@@ -87,8 +87,8 @@ mod tests {
 
     #[test]
     fn a_line_names_its_job() {
-        let lines =
-            LinePatterns::new(Some("^working"), None, Some(r"charged order (\d+)")).expect("they are right");
+        let lines = LinePatterns::new(Some("^working"), None, Some(r"charged order (\d+)"))
+            .expect("the patterns are valid");
         let job = Some("17".to_owned());
         assert_eq!(lines.meaning("worker 1 charged order 17"), LineMeaning::Effect { job });
         assert_eq!(lines.meaning("working on order 17"), LineMeaning::Inside);

@@ -6,7 +6,7 @@ use std::io;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc;
 
-/// Calls `work` with each task and the number of its thread, and passes the results to `seen` in the
+/// Calls `work` with each task and the number of its thread, and passes the results to `on_result` in the
 /// order of the tasks. No task begins once `stop` is raised. The first error raises it and is returned,
 /// unless it only says that the task was interrupted.
 pub fn in_parallel<T: Sync, R: Send>(
@@ -14,7 +14,7 @@ pub fn in_parallel<T: Sync, R: Send>(
     jobs: usize,
     stop: &StopFlag,
     work: impl Fn(&T, usize) -> io::Result<R> + Sync,
-    seen: &mut dyn FnMut(R),
+    on_result: &mut dyn FnMut(R),
 ) -> io::Result<()> {
     let (next, (sender, results)) = (AtomicUsize::new(0), mpsc::channel());
     std::thread::scope(|scope| {
@@ -30,10 +30,10 @@ pub fn in_parallel<T: Sync, R: Send>(
             });
         }
         drop(sender);
-        let (mut early, mut due) = (BTreeMap::new(), 0);
+        let (mut out_of_order, mut next_to_report) = (BTreeMap::new(), 0);
         for (index, result) in results {
             match result {
-                Ok(result) => drop(early.insert(index, result)),
+                Ok(result) => drop(out_of_order.insert(index, result)),
                 Err(error) => {
                     stop.raise();
                     if error.kind() != io::ErrorKind::Interrupted {
@@ -41,12 +41,12 @@ pub fn in_parallel<T: Sync, R: Send>(
                     }
                 }
             }
-            while let Some(result) = early.remove(&due) {
-                seen(result);
-                due += 1;
+            while let Some(result) = out_of_order.remove(&next_to_report) {
+                on_result(result);
+                next_to_report += 1;
             }
         }
-        early.into_values().for_each(seen);
+        out_of_order.into_values().for_each(on_result);
         Ok(())
     })
 }

@@ -85,17 +85,17 @@ impl InjectedFault {
 }
 
 /// Requests within this time count as a single attempt to acquire a lock.
-const ONE_TRY: Span = Span::from_millis(50);
+const ONE_ATTEMPT: Span = Span::from_millis(50);
 pub(crate) const OUTAGE: Span = Span::from_secs(3);
-/// The length of a pause if no lock has a lease.
-const WITHOUT_LEASE: Span = Span::from_secs(30);
-/// The time by which a pause is longer than the longest lease.
-const BEYOND: Span = Span::from_secs(1);
+/// The lease on which the length of an injected pause is based if no lock has a known lease.
+const ASSUMED_LEASE: Span = Span::from_secs(30);
+/// The time by which an injected pause is longer than the longest lease.
+const PAUSE_MARGIN: Span = Span::from_secs(1);
 
 /// A pause that is longer than every lease.
 pub fn long_pause(locks: &Locks) -> Span {
-    let lease = locks.longest_lease().unwrap_or(WITHOUT_LEASE);
-    BEYOND
+    let lease = locks.longest_lease().unwrap_or(ASSUMED_LEASE);
+    PAUSE_MARGIN
         + match locks.store {
             // A session may last twice its TTL, and the lock stays blocked for the default lock-delay.
             ServerKind::Consul => lease.saturating_mul(2) + Span::from_secs(20),
@@ -162,20 +162,20 @@ fn add_roles_by_lines(roles: &mut Roles, log: &[LogEntry], locks: &Locks) {
             (role.concerns_lock, role.changes_lock) = (true, true);
             asked.entry(copy).or_default().push((entry.at, command));
         }
-        let requests = entry.enters().and_then(|copy| asked.remove(&copy)).unwrap_or_default();
+        let requests = entry.entering_copy().and_then(|copy| asked.remove(&copy)).unwrap_or_default();
         let Some(((_, last), earlier)) = requests.split_last() else { continue };
         roles.entry(*last).or_default().takes_lock = true;
         let retries =
-            earlier.iter().filter(|(at, _)| at.since(requests[0].0).min(entry.at.since(*at)) > ONE_TRY);
+            earlier.iter().filter(|(at, _)| at.since(requests[0].0).min(entry.at.since(*at)) > ONE_ATTEMPT);
         retries.for_each(|(_, command)| roles.entry(*command).or_default().is_retry = true);
     }
 }
 
-/// The commands that copies sent between the two lines of their critical section.
+/// The commands that programs sent between printing their `--inside` line and their `--outside` line.
 fn sent_inside(log: &[LogEntry]) -> BTreeSet<CommandId> {
     let (mut inside, mut sent) = (BTreeSet::new(), BTreeSet::new());
     for entry in log {
-        inside.extend(entry.enters());
+        inside.extend(entry.entering_copy());
         match entry.what {
             Observation::Printed { copy, meaning: LineMeaning::Outside, .. } => drop(inside.remove(&copy)),
             Observation::Sent { copy, command, .. } if inside.contains(&copy) => drop(sent.insert(command)),
@@ -186,9 +186,9 @@ fn sent_inside(log: &[LogEntry]) -> BTreeSet<CommandId> {
 }
 
 /// Finds the points of a run at which a fault can make a difference.
-pub fn spots(log: &[LogEntry], locks: &Locks) -> Vec<CandidatePlace> {
+pub fn candidate_places(log: &[LogEntry], locks: &Locks) -> Vec<CandidatePlace> {
     let roles = roles(log, locks);
-    let (mut spots, mut interested) = (Vec::new(), BTreeMap::<usize, bool>::new());
+    let (mut candidates, mut interested) = (Vec::new(), BTreeMap::<usize, bool>::new());
     for entry in log {
         let (copy, place, command, is_send) = match &entry.what {
             Observation::Sent { copy, place, command, .. } => (*copy, *place, *command, true),
@@ -207,26 +207,26 @@ pub fn spots(log: &[LogEntry], locks: &Locks) -> Vec<CandidatePlace> {
         // Pipelined commands share one injection point. Prefer to label it with a command that writes data or
         // changes the lock.
         if role.writes_data || role.takes_lock || role.changes_lock && !locks.is_by_lines() {
-            spots.pop_if(|last: &mut CandidatePlace| last.place == place);
+            candidates.pop_if(|last: &mut CandidatePlace| last.place == place);
         }
-        if spots.last().is_none_or(|last| last.place != place) {
-            spots.push(CandidatePlace { place, command, is_send, role, at });
+        if candidates.last().is_none_or(|last| last.place != place) {
+            candidates.push(CandidatePlace { place, command, is_send, role, at });
         }
     }
-    spots
+    candidates
 }
 
 /// Plans every fault that is worth trying at these places, the most promising ones first.
-pub fn plan(spots: &[CandidatePlace], locks: &Locks, kinds: &[FaultType]) -> Vec<PlacedFault> {
+pub fn plan(candidates: &[CandidatePlace], locks: &Locks, kinds: &[FaultType]) -> Vec<PlacedFault> {
     let long = long_pause(locks);
     let step = long.0 as i64;
     let mut plan = Vec::new();
-    for spot in spots {
-        let is_first = spots.iter().find(|it| it.place.copy == spot.place.copy) == Some(spot);
-        let write = spot.is_send && spot.role.writes_data;
-        let read = !spot.is_send && spot.role.reads_data;
-        let taken = !spot.is_send && spot.role.takes_lock;
-        let candidates = [
+    for candidate in candidates {
+        let is_first = candidates.iter().find(|it| it.place.copy == candidate.place.copy) == Some(candidate);
+        let write = candidate.is_send && candidate.role.writes_data;
+        let read = !candidate.is_send && candidate.role.reads_data;
+        let taken = !candidate.is_send && candidate.role.takes_lock;
+        let faults = [
             (InjectedFault::Pause(long), true),
             (InjectedFault::Cut, true),
             (InjectedFault::Kill, true),
@@ -234,18 +234,21 @@ pub fn plan(spots: &[CandidatePlace], locks: &Locks, kinds: &[FaultType]) -> Vec
             // At a read the holder's work is still ahead, so a waiter has time to take the lost lock.
             (InjectedFault::Restart { keeps_data: false }, write || read),
             (InjectedFault::Restart { keeps_data: true }, write || read),
-            (InjectedFault::Failover, spot.is_send && spot.role.takes_lock),
-            (InjectedFault::Error, spot.is_send && !(locks.is_by_lines() && spot.role.concerns_lock)),
-            (InjectedFault::Refuse(OUTAGE), spot.is_send || read),
-            (InjectedFault::Silence(long), spot.is_send || taken),
+            (InjectedFault::Failover, candidate.is_send && candidate.role.takes_lock),
+            (
+                InjectedFault::Error,
+                candidate.is_send && !(locks.is_by_lines() && candidate.role.concerns_lock),
+            ),
+            (InjectedFault::Refuse(OUTAGE), candidate.is_send || read),
+            (InjectedFault::Silence(long), candidate.is_send || taken),
             (InjectedFault::SetStoreClock(step), taken && !is_first),
             // Some locks let a waiter decide by its own clock that a lease has expired.
             (InjectedFault::SetClock(step), taken || is_first),
             (InjectedFault::SetClock(-step), taken && !is_first),
         ];
-        for (fault, is_useful) in candidates {
+        for (fault, is_useful) in faults {
             if is_useful && kinds.contains(&fault.kind()) {
-                plan.push((write, PlacedFault { place: spot.place, fault }));
+                plan.push((write, PlacedFault { place: candidate.place, fault }));
             }
         }
     }

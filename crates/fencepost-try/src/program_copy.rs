@@ -3,7 +3,8 @@
 use crate::database::DatabaseSession;
 use crate::frame;
 use crate::host::{
-    Ended, Host, IncomingConnection, MAX_MOMENTS, ProgramId, Socket, StartedProgram, Traffic, moment,
+    Host, IncomingConnection, MAX_SHORT_SLEEPS, ProgramExit, ProgramId, Socket, StartedProgram, Traffic,
+    short_sleep,
 };
 use crate::log::CommandId;
 use crate::protocol::SqlSession;
@@ -17,9 +18,9 @@ use std::net::TcpStream;
 const FIRST_RETRANSMISSION: Span = Span::from_millis(200);
 
 /// Output lines longer than this many bytes are split.
-const LONGEST_LINE: usize = 4096;
+const MAX_LINE_BYTES: usize = 4096;
 /// The most output that is kept in memory, in bytes.
-pub const MOST_OUTPUT: usize = 100 * LONGEST_LINE;
+pub const MAX_OUTPUT_BYTES: usize = 100 * MAX_LINE_BYTES;
 
 #[derive(Debug)]
 pub struct ProgramCopy {
@@ -36,7 +37,7 @@ pub struct ProgramCopy {
     /// The number of bytes that the program has printed.
     pub printed: usize,
     /// How the program ended; `None` until this is recorded in the log.
-    pub ended: Option<Ended>,
+    pub ended: Option<ProgramExit>,
 }
 
 /// A connection, by the index of its program copy and its index among the connections of that copy.
@@ -60,7 +61,7 @@ pub struct ProgramConnection {
     /// Commands without an answer, the oldest first.
     pub unanswered: VecDeque<CommandId>,
     /// The time of the next retransmission, if data was lost.
-    sends_again: Instant,
+    retransmit_at: Instant,
     sent: Vec<u8>,
     /// The program's own socket, and the traffic through it that was seen so far.
     socket: Option<Socket>,
@@ -79,7 +80,7 @@ pub struct ProgramOutput {
     lines: Vec<String>,
     kept: usize,
     /// Whether lines were dropped, because the program printed too much without waiting.
-    pub is_cut: bool,
+    pub is_truncated: bool,
 }
 
 impl ProgramCopy {
@@ -108,16 +109,16 @@ impl ProgramCopy {
 impl ProgramConnection {
     /// The time at which data sent now gets through. Until `silent_until` it is lost, and TCP retransmits it
     /// with exponential back-off.
-    pub fn gets_through(&mut self, now: Instant, silent_until: Instant) -> Instant {
-        if self.sends_again <= now && now < silent_until {
+    pub fn delivery_time(&mut self, now: Instant, silent_until: Instant) -> Instant {
+        if self.retransmit_at <= now && now < silent_until {
             let mut pause = FIRST_RETRANSMISSION;
-            self.sends_again = now;
-            while self.sends_again < silent_until {
-                self.sends_again += pause;
+            self.retransmit_at = now;
+            while self.retransmit_at < silent_until {
+                self.retransmit_at += pause;
                 pause = pause.saturating_mul(2);
             }
         }
-        self.sends_again.max(now)
+        self.retransmit_at.max(now)
     }
 
     /// Returns the commands that the program has sent completely, and whether it has closed the
@@ -135,7 +136,7 @@ impl ProgramConnection {
         let traffic =
             self.socket.filter(|_| has_sent).and_then(|socket| host.traffic(socket)).unwrap_or_default();
         let mut is_closed = false;
-        for _ in 0..MAX_MOMENTS {
+        for _ in 0..MAX_SHORT_SLEEPS {
             let (bytes, has_ended) = read_available(client);
             self.seen.sent += bytes.len() as u64;
             self.sent.extend(bytes);
@@ -143,14 +144,14 @@ impl ProgramConnection {
             if is_closed || self.seen.sent >= traffic.sent {
                 break;
             }
-            moment();
+            short_sleep();
         }
         let commands = match is_redis {
             true => frame::take(&mut self.sent),
             false if self.sent.is_empty() => Vec::new(),
             false => vec![std::mem::take(&mut self.sent)],
         };
-        if !host.lets_pass(program, &commands) {
+        if !host.may_forward(program, &commands) {
             self.sent.splice(..0, commands.concat());
             return (Vec::new(), false);
         }
@@ -176,7 +177,7 @@ impl ProgramConnection {
     }
 
     /// Closes the program's end of the connection.
-    pub fn break_off(&mut self) {
+    pub fn close(&mut self) {
         if let Some(client) = self.client.take() {
             // Shut the socket down explicitly. Dropping it is not enough, because a process forked by a
             // concurrent run may have inherited it.
@@ -185,7 +186,7 @@ impl ProgramConnection {
     }
 
     /// Drops commands that were held back, because the program was killed before it sent them.
-    pub fn forget_unsent(&mut self) {
+    pub fn discard_unsent(&mut self) {
         self.sent.clear();
     }
 
@@ -203,12 +204,12 @@ impl ProgramConnection {
         let _ = client.set_nonblocking(true);
         self.seen.received += bytes.len() as u64;
         let Some(socket) = self.socket else { return };
-        for _ in 0..MAX_MOMENTS {
+        for _ in 0..MAX_SHORT_SLEEPS {
             let is_there = |traffic: Traffic| traffic.received >= self.seen.received;
             if host.traffic(socket).is_none_or(is_there) {
                 return;
             }
-            moment();
+            short_sleep();
         }
     }
 }
@@ -220,27 +221,27 @@ impl ProgramOutput {
             partial: [Vec::new(), Vec::new()],
             lines: Vec::new(),
             kept: 0,
-            is_cut: false,
+            is_truncated: false,
         }
     }
 
     /// Empties the pipes, so that the program does not block while it writes. Returns the number of
     /// bytes in the fuller pipe.
     pub fn drain(&mut self) -> usize {
-        let (mut buffer, mut most) = ([0; LONGEST_LINE], 0);
+        let (mut buffer, mut most) = ([0; MAX_LINE_BYTES], 0);
         for (stream, partial) in self.streams.iter_mut().zip(&mut self.partial) {
             let mut length = 0;
             while let Ok(read @ 1..) = stream.read(&mut buffer) {
                 length += read;
                 for byte in &buffer[..read] {
-                    if *byte == b'\n' || partial.len() == LONGEST_LINE {
+                    if *byte == b'\n' || partial.len() == MAX_LINE_BYTES {
                         let line = String::from_utf8_lossy(partial).trim_end().to_owned();
                         partial.clear();
                         self.kept += line.len() + 1;
-                        if self.kept < MOST_OUTPUT {
+                        if self.kept < MAX_OUTPUT_BYTES {
                             self.lines.push(line);
                         } else {
-                            self.is_cut = true;
+                            self.is_truncated = true;
                         }
                     }
                     if *byte != b'\n' {
@@ -277,19 +278,22 @@ mod tests {
     use std::io::Seek;
 
     fn printed(text: &str) -> Vec<String> {
-        let mut file = tempfile::tempfile().expect("there is room for a file");
-        file.write_all(text.as_bytes()).expect("it is open for writing");
-        file.rewind().expect("it is a file");
-        let nothing = tempfile::tempfile().expect("there is room for a file");
+        let mut file = tempfile::tempfile().expect("a temporary file can be created");
+        file.write_all(text.as_bytes()).expect("the file is writable");
+        file.rewind().expect("the file is seekable");
+        let nothing = tempfile::tempfile().expect("a temporary file can be created");
         ProgramOutput::new(file, nothing).take_all()
     }
 
     #[test]
     fn a_long_line_is_split_and_loses_nothing() {
-        let long: String = ('a'..='z').cycle().take(2 * LONGEST_LINE + 3).collect();
+        let long: String = ('a'..='z').cycle().take(2 * MAX_LINE_BYTES + 3).collect();
         let lines = printed(&format!("first\n{long}\nlast"));
-        assert_eq!(lines.iter().map(String::len).collect::<Vec<_>>(), [5, LONGEST_LINE, LONGEST_LINE, 3, 4]);
+        assert_eq!(
+            lines.iter().map(String::len).collect::<Vec<_>>(),
+            [5, MAX_LINE_BYTES, MAX_LINE_BYTES, 3, 4]
+        );
         assert_eq!(lines[1..4].concat(), long);
-        assert_eq!(printed(&long[..LONGEST_LINE]).len(), 1);
+        assert_eq!(printed(&long[..MAX_LINE_BYTES]).len(), 1);
     }
 }

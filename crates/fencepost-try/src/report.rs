@@ -5,18 +5,18 @@ mod wording;
 use crate::fault::PlacedFault;
 use crate::finding::{JudgedRun, ProgramFinding, gave_up};
 use crate::log::{LogEntry, Observation};
-use crate::obstacle::{is_sent, trouble_in_words};
+use crate::obstacle::{describe_trouble, is_sent};
 use crate::output_lines::LineMeaning;
 use crate::places::FaultType;
 use crate::run::{RunOutcome, StopReason};
 use crate::search::{FaultFreeRun, FaultRun};
-use crate::story::{name, story, time};
+use crate::story::{copy_name, story, time};
 use crate::tolerance::{FaultTolerance, HarmfulFault};
 use fencepost_model::{Span, UseCase};
 use fencepost_report::HistoryDiagram;
 use fencepost_report::program::{Found, Program};
 use std::collections::{BTreeMap, BTreeSet};
-use wording::{after, describe, describe_for, flags, lasting, word};
+use wording::{describe, describe_for, faults_by_kind, flags, kind_noun, timed_fault};
 
 #[derive(Debug)]
 pub struct Results<'a> {
@@ -31,7 +31,7 @@ pub struct Results<'a> {
     pub use_case: Option<UseCase>,
     /// The result of `fencepost advise` for the same lock; `None` if nothing is known about it.
     pub advised: Option<AdvisedLimit>,
-    calm: &'a FaultFreeRun,
+    baseline: &'a FaultFreeRun,
     /// Maps each finding's description to the first run that showed it, and to all combinations of faults
     /// that caused it.
     found: BTreeMap<String, (FaultRun, Vec<Vec<PlacedFault>>)>,
@@ -77,7 +77,7 @@ impl AdvisedLimit {
 }
 
 impl<'a> Results<'a> {
-    pub fn new(command: String, options: String, store: String, calm: &'a FaultFreeRun) -> Results<'a> {
+    pub fn new(command: String, options: String, store: String, baseline: &'a FaultFreeRun) -> Results<'a> {
         let mut results = Results {
             command,
             options,
@@ -85,7 +85,7 @@ impl<'a> Results<'a> {
             is_checked: false,
             use_case: None,
             advised: None,
-            calm,
+            baseline,
             found: BTreeMap::new(),
             tried: Vec::new(),
             pairs: 0,
@@ -93,7 +93,7 @@ impl<'a> Results<'a> {
             renews_if_slow: false,
             unclear: BTreeSet::new(),
         };
-        results.note_troubles(&calm.outcome);
+        results.note_troubles(&baseline.outcome);
         results
     }
 
@@ -133,8 +133,8 @@ impl<'a> Results<'a> {
 
     /// The damage that the programs do without any fault; `None` if they do none.
     fn without_any_fault(&self) -> Option<Found> {
-        let finding = self.calm.judged.findings.first().filter(|finding| finding.is_harm())?;
-        Some(self.found(finding, &self.calm.clone().into(), &[Vec::new()]))
+        let finding = self.baseline.judged.findings.first().filter(|finding| finding.is_harm())?;
+        Some(self.found(finding, &self.baseline.clone().into(), &[Vec::new()]))
     }
 
     pub fn is_harmed(&self) -> bool {
@@ -144,15 +144,15 @@ impl<'a> Results<'a> {
     pub fn program(&self, tolerance: Option<FaultTolerance>, is_complete: bool) -> Program {
         let mut findings: Vec<(&ProgramFinding, Found)> = Vec::new();
         for (what, (attempt, faults)) in &self.found {
-            let of_it = attempt.judged.findings.iter().find(|finding| describe(finding) == *what);
-            findings.extend(of_it.map(|finding| (finding, self.found(finding, attempt, faults))));
+            let finding = attempt.judged.findings.iter().find(|finding| describe(finding) == *what);
+            findings.extend(finding.map(|finding| (finding, self.found(finding, attempt, faults))));
         }
         findings.sort_by_key(|(finding, _)| *finding);
-        let questions = findings.iter().filter_map(|(finding, found)| self.question(finding, &found.what));
-        let unclear: Vec<String> = self.unclear.iter().cloned().chain(questions.take(1)).collect();
+        let hints = findings.iter().filter_map(|(finding, found)| self.unclear_hint(finding, &found.what));
+        let unclear: Vec<String> = self.unclear.iter().cloned().chain(hints.take(1)).collect();
         let advised = tolerance.and_then(|it| Some(self.advised.as_ref()?.compared(it)));
         let tolerance = tolerance.map(|it| {
-            let (safe, harmful) = (lasting(it.kind, it.safe), time(it.harmful));
+            let (safe, harmful) = (timed_fault(it.kind, it.safe), time(it.harmful));
             // Faults are tried kind by kind, so all faults of one kind have been tried once a later kind has
             // begun.
             let are_all_tried =
@@ -181,7 +181,7 @@ impl<'a> Results<'a> {
 
     /// If it is unclear whether this finding did damage, returns a hint that names the option needed to
     /// decide.
-    fn question(&self, finding: &ProgramFinding, what: &str) -> Option<String> {
+    fn unclear_hint(&self, finding: &ProgramFinding, what: &str) -> Option<String> {
         let ask = match finding {
             _ if self.is_checked || self.is_harmed() => return None,
             ProgramFinding::LateWrite(_) | ProgramFinding::LateStatement(_) => {
@@ -192,7 +192,7 @@ impl<'a> Results<'a> {
             }
             // If the program's work is not observable, it is unknown whether the overlap did damage.
             ProgramFinding::Overlap
-                if self.calm.locks.longest_lease().is_none() && !self.calm.locks.is_by_lines() =>
+                if self.baseline.locks.longest_lease().is_none() && !self.baseline.locks.is_by_lines() =>
             {
                 "if it is a semaphore, say so with `--permits N`; otherwise check the data with `--after COMMAND`"
             }
@@ -210,35 +210,35 @@ impl<'a> Results<'a> {
         let is_effect = |entry: &LogEntry| {
             matches!(entry.what, Observation::Printed { meaning: LineMeaning::Effect { .. }, .. })
         };
-        let history = &self.calm.judged.history;
+        let history = &self.baseline.judged.history;
         !history.writes.is_empty()
             || !history.statements.is_empty()
-            || self.calm.outcome.log.iter().any(is_effect)
+            || self.baseline.outcome.log.iter().any(is_effect)
     }
 
     fn setting(&self) -> String {
-        format!("{} copies of `{}`, with {}", self.calm.outcome.copies, self.command, self.store)
+        format!("{} copies of `{}`, with {}", self.baseline.outcome.copies, self.command, self.store)
     }
 
     fn without_faults(&self) -> String {
-        let leases = self.calm.locks.leases.iter().map(|(key, lease)| match lease {
-            None if self.calm.locks.is_by_lines() => key.text(),
+        let leases = self.baseline.locks.leases.iter().map(|(key, lease)| match lease {
+            None if self.baseline.locks.is_by_lines() => key.text(),
             Some(lease) => format!("{} for {}", key.text(), time(*lease)),
             None => format!("{} without a lease", key.text()),
         });
-        let wrong = self.calm.judged.findings.first().map(describe);
+        let wrong = self.baseline.judged.findings.first().map(describe);
         let wrong = wrong.map_or("and nothing went wrong".to_owned(), |wrong| format!("but {wrong}"));
         let leases = leases.collect::<Vec<_>>().join(", ");
-        let apart = " They do not wait for a lock that is taken, so each one started when the lease before it had ended.";
-        let apart = if self.calm.is_apart { apart } else { "" };
-        let stopped = match self.calm.outcome.end {
+        let staggered = " They do not wait for a lock that is taken, so each one started when the lease before it had ended.";
+        let staggered = if self.baseline.is_staggered { staggered } else { "" };
+        let stopped = match self.baseline.outcome.end {
             StopReason::Complete => String::new(),
             _ => {
-                let seconds = (self.calm.outcome.ended_at.0 + 500_000_000) / 1_000_000_000;
+                let seconds = (self.baseline.outcome.ended_at.0 + 500_000_000) / 1_000_000_000;
                 format!(" They did not end, and were stopped after {seconds} s.")
             }
         };
-        format!("Without faults they took {leases}, {wrong}.{apart}{stopped}")
+        format!("Without faults they took {leases}, {wrong}.{staggered}{stopped}")
     }
 
     /// Describes a finding of a run. `faults` are all faults that led to it, this run's first.
@@ -248,9 +248,9 @@ impl<'a> Results<'a> {
             is_harm: finding.is_harm(),
             is_notable: matches!(finding, ProgramFinding::Blocked(_) | ProgramFinding::RemovedForeignLock),
             what: describe_for(self.use_case, finding),
-            after: after(faults, self.calm.locks.store),
+            after: faults_by_kind(faults, self.baseline.locks.store),
             repeat: format!("fencepost try {}{fault} -- {}", self.options, self.command),
-            story: story(outcome, &self.calm.locks, judged),
+            story: story(outcome, &self.baseline.locks, judged),
             picture: picture(judged),
             cure: matches!(finding, ProgramFinding::LostUpdate { .. } | ProgramFinding::LateWrite(_))
                 .then_some("fencing"),
@@ -259,21 +259,21 @@ impl<'a> Results<'a> {
 
     fn tried(&self) -> Vec<String> {
         let kinds = FaultType::ALL.into_iter().filter_map(|kind| {
-            let of_it = self.tried.iter().filter(|planned| planned.fault.kind() == kind).count();
-            (of_it > 0).then(|| format!("{of_it} {}", word(kind, of_it)))
+            let count = self.tried.iter().filter(|planned| planned.fault.kind() == kind).count();
+            (count > 0).then(|| format!("{count} {}", kind_noun(kind, count)))
         });
         kinds.chain((self.pairs > 0).then(|| format!("{} pairs of faults", self.pairs))).collect()
     }
 
     /// Describes the faults that could not be tried with this program or setup; `None` if there are none.
     fn untried(&self) -> Option<String> {
-        let has_renewals = !self.renews_if_slow || self.calm.judged.has_renewals();
+        let has_renewals = !self.renews_if_slow || self.baseline.judged.has_renewals();
         let renewal = "No fault was tried during a renewal of the lock, because the work ended before the first one. Let it \
                        take longer to include that: virtual time costs nothing.";
         let cluster = "This Redis Cluster has a single node, so no node failed alone.";
-        let is_cluster = is_sent(&self.calm.outcome, b"CLUSTER");
+        let is_cluster = is_sent(&self.baseline.outcome, b"CLUSTER");
         let lease = "Pauses were chosen for a lease of 30 s. If the lease or session lasts longer, say so with `--lease TIME`.";
-        let is_guessed = self.calm.locks.is_by_lines() && self.calm.locks.longest_lease().is_none();
+        let is_guessed = self.baseline.locks.is_by_lines() && self.baseline.locks.longest_lease().is_none();
         let untried =
             [is_guessed.then_some(lease), (!has_renewals).then_some(renewal), is_cluster.then_some(cluster)];
         let untried: Vec<&str> = untried.into_iter().flatten().collect();
@@ -282,13 +282,15 @@ impl<'a> Results<'a> {
 
     fn note_troubles(&mut self, outcome: &RunOutcome) {
         for (copy, trouble) in &outcome.troubles {
-            self.unclear.insert(trouble_in_words(&name(*copy), trouble));
+            self.unclear.insert(describe_trouble(&copy_name(*copy), trouble));
         }
-        let locks = &self.calm.locks;
+        let locks = &self.baseline.locks;
         let is_left = |(key, lease): (_, &Option<Span>)| {
             lease.is_none() && (locks.permits.is_some() || outcome.data.contains_key(key))
         };
-        if locks.leases.iter().any(is_left) && gave_up(outcome, locks) && !gave_up(&self.calm.outcome, locks)
+        if locks.leases.iter().any(is_left)
+            && gave_up(outcome, locks)
+            && !gave_up(&self.baseline.outcome, locks)
         {
             let text =
                 "a copy gave up waiting for a lock without a known lease, which may stay taken for ever";

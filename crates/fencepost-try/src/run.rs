@@ -8,10 +8,10 @@ mod injection;
 mod network;
 
 use crate::fault::PlacedFault;
-use crate::host::{Ended, Host, ProgramCommand, Trouble, Woken};
+use crate::host::{Host, ProgramCommand, ProgramExit, Trouble, Woken};
 use crate::log::{CommandId, LogEntry, LoggedValue, NextAction, Observation, StoreKey};
 use crate::output_lines::LineMeaning;
-use crate::program_copy::{CopyConnection, MOST_OUTPUT, ProgramConnection, ProgramCopy};
+use crate::program_copy::{CopyConnection, MAX_OUTPUT_BYTES, ProgramConnection, ProgramCopy};
 use crate::setup::Setup;
 use crate::store::{self, KeyReader, KeyWatch, ServerKind, TestServer};
 use crate::{majority, runtimes};
@@ -20,9 +20,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 /// A pipe that holds this many bytes may be full, and may be blocking the program.
-const FULL_PIPE: usize = 32 * 1024;
+const FULL_PIPE_BYTES: usize = 32 * 1024;
 /// After filling its output pipe this many times in a row, a program is considered to print endlessly.
-const MOST_PIPES: usize = 4096;
+const MAX_FULL_PIPES: usize = 4096;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StopReason {
@@ -38,13 +38,13 @@ pub enum StopReason {
 
 #[derive(Clone, Debug)]
 pub struct RunOutcome {
-    /// Everything that was observed.
+    /// The commands, replies, printed lines and faults of the run, in order.
     pub log: Vec<LogEntry>,
     pub end: StopReason,
     pub ended_at: Instant,
     /// The number of copies of the program that ran.
     pub copies: usize,
-    /// The content of the store.
+    /// All Redis keys with their values at the end of the run.
     pub data: BTreeMap<StoreKey, LoggedValue>,
     /// Program behaviour that fencepost could not control, such as TLS, each with the index of the program
     /// instance.
@@ -129,21 +129,21 @@ pub fn run(setup: &Setup, mut host: Box<dyn Host>, faults: &[PlacedFault]) -> io
         failing: None,
     };
     if let Some(before) = &setup.before
-        && let Some(failure) = run.check(before)?
+        && let Some(failure) = run.run_user_command(before)?
     {
         return Err(io::Error::other(format!("the command that prepares the data failed: {failure}")));
     }
-    run.begin(&setup.copies)?;
+    run.start_programs(&setup.copies)?;
     let start = run.host.now();
     run.faults = faults.to_vec();
-    (0..run.copies.len()).for_each(|copy| run.await_next_fault(copy));
-    let end = run.go_on()?;
+    (0..run.copies.len()).for_each(|copy| run.arm_next_fault(copy));
+    let end = run.run_until_stop()?;
     run.finish(start, end)
 }
 
 impl Run<'_> {
-    /// Starts these programs in place of the previous ones.
-    fn begin(&mut self, commands: &[ProgramCommand]) -> io::Result<()> {
+    /// Starts these programs, and forgets the connections, messages and faults of any that ran before.
+    fn start_programs(&mut self, commands: &[ProgramCommand]) -> io::Result<()> {
         self.disconnect(|_| true);
         (self.faults, self.failing) = (Vec::new(), None);
         self.copies.clear();
@@ -162,21 +162,21 @@ impl Run<'_> {
 
     /// Runs the user's `--before` or `--after` command against the run's store. Returns `None` on success, or
     /// else its last line of output or its exit status.
-    fn check(&mut self, command: &ProgramCommand) -> io::Result<Option<String>> {
-        self.begin(std::slice::from_ref(command))?;
-        let (from, end) = (self.log.len(), self.go_on()?);
+    fn run_user_command(&mut self, command: &ProgramCommand) -> io::Result<Option<String>> {
+        self.start_programs(std::slice::from_ref(command))?;
+        let (from, end) = (self.log.len(), self.run_until_stop()?);
         let printed = self.log[from..].iter().rev().find_map(|entry| match &entry.what {
             Observation::Printed { line, .. } if !line.is_empty() => Some(line.clone()),
             _ => None,
         });
         let ended = self.copies[0].ended;
         self.log.truncate(from);
-        let is_right = end == StopReason::Complete && ended == Some(Ended::Code(0));
+        let is_right = end == StopReason::Complete && ended == Some(ProgramExit::Code(0));
         let how = ended.map_or_else(|| "it did not end".to_owned(), |ended| ended.to_string());
         Ok((!is_right).then(|| printed.unwrap_or(how)))
     }
 
-    fn go_on(&mut self) -> io::Result<StopReason> {
+    fn run_until_stop(&mut self) -> io::Result<StopReason> {
         loop {
             if self.setup.stop.is_raised() {
                 return Err(io::ErrorKind::Interrupted.into());
@@ -199,18 +199,19 @@ impl Run<'_> {
             }
             self.host.advance(at);
             let faults = self.faults.len();
-            let woken = self.happen(who)?;
-            // Watch only the woken programs, unless a fault was injected, which may affect any of them.
+            let woken = self.fire(who)?;
+            // Wait only for the programs that the event may have woken, unless a fault was injected, which
+            // may affect any of them.
             if self.faults.len() == faults {
-                self.host.narrow(woken);
+                self.host.restrict_to(woken);
             }
         }
     }
 
-    fn happen(&mut self, next: Next) -> io::Result<Woken> {
+    fn fire(&mut self, next: EventSource) -> io::Result<Woken> {
         match next {
-            Next::Message => {
-                let (_, message) = self.messages.pop_first().expect("it is the next one");
+            EventSource::Message => {
+                let (_, message) = self.messages.pop_first().expect("the next event is a queued message");
                 let woken = match message {
                     Message::Request { .. } => Woken::Servers,
                     Message::Reply { via, .. } => Woken::Only(self.copies[via.copy].program),
@@ -218,10 +219,10 @@ impl Run<'_> {
                 };
                 self.deliver(message).map(|()| woken)
             }
-            Next::Server(server) => {
+            EventSource::Server(server) => {
                 self.servers[server].process.expire(&mut *self.host).map(|()| Woken::Servers)
             }
-            Next::Copy(copy) => {
+            EventSource::Copy(copy) => {
                 let program = self.copies[copy].program;
                 self.host.expire(program).map(|()| Woken::Only(program))
             }
@@ -232,11 +233,11 @@ impl Run<'_> {
     fn settle(&mut self) -> io::Result<bool> {
         let copies = &mut self.copies;
         let mut drain = || copies.iter_mut().map(|copy| copy.output.drain()).max().unwrap_or(0);
-        for _ in 0..MOST_PIPES {
+        for _ in 0..MAX_FULL_PIPES {
             if !self.host.settle(&mut || _ = drain())? {
                 return Ok(false);
             }
-            if drain() < FULL_PIPE {
+            if drain() < FULL_PIPE_BYTES {
                 return Ok(true);
             }
         }
@@ -244,15 +245,15 @@ impl Run<'_> {
     }
 
     /// The next event and its time; `None` if no event is left.
-    fn next(&self) -> Option<(Instant, Next)> {
-        let message = self.messages.keys().next().map(|(at, _)| (*at, Next::Message));
+    fn next(&self) -> Option<(Instant, EventSource)> {
+        let message = self.messages.keys().next().map(|(at, _)| (*at, EventSource::Message));
         let servers = self.servers.iter().enumerate().filter_map(|(index, server)| {
-            Some((server.process.next_deadline(&*self.host)?, Next::Server(index)))
+            Some((server.process.next_deadline(&*self.host)?, EventSource::Server(index)))
         });
         let running = self.copies.iter().enumerate().filter(|(_, copy)| copy.ended.is_none());
         let copies = running.filter_map(|(index, copy)| {
             let at = self.host.next_deadline(copy.program)?;
-            Some((at.max(copy.paused_until), Next::Copy(index)))
+            Some((at.max(copy.paused_until), EventSource::Copy(index)))
         });
         message.into_iter().chain(servers).chain(copies).min()
     }
@@ -262,13 +263,13 @@ impl Run<'_> {
         self.messages.insert((Instant(self.host.now().0 + after.0), self.sent), message);
     }
 
-    fn note(&mut self, what: Observation) {
+    fn record(&mut self, what: Observation) {
         self.log.push(LogEntry { at: self.host.now(), what });
     }
 
     /// Records what the program copies and servers have done. Returns whether a copy can continue at once.
     fn collect(&mut self) -> io::Result<bool> {
-        let mut goes_on = false;
+        let mut can_continue = false;
         for copy in 0..self.copies.len() {
             let program = self.copies[copy].program;
             if !self.host.has_run(program) {
@@ -278,21 +279,21 @@ impl Run<'_> {
             for line in self.copies[copy].output.take() {
                 self.printed(copy, line);
             }
-            goes_on |= self.inject_if_held(copy)?;
-            let ended = self.host.ended_by(program);
+            can_continue |= self.inject_if_held(copy)?;
+            let ended = self.host.exit_of(program);
             if let Some(how) = ended.filter(|_| self.copies[copy].ended.is_none()) {
                 self.copies[copy].ended = Some(how);
                 for line in self.copies[copy].output.take_all() {
                     self.printed(copy, line);
                 }
-                self.note(Observation::Ended { copy, how });
+                self.record(Observation::Ended { copy, how });
             }
         }
         for server in 0..self.servers.len() {
             let received = self.servers[server].process.receive(&mut *self.host)?;
-            self.replies(server, received);
+            self.schedule_replies(server, received);
         }
-        Ok(goes_on)
+        Ok(can_continue)
     }
 
     /// Logs a printed line. Once the program has printed too much, only lines that match the user's patterns
@@ -300,9 +301,9 @@ impl Run<'_> {
     fn printed(&mut self, copy: usize, line: String) {
         self.copies[copy].printed += line.len() + 1;
         let meaning = self.setup.lines.meaning(&line);
-        let is_kept = meaning != LineMeaning::Nothing || self.copies[copy].printed < MOST_OUTPUT;
+        let is_kept = meaning != LineMeaning::Nothing || self.copies[copy].printed < MAX_OUTPUT_BYTES;
         if is_kept && !line.starts_with(runtimes::JAVA_NOTE) {
-            self.note(Observation::Printed { copy, line, meaning });
+            self.record(Observation::Printed { copy, line, meaning });
         }
     }
 
@@ -314,7 +315,7 @@ impl Run<'_> {
                 Ok(())
             }
             Message::Reply { via, bytes, delayed_at } => self.answer(via, bytes, delayed_at),
-            Message::StartOf(planned, about) => self.inject(planned, &[], about),
+            Message::StartOf(planned, next_action) => self.inject(planned, &[], next_action),
             Message::EndOf(planned) => self.end_fault(planned),
         }
     }
@@ -324,13 +325,16 @@ impl Run<'_> {
         for (index, copy) in self.copies.iter().enumerate() {
             let is_encrypted = copy.connections.iter().any(ProgramConnection::is_encrypted);
             troubles.extend(is_encrypted.then_some((index, Trouble::Tls)));
-            let is_cut =
-                copy.output.is_cut && (self.setup.lines.has_effect() || self.setup.lines.has_inside());
-            troubles.extend(is_cut.then_some((index, Trouble::LostOutput)));
+            let is_truncated =
+                copy.output.is_truncated && (self.setup.lines.has_effect() || self.setup.lines.has_inside());
+            troubles.extend(is_truncated.then_some((index, Trouble::LostOutput)));
             troubles.extend(self.host.troubles(copy.program).into_iter().map(|trouble| (index, trouble)));
         }
-        let missing =
-            self.servers.iter().flat_map(|server| server.process.missing()).map(Trouble::UnknownCommand);
+        let missing = self
+            .servers
+            .iter()
+            .flat_map(|server| server.process.missing_features())
+            .map(Trouble::UnknownCommand);
         troubles.extend(missing.map(|trouble| (0, trouble)));
         troubles
     }
@@ -339,7 +343,7 @@ impl Run<'_> {
     fn finish(mut self, start: Instant, end: StopReason) -> io::Result<RunOutcome> {
         let ended_at = Instant(self.host.now().since(start).0);
         let connections = self.copies.iter().map(|copy| copy.connections.len()).max().unwrap_or(0);
-        let succeeded = self.copies.iter().filter(|copy| copy.ended == Some(Ended::Code(0))).count();
+        let succeeded = self.copies.iter().filter(|copy| copy.ended == Some(ProgramExit::Code(0))).count();
         for copy in self.copies.iter().filter(|copy| copy.ended.is_none()) {
             self.host.kill(copy.program);
         }
@@ -350,10 +354,10 @@ impl Run<'_> {
             data = self.data()?;
             if let Some(mut after) = self.setup.after.clone() {
                 after.environment.push(("FENCEPOST_SUCCEEDED".into(), succeeded.to_string().into()));
-                failed_check = self.check(&after)?;
+                failed_check = self.run_user_command(&after)?;
             }
         }
-        self.log.iter_mut().for_each(|entry| entry.count_from(start));
+        self.log.iter_mut().for_each(|entry| entry.rebase_times(start));
         majority::combine(&mut self.log);
         let copies = self.setup.copies.len();
         Ok(RunOutcome { end, ended_at, copies, data, troubles, failed_check, connections, log: self.log })
@@ -376,7 +380,7 @@ impl Run<'_> {
 
 /// The source of the next event. The order of the variants breaks ties between simultaneous events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Next {
+enum EventSource {
     Message,
     Server(usize),
     Copy(usize),
@@ -389,12 +393,12 @@ impl RunOutcome {
     }
 
     /// The time of the first observation of some kind; `None` if there was none.
-    pub fn first(&self, is_it: impl Fn(&Observation) -> bool) -> Option<Instant> {
-        self.log.iter().find(|entry| is_it(&entry.what)).map(|entry| entry.at)
+    pub fn first(&self, is_wanted: impl Fn(&Observation) -> bool) -> Option<Instant> {
+        self.log.iter().find(|entry| is_wanted(&entry.what)).map(|entry| entry.at)
     }
 
     /// How a copy of the program ended; `None` if it was still running.
-    pub fn ended(&self, copy: usize) -> Option<Ended> {
+    pub fn ended(&self, copy: usize) -> Option<ProgramExit> {
         self.log.iter().find_map(|entry| match entry.what {
             Observation::Ended { copy: of, how } if of == copy => Some(how),
             _ => None,

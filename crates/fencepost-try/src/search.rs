@@ -1,13 +1,13 @@
 //! Runs a program without faults, then with each fault or pair of faults in turn.
 
 use crate::fault::PlacedFault;
-use crate::finding::{JudgedRun, gave_up, judge, took};
+use crate::finding::{JudgedRun, gave_up, has_held_lock, judge};
 use crate::history::History;
 use crate::host::Host;
 use crate::locks::Locks;
 use crate::log::Observation;
 use crate::parallel::in_parallel;
-use crate::places::{CandidatePlace, FaultType, long_pause, plan, spots};
+use crate::places::{CandidatePlace, FaultType, candidate_places, long_pause, plan};
 use crate::real_time::RealTimeHost;
 use crate::run::{RunOutcome, StopReason, run};
 use crate::setup::{Setup, USUAL_LIMIT};
@@ -39,12 +39,12 @@ pub struct FaultFreeRun {
     /// The setup of this run and of all runs with faults.
     pub setup: Setup,
     /// Whether the program copies start one after another, because they do not wait for the lock.
-    pub is_apart: bool,
+    pub is_staggered: bool,
     pub outcome: RunOutcome,
     pub locks: Locks,
     pub judged: JudgedRun,
     /// The injection points at which a fault can make a difference.
-    pub spots: Vec<CandidatePlace>,
+    pub candidates: Vec<CandidatePlace>,
 }
 
 #[derive(Clone, Debug)]
@@ -78,36 +78,46 @@ impl FaultSearch {
     }
 
     /// Runs the program without faults. `job` selects the CPU to run on.
-    pub fn calm(&self, job: usize) -> io::Result<FaultFreeRun> {
+    pub fn baseline(&self, job: usize) -> io::Result<FaultFreeRun> {
         let limit = if self.setup.limit == USUAL_LIMIT { ENDLESS_LIMIT } else { self.setup.limit };
-        let mut calm = self.calm_run(Setup { limit, ..self.setup.clone() }, None, job)?;
-        if calm.outcome.end == StopReason::OutOfTime
-            && !calm.locks.was_taken_again
-            && calm.setup.limit < self.setup.limit
+        let mut baseline = self.run_without_faults(Setup { limit, ..self.setup.clone() }, None, job)?;
+        if baseline.outcome.end == StopReason::OutOfTime
+            && !baseline.locks.was_taken_again
+            && baseline.setup.limit < self.setup.limit
         {
-            calm = self.calm_run(self.setup.clone(), None, job)?;
+            baseline = self.run_without_faults(self.setup.clone(), None, job)?;
         }
-        if gave_up(&calm.outcome, &calm.locks)
-            && let Some(apart) = calm.locks.longest_lease().and_then(|lease| self.apart(&self.setup, lease))
+        if gave_up(&baseline.outcome, &baseline.locks)
+            && let Some(staggered) =
+                baseline.locks.longest_lease().and_then(|lease| self.staggered(&self.setup, lease))
         {
             // Reuse the known locks: a staggered run has no contention from which to learn them.
-            let locks = Some(calm.locks);
-            calm = FaultFreeRun { is_apart: true, ..self.calm_run(apart, locks, job)? };
+            let locks = Some(baseline.locks);
+            baseline = FaultFreeRun { is_staggered: true, ..self.run_without_faults(staggered, locks, job)? };
         }
         // Threads fill a connection pool in a different order in each run. Stagger the program copies to keep
         // their order stable.
-        if calm.outcome.connections >= POOL
-            && calm.setup.stagger == Span::ZERO
+        if baseline.outcome.connections >= POOL
+            && baseline.setup.stagger == Span::ZERO
             && !self.real_time
-            && calm.longest_hold() > Some(HEAD_START.saturating_mul(2))
+            && baseline.longest_hold() > Some(HEAD_START.saturating_mul(2))
         {
-            calm = self.calm_run(Setup { stagger: HEAD_START, ..calm.setup }, Some(calm.locks), job)?;
+            baseline = self.run_without_faults(
+                Setup { stagger: HEAD_START, ..baseline.setup },
+                Some(baseline.locks),
+                job,
+            )?;
         }
-        Ok(FaultFreeRun { setup: Setup { limit: self.setup.limit, ..calm.setup }, ..calm })
+        Ok(FaultFreeRun { setup: Setup { limit: self.setup.limit, ..baseline.setup }, ..baseline })
     }
 
     /// Runs the program without a fault, and learns its locks if they are not known yet.
-    fn calm_run(&self, mut setup: Setup, locks: Option<Locks>, job: usize) -> io::Result<FaultFreeRun> {
+    fn run_without_faults(
+        &self,
+        mut setup: Setup,
+        locks: Option<Locks>,
+        job: usize,
+    ) -> io::Result<FaultFreeRun> {
         let outcome = run(&setup, self.host(job)?, &[])?;
         let locks = locks.unwrap_or_else(|| {
             Locks::learn(&outcome.log, &self.locks).or_by_lines(&outcome.log, &setup, self.lease)
@@ -116,8 +126,8 @@ impl FaultSearch {
             setup.lock_servers.clone_from(&locks.servers);
         }
         let judged = judge(&outcome, &locks, None);
-        let spots = spots(&outcome.log, &locks);
-        Ok(FaultFreeRun { setup, is_apart: false, outcome, locks, judged, spots })
+        let candidates = candidate_places(&outcome.log, &locks);
+        Ok(FaultFreeRun { setup, is_staggered: false, outcome, locks, judged, candidates })
     }
 
     /// The same setup, but each copy of the program starts this much later than the one before it. `None` in
@@ -125,13 +135,13 @@ impl FaultSearch {
     ///
     /// Many programs wait for a lock for a shorter time than the lease, or do not notice its end. If all
     /// copies start together, nobody may take the lock over. In production, there is always a next job.
-    fn apart(&self, setup: &Setup, lease: Span) -> Option<Setup> {
+    fn staggered(&self, setup: &Setup, lease: Span) -> Option<Setup> {
         (!self.real_time).then(|| Setup { stagger: lease + AFTER_LEASE, ..setup.clone() })
     }
 
     /// The faults that are worth trying, in the order in which to try them.
-    pub fn plan(&self, calm: &FaultFreeRun) -> Vec<PlacedFault> {
-        let mut plan = plan(&calm.spots, &calm.locks, &self.kinds);
+    pub fn plan(&self, baseline: &FaultFreeRun) -> Vec<PlacedFault> {
+        let mut plan = plan(&baseline.candidates, &baseline.locks, &self.kinds);
         if self.real_time {
             // There is only time for a few faults. So the most promising fault of each kind comes
             // first, then the second one of each kind, and so on.
@@ -146,27 +156,35 @@ impl FaultSearch {
     }
 
     /// Pairs the faults of a run with a second fault at each later injection point of that run.
-    pub fn second_faults(&self, calm: &FaultFreeRun, first: &FaultRun) -> Vec<Vec<PlacedFault>> {
-        let mut spots = spots(&first.outcome.log, &calm.locks);
-        let struck = first.outcome.fault_at();
-        spots.retain(|spot| Some(spot.at) > struck && first.faults.iter().all(|it| it.place != spot.place));
-        let seconds = plan(&spots, &calm.locks, &self.kinds).into_iter();
+    pub fn second_faults(&self, baseline: &FaultFreeRun, first: &FaultRun) -> Vec<Vec<PlacedFault>> {
+        let mut candidates = candidate_places(&first.outcome.log, &baseline.locks);
+        let injected_at = first.outcome.fault_at();
+        candidates.retain(|candidate| {
+            Some(candidate.at) > injected_at && first.faults.iter().all(|it| it.place != candidate.place)
+        });
+        let seconds = plan(&candidates, &baseline.locks, &self.kinds).into_iter();
         seconds.map(|second| [first.faults.as_slice(), &[second]].concat()).collect()
     }
 
-    pub fn estimated_run_time(&self, calm: &FaultFreeRun) -> Span {
-        Span(calm.outcome.ended_at.0) + long_pause(&calm.locks)
+    pub fn estimated_run_time(&self, baseline: &FaultFreeRun) -> Span {
+        Span(baseline.outcome.ended_at.0) + long_pause(&baseline.locks)
     }
 
     /// Runs the program with these faults. `job` selects the CPU to run on.
-    pub fn attempt(&self, calm: &FaultFreeRun, faults: &[PlacedFault], job: usize) -> io::Result<FaultRun> {
-        let limit = match calm.outcome.end {
+    pub fn attempt(
+        &self,
+        baseline: &FaultFreeRun,
+        faults: &[PlacedFault],
+        job: usize,
+    ) -> io::Result<FaultRun> {
+        let limit = match baseline.outcome.end {
             // Set the run's time limit high enough for several leases to expire in a row.
             StopReason::Complete => {
-                Span(calm.outcome.ended_at.0).saturating_mul(2) + long_pause(&calm.locks).saturating_mul(5)
+                Span(baseline.outcome.ended_at.0).saturating_mul(2)
+                    + long_pause(&baseline.locks).saturating_mul(5)
             }
             // The program did not finish even without faults, so a higher time limit would not help.
-            _ => self.estimated_run_time(calm),
+            _ => self.estimated_run_time(baseline),
         };
         let limit = faults
             .iter()
@@ -175,10 +193,10 @@ impl FaultSearch {
         let attempt = |setup: &Setup| {
             let setup = Setup { limit, ..setup.clone() };
             let outcome = run(&setup, self.host(job)?, faults)?;
-            let judged = judge(&outcome, &calm.locks, Some(&calm.outcome));
+            let judged = judge(&outcome, &baseline.locks, Some(&baseline.outcome));
             Ok::<_, io::Error>(FaultRun { faults: faults.to_vec(), outcome, judged })
         };
-        let first = attempt(&calm.setup)?;
+        let first = attempt(&baseline.setup)?;
         // If grants are not observable, assume that the lock may have been free since the fault, or since the
         // end of an outage.
         let outage =
@@ -186,31 +204,31 @@ impl FaultSearch {
         let reachable = first.outcome.fault_at().map(|at| at + outage.unwrap_or(Span::ZERO));
         // Waiters sleep through the loss of a semaphore's data, so only a newcomer shows it.
         let lost_at =
-            calm.locks.permits.and(first.outcome.first(|it| matches!(it, Observation::Vanished { .. })));
-        let is_alone = calm.locks.is_by_lines() && !took(&first.outcome, &calm.locks, 1);
+            baseline.locks.permits.and(first.outcome.first(|it| matches!(it, Observation::Vanished { .. })));
+        let is_alone = baseline.locks.is_by_lines() && !has_held_lock(&first.outcome, &baseline.locks, 1);
         let unprotected = lost_at.or(first.judged.unprotected_since()).or(reachable.filter(|_| is_alone));
-        let has_sentinel = matches!(calm.setup.replication, Some(Replication::Sentinel { .. }));
+        let has_sentinel = matches!(baseline.setup.replication, Some(Replication::Sentinel { .. }));
         let fails_over = has_sentinel && faults.iter().any(|it| it.fault.kind() == FaultType::Failover);
         let unprotected = unprotected.map(|at| if fails_over { at + PROMOTION } else { at });
         if !first.judged.is_harmed()
-            && let Some(apart) = unprotected.and_then(|at| self.apart(&calm.setup, Span(at.0)))
+            && let Some(staggered) = unprotected.and_then(|at| self.staggered(&baseline.setup, Span(at.0)))
         {
-            let second = attempt(&apart)?;
+            let second = attempt(&staggered)?;
             return Ok(if second.judged.is_harmed() { second } else { first });
         }
         Ok(first)
     }
 
-    /// Runs the program once for each list of faults, and passes the results to `seen` in the same
+    /// Runs the program once for each list of faults, and passes the results to `on_result` in the same
     /// order. Once `stop` is raised, no further run begins, but current runs are completed.
     pub fn try_all(
         &self,
-        calm: &FaultFreeRun,
+        baseline: &FaultFreeRun,
         plan: &[Vec<PlacedFault>],
         stop: &StopFlag,
-        seen: &mut dyn FnMut(FaultRun),
+        on_result: &mut dyn FnMut(FaultRun),
     ) -> io::Result<()> {
-        in_parallel(plan, self.jobs, stop, |faults, job| self.attempt(calm, faults, job), seen)
+        in_parallel(plan, self.jobs, stop, |faults, job| self.attempt(baseline, faults, job), on_result)
     }
 }
 
@@ -243,14 +261,14 @@ impl FaultFreeRun {
 }
 
 impl From<FaultFreeRun> for FaultRun {
-    fn from(calm: FaultFreeRun) -> FaultRun {
-        FaultRun { faults: Vec::new(), outcome: calm.outcome, judged: calm.judged }
+    fn from(baseline: FaultFreeRun) -> FaultRun {
+        FaultRun { faults: Vec::new(), outcome: baseline.outcome, judged: baseline.judged }
     }
 }
 
 impl FaultRun {
     /// Whether all planned faults were injected. In real time, a run may never reach an injection point.
-    pub fn was_struck(&self) -> bool {
+    pub fn was_injected(&self) -> bool {
         let injected =
             self.outcome.log.iter().filter(|entry| matches!(entry.what, Observation::FaultInjected { .. }));
         injected.count() == self.faults.len()

@@ -2,8 +2,8 @@
 
 use crate::fault::InjectedFault;
 use crate::finding::{JudgedRun, ProgramFinding, violations};
-use crate::host::Ended;
-use crate::locks::{Locks, commands, round};
+use crate::host::ProgramExit;
+use crate::locks::{Locks, commands, round_lease};
 use crate::log::{CommandId, LoggedKeyChange, NextAction, Observation, StoreKey};
 use crate::output_lines::{LineMeaning, is_message};
 use crate::run::RunOutcome;
@@ -17,7 +17,7 @@ pub fn story(outcome: &RunOutcome, locks: &Locks, judged: &JudgedRun) -> Vec<Mom
     let mut story = Story {
         locks,
         words: commands(&outcome.log),
-        harmful: harmful(judged),
+        harmful: overwriting_commands(judged),
         data: data_keys(outcome, locks),
         late: late_lines(judged),
         done: BTreeSet::new(),
@@ -28,7 +28,7 @@ pub fn story(outcome: &RunOutcome, locks: &Locks, judged: &JudgedRun) -> Vec<Mom
     };
     for entry in &outcome.log {
         story.now = entry.at;
-        story.take(&entry.what);
+        story.observe(&entry.what);
     }
     story.lines
 }
@@ -39,7 +39,7 @@ struct Story<'a> {
     harmful: BTreeSet<CommandId>,
     data: BTreeSet<&'a StoreKey>,
     late: BTreeSet<(Instant, &'a String)>,
-    /// The jobs that were done so far.
+    /// The names of the jobs that the programs have reported as done so far.
     done: BTreeSet<&'a String>,
     /// For each program instance, the printed line that best explains its failure, unless the story already
     /// shows it.
@@ -50,23 +50,23 @@ struct Story<'a> {
 }
 
 impl<'a> Story<'a> {
-    /// Adds a line. Of consecutive identical lines, such as renewals, only the last is kept.
-    fn tell(&mut self, who: String, text: String, wrong: Option<&'static str>) {
+    /// Adds a line to the story. Of consecutive identical lines, such as renewals, only the last is kept.
+    fn add_line(&mut self, who: String, text: String, wrong: Option<&'static str>) {
         self.lines.pop_if(|last| last.who == who && last.text == text && last.wrong.is_none());
         let at = self.now.in_seconds().trim_end_matches('s').to_owned();
         self.lines.push(Moment { at, who, text, wrong: wrong.map(str::to_owned) });
     }
 
-    fn take(&mut self, what: &'a Observation) {
+    fn observe(&mut self, what: &'a Observation) {
         match what {
             Observation::Executed { copy, command, keys, .. } => {
                 for change in keys {
                     if self.locks.leases.contains_key(&change.key) {
-                        self.lock_changes(*copy, *command, change);
+                        self.lock_key_used(*copy, *command, change);
                     } else if self.data.contains(&change.key) {
                         let is_wrong = change.is_written && self.harmful.contains(command);
-                        self.tell(
-                            name(*copy),
+                        self.add_line(
+                            copy_name(*copy),
                             data_line(change),
                             is_wrong.then_some("overwrites what another copy wrote meanwhile"),
                         );
@@ -74,29 +74,33 @@ impl<'a> Story<'a> {
                 }
             }
             Observation::Vanished { key, .. } => {
-                self.tell("redis".to_owned(), format!("has lost {}", key.text()), None)
+                self.add_line("redis".to_owned(), format!("has lost {}", key.text()), None)
             }
             // Skip queries that change nothing: a program that polls for a database lock may send hundreds.
             Observation::Queried { changed: 0, .. } if self.locks.is_by_lines() => {}
             Observation::Queried { copy, statement, changed, .. } => {
                 let changed = if *changed > 0 { format!(" ({changed} changed)") } else { String::new() };
-                self.tell(name(*copy), format!("{}{changed}", shorten(statement, 64)), None);
+                self.add_line(copy_name(*copy), format!("{}{changed}", shorten(statement, 64)), None);
             }
-            Observation::FaultInjected { copy, fault, about, .. } => {
-                let who =
-                    if fault.affects_server() { self.locks.store.name().to_lowercase() } else { name(*copy) };
-                let moment = moment(&self.words, &who, &name(*copy), about);
-                self.tell(who, format!("{}, {moment}", fault_line(*fault, self.locks.store)), None);
+            Observation::FaultInjected { copy, fault, next_action, .. } => {
+                let who = if fault.affects_server() {
+                    self.locks.store.name().to_lowercase()
+                } else {
+                    copy_name(*copy)
+                };
+                let moment = describe_moment(&self.words, &who, &copy_name(*copy), next_action);
+                self.add_line(who, format!("{}, {moment}", fault_line(*fault, self.locks.store)), None);
             }
             Observation::FaultEnded { fault: InjectedFault::Failover, .. } => {
-                self.tell("redis".to_owned(), "dies, and only its replica is left".to_owned(), None)
+                self.add_line("redis".to_owned(), "dies, and only its replica is left".to_owned(), None)
             }
             Observation::Printed { copy, line, meaning } if is_message(line) => {
                 self.printed(*copy, line, meaning)
             }
-            Observation::Ended { copy, how } if *how != Ended::Code(0) => {
-                let said = self.last_printed.get(copy).map(|said| format!(": {}", shorten(said, 120)));
-                self.tell(name(*copy), format!("{how}{}", said.unwrap_or_default()), None);
+            Observation::Ended { copy, how } if *how != ProgramExit::Code(0) => {
+                let last_line =
+                    self.last_printed.get(copy).map(|last_line| format!(": {}", shorten(last_line, 120)));
+                self.add_line(copy_name(*copy), format!("{how}{}", last_line.unwrap_or_default()), None);
             }
             _ => {}
         }
@@ -117,27 +121,28 @@ impl<'a> Story<'a> {
             _ => None,
         };
         self.last_printed.remove(&copy);
-        self.tell(name(copy), format!("prints: {}", shorten(line, 120)), wrong);
+        self.add_line(copy_name(copy), format!("prints: {}", shorten(line, 120)), wrong);
     }
 
-    fn lock_changes(&mut self, copy: usize, command: CommandId, change: &LoggedKeyChange) {
+    fn lock_key_used(&mut self, copy: usize, command: CommandId, change: &LoggedKeyChange) {
         let (key, is_holder) = (change.key.text(), self.by_holder.contains(&(command, change.key.clone())));
         match &change.after {
             _ if !change.is_written => {}
             Some(_) if is_holder && change.before.is_some() => {
-                self.tell(name(copy), format!("renews {key}"), None)
+                self.add_line(copy_name(copy), format!("renews {key}"), None)
             }
             Some(taken) => {
-                let lease =
-                    taken.expires.map(|expires| format!(" for {}", time(round(expires.since(self.now)))));
-                self.tell(
+                let lease = taken
+                    .expires
+                    .map(|expires| format!(" for {}", time(round_lease(expires.since(self.now)))));
+                self.add_line(
                     "redis".to_owned(),
-                    format!("gives {key} to {}{}", name(copy), lease.unwrap_or_default()),
+                    format!("gives {key} to {}{}", copy_name(copy), lease.unwrap_or_default()),
                     None,
                 );
             }
-            None if is_holder => self.tell(name(copy), format!("gives {key} back"), None),
-            None => self.tell(name(copy), format!("removes {key}"), Some("another copy holds it")),
+            None if is_holder => self.add_line(copy_name(copy), format!("gives {key} back"), None),
+            None => self.add_line(copy_name(copy), format!("removes {key}"), Some("another copy holds it")),
         }
     }
 }
@@ -161,12 +166,12 @@ fn data_keys<'a>(outcome: &'a RunOutcome, locks: &Locks) -> BTreeSet<&'a StoreKe
 }
 
 /// The name of a program copy, such as `w1` for copy 0.
-pub fn name(copy: usize) -> String {
+pub fn copy_name(copy: usize) -> String {
     format!("w{}", copy + 1)
 }
 
 /// The commands that overwrote another program copy's update.
-fn harmful(judged: &JudgedRun) -> BTreeSet<CommandId> {
+fn overwriting_commands(judged: &JudgedRun) -> BTreeSet<CommandId> {
     if !judged.findings.iter().any(|finding| matches!(finding, ProgramFinding::LostUpdate { .. })) {
         return BTreeSet::new();
     }
@@ -208,7 +213,7 @@ pub fn fault_line(fault: InjectedFault, store: ServerKind) -> String {
         InjectedFault::Cut => "loses its connection".to_owned(),
         InjectedFault::Kill => "is killed".to_owned(),
         InjectedFault::SetClock(by) | InjectedFault::SetStoreClock(by) => {
-            format!("has its clock set {}", shift(by))
+            format!("has its clock set {}", describe_clock_step(by))
         }
         InjectedFault::Error => "answers with an error".to_owned(),
         InjectedFault::Refuse(length) => format!("refuses connections for {}", time(length)),
@@ -221,22 +226,27 @@ pub fn fault_line(fault: InjectedFault, store: ServerKind) -> String {
     }
 }
 
-fn shift(by: i64) -> String {
+fn describe_clock_step(by: i64) -> String {
     let direction = if by < 0 { "back" } else { "forward" };
     format!("{direction} by {}", time(Span(by.unsigned_abs())))
 }
 
-fn moment(words: &BTreeMap<CommandId, &[Vec<u8>]>, who: &str, struck: &str, about: &NextAction) -> String {
-    let it = if who == struck { "it" } else { struck };
-    match about {
+fn describe_moment(
+    words: &BTreeMap<CommandId, &[Vec<u8>]>,
+    who: &str,
+    copy: &str,
+    next_action: &NextAction,
+) -> String {
+    let it = if who == copy { "it" } else { copy };
+    match next_action {
         NextAction::Send(words) if words.is_empty() => {
             format!("just before {it} sends the next part of a query")
         }
         NextAction::Send(words) => format!("just before {it} sends: {}", command(words)),
-        NextAction::See(Some(answered)) => {
+        NextAction::Receive(Some(answered)) => {
             format!("just before {it} sees the answer to: {}", command(words[answered]))
         }
-        NextAction::See(None) => format!("just before {it} is told something"),
+        NextAction::Receive(None) => format!("just before {it} is told something"),
     }
 }
 

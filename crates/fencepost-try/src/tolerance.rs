@@ -45,33 +45,33 @@ impl HarmfulFault {
 }
 
 fn next_owner_began(run: &FaultRun) -> Option<Span> {
-    let struck = run.outcome.fault_at()?;
+    let injected_at = run.outcome.fault_at()?;
     let late = run.judged.judgement.of(property_name::EXCLUSIVE_EFFECT)?.violations().first()?;
     let Evidence::Inversion { early_at, .. } = late.evidence else { return None };
-    (early_at > struck).then(|| early_at.since(struck))
+    (early_at > injected_at).then(|| early_at.since(injected_at))
 }
 
 impl FaultSearch {
     /// Finds the longest pause that the program tolerates. If no pause did harm, measures the next harmful
-    /// kind of fault instead. `goes_on` gets the number of runs so far, and can return false to stop early
-    /// with a coarser result or `None`.
+    /// kind of fault instead. `should_continue` gets the number of runs so far, and can return false to stop
+    /// early with a coarser result or `None`.
     pub fn tolerance(
         &self,
-        calm: &FaultFreeRun,
+        baseline: &FaultFreeRun,
         harmful: &[HarmfulFault],
         job: usize,
-        goes_on: &dyn Fn(usize) -> bool,
+        should_continue: &dyn Fn(usize) -> bool,
     ) -> io::Result<Option<FaultTolerance>> {
         let mut tried = 0;
         shortest_harmful(harmful, &mut |planned| {
-            if !goes_on(tried) {
+            if !should_continue(tried) {
                 return Ok(None);
             }
             tried += 1;
-            match self.attempt(calm, &[planned], job) {
+            match self.attempt(baseline, &[planned], job) {
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => Ok(None),
                 // A run that never reached the injection point is inconclusive.
-                run => run.map(|run| run.was_struck().then(|| run.judged.is_harmed())),
+                run => run.map(|run| run.was_injected().then(|| run.judged.is_harmed())),
             }
         })
     }
@@ -90,7 +90,7 @@ fn shortest_harmful(harmful: &[HarmfulFault], probe: &mut Probe<'_>) -> io::Resu
     let mut best: Option<FaultTolerance> = None;
     for mut place in places {
         if let Some(best) = best {
-            match probe(lasting(place.planned, best.safe))? {
+            match probe(with_duration(place.planned, best.safe))? {
                 None => return Ok(Some(best)),
                 Some(false) => continue,
                 Some(true) => place.length = best.safe,
@@ -115,18 +115,18 @@ fn bisect(
     let rounded = |nanos: u64| Span::from_millis(Span(nanos).as_millis());
     // Probe on both sides of the estimated threshold. It is too high if the next owner was slow to notice the
     // free lock.
-    let around = |guess: Span| {
+    let neighbours = |guess: Span| {
         [
             guess.0 + precision.0 / 2,
             guess.0.saturating_sub(precision.0 / 2),
             guess.0.saturating_sub(12 * precision.0),
         ]
     };
-    let mut guesses = guess.into_iter().flat_map(around).map(rounded);
+    let mut guesses = guess.into_iter().flat_map(neighbours).map(rounded);
     while found.harmful.saturating_sub(found.safe) > precision {
         let middle = rounded(found.safe.0.midpoint(found.harmful.0));
         let length = guesses.find(|it| found.safe < *it && *it < found.harmful).unwrap_or(middle);
-        match probe(lasting(planned, length))? {
+        match probe(with_duration(planned, length))? {
             None => return Ok(Some(found).filter(|found| found.safe > Span::ZERO)),
             Some(true) => found.harmful = length,
             Some(false) => found.safe = length,
@@ -135,7 +135,7 @@ fn bisect(
     Ok(Some(found))
 }
 
-fn lasting(planned: PlacedFault, length: Span) -> PlacedFault {
+fn with_duration(planned: PlacedFault, length: Span) -> PlacedFault {
     PlacedFault { fault: planned.fault.with_length(length), ..planned }
 }
 

@@ -7,14 +7,14 @@ use crate::output_lines::LineMeaning;
 use crate::run::RunOutcome;
 use std::collections::BTreeMap;
 
-/// Finds jobs that were done more than once, or that only the fault-free run `calm` did. `calm` is `None`
-/// when that run itself is judged.
-pub(super) fn wrong(outcome: &RunOutcome, calm: Option<&RunOutcome>) -> Vec<ProgramFinding> {
+/// Finds jobs that were done more than once, or that only the fault-free run `baseline` did. `baseline` is
+/// `None` when that run itself is judged.
+pub(super) fn findings(outcome: &RunOutcome, baseline: Option<&RunOutcome>) -> Vec<ProgramFinding> {
     let done = times(outcome);
     let again = done.iter().filter(|(_, times)| **times > 1);
     let again = again.map(|(job, times)| ProgramFinding::DoneAgain { job: (*job).to_owned(), times: *times });
-    let calm = calm.filter(|_| all_succeeded(outcome));
-    let expected = calm.map(times).unwrap_or_default();
+    let baseline = baseline.filter(|_| all_succeeded(outcome));
+    let expected = baseline.map(times).unwrap_or_default();
     let missing = expected.keys().filter(|job| !done.contains_key(*job));
     again.chain(missing.map(|job| ProgramFinding::NotDone((*job).to_owned()))).collect()
 }

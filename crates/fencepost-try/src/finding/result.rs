@@ -1,32 +1,32 @@
 //! Compares the data at the end of a run with the data at the end of a run without faults.
 
 use super::{ProgramFinding, all_finished};
-use crate::host::Ended;
+use crate::host::ProgramExit;
 use crate::locks::Locks;
 use crate::log::{LoggedValue, Observation, StoreKey};
 use crate::run::{RunOutcome, StopReason};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Reports a key whose final value differs from that in the fault-free run `calm`. A difference counts only
-/// if all programs succeeded, or if the key is in `late`, the keys that a former lock holder wrote.
-pub(super) fn wrong(
+/// Reports a key whose final value differs from that in the fault-free run `baseline`. A difference counts
+/// only if all programs succeeded, or if the key is in `late`, the keys that a former lock holder wrote.
+pub(super) fn wrong_result(
     outcome: &RunOutcome,
-    calm: &RunOutcome,
+    baseline: &RunOutcome,
     locks: &Locks,
     late: &[&StoreKey],
 ) -> Option<ProgramFinding> {
-    if !all_succeeded(calm) {
+    if !all_succeeded(baseline) {
         return None;
     }
     let counts = |key: &StoreKey| all_succeeded(outcome) || all_finished(outcome) && late.contains(&key);
-    let key = differing_keys(outcome, calm, locks, late).into_iter().find(counts)?;
-    let [value, expected] = [outcome, calm].map(|run| texts(&run.data, locks).remove(&key));
+    let key = differing_keys(outcome, baseline, locks, late).into_iter().find(counts)?;
+    let [value, expected] = [outcome, baseline].map(|run| texts(&run.data, locks).remove(&key));
     Some(ProgramFinding::WrongResult { key: key.text(), value, expected })
 }
 
 pub(super) fn all_succeeded(outcome: &RunOutcome) -> bool {
     outcome.end == StopReason::Complete
-        && (0..outcome.copies).all(|copy| outcome.ended(copy) == Some(Ended::Code(0)))
+        && (0..outcome.copies).all(|copy| outcome.ended(copy) == Some(ProgramExit::Code(0)))
 }
 
 /// The keys whose values differ from those of the run without faults.
@@ -36,12 +36,12 @@ pub(super) fn all_succeeded(outcome: &RunOutcome) -> bool {
 /// the keys that a former lock holder wrote.
 pub(super) fn differing_keys(
     outcome: &RunOutcome,
-    calm: &RunOutcome,
+    baseline: &RunOutcome,
     locks: &Locks,
     late: &[&StoreKey],
 ) -> Vec<StoreKey> {
-    let (now, before) = (texts(&outcome.data, locks), texts(&calm.data, locks));
-    let by_program = &written_by_program(calm) | &written_by_program(outcome);
+    let (now, before) = (texts(&outcome.data, locks), texts(&baseline.data, locks));
+    let by_program = &written_by_program(baseline) | &written_by_program(outcome);
     let counts = |texts: &BTreeMap<StoreKey, String>| -> BTreeSet<String> {
         texts.iter().filter(|(key, _)| !by_program.contains(key)).map(|(_, text)| text.clone()).collect()
     };
@@ -60,9 +60,9 @@ pub(super) fn differing_keys(
 }
 
 fn texts(data: &BTreeMap<StoreKey, LoggedValue>, locks: &Locks) -> BTreeMap<StoreKey, String> {
-    let lasting =
+    let persistent =
         data.iter().filter(|(key, value)| value.expires.is_none() && !locks.leases.contains_key(key));
-    lasting.map(|(key, value)| (key.clone(), value.text())).collect()
+    persistent.map(|(key, value)| (key.clone(), value.text())).collect()
 }
 
 /// The keys whose values were computed by the program and not by the store.

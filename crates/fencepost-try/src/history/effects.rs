@@ -1,28 +1,28 @@
 //! Converts reads, writes, statements and printed lines into events of the protected resource.
 
-use super::{Datum, ObservedWrite, Writer};
+use super::{Converter, DataKey, ObservedWrite};
 use crate::log::{CommandId, LoggedKeyChange};
 use fencepost_model::{Access, EventKind, Instant, ResourceEvent};
 use std::collections::BTreeMap;
 
 /// The first version number for database changes. Versions of Redis keys are always smaller.
-const DATABASE: u64 = 1 << 60;
+const FIRST_DATABASE_VERSION: u64 = 1 << 60;
 /// The first version number for printed lines that report finished work.
-const LINES: u64 = 1 << 61;
+const FIRST_LINE_VERSION: u64 = 1 << 61;
 
-impl Writer<'_> {
+impl Converter<'_> {
     /// Records that a copy of the program has printed that its work is done. Nobody knows which state the
     /// work was based on, so it can be too late, but it never counts as a lost update.
-    pub(super) fn says_it_is_done(&mut self, copy: usize, line: Option<&str>, at: Instant) {
+    pub(super) fn work_reported(&mut self, copy: usize, line: Option<&str>, at: Instant) {
         let Some(held) = self.held_by(copy) else { return };
         let number = self.history.events.len() as u64;
         self.history.lines.extend(line.map(|line| (number, line.to_owned())));
-        self.accepted(held, None, unique_write(LINES + number), at);
+        self.accepted(held, None, unique_write(FIRST_LINE_VERSION + number), at);
     }
 
     /// Records that a copy of the program changed rows of a database. It is unknown which version of the rows
     /// the copy had read. So the change can be too late, but it never counts as a lost update.
-    pub(super) fn database_changes(&mut self, command: CommandId, statement: &str, at: Instant) {
+    pub(super) fn rows_changed(&mut self, command: CommandId, statement: &str, at: Instant) {
         let Some(held) = self.sent_under(command) else { return };
         // Ignore changes outside the critical section: if the lock is a table row, they may be its release.
         if self.locks.is_by_lines() && !self.tenures[held].is_believed {
@@ -30,10 +30,10 @@ impl Writer<'_> {
         }
         let number = self.history.events.len() as u64;
         self.history.statements.insert(number, statement.to_owned());
-        self.accepted(held, Some(command), unique_write(DATABASE + number), at);
+        self.accepted(held, Some(command), unique_write(FIRST_DATABASE_VERSION + number), at);
     }
 
-    pub(super) fn data_are_used(
+    pub(super) fn data_key_used(
         &mut self,
         copy: usize,
         command: CommandId,
@@ -41,22 +41,22 @@ impl Writer<'_> {
         at: Instant,
     ) {
         let by_program = change.is_from_program;
-        let has_read = self.data.values().any(|datum| datum.known.contains_key(&copy));
+        let has_read = self.data.values().any(|key_state| key_state.known.contains_key(&copy));
         let held = self.sent_under(command);
         let number = self.data.len() as u64;
-        let datum = self.data.entry(change.key.clone()).or_insert_with(|| Datum::new(number));
-        let parent = match datum.known.get(&copy) {
-            _ if !by_program => datum.version,
+        let key_state = self.data.entry(change.key.clone()).or_insert_with(|| DataKey::new(number));
+        let parent = match key_state.known.get(&copy) {
+            _ if !by_program => key_state.version,
             Some(known) => *known,
             // The program writes without reading first, so assume the version that existed when it got the
             // lock.
-            None => held.map_or(datum.version, |held| datum.version_at(self.tenures[held].held_from)),
+            None => held.map_or(key_state.version, |held| key_state.version_at(self.tenures[held].held_from)),
         };
         if change.is_written {
-            datum.change(at);
+            key_state.change(at);
         }
-        let version = datum.version;
-        datum.known.insert(copy, version);
+        let version = key_state.version;
+        key_state.known.insert(copy, version);
         // Ignore writes whose value the store computes, such as `INCR`, because they overwrite nobody's
         // change. The exception is an unconditional write after a read, which may have been stale.
         let matters = by_program || !change.is_written || has_read && !change.is_checked;
@@ -72,14 +72,16 @@ impl Writer<'_> {
 
     /// The index of the tenure under which a command was sent.
     fn sent_under(&self, command: CommandId) -> Option<usize> {
-        self.sent.get(&command)?.under
+        self.sent.get(&command)?.tenure
     }
 
-    /// Reports an operation of the tenure with the index `held`. `command` is `None` for a printed line.
+    /// Emits the event that the protected resource accepted a read or write of the tenure with the index
+    /// `held`.
+    /// `command` is `None` if the access is known from a printed line.
     fn accepted(&mut self, held: usize, command: Option<CommandId>, access: Access, at: Instant) {
         let held = &self.tenures[held];
         let decided = ResourceEvent::Decided {
-            tag: Self::tag(held.copy, held.by, command.unwrap_or(held.by)),
+            tag: Self::tag(held.copy, held.acquired_by, command.unwrap_or(held.acquired_by)),
             tenure: held.id,
             lock: held.lock,
             access,
@@ -88,7 +90,7 @@ impl Writer<'_> {
             accepted: true,
             sent: command.map_or(at, |command| self.sent[&command].at),
         };
-        self.tell(at, EventKind::Resource(decided));
+        self.emit(at, EventKind::Resource(decided));
     }
 }
 
@@ -96,10 +98,10 @@ fn unique_write(parent: u64) -> Access {
     Access::Write { parent, version: parent + 1 }
 }
 
-impl Datum {
+impl DataKey {
     /// Starts tracking the `number`th data key. Each key gets its own range of version numbers.
-    fn new(number: u64) -> Datum {
-        Datum { version: number << 32, changes: Vec::new(), known: BTreeMap::new() }
+    fn new(number: u64) -> DataKey {
+        DataKey { version: number << 32, changes: Vec::new(), known: BTreeMap::new() }
     }
 
     fn change(&mut self, at: Instant) {

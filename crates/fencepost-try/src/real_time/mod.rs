@@ -8,8 +8,8 @@ mod processes;
 mod store_port;
 
 use crate::host::{
-    Ended, Host, IncomingConnection, PlaceCounter, ProgramCommand, ProgramId, Socket, StartedProgram,
-    Traffic, Trouble, moment, output_pipe, sleep,
+    Host, IncomingConnection, PlaceCounter, ProgramCommand, ProgramExit, ProgramId, Socket, StartedProgram,
+    Traffic, Trouble, output_pipe, short_sleep, sleep,
 };
 use crate::runtimes;
 use fencepost_explore::StopFlag;
@@ -25,15 +25,15 @@ use std::time::Duration;
 use store_port::StorePort;
 
 /// The interval at which the programs and their connections are checked.
-const GLANCE: Span = Span::from_millis(1);
+const POLL_INTERVAL: Span = Span::from_millis(1);
 /// The delay between the first commands of consecutive program instances, so that they usually get the lock
 /// in the same order. An instance waits at most [`LATEST_START`] for its predecessor.
 const HEAD_START: Span = Span::from_millis(50);
 const LATEST_START: Span = Span::from_secs(5);
 /// If a command has no answer after this time, it probably waits in the store, such as `BLPOP`.
-const BLOCKED: Span = Span::from_millis(100);
+const BLOCKED_AFTER: Span = Span::from_millis(100);
 /// If the store has not answered after this time, it is considered broken.
-const BROKEN: Span = Span::from_secs(20);
+const BROKEN_AFTER: Span = Span::from_secs(20);
 
 #[derive(Debug)]
 pub struct RealTimeHost {
@@ -48,10 +48,11 @@ pub struct RealTimeHost {
 #[derive(Debug)]
 struct Program {
     root: Child,
-    /// The value of the environment variable [`processes::MARK`] that identifies this program's processes.
-    mark: String,
+    /// The value of the environment variable [`processes::MARKER_VARIABLE`] that identifies this program's
+    /// processes.
+    marker: String,
     _guard: ProcessGuard,
-    ended: Option<Ended>,
+    ended: Option<ProgramExit>,
     started: Instant,
     /// The time at which the program's first command was forwarded to the store.
     first_sent: Option<Instant>,
@@ -68,7 +69,7 @@ struct Program {
 
 #[derive(Debug, PartialEq, Eq)]
 enum State {
-    Runs,
+    Running,
     /// The program has sent these bytes, but they have not been forwarded.
     Held(Vec<u8>),
     /// All of the program's processes are stopped with `SIGSTOP`.
@@ -110,7 +111,7 @@ impl RealTimeHost {
         }
     }
 
-    fn look_at_clock(&mut self) -> io::Result<()> {
+    fn update_time(&mut self) -> io::Result<()> {
         self.now = self.clock.now();
         if self.stop.is_raised() { Err(io::ErrorKind::Interrupted.into()) } else { Ok(()) }
     }
@@ -125,15 +126,15 @@ impl RealTimeHost {
     }
 
     /// Gives new connections to the programs that have opened them.
-    fn let_in(&mut self) {
+    fn assign_connections(&mut self) {
         let Some(store_port) = &self.store_port else { return };
         for (client, peer) in store_port.accept() {
             let owners = processes::clients(peer, store_port.port);
-            let of_it = |program: &&mut Program| {
+            let is_owner = |program: &&mut Program| {
                 let members = program.processes();
                 owners.iter().any(|owner| members.contains(owner))
             };
-            match self.programs.iter_mut().find(of_it) {
+            match self.programs.iter_mut().find(is_owner) {
                 Some(program) => program.opened.push(client),
                 None => {
                     let who =
@@ -152,7 +153,7 @@ impl RealTimeHost {
 
 impl Program {
     fn processes(&self) -> Vec<i32> {
-        processes::members(self.root.id() as i32, &self.mark)
+        processes::members(self.root.id() as i32, &self.marker)
     }
 
     fn signal(&self, signal: Signal) {
@@ -166,8 +167,8 @@ impl Program {
         if self.ended.is_none()
             && let Ok(Some(status)) = self.root.try_wait()
         {
-            let by_signal = status.signal().map(Ended::Signal);
-            self.ended = by_signal.or(status.code().map(Ended::Code));
+            let by_signal = status.signal().map(ProgramExit::Signal);
+            self.ended = by_signal.or(status.code().map(ProgramExit::Code));
         }
     }
 }
@@ -182,32 +183,32 @@ impl Host for RealTimeHost {
     }
 
     fn advance(&mut self, to: Instant) {
-        while self.look_at_clock().is_ok() && self.now < to {
+        while self.update_time().is_ok() && self.now < to {
             sleep(Duration::from_nanos(to.since(self.now).0).min(Duration::from_millis(10)));
         }
     }
 
-    fn settle(&mut self, meanwhile: &mut dyn FnMut()) -> io::Result<bool> {
-        self.look_at_clock()?;
+    fn settle(&mut self, drain_pipes: &mut dyn FnMut()) -> io::Result<bool> {
+        self.update_time()?;
         // Check for exits first, so that everything a program sent before exiting is still read afterwards.
         self.programs.iter_mut().for_each(Program::reap);
-        self.let_in();
-        meanwhile();
+        self.assign_connections();
+        drain_pipes();
         Ok(true)
     }
 
     fn await_answer(&mut self, has_answered: &mut dyn FnMut() -> bool) -> io::Result<()> {
         let since = self.clock.now();
-        while !has_answered() && self.clock.now().since(since) < BLOCKED {
-            moment();
+        while !has_answered() && self.clock.now().since(since) < BLOCKED_AFTER {
+            short_sleep();
         }
-        self.look_at_clock()
+        self.update_time()
     }
 
-    fn may_answer_yet(&mut self, since: Instant) -> io::Result<bool> {
-        moment();
-        self.look_at_clock()?;
-        Ok(self.now.since(since) < BROKEN)
+    fn keep_waiting(&mut self, since: Instant) -> io::Result<bool> {
+        short_sleep();
+        self.update_time()?;
+        Ok(self.now.since(since) < BROKEN_AFTER)
     }
 
     /// Starts a program and intercepts only the first of `ports`. In real time, programs connect to all other
@@ -217,7 +218,7 @@ impl Host for RealTimeHost {
             self.store_port = Some(StorePort::open(*port)?);
             self.port = *port;
         }
-        let mark = processes::mark(self.programs.len());
+        let marker = processes::marker(self.programs.len());
         let mut starting = std::process::Command::new(&command.program);
         starting.args(&command.arguments).envs(runtimes::environment(&command.environment));
         if let Some(folder) = &command.folder {
@@ -225,17 +226,17 @@ impl Host for RealTimeHost {
         }
         // Give the program its own process group, so that Ctrl-C reaches only fencepost, which then kills the
         // program.
-        starting.env(processes::MARK, &mark).process_group(0);
+        starting.env(processes::MARKER_VARIABLE, &marker).process_group(0);
         let ((output, write_output), (errors, write_errors)) = (output_pipe()?, output_pipe()?);
         starting.stdin(Stdio::null()).stdout(write_output).stderr(write_errors);
         let mut root = starting.spawn().map_err(|error| {
             // Keep the error kind (missing or not executable), and use the program's name as the message.
             io::Error::new(error.kind(), command.program.to_string_lossy())
         })?;
-        let guard = ProcessGuard::of(&mut root, &mark)?;
+        let guard = ProcessGuard::of(&mut root, &marker)?;
         self.programs.push(Program {
             root,
-            mark,
+            marker,
             _guard: guard,
             ended: None,
             started: self.now,
@@ -243,7 +244,7 @@ impl Host for RealTimeHost {
             is_copy: !ports.is_empty(),
             opened: Vec::new(),
             places: PlaceCounter::default(),
-            state: State::Runs,
+            state: State::Running,
             is_counted: false,
             troubles: Vec::new(),
         });
@@ -263,14 +264,14 @@ impl Host for RealTimeHost {
 
     /// Returns the next polling time, because the program's real deadlines are unknown.
     fn next_deadline(&self, program: ProgramId) -> Option<Instant> {
-        self.programs[program.0].ended.is_none().then_some(self.now + GLANCE)
+        self.programs[program.0].ended.is_none().then_some(self.now + POLL_INTERVAL)
     }
 
     fn expire(&mut self, _: ProgramId) -> io::Result<()> {
         Ok(())
     }
 
-    fn ended_by(&self, program: ProgramId) -> Option<Ended> {
+    fn exit_of(&self, program: ProgramId) -> Option<ProgramExit> {
         self.programs[program.0].ended
     }
 
@@ -282,7 +283,7 @@ impl Host for RealTimeHost {
         &mut self.programs[program.0].places
     }
 
-    fn lets_pass(&mut self, program: ProgramId, commands: &[Vec<u8>]) -> bool {
+    fn may_forward(&mut self, program: ProgramId, commands: &[Vec<u8>]) -> bool {
         let Some(first) = commands.first() else { return true };
         if self.programs[program.0].first_sent.is_none() {
             if self.waits_for_its_turn(program) {
@@ -320,8 +321,8 @@ impl Host for RealTimeHost {
     fn release(&mut self, program: ProgramId) -> io::Result<()> {
         let program = &mut self.programs[program.0];
         program.places.hold_from = None;
-        match std::mem::replace(&mut program.state, State::Runs) {
-            State::Runs => {}
+        match std::mem::replace(&mut program.state, State::Running) {
+            State::Running => {}
             State::Held(_) => program.is_counted = true,
             State::Paused { holds } => {
                 program.is_counted = holds;

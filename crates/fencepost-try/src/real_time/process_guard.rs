@@ -1,6 +1,6 @@
 //! A small shell that kills a program if fencepost is killed and cannot do so itself.
 
-use super::processes::MARK;
+use super::processes::MARKER_VARIABLE;
 use std::io;
 use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, Stdio};
@@ -18,11 +18,11 @@ pub(super) struct ProcessGuard(Child);
 
 impl ProcessGuard {
     /// Starts a shell that kills `program`'s process group if fencepost dies. If the shell cannot be started,
-    /// kills the program at once. `mark` is the value of [`MARK`] in the program's environment.
-    pub fn of(program: &mut Child, mark: &str) -> io::Result<ProcessGuard> {
+    /// kills the program at once. `marker` is the value of [`MARKER_VARIABLE`] in the program's environment.
+    pub fn of(program: &mut Child, marker: &str) -> io::Result<ProcessGuard> {
         let mut shell = Command::new("sh");
-        let (group, mark) = (program.id().to_string(), format!("{MARK}={mark}"));
-        shell.args(["-c", SCRIPT, "fencepost-guard", &group, &mark]);
+        let (group, marker) = (program.id().to_string(), format!("{MARKER_VARIABLE}={marker}"));
+        shell.args(["-c", SCRIPT, "fencepost-guard", &group, &marker]);
         shell.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()).process_group(0);
         let guard = shell.spawn().map(ProcessGuard);
         if guard.is_err() {

@@ -1,7 +1,7 @@
 //! Listens on the port on which the programs expect their store.
 
 use super::processes;
-use crate::host::{MAX_MOMENTS, moment};
+use crate::host::{MAX_SHORT_SLEEPS, short_sleep};
 use std::io;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, TcpStream};
 
@@ -52,13 +52,13 @@ impl StorePort {
     /// Binds the port, retrying briefly: a newly forked process may still hold the previous listener.
     fn bind(&self) -> io::Result<TcpListener> {
         let bind = || TcpListener::bind((Ipv4Addr::LOCALHOST, self.port));
-        for _ in 0..MAX_MOMENTS {
+        for _ in 0..MAX_SHORT_SLEEPS {
             match bind() {
                 Err(error)
                     if error.kind() == io::ErrorKind::AddrInUse
                         && processes::listener(self.port).is_none() =>
                 {
-                    moment();
+                    short_sleep();
                 }
                 bound => return bound,
             }

@@ -75,7 +75,7 @@ pub(super) fn describe_for(use_case: Option<UseCase>, finding: &ProgramFinding) 
 }
 
 /// A fault of a kind that has a duration, such as `a pause of 31 s`.
-pub(super) fn lasting(kind: FaultType, length: Span) -> String {
+pub(super) fn timed_fault(kind: FaultType, length: Span) -> String {
     let length = time(length);
     match kind {
         FaultType::SlowWork => format!("work that takes {length} longer"),
@@ -86,13 +86,13 @@ pub(super) fn lasting(kind: FaultType, length: Span) -> String {
 }
 
 /// Lists the faults by kind, such as `a pause of 31 s, at 2 places`.
-pub(super) fn after(runs: &[Vec<PlacedFault>], store: ServerKind) -> Vec<String> {
+pub(super) fn faults_by_kind(runs: &[Vec<PlacedFault>], store: ServerKind) -> Vec<String> {
     let mut kinds: BTreeMap<Vec<InjectedFault>, u64> = BTreeMap::new();
     for faults in runs {
         *kinds.entry(faults.iter().map(|planned| planned.fault).collect()).or_default() += 1;
     }
     let text = kinds.into_iter().map(|(faults, places)| {
-        let what = faults.iter().map(|fault| noun(*fault, store)).collect::<Vec<_>>().join(" and ");
+        let what = faults.iter().map(|fault| fault_noun(*fault, store)).collect::<Vec<_>>().join(" and ");
         match places {
             _ if faults.is_empty() => "no fault at all".to_owned(),
             1 => format!("{what}, at 1 place"),
@@ -102,12 +102,12 @@ pub(super) fn after(runs: &[Vec<PlacedFault>], store: ServerKind) -> Vec<String>
     text.collect()
 }
 
-fn noun(fault: InjectedFault, store: ServerKind) -> String {
+fn fault_noun(fault: InjectedFault, store: ServerKind) -> String {
     match (fault, fault.length()) {
         (InjectedFault::Cut, _) => "a lost connection".to_owned(),
         (InjectedFault::Kill, _) => "a killed copy".to_owned(),
         (InjectedFault::Failover, _) => "a failover".to_owned(),
-        (_, Some(length)) => lasting(fault.kind(), length),
+        (_, Some(length)) => timed_fault(fault.kind(), length),
         _ if fault.affects_server() => format!("a server that {}", fault_line(fault, store)),
         _ => format!("a copy that {}", fault_line(fault, store)),
     }
@@ -125,12 +125,12 @@ fn flag(planned: PlacedFault) -> String {
     let place = planned.place;
     let seconds = |nanos: i64| format!("{}ms", nanos / 1_000_000);
     match planned.fault {
-        InjectedFault::Pause(length) => format!("--pause {place}:{}", exactly(length)),
+        InjectedFault::Pause(length) => format!("--pause {place}:{}", duration_argument(length)),
         InjectedFault::Cut => format!("--cut {place}"),
-        InjectedFault::SlowWork(length) => format!("--fault {place}:slow-work:{}", exactly(length)),
+        InjectedFault::SlowWork(length) => format!("--fault {place}:slow-work:{}", duration_argument(length)),
         InjectedFault::Error => format!("--fault {place}:error"),
-        InjectedFault::Refuse(length) => format!("--fault {place}:refuse:{}", exactly(length)),
-        InjectedFault::Silence(length) => format!("--fault {place}:silence:{}", exactly(length)),
+        InjectedFault::Refuse(length) => format!("--fault {place}:refuse:{}", duration_argument(length)),
+        InjectedFault::Silence(length) => format!("--fault {place}:silence:{}", duration_argument(length)),
         InjectedFault::Failover => format!("--fault {place}:failover"),
         InjectedFault::Kill => format!("--fault {place}:kill"),
         InjectedFault::SetClock(by) => format!("--fault {place}:clock:{}", seconds(by)),
@@ -140,11 +140,11 @@ fn flag(planned: PlacedFault) -> String {
     }
 }
 
-fn exactly(length: Span) -> String {
+fn duration_argument(length: Span) -> String {
     time(length).replace(' ', "")
 }
 
-pub(super) fn word(kind: FaultType, count: usize) -> String {
+pub(super) fn kind_noun(kind: FaultType, count: usize) -> String {
     let word = match kind {
         FaultType::Pause => "pause",
         FaultType::Cut => "lost connection",

@@ -9,14 +9,14 @@ use fencepost_model::Span;
 use std::io;
 
 /// The answer of a Redis server to a write, after it became a replica.
-pub(super) const ERROR: &[u8] = b"-READONLY You can't write against a read only replica.\r\n";
+pub(super) const READ_ONLY_ERROR: &[u8] = b"-READONLY You can't write against a read only replica.\r\n";
 
 /// The time by which a replica is behind when its primary dies.
 const REPLICATION_LAG: Span = Span::from_millis(100);
 
 impl Run<'_> {
     /// Tells the host to stop this program copy at the injection point of its next fault.
-    pub(super) fn await_next_fault(&mut self, copy: usize) {
+    pub(super) fn arm_next_fault(&mut self, copy: usize) {
         let places = self.faults.iter().map(|planned| planned.place).filter(|place| place.copy == copy);
         self.host.places(self.copies[copy].program).hold_from = places.map(|place| place.number).min();
     }
@@ -38,15 +38,15 @@ impl Run<'_> {
         // Slow work is not injected here: it delays the program's next send instead.
         let fits = |fault| !matches!(fault, InjectedFault::SlowWork(_));
         let Some(planned) = self.take_fault(via.copy, place, fits) else { return Ok(true) };
-        self.await_next_fault(via.copy);
+        self.arm_next_fault(via.copy);
         let command = self.connection(via).unanswered.front().copied();
         // Postpone a store restart or outage until the reply is delivered, so that it hits the work that
         // follows.
         if matches!(planned.fault, InjectedFault::Restart { .. } | InjectedFault::Refuse(_)) {
-            self.send(Span::ZERO, Message::StartOf(planned, NextAction::See(command)));
+            self.send(Span::ZERO, Message::StartOf(planned, NextAction::Receive(command)));
             return Ok(true);
         }
-        self.inject(planned, &[via], NextAction::See(command))?;
+        self.inject(planned, &[via], NextAction::Receive(command))?;
         Ok(planned.fault != InjectedFault::Kill && self.connection(via).client.is_some())
     }
 
@@ -58,14 +58,14 @@ impl Run<'_> {
         if self.copies[copy].held_until > self.host.now() {
             return Ok(false);
         }
-        let about = NextAction::Send(protocol::words(self.setup.kind_at(port), bytes));
+        let next_action = NextAction::Send(protocol::words(self.setup.kind_at(port), bytes));
         let place = self.host.places(program).reached;
         let Some(planned) = self.take_fault(copy, place, |_| true) else {
             return Ok(false);
         };
         let mut to_port = self.connections();
         to_port.retain(|via| via.copy == copy && self.connection(*via).port == port);
-        self.inject(planned, &to_port, about)?;
+        self.inject(planned, &to_port, next_action)?;
         if self.copies[copy].held_until > self.host.now() {
             return Ok(false);
         }
@@ -75,7 +75,7 @@ impl Run<'_> {
 
     fn release(&mut self, copy: usize) -> io::Result<()> {
         self.host.release(self.copies[copy].program)?;
-        self.await_next_fault(copy);
+        self.arm_next_fault(copy);
         Ok(())
     }
 
@@ -84,12 +84,12 @@ impl Run<'_> {
         &mut self,
         planned: PlacedFault,
         connections: &[CopyConnection],
-        about: NextAction,
+        next_action: NextAction,
     ) -> io::Result<()> {
         let (copy, fault, server) = (planned.place.copy, planned.fault, self.setup.lock_servers[0]);
         let (program, until) =
             (self.copies[copy].program, self.host.now() + fault.length().unwrap_or(Span::ZERO));
-        self.note(Observation::FaultInjected { copy, place: planned.place.number, fault, about });
+        self.record(Observation::FaultInjected { copy, place: planned.place.number, fault, next_action });
         if let Some(length) = fault.length() {
             self.send(length, Message::EndOf(planned));
         }
@@ -105,7 +105,7 @@ impl Run<'_> {
             }
             InjectedFault::Kill => {
                 self.host.kill(program);
-                self.copies[copy].connections.iter_mut().for_each(ProgramConnection::forget_unsent);
+                self.copies[copy].connections.iter_mut().for_each(ProgramConnection::discard_unsent);
             }
             InjectedFault::Cut => connections.iter().for_each(|via| self.hang_up(*via)),
             InjectedFault::Silence(_) => self.copies[copy].silent_until = until,
@@ -117,12 +117,12 @@ impl Run<'_> {
             InjectedFault::SetClock(nanos) => self.host.step_clock(program, nanos),
             InjectedFault::SetStoreClock(nanos) => {
                 self.servers[server].process.step_clock(&mut *self.host, nanos);
-                self.note_vanished_keys(server)?;
+                self.record_vanished_keys(server)?;
             }
             InjectedFault::Restart { keeps_data } => {
                 self.disconnect(|of| of == Some(server));
                 self.servers[server].process.restart(&mut *self.host, keeps_data)?;
-                self.note_vanished_keys(server)?;
+                self.record_vanished_keys(server)?;
             }
             InjectedFault::Failover => {
                 self.servers[0].process.cut_replication(&mut *self.host)?;
@@ -133,13 +133,13 @@ impl Run<'_> {
     }
 
     pub(super) fn end_fault(&mut self, PlacedFault { place, fault }: PlacedFault) -> io::Result<()> {
-        self.note(Observation::FaultEnded { copy: place.copy, fault });
+        self.record(Observation::FaultEnded { copy: place.copy, fault });
         match fault {
             InjectedFault::Pause(_) | InjectedFault::SlowWork(_) => self.release(place.copy),
             InjectedFault::Refuse(_) => self.refuse(false),
             InjectedFault::Failover => {
                 self.servers[0].process.fail_over(&mut *self.host)?;
-                self.note_vanished_keys(0)
+                self.record_vanished_keys(0)
             }
             _ => Ok(()),
         }
@@ -149,15 +149,15 @@ impl Run<'_> {
         self.copies.iter().try_for_each(|copy| self.host.refuse(copy.program, refuse))
     }
 
-    fn note_vanished_keys(&mut self, server: usize) -> io::Result<()> {
+    fn record_vanished_keys(&mut self, server: usize) -> io::Result<()> {
         let mut reader = self.servers[server].reader(&mut *self.host);
-        let (changes, others) = (reader.look_again()?, reader.others);
+        let (changes, others) = (reader.reread_known_keys()?, reader.others);
         for change in changes {
             if change.before.is_some() && change.after.is_none() {
-                self.note(Observation::Vanished { server, key: change.key });
+                self.record(Observation::Vanished { server, key: change.key });
             }
         }
-        self.replies(server, others);
+        self.schedule_replies(server, others);
         Ok(())
     }
 }

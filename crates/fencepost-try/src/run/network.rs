@@ -28,14 +28,14 @@ impl Run<'_> {
 
     /// The earliest time at which the network carries a message that is sent now. Silence faults affect only
     /// connections to the lock's servers.
-    fn gets_through(&mut self, via: CopyConnection) -> Instant {
+    fn delivery_time(&mut self, via: CopyConnection) -> Instant {
         let is_lock = self.server_of(via).is_some_and(|server| self.setup.lock_servers.contains(&server));
         let (now, silent_until) = (self.host.now(), self.copies[via.copy].silent_until);
-        if is_lock { self.connection(via).gets_through(now, silent_until) } else { now }
+        if is_lock { self.connection(via).delivery_time(now, silent_until) } else { now }
     }
 
     fn transmit(&mut self, via: CopyConnection, message: Message) {
-        let travel = self.gets_through(via).since(self.host.now()) + LATENCY;
+        let travel = self.delivery_time(via).since(self.host.now()) + LATENCY;
         self.send(travel, message);
     }
 
@@ -61,7 +61,7 @@ impl Run<'_> {
                 let (command, place) = (self.commands, self.host.places(program).reached);
                 self.commands += 1;
                 let words = protocol::words(kind, &bytes);
-                self.note(Observation::Sent { copy, place, server, command, words });
+                self.record(Observation::Sent { copy, place, server, command, words });
                 self.transmit(via, Message::Request { via, command, bytes });
             }
             if is_closed {
@@ -75,7 +75,7 @@ impl Run<'_> {
     pub(super) fn hang_up(&mut self, via: CopyConnection) {
         let server = self.server_of(via);
         let connection = self.connection(via);
-        connection.break_off();
+        connection.close();
         connection.session = None;
         if let Some((server, link)) = server.zip(connection.link.take()) {
             self.servers[server].process.close(link);
@@ -114,7 +114,8 @@ impl Run<'_> {
             return reader.store.send(reader.host, link, bytes);
         }
         let words = frame::words(bytes);
-        let error = self.failing.take_if(|failing| *failing == copy).map(|_| injection::ERROR.to_vec());
+        let error =
+            self.failing.take_if(|failing| *failing == copy).map(|_| injection::READ_ONLY_ERROR.to_vec());
         if let Some(answer) = error.or_else(|| cluster_answer(&words, port)) {
             self.reply(via, Some(answer));
             return Ok(());
@@ -127,9 +128,9 @@ impl Run<'_> {
         reader.store.send(reader.host, link, bytes)?;
         let at = reader.host.now();
         reader.others = reader.store.receive(reader.host)?;
-        let (keys, received) = (reader.look(step)?, reader.others);
+        let (keys, received) = (reader.read_changes(step)?, reader.others);
         self.log.push(LogEntry { at, what: Observation::Executed { copy, command, server, keys } });
-        self.replies(server, received);
+        self.schedule_replies(server, received);
         Ok(())
     }
 
@@ -155,13 +156,13 @@ impl Run<'_> {
         let kind = self.setup.kind_at(self.connection(via).port);
         let answered = bytes.as_ref().and_then(|it| self.connection(via).sql.answered(kind, it));
         if let Some((command, statement, changed)) = answered {
-            self.note(Observation::Queried { copy: via.copy, command, statement, changed });
+            self.record(Observation::Queried { copy: via.copy, command, statement, changed });
         }
         self.transmit(via, Message::Reply { via, bytes, delayed_at: None });
     }
 
     /// Schedules the delivery of what a server has sent.
-    pub(super) fn replies(&mut self, server: usize, received: Received) {
+    pub(super) fn schedule_replies(&mut self, server: usize, received: Received) {
         for (link, bytes) in received {
             for via in self.connections() {
                 if self.connection(via).link == Some(link) && self.server_of(via) == Some(server) {
@@ -180,13 +181,13 @@ impl Run<'_> {
         delayed_at: Option<u64>,
     ) -> io::Result<()> {
         let (copy, now) = (via.copy, self.host.now());
-        let seen_at = self.gets_through(via).max(self.copies[copy].paused_until);
+        let seen_at = self.delivery_time(via).max(self.copies[copy].paused_until);
         if seen_at > now {
             self.send(seen_at.since(now), Message::Reply { via, bytes, delayed_at });
             return Ok(());
         }
         let Some(bytes) = bytes else {
-            self.connection(via).break_off();
+            self.connection(via).close();
             return Ok(());
         };
         if self.connection(via).client.is_none() {
@@ -202,7 +203,7 @@ impl Run<'_> {
         };
         let kind = self.setup.kind_at(self.connection(via).port);
         for (command, reply) in self.connection(via).match_replies(kind, &bytes) {
-            self.note(Observation::Answered { copy, place, command, reply });
+            self.record(Observation::Answered { copy, place, command, reply });
         }
         self.copies[copy].connections[via.index].deliver(&*self.host, &bytes);
         Ok(())

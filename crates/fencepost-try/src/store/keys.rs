@@ -108,9 +108,9 @@ fn contains_value(words: &[Vec<u8>], key: &StoreKey, value: &LoggedValue) -> boo
 }
 
 /// The possible error of an expiry time in real time, because the store counts whole milliseconds.
-const ROUNDING: Span = Span::from_millis(2);
+const EXPIRY_ROUNDING: Span = Span::from_millis(2);
 /// The possible error of an expiry time on a busy machine, where the store is slow to answer.
-const ERROR: Span = Span::from_millis(100);
+const MAX_EXPIRY_ERROR: Span = Span::from_millis(100);
 
 /// The state that a [`KeyReader`] keeps between commands: its connection, and the values that it has read.
 #[derive(Debug, Default)]
@@ -144,13 +144,16 @@ fn select(database: u32) -> Vec<u8> {
 
 impl KeyReader<'_> {
     /// Reconnects and reads all known keys again. Call this after a fault of the store.
-    pub fn look_again(&mut self) -> io::Result<Vec<LoggedKeyChange>> {
+    pub fn reread_known_keys(&mut self) -> io::Result<Vec<LoggedKeyChange>> {
         (self.watch.link, self.watch.is_watching) = (None, false);
-        self.look(AtomicStep { keys: self.watch.known.keys().cloned().collect(), ..AtomicStep::default() })
+        self.read_changes(AtomicStep {
+            keys: self.watch.known.keys().cloned().collect(),
+            ..AtomicStep::default()
+        })
     }
 
-    /// Sends `WATCH` for these keys before a script or conditional transaction, so that [`Self::look`]
-    /// can tell whether it wrote to them.
+    /// Sends `WATCH` for these keys before a script or conditional transaction, so that
+    /// [`Self::read_changes`] can tell whether it wrote to them.
     pub fn watch(&mut self, keys: &[StoreKey]) -> io::Result<()> {
         let Some(first) = keys.first() else { return Ok(()) };
         let names: Vec<&[u8]> =
@@ -168,7 +171,7 @@ impl KeyReader<'_> {
     }
 
     /// Returns how the keys of a command or transaction have changed since they were last read.
-    pub fn look(&mut self, step: AtomicStep) -> io::Result<Vec<LoggedKeyChange>> {
+    pub fn read_changes(&mut self, step: AtomicStep) -> io::Result<Vec<LoggedKeyChange>> {
         let AtomicStep { commands, keys, is_checked } = step;
         let has_written = std::mem::take(&mut self.watch.is_watching) && self.was_written()?;
         let mut changes = Vec::new();
@@ -208,7 +211,7 @@ impl KeyReader<'_> {
         let mut names = replies.last().map(|reply| frame::words(reply)).unwrap_or_default();
         names.sort();
         let keys = names.into_iter().map(|name| StoreKey { database, name }).collect();
-        self.look(AtomicStep { keys, ..AtomicStep::default() })
+        self.read_changes(AtomicStep { keys, ..AtomicStep::default() })
     }
 
     fn read(&mut self, key: &StoreKey) -> io::Result<Option<LoggedValue>> {
@@ -236,9 +239,9 @@ impl KeyReader<'_> {
         if now == asked {
             return asked + left;
         }
-        let expires = asked + left.saturating_sub(ROUNDING);
+        let expires = asked + left.saturating_sub(EXPIRY_ROUNDING);
         let former = self.watch.known.get(key).and_then(|known| known.expires);
-        former.filter(|former| former.0.abs_diff(expires.0) <= ERROR.0).unwrap_or(expires)
+        former.filter(|former| former.0.abs_diff(expires.0) <= MAX_EXPIRY_ERROR.0).unwrap_or(expires)
     }
 
     fn ask(&mut self, commands: &[Vec<u8>]) -> io::Result<Vec<Vec<u8>>> {

@@ -80,7 +80,7 @@ pub trait TestServer {
     }
 
     /// Commands that this store does not know, although a real Redis may.
-    fn missing(&self) -> Vec<String> {
+    fn missing_features(&self) -> Vec<String> {
         Vec::new()
     }
 }
@@ -102,7 +102,7 @@ fn ask(
     let (mut buffer, mut answers, begun) = (Vec::new(), Vec::new(), host.now());
     while answers.len() < replies {
         let received = store.receive(host)?;
-        if received.is_empty() && !host.may_answer_yet(begun)? {
+        if received.is_empty() && !host.keep_waiting(begun)? {
             return Err(io::Error::other("the store does not answer"));
         }
         for (from, bytes) in received {

@@ -76,7 +76,7 @@ impl TestServer for RedisModel {
         self.wall_offset += nanos;
     }
 
-    fn missing(&self) -> Vec<String> {
+    fn missing_features(&self) -> Vec<String> {
         self.server.missing_features().keys().cloned().collect()
     }
 }

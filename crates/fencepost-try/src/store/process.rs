@@ -71,7 +71,7 @@ fn launch(
     while host.settle(&mut || printed += &output(&running))? {
         printed += &output(&running);
         let is_ready = match recipe.ready() {
-            _ if host.ended_by(running.program).is_some() => break,
+            _ if host.exit_of(running.program).is_some() => break,
             Ready::Prints(text) => printed.contains(text),
             Ready::Answers(..) if host.now() < probe_at => false,
             Ready::Answers(request, part) => {
@@ -116,7 +116,7 @@ impl TestServer for ServerProcess {
         stream.set_nodelay(true)?;
         self.opened += 1;
         self.links.insert(self.opened, stream);
-        host.narrow(Woken::Servers);
+        host.restrict_to(Woken::Servers);
         host.settle(&mut || {})?;
         Ok(self.opened)
     }

@@ -61,7 +61,7 @@ impl ServerKind {
             }
             _ => Command::new(program).arg("--version").output()?,
         };
-        let text = scratch::printed(&output)?;
+        let text = scratch::stdout_of(&output)?;
         let mut numbers = text.split(|c: char| !c.is_ascii_digit() && c != '.');
         Ok(format!("{} {}", self.name(), numbers.find(|it| it.contains('.')).unwrap_or("of unknown version")))
     }
@@ -70,11 +70,12 @@ impl ServerKind {
 /// How to tell that a server is ready.
 pub(super) enum Ready {
     Prints(&'static str),
-    /// The server is ready once its reply to the first string contains the second.
+    /// The server is ready once its reply to a request (first field) contains the expected text (second
+    /// field).
     Answers(&'static str, &'static str),
 }
 
-/// A server to start.
+/// The kind and configuration of a real server that is to be started.
 #[derive(Debug, Default)]
 pub struct ServerRecipe {
     pub(super) kind: ServerKind,
@@ -158,7 +159,7 @@ impl ServerRecipe {
         if self.kind == ServerKind::Postgres {
             let file = std::fs::read_to_string(folder.join("data/postmaster.pid"))?;
             let id = file.lines().nth(6).and_then(|line| line.split_whitespace().nth(1));
-            scratch::printed(&Command::new("ipcrm").arg("-m").args(id).output()?)?;
+            scratch::stdout_of(&Command::new("ipcrm").arg("-m").args(id).output()?)?;
         }
         Ok(())
     }
@@ -191,7 +192,7 @@ fn prepare_postgres(folder: &Path) -> io::Result<()> {
         Some(template) => template,
         None => template.insert(empty_database()?),
     };
-    scratch::printed(&Command::new("cp").arg("-a").arg(template).arg(folder).output()?).map(drop)
+    scratch::stdout_of(&Command::new("cp").arg("-a").arg(template).arg(folder).output()?).map(drop)
 }
 
 fn empty_database() -> io::Result<PathBuf> {
@@ -202,6 +203,6 @@ fn empty_database() -> io::Result<PathBuf> {
     let mut command = Command::new(unprivileged()[0]);
     command.args(&unprivileged()[1..]).arg(ServerKind::Postgres.installed()?.with_file_name("initdb"));
     command.args("-D data -A trust -U postgres -E UTF8 --locale=C --no-sync --wal-segsize=1".split(' '));
-    scratch::printed(&command.current_dir(&folder).output()?)?;
+    scratch::stdout_of(&command.current_dir(&folder).output()?)?;
     Ok(folder.join("data"))
 }

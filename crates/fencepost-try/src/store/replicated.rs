@@ -93,7 +93,7 @@ impl TestServer for ReplicatedRedis {
 
     fn connect_at(&mut self, host: &mut dyn Host, port: u16) -> io::Result<Option<StoreLink>> {
         let node = self.replication.ports().iter().position(|of| *of == port).unwrap_or(self.current);
-        let is_alive = host.ended_by(self.nodes[node].program()).is_none();
+        let is_alive = host.exit_of(self.nodes[node].program()).is_none();
         is_alive.then(|| self.connect_to(host, node)).transpose()
     }
 

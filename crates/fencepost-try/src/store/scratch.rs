@@ -11,7 +11,7 @@ use tempfile::TempDir;
 
 /// A script that creates the folder, and removes it when fencepost exits and so closes its input. The waiting
 /// shell is orphaned on purpose, because the tracer waits for all of its own children.
-const JANITOR: &str = r#"
+const CLEANUP_SCRIPT: &str = r#"
 folder=$(mktemp -d "${TMPDIR:-/tmp}/fencepost-XXXXXX") && chmod 711 "$folder" || exit
 exec 3<&0
 (read -r _ <&3; rm -rf "$folder" || { sleep 1; rm -rf "$folder"; }) >/dev/null 2>&1 &
@@ -26,10 +26,10 @@ fn root() -> io::Result<PathBuf> {
         return Ok(path.clone());
     }
     let mut shell = Command::new("sh");
-    shell.args(["-c", JANITOR]).process_group(0);
-    let mut janitor = shell.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
-    let input = janitor.stdin.take();
-    let path = PathBuf::from(printed(&janitor.wait_with_output()?)?);
+    shell.args(["-c", CLEANUP_SCRIPT]).process_group(0);
+    let mut cleaner = shell.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+    let input = cleaner.stdin.take();
+    let path = PathBuf::from(stdout_of(&cleaner.wait_with_output()?)?);
     *root = Some((path.clone(), input));
     Ok(path)
 }
@@ -42,7 +42,7 @@ pub(super) fn folder() -> io::Result<TempDir> {
 }
 
 /// Returns a command's output, or fails with its error message.
-pub(super) fn printed(output: &std::process::Output) -> io::Result<String> {
+pub(super) fn stdout_of(output: &std::process::Output) -> io::Result<String> {
     match output.status.success() {
         true => Ok(String::from_utf8_lossy(&output.stdout).into_owned()),
         false => Err(io::Error::other(String::from_utf8_lossy(&output.stderr).trim().to_owned())),

@@ -4,11 +4,11 @@ use super::observed::{Consequence, ERROR, LOST, RELEASE_FAILED, WORKING, WRITTEN
 use super::{LibrarySurvey, servers_of};
 use crate::fault::{InjectedFault, PlacedFault};
 use crate::finding::ProgramFinding;
-use crate::obstacle::{obstacle, trouble_in_words};
+use crate::obstacle::{describe_trouble, obstacle};
 use crate::places::CandidatePlace;
 use crate::report::Results;
 use crate::search::{FaultFreeRun, FaultRun, FaultSearch};
-use crate::story::name;
+use crate::story::copy_name;
 use fencepost_model::{Instant, Span};
 use fencepost_report::libraries::{LibraryDefect, SurveyRun};
 use fencepost_report::program::{Found, Moment};
@@ -37,7 +37,7 @@ pub(super) enum Step {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) enum At {
+pub(super) enum InjectionPoint {
     Request(Step),
     Reply(Step),
     /// The first request of the second program copy.
@@ -46,12 +46,12 @@ pub(super) enum At {
 
 pub(super) struct Experiment {
     pub prepared: PreparedSearch,
-    pub calm: FaultFreeRun,
+    pub baseline: FaultFreeRun,
     pub work: Span,
     job: usize,
 }
 
-/// One recorded run.
+/// One run of a library's test program, with its outcome and the library defects that it revealed.
 pub(super) struct Trial {
     experiment: Rc<Experiment>,
     pub run: FaultRun,
@@ -91,80 +91,91 @@ impl Experiment {
             words.extend([&[separator.to_owned()], command, &[seconds]].concat());
         }
         let prepared = (survey.prepare)(words)?;
-        let calm = prepared.search.calm(survey.job)?;
-        if let Some((message, help)) = obstacle(&calm, &command[0]) {
+        let baseline = prepared.search.baseline(survey.job)?;
+        if let Some((message, help)) = obstacle(&baseline, &command[0]) {
             return Err(io::Error::other(format!("{message}; {help}")));
         }
-        Ok(Rc::new(Experiment { prepared, calm, work, job: survey.job }))
+        Ok(Rc::new(Experiment { prepared, baseline, work, job: survey.job }))
     }
 
     /// The injection point for `at`; `None` if the program makes no such request, or does not wait for its
     /// reply.
-    pub fn place(&self, at: At) -> Option<&CandidatePlace> {
-        let began = printed(&self.calm.outcome, 0, WORKING)?;
-        let (At::Request(step) | At::Reply(step)) = at else {
-            return self.calm.spots.iter().find(|spot| spot.place.copy == 1);
+    pub fn place(&self, at: InjectionPoint) -> Option<&CandidatePlace> {
+        let began = printed(&self.baseline.outcome, 0, WORKING)?;
+        let (InjectionPoint::Request(step) | InjectionPoint::Reply(step)) = at else {
+            return self.baseline.candidates.iter().find(|candidate| candidate.place.copy == 1);
         };
-        let places = || self.calm.spots.iter().filter(|spot| spot.place.copy == 0);
+        let places = || self.baseline.candidates.iter().filter(|candidate| candidate.place.copy == 0);
         let done = began + self.work;
-        let renewals = places()
-            .filter(|spot| spot.is_send && spot.role.changes_lock && (began..done).contains(&spot.at));
-        let renewal = first_regular(began, renewals.map(|spot| spot.at));
-        let write = places().find(|spot| {
-            spot.is_send && spot.at >= done && spot.role.writes_data && !spot.role.concerns_lock
+        let renewals = places().filter(|candidate| {
+            candidate.is_send && candidate.role.changes_lock && (began..done).contains(&candidate.at)
         });
-        let request = places().filter(|spot| spot.is_send).find(|spot| match step {
-            Step::Acquire => spot.role.takes_lock,
-            Step::Read => spot.at >= began && spot.role.reads_data && !spot.role.concerns_lock,
-            Step::Renewal => Some(spot.at) == renewal && spot.role.changes_lock,
-            Step::Write => write.is_some_and(|write| write.place == spot.place),
+        let renewal = first_regular(began, renewals.map(|candidate| candidate.at));
+        let write = places().find(|candidate| {
+            candidate.is_send
+                && candidate.at >= done
+                && candidate.role.writes_data
+                && !candidate.role.concerns_lock
+        });
+        let request = places().filter(|candidate| candidate.is_send).find(|candidate| match step {
+            Step::Acquire => candidate.role.takes_lock,
+            Step::Read => candidate.at >= began && candidate.role.reads_data && !candidate.role.concerns_lock,
+            Step::Renewal => Some(candidate.at) == renewal && candidate.role.changes_lock,
+            Step::Write => write.is_some_and(|write| write.place == candidate.place),
             // Take the first lock change strictly after the write as the release, because a renewal may
             // coincide with the write.
-            Step::Release => write.is_some_and(|write| spot.at > write.at) && spot.role.changes_lock,
+            Step::Release => {
+                write.is_some_and(|write| candidate.at > write.at) && candidate.role.changes_lock
+            }
         })?;
         match at {
-            At::Request(_) | At::Waiter => Some(request),
-            At::Reply(_) => places().find(|spot| !spot.is_send && spot.command == request.command),
+            InjectionPoint::Request(_) | InjectionPoint::Waiter => Some(request),
+            InjectionPoint::Reply(_) => {
+                places().find(|candidate| !candidate.is_send && candidate.command == request.command)
+            }
         }
     }
 
     pub fn without_fault(self: &Rc<Self>, what: &str) -> io::Result<Trial> {
-        self.record(self.calm.clone().into(), what)
+        self.record(self.baseline.clone().into(), what)
     }
 
     /// Runs with a fault, which `what` describes in a sentence without a full stop.
-    pub fn with(self: &Rc<Self>, fault: InjectedFault, at: At, what: &str) -> io::Result<Trial> {
+    pub fn with(self: &Rc<Self>, fault: InjectedFault, at: InjectionPoint, what: &str) -> io::Result<Trial> {
         let missed = || io::Error::other(format!("the worker did not get to {at:?}"));
         let run = self.attempt(&[PlacedFault { place: self.place(at).ok_or_else(missed)?.place, fault }])?;
-        if run.was_struck() { self.record(run, what) } else { Err(missed()) }
+        if run.was_injected() { self.record(run, what) } else { Err(missed()) }
     }
 
     fn attempt(&self, faults: &[PlacedFault]) -> io::Result<FaultRun> {
-        self.prepared.search.attempt(&self.calm, faults, self.job)
+        self.prepared.search.attempt(&self.baseline, faults, self.job)
     }
 
     fn to_report(&self, run: &FaultRun) -> Found {
         let PreparedSearch { options, command, .. } = &self.prepared;
-        Results::new(command.clone(), options.clone(), String::new(), &self.calm).to_report(run)
+        Results::new(command.clone(), options.clone(), String::new(), &self.baseline).to_report(run)
     }
 
     fn record(self: &Rc<Self>, run: FaultRun, what: &str) -> io::Result<Trial> {
         if let Some((copy, trouble)) = run.outcome.troubles.first() {
-            return Err(io::Error::other(trouble_in_words(&name(*copy), trouble)));
+            return Err(io::Error::other(describe_trouble(&copy_name(*copy), trouble)));
         }
         let (consequence, Found { repeat, story, .. }) = (Consequence::of(&run), self.to_report(&run));
         // Blame the library for a hang only if its lock has a lease and no worker was killed. Without a
         // lease, any failed release blocks waiters; dead holders are surveyed separately.
-        let may_go_on = self.calm.locks.longest_lease().is_some()
+        let should_recover = self.baseline.locks.longest_lease().is_some()
             && run.faults.iter().all(|it| it.fault != InjectedFault::Kill);
         let is_foreign = run.judged.findings.contains(&ProgramFinding::RemovedForeignLock);
         let defects = [
-            (may_go_on && consequence == Consequence::Stuck).then_some(LibraryDefect::Hang),
+            (should_recover && consequence == Consequence::Stuck).then_some(LibraryDefect::Hang),
             is_foreign.then_some(LibraryDefect::ForeignRelease),
             has_crashed(&run).then_some(LibraryDefect::Crash),
         ];
-        let reported =
-            SurveyRun { summary: format!("{what}. {}", consequence.words().1), command: repeat, story };
+        let reported = SurveyRun {
+            summary: format!("{what}. {}", consequence.descriptions().1),
+            command: repeat,
+            story,
+        };
         let defects = defects.into_iter().flatten().collect();
         Ok(Trial { experiment: self.clone(), run, consequence, defects, reported })
     }
@@ -182,7 +193,7 @@ impl Trial {
     /// Whether a second run has the same steps in the same order. Tokens and exact times may differ.
     pub fn repeats(&self) -> io::Result<bool> {
         let again = match self.run.faults[..] {
-            [] => self.experiment.prepared.search.calm(self.experiment.job)?.into(),
+            [] => self.experiment.prepared.search.baseline(self.experiment.job)?.into(),
             _ => self.experiment.attempt(&self.run.faults)?,
         };
         let step =

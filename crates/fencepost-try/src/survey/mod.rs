@@ -36,9 +36,9 @@ impl LibrarySurvey<'_> {
     /// Answers these questions for one library by running its worker program. Fails if the worker does not
     /// run cleanly without faults, or if a run cannot be controlled.
     pub fn ask(&self, questions: &[SurveyQuestion]) -> io::Result<SurveyFindings> {
-        let (subject, mut findings) = (questions::Subject::new(self)?, SurveyFindings::default());
+        let (library, mut findings) = (questions::SurveyedLibrary::new(self)?, SurveyFindings::default());
         for question in questions {
-            let mut cell = subject.ask(*question)?;
+            let mut cell = library.ask(*question)?;
             for trial in &cell.trials {
                 for defect in &trial.defects {
                     let known = findings.defects.get(defect);

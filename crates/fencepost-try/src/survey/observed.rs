@@ -2,7 +2,7 @@
 
 use crate::fault::InjectedFault;
 use crate::finding::ProgramFinding;
-use crate::host::Ended;
+use crate::host::ProgramExit;
 use crate::log::Observation;
 use crate::output_lines::LineMeaning;
 use crate::run::RunOutcome;
@@ -19,14 +19,14 @@ pub(super) const RELEASE_FAILED: &str = "release failed";
 pub(super) const ERROR: &str = "error";
 
 /// The lock counts as blocked if nobody works for this long. Shorter gaps come from ordinary retries.
-const BLOCKED: Span = Span::from_secs(4);
+const MAX_RETRY_GAP: Span = Span::from_secs(4);
 
 /// The result of a run, ordered from mildest to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Consequence {
     Recovers,
     Error,
-    Told,
+    HolderStops,
     Blocked(Span),
     Crash,
     Stuck,
@@ -51,8 +51,8 @@ impl Consequence {
                 Consequence::Stuck,
             ),
             (has_crashed(run), Consequence::Crash),
-            (idle > outage + BLOCKED, Consequence::Blocked(idle)),
-            (printed(outcome, 0, LOST).is_some(), Consequence::Told),
+            (idle > outage + MAX_RETRY_GAP, Consequence::Blocked(idle)),
+            (printed(outcome, 0, LOST).is_some(), Consequence::HolderStops),
             (has_reported(outcome, 0) || printed(outcome, 1, ERROR).is_some(), Consequence::Error),
         ];
         seen.into_iter().find(|(is_seen, _)| *is_seen).map_or(Consequence::Recovers, |(_, it)| it)
@@ -67,16 +67,16 @@ impl Consequence {
     }
 
     /// Describes the result twice: in a few words for a table cell, and in a sentence.
-    pub fn words(self) -> (String, &'static str) {
+    pub fn descriptions(self) -> (String, &'static str) {
         let (short, sentence) = match self {
             Consequence::Recovers => ("recovers", "No update was lost, and no call failed."),
             Consequence::Error => ("reports an error", "A copy got an error, and no update was lost."),
-            Consequence::Told => {
+            Consequence::HolderStops => {
                 ("holder stops", "The holder was told that its lock may be lost, and stopped.")
             }
             Consequence::Blocked(idle) => {
                 return (
-                    format!("blocked for {}", roughly(idle)),
+                    format!("blocked for {}", format_tenths(idle)),
                     "A copy had to wait although nobody was working.",
                 );
             }
@@ -94,7 +94,7 @@ impl Consequence {
 }
 
 /// A time in tenths of a second, rounded down so that a safe value stays safe.
-pub(super) fn roughly(span: Span) -> String {
+pub(super) fn format_tenths(span: Span) -> String {
     match span.as_millis() / 100 {
         0 => "under 0.1 s".to_owned(),
         tenths => format!("{} s", tenths as f64 / 10.0),
@@ -102,9 +102,9 @@ pub(super) fn roughly(span: Span) -> String {
 }
 
 /// The time at which a program copy first printed a line with this prefix.
-pub(super) fn printed(outcome: &RunOutcome, of: usize, beginning: &str) -> Option<Instant> {
+pub(super) fn printed(outcome: &RunOutcome, of: usize, prefix: &str) -> Option<Instant> {
     outcome.first(|it| match it {
-        Observation::Printed { copy, line, .. } => *copy == of && line.starts_with(beginning),
+        Observation::Printed { copy, line, .. } => *copy == of && line.starts_with(prefix),
         _ => false,
     })
 }
@@ -126,7 +126,7 @@ fn has_reported(outcome: &RunOutcome, copy: usize) -> bool {
 pub(super) fn has_crashed(run: &FaultRun) -> bool {
     let is_killed =
         |copy| run.faults.iter().any(|it| it.fault == InjectedFault::Kill && it.place.copy == copy);
-    let has_failed = |copy| run.outcome.ended(copy).is_some_and(|how| how != Ended::Code(0));
+    let has_failed = |copy| run.outcome.ended(copy).is_some_and(|how| how != ProgramExit::Code(0));
     (0..2).any(|copy| has_failed(copy) && !is_killed(copy) && !has_reported(&run.outcome, copy))
 }
 

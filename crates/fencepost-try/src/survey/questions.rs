@@ -1,11 +1,11 @@
 //! The runs that answer each question of the survey.
 
 use super::LibrarySurvey;
-use super::experiment::At::{Reply, Request};
-use super::experiment::{At, Experiment, Step, Trial};
+use super::experiment::InjectionPoint::{Reply, Request};
+use super::experiment::{Experiment, InjectionPoint, Step, Trial};
 use super::observed::{
-    Consequence, ERROR, LOST, RELEASE_FAILED, WORKING, WRITTEN, has_crashed, kept_lock, printed, resumed_at,
-    roughly,
+    Consequence, ERROR, LOST, RELEASE_FAILED, WORKING, WRITTEN, format_tenths, has_crashed, kept_lock,
+    printed, resumed_at,
 };
 use crate::fault::InjectedFault;
 use crate::places::{OUTAGE, long_pause};
@@ -36,15 +36,15 @@ impl Cell {
         let mut trials = trials.into();
         trials.sort_by_key(|trial| std::cmp::Reverse(trial.consequence));
         let worst = trials[0].consequence;
-        Cell::of(worst.grade(), worst.words().0, trials)
+        Cell::of(worst.grade(), worst.descriptions().0, trials)
     }
 }
 
 /// The library being surveyed, with the fault-free runs of its worker program.
-pub(super) struct Subject<'a> {
+pub(super) struct SurveyedLibrary<'a> {
     survey: &'a LibrarySurvey<'a>,
     short: Rc<Experiment>,
-    /// The experiment in which the work outlives the lease.
+    /// The experiment in which the work takes longer than the lease.
     long: Rc<Experiment>,
     /// The experiment in which the work takes half a lease, but at most ten seconds.
     steady: Rc<Experiment>,
@@ -52,21 +52,21 @@ pub(super) struct Subject<'a> {
     beyond_lease: Span,
 }
 
-impl<'a> Subject<'a> {
-    pub fn new(survey: &'a LibrarySurvey<'a>) -> io::Result<Subject<'a>> {
+impl<'a> SurveyedLibrary<'a> {
+    pub fn new(survey: &'a LibrarySurvey<'a>) -> io::Result<SurveyedLibrary<'a>> {
         let with_work = |work| Experiment::new(survey, &survey.worker.command, work, "");
         let short = with_work(SHORT_WORK)?;
-        let calm = short.without_fault("The run without faults is not clean")?;
-        if calm.consequence != Consequence::Recovers {
+        let baseline = short.without_fault("The run without faults is not clean")?;
+        if baseline.consequence != Consequence::Recovers {
             return Err(io::Error::other(format!(
                 "{} See `{}`",
-                calm.reported.summary, calm.reported.command
+                baseline.reported.summary, baseline.reported.command
             )));
         }
-        let beyond_lease = long_pause(&short.calm.locks);
+        let beyond_lease = long_pause(&short.baseline.locks);
         let long = with_work(Span(beyond_lease.0 / 2 * 3))?;
         let steady = with_work(Span(beyond_lease.0 / 2).min(Span::from_secs(10)))?;
-        Ok(Subject { survey, short, long, steady, beyond_lease })
+        Ok(SurveyedLibrary { survey, short, long, steady, beyond_lease })
     }
 
     pub fn ask(&self, question: SurveyQuestion) -> io::Result<Cell> {
@@ -84,7 +84,7 @@ impl<'a> Subject<'a> {
             SurveyQuestion::LostReply => {
                 self.at_each_request(InjectedFault::Cut, Reply, "The connection breaks before the reply to")
             }
-            SurveyQuestion::ErrorReply if self.short.calm.locks.is_by_lines() => {
+            SurveyQuestion::ErrorReply if self.short.baseline.locks.is_by_lines() => {
                 Ok(Cell::of(NotTried, "not tried", []))
             }
             SurveyQuestion::ErrorReply => {
@@ -100,15 +100,19 @@ impl<'a> Subject<'a> {
 
     /// The time from the start of the work to the first renewal; `None` if no lease is renewed.
     fn renews_after(&self) -> Option<Span> {
-        self.short.calm.locks.longest_lease().filter(|_| !self.long.calm.judged.is_harmed())?;
-        Some(self.long.place(Request(Step::Renewal))?.at.since(printed(&self.long.calm.outcome, 0, WORKING)?))
+        self.short.baseline.locks.longest_lease().filter(|_| !self.long.baseline.judged.is_harmed())?;
+        Some(self.long.place(Request(Step::Renewal))?.at.since(printed(
+            &self.long.baseline.outcome,
+            0,
+            WORKING,
+        )?))
     }
 
     fn during_work(&self, fault: InjectedFault, what: &str) -> io::Result<Trial> {
         self.steady.with(fault, Reply(Step::Read), &format!("{what} while w1 works"))
     }
 
-    fn at_renewal(&self, fault: InjectedFault, at: At, what: &str) -> io::Result<Option<Trial>> {
+    fn at_renewal(&self, fault: InjectedFault, at: InjectionPoint, what: &str) -> io::Result<Option<Trial>> {
         if self.renews_after().is_none() {
             return Ok(None);
         }
@@ -162,8 +166,12 @@ impl<'a> Subject<'a> {
                 Cell::worst([long])
             });
         };
-        let found =
-            experiment.prepared.search.tolerance(&experiment.calm, &[harmful], self.survey.job, &|_| true)?;
+        let found = experiment.prepared.search.tolerance(
+            &experiment.baseline,
+            &[harmful],
+            self.survey.job,
+            &|_| true,
+        )?;
         let found =
             found.ok_or_else(|| io::Error::other("the search for the longest pause was cut short"))?;
         long.reported.summary += &format!(
@@ -171,7 +179,7 @@ impl<'a> Subject<'a> {
             time(found.safe),
             time(found.harmful)
         );
-        Ok(Cell::of(Fine, roughly(found.safe), [long]))
+        Ok(Cell::of(Fine, format_tenths(found.safe), [long]))
     }
 
     fn notice_of_loss(&self) -> io::Result<Cell> {
@@ -181,7 +189,7 @@ impl<'a> Subject<'a> {
             time(length)
         );
         let at = if self.renews_after().is_some() { Request(Step::Renewal) } else { Reply(Step::Read) };
-        let trial = match self.long.calm.judged.is_harmed() {
+        let trial = match self.long.baseline.judged.is_harmed() {
             true => self.long.without_fault("The lease ends while w1 works, without any fault")?,
             false => self.long.with(InjectedFault::Silence(length), at, &what)?,
         };
@@ -189,9 +197,9 @@ impl<'a> Subject<'a> {
         let lost = first(LOST).filter(|lost| first(WRITTEN).is_none_or(|written| *lost < written));
         let (grade, text) = match (lost, printed(&trial.run.outcome, 1, WORKING)) {
             (Some(lost), Some(next)) if lost > next => {
-                (Disrupted, format!("{} late", roughly(lost.since(next))))
+                (Disrupted, format!("{} late", format_tenths(lost.since(next))))
             }
-            (Some(lost), Some(next)) => (Fine, format!("{} ahead", roughly(next.since(lost)))),
+            (Some(lost), Some(next)) => (Fine, format!("{} ahead", format_tenths(next.since(lost)))),
             (None, _) if has_crashed(&trial.run) => (Disrupted, "by a crash".to_owned()),
             (None, _) if kept_lock(&trial.run.outcome) => (Fine, "keeps the lock".to_owned()),
             _ if trial.consequence < Consequence::TwoHolders => return Ok(Cell::worst([trial])),
@@ -208,9 +216,9 @@ impl<'a> Subject<'a> {
         let after =
             printed(outcome, 1, WORKING).zip(outcome.fault_at()).map(|(next, killed)| next.since(killed));
         let text = match after {
-            Some(after) => return Ok(Cell::of(Fine, roughly(after), [trial])),
+            Some(after) => return Ok(Cell::of(Fine, format_tenths(after), [trial])),
             None if trial.consequence != Consequence::Stuck => return Ok(Cell::worst([trial])),
-            None if self.short.calm.locks.longest_lease().is_some() => "waiter is not woken",
+            None if self.short.baseline.locks.longest_lease().is_some() => "waiter is not woken",
             None => "never",
         };
         trial.defects.push(LibraryDefect::NeverFree);
@@ -235,7 +243,7 @@ impl<'a> Subject<'a> {
     }
 
     fn late_grant(&self) -> io::Result<Cell> {
-        let locks = &self.short.calm.locks;
+        let locks = &self.short.baseline.locks;
         if locks.longest_lease().is_none() {
             return Ok(Cell::of(NotTried, "no lease", []));
         }
@@ -249,7 +257,7 @@ impl<'a> Subject<'a> {
         let is_at_once = resumed_at(outcome) == printed(outcome, 0, WORKING);
         let is_told = printed(outcome, 0, LOST).is_some() && printed(outcome, 0, WRITTEN).is_none();
         if is_told {
-            return Ok(Cell::of(Disrupted, Consequence::Told.words().0, [trial]));
+            return Ok(Cell::of(Disrupted, Consequence::HolderStops.descriptions().0, [trial]));
         }
         if !is_at_once && trial.consequence < Consequence::TwoHolders {
             return Ok(Cell::worst([trial]));
@@ -262,7 +270,7 @@ impl<'a> Subject<'a> {
     /// Tests whether a release sent after the lease has expired frees the next holder's lock. If it does, a
     /// third worker gets the lock too early.
     fn late_release(&self) -> io::Result<Cell> {
-        let Some(lease) = self.short.calm.locks.longest_lease() else {
+        let Some(lease) = self.short.baseline.locks.longest_lease() else {
             return Ok(Cell::of(NotTried, "no lease", []));
         };
         // Make the waiters work long enough that the next holder still has the lock when the late release
@@ -282,10 +290,12 @@ impl<'a> Subject<'a> {
         let holder =
             [&second, &third].into_iter().flatten().find(|work| resumed.is_some_and(|at| work.contains(&at)));
         let last_start = printed(outcome, 1, WORKING).max(printed(outcome, 2, WORKING));
-        let is_joined = holder
+        let has_two_holders = holder
             .zip(last_start)
             .is_some_and(|(work, at)| Some(at) >= resumed && at > work.start && at < work.end);
-        let (grade, text, result) = if is_joined || trial.defects.contains(&LibraryDefect::ForeignRelease) {
+        let (grade, text, result) = if has_two_holders
+            || trial.defects.contains(&LibraryDefect::ForeignRelease)
+        {
             trial.defects.push(LibraryDefect::ForeignRelease);
             (Broken, "frees another's lock", "The release removed the lock of the copy that held it by then.")
         } else if holder.is_some() && trial.consequence < Consequence::Crash {
@@ -297,7 +307,12 @@ impl<'a> Subject<'a> {
         Ok(Cell::of(grade, text, [trial]))
     }
 
-    fn at_each_request(&self, fault: InjectedFault, at: fn(Step) -> At, what: &str) -> io::Result<Cell> {
+    fn at_each_request(
+        &self,
+        fault: InjectedFault,
+        at: fn(Step) -> InjectionPoint,
+        what: &str,
+    ) -> io::Result<Cell> {
         let mut acquire = self.short.with(fault, at(Step::Acquire), &format!("{what} the acquire"))?;
         let is_blocked = matches!(acquire.consequence, Consequence::Blocked(_) | Consequence::Stuck);
         let is_own =
@@ -353,7 +368,7 @@ impl<'a> Subject<'a> {
         {
             trials.push(self.steady.with(
                 InjectedFault::SetClock(nanos),
-                At::Waiter,
+                InjectionPoint::Waiter,
                 &format!("The waiter's clock is {by} ahead"),
             )?);
         }

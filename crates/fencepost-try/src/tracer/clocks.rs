@@ -4,7 +4,7 @@ use fencepost_model::Instant;
 
 /// The monotonic clock at the start of a run, in nanoseconds. It is not 0, because some runtimes
 /// take that for an error.
-const BOOTED_BEFORE: i64 = 1_000_000_000_000;
+const UPTIME_AT_START: i64 = 1_000_000_000_000;
 
 /// The wall clock at the start of a run, in nanoseconds since 1970. It is the same in each run,
 /// because programs derive tokens and file names from it.
@@ -16,8 +16,8 @@ const CLOCK_DIFFERENCE: i64 = 1_000_003;
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Clocks {
-    apart: i64,
-    stepped: i64,
+    machine_offset: i64,
+    step_offset: i64,
 }
 
 /// The clock that a program reads.
@@ -49,27 +49,27 @@ impl Clock {
 
 impl Clocks {
     pub fn of_machine(number: usize) -> Clocks {
-        Clocks { apart: number as i64 * CLOCK_DIFFERENCE, stepped: 0 }
+        Clocks { machine_offset: number as i64 * CLOCK_DIFFERENCE, step_offset: 0 }
     }
 
     pub fn step(&mut self, nanos: i64) {
-        self.stepped += nanos;
+        self.step_offset += nanos;
     }
 
     /// The reading of the clock at an instant, in nanoseconds.
-    pub fn show(&self, clock: Clock, at: Instant) -> i64 {
+    pub fn read(&self, clock: Clock, at: Instant) -> i64 {
         self.zero(clock) + at.0 as i64
     }
 
     /// The instant at which the clock shows this value, or the start of the run if it is earlier.
-    pub fn when(&self, clock: Clock, shown: i64) -> Instant {
-        Instant(u64::try_from(shown.saturating_sub(self.zero(clock))).unwrap_or(0))
+    pub fn instant_of(&self, clock: Clock, reading: i64) -> Instant {
+        Instant(u64::try_from(reading.saturating_sub(self.zero(clock))).unwrap_or(0))
     }
 
     fn zero(&self, clock: Clock) -> i64 {
         match clock {
-            Clock::Monotonic => BOOTED_BEFORE + self.apart,
-            Clock::Wall => WALL_AT_START + self.apart + self.stepped,
+            Clock::Monotonic => UPTIME_AT_START + self.machine_offset,
+            Clock::Wall => WALL_AT_START + self.machine_offset + self.step_offset,
         }
     }
 }

@@ -18,9 +18,9 @@ impl<T> Default for OpenFiles<T> {
 }
 
 impl<T> OpenFiles<T> {
-    pub fn insert(&mut self, process: pid_t, descriptor: i32, about: T) {
+    pub fn insert(&mut self, process: pid_t, descriptor: i32, data: T) {
         if let Some(inode) = inode(process, descriptor) {
-            self.files.insert((process, descriptor), (inode, about));
+            self.files.insert((process, descriptor), (inode, data));
         }
     }
 
@@ -31,18 +31,18 @@ impl<T> OpenFiles<T> {
     /// Returns the data recorded for this descriptor; `None` if there is none, or if the descriptor now
     /// refers to another file.
     pub fn get(&self, process: pid_t, descriptor: i32) -> Option<&T> {
-        let (then, about) = self.files.get(&(process, descriptor))?;
-        (inode(process, descriptor) == Some(*then)).then_some(about)
+        let (known_inode, data) = self.files.get(&(process, descriptor))?;
+        (inode(process, descriptor) == Some(*known_inode)).then_some(data)
     }
 
     /// Returns what is known about a descriptor's file, even if it was recorded under another descriptor.
     /// Shells write to a duplicate of the descriptor that they connected.
-    pub fn about_file(&self, process: pid_t, descriptor: i32) -> Option<&T> {
+    pub fn get_by_file(&self, process: pid_t, descriptor: i32) -> Option<&T> {
         if self.files.is_empty() {
             return None;
         }
         let file = inode(process, descriptor)?;
-        self.files.values().find(|(known, _)| *known == file).map(|(_, about)| about)
+        self.files.values().find(|(known, _)| *known == file).map(|(_, data)| data)
     }
 
     /// All descriptors, even if they were closed since.
@@ -55,7 +55,7 @@ impl<T: Copy> OpenFiles<T> {
     /// Copies a parent's descriptors to its new child process.
     pub fn inherit(&mut self, parent: pid_t, child: pid_t) {
         let inherited = self.files.iter().filter(|((process, _), _)| *process == parent);
-        let inherited: Vec<_> = inherited.map(|((_, file), about)| ((child, *file), *about)).collect();
+        let inherited: Vec<_> = inherited.map(|((_, file), data)| ((child, *file), *data)).collect();
         self.files.extend(inherited);
     }
 }

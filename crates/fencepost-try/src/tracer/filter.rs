@@ -6,7 +6,7 @@ use seccompiler::{
 };
 use std::collections::BTreeMap;
 
-const ALWAYS: &[i64] = &[
+const ALWAYS_INTERCEPTED: &[i64] = &[
     libc::SYS_clock_gettime,
     libc::SYS_gettimeofday,
     libc::SYS_time,
@@ -44,7 +44,8 @@ pub(super) const SO_RCVTIMEO_NEW: i32 = 66;
 pub(super) const SO_SNDTIMEO_NEW: i32 = 67;
 
 pub(super) fn filter() -> BpfProgram {
-    let mut rules: BTreeMap<i64, Vec<SeccompRule>> = ALWAYS.iter().map(|call| (*call, Vec::new())).collect();
+    let mut rules: BTreeMap<i64, Vec<SeccompRule>> =
+        ALWAYS_INTERCEPTED.iter().map(|call| (*call, Vec::new())).collect();
     // Intercept only futex waits, not wake-ups. Mask off the flags in the upper bits of the operation.
     let operation = |operation: i32| int(1, SeccompCmpOp::MaskedEq(0x7f), operation);
     let waits = [libc::FUTEX_WAIT, libc::FUTEX_WAIT_BITSET].map(|wait| rule(vec![operation(wait)]));

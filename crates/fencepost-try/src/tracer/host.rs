@@ -4,8 +4,8 @@ use super::clocks::WALL_AT_START;
 use super::thread::State;
 use super::{Tracer, sys, traffic};
 use crate::host::{
-    Ended, Host, IncomingConnection, MAX_MOMENTS, PlaceCounter, ProgramCommand, ProgramId, Socket,
-    StartedProgram, Traffic, Trouble, Woken, moment,
+    Host, IncomingConnection, MAX_SHORT_SLEEPS, PlaceCounter, ProgramCommand, ProgramExit, ProgramId, Socket,
+    StartedProgram, Traffic, Trouble, Woken, short_sleep,
 };
 use fencepost_model::{Instant, Span};
 use nix::sys::signal::{Signal, kill};
@@ -15,7 +15,7 @@ use std::io;
 use std::net::{Ipv4Addr, TcpListener};
 
 /// A busy-wait loop that takes longer than this probably never ends.
-const ENDLESS_LOOP: Span = Span::from_secs(10);
+const LONG_LOOP: Span = Span::from_secs(10);
 
 impl Host for Tracer {
     fn now(&self) -> Instant {
@@ -30,11 +30,11 @@ impl Host for Tracer {
         self.now = self.now.max(to);
     }
 
-    fn settle(&mut self, meanwhile: &mut dyn FnMut()) -> io::Result<bool> {
-        Ok(self.run_until_blocked(meanwhile)?)
+    fn settle(&mut self, drain_pipes: &mut dyn FnMut()) -> io::Result<bool> {
+        Ok(self.run_until_blocked(drain_pipes)?)
     }
 
-    fn narrow(&mut self, woken: Woken) {
+    fn restrict_to(&mut self, woken: Woken) {
         self.woken = woken;
     }
 
@@ -49,7 +49,7 @@ impl Host for Tracer {
     }
 
     /// Always false: all programs are blocked at this point, so no further answer can come.
-    fn may_answer_yet(&mut self, _: Instant) -> io::Result<bool> {
+    fn keep_waiting(&mut self, _: Instant) -> io::Result<bool> {
         Ok(false)
     }
 
@@ -72,7 +72,7 @@ impl Host for Tracer {
 
     fn accept(&mut self, program: ProgramId) -> Vec<IncomingConnection> {
         let mut accepted = Vec::new();
-        for _ in 0..MAX_MOMENTS {
+        for _ in 0..MAX_SHORT_SLEEPS {
             let it = &self.programs[program.0];
             for (port, listener) in &it.listeners {
                 while let Ok((client, from)) = listener.accept() {
@@ -83,7 +83,7 @@ impl Host for Tracer {
             if it.accepted + accepted.len() >= it.connects {
                 break;
             }
-            moment();
+            short_sleep();
         }
         self.programs[program.0].accepted += accepted.len();
         accepted
@@ -107,18 +107,20 @@ impl Host for Tracer {
         let due = threads.filter(|(_, thread)| thread.deadline() == Some(next));
         let Some((id, thread)) = due.min_by_key(|(_, thread)| thread.number) else { return Ok(()) };
         let id = *id;
-        if matches!(thread.state, State::Spins { .. }) {
-            return Ok(self.show_clock(id)?);
+        if matches!(thread.state, State::Spinning { .. }) {
+            return Ok(self.complete_clock_reading(id)?);
         }
         thread.expire();
         Ok(sys::interrupt(id)?)
     }
 
     fn only_reads_clock(&self, program: ProgramId) -> bool {
-        self.threads_of(program).any(|thread| matches!(thread.state, State::Spins { since, .. } if self.now.since(since) > ENDLESS_LOOP))
+        let mut threads = self.threads_of(program);
+        threads
+            .any(|it| matches!(it.state, State::Spinning { since, .. } if self.now.since(since) > LONG_LOOP))
     }
 
-    fn ended_by(&self, program: ProgramId) -> Option<Ended> {
+    fn exit_of(&self, program: ProgramId) -> Option<ProgramExit> {
         self.programs[program.0].ended
     }
 
@@ -134,7 +136,7 @@ impl Host for Tracer {
     }
 
     /// Always true: the tracer stops a program before it sends, so whatever has arrived can be forwarded.
-    fn lets_pass(&mut self, _: ProgramId, _: &[Vec<u8>]) -> bool {
+    fn may_forward(&mut self, _: ProgramId, _: &[Vec<u8>]) -> bool {
         true
     }
 
@@ -152,7 +154,7 @@ impl Host for Tracer {
         self.programs[program.0].places.hold_from = None;
         for (id, thread) in &mut self.threads {
             if thread.program == program.0 && matches!(thread.state, State::Held(..)) {
-                thread.state = State::Works;
+                thread.state = State::Running;
                 sys::resume(*id, 0)?;
             }
         }

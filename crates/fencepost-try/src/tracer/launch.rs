@@ -16,8 +16,8 @@ const NOT_STARTED: i32 = 127;
 #[derive(Debug)]
 pub(super) struct Launch {
     program: CString,
-    arguments: Pointers,
-    environment: Pointers,
+    arguments: CStringArray,
+    environment: CStringArray,
     folder: Option<CString>,
     input: OwnedFd,
     output: OwnedFd,
@@ -29,17 +29,17 @@ pub(super) struct Launch {
 
 /// Strings, and the null-terminated list of pointers to them that `execve` expects.
 #[derive(Debug)]
-struct Pointers {
+struct CStringArray {
     _strings: Vec<CString>,
     list: Vec<*const c_char>,
 }
 
-impl Pointers {
-    fn new(texts: impl Iterator<Item = OsString>) -> io::Result<Pointers> {
+impl CStringArray {
+    fn new(texts: impl Iterator<Item = OsString>) -> io::Result<CStringArray> {
         let strings = texts.map(|it| text(&it)).collect::<io::Result<Vec<_>>>()?;
         let mut list: Vec<*const c_char> = strings.iter().map(|string| string.as_ptr()).collect();
         list.push(std::ptr::null());
-        Ok(Pointers { _strings: strings, list })
+        Ok(CStringArray { _strings: strings, list })
     }
 }
 
@@ -58,8 +58,8 @@ impl Launch {
         let environment = variables.map(|(name, value)| [name, value].join(OsStr::new("=")));
         Ok(Launch {
             program: text(program.as_os_str())?,
-            arguments: Pointers::new(arguments)?,
-            environment: Pointers::new(environment)?,
+            arguments: CStringArray::new(arguments)?,
+            environment: CStringArray::new(environment)?,
             folder: command.folder.as_ref().map(|folder| text(folder.as_os_str())).transpose()?,
             input: std::fs::File::open("/dev/null")?.into(),
             output,

@@ -36,14 +36,14 @@ pub(super) fn word(thread: pid_t, address: u64) -> nix::Result<u64> {
 
 /// Reads a `timespec` in nanoseconds. The result is at most about 292 years.
 pub(super) fn timespec(thread: pid_t, address: u64) -> nix::Result<i64> {
-    seconds_and(thread, address, 1)
+    read_time(thread, address, 1)
 }
 
 pub(super) fn timeval(thread: pid_t, address: u64) -> nix::Result<i64> {
-    seconds_and(thread, address, 1000)
+    read_time(thread, address, 1000)
 }
 
-fn seconds_and(thread: pid_t, address: u64, unit: i64) -> nix::Result<i64> {
+fn read_time(thread: pid_t, address: u64, unit: i64) -> nix::Result<i64> {
     let both: [u8; 16] = read(thread, address)?;
     let [seconds, fraction] = [0, 1].map(|word| i64::from_ne_bytes(both.as_chunks::<8>().0[word]));
     Ok(seconds.saturating_mul(SECOND).saturating_add(fraction.saturating_mul(unit)))

@@ -25,7 +25,7 @@ mod timer;
 mod traffic;
 mod wait;
 
-use crate::host::{Ended, ProgramCommand, ProgramId, StartedProgram, Trouble, Woken};
+use crate::host::{ProgramCommand, ProgramExit, ProgramId, StartedProgram, Trouble, Woken};
 use fencepost_model::Instant;
 use libc::{pid_t, user_regs_struct};
 use nix::errno::Errno;
@@ -48,8 +48,8 @@ pub struct Tracer {
     threads: BTreeMap<pid_t, Thread>,
     timers: Timers,
     /// New threads that stopped before the clone event that identifies their program.
-    early: Vec<pid_t>,
-    /// A thread that was running at the last check.
+    unassigned_threads: Vec<pid_t>,
+    /// The thread that was still running when the tracer last checked whether all are blocked.
     busy: Option<pid_t>,
     processor: Option<usize>,
     _pinned: Option<processor::PinnedThread>,
@@ -66,7 +66,7 @@ impl Tracer {
             programs: Vec::new(),
             threads: BTreeMap::new(),
             timers: Timers::default(),
-            early: Vec::new(),
+            unassigned_threads: Vec::new(),
             busy: None,
             processor,
             _pinned: processor.map(processor::PinnedThread::pin).transpose()?,
@@ -75,12 +75,12 @@ impl Tracer {
         })
     }
 
-    /// Lets the programs run until all threads are blocked. Calls `meanwhile` to drain pipes.
+    /// Lets the programs run until all threads are blocked. Calls `drain_pipes` periodically.
     ///
     /// Returns false if they used more than [`BUSY_LIMIT`] of processor time without waiting. Real time
     /// alone would be unfair to programs on a busy machine.
     #[expect(clippy::disallowed_types, reason = "it bounds the real time of a run, and no run depends on it")]
-    fn run_until_blocked(&mut self, meanwhile: &mut dyn FnMut()) -> nix::Result<bool> {
+    fn run_until_blocked(&mut self, drain_pipes: &mut dyn FnMut()) -> nix::Result<bool> {
         let (since, mut used_before) = (std::time::Instant::now(), None);
         let woken = std::mem::replace(&mut self.woken, Woken::Any);
         for (number, program) in self.programs.iter_mut().enumerate() {
@@ -90,19 +90,19 @@ impl Tracer {
                 program.watch();
             }
         }
-        let mut look = true;
+        let mut should_check = true;
         loop {
             // Block only if some thread is known to be running. If it goes to sleep in an untraced call, the
             // periodic timer signal ends the wait.
-            let change = match sys::next_change(!look) {
+            let change = match sys::next_change(!should_check) {
                 Err(Errno::ECHILD) => return Ok(true),
                 change => change?,
             };
             match change {
-                Some((thread, change)) => look = !self.take(thread, change)?,
-                None if !look => {
-                    look = true;
-                    meanwhile();
+                Some((thread, change)) => should_check = !self.handle_change(thread, change)?,
+                None if !should_check => {
+                    should_check = true;
+                    drain_pipes();
                     self.tick.slow_down()?;
                     if since.elapsed() > BUSY_LIMIT {
                         let used = self.threads.values().map(Thread::processor_time);
@@ -112,8 +112,8 @@ impl Tracer {
                         }
                     }
                 }
-                None if self.all_wait() => return self.tick.reset().map(|()| true),
-                None => look = false,
+                None if self.all_blocked() => return self.tick.reset().map(|()| true),
+                None => should_check = false,
             }
         }
     }
@@ -124,23 +124,24 @@ impl Tracer {
     /// by another, which then waits itself when it is checked. This cannot happen if all waits are
     /// reported to the tracer. Otherwise, for example if a shell waits for its child, all threads
     /// are checked again after a moment, and none of them may have run in between.
-    fn all_wait(&mut self) -> bool {
+    fn all_blocked(&mut self) -> bool {
         // Check the last busy thread first. It is probably still running, which saves checking the others.
         let busy = self.busy.and_then(|id| self.threads.get(&id)).filter(|thread| thread.is_in_user_code());
-        if busy.is_some_and(|thread| thread.activity() == Activity::Works) {
+        if busy.is_some_and(|thread| thread.activity() == Activity::Running) {
             return false;
         }
-        if !self.look_idle() {
+        if !self.check_idle() {
             return false;
         }
-        let turns = |this: &Tracer| this.watched().map(|(_, thread)| thread.turns()).collect::<Vec<_>>();
-        let before = turns(self);
+        let times_scheduled =
+            |this: &Tracer| this.watched().map(|(_, thread)| thread.times_scheduled()).collect::<Vec<_>>();
+        let before = times_scheduled(self);
         if before.iter().all(|turns| *turns == 0) {
             return true;
         }
-        self.look_idle() && {
-            crate::host::moment();
-            self.look_idle() && turns(self) == before
+        self.check_idle() && {
+            crate::host::short_sleep();
+            self.check_idle() && times_scheduled(self) == before
         }
     }
 
@@ -152,15 +153,15 @@ impl Tracer {
         self.threads.iter().filter(|(_, thread)| self.programs[thread.program].is_watched)
     }
 
-    fn look_idle(&mut self) -> bool {
+    fn check_idle(&mut self) -> bool {
         let has_others = |id: pid_t| {
             let process = self.threads[&id].process;
             id == process
                 && self.threads.iter().any(|(other, thread)| *other != id && thread.process == process)
         };
         let works = |id: pid_t, thread: &Thread| match thread.activity() {
-            Activity::Works => true,
-            Activity::Waits => false,
+            Activity::Running => true,
+            Activity::Waiting => false,
             Activity::Ended => !has_others(id),
         };
         // Check threads in a traced wait last, because they are rarely running. Each check takes
@@ -172,26 +173,26 @@ impl Tracer {
     }
 
     /// Handles a thread's change of state. Returns whether the thread is certainly running now.
-    fn take(&mut self, id: pid_t, change: Change) -> nix::Result<bool> {
+    fn handle_change(&mut self, id: pid_t, change: Change) -> nix::Result<bool> {
         if let Some(thread) = self.threads.get(&id) {
             self.programs[thread.program].watch();
         }
         if let Change::Ended(status) = change {
-            self.ended(id, status);
+            self.handle_exit(id, status);
             return Ok(false);
         }
         if !self.threads.contains_key(&id) {
             // This new thread stopped before its parent's clone event arrived. Leave it stopped until that
             // event is handled.
-            self.early.push(id);
+            self.unassigned_threads.push(id);
             return Ok(false);
         }
         let answered = match change {
             Change::Ended(_) => Ok(false),
-            Change::CallEntered => self.enter(id),
-            Change::CallReturned => self.leave(id),
-            Change::Cloned => self.cloned(id),
-            Change::Executed => self.executed(id),
+            Change::CallEntered => self.handle_call(id),
+            Change::CallReturned => self.handle_return(id),
+            Change::Cloned => self.handle_clone(id),
+            Change::Executed => self.handle_exec(id),
             Change::Trap => sys::resume(id, 0).map(|()| self.threads[&id].is_in_user_code()),
             Change::Signal(signal) => sys::resume(id, signal).map(|()| true),
         };
@@ -203,9 +204,9 @@ impl Tracer {
     }
 
     /// Handles a system call that the filter has stopped before it is made.
-    fn enter(&mut self, id: pid_t) -> nix::Result<bool> {
+    fn handle_call(&mut self, id: pid_t) -> nix::Result<bool> {
         let call = sys::registers(id)?;
-        if self.spins(id, &call) { Ok(false) } else { self.execute(id, call) }
+        if self.hold_if_spinning(id, &call) { Ok(false) } else { self.execute(id, call) }
     }
 
     /// Answers a system call, or lets the kernel execute it.
@@ -215,14 +216,14 @@ impl Tracer {
             return sys::skip_call(id, call, result).map(|()| true);
         }
         match number {
-            libc::SYS_connect => return self.connects(id, call),
+            libc::SYS_connect => return self.handle_connect(id, call),
             libc::SYS_write | libc::SYS_writev | libc::SYS_sendto | libc::SYS_sendmsg => {
-                return self.sends_now(id, &call);
+                return self.handle_send(id, &call);
             }
-            libc::SYS_listen => self.listens(id, call.rdi as i32),
+            libc::SYS_listen => self.handle_listen(id, call.rdi as i32),
             _ => {}
         }
-        self.waits(id, &call)
+        self.handle_wait(id, &call)
     }
 
     /// The result of a call that the tracer answers itself; `None` if the kernel has to execute it.
@@ -232,19 +233,19 @@ impl Tracer {
         Ok(Some(match call.orig_rax as i64 {
             libc::SYS_clock_gettime => {
                 let Some(clock) = clocks::Clock::of(call.rdi as i32) else { return Ok(None) };
-                let shown = self.reads_clock(id, clock);
-                memory::write_time(id, call.rsi, shown, 1)?;
+                let reading = self.read_clock(id, clock);
+                memory::write_time(id, call.rsi, reading, 1)?;
                 0
             }
             libc::SYS_gettimeofday => {
-                let shown = self.reads_clock(id, clocks::Clock::Wall);
+                let reading = self.read_clock(id, clocks::Clock::Wall);
                 if call.rdi != 0 {
-                    memory::write_time(id, call.rdi, shown, 1_000)?;
+                    memory::write_time(id, call.rdi, reading, 1_000)?;
                 }
                 0
             }
             libc::SYS_time => {
-                let seconds = self.reads_clock(id, clocks::Clock::Wall) / 1_000_000_000;
+                let seconds = self.read_clock(id, clocks::Clock::Wall) / 1_000_000_000;
                 if call.rdi != 0 {
                     memory::write(id, call.rdi, &seconds.to_ne_bytes())?;
                 }
@@ -262,8 +263,8 @@ impl Tracer {
             libc::SYS_setsockopt => {
                 let is_receive = matches!(call.rdx as i32, libc::SO_RCVTIMEO | filter::SO_RCVTIMEO_NEW);
                 if is_receive && call.r10 != 0 {
-                    let patience = memory::timeval(id, call.r10)?;
-                    self.programs[program].set_patience(process, call.rdi as i32, patience);
+                    let receive_timeout = memory::timeval(id, call.r10)?;
+                    self.programs[program].set_receive_timeout(process, call.rdi as i32, receive_timeout);
                 }
                 0
             }
@@ -278,38 +279,38 @@ impl Tracer {
         }))
     }
 
-    fn reads_clock(&self, id: pid_t, clock: clocks::Clock) -> i64 {
-        self.programs[self.threads[&id].program].clocks.show(clock, self.now)
+    fn read_clock(&self, id: pid_t, clock: clocks::Clock) -> i64 {
+        self.programs[self.threads[&id].program].clocks.read(clock, self.now)
     }
 
     /// Lets the kernel execute a blocking system call with its time-out removed. The tracer enforces the
     /// time-out in virtual time.
-    fn waits(&mut self, id: pid_t, call: &user_regs_struct) -> nix::Result<bool> {
+    fn handle_wait(&mut self, id: pid_t, call: &user_regs_struct) -> nix::Result<bool> {
         let now = self.now;
-        let thread = self.threads.get_mut(&id).expect("it is stopped");
+        let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
         let program = &self.programs[thread.program];
         let Some(mut wait) = Wait::of(id, call, &program.clocks, now)? else {
             return sys::resume(id, 0).map(|()| true);
         };
         if matches!(call.orig_rax as i64, libc::SYS_recvfrom | libc::SYS_recvmsg) {
-            let patience = program.patience(thread.process, call.rdi as i32);
-            wait.deadline = patience.map(|patience| Instant(now.0 + patience));
+            let receive_timeout = program.receive_timeout(thread.process, call.rdi as i32);
+            wait.deadline = receive_timeout.map(|receive_timeout| Instant(now.0 + receive_timeout));
         }
         wait.keep_deadline(thread.interrupted.take().as_deref());
-        thread.readings.waits(wait.deadline, now);
-        thread.state = State::Waits(Box::new(wait));
+        thread.readings.record_wait(wait.deadline, now);
+        thread.state = State::Waiting(Box::new(wait));
         if wait.deadline.is_some() {
-            sys::set_registers(id, &wait.endless())?;
+            sys::set_registers(id, &wait.without_timeout())?;
         }
         sys::resume_until_return(id)?;
         Ok(false)
     }
 
     /// Handles the return of a system call.
-    fn leave(&mut self, id: pid_t) -> nix::Result<bool> {
-        let thread = self.threads.get_mut(&id).expect("it is stopped");
-        match std::mem::replace(&mut thread.state, State::Works) {
-            State::Waits(wait) => {
+    fn handle_return(&mut self, id: pid_t) -> nix::Result<bool> {
+        let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
+        match std::mem::replace(&mut thread.state, State::Running) {
+            State::Waiting(wait) => {
                 let returned = sys::registers(id)?;
                 let after = wait.finish(id, returned)?;
                 if wait.deadline.is_some() {
@@ -317,14 +318,14 @@ impl Tracer {
                 }
                 thread.interrupted = wait.is_interrupted(&after).then_some(wait);
             }
-            State::Connects(address) => {
+            State::Connecting(address) => {
                 address.restore(id)?;
                 let result = sys::registers(id)?.rax as i64;
                 if result == 0 || result == -i64::from(libc::EINPROGRESS) {
                     self.programs[thread.program].connects += 1;
                 }
             }
-            State::Works | State::Held(..) | State::Spins { .. } => {}
+            State::Running | State::Held(..) | State::Spinning { .. } => {}
         }
         sys::resume(id, 0).map(|()| true)
     }

@@ -2,7 +2,7 @@
 
 use super::clocks::Clocks;
 use super::descriptor::OpenFiles;
-use crate::host::{Ended, PlaceCounter, Trouble};
+use crate::host::{PlaceCounter, ProgramExit, Trouble};
 use libc::pid_t;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::TcpListener;
@@ -15,7 +15,7 @@ pub(super) struct Program {
     pub redirects: BTreeMap<u16, u16>,
     /// Listeners for the program's connections, by the port to which it connects.
     pub listeners: Vec<(u16, TcpListener)>,
-    pub ended: Option<Ended>,
+    pub ended: Option<ProgramExit>,
     pub threads: u32,
     pub places: PlaceCounter,
     /// The number of connections that the program has opened to fencepost.
@@ -27,9 +27,9 @@ pub(super) struct Program {
     pub has_run: bool,
     pub troubles: BTreeSet<Trouble>,
     /// Sockets that are connected to fencepost, with the port that the program named.
-    pub carried: OpenFiles<u16>,
+    pub redirected: OpenFiles<u16>,
     /// Receive time-outs of sockets, in nanoseconds.
-    patience: OpenFiles<u64>,
+    receive_timeout: OpenFiles<u64>,
     /// The ports on which the program itself listens.
     pub listening: BTreeSet<u16>,
     processes: BTreeSet<pid_t>,
@@ -50,7 +50,7 @@ impl Program {
         }
     }
 
-    /// Whether this is a server, whose connections do not go through fencepost.
+    /// Whether this is a server such as Redis, rather than a program under test.
     pub fn is_server(&self) -> bool {
         self.listeners.is_empty()
     }
@@ -66,24 +66,24 @@ impl Program {
     /// The port that the program dialled on this socket; `None` if the socket was not redirected to
     /// fencepost.
     pub fn port_of(&self, process: pid_t, socket: i32) -> Option<u16> {
-        self.carried.about_file(process, socket).copied()
+        self.redirected.get_by_file(process, socket).copied()
     }
 
-    pub fn forks(&mut self, parent: pid_t, child: pid_t) {
-        self.carried.inherit(parent, child);
-        self.patience.inherit(parent, child);
+    pub fn add_child(&mut self, parent: pid_t, child: pid_t) {
+        self.redirected.inherit(parent, child);
+        self.receive_timeout.inherit(parent, child);
         self.processes.insert(child);
     }
 
-    pub fn set_patience(&mut self, process: pid_t, socket: i32, nanos: i64) {
+    pub fn set_receive_timeout(&mut self, process: pid_t, socket: i32, nanos: i64) {
         match u64::try_from(nanos) {
-            Ok(nanos) if nanos > 0 => self.patience.insert(process, socket, nanos),
-            _ => self.patience.remove(process, socket),
+            Ok(nanos) if nanos > 0 => self.receive_timeout.insert(process, socket, nanos),
+            _ => self.receive_timeout.remove(process, socket),
         }
     }
 
-    pub fn patience(&self, process: pid_t, socket: i32) -> Option<u64> {
-        self.patience.get(process, socket).copied()
+    pub fn receive_timeout(&self, process: pid_t, socket: i32) -> Option<u64> {
+        self.receive_timeout.get(process, socket).copied()
     }
 
     /// The next random bytes: the same in each run, different for each program (`SplitMix64`).

@@ -11,14 +11,14 @@ use libc::{pid_t, user_regs_struct};
 use nix::errno::Errno;
 
 /// The thread's CPU time is checked once per this many clock readings.
-const MANY: u32 = 10_000;
+const READINGS_PER_CHECK: u32 = 10_000;
 /// A wait whose deadline has already passed counts as this many clock readings, because it costs as much.
 const EMPTY_WAIT: u32 = 20;
 /// The most distinct stack depths at which a busy-wait loop reads the clock. A compiler that times its steps,
 /// such as Node's, uses more.
-const FEW_DEPTHS: u32 = 16;
+const MAX_LOOP_DEPTHS: u32 = 16;
 /// The minimum virtual time that passes per clock reading in a loop.
-const SHORTEST: Span = Span::from_micros(1);
+const MIN_STEP: Span = Span::from_micros(1);
 /// A busy-wait loop overshoots by at most `1 / PRECISION` of its duration.
 const PRECISION: u64 = 100;
 
@@ -37,7 +37,7 @@ pub(super) struct Readings {
 
 impl Readings {
     /// Records that the thread waits. This resets the counters, unless `deadline` has already passed.
-    pub fn waits(&mut self, deadline: Option<Instant>, now: Instant) {
+    pub fn record_wait(&mut self, deadline: Option<Instant>, now: Instant) {
         match deadline {
             Some(deadline) if deadline <= now => self.count += EMPTY_WAIT,
             _ => *self = Readings::default(),
@@ -57,20 +57,20 @@ fn reads_clock(call: &user_regs_struct) -> bool {
 impl Tracer {
     /// Whether this call is a clock reading in a busy-wait loop. If so, the thread is held until virtual time
     /// advances.
-    pub(super) fn spins(&mut self, id: pid_t, call: &user_regs_struct) -> bool {
+    pub(super) fn hold_if_spinning(&mut self, id: pid_t, call: &user_regs_struct) -> bool {
         if !reads_clock(call) {
             return false;
         }
         let now = self.now;
-        let thread = self.threads.get_mut(&id).expect("it is stopped");
+        let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
         thread.readings.count += 1;
         thread.readings.depths |= 1 << (call.rsp / 16 % 64);
-        if thread.readings.count >= MANY {
+        if thread.readings.count >= READINGS_PER_CHECK {
             let used = thread.processor_time();
             let before = thread.readings.used.replace(used);
             // A busy-wait loop reads the clock at few stack depths and, unlike real work, spends most of its
             // time in the kernel.
-            let is_loop = std::mem::take(&mut thread.readings.depths).count_ones() <= FEW_DEPTHS;
+            let is_loop = std::mem::take(&mut thread.readings.depths).count_ones() <= MAX_LOOP_DEPTHS;
             let is_idle = is_loop
                 && before.is_some_and(|before| {
                     used.user.saturating_sub(before.user) <= used.kernel.saturating_sub(before.kernel)
@@ -81,22 +81,22 @@ impl Tracer {
         }
         let Some(since) = thread.readings.spins_since else {
             if thread.readings.used.is_some() {
-                self.now = now + SHORTEST;
+                self.now = now + MIN_STEP;
             }
             return false;
         };
         thread.state =
-            State::Spins { since, until: now + Span(now.since(since).0 / PRECISION).max(SHORTEST) };
+            State::Spinning { since, until: now + Span(now.since(since).0 / PRECISION).max(MIN_STEP) };
         true
     }
 
     /// Completes the pending clock reading of a busy-waiting thread.
-    pub(super) fn show_clock(&mut self, id: pid_t) -> nix::Result<()> {
-        self.threads.get_mut(&id).expect("it is stopped").state = State::Works;
+    pub(super) fn complete_clock_reading(&mut self, id: pid_t) -> nix::Result<()> {
+        self.threads.get_mut(&id).expect("a stopped thread is known to the tracer").state = State::Running;
         match sys::registers(id).and_then(|call| self.execute(id, call)) {
             // The thread was killed in the meantime. Its exit is reported separately.
             Err(Errno::ESRCH) => Ok(()),
-            shown => shown.map(drop),
+            reading => reading.map(drop),
         }
     }
 }

@@ -18,14 +18,14 @@ impl ReplacedAddress {
 }
 
 /// The size of the largest socket address that is supported.
-const LARGEST: usize = size_of::<libc::sockaddr_un>();
+const MAX_ADDRESS_BYTES: usize = size_of::<libc::sockaddr_un>();
 
 /// A pseudo port number that means that the program listens on a Unix socket.
 pub(super) const UNIX_SOCKET: u16 = 0;
 
 impl Tracer {
-    pub(super) fn connects(&mut self, id: pid_t, call: user_regs_struct) -> nix::Result<bool> {
-        let mut bytes = vec![0; (call.rdx as usize).min(LARGEST)];
+    pub(super) fn handle_connect(&mut self, id: pid_t, call: user_regs_struct) -> nix::Result<bool> {
+        let mut bytes = vec![0; (call.rdx as usize).min(MAX_ADDRESS_BYTES)];
         memory::read_into(id, call.rsi, &mut bytes)?;
         let (process, socket) = (self.threads[&id].process, call.rdi as i32);
         let program = &mut self.programs[self.threads[&id].program];
@@ -42,9 +42,10 @@ impl Tracer {
             let original = bytes.clone();
             write_loopback(&mut bytes, to);
             memory::write(id, call.rsi, &bytes)?;
-            program.carried.insert(process, socket, address.port());
+            program.redirected.insert(process, socket, address.port());
             let rewritten = ReplacedAddress { address: call.rsi, original };
-            self.threads.get_mut(&id).expect("it is stopped").state = State::Connects(rewritten);
+            self.threads.get_mut(&id).expect("a stopped thread is known to the tracer").state =
+                State::Connecting(rewritten);
             sys::resume_until_return(id)?;
             return Ok(false);
         }

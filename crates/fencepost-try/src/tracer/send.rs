@@ -5,8 +5,8 @@ use super::{Tracer, memory, sys};
 use libc::{pid_t, user_regs_struct};
 
 impl Tracer {
-    pub(super) fn sends_now(&mut self, id: pid_t, call: &user_regs_struct) -> nix::Result<bool> {
-        let thread = self.threads.get_mut(&id).expect("it is stopped");
+    pub(super) fn handle_send(&mut self, id: pid_t, call: &user_regs_struct) -> nix::Result<bool> {
+        let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
         let program = &mut self.programs[thread.program];
         if let Some(port) = program.port_of(thread.process, call.rdi as i32) {
             program.places.reached += 1;
@@ -19,7 +19,7 @@ impl Tracer {
     }
 
     /// Remembers a port on which the program listens, because it may connect to that port itself.
-    pub(super) fn listens(&mut self, id: pid_t, socket: i32) {
+    pub(super) fn handle_listen(&mut self, id: pid_t, socket: i32) {
         let thread = &self.threads[&id];
         let port = super::redirect::local_port(thread.process, socket);
         self.programs[thread.program].listening.insert(port.unwrap_or(super::redirect::UNIX_SOCKET));
@@ -27,7 +27,7 @@ impl Tracer {
 }
 
 /// The maximum number of bytes to inspect in an outgoing message.
-const LOOKED_AT: u64 = 4096;
+const MAX_INSPECTED_BYTES: u64 = 4096;
 
 /// The first bytes that a call is about to send; empty if they cannot be read.
 fn outgoing(thread: pid_t, call: &user_regs_struct) -> Vec<u8> {
@@ -40,6 +40,6 @@ fn outgoing(thread: pid_t, call: &user_regs_struct) -> Vec<u8> {
     };
     let first = |at| Some((memory::word(thread, at).ok()?, memory::word(thread, at + 8).ok()?));
     let (address, length) = vector.and_then(first).unwrap_or((call.rsi, call.rdx));
-    let mut bytes = vec![0; length.min(LOOKED_AT) as usize];
+    let mut bytes = vec![0; length.min(MAX_INSPECTED_BYTES) as usize];
     memory::read_into(thread, address, &mut bytes).map_or_else(|_| Vec::new(), |()| bytes)
 }

@@ -4,7 +4,7 @@ use super::launch::Launch;
 use super::program::Program;
 use super::sys::{self, Change};
 use super::thread::{State, Thread};
-use super::{Ended, ProgramCommand, ProgramId, StartedProgram, Tracer, memory};
+use super::{ProgramCommand, ProgramExit, ProgramId, StartedProgram, Tracer, memory};
 use crate::host::{Host, output_pipe};
 use libc::{pid_t, user_regs_struct};
 use nix::sys::signal::{Signal, kill};
@@ -46,46 +46,46 @@ impl Tracer {
     }
 
     /// Handles the start of another thread or process.
-    pub(super) fn cloned(&mut self, id: pid_t) -> nix::Result<bool> {
+    pub(super) fn handle_clone(&mut self, id: pid_t) -> nix::Result<bool> {
         let child = sys::related_thread(id)?;
         let (program, process) = (self.threads[&id].program, self.threads[&id].process);
         let own_process = if is_thread_of(child, process) { process } else { child };
         self.add_thread(child, program, own_process);
         if own_process != process {
-            self.programs[program].forks(process, child);
+            self.programs[program].add_child(process, child);
         }
-        if let Some(place) = self.early.iter().position(|early| *early == child) {
-            self.early.remove(place);
+        if let Some(place) = self.unassigned_threads.iter().position(|thread| *thread == child) {
+            self.unassigned_threads.remove(place);
             sys::resume(child, 0)?;
         }
         sys::resume(id, 0).map(|()| true)
     }
 
     /// Handles a process that now executes another program. All its other threads are gone.
-    pub(super) fn executed(&mut self, id: pid_t) -> nix::Result<bool> {
+    pub(super) fn handle_exec(&mut self, id: pid_t) -> nix::Result<bool> {
         let former = sys::related_thread(id)?;
         let (program, process) = (self.threads[&id].program, self.threads[&id].process);
         self.threads.retain(|other, thread| *other == id || thread.process != process);
         if former != id {
             self.add_thread(id, program, process);
         }
-        self.threads.get_mut(&id).expect("it is stopped").state = State::Works;
+        self.threads.get_mut(&id).expect("a stopped thread is known to the tracer").state = State::Running;
         let registers = sys::registers(id)?;
         let random = self.programs[program].random_bytes(16);
         edit_auxiliary_vector(id, &registers, &random)?;
         sys::resume(id, 0).map(|()| true)
     }
 
-    pub(super) fn ended(&mut self, id: pid_t, status: i32) {
+    pub(super) fn handle_exit(&mut self, id: pid_t, status: i32) {
         let Some(thread) = self.threads.remove(&id) else { return };
         let program = &mut self.programs[thread.program];
         if id != program.root {
             return;
         }
         program.ended = Some(if libc::WIFSIGNALED(status) {
-            Ended::Signal(libc::WTERMSIG(status))
+            ProgramExit::Signal(libc::WTERMSIG(status))
         } else {
-            Ended::Code(libc::WEXITSTATUS(status))
+            ProgramExit::Code(libc::WEXITSTATUS(status))
         });
     }
 }

@@ -95,7 +95,7 @@ fn request(what: libc::c_uint, thread: pid_t, address: usize, data: usize) -> ni
 
 /// Resumes a thread. Succeeds even if the thread was killed meanwhile, because its exit is reported
 /// separately.
-fn go_on(how: libc::c_uint, thread: pid_t, signal: c_int) -> nix::Result<()> {
+fn resume_with(how: libc::c_uint, thread: pid_t, signal: c_int) -> nix::Result<()> {
     match request(how, thread, 0, signal as usize) {
         Ok(_) | Err(Errno::ESRCH) => Ok(()),
         Err(error) => Err(error),
@@ -104,17 +104,17 @@ fn go_on(how: libc::c_uint, thread: pid_t, signal: c_int) -> nix::Result<()> {
 
 /// Lets a stopped thread run, and delivers a signal to it unless `signal` is 0.
 pub(super) fn resume(thread: pid_t, signal: c_int) -> nix::Result<()> {
-    go_on(libc::PTRACE_CONT, thread, signal)
+    resume_with(libc::PTRACE_CONT, thread, signal)
 }
 
 /// Lets a stopped thread run until its current system call returns.
 pub(super) fn resume_until_return(thread: pid_t) -> nix::Result<()> {
-    go_on(libc::PTRACE_SYSCALL, thread, 0)
+    resume_with(libc::PTRACE_SYSCALL, thread, 0)
 }
 
 /// Interrupts the system call in which a thread waits.
 pub(super) fn interrupt(thread: pid_t) -> nix::Result<()> {
-    go_on(libc::PTRACE_INTERRUPT, thread, 0)
+    resume_with(libc::PTRACE_INTERRUPT, thread, 0)
 }
 
 /// The id that belongs to [`Change::Cloned`] (the new thread) or [`Change::Executed`] (the thread's former id).

@@ -20,32 +20,32 @@ pub(super) struct Thread {
     pub readings: Readings,
     /// A wait that a signal has interrupted and that the kernel will start again.
     pub interrupted: Option<Box<Wait>>,
-    /// Open files of the thread in `/proc`; `None` if it was gone before they could be opened.
+    /// The thread's open `stat` file in `/proc`; `None` if the thread was gone before it could be opened.
     stat: Option<File>,
-    turns: Option<File>,
+    schedstat: Option<File>,
 }
 
 #[derive(Debug)]
 pub(super) enum State {
     /// The thread runs its own code, or an untraced system call.
-    Works,
+    Running,
     /// The thread is in a call that may block, and whose return is traced.
-    Waits(Box<Wait>),
+    Waiting(Box<Wait>),
     /// The thread is in `connect`, with its address redirected to fencepost.
-    Connects(ReplacedAddress),
+    Connecting(ReplacedAddress),
     /// The thread is stopped before a send. Holds the port and the first bytes of the message.
     Held(u16, Vec<u8>),
     /// The thread has been busy-waiting on the clock since `since`. Its next reading is held back until
     /// `until`.
-    Spins { since: Instant, until: Instant },
+    Spinning { since: Instant, until: Instant },
 }
 
 /// The activity of a thread, according to the kernel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Activity {
-    Works,
+    Running,
     /// The thread is blocked until something wakes it.
-    Waits,
+    Waiting,
     /// The thread has exited. The exit of a main thread is reported only after that of all other threads.
     Ended,
 }
@@ -59,61 +59,61 @@ pub(super) struct ProcessorTime {
 
 impl Thread {
     pub fn new(id: pid_t, program: usize, process: pid_t, number: u32) -> Thread {
-        let [stat, turns] =
+        let [stat, schedstat] =
             ["stat", "schedstat"].map(|file| File::open(format!("/proc/{process}/task/{id}/{file}")).ok());
         Thread {
             program,
             process,
             number,
-            state: State::Works,
+            state: State::Running,
             readings: Readings::default(),
             interrupted: None,
             stat,
-            turns,
+            schedstat,
         }
     }
 
     /// The time-out of the current call; `None` if there is none, or if it was handled.
     pub fn deadline(&self) -> Option<Instant> {
         match &self.state {
-            State::Waits(wait) if !wait.expired => wait.deadline,
-            State::Spins { until, .. } => Some(*until),
+            State::Waiting(wait) if !wait.expired => wait.deadline,
+            State::Spinning { until, .. } => Some(*until),
             _ => None,
         }
     }
 
     pub fn expire(&mut self) {
-        if let State::Waits(wait) = &mut self.state {
+        if let State::Waiting(wait) = &mut self.state {
             wait.expired = true;
         }
     }
 
     /// Whether the thread continues with the program's code when it is resumed.
     pub fn is_in_user_code(&self) -> bool {
-        matches!(self.state, State::Works)
+        matches!(self.state, State::Running)
     }
 
     pub fn activity(&self) -> Activity {
         match &self.state {
-            State::Held(..) | State::Spins { .. } => Activity::Waits,
-            State::Waits(wait) if wait.expired => Activity::Works,
+            State::Held(..) | State::Spinning { .. } => Activity::Waiting,
+            State::Waiting(wait) if wait.expired => Activity::Running,
             // A thread in `connect` counts as running, because a local connection is established almost at
             // once.
-            State::Connects(_) => Activity::Works,
-            _ => match self.stat.as_ref().and_then(letter) {
-                Some(b'S') => Activity::Waits,
+            State::Connecting(_) => Activity::Running,
+            _ => match self.stat.as_ref().and_then(state_letter) {
+                Some(b'S') => Activity::Waiting,
                 Some(b'Z' | b'X') | None => Activity::Ended,
-                _ => Activity::Works,
+                _ => Activity::Running,
             },
         }
     }
 
     /// The number of times the thread has been scheduled, or 0 if it is in a traced wait.
-    pub fn turns(&self) -> u64 {
-        if !matches!(self.state, State::Works) {
+    pub fn times_scheduled(&self) -> u64 {
+        if !matches!(self.state, State::Running) {
             return 0;
         }
-        let line = self.turns.as_ref().and_then(read).unwrap_or_default();
+        let line = self.schedstat.as_ref().and_then(read).unwrap_or_default();
         line.split_whitespace().nth(2).and_then(|turns| turns.parse().ok()).unwrap_or(0)
     }
 
@@ -135,7 +135,7 @@ impl Thread {
 }
 
 /// The letter for the state of a thread, from its `stat` file; `None` if the thread is gone.
-fn letter(stat: &File) -> Option<u8> {
+fn state_letter(stat: &File) -> Option<u8> {
     let mut line = [0; 64];
     let length = stat.read_at(&mut line, 0).ok()?;
     // Search for the last `)`: the state follows the thread's name, which may itself contain parentheses.

@@ -20,13 +20,13 @@ use std::os::fd::{AsRawFd, OwnedFd};
 #[derive(Debug, Default)]
 pub(super) struct Timers {
     /// Timers of `alarm` and `setitimer`, by process.
-    alarms: BTreeMap<pid_t, Due>,
+    alarms: BTreeMap<pid_t, Expiry>,
     /// Timers of `timerfd`, by process and descriptor, each with a copy of the descriptor.
-    descriptors: BTreeMap<(pid_t, i32), (Due, OwnedFd)>,
+    descriptors: BTreeMap<(pid_t, i32), (Expiry, OwnedFd)>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Due {
+struct Expiry {
     at: Instant,
     /// The timer's period in nanoseconds; 0 for a one-shot timer.
     every: u64,
@@ -44,7 +44,7 @@ impl Timers {
         now: Instant,
     ) -> nix::Result<Option<i64>> {
         let after = |nanos: i64, every: i64| {
-            let due = Due { at: Instant(now.0.saturating_add(nanos as u64)), every: every.max(0) as u64 };
+            let due = Expiry { at: Instant(now.0.saturating_add(nanos as u64)), every: every.max(0) as u64 };
             (nanos > 0).then_some(due)
         };
         match call.orig_rax as i64 {
@@ -75,9 +75,12 @@ impl Timers {
                     first if is_absolute => {
                         // Infer which clock an absolute expiry time refers to from its size: the wall clock
                         // and the monotonic clock are decades apart.
-                        let is_wall = first > clocks.show(Clock::Wall, Instant::START) / 2;
+                        let is_wall = first > clocks.read(Clock::Wall, Instant::START) / 2;
                         let clock = if is_wall { Clock::Wall } else { Clock::Monotonic };
-                        Some(Due { at: clocks.when(clock, first).max(now), every: every.max(0) as u64 })
+                        Some(Expiry {
+                            at: clocks.instant_of(clock, first).max(now),
+                            every: every.max(0) as u64,
+                        })
                     }
                     first => after(first, every),
                 };
@@ -91,7 +94,7 @@ impl Timers {
         Ok(Some(0))
     }
 
-    fn set_alarm(&mut self, process: pid_t, due: Option<Due>) {
+    fn set_alarm(&mut self, process: pid_t, due: Option<Expiry>) {
         match due {
             Some(due) => self.alarms.insert(process, due),
             None => self.alarms.remove(&process),
@@ -109,7 +112,7 @@ impl Timers {
         let alarm = self.alarms.iter_mut().find(|(process, due)| due.at == at && program.contains(**process));
         if let Some((process, due)) = alarm {
             let process = *process;
-            if !due.again() {
+            if !due.rearm() {
                 self.alarms.remove(&process);
             }
             // Ignore errors: the process may already have exited.
@@ -124,16 +127,16 @@ impl Timers {
         if is_open {
             sys::expire_timer(copy)?;
         }
-        if !is_open || !due.again() {
+        if !is_open || !due.rearm() {
             self.descriptors.remove(&key);
         }
         Ok(true)
     }
 }
 
-impl Due {
+impl Expiry {
     /// Schedules the next firing. Returns false for a one-shot timer.
-    fn again(&mut self) -> bool {
+    fn rearm(&mut self) -> bool {
         self.at.0 += self.every;
         self.every > 0
     }
@@ -143,7 +146,7 @@ impl Due {
 const TICK: i64 = 300;
 /// Once a program has stayed busy for this many of the tracer's polls, the polling interval is multiplied by
 /// this number.
-const SLOWER: u32 = 8;
+const SLOWDOWN: u32 = 8;
 
 /// Interrupts the thread that created it every [`TICK`] microseconds.
 #[derive(Debug)]
@@ -173,10 +176,10 @@ impl Tick {
     /// Counts a tick, and lengthens the interval if a program stays busy, as it does at start-up.
     pub fn slow_down(&mut self) -> nix::Result<()> {
         self.count += 1;
-        if self.count == SLOWER { self.every(TICK * i64::from(SLOWER)) } else { Ok(()) }
+        if self.count == SLOWDOWN { self.every(TICK * i64::from(SLOWDOWN)) } else { Ok(()) }
     }
 
     pub fn reset(&mut self) -> nix::Result<()> {
-        if std::mem::take(&mut self.count) >= SLOWER { self.every(TICK) } else { Ok(()) }
+        if std::mem::take(&mut self.count) >= SLOWDOWN { self.every(TICK) } else { Ok(()) }
     }
 }

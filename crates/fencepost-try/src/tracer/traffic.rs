@@ -12,9 +12,9 @@ const SENT: usize = 200;
 
 /// The socket of the program that is connected to fencepost from this port.
 pub(super) fn socket_at(program: &Program, port: u16) -> Option<Socket> {
-    let mut carried = program.carried.descriptors();
+    let mut redirected = program.redirected.descriptors();
     let (process, descriptor) =
-        carried.find(|(process, descriptor)| redirect::local_port(*process, *descriptor) == Some(port))?;
+        redirected.find(|(process, descriptor)| redirect::local_port(*process, *descriptor) == Some(port))?;
     Some(Socket { process, descriptor })
 }
 

@@ -42,7 +42,7 @@ impl Wait {
     }
 
     /// The registers for the same call without a time-out.
-    pub fn endless(&self) -> user_regs_struct {
+    pub fn without_timeout(&self) -> user_regs_struct {
         let mut call = self.entered;
         match call.orig_rax as i64 {
             libc::SYS_futex | libc::SYS_futex_waitv | libc::SYS_epoll_pwait2 | libc::SYS_semtimedop => {
@@ -75,7 +75,7 @@ impl Wait {
         let result = returned.rax as i64;
         let interrupted = RESTARTS.contains(&result) || result == -i64::from(libc::EINTR);
         if self.expired && interrupted {
-            self.clear_answers(thread)?;
+            self.clear_descriptor_sets(thread)?;
             after.rax = self.timed_out() as u64;
             // Keep the kernel from restarting the call.
             after.orig_rax = u64::MAX;
@@ -115,7 +115,7 @@ impl Wait {
     }
 
     /// Clears the descriptor sets of a `select` call, as the kernel does after a time-out.
-    fn clear_answers(&self, thread: pid_t) -> nix::Result<()> {
+    fn clear_descriptor_sets(&self, thread: pid_t) -> nix::Result<()> {
         let call = &self.entered;
         if !matches!(call.orig_rax as i64, libc::SYS_select | libc::SYS_pselect6) {
             return Ok(());
@@ -142,7 +142,7 @@ fn timeout(thread: pid_t, call: &user_regs_struct, clocks: &Clocks) -> nix::Resu
     };
     let at = |clock, pointer| match pointer {
         0 => Ok(Timeout::Never),
-        _ => memory::timespec(thread, pointer).map(|shown| Timeout::At(clocks.when(clock, shown))),
+        _ => memory::timespec(thread, pointer).map(|reading| Timeout::At(clocks.instant_of(clock, reading))),
     };
     let millis = |argument: u64| match argument as i32 {
         millis if millis < 0 => Timeout::Never,

@@ -1,25 +1,25 @@
 //! Tests that damage is detected however a program writes, and that a program whose work is not observable
 //! never passes.
 
-use crate::{pauses, shell};
+use crate::{pause_search, shell};
 use fencepost_report::program::Program;
 use fencepost_try::report::Results;
 
 /// Tests a shell script that runs `work` under a lock, pausing its first instance at each injection point.
 /// Like most libraries, the script fails if it has lost its lock.
 fn paused(lease: u32, work: &str) -> Program {
-    let search = pauses(shell(&format!(
+    let search = pause_search(shell(&format!(
         r#"
 until [ "$(ask "SET lock $$ NX EX {lease}")" = "+OK" ]; do sleep $(({lease} / 4)); done
 {work}
 [ "$(ask "GET lock")" = $$ ] && ask "DEL lock"
 "#
     )));
-    let calm = search.calm(0).expect("there is a bash");
-    assert_eq!(calm.judged.findings, [], "without faults");
-    let mut results = Results::new(String::new(), String::new(), String::new(), &calm);
-    for planned in search.plan(&calm).into_iter().filter(|planned| planned.place.copy == 0) {
-        results.add(search.attempt(&calm, &[planned], 0).expect("it has run before"));
+    let baseline = search.baseline(0).expect("the run without faults succeeds");
+    assert_eq!(baseline.judged.findings, [], "without faults");
+    let mut results = Results::new(String::new(), String::new(), String::new(), &baseline);
+    for planned in search.plan(&baseline).into_iter().filter(|planned| planned.place.copy == 0) {
+        results.add(search.attempt(&baseline, &[planned], 0).expect("the run with faults succeeds"));
     }
     results.program(None, true)
 }

@@ -1,6 +1,6 @@
 //! Tests what single faults do to a program, and what they leave alone.
 
-use crate::{loses_update, pauses, shell};
+use crate::{loses_update, pause_search, shell};
 use fencepost_model::Span;
 use fencepost_try::fault::{FaultMoment, InjectedFault, PlacedFault};
 use fencepost_try::log::{LogEntry, Observation};
@@ -29,24 +29,28 @@ fn sent(log: &[LogEntry]) -> Vec<(u64, String)> {
     of_first.collect()
 }
 
-fn struck(search: &FaultSearch, number: u64, fault: InjectedFault) -> FaultRun {
-    let calm = search.calm(0).expect("there is a bash");
+fn run_with(search: &FaultSearch, number: u64, fault: InjectedFault) -> FaultRun {
+    let baseline = search.baseline(0).expect("the run without faults succeeds");
     let planned = PlacedFault { place: FaultMoment { copy: 0, number }, fault };
-    search.attempt(&calm, &[planned], 0).expect("it has run before")
+    search.attempt(&baseline, &[planned], 0).expect("the run with faults succeeds")
 }
 
 /// The number of the injection point just before this command, in a fault-free run.
 fn place_of(search: &FaultSearch, command: &str) -> u64 {
-    let calm = search.calm(0).expect("there is a bash");
-    sent(&calm.outcome.log).iter().find(|(_, sent)| sent == command).expect("it is sent").0
+    let baseline = search.baseline(0).expect("the run without faults succeeds");
+    sent(&baseline.outcome.log)
+        .iter()
+        .find(|(_, sent)| sent == command)
+        .expect("the script sends the command")
+        .0
 }
 
 #[test]
 fn slow_work_lets_the_rest_of_a_program_renew_its_lock() {
-    let search = pauses(shell(RENEWED));
+    let search = pause_search(shell(RENEWED));
     let (place, long) = (place_of(&search, "SET done yes"), Span::from_secs(41));
     let renewals = |fault| {
-        let log = struck(&search, place, fault).outcome.log;
+        let log = run_with(&search, place, fault).outcome.log;
         sent(&log).iter().filter(|(_, sent)| sent.starts_with("PEXPIRE")).count()
     };
     assert_eq!(renewals(InjectedFault::SlowWork(long)), 4);
@@ -57,27 +61,27 @@ fn slow_work_lets_the_rest_of_a_program_renew_its_lock() {
 /// A reply that a pause delays counts as one injection point, so later points keep their numbers.
 #[test]
 fn an_answer_that_is_seen_after_a_pause_is_one_place() {
-    let search = pauses(shell(RENEWED));
-    let calm = search.calm(0).expect("there is a bash");
+    let search = pause_search(shell(RENEWED));
+    let baseline = search.baseline(0).expect("the run without faults succeeds");
     let answer = place_of(&search, "INCR stock") + 1;
-    let paused = struck(&search, answer, InjectedFault::Pause(Span::from_secs(1)));
-    assert!(paused.was_struck());
-    assert_eq!(sent(&paused.outcome.log), sent(&calm.outcome.log));
+    let paused = run_with(&search, answer, InjectedFault::Pause(Span::from_secs(1)));
+    assert!(paused.was_injected());
+    assert_eq!(sent(&paused.outcome.log), sent(&baseline.outcome.log));
 }
 
 /// Data lost during a network outage arrives with TCP's next retransmission: after 0.2, 0.6, 1.4, 3 or 6.2
 /// seconds.
 #[test]
 fn a_silent_connection_loses_nothing_and_delivers_it_late() {
-    let search = pauses(shell(RENEWED));
+    let search = pause_search(shell(RENEWED));
     let place = place_of(&search, "SET done yes");
     let delay = |seconds| {
-        let outcome = struck(&search, place, InjectedFault::Silence(Span::from_secs(seconds))).outcome;
-        let injected = outcome.fault_at().expect("it was injected");
+        let outcome = run_with(&search, place, InjectedFault::Silence(Span::from_secs(seconds))).outcome;
+        let injected = outcome.fault_at().expect("the fault was injected");
         let executed = outcome.log.iter().find(|entry| {
             entry.at > injected && matches!(&entry.what, Observation::Executed { copy: 0, .. })
         });
-        executed.expect("it arrives in the end").at.since(injected).0 / 1_000_000
+        executed.expect("the command is executed after the silence").at.since(injected).0 / 1_000_000
     };
     assert_eq!([delay(2), delay(4)], [3_000, 6_200]);
 }
@@ -100,10 +104,11 @@ ask "DEL lock:stock"
 #[test]
 fn a_pause_does_harm_to_programs_that_wait_for_a_short_time_only() {
     for tries in ["1", "10"] {
-        let search = pauses(shell(&WITHOUT_WAITING.replace("$1", tries)));
-        let calm = search.calm(0).expect("there is a bash");
-        assert_eq!((calm.is_apart, calm.judged.findings.len()), (tries == "1", 0));
-        let paused = search.attempt(&calm, &[search.plan(&calm)[0]], 0).expect("it has run before");
+        let search = pause_search(shell(&WITHOUT_WAITING.replace("$1", tries)));
+        let baseline = search.baseline(0).expect("the run without faults succeeds");
+        assert_eq!((baseline.is_staggered, baseline.judged.findings.len()), (tries == "1", 0));
+        let paused =
+            search.attempt(&baseline, &[search.plan(&baseline)[0]], 0).expect("the run with faults succeeds");
         assert!(loses_update(&paused), "{tries}: {:?}", paused.judged.findings);
     }
 }

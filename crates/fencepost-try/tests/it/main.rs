@@ -23,7 +23,7 @@ fn command(words: &[&str], folder: Option<&str>) -> ProgramCommand {
 }
 
 /// A search with two copies of a program on the model of Redis. It only tries pauses.
-fn pauses(program: ProgramCommand) -> FaultSearch {
+fn pause_search(program: ProgramCommand) -> FaultSearch {
     let setup = Setup { uses_model: true, ..Setup::new(vec![program; 2]) };
     FaultSearch {
         setup,
@@ -35,9 +35,9 @@ fn pauses(program: ProgramCommand) -> FaultSearch {
     }
 }
 
-/// Like `pauses`, but with a real `redis-server`.
+/// Like `pause_search`, but with a real `redis-server`.
 fn on_real_redis(program: ProgramCommand) -> FaultSearch {
-    let mut search = pauses(program);
+    let mut search = pause_search(program);
     search.setup.uses_model = false;
     search
 }
@@ -46,7 +46,8 @@ fn loses_update(run: &FaultRun) -> bool {
     run.judged.findings.iter().any(|it| matches!(it, ProgramFinding::LostUpdate { .. }))
 }
 
-/// A shell script in which `ask` sends a command to Redis and prints the answer, or 0 if there is no such key.
+/// A shell script in which `ask` sends a command to Redis and prints the answer, or 0 if there is no such
+/// key.
 fn shell(script: &str) -> ProgramCommand {
     shell_on(6379, script)
 }
@@ -65,7 +66,7 @@ ask() {
 
 /// The commands and replies of a run, in order, for comparing runs. Long replies are omitted, because those
 /// to `INFO` contain memory and process details that vary.
-fn course(log: &[LogEntry]) -> Vec<String> {
+fn transcript(log: &[LogEntry]) -> Vec<String> {
     let reported = log.iter().filter_map(|entry| match &entry.what {
         Observation::Sent { copy, words, .. } => {
             let words: Vec<_> = words.iter().map(|word| String::from_utf8_lossy(word)).collect();

@@ -1,13 +1,13 @@
 //! Tests the error messages for programs that cannot be tested.
 
-use crate::{command, pauses};
+use crate::{command, pause_search};
 use fencepost_try::obstacle::obstacle;
 
 /// Returns the error message and the hint that explain why this shell script cannot be tested.
 fn describe(script: &str) -> (String, String) {
-    let search = pauses(command(&["bash", "-c", script], None));
-    let calm = search.calm(0).expect("there is a bash");
-    obstacle(&calm, "bash").expect("it takes no lock")
+    let search = pause_search(command(&["bash", "-c", script], None));
+    let baseline = search.baseline(0).expect("the run without faults succeeds");
+    obstacle(&baseline, "bash").expect("the script cannot be tested")
 }
 
 #[test]

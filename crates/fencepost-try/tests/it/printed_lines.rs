@@ -1,6 +1,6 @@
 //! Tests programs without a database: what they do outside of Redis shows only in their output.
 
-use crate::{pauses, shell};
+use crate::{pause_search, shell};
 use fencepost_try::finding::ProgramFinding;
 use fencepost_try::output_lines::LinePatterns;
 use fencepost_try::places::CandidatePlace;
@@ -20,21 +20,24 @@ ask "DEL lock:mail"
 "#;
 
 fn mailer(prints: &str, effect: &str) -> FaultSearch {
-    let mut search = pauses(shell(&MAILER.replace("$1", prints)));
-    search.setup.lines = LinePatterns::new(Some("^looking at"), None, Some(effect)).expect("it is right");
+    let mut search = pause_search(shell(&MAILER.replace("$1", prints)));
+    search.setup.lines =
+        LinePatterns::new(Some("^looking at"), None, Some(effect)).expect("the patterns are valid");
     search
 }
 
 /// Pauses the first program copy just before it learns that the invoice has not been sent.
 fn paused(search: &FaultSearch) -> FaultRun {
-    let calm = search.calm(0).expect("there is a bash");
-    assert_eq!(calm.judged.findings, [], "without faults");
-    assert!(calm.locks.are_lines_inside);
-    let plan = search.plan(&calm);
-    let is_asked = |spot: &&CandidatePlace| spot.place.copy == 0 && !spot.is_send && !spot.role.takes_lock;
-    let asked = calm.spots.iter().find(is_asked).expect("it asks").place;
+    let baseline = search.baseline(0).expect("the run without faults succeeds");
+    assert_eq!(baseline.judged.findings, [], "without faults");
+    assert!(baseline.locks.has_inside_lines);
+    let plan = search.plan(&baseline);
+    let is_asked = |candidate: &&CandidatePlace| {
+        candidate.place.copy == 0 && !candidate.is_send && !candidate.role.takes_lock
+    };
+    let asked = baseline.candidates.iter().find(is_asked).expect("the script reads the flag").place;
     let planned = plan.into_iter().find(|planned| planned.place == asked).expect("a pause is planned there");
-    search.attempt(&calm, &[planned], 0).expect("it has run before")
+    search.attempt(&baseline, &[planned], 0).expect("the run with faults succeeds")
 }
 
 #[test]
@@ -64,16 +67,18 @@ echo entered; ask "GET stock"; sleep 1; echo left
 ask "DEL permit:$((n % 2))"
 "#,
     );
-    let mut search = pauses(program.clone());
+    let mut search = pause_search(program.clone());
     search.setup.copies.push(program);
-    search.setup.lines = LinePatterns::new(Some("^entered"), Some("^left"), None).expect("it is right");
+    search.setup.lines =
+        LinePatterns::new(Some("^entered"), Some("^left"), None).expect("the patterns are valid");
     let too_many = ProgramFinding::OverCapacity { holders: 2, permits: 1 };
     for (permits, findings) in [(2, vec![]), (1, vec![too_many])] {
         search.setup.permits = Some(permits);
-        let calm = search.calm(0).expect("there is a bash");
-        assert_eq!(calm.judged.findings, findings);
+        let baseline = search.baseline(0).expect("the run without faults succeeds");
+        assert_eq!(baseline.judged.findings, findings);
         let waits =
-            fencepost_try::contention::measure(&calm.outcome, &calm.judged.history, &calm.locks).waits;
+            fencepost_try::contention::measure(&baseline.outcome, &baseline.judged.history, &baseline.locks)
+                .waits;
         assert_eq!((waits.count, waits.max / 1_000_000), (3, 1));
     }
 }

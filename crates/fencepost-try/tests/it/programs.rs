@@ -1,6 +1,6 @@
 //! Runs the example programs of `scenarios/programs` in the same way as users would.
 
-use crate::{command, course, loses_update, on_real_redis};
+use crate::{command, loses_update, on_real_redis, transcript};
 use fencepost_model::Span;
 use fencepost_try::fault::{FaultMoment, InjectedFault, PlacedFault};
 use fencepost_try::host::ProgramCommand;
@@ -27,8 +27,9 @@ struct Example {
 pub fn program(name: &str) -> Option<ProgramCommand> {
     let list = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../target/programs.json");
     let list = std::fs::read_to_string(list).expect("run `cargo xtask programs` first");
-    let examples: Vec<Example> = serde_json::from_str(&list).expect("the list is ours");
-    let example = examples.into_iter().find(|example| example.name == name).expect("it is in the list");
+    let examples: Vec<Example> = serde_json::from_str(&list).expect("the list of programs is valid JSON");
+    let example =
+        examples.into_iter().find(|example| example.name == name).expect("the program is in the list");
     if let Some(problem) = example.problem {
         eprintln!("not run: {name}: {problem}");
         return None;
@@ -44,18 +45,18 @@ fn a_pause_before_the_write_loses_an_update_and_a_fencing_token_prevents_it() {
             let name = format!("{language}/{kind}");
             let Some(program) = program(&name) else { continue };
             let search = on_real_redis(program);
-            let calm = search.calm(0).unwrap_or_else(|error| panic!("{name}: {error}"));
-            assert_eq!(calm.judged.findings, [], "{name} without faults");
+            let baseline = search.baseline(0).unwrap_or_else(|error| panic!("{name}: {error}"));
+            assert_eq!(baseline.judged.findings, [], "{name} without faults");
             // The first planned fault pauses the lock holder just before its write. With a JVM, which
             // instance gets the lock first varies between runs, and only pausing that one does harm.
-            let mut plan = search.plan(&calm);
+            let mut plan = search.plan(&baseline);
             let mut copies = BTreeSet::new();
             plan.retain(|planned| copies.insert(planned.place.copy));
             if language != "java" {
                 plan.truncate(1);
             }
             let is_lost = plan.into_iter().any(|planned| {
-                let paused = search.attempt(&calm, &[planned], 0).expect("it has run before");
+                let paused = search.attempt(&baseline, &[planned], 0).expect("the run with faults succeeds");
                 assert!(is_harmed || !paused.judged.is_harmed(), "{name}: {:?}", paused.judged.findings);
                 loses_update(&paused)
             });
@@ -69,9 +70,9 @@ fn a_fenced_program_comes_out_clean_under_every_kind_of_fault() {
     let Some(program) = program("go/fenced") else { return };
     let mut search = on_real_redis(program);
     search.kinds = FaultType::ALL.into_iter().filter(|kind| *kind != FaultType::Failover).collect();
-    let calm = search.calm(0).expect("it runs");
-    for planned in search.plan(&calm).into_iter().filter(|planned| planned.place.copy == 0) {
-        let run = search.attempt(&calm, &[planned], 0).expect("it has run before");
+    let baseline = search.baseline(0).expect("the run succeeds");
+    for planned in search.plan(&baseline).into_iter().filter(|planned| planned.place.copy == 0) {
+        let run = search.attempt(&baseline, &[planned], 0).expect("the run with faults succeeds");
         assert!(!run.judged.is_harmed(), "{planned:?}: {:?}", run.judged.findings);
     }
 }
@@ -83,9 +84,9 @@ fn a_run_repeats() {
     for language in ["go", "node", "python", "rust"] {
         let Some(program) = program(&format!("{language}/unfenced")) else { continue };
         let search = on_real_redis(program);
-        let first = course(&search.calm(0).expect("it runs").outcome.log);
+        let first = transcript(&search.baseline(0).expect("the run succeeds").outcome.log);
         for _ in 1..10 {
-            let second = course(&search.calm(0).expect("it runs").outcome.log);
+            let second = transcript(&search.baseline(0).expect("the run succeeds").outcome.log);
             let difference = first.iter().zip(&second).find(|(first, second)| first != second);
             assert_eq!(difference, None, "{language} took another course");
             assert_eq!(first.len(), second.len(), "{language}");
@@ -99,14 +100,14 @@ fn an_error_during_a_renewal_loses_an_update() {
     let Some(mut program) = program("python-redis-lock/unfenced") else { return };
     program.arguments.push("45".into());
     let search = on_real_redis(program);
-    let calm = search.calm(0).expect("it runs");
-    assert_eq!(calm.judged.findings, [], "without faults");
-    let renewal = calm.outcome.log.iter().find_map(|entry| match &entry.what {
+    let baseline = search.baseline(0).expect("the run succeeds");
+    assert_eq!(baseline.judged.findings, [], "without faults");
+    let renewal = baseline.outcome.log.iter().find_map(|entry| match &entry.what {
         Observation::Sent { copy: 0, place, .. } if entry.at.0 > Span::from_secs(10).0 => Some(*place),
         _ => None,
     });
-    let place = FaultMoment { copy: 0, number: renewal.expect("it renews its lock") };
+    let place = FaultMoment { copy: 0, number: renewal.expect("the program renews its lock") };
     let planned = PlacedFault { place, fault: InjectedFault::Error };
-    let run = search.attempt(&calm, &[planned], 0).expect("it has run before");
+    let run = search.attempt(&baseline, &[planned], 0).expect("the run with faults succeeds");
     assert!(loses_update(&run), "{:?}", run.judged.findings);
 }

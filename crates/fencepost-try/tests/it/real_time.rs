@@ -1,6 +1,6 @@
 //! Tests programs in real time. Their lease is short, because the tests have to wait for its end.
 
-use crate::{loses_update, pauses, shell_on};
+use crate::{loses_update, pause_search, shell_on};
 use fencepost_model::Span;
 use fencepost_try::fault::{InjectedFault, PlacedFault};
 use fencepost_try::search::FaultSearch;
@@ -17,14 +17,14 @@ ask "DEL lock:stock"
 "#;
 
 fn in_real_time(port: u16) -> FaultSearch {
-    let mut search = pauses(shell_on(port, SCRIPT));
+    let mut search = pause_search(shell_on(port, SCRIPT));
     (search.setup.servers[0].1, search.real_time) = (port, true);
     search
 }
 
 fn listener() -> (TcpListener, u16) {
     let listener = TcpListener::bind("127.0.0.1:0").expect("some port is free");
-    let port = listener.local_addr().expect("it is bound").port();
+    let port = listener.local_addr().expect("the listener has an address").port();
     (listener, port)
 }
 
@@ -32,13 +32,14 @@ fn listener() -> (TcpListener, u16) {
 /// update.
 fn finds_the_lost_update() -> bool {
     let search = in_real_time(listener().1);
-    let calm = search.calm(0).expect("there is a bash");
-    if !calm.judged.findings.is_empty() || calm.locks.longest_lease() != Some(Span::from_secs(1)) {
+    let baseline = search.baseline(0).expect("the run without faults succeeds");
+    if !baseline.judged.findings.is_empty() || baseline.locks.longest_lease() != Some(Span::from_secs(1)) {
         return false;
     }
     // Pause the holder long enough for the waiter to take the lock and finish, even on a busy machine.
-    let planned = PlacedFault { fault: InjectedFault::Pause(Span::from_secs(6)), ..search.plan(&calm)[0] };
-    let paused = search.attempt(&calm, &[planned], 0).expect("it has run before");
+    let planned =
+        PlacedFault { fault: InjectedFault::Pause(Span::from_secs(6)), ..search.plan(&baseline)[0] };
+    let paused = search.attempt(&baseline, &[planned], 0).expect("the run with faults succeeds");
     loses_update(&paused)
 }
 
@@ -51,7 +52,7 @@ fn a_pause_loses_an_update_in_real_time() {
 #[test]
 fn whoever_has_the_port_is_named() {
     let (_listener, port) = listener();
-    let error = in_real_time(port).calm(0).expect_err("the port is taken");
+    let error = in_real_time(port).baseline(0).expect_err("the port is taken");
     assert_eq!(error.kind(), io::ErrorKind::AddrInUse);
     let own = format!("(process {}) listens on port {port}", std::process::id());
     assert!(error.to_string().ends_with(&own), "{error}");

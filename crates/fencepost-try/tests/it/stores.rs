@@ -1,7 +1,7 @@
 //! Tests the servers of a run, as a program sees them.
 
 use crate::programs::program;
-use crate::{course, loses_update, on_real_redis, pauses, shell};
+use crate::{loses_update, on_real_redis, pause_search, shell, transcript};
 use fencepost_model::Span;
 use fencepost_try::fault::InjectedFault;
 use fencepost_try::finding::ProgramFinding;
@@ -19,11 +19,11 @@ fn is_missing(kind: ServerKind) -> bool {
 /// Runs the program with the fault of this kind that the search would try first.
 fn first_fault(mut search: FaultSearch, kind: FaultType) -> FaultRun {
     search.kinds = vec![kind];
-    let calm = search.calm(0).expect("it runs");
-    assert_eq!(calm.judged.findings, [], "without faults");
-    let mut plan = search.plan(&calm);
+    let baseline = search.baseline(0).expect("the run succeeds");
+    assert_eq!(baseline.judged.findings, [], "without faults");
+    let mut plan = search.plan(&baseline);
     plan.sort_by_key(|planned| planned.place.copy);
-    search.attempt(&calm, &plan[..1], 0).expect("it has run before")
+    search.attempt(&baseline, &plan[..1], 0).expect("the run with faults succeeds")
 }
 
 #[test]
@@ -33,12 +33,12 @@ fn a_program_takes_the_same_course_with_the_model_and_with_a_real_server() {
     }
     for language in ["go", "node", "python", "rust"] {
         let Some(program) = program(&format!("{language}/unfenced")) else { continue };
-        let [model, real] =
-            [pauses, on_real_redis].map(|search| first_fault(search(program.clone()), FaultType::Pause));
+        let [model, real] = [pause_search, on_real_redis]
+            .map(|search| first_fault(search(program.clone()), FaultType::Pause));
         assert!(loses_update(&model), "{language}");
         assert_eq!(model.judged.findings, real.judged.findings, "{language}");
         let [model, real] = [model, real].map(|run| {
-            let sent = course(&run.outcome.log).into_iter().filter(|line| line.contains(" sends "));
+            let sent = transcript(&run.outcome.log).into_iter().filter(|line| line.contains(" sends "));
             sent.map(|line| line.split(' ').take(3).collect::<String>()).collect::<Vec<_>>()
         });
         assert_eq!(model, real, "{language}");
@@ -82,8 +82,10 @@ fn a_failover_loses_the_lock_only_if_the_replica_is_behind() {
     assert!(loses_update(&behind), "{:?}", behind.judged.findings);
     let mut after_grant = behind.faults[0];
     after_grant.place.number += 1;
-    let up_to_date = search.attempt(&search.calm(0).expect("it runs"), &[after_grant], 0).expect("it runs");
-    assert!(up_to_date.was_struck());
+    let up_to_date = search
+        .attempt(&search.baseline(0).expect("the run succeeds"), &[after_grant], 0)
+        .expect("the run succeeds");
+    assert!(up_to_date.was_injected());
     assert_eq!(up_to_date.judged.findings, []);
 }
 
@@ -93,15 +95,15 @@ fn a_failover_loses_the_lock_only_if_the_replica_is_behind() {
 fn a_majority_survives_a_lost_request_or_a_restart_but_not_both() {
     let mut search = with_lock_on(&[6380, 6381, 6382]);
     (search.setup.uses_model, search.kinds) = (true, vec![FaultType::Cut, FaultType::Restart]);
-    let calm = search.calm(0).expect("there is a bash");
-    let run = |faults: &[_]| search.attempt(&calm, faults, 0).expect("it has run before");
-    let (plan, forgets) = (search.plan(&calm), InjectedFault::Restart { keeps_data: false });
+    let baseline = search.baseline(0).expect("the run without faults succeeds");
+    let run = |faults: &[_]| search.attempt(&baseline, faults, 0).expect("the run with faults succeeds");
+    let (plan, forgets) = (search.plan(&baseline), InjectedFault::Restart { keeps_data: false });
     assert!(plan.iter().filter(|it| it.fault == forgets).all(|it| !run(&[*it]).judged.is_harmed()));
     let second_request =
-        plan.iter().find(|it| it.place.to_string() == "w1:3").expect("it asks three servers");
+        plan.iter().find(|it| it.place.to_string() == "w1:3").expect("the script sends a second request");
     let cut = run(&[*second_request]);
     assert!(!cut.judged.is_harmed(), "{:?}", cut.judged.findings);
-    let pairs = search.second_faults(&calm, &cut);
+    let pairs = search.second_faults(&baseline, &cut);
     assert!(pairs.iter().filter(|pair| pair[1].fault == forgets).any(|pair| loses_update(&run(pair))));
 }
 
@@ -118,13 +120,13 @@ fn locks_in_other_servers_run_in_virtual_time() {
         let Some(program) = program(&format!("{project}/unfenced")).filter(|_| !is_missing(kind)) else {
             continue;
         };
-        let mut search = pauses(program);
+        let mut search = pause_search(program);
         search.setup.servers.push((kind, port));
         search.setup.lines =
-            LinePatterns::new(Some("^working"), Some("^stock"), None).expect("they are right");
+            LinePatterns::new(Some("^working"), Some("^stock"), None).expect("the patterns are valid");
         (search.lease, search.setup.stagger) = (lease.map(Span::from_secs), Span::from_millis(200));
         let paused = first_fault(search, FaultType::Pause);
-        assert!(paused.was_struck(), "{project}");
+        assert!(paused.was_injected(), "{project}");
         assert_eq!(loses_update(&paused), lease.is_some(), "{project}: {:?}", paused.judged.findings);
     }
 }
@@ -138,7 +140,7 @@ fn a_late_change_of_a_database_is_seen() {
         if is_missing(kind) {
             continue;
         }
-        let mut search = pauses(shell(&format!(
+        let mut search = pause_search(shell(&format!(
             r#"
 until [ "$(ask "SET lock $$ NX EX 4")" = "+OK" ]; do sleep 0.5; done
 sleep 0.1; {client} "insert into jobs values (1)"; ask "DEL lock"

@@ -1,21 +1,21 @@
 //! Tests virtual time, as a program sees it.
 
 use crate::command;
-use fencepost_try::host::{Ended, Host, StartedProgram, Trouble};
+use fencepost_try::host::{Host, ProgramExit, StartedProgram, Trouble};
 use fencepost_try::tracer::Tracer;
 use std::io::Read;
 
 /// Runs a shell script to its end, one deadline after the other. Returns the tracer and the output.
 fn run(script: &str) -> (Tracer, StartedProgram, String) {
     let mut tracer = Tracer::new(None).expect("this machine allows tracing");
-    let mut started = tracer.start(&command(&["sh", "-c", script], None), &[]).expect("there is a shell");
+    let mut started = tracer.start(&command(&["sh", "-c", script], None), &[]).expect("`sh` can be started");
     let mut printed = String::new();
-    while tracer.ended_by(started.program).is_none() {
-        assert!(tracer.settle(&mut || {}).expect("it is traced"), "`{script}` is busy");
+    while tracer.exit_of(started.program).is_none() {
+        assert!(tracer.settle(&mut || {}).expect("the script can be traced"), "`{script}` is busy");
         let _ = started.output.read_to_string(&mut printed);
         let Some(next) = tracer.next_deadline(started.program) else { continue };
         tracer.advance(next);
-        tracer.expire(started.program).expect("it is traced");
+        tracer.expire(started.program).expect("the script can be traced");
     }
     (tracer, started, printed)
 }
@@ -23,7 +23,7 @@ fn run(script: &str) -> (Tracer, StartedProgram, String) {
 #[test]
 fn a_program_sleeps_in_virtual_time() {
     let (tracer, started, printed) = run("a=$(date +%s); sleep 1000; b=$(date +%s); echo $((b - a))");
-    assert_eq!(tracer.ended_by(started.program), Some(Ended::Code(0)));
+    assert_eq!(tracer.exit_of(started.program), Some(ProgramExit::Code(0)));
     assert_eq!(printed, "1000\n");
     assert_eq!(tracer.now().0 / 1_000_000_000, 1000);
 }
@@ -65,8 +65,8 @@ fn a_timer_that_cannot_be_controlled_is_reported() {
 fn nothing_is_left_running() {
     let mut tracer = Tracer::new(None).expect("this machine allows tracing");
     let script = "trap '' TERM INT HUP; setsid sleep 987654 & echo $!; sleep 987654";
-    let mut started = tracer.start(&command(&["sh", "-c", script], None), &[]).expect("there is a shell");
-    assert!(tracer.settle(&mut || {}).expect("it is traced"));
+    let mut started = tracer.start(&command(&["sh", "-c", script], None), &[]).expect("`sh` can be started");
+    assert!(tracer.settle(&mut || {}).expect("the script can be traced"));
     let mut printed = String::new();
     let _ = started.output.read_to_string(&mut printed);
     // A killed process stays in `/proc` as a zombie until its parent reaps it.

@@ -14,9 +14,9 @@ pub(super) use tools::{clients, listener, members, name};
 /// All processes of a program inherit this environment variable. It identifies those that have left the
 /// program's process group. Except on Linux, a process that leaves both its group and its parent is not
 /// found.
-pub(super) const MARK: &str = "FENCEPOST_PROGRAM";
+pub(super) const MARKER_VARIABLE: &str = "FENCEPOST_PROGRAM";
 
-/// The value of [`MARK`] for a program started by this process. No value is a prefix of another.
-pub(super) fn mark(number: usize) -> String {
+/// The value of [`MARKER_VARIABLE`] for a program started by this process. No value is a prefix of another.
+pub(super) fn marker(number: usize) -> String {
     format!("{}.{number}.", std::process::id())
 }

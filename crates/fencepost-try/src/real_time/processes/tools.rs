@@ -51,14 +51,14 @@ fn family(root: i32, processes: &str) -> Vec<i32> {
     family
 }
 
-/// The processes with a connection whose name begins with `begins`. `lsof -Fpn` prints a line with
+/// The processes with a connection whose name begins with `prefix`. `lsof -Fpn` prints a line with
 /// `p` and the process, and then a line with `n` and the name for each of its files.
-fn owners(listed: &str, begins: &str) -> Vec<i32> {
+fn owners(listed: &str, prefix: &str) -> Vec<i32> {
     let (mut process, mut owners) = (None::<i32>, Vec::new());
     for line in listed.lines() {
         if let Some(id) = line.strip_prefix('p') {
             process = id.parse().ok();
-        } else if line.strip_prefix('n').is_some_and(|name| name.starts_with(begins)) {
+        } else if line.strip_prefix('n').is_some_and(|name| name.starts_with(prefix)) {
             owners.extend(process.take());
         }
     }

@@ -27,7 +27,7 @@ pub(super) fn try_cure(trying: &Trying<'_>) -> Result<Option<CureResult>, Refuse
     let search = &setting.search;
     let broke_down = |error| setting.broke_down(&error);
     trying.line.show("trying the same with a fencing token");
-    let calm = search.calm(0);
+    let calm = search.baseline(0);
     if trying.stop.is_raised() {
         return Ok(None);
     }

@@ -71,7 +71,7 @@ impl<'a> Trying<'a> {
         }
         let (watch, line) = (Stopwatch::start(), ProgressLine::new());
         line.show("running without faults");
-        let calm = setting.search.calm(0);
+        let calm = setting.search.baseline(0);
         line.end();
         if stop.is_raised() {
             return Ok(Exit::Stopped);
@@ -133,7 +133,7 @@ impl<'a> Trying<'a> {
             return Ok(Exit::Stopped);
         }
         let attempt = attempt.map_err(|error| self.setting.broke_down(&error))?;
-        if !attempt.was_struck() {
+        if !attempt.was_injected() {
             let place =
                 faults.iter().map(|planned| planned.place.to_string()).collect::<Vec<_>>().join(" and ");
             let message = format!("the program did not get to {place} in this run, so nothing was tried");
@@ -238,7 +238,7 @@ impl<'a> Trying<'a> {
         // Metrics need all runs. After an early end they would depend on which runs happened to be under way.
         let ends_at_finding = setting.is_short_example() && !setting.args.monitoring.is_wanted();
         let tried = setting.search.try_all(calm, plan, &over, &mut |attempt: FaultRun| {
-            if attempt.was_struck() {
+            if attempt.was_injected() {
                 done += 1;
                 self.measure(&attempt);
                 harmed += usize::from(attempt.judged.is_harmed());
