@@ -117,6 +117,14 @@ fn a_connection_is_closed_after_quit_and_after_garbage() {
 }
 
 #[test]
+fn a_transaction_may_change_a_tracked_key_and_end_the_tracking() {
+    let mut fixture = Fixture::new();
+    let client = fixture.server.connect();
+    fixture.send(client, "CLIENT TRACKING ON\r\nGET a\r\nMULTI\r\nSET a 1\r\nCLIENT TRACKING OFF");
+    assert_eq!(fixture.send(client, "EXEC"), "*2 +OK +OK");
+}
+
+#[test]
 fn a_script_without_an_end_is_stopped() {
     let mut fixture = Fixture::new();
     let client = fixture.server.connect();

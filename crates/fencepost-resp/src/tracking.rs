@@ -49,6 +49,7 @@ pub type Invalidation = (ClientId, Option<Vec<Bytes>>);
 impl Tracking {
     pub fn stop(&mut self, connection: ClientId) {
         self.trackers.remove(&connection);
+        self.messages.retain(|(receiver, _)| *receiver != connection);
         self.readers.retain(|_, readers| {
             readers.remove(&connection);
             !readers.is_empty()
