@@ -4,12 +4,13 @@ use super::event::{Action, HistoryEvent, Phase, Stamp};
 use super::names::{HistoryOwnerId, ObjectId};
 use fencepost_model::Span;
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum HistoryVerdict {
     Holds,
     Violated(CounterExample),
     Unclear(Uncertainty),
     /// The history contains nothing that the property applies to.
+    #[default]
     NotOffered,
 }
 
@@ -170,12 +171,12 @@ impl HistoryVerdict {
     /// Returns the worse verdict. On a tie, returns the one that occurs earlier in the history.
     #[must_use]
     pub fn worse(self, other: HistoryVerdict) -> HistoryVerdict {
-        let key = |opinion: &HistoryVerdict| (opinion.rank(), std::cmp::Reverse(opinion.first()));
+        let key = |opinion: &HistoryVerdict| (opinion.rank(), std::cmp::Reverse(opinion.last_event()));
         if key(&other) > key(&self) { other } else { self }
     }
 
     pub(super) fn keep_worse(&mut self, other: HistoryVerdict) {
-        *self = std::mem::replace(self, HistoryVerdict::Holds).worse(other);
+        *self = std::mem::take(self).worse(other);
     }
 
     /// The counterexample, whether the violation is certain or not.
@@ -192,7 +193,7 @@ impl HistoryVerdict {
     }
 
     /// The number of the last event in the example.
-    fn first(&self) -> u64 {
+    fn last_event(&self) -> u64 {
         let last = self.example().and_then(|example| example.events.iter().map(|event| event.stamp.n).max());
         last.unwrap_or(u64::MAX)
     }

@@ -1,7 +1,7 @@
 //! The keys of a server: values of any type, each with an optional expiry.
 
 use super::reply::{Bytes, Failure};
-use super::value::{Kind, Value};
+use super::value::{Value, ValueType};
 use fencepost_model::{Cause, DrawKey, DrawPurpose, Origin};
 use std::collections::BTreeMap;
 
@@ -11,18 +11,12 @@ pub struct RedisDatabase {
     entries: BTreeMap<Bytes, DatabaseEntry>,
     /// The wall clock when the current command began, in milliseconds since the epoch.
     pub now: i64,
-    changes: Changes,
+    /// The changed keys in order of change, possibly with duplicates.
+    changed: Vec<Bytes>,
+    /// The number of `changed` keys that have been reported to clients that use `CLIENT TRACKING`.
+    reported: usize,
     /// The count of random numbers drawn so far.
     draws: u32,
-}
-
-/// The keys that have changed.
-#[derive(Clone, Debug, Default)]
-struct Changes {
-    /// The changed keys in order of change, possibly with duplicates.
-    keys: Vec<Bytes>,
-    /// The number of `keys` that have been reported to clients that use `CLIENT TRACKING`.
-    reported: usize,
 }
 
 /// A value and its expiry.
@@ -48,7 +42,7 @@ impl RedisDatabase {
     }
 
     /// The value of a key, which has to be of this type. `None` if there is no such key.
-    pub fn read<T: Kind>(&mut self, key: &[u8]) -> Result<Option<&T>, Failure> {
+    pub fn read<T: ValueType>(&mut self, key: &[u8]) -> Result<Option<&T>, Failure> {
         let Some(entry) = self.entry(key) else { return Ok(None) };
         T::of(&entry.value).map(Some).ok_or(Failure::WRONG_TYPE)
     }
@@ -56,7 +50,7 @@ impl RedisDatabase {
     /// Changes the value of a key, which has to be of this type. A new key starts with an empty
     /// value. The closure also returns whether it changed anything. A collection that is empty
     /// afterwards is removed.
-    pub fn edit<T: Kind, R>(
+    pub fn edit<T: ValueType, R>(
         &mut self,
         key: &[u8],
         change: impl FnOnce(&mut T) -> (R, bool),
@@ -64,18 +58,18 @@ impl RedisDatabase {
         if !self.exists(key) {
             let mut value = T::default();
             let (result, changed) = change(&mut value);
-            if changed && !value.is_spent() {
-                self.put(key, DatabaseEntry { value: value.into(), expires_at: None });
+            if changed {
+                self.store(key, value);
             }
             return Ok(result);
         }
-        let entry = self.entries.get_mut(key).expect("it exists");
+        let entry = self.entries.get_mut(key).expect("the key was just found");
         let value = T::of_mut(&mut entry.value).ok_or(Failure::WRONG_TYPE)?;
         let (result, changed) = change(value);
-        if value.is_spent() {
+        if value.is_empty_collection() {
             self.remove(key);
         } else if changed {
-            self.changes.keys.push(key.to_vec());
+            self.changed.push(key.to_vec());
         }
         Ok(result)
     }
@@ -92,12 +86,12 @@ impl RedisDatabase {
     /// Sets the entry of a key, and replaces the old one.
     pub fn put(&mut self, key: &[u8], entry: DatabaseEntry) {
         self.entries.insert(key.to_vec(), entry);
-        self.changes.keys.push(key.to_vec());
+        self.changed.push(key.to_vec());
     }
 
     /// Sets a key to a value that does not expire, or removes it if the value is an empty collection.
-    pub fn store<T: Kind>(&mut self, key: &[u8], value: T) {
-        if value.is_spent() {
+    pub fn store<T: ValueType>(&mut self, key: &[u8], value: T) {
+        if value.is_empty_collection() {
             self.remove(key);
         } else {
             self.put(key, DatabaseEntry { value: value.into(), expires_at: None });
@@ -108,7 +102,7 @@ impl RedisDatabase {
     pub fn remove(&mut self, key: &[u8]) -> Option<DatabaseEntry> {
         let removed = self.entries.remove(key);
         if removed.is_some() {
-            self.changes.keys.push(key.to_vec());
+            self.changed.push(key.to_vec());
         }
         removed
     }
@@ -117,15 +111,15 @@ impl RedisDatabase {
     pub fn set_expiry(&mut self, key: &[u8], expires_at: Option<i64>) {
         if let Some(entry) = self.entries.get_mut(key) {
             entry.expires_at = expires_at;
-            self.changes.keys.push(key.to_vec());
+            self.changed.push(key.to_vec());
         }
     }
 
     /// Removes all keys. Tracking clients are not told of each key: they get one message for all of
     /// them.
     pub fn clear(&mut self) {
-        self.changes.keys.extend(std::mem::take(&mut self.entries).into_keys());
-        self.changes.reported = self.changes.keys.len();
+        self.changed.extend(std::mem::take(&mut self.entries).into_keys());
+        self.reported = self.changed.len();
     }
 
     /// All keys, expired or not.
@@ -135,8 +129,8 @@ impl RedisDatabase {
 
     /// Marks these keys as changed, without notifying clients that use `CLIENT TRACKING`.
     pub fn touch(&mut self, keys: &[Bytes]) {
-        self.changes.keys.extend_from_slice(keys);
-        self.changes.reported = self.changes.keys.len();
+        self.changed.extend_from_slice(keys);
+        self.reported = self.changed.len();
     }
 
     /// All entries that have not expired, in the order of their keys.
@@ -147,21 +141,22 @@ impl RedisDatabase {
 
     /// The keys that changed since the last call.
     pub fn take_changed(&mut self) -> Vec<Bytes> {
-        std::mem::take(&mut self.changes).keys
+        self.reported = 0;
+        std::mem::take(&mut self.changed)
     }
 
     /// The changed keys that have not yet been reported to clients that use `CLIENT TRACKING`.
-    pub fn untold(&mut self) -> &[Bytes] {
-        let reported = std::mem::replace(&mut self.changes.reported, self.changes.keys.len());
-        &self.changes.keys[reported..]
+    pub fn take_unreported(&mut self) -> &[Bytes] {
+        let reported = std::mem::replace(&mut self.reported, self.changed.len());
+        &self.changed[reported..]
     }
 
     pub fn remove_expired(&mut self) {
         let is_over = |(_, entry): &(&Bytes, &DatabaseEntry)| is_expired(entry.expires_at, self.now);
         let expired: Vec<Bytes> = self.entries.iter().filter(is_over).map(|(key, _)| key.clone()).collect();
-        expired.iter().for_each(|key| {
-            self.remove(key);
-        });
+        for key in expired {
+            self.remove(&key);
+        }
     }
 
     /// The earliest expiry of any key, in milliseconds since the epoch.

@@ -11,9 +11,9 @@ use fencepost_model::Wall;
 /// Number of databases, as in Redis' default configuration.
 const DATABASES: usize = 16;
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Dataset {
-    pub databases: Vec<RedisDatabase>,
+    pub databases: Box<[RedisDatabase; DATABASES]>,
     /// The wall clock when the current command began.
     pub now: Wall,
     pub subscriptions: Subscriptions,
@@ -32,16 +32,6 @@ pub struct Caller {
 }
 
 impl Dataset {
-    pub fn new(now: Wall) -> Dataset {
-        Dataset {
-            databases: vec![RedisDatabase::default(); DATABASES],
-            now,
-            subscriptions: Subscriptions::default(),
-            tracking: Tracking::default(),
-            published: Vec::new(),
-        }
-    }
-
     /// Returns a database, with its clock set to the current time.
     pub fn database(&mut self, number: usize) -> &mut RedisDatabase {
         let now = self.now.as_millis();
@@ -73,7 +63,7 @@ impl Dataset {
             Handler::Server(_) => Err(Failure::new("ERR This Redis command is not allowed from script")),
         };
         if !self.tracking.trackers.is_empty() {
-            self.note_changes(Some(caller.connection));
+            self.record_changes(Some(caller.connection));
             if command.has_flag("readonly") {
                 self.tracking.read(caller.connection, command.keys_of(arguments));
             }
@@ -82,9 +72,9 @@ impl Dataset {
     }
 
     /// Records the keys that `author` has changed, for clients that track keys.
-    pub fn note_changes(&mut self, author: Option<ClientId>) {
-        for database in &mut self.databases {
-            self.tracking.change(author, database.untold());
+    pub fn record_changes(&mut self, author: Option<ClientId>) {
+        for database in self.databases.iter_mut() {
+            self.tracking.change(author, database.take_unreported());
         }
     }
 }

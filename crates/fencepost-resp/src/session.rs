@@ -6,7 +6,7 @@ use super::server::ClientId;
 use super::table::CommandSpec;
 use super::waiting::Blocked;
 
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Default)]
 pub struct ClientSession {
     pub caller: Caller,
     /// The name that the client gave itself.
@@ -31,7 +31,7 @@ pub struct ClientSession {
 pub struct QueuedCommands {
     pub commands: Vec<(&'static CommandSpec, Vec<Bytes>)>,
     /// Whether one of the commands was refused, so that `EXEC` will be refused too.
-    pub is_spoilt: bool,
+    pub has_errors: bool,
 }
 
 /// The setting of `CLIENT REPLY`.

@@ -15,26 +15,25 @@ impl SortedSet {
         self.scores.get(member).copied()
     }
 
-    /// Adds a member, or changes its score. Returns the old score.
-    pub fn insert(&mut self, member: &[u8], score: f64) -> Option<f64> {
-        let before = self.remove(member);
-        let at = self.place(score, member).unwrap_or_else(|at| at);
+    /// Adds a member, or changes its score.
+    pub fn insert(&mut self, member: &[u8], score: f64) {
+        self.remove(member);
+        let at = self.search(score, member).unwrap_or_else(|at| at);
         self.ordered.insert(at, (score, member.to_vec()));
         self.scores.insert(member.to_vec(), score);
-        before
     }
 
     /// Removes a member. Returns its score.
     pub fn remove(&mut self, member: &[u8]) -> Option<f64> {
         let score = self.scores.remove(member)?;
-        let at = self.place(score, member).expect("both tables have the same members");
+        let at = self.search(score, member).expect("both tables have the same members");
         self.ordered.remove(at);
         Some(score)
     }
 
     /// Number of members before this one; `None` if it is not in the set.
     pub fn rank(&self, member: &[u8]) -> Option<usize> {
-        self.place(self.score(member)?, member).ok()
+        self.search(self.score(member)?, member).ok()
     }
 
     pub fn members(&self) -> &[(f64, Bytes)] {
@@ -45,7 +44,7 @@ impl SortedSet {
         self.ordered.is_empty()
     }
 
-    fn place(&self, score: f64, member: &[u8]) -> Result<usize, usize> {
+    fn search(&self, score: f64, member: &[u8]) -> Result<usize, usize> {
         self.ordered.binary_search_by(|(other, name)| {
             let by_score = other.partial_cmp(&score).expect("a score is a number");
             by_score.then_with(|| name.as_slice().cmp(member))
@@ -56,9 +55,9 @@ impl SortedSet {
 impl FromIterator<(Bytes, f64)> for SortedSet {
     fn from_iter<I: IntoIterator<Item = (Bytes, f64)>>(members: I) -> SortedSet {
         let mut set = SortedSet::default();
-        members.into_iter().for_each(|(member, score)| {
+        for (member, score) in members {
             set.insert(&member, score);
-        });
+        }
         set
     }
 }

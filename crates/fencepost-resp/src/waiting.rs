@@ -4,8 +4,7 @@
 use super::database::RedisDatabase;
 use super::number::parse_double;
 use super::reply::{Bytes, CommandResult, Failure, RespReply};
-use super::value::{Kind, Value};
-use std::fmt;
+use super::value::{Value, ValueType};
 use std::rc::Rc;
 
 /// Tries to complete a blocking command with data from one key. Returns `None` if the key has no data.
@@ -24,7 +23,7 @@ pub struct BlockingCommand {
 }
 
 /// A blocking command that is waiting.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct Blocked {
     pub wait: BlockingCommand,
     pub database: usize,
@@ -32,18 +31,9 @@ pub struct Blocked {
     pub deadline: Option<i64>,
 }
 
-impl fmt::Debug for BlockingCommand {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Wait")
-            .field("keys", &self.keys)
-            .field("timeout", &self.timeout)
-            .finish_non_exhaustive()
-    }
-}
-
 impl BlockingCommand {
     /// A command that waits without a limit until one of the keys holds a `T`, and then runs `serve` on it.
-    pub fn until<T: Kind>(
+    pub fn until<T: ValueType>(
         keys: &[Bytes],
         serve: impl Fn(&mut RedisDatabase, &[u8]) -> CommandResult + 'static,
     ) -> BlockingCommand {

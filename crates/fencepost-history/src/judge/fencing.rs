@@ -8,17 +8,18 @@
 //! `tenures`) do not overlap, so the tenures have a total order. Comparing each token with the
 //! largest before it therefore compares all pairs.
 
-use super::super::verdict::{
-    Certainty, CitedEvent, CounterExample, HistoryVerdict, Uncertainty, ViolationKind,
-};
 use super::flaw::{Flaw, FlawChoice};
-use super::tenure_state::within;
-use crate::{HistoryEvent, HistoryOwnerId, ObjectId, Stamp};
+use super::tenure_state::may_be_reversed;
+use crate::{
+    Certainty, CitedEvent, CounterExample, HistoryEvent, HistoryOwnerId, HistoryVerdict, ObjectId, Stamp,
+    Uncertainty, ViolationKind,
+};
 
 pub(super) struct Fencing {
-    largest: Option<(u64, CitedEvent)>,
+    /// The acquire with the largest token so far.
+    largest: Option<CitedEvent>,
     error: i64,
-    opinion: Option<HistoryVerdict>,
+    verdict: HistoryVerdict,
 }
 
 /// Two tenures whose tokens are out of order, if they were granted in this order.
@@ -32,47 +33,46 @@ pub(super) struct BadToken {
 
 impl Fencing {
     pub fn new(error: i64) -> Fencing {
-        Fencing { largest: None, error, opinion: None }
+        Fencing { largest: None, error, verdict: HistoryVerdict::Holds }
     }
 
     /// Records a new token, and returns the offending pair of tenures if it is not larger than all earlier
     /// ones. The caller decides whether they were really granted in this order.
     pub fn next<F: FlawChoice>(&mut self, event: &HistoryEvent) -> Option<BadToken> {
-        let token = event.token?;
-        self.opinion.get_or_insert(HistoryVerdict::Holds);
+        let token = Some(event.token?);
         let is_fine = |largest| token > largest || (F::has(Flaw::TokenMayRepeat) && token == largest);
-        let Some((_, before)) = self.largest.filter(|(largest, _)| !is_fine(*largest)) else {
-            self.largest = Some((token, CitedEvent::of(event)));
+        let Some(before) = self.largest.filter(|largest| !is_fine(largest.token)) else {
+            self.largest = Some(CitedEvent::of(event));
             return None;
         };
         let is_ordered = event.invoked.is_some_and(|asked| is_before(before.stamp, asked, self.error));
         Some(BadToken { before, after: CitedEvent::of(event), is_ordered })
     }
 
-    pub fn say(&mut self, opinion: HistoryVerdict) {
+    pub fn record(&mut self, verdict: HistoryVerdict) {
         // Downgrade the violation to "unclear" if clock error could have reversed the order of the two
         // acquires.
-        let opinion = match opinion {
+        let verdict = match verdict {
             HistoryVerdict::Violated(mut example)
                 if self.error > 0
                     && matches!(example.story, ViolationKind::TokenNotLarger { .. })
-                    && within(example.events[0].stamp, example.events[1].stamp, self.error) =>
+                    && may_be_reversed(example.events[0].stamp, example.events[1].stamp, self.error) =>
             {
                 example.story = ViolationKind::TokenNotLarger { certainty: Certainty::Possible };
                 HistoryVerdict::Unclear(Uncertainty::Possible(example))
             }
             other => other,
         };
-        self.opinion.get_or_insert(HistoryVerdict::Holds).keep_worse(opinion);
+        self.verdict.keep_worse(verdict);
     }
 
     pub fn finish(self) -> HistoryVerdict {
-        self.opinion.unwrap_or(HistoryVerdict::NotOffered)
+        if self.largest.is_some() { self.verdict } else { HistoryVerdict::NotOffered }
     }
 }
 
 fn is_before(first: Stamp, second: Stamp, error: i64) -> bool {
-    first.n < second.n && (error == 0 || !within(first, second, error))
+    first.n < second.n && (error == 0 || !may_be_reversed(first, second, error))
 }
 
 impl BadToken {

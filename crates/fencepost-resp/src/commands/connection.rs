@@ -26,15 +26,16 @@ pub fn hello(server: &mut RespServer, connection: ClientId, arguments: &[Bytes])
     let mut options = arguments.iter().skip(1);
     while let Some(option) = options.next() {
         match option.to_ascii_uppercase().as_slice() {
-            b"AUTH" if options.len() >= 2 => check_user(options.next())?,
+            b"AUTH" if options.len() >= 2 => {
+                check_user(options.next())?;
+                // Skip the password.
+                options.next();
+            }
             b"SETNAME" if options.len() >= 1 => name = options.next(),
             _ => {
                 let option = String::from_utf8_lossy(option);
                 return Err(Failure::new(format!("ERR Syntax error in HELLO option '{option}'")));
             }
-        }
-        if option.eq_ignore_ascii_case(b"AUTH") {
-            options.next();
         }
     }
     let session = server.session(connection);
@@ -42,11 +43,10 @@ pub fn hello(server: &mut RespServer, connection: ClientId, arguments: &[Bytes])
         session.name = checked_name(name)?;
     }
     session.caller.protocol = protocol;
-    let version = if protocol == Protocol::Resp3 { 3 } else { 2 };
     let facts = [
         ("server", RespReply::bulk("redis")),
         ("version", RespReply::bulk(VERSION)),
-        ("proto", RespReply::Integer(version)),
+        ("proto", RespReply::Integer(protocol as i64)),
         ("id", RespReply::Integer(connection.0 as i64)),
         ("mode", RespReply::bulk("standalone")),
         ("role", RespReply::bulk("master")),
@@ -155,8 +155,7 @@ pub fn list(server: &mut RespServer, _: ClientId, arguments: &[Bytes]) -> Comman
     };
     let known = server.connections();
     let listed = known.filter(|connection| ids.as_ref().is_none_or(|ids| ids.contains(&connection.0)));
-    let lines: Vec<String> = listed.collect::<Vec<_>>().into_iter().map(|it| server.describe(it)).collect();
-    Ok(RespReply::Verbatim(lines.concat()))
+    Ok(RespReply::Verbatim(listed.map(|connection| server.describe(connection)).collect()))
 }
 
 /// `CLIENT KILL`, by client id. An address never matches, because the model has no addresses.
@@ -165,7 +164,7 @@ pub fn kill(server: &mut RespServer, connection: ClientId, arguments: &[Bytes]) 
         return Err(Failure::new("ERR No such client"));
     }
     let mut wanted = None;
-    let mut spares_itself = true;
+    let mut skips_caller = true;
     for filter in arguments.chunks(2) {
         let [name, value] = filter else { return Err(Failure::SYNTAX) };
         match name.to_ascii_uppercase().as_slice() {
@@ -173,16 +172,16 @@ pub fn kill(server: &mut RespServer, connection: ClientId, arguments: &[Bytes]) 
                 let id = parse_integer(value).filter(|id| *id > 0);
                 wanted = Some(id.ok_or(Failure::new("ERR client-id should be greater than 0"))?);
             }
-            b"SKIPME" => spares_itself = value.eq_ignore_ascii_case(b"yes"),
+            b"SKIPME" => skips_caller = value.eq_ignore_ascii_case(b"yes"),
             _ => {
                 server.record_missing("CLIENT KILL by anything but ID");
                 return Ok(RespReply::Integer(0));
             }
         }
     }
-    let is_hit =
-        |it: &ClientId| wanted.is_none_or(|id| it.0 as i64 == id) && !(spares_itself && *it == connection);
-    let killed: Vec<ClientId> = server.connections().filter(is_hit).collect();
+    let is_match =
+        |it: &ClientId| wanted.is_none_or(|id| it.0 as i64 == id) && !(skips_caller && *it == connection);
+    let killed: Vec<ClientId> = server.connections().filter(is_match).collect();
     for victim in &killed {
         if *victim == connection {
             server.session(connection).is_closing = true;
@@ -209,7 +208,7 @@ pub fn unblock(server: &mut RespServer, _: ClientId, arguments: &[Bytes]) -> Com
     Ok(RespReply::Integer(1))
 }
 
-/// Answers `OK` to an option that changes nothing here, such as `CLIENT NO-EVICT`.
+/// Answers `OK` to a command that has no effect in the model, such as `CLIENT NO-EVICT`.
 pub fn accept(_: &mut RespServer, _: ClientId, _: &[Bytes]) -> CommandResult {
     Ok(RespReply::OK)
 }

@@ -8,8 +8,8 @@ mod processes;
 mod store_port;
 
 use crate::host::{
-    Ended, Host, IncomingConnection, ProgramCommand, ProgramId, Socket, StartedProgram, Traffic, Trouble,
-    moment,
+    Host, IncomingConnection, PlaceCounter, ProgramCommand, ProgramExit, ProgramId, Socket, StartedProgram,
+    Traffic, Trouble, output_pipe, short_sleep, sleep,
 };
 use crate::runtimes;
 use fencepost_explore::StopFlag;
@@ -17,25 +17,23 @@ use fencepost_model::{Instant, Span};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use process_guard::ProcessGuard;
-use std::fs::File;
 use std::io;
 use std::net::TcpStream;
-use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::process::{Child, Stdio};
 use std::time::Duration;
 use store_port::StorePort;
 
 /// The interval at which the programs and their connections are checked.
-const GLANCE: Span = Span::from_millis(1);
+const POLL_INTERVAL: Span = Span::from_millis(1);
 /// The delay between the first commands of consecutive program instances, so that they usually get the lock
 /// in the same order. An instance waits at most [`LATEST_START`] for its predecessor.
 const HEAD_START: Span = Span::from_millis(50);
 const LATEST_START: Span = Span::from_secs(5);
 /// If a command has no answer after this time, it probably waits in the store, such as `BLPOP`.
-const BLOCKED: Span = Span::from_millis(100);
+const BLOCKED_AFTER: Span = Span::from_millis(100);
 /// If the store has not answered after this time, it is considered broken.
-const BROKEN: Span = Span::from_secs(20);
+const BROKEN_AFTER: Span = Span::from_secs(20);
 
 #[derive(Debug)]
 pub struct RealTimeHost {
@@ -50,18 +48,18 @@ pub struct RealTimeHost {
 #[derive(Debug)]
 struct Program {
     root: Child,
-    /// The value of the environment variable [`processes::MARK`] that identifies this program's processes.
-    mark: String,
+    /// The value of the environment variable [`processes::MARKER_VARIABLE`] that identifies this program's
+    /// processes.
+    marker: String,
     _guard: ProcessGuard,
-    ended: Option<Ended>,
+    ended: Option<ProgramExit>,
     started: Instant,
     /// The time at which the program's first command was forwarded to the store.
     first_sent: Option<Instant>,
     is_copy: bool,
     /// Connections that [`Host::accept`] has not returned yet.
     opened: Vec<TcpStream>,
-    places: u64,
-    hold_from: Option<u64>,
+    places: PlaceCounter,
     state: State,
     /// Whether the injection point for the program's pending commands has been counted. Prevents counting it
     /// again after they were held back.
@@ -71,7 +69,7 @@ struct Program {
 
 #[derive(Debug, PartialEq, Eq)]
 enum State {
-    Runs,
+    Running,
     /// The program has sent these bytes, but they have not been forwarded.
     Held(Vec<u8>),
     /// All of the program's processes are stopped with `SIGSTOP`.
@@ -100,11 +98,6 @@ impl Clock {
     }
 }
 
-#[expect(clippy::disallowed_methods, reason = "programs that run in real time")]
-fn sleep(time: Duration) {
-    std::thread::sleep(time);
-}
-
 impl RealTimeHost {
     /// Creates a host whose run fails with [`io::ErrorKind::Interrupted`] once `stop` is raised.
     pub fn new(stop: StopFlag) -> RealTimeHost {
@@ -118,7 +111,7 @@ impl RealTimeHost {
         }
     }
 
-    fn look_at_clock(&mut self) -> io::Result<()> {
+    fn update_time(&mut self) -> io::Result<()> {
         self.now = self.clock.now();
         if self.stop.is_raised() { Err(io::ErrorKind::Interrupted.into()) } else { Ok(()) }
     }
@@ -133,15 +126,15 @@ impl RealTimeHost {
     }
 
     /// Gives new connections to the programs that have opened them.
-    fn let_in(&mut self) {
+    fn assign_connections(&mut self) {
         let Some(store_port) = &self.store_port else { return };
         for (client, peer) in store_port.accept() {
             let owners = processes::clients(peer, store_port.port);
-            let of_it = |program: &&mut Program| {
+            let is_owner = |program: &&mut Program| {
                 let members = program.processes();
                 owners.iter().any(|owner| members.contains(owner))
             };
-            match self.programs.iter_mut().find(of_it) {
+            match self.programs.iter_mut().find(is_owner) {
                 Some(program) => program.opened.push(client),
                 None => {
                     let who =
@@ -160,7 +153,7 @@ impl RealTimeHost {
 
 impl Program {
     fn processes(&self) -> Vec<i32> {
-        processes::members(self.root.id() as i32, &self.mark)
+        processes::members(self.root.id() as i32, &self.marker)
     }
 
     fn signal(&self, signal: Signal) {
@@ -174,8 +167,8 @@ impl Program {
         if self.ended.is_none()
             && let Ok(Some(status)) = self.root.try_wait()
         {
-            let by_signal = status.signal().map(Ended::Signal);
-            self.ended = by_signal.or(status.code().map(Ended::Code));
+            let by_signal = status.signal().map(ProgramExit::Signal);
+            self.ended = by_signal.or(status.code().map(ProgramExit::Code));
         }
     }
 }
@@ -190,32 +183,32 @@ impl Host for RealTimeHost {
     }
 
     fn advance(&mut self, to: Instant) {
-        while self.look_at_clock().is_ok() && self.now < to {
+        while self.update_time().is_ok() && self.now < to {
             sleep(Duration::from_nanos(to.since(self.now).0).min(Duration::from_millis(10)));
         }
     }
 
-    fn settle(&mut self, meanwhile: &mut dyn FnMut()) -> io::Result<bool> {
-        self.look_at_clock()?;
+    fn settle(&mut self, drain_pipes: &mut dyn FnMut()) -> io::Result<bool> {
+        self.update_time()?;
         // Check for exits first, so that everything a program sent before exiting is still read afterwards.
         self.programs.iter_mut().for_each(Program::reap);
-        self.let_in();
-        meanwhile();
+        self.assign_connections();
+        drain_pipes();
         Ok(true)
     }
 
     fn await_answer(&mut self, has_answered: &mut dyn FnMut() -> bool) -> io::Result<()> {
         let since = self.clock.now();
-        while !has_answered() && self.clock.now().since(since) < BLOCKED {
-            moment();
+        while !has_answered() && self.clock.now().since(since) < BLOCKED_AFTER {
+            short_sleep();
         }
-        self.look_at_clock()
+        self.update_time()
     }
 
-    fn may_answer_yet(&mut self, since: Instant) -> io::Result<bool> {
-        moment();
-        self.look_at_clock()?;
-        Ok(self.now.since(since) < BROKEN)
+    fn keep_waiting(&mut self, since: Instant) -> io::Result<bool> {
+        short_sleep();
+        self.update_time()?;
+        Ok(self.now.since(since) < BROKEN_AFTER)
     }
 
     /// Starts a program and intercepts only the first of `ports`. In real time, programs connect to all other
@@ -225,7 +218,7 @@ impl Host for RealTimeHost {
             self.store_port = Some(StorePort::open(*port)?);
             self.port = *port;
         }
-        let mark = processes::mark(self.programs.len());
+        let marker = processes::marker(self.programs.len());
         let mut starting = std::process::Command::new(&command.program);
         starting.args(&command.arguments).envs(runtimes::environment(&command.environment));
         if let Some(folder) = &command.folder {
@@ -233,27 +226,25 @@ impl Host for RealTimeHost {
         }
         // Give the program its own process group, so that Ctrl-C reaches only fencepost, which then kills the
         // program.
-        starting.env(processes::MARK, &mark).process_group(0);
-        starting.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        starting.env(processes::MARKER_VARIABLE, &marker).process_group(0);
+        let ((output, write_output), (errors, write_errors)) = (output_pipe()?, output_pipe()?);
+        starting.stdin(Stdio::null()).stdout(write_output).stderr(write_errors);
         let mut root = starting.spawn().map_err(|error| {
             // Keep the error kind (missing or not executable), and use the program's name as the message.
             io::Error::new(error.kind(), command.program.to_string_lossy())
         })?;
-        let guard = ProcessGuard::of(&mut root, &mark)?;
-        let output = reader(root.stdout.take().expect("it is piped").into())?;
-        let errors = reader(root.stderr.take().expect("it is piped").into())?;
+        let guard = ProcessGuard::of(&mut root, &marker)?;
         self.programs.push(Program {
             root,
-            mark,
+            marker,
             _guard: guard,
             ended: None,
             started: self.now,
             first_sent: None,
             is_copy: !ports.is_empty(),
             opened: Vec::new(),
-            places: 0,
-            hold_from: None,
-            state: State::Runs,
+            places: PlaceCounter::default(),
+            state: State::Running,
             is_counted: false,
             troubles: Vec::new(),
         });
@@ -262,11 +253,8 @@ impl Host for RealTimeHost {
 
     fn accept(&mut self, program: ProgramId) -> Vec<IncomingConnection> {
         let port = self.port;
-        self.programs[program.0]
-            .opened
-            .drain(..)
-            .map(|client| IncomingConnection { client, socket: None, port })
-            .collect()
+        let opened = self.programs[program.0].opened.drain(..);
+        opened.map(|client| IncomingConnection { client, socket: None, port }).collect()
     }
 
     /// Always `None`: in real time, bytes in transit are simply read a little later.
@@ -276,14 +264,14 @@ impl Host for RealTimeHost {
 
     /// Returns the next polling time, because the program's real deadlines are unknown.
     fn next_deadline(&self, program: ProgramId) -> Option<Instant> {
-        self.programs[program.0].ended.is_none().then_some(self.now + GLANCE)
+        self.programs[program.0].ended.is_none().then_some(self.now + POLL_INTERVAL)
     }
 
     fn expire(&mut self, _: ProgramId) -> io::Result<()> {
         Ok(())
     }
 
-    fn ended_by(&self, program: ProgramId) -> Option<Ended> {
+    fn exit_of(&self, program: ProgramId) -> Option<ProgramExit> {
         self.programs[program.0].ended
     }
 
@@ -291,20 +279,11 @@ impl Host for RealTimeHost {
         self.programs[program.0].signal(Signal::SIGKILL);
     }
 
-    fn places(&self, program: ProgramId) -> u64 {
-        self.programs[program.0].places
+    fn places(&mut self, program: ProgramId) -> &mut PlaceCounter {
+        &mut self.programs[program.0].places
     }
 
-    fn reaches_place(&mut self, program: ProgramId) -> u64 {
-        self.programs[program.0].places += 1;
-        self.programs[program.0].places
-    }
-
-    fn hold_from(&mut self, program: ProgramId, place: Option<u64>) {
-        self.programs[program.0].hold_from = place;
-    }
-
-    fn lets_pass(&mut self, program: ProgramId, commands: &[Vec<u8>]) -> bool {
+    fn may_forward(&mut self, program: ProgramId, commands: &[Vec<u8>]) -> bool {
         let Some(first) = commands.first() else { return true };
         if self.programs[program.0].first_sent.is_none() {
             if self.waits_for_its_turn(program) {
@@ -317,9 +296,9 @@ impl Host for RealTimeHost {
             return false;
         }
         if !std::mem::take(&mut program.is_counted) {
-            program.places += 1;
+            program.places.reached += 1;
         }
-        let is_held = program.hold_from.is_some_and(|from| program.places >= from);
+        let is_held = program.places.should_hold();
         if is_held {
             program.state = State::Held(first.clone());
         }
@@ -341,9 +320,9 @@ impl Host for RealTimeHost {
 
     fn release(&mut self, program: ProgramId) -> io::Result<()> {
         let program = &mut self.programs[program.0];
-        program.hold_from = None;
-        match std::mem::replace(&mut program.state, State::Runs) {
-            State::Runs => {}
+        program.places.hold_from = None;
+        match std::mem::replace(&mut program.state, State::Running) {
+            State::Running => {}
             State::Held(_) => program.is_counted = true,
             State::Paused { holds } => {
                 program.is_counted = holds;
@@ -379,11 +358,4 @@ impl Drop for RealTimeHost {
             let _ = program.root.wait();
         }
     }
-}
-
-/// Makes the reading end of a pipe non-blocking.
-fn reader(pipe: OwnedFd) -> io::Result<File> {
-    let flags = nix::fcntl::FcntlArg::F_SETFL(nix::fcntl::OFlag::O_NONBLOCK);
-    nix::fcntl::fcntl(pipe.as_fd(), flags)?;
-    Ok(File::from(pipe))
 }

@@ -36,16 +36,13 @@ impl LibrarySurvey<'_> {
     /// Answers these questions for one library by running its worker program. Fails if the worker does not
     /// run cleanly without faults, or if a run cannot be controlled.
     pub fn ask(&self, questions: &[SurveyQuestion]) -> io::Result<SurveyFindings> {
-        let (subject, mut findings) = (questions::Subject::new(self)?, SurveyFindings::default());
+        let (library, mut findings) = (questions::SurveyedLibrary::new(self)?, SurveyFindings::default());
         for question in questions {
-            let mut cell = subject.ask(*question)?;
+            let mut cell = library.ask(*question)?;
             for trial in &cell.trials {
                 for defect in &trial.defects {
-                    if findings
-                        .defects
-                        .get(defect)
-                        .is_none_or(|known| known.story.len() > trial.reported.story.len())
-                    {
+                    let known = findings.defects.get(defect);
+                    if known.is_none_or(|known| known.story.len() > trial.reported.story.len()) {
                         findings.defects.insert(*defect, trial.reported.clone());
                     }
                 }

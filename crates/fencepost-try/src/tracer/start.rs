@@ -4,14 +4,13 @@ use super::launch::Launch;
 use super::program::Program;
 use super::sys::{self, Change};
 use super::thread::{State, Thread};
-use super::{Ended, ProgramCommand, ProgramId, Redirect, StartedProgram, Tracer, memory};
-use crate::host::Host;
+use super::{ProgramCommand, ProgramExit, ProgramId, StartedProgram, Tracer, memory};
+use crate::host::{Host, output_pipe};
 use libc::{pid_t, user_regs_struct};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
-use std::fs::File;
+use std::collections::BTreeMap;
 use std::io;
-use std::os::fd::OwnedFd;
 
 /// Entries of the auxiliary vector that the kernel gives to a program (`linux/auxvec.h`).
 const VDSO: u64 = 33;
@@ -20,15 +19,15 @@ const RANDOM: u64 = 25;
 const IGNORE: u64 = 1;
 
 impl Tracer {
-    /// Starts a program. It does nothing until [`Tracer::settle`] is called.
+    /// Starts a program. It does nothing until [`Host::settle`] is called.
     ///
     /// Fails if the program cannot be executed, or if this machine does not allow tracing.
-    pub fn start(
+    pub(super) fn spawn(
         &mut self,
         command: &ProgramCommand,
-        redirects: Vec<Redirect>,
+        redirects: BTreeMap<u16, u16>,
     ) -> io::Result<StartedProgram> {
-        let ((output, write_output), (errors, write_errors)) = (pipe()?, pipe()?);
+        let ((output, write_output), (errors, write_errors)) = (output_pipe()?, output_pipe()?);
         let launch = Launch::new(command, write_output, write_errors, self.processor)?;
         let root = sys::start(&launch)?;
         let number = self.programs.len();
@@ -47,48 +46,46 @@ impl Tracer {
     }
 
     /// Handles the start of another thread or process.
-    pub(super) fn cloned(&mut self, id: pid_t) -> nix::Result<bool> {
+    pub(super) fn handle_clone(&mut self, id: pid_t) -> nix::Result<bool> {
         let child = sys::related_thread(id)?;
         let (program, process) = (self.threads[&id].program, self.threads[&id].process);
         let own_process = if is_thread_of(child, process) { process } else { child };
         self.add_thread(child, program, own_process);
         if own_process != process {
-            self.programs[program].forks(process, child);
+            self.programs[program].add_child(process, child);
         }
-        if let Some(place) = self.early.iter().position(|early| *early == child) {
-            self.early.remove(place);
+        if let Some(place) = self.unassigned_threads.iter().position(|thread| *thread == child) {
+            self.unassigned_threads.remove(place);
             sys::resume(child, 0)?;
         }
-        sys::resume(id, 0)?;
-        Ok(true)
+        sys::resume(id, 0).map(|()| true)
     }
 
     /// Handles a process that now executes another program. All its other threads are gone.
-    pub(super) fn executed(&mut self, id: pid_t) -> nix::Result<bool> {
+    pub(super) fn handle_exec(&mut self, id: pid_t) -> nix::Result<bool> {
         let former = sys::related_thread(id)?;
         let (program, process) = (self.threads[&id].program, self.threads[&id].process);
         self.threads.retain(|other, thread| *other == id || thread.process != process);
         if former != id {
             self.add_thread(id, program, process);
         }
-        self.threads.get_mut(&id).expect("it is stopped").state = State::Works;
+        self.threads.get_mut(&id).expect("a stopped thread is known to the tracer").state = State::Running;
         let registers = sys::registers(id)?;
         let random = self.programs[program].random_bytes(16);
         edit_auxiliary_vector(id, &registers, &random)?;
-        sys::resume(id, 0)?;
-        Ok(true)
+        sys::resume(id, 0).map(|()| true)
     }
 
-    pub(super) fn ended(&mut self, id: pid_t, status: i32) {
+    pub(super) fn handle_exit(&mut self, id: pid_t, status: i32) {
         let Some(thread) = self.threads.remove(&id) else { return };
         let program = &mut self.programs[thread.program];
         if id != program.root {
             return;
         }
         program.ended = Some(if libc::WIFSIGNALED(status) {
-            Ended::Signal(libc::WTERMSIG(status))
+            ProgramExit::Signal(libc::WTERMSIG(status))
         } else {
-            Ended::Code(libc::WEXITSTATUS(status))
+            ProgramExit::Code(libc::WEXITSTATUS(status))
         });
     }
 }
@@ -108,13 +105,6 @@ impl Drop for Tracer {
             }
         }
     }
-}
-
-/// Creates a pipe whose reading end never blocks.
-fn pipe() -> io::Result<(File, OwnedFd)> {
-    let (read, write) = nix::unistd::pipe2(nix::fcntl::OFlag::O_CLOEXEC)?;
-    nix::fcntl::fcntl(&read, nix::fcntl::FcntlArg::F_SETFL(nix::fcntl::OFlag::O_NONBLOCK))?;
-    Ok((File::from(read), write))
 }
 
 fn is_thread_of(id: pid_t, process: pid_t) -> bool {

@@ -42,10 +42,9 @@ impl Wait {
     }
 
     /// The registers for the same call without a time-out.
-    pub fn endless(&self) -> user_regs_struct {
+    pub fn without_timeout(&self) -> user_regs_struct {
         let mut call = self.entered;
         match call.orig_rax as i64 {
-            _ if self.deadline.is_none() => {}
             libc::SYS_futex | libc::SYS_futex_waitv | libc::SYS_epoll_pwait2 | libc::SYS_semtimedop => {
                 call.r10 = 0
             }
@@ -76,7 +75,7 @@ impl Wait {
         let result = returned.rax as i64;
         let interrupted = RESTARTS.contains(&result) || result == -i64::from(libc::EINTR);
         if self.expired && interrupted {
-            self.clear_answers(thread)?;
+            self.clear_descriptor_sets(thread)?;
             after.rax = self.timed_out() as u64;
             // Keep the kernel from restarting the call.
             after.orig_rax = u64::MAX;
@@ -116,15 +115,15 @@ impl Wait {
     }
 
     /// Clears the descriptor sets of a `select` call, as the kernel does after a time-out.
-    fn clear_answers(&self, thread: pid_t) -> nix::Result<()> {
+    fn clear_descriptor_sets(&self, thread: pid_t) -> nix::Result<()> {
         let call = &self.entered;
         if !matches!(call.orig_rax as i64, libc::SYS_select | libc::SYS_pselect6) {
             return Ok(());
         }
         let words = call.rdi.div_ceil(64) as usize;
         let empty = vec![0; words * size_of::<u64>()];
-        let sets = [call.rsi, call.rdx, call.r10].into_iter().filter(|set| *set != 0);
-        sets.into_iter().try_for_each(|set| memory::write(thread, set, &empty))
+        let mut sets = [call.rsi, call.rdx, call.r10].into_iter().filter(|set| *set != 0);
+        sets.try_for_each(|set| memory::write(thread, set, &empty))
     }
 }
 
@@ -143,7 +142,7 @@ fn timeout(thread: pid_t, call: &user_regs_struct, clocks: &Clocks) -> nix::Resu
     };
     let at = |clock, pointer| match pointer {
         0 => Ok(Timeout::Never),
-        _ => memory::timespec(thread, pointer).map(|shown| Timeout::At(clocks.when(clock, shown))),
+        _ => memory::timespec(thread, pointer).map(|reading| Timeout::At(clocks.instant_of(clock, reading))),
     };
     let millis = |argument: u64| match argument as i32 {
         millis if millis < 0 => Timeout::Never,
