@@ -133,6 +133,14 @@ fn a_script_without_an_end_is_stopped() {
     assert_eq!(fixture.send(client, "EVAL \"return 1\" 0"), ":1");
 }
 
+#[test]
+fn a_reply_that_contains_itself_is_an_error() {
+    let mut fixture = Fixture::new();
+    let client = fixture.server.connect();
+    let reply = fixture.send(client, "EVAL \"local t = {} t[1] = t return t\" 0");
+    assert!(reply.starts_with("-ERR") && reply.contains("reached lua stack limit"), "{reply}");
+}
+
 /// Replies that are random or unordered in real Redis are deterministic in the model.
 #[test]
 fn the_same_commands_get_the_same_bytes() {

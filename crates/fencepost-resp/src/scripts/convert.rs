@@ -3,16 +3,20 @@
 use crate::reply::{Failure, Protocol, RespReply};
 use mlua::{Lua, Table, Value};
 
+/// The deepest nesting of tables in a reply. Without a limit, a table that contains itself overflows the stack.
+const MAX_DEPTH: usize = 100;
+
 /// Converts the result of a script to the reply for its caller. `protocol` is the version that the
-/// script has chosen.
-pub fn to_reply(value: &Value, protocol: Protocol) -> mlua::Result<RespReply> {
+/// script has chosen, and `depth` is the number of tables around `value`.
+pub fn to_reply(value: &Value, protocol: Protocol, depth: usize) -> mlua::Result<RespReply> {
     Ok(match value {
         Value::Boolean(yes) if protocol == Protocol::Resp3 => RespReply::Boolean(*yes),
         Value::Boolean(true) => RespReply::Integer(1),
         Value::Integer(number) => RespReply::Integer(*number),
         Value::Number(number) => RespReply::Integer(truncate(*number)),
         Value::String(text) => RespReply::bulk(&text.as_bytes()[..]),
-        Value::Table(table) => table_to_reply(table, protocol)?,
+        Value::Table(_) if depth >= MAX_DEPTH => return Err(mlua::Error::runtime("reached lua stack limit")),
+        Value::Table(table) => table_to_reply(table, protocol, depth + 1)?,
         _ => RespReply::Null,
     })
 }
@@ -23,7 +27,8 @@ fn truncate(number: f64) -> i64 {
     if (-END..END).contains(&number) { number as i64 } else { i64::MIN }
 }
 
-fn table_to_reply(table: &Table, protocol: Protocol) -> mlua::Result<RespReply> {
+fn table_to_reply(table: &Table, protocol: Protocol, depth: usize) -> mlua::Result<RespReply> {
+    let convert = |value: Value| to_reply(&value, protocol, depth);
     let text = |name: &str| -> mlua::Result<Option<String>> {
         Ok(table.raw_get::<Value>(name)?.as_string().map(|text| text.to_string_lossy()))
     };
@@ -40,11 +45,11 @@ fn table_to_reply(table: &Table, protocol: Protocol) -> mlua::Result<RespReply> 
     let pairs = |table: &Table| table.pairs::<Value, Value>().collect::<mlua::Result<Vec<_>>>();
     if let Value::Table(map) = table.raw_get("map")? {
         let pairs = pairs(&map)?.into_iter();
-        let replies = pairs.map(|(key, value)| Ok((to_reply(&key, protocol)?, to_reply(&value, protocol)?)));
+        let replies = pairs.map(|(key, value)| Ok((convert(key)?, convert(value)?)));
         return Ok(RespReply::Map(replies.collect::<mlua::Result<_>>()?));
     }
     if let Value::Table(set) = table.raw_get("set")? {
-        let members = pairs(&set)?.into_iter().map(|(member, _)| to_reply(&member, protocol));
+        let members = pairs(&set)?.into_iter().map(|(member, _)| convert(member));
         return Ok(RespReply::Set(members.collect::<mlua::Result<_>>()?));
     }
     // An array ends before its first `nil`.
@@ -52,7 +57,7 @@ fn table_to_reply(table: &Table, protocol: Protocol) -> mlua::Result<RespReply> 
     loop {
         match table.raw_get(items.len() + 1)? {
             Value::Nil => return Ok(RespReply::Array(items)),
-            item => items.push(to_reply(&item, protocol)?),
+            item => items.push(convert(item)?),
         }
     }
 }

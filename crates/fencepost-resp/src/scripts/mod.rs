@@ -140,7 +140,7 @@ fn call(
     let protocol =
         lua.app_data_ref::<ScriptContext>().map_or(Protocol::Resp2, |running| running.caller.protocol);
     if succeeded {
-        return to_reply(&result, protocol).map(Ok);
+        return to_reply(&result, protocol, 0).map(Ok);
     }
     let message = result.as_string().map(|text| text.to_string_lossy());
     Ok(Err(Failure::new(message.unwrap_or_default())))
