@@ -63,7 +63,7 @@ pub enum Quantity {
     Times(u64),
 }
 
-/// An assumption with its limit.
+/// An assumption, such as "bounded pause", with the limit up to which it counts as satisfied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Bound {
     pub assumption: Assumption,

@@ -6,9 +6,9 @@ use crate::{Claim, EndReason, Gate, ServiceLevel, SettingSpec, Settings, Span, T
 /// settings is a plain function, so a descriptor can be read without running anything.
 #[derive(Clone, Copy)]
 pub struct Descriptor {
-    /// Its name in scenario files.
+    /// The lock's name in scenario files.
     pub name: &'static str,
-    /// A one-sentence description.
+    /// A one-sentence description of the lock.
     pub about: &'static str,
     /// Real behaviour that the models leave out, for reports.
     pub not_modelled: &'static str,
@@ -18,7 +18,7 @@ pub struct Descriptor {
     pub settings: &'static [SettingSpec],
     /// Switches that make the algorithm violate its own claims.
     pub defects: &'static [DefectSpec],
-    /// The roles that its machines play, each with a description. Faults may be aimed at a role.
+    /// The roles of the lock's servers, each with a description. Faults may be aimed at a role.
     pub roles: &'static [(&'static str, &'static str)],
     /// The servers' machines.
     pub machines: fn(&Settings) -> Vec<MachineSpec>,
@@ -27,12 +27,12 @@ pub struct Descriptor {
     /// The reasons for which a server may drop a lock without breaking its promise to the owner. Reaching the
     /// end of the promised lease is always allowed.
     pub rightful_ends: &'static [EndReason],
-    /// The properties that it claims, with the assumptions behind each.
+    /// The properties that the lock claims, with the assumptions behind each.
     pub claims: fn(&ClaimContext<'_>) -> Vec<Claim>,
-    /// The time limits for granting and freeing the lock once all faults are over; `None` if it promises
-    /// none.
+    /// The time limits for granting and freeing the lock once all faults are over; `None` if the lock
+    /// promises none.
     pub bounds: fn(&Settings) -> Option<Bounds>,
-    /// How much of each hazard it tolerates when nothing else goes wrong. Hazards without a formula
+    /// How much of each hazard the lock tolerates when nothing else goes wrong. Hazards without a formula
     /// are left out.
     pub tolerances: fn(&ToleranceContext<'_>) -> Vec<Tolerance>,
 }
@@ -78,41 +78,41 @@ pub struct ToleranceContext<'a> {
 /// Optional features of a lock. Scenarios can require them, and the comparison shows them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Features {
-    /// It issues fencing tokens.
+    /// Whether the lock issues fencing tokens.
     pub tokens: bool,
-    /// It tells the owner how long the lock is held.
+    /// Whether a grant tells the owner when its lease ends.
     pub deadline: bool,
     /// The lease, renewal and recovery times that the lock promises while no fault is active; `None` if
     /// unspecified.
     pub service_level: Option<ServiceLevel>,
-    /// A held lock can be extended.
+    /// Whether the holder can extend its lease.
     pub extend: bool,
-    /// The lock is tied to a session that the client keeps alive in the background.
+    /// Whether the lock is tied to a session that the client keeps alive in the background.
     pub keep_alive: bool,
-    /// It can tell who holds the lock.
+    /// Whether owners can ask who holds the lock.
     pub status: bool,
-    /// It notifies the owner's code if the lock is lost.
+    /// Whether the owner's code is notified if the lock is lost.
     pub loss_notice: bool,
-    /// It has a shared mode besides the exclusive one.
+    /// Whether the lock has a shared mode besides the exclusive one.
     pub shared: bool,
-    /// The store tracks waiting writers, so writer starvation can be checked.
+    /// Whether the store tracks waiting writers, so that writer starvation can be checked.
     pub waiting_writers: bool,
-    /// The number of permits if it is a semaphore; `None` for all other locks.
+    /// The number of permits if the lock is a semaphore; `None` for all other locks.
     pub permits: Option<usize>,
-    /// It serves waiting owners in a promised order.
+    /// Whether waiting owners are served in a promised order.
     pub fair: bool,
-    /// An owner can acquire it again while it holds it.
+    /// Whether an owner can acquire the lock again while holding it.
     pub reentrant: bool,
-    /// The lock excludes nobody, and relies on the protected resource to reject conflicting updates.
+    /// Whether the lock excludes nobody, and relies on the resource to reject conflicting updates.
     pub optimistic: bool,
-    /// Its servers exchange datagrams, which may be lost, duplicated or reordered.
+    /// Whether the lock's servers exchange datagrams, which may be lost, duplicated or reordered.
     pub datagrams: bool,
 }
 
 /// A defect that can be switched on in an algorithm.
 #[derive(Clone, Copy, Debug)]
 pub struct DefectSpec {
-    /// Its name in scenario files. `scenarios/zoo` has a file for it.
+    /// The defect's name in scenario files. A scenario in `scenarios/zoo` demonstrates each defect.
     pub name: &'static str,
     /// Says what is wrong, in one sentence.
     pub about: &'static str,
@@ -120,9 +120,9 @@ pub struct DefectSpec {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MachineSpec {
-    /// For example `redis` or `node-3`.
+    /// The machine's name, such as `redis` or `node-3`.
     pub name: String,
-    /// One of [`Descriptor::roles`].
+    /// The machine's role, which must be one of [`Descriptor::roles`].
     pub role: &'static str,
 }
 
@@ -146,7 +146,7 @@ pub struct Bounds {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct WorkloadSpec {
-    /// Its name in scenario files.
+    /// The workload's name in scenario files.
     pub name: &'static str,
     /// Says what its owners do, in one sentence.
     pub about: &'static str,

@@ -61,7 +61,7 @@ pub enum Origin {
         incarnation: u16,
         /// A hash of the peer's name; 0 if there is none.
         peer: u32,
-        /// Distinguishes draws of one process.
+        /// Distinguishes the different uses of random values within one process.
         kind: u8,
     },
     /// A part of the plan, by the hash of its name.
@@ -94,7 +94,7 @@ impl Origin {
 }
 
 impl DrawKey {
-    /// The key for `seed` of a scenario. `family` is a hash of what the scenario contains.
+    /// The key for `seed` of a scenario. `family` is a hash of the scenario's name.
     pub fn new(family: u64, seed: u64) -> DrawKey {
         DrawKey(
             fold(family ^ 0x4528_21e6_38d0_1377, 0xbe54_66cf_34e9_0c6c),
@@ -115,7 +115,7 @@ impl DrawKey {
 
     /// Returns a random number below `bound`. Panics if `bound` is zero.
     pub fn below(self, cause: Cause, bound: u64) -> u64 {
-        assert!(bound > 0, "nothing is below zero");
+        assert!(bound > 0, "the bound must be positive");
         ((u128::from(self.draw(cause)) * u128::from(bound)) >> 64) as u64
     }
 }

@@ -45,7 +45,7 @@ pub enum EventKind {
     /// A change in what the lock service has granted, derived from store events or caused by a lease running
     /// out.
     Tenure(TenureEvent),
-    /// From the resource that the lock protects, or from the provider.
+    /// An operation at the resource that the lock protects, or at the external provider.
     Resource(ResourceEvent),
     /// Faults, and changes of clocks and processes.
     World(WorldEvent),
@@ -185,7 +185,7 @@ pub enum ClientEvent {
         lock: LockId,
         slot: Slot,
         mode: Mode,
-        /// On the owner's monotonic clock; `None` if there is none.
+        /// When the lease ends on the owner's monotonic clock; `None` if there is no deadline.
         deadline: Option<Mono>,
         token: Option<Token>,
     },
@@ -226,7 +226,7 @@ pub enum ClientEvent {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum StoreValue {
-    /// For example a counter's value.
+    /// A number, such as the value of a counter.
     Integer(i64),
     /// Bytes that can only be compared for equality, such as a random value.
     Opaque(u64),
@@ -239,12 +239,12 @@ pub enum StoreValue {
 pub enum RowChange {
     Created {
         value: StoreValue,
-        /// Its time to live; `None` if it lives for ever.
+        /// The row's time to live; `None` if it never expires.
         lives: Option<Span>,
     },
     Changed {
         value: StoreValue,
-        /// Its time to live from now; `None` if the command did not set one.
+        /// The row's time to live from now; `None` if the command did not set one.
         lives: Option<Span>,
     },
     Removed {
@@ -268,18 +268,18 @@ pub enum EndReason {
     RemovedByOther,
     /// Overwritten by an operation of another tenure.
     Overwritten,
-    /// Its time to live ran out on the store's clock.
+    /// The row's time to live ran out on the store's clock.
     Expired,
-    /// Its session ended, in a way that the service documents.
+    /// The holder's session ended, in a way that the service documents.
     SessionEnded,
     /// Removed by an administrator, in a way that the service documents.
     Forced,
     Evicted,
-    /// The store restarted without it.
+    /// The row was missing after a restart of the store.
     LostInRestart,
     /// The data was lost because a replica that lacked it was promoted.
     LostInFailover,
-    /// Rolled back by a resync.
+    /// Discarded when a former primary resynchronised with its successor.
     RolledBack,
     /// Lost before the node had sent the reply granting the lock, so nobody was promised anything.
     NeverPromised,
@@ -299,9 +299,9 @@ pub enum StoreEvent {
         key: Arc<str>,
         #[serde(flatten)]
         change: RowChange,
-        /// The operation that caused it; `None` if the store did it by itself.
+        /// The operation that caused the change; `None` if the store did it by itself.
         tag: Option<OpTag>,
-        /// When the message that caused it was sent; `None` if no single message did.
+        /// When the message that caused the change was sent; `None` if no single message did.
         sent: Option<Instant>,
         /// Whether the server applied the change as primary. A change on a replica never counts as granting a
         /// lock.
@@ -348,7 +348,7 @@ pub enum TenureEvent {
         lock: LockId,
         slot: Slot,
         mode: Mode,
-        /// `None` if the grant lasts until the lock is released.
+        /// The lease duration; `None` if the grant lasts until the lock is released.
         promised: Option<Span>,
         token: Option<Token>,
     },
@@ -454,7 +454,7 @@ pub enum WorldEvent {
     },
     Stepped {
         machine: MachineId,
-        /// In nanoseconds; positive is forward.
+        /// The jump of the wall clock in nanoseconds; positive is forward.
         by: i64,
     },
     RateChanged {
@@ -503,14 +503,14 @@ pub enum TraceEvent {
         source: ProcessId,
         target: ProcessId,
         label: &'static str,
-        /// The reason: `lost` or `cut`.
+        /// Why the message did not arrive: `lost` or `cut`.
         by: &'static str,
     },
     Broken {
         /// The process that notices the broken connection.
         at: ProcessId,
         peer: ProcessId,
-        /// The reason: `reset` or `timed out`.
+        /// Why the connection broke: `reset` or `timed out`.
         how: &'static str,
     },
 }

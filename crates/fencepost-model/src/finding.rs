@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Finding {
-    /// Holds the panic message.
+    /// The lock's code panicked, with this message.
     Panicked(String),
     /// The code called its environment more than 10^5 times at one instant, without letting time
     /// pass.

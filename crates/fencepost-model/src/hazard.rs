@@ -55,7 +55,8 @@ pub struct Tolerance {
 }
 
 impl Tolerance {
-    /// A tolerance without an uncounted margin.
+    /// Creates a tolerance that the formula gives exactly, with no extra margin. `why` explains the
+    /// calculation.
     pub fn exact(hazard: Hazard, limit: ToleratedAmount, why: &str) -> Tolerance {
         Tolerance { hazard, limit, arithmetic: why.to_owned(), uncounted: Span::ZERO }
     }

@@ -56,7 +56,7 @@ macro_rules! named {
     };
 }
 
-/// The text of a doc comment. Each of its lines begins with a space.
+/// Joins the lines of a doc comment into one text, without the leading space.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! comment {

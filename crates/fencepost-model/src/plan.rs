@@ -41,7 +41,7 @@ pub struct Plan {
     pub network: NetworkPlan,
     pub disk: DiskPlan,
     pub workload: WorkloadPlan,
-    /// In the order of the scenario file.
+    /// The faults to inject, in the order of the scenario file.
     pub faults: Vec<PlannedFault>,
     /// The time for which owners start new work and faults may fire. A fault-free period, the calm tail,
     /// follows.
@@ -69,9 +69,9 @@ pub struct VariantPlan {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct MachinePlan {
-    /// For example `redis`, `c1` or `resource`.
+    /// The machine's name, such as `redis`, `c1` or `resource`.
     pub name: String,
-    /// Its part in the system, such as `store`, `client` or `resource`.
+    /// The machine's role, such as `store`, `client` or `resource`.
     pub role: String,
     /// The offset of its wall clock from true time, in nanoseconds.
     pub wall_offset: i64,
@@ -83,9 +83,9 @@ pub struct MachinePlan {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct ClientPlan {
-    /// For example `c1`.
+    /// The client's name, such as `c1`.
     pub name: String,
-    /// For example `c1.1`.
+    /// The names of the client's owners, such as `c1.1`.
     pub owners: Vec<String>,
 }
 
@@ -194,9 +194,9 @@ impl WorkloadPlan {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Budget {
-    /// Steps of the simulation.
+    /// The maximum number of simulation steps.
     pub steps: u64,
-    /// The total logical size of all messages in flight.
+    /// The maximum total size of all messages in flight.
     pub bytes: u64,
 }
 

@@ -6,7 +6,7 @@ use crate::{SettingSpec, SettingValue, Settings};
 /// "settings like those of the library". It says nothing about the library's code.
 #[derive(Clone, Copy)]
 pub struct Preset {
-    /// Its name in files, such as `redisson-rlock`.
+    /// The preset's name in files, such as `redisson-rlock`.
     pub name: &'static str,
     /// A one-sentence description.
     pub about: &'static str,

@@ -39,7 +39,7 @@ pub enum SettingKind {
 
 #[derive(Clone, Copy, Debug)]
 pub struct SettingSpec {
-    /// Its name in scenario files.
+    /// The setting's name in scenario files.
     pub name: &'static str,
     pub kind: SettingKind,
     /// Makes the value that is used if the scenario does not set one.
@@ -61,11 +61,11 @@ pub struct Settings(Arc<SettingTable>);
 #[derive(Default)]
 struct SettingTable {
     values: Vec<(String, SettingValue)>,
-    reading: OnceLock<Box<dyn Any + Send + Sync>>,
+    parsed: OnceLock<Box<dyn Any + Send + Sync>>,
 }
 
 impl Settings {
-    /// The defaults of `specs`.
+    /// Creates settings in which every value is the default of its specification.
     pub fn defaults(specs: &[SettingSpec]) -> Settings {
         let defaults = specs.iter().map(|spec| (spec.name.to_owned(), (spec.default)()));
         Settings::from(defaults.collect::<BTreeMap<_, _>>())
@@ -78,15 +78,15 @@ impl Settings {
             return Cow::Borrowed(self);
         }
 
-        let mut whole = self.clone();
-        specs.iter().filter(is_missing).for_each(|spec| whole.set(spec.name, (spec.default)()));
-        Cow::Owned(whole)
+        let mut complete = self.clone();
+        specs.iter().filter(is_missing).for_each(|spec| complete.set(spec.name, (spec.default)()));
+        Cow::Owned(complete)
     }
 
     /// Sets a value without checking it against its specification; the caller does that.
     pub fn set(&mut self, name: &str, value: SettingValue) {
         let table = Arc::make_mut(&mut self.0);
-        table.reading.take();
+        table.parsed.take();
         let all = &mut table.values;
         match all.binary_search_by(|(known, _)| known.as_str().cmp(name)) {
             Ok(index) => all[index].1 = value,
@@ -107,7 +107,7 @@ impl Settings {
     /// for all clones, because every process of every run needs it. Later calls that ask for another type are
     /// not cached.
     pub fn parse_cached<T: Clone + Send + Sync + 'static>(&self, read: impl Fn(&Settings) -> T) -> T {
-        let cached = self.0.reading.get_or_init(|| Box::new(read(self)));
+        let cached = self.0.parsed.get_or_init(|| Box::new(read(self)));
         cached.downcast_ref().cloned().unwrap_or_else(|| read(self))
     }
 
@@ -164,7 +164,7 @@ impl From<Settings> for BTreeMap<String, SettingValue> {
 
 impl SettingTable {
     fn of(values: Vec<(String, SettingValue)>) -> SettingTable {
-        SettingTable { values, reading: OnceLock::new() }
+        SettingTable { values, parsed: OnceLock::new() }
     }
 }
 
@@ -263,7 +263,7 @@ mod tests {
     use std::cell::Cell;
 
     #[test]
-    fn a_reading_is_kept_until_a_value_changes() {
+    fn the_parsed_form_is_cached_until_a_value_changes() {
         let mut settings = Settings::default();
         settings.set("copies", SettingValue::Number(2));
         let (shared, times) = (settings.clone(), Cell::new(0));

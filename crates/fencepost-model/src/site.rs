@@ -15,7 +15,7 @@ pub enum Site {
 }
 
 impl Site {
-    /// The name of its machine and process.
+    /// The name of the machine and the process that run the resource or the provider.
     pub const fn name(self) -> &'static str {
         match self {
             Site::Resource => "resource",

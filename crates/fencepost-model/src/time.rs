@@ -42,12 +42,12 @@ impl Span {
         self.0
     }
 
-    /// Rounded down.
+    /// The whole milliseconds, rounded down.
     pub const fn as_millis(self) -> u64 {
         self.0 / 1_000_000
     }
 
-    /// Zero if `other` is longer.
+    /// The difference; zero if `other` is longer.
     pub const fn saturating_sub(self, other: Span) -> Span {
         Span(self.0.saturating_sub(other.0))
     }
@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn an_error_of_ppm_is_rounded_against_the_reader() {
+    fn millionths_are_rounded_up() {
         assert_eq!(Span(1_000_001).millionths(1), Span(2));
         assert_eq!(Span::from_secs(10).millionths(500), Span::from_millis(5));
     }

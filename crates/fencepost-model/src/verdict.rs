@@ -19,7 +19,7 @@ pub enum Verdict {
     NotOffered,
 }
 
-/// The reason why a verdict is unclear.
+/// The reason why a run could not decide a property.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum UnclearReason {
@@ -181,7 +181,7 @@ pub enum Evidence {
     Disagreement {
         first: NodeId,
         second: NodeId,
-        /// The text between the names and `at`, such as "both lead in term".
+        /// The middle of the sentence that reports the contradiction, such as "both lead in term".
         how: &'static str,
         /// A term, or an index in a replicated log.
         at: u64,
@@ -274,7 +274,7 @@ pub struct Judgement {
 }
 
 impl Judgement {
-    /// `None` if the property was not judged.
+    /// The verdict on a property; `None` if it was not judged.
     pub fn of(&self, property: &str) -> Option<&Verdict> {
         self.properties.iter().find(|report| report.property == property).map(|report| &report.verdict)
     }

@@ -13,13 +13,13 @@ impl Descriptor {
     pub fn claims_for(&self, context: &ClaimContext<'_>) -> Vec<Claim> {
         let mut claims = self.claims_at(Site::Resource, context);
         if context.workload.provider.is_some() {
-            let outside = self.claims_at(Site::Provider, context);
+            let at_provider = self.claims_at(Site::Provider, context);
             claims.retain_mut(|claim| {
-                let outside = outside.iter().find(|outside| outside.property == claim.property);
-                if let Some(outside) = outside {
-                    claim.alternatives = combine_alternatives(&claim.alternatives, &outside.alternatives);
+                let other = at_provider.iter().find(|other| other.property == claim.property);
+                if let Some(other) = other {
+                    claim.alternatives = combine_alternatives(&claim.alternatives, &other.alternatives);
                 }
-                outside.is_some() || !property_name::is_operation_property(claim.property)
+                other.is_some() || !property_name::is_operation_property(claim.property)
             });
         }
         claims
@@ -55,12 +55,12 @@ impl Descriptor {
             claims.retain(|claim| claim.property != property_name::NO_LOST_UPDATE);
         }
         if context.workload.datagrams && !context.gate.refuses_copies() {
-            let is_in_time = |bounds: &&mut Alternative| has(bounds, Assumption::BoundedDelay);
-            let is_open = |bounds: &&mut Alternative| !has(bounds, Assumption::NoLossOrDuplicate);
+            let assumes_bounded_delay = |bounds: &&mut Alternative| has(bounds, Assumption::BoundedDelay);
+            let allows_duplicates = |bounds: &&mut Alternative| !has(bounds, Assumption::NoLossOrDuplicate);
             let effect = alternatives_of(property_name::EXCLUSIVE_EFFECT, &mut claims);
             effect
-                .filter(is_in_time)
-                .filter(is_open)
+                .filter(assumes_bounded_delay)
+                .filter(allows_duplicates)
                 .for_each(|bounds| bounds.push(never(Assumption::NoLossOrDuplicate)));
         }
         claims
@@ -96,9 +96,9 @@ impl Descriptor {
                 .for_each(|bounds| bounds.push(records));
             return claims;
         }
-        let inside = self.claims_at_resource(context);
+        let at_resource = self.claims_at_resource(context);
         if let Some(updates) =
-            inside.into_iter().find(|claim| claim.property == property_name::NO_LOST_UPDATE)
+            at_resource.into_iter().find(|claim| claim.property == property_name::NO_LOST_UPDATE)
         {
             let property = property_name::EXCLUSIVE_EFFECT;
             match claims.iter_mut().find(|claim| claim.property == property) {
@@ -114,55 +114,56 @@ impl Descriptor {
     /// - If the gate refuses late operations, hazards of timing do no harm. If the gate is flawed,
     ///   no tolerance is stated for them.
     /// - If owners commit after the release and the gate does not order updates, updates are lost
-    ///   even without a hazard. Only the death of a holder is tolerated, because the dead do not
-    ///   commit.
+    ///   even without a hazard. Only the death of a holder is tolerated, because a dead owner
+    ///   never commits.
     /// - If the provider repeats jobs that nobody recorded, the tolerance depends on how long
     ///   owners take to record them. It is only stated for the death of a holder.
-    pub fn tolerances_for(&self, around: &ToleranceContext<'_>) -> Vec<Tolerance> {
-        let mut stands = (self.tolerances)(around);
-        let ClaimContext { gate, workload, .. } = around.context;
+    pub fn tolerances_for(&self, context: &ToleranceContext<'_>) -> Vec<Tolerance> {
+        let mut tolerances = (self.tolerances)(context);
+        let ClaimContext { gate, workload, .. } = context.context;
         // A tolerance of zero stays zero: rejecting stale writes does not help if nobody can get the lock any
         // more.
-        let is_gated = |stand: &Tolerance| match (stand.hazard, stand.limit) {
+        let depends_on_gate = |tolerance: &Tolerance| match (tolerance.hazard, tolerance.limit) {
             (_, ToleratedAmount::Nothing) => false,
             // Treat a failover that loses no data like any other delay.
             (Hazard::Failover, ToleratedAmount::UpTo(_)) => true,
             (hazard, _) => hazard.is_about_timing(),
         };
         if gate.is_flawed() {
-            stands.retain(|stand| !is_gated(stand));
-        } else if gate != Gate::None && self.is_safe_at_any_timing(&around.context) {
-            for stand in stands.iter_mut().filter(|stand| is_gated(stand)) {
-                stand.limit = ToleratedAmount::Everything;
-                stand.arithmetic = format!("gate {}: what comes too late is refused", gate.word());
+            tolerances.retain(|tolerance| !depends_on_gate(tolerance));
+        } else if gate != Gate::None && self.is_safe_at_any_timing(&context.context) {
+            for tolerance in tolerances.iter_mut().filter(|tolerance| depends_on_gate(tolerance)) {
+                tolerance.limit = ToleratedAmount::Everything;
+                tolerance.arithmetic = format!("gate {}: what comes too late is refused", gate.word());
             }
         }
         if workload.provider.is_some_and(|gate| gate != Gate::OncePerKey) {
-            stands.retain(|stand| stand.hazard == Hazard::Death || stand.limit == ToleratedAmount::Nothing);
+            tolerances.retain(|it| it.hazard == Hazard::Death || it.limit == ToleratedAmount::Nothing);
         }
         if workload.commit == Commit::AfterRelease && !orders_updates(gate) {
-            for stand in stands.iter_mut().filter(|stand| stand.hazard != Hazard::Death) {
-                stand.limit = ToleratedAmount::Nothing;
-                stand.arithmetic =
+            for tolerance in tolerances.iter_mut().filter(|tolerance| tolerance.hazard != Hazard::Death) {
+                tolerance.limit = ToleratedAmount::Nothing;
+                tolerance.arithmetic =
                     "nothing has to go wrong: the owner commits when it has released the lock".to_owned();
             }
         }
-        stands
+        tolerances
     }
 
     /// Whether the lock claims to keep the data safe without any timing assumptions. A resource that checks
     /// idempotency keys or versions does not depend on the order in which writes arrive.
     fn is_safe_at_any_timing(&self, context: &ClaimContext<'_>) -> bool {
         let claims = self.claims_for(context);
-        let minds =
+        let assumes_timing =
             |alternative: &Alternative| alternative.iter().any(|bound| bound.assumption.is_about_timing());
-        let is_kept = |claim: &Claim| claim.alternatives.iter().any(|alternative| !minds(alternative));
+        let holds_without_timing =
+            |claim: &Claim| claim.alternatives.iter().any(|alternative| !assumes_timing(alternative));
         let claim = |property: &&str| claims.iter().find(|claim| claim.property == *property);
         let orders = !matches!(context.gate, Gate::OncePerKey | Gate::IfVersion);
         let mut harmful = property_name::OPERATION_PROPERTIES
             .iter()
             .filter(|property| orders || **property != property_name::EXCLUSIVE_EFFECT);
-        harmful.all(|property| claim(property).is_some_and(is_kept))
+        harmful.all(|property| claim(property).is_some_and(holds_without_timing))
     }
 }
 
@@ -215,7 +216,7 @@ mod tests {
     }
 
     #[test]
-    fn both_takes_every_pair_and_no_bound_twice() {
+    fn combining_takes_every_pair_and_no_bound_twice() {
         let records = never(Assumption::OwnerRecords);
         assert_eq!(combine_alternatives(&[vec![]], &[vec![pause(5), records]]), [vec![pause(5), records]]);
         assert_eq!(

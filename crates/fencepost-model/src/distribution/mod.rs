@@ -198,6 +198,10 @@ impl TryFrom<Stored> for Distribution {
 mod tests {
     use super::*;
 
+    fn ms(millis: u64) -> Span {
+        Span::from_millis(millis)
+    }
+
     fn mean_of(distribution: &Distribution) -> u64 {
         let draws = 1 << 16;
         let sum: u128 = (0..draws).map(|i| u128::from(distribution.quantile((i << 48) + (1 << 47)).0)).sum();
@@ -207,13 +211,9 @@ mod tests {
     #[test]
     fn a_distribution_keeps_its_ends_and_its_mean() {
         for (min, mean, max) in [(1, 8, 250), (0, 100, 1000), (5, 50, 95), (10, 90, 100), (0, 500, 1000)] {
-            let distribution = Distribution::with_mean(
-                Span::from_millis(min),
-                Span::from_millis(mean),
-                Span::from_millis(max),
-            );
-            assert_eq!(distribution.quantile(0), Span::from_millis(min));
-            assert!(distribution.quantile(u64::MAX) <= Span::from_millis(max));
+            let distribution = Distribution::with_mean(ms(min), ms(mean), ms(max));
+            assert_eq!(distribution.quantile(0), ms(min));
+            assert!(distribution.quantile(u64::MAX) <= ms(max));
             assert!(distribution.quantile(u64::MAX) >= Span(max * 990_000));
             let error = mean_of(&distribution).abs_diff(mean * 1_000_000);
             assert!(error <= max * 10_000, "mean of {min}..{mean}..{max} is {}", mean_of(&distribution));
@@ -229,9 +229,8 @@ mod tests {
 
     /// Pins the sampled values, because stored plans and digests depend on them.
     #[test]
-    fn laws_draw_what_they_ever_drew() {
-        let (ms, ranks) =
-            (Span::from_millis, [0, 0x048e_4239_6aee_cabc, 1 << 63, 0xdeca_fbad_dead_beef, u64::MAX]);
+    fn sampled_values_are_pinned() {
+        let ranks = [0, 0x048e_4239_6aee_cabc, 1 << 63, 0xdeca_fbad_dead_beef, u64::MAX];
         for (distribution, values) in [
             (Distribution::constant(Span(7)), [7, 7, 7, 7, 7]),
             (

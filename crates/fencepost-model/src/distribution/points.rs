@@ -113,7 +113,7 @@ mod tests {
     }
 
     fn pauses() -> Distribution {
-        distribution(&PAUSES).expect("a law")
+        distribution(&PAUSES).unwrap()
     }
 
     #[test]
@@ -131,12 +131,12 @@ mod tests {
     }
 
     #[test]
-    fn it_never_falls_however_steep_it_is() {
+    fn a_steep_distribution_is_still_monotonic() {
         let steep = [(0, 0), (1, 5), (2, 5), (999_998, 6), (999_999, u64::MAX - 1), (1_000_000, u64::MAX)];
         for distribution in [
             pauses(),
-            distribution(&steep).expect("a law"),
-            distribution(&[(0, u64::MAX), (1_000_000, u64::MAX)]).expect("a law"),
+            distribution(&steep).unwrap(),
+            distribution(&[(0, u64::MAX), (1_000_000, u64::MAX)]).unwrap(),
         ] {
             let near = |rank: u64| [rank.saturating_sub(1), rank, rank.saturating_add(1)];
             let rough = (0..=100_000u64).map(|step| step * (u64::MAX / 100_000));
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_quantile_function_is_refused() {
+    fn invalid_points_are_refused() {
         for wrong in [
             &[][..],
             &[(0, 1)],
@@ -177,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn cut_off_it_keeps_what_is_below() {
+    fn capping_keeps_the_values_below_the_cap() {
         let cut = pauses().capped_at(Span::from_millis(100));
         assert_eq!(cut.max(), Span::from_millis(100));
         assert_eq!(cut.quantile(1 << 62), pauses().quantile(1 << 62));

@@ -3,7 +3,7 @@
 /// Everything that parsers, searches and reports have to know about a kind of fault.
 #[derive(Clone, Copy)]
 pub struct FaultFacts {
-    /// The name in a sentence, after "a".
+    /// The noun for this kind of fault in reports, such as `power cut`.
     pub noun: &'static str,
     pub hits: FaultScope,
     pub ends: FaultEnd,
@@ -26,7 +26,7 @@ pub enum FaultScope {
     Caller,
     /// Any process that communicates by datagrams.
     DatagramUser,
-    /// One message, instead of a process.
+    /// The fault hits a single message instead of a process.
     OneMessage,
 }
 
@@ -46,13 +46,13 @@ pub enum FaultEnd {
 pub enum FaultImpact {
     /// The target starts again without its memory.
     Crash,
-    /// The target does not run for as long as the fault's size.
+    /// The target does not run for the duration of the fault.
     Stop,
-    /// Like `Stop`, and the target's monotonic clock stands still.
+    /// The target does not run, and its monotonic clock stands still.
     Sleep,
     /// Some messages are late by up to the fault's size.
     Lateness,
-    /// Like `Lateness`, but for all messages, so that a server may look dead.
+    /// All messages of the target are late, so that a server may look dead.
     Silence,
     /// One message is lost or duplicated. On a stream, the connection breaks.
     SingleLoss,
@@ -65,9 +65,9 @@ pub enum FaultImpact {
     ClockStep,
     /// A clock's rate is wrong by the fault's size.
     ClockRate,
-    /// No lock states how much of this fault it tolerates, so it is always removed.
+    /// No lock states how much of this fault it tolerates, so `within = "claims"` always leaves it out.
     Unclaimed,
-    /// Every lock has to tolerate this fault, so it is never removed.
+    /// Every lock has to tolerate this fault, so `within = "claims"` always keeps it.
     Ordinary,
 }
 
@@ -76,7 +76,7 @@ pub enum FaultImpact {
 pub enum ShownAs {
     /// Only the events that it causes are shown, such as the death of a process.
     Events,
-    /// A line of text.
+    /// A line of text that describes the fault.
     Text,
     /// A line of text and, in pictures, a hatched band for disturbed links or disks.
     Band,

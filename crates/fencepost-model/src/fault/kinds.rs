@@ -103,7 +103,8 @@ impl<Who, Time, Offset> Fault<Who, Time, Offset> {
         self.kind().word()
     }
 
-    /// The facts of the fault's kind. For a fault on one message, the impact also depends on its effect.
+    /// The [`FaultFacts`] of this kind of fault. Losing or duplicating a single message has a different
+    /// impact than delaying it.
     pub const fn facts(&self) -> FaultFacts {
         let mut facts = self.kind().facts();
         if let Fault::Message { effect: PacketFault::Lose | PacketFault::Duplicate, .. } = self {

@@ -27,11 +27,11 @@ pub struct PlannedFault {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Placement {
-    /// At this true time after the start of the run.
+    /// The fault fires this long after the start of the run.
     At(Span),
     On(Trigger),
     AtPoint(Point),
-    /// When the message selected by the fault is sent (see [`Fault::Message`]).
+    /// The fault fires when the message that it selects is sent (see [`Fault::Message`]).
     WithMessage,
 }
 
@@ -170,10 +170,10 @@ pub enum Split<Who = Target> {
 #[serde(rename_all = "kebab-case")]
 pub enum PacketFault<Time = Span> {
     Delay(Time),
-    /// It never arrives. A datagram is just lost; on a stream, the connection breaks at this
+    /// The message never arrives. A datagram is just lost; on a stream, the connection breaks at this
     /// message.
     #[default]
     Lose,
-    /// It arrives twice. Only possible for datagrams.
+    /// The message arrives twice. Only possible for datagrams.
     Duplicate,
 }

@@ -26,9 +26,9 @@ pub enum FaultParameter<'a, Who = Target, Time = Span, Offset = i64> {
     Flag(&'a mut Flag),
     Direction(&'a mut Direction),
     Split(&'a mut Split<Who>),
-    /// For example `acquire-reply` or `write`.
+    /// The kind of message, such as `acquire-reply` or `write`.
     MessageKind(&'a mut MessageKind),
-    /// A position, counted from 1.
+    /// Which message of its kind is hit, counting from 1.
     Nth(&'a mut Nth),
     /// The name of a client; `None` for any.
     ClientName(&'a mut ClientName),
