@@ -8,7 +8,7 @@ use fencepost_model::{
 
 /// The maximum number of violations kept per property. Only violations that a broken assumption excuses are
 /// dropped beyond this limit.
-const KEPT: usize = 8;
+const MAX_VIOLATIONS: usize = 8;
 
 /// The findings of a run. Each is attributed to the property that is being called.
 ///
@@ -16,15 +16,16 @@ const KEPT: usize = 8;
 /// violations cannot crowd out one that is the lock's fault.
 #[derive(Debug)]
 pub struct Findings {
-    /// Each property's verdict, unless it has violations.
+    /// Each property's verdict so far. Violations are collected separately, and replace it at the end of the
+    /// run.
     reports: Vec<PropertyReport>,
     /// The index in `reports` of the property that is being called.
     pub(crate) current: usize,
-    violations: Vec<Found>,
+    violations: Vec<Entry>,
 }
 
 #[derive(Debug)]
-struct Found {
+struct Entry {
     property: usize,
     /// A bit for each assumption that was broken.
     broken: u32,
@@ -32,7 +33,7 @@ struct Found {
 }
 
 impl Findings {
-    /// The value of `current` between events.
+    /// The value of `current` while no property is being called.
     pub(crate) const NO_PROPERTY: usize = usize::MAX;
 
     pub(crate) fn new() -> Findings {
@@ -58,14 +59,14 @@ impl Findings {
         let verdict =
             assumptions::check_claims(state, self.reports[self.current].property, evidence.site(), tenures);
         let broken = verdict.broken();
-        let is_like =
-            |found: &Found| found.broken == broken && found.violation.evidence.site() == evidence.site();
-        if self.of_current().any(is_like) || (broken != 0 && self.of_current().count() >= KEPT) {
+        let is_similar =
+            |found: &Entry| found.broken == broken && found.violation.evidence.site() == evidence.site();
+        if self.of_current().any(is_similar) || (broken != 0 && self.of_current().count() >= MAX_VIOLATIONS) {
             return;
         }
         let violation =
             Violation { at: state.now(), event: state.event(), evidence, standing: verdict.resolve(state) };
-        self.violations.push(Found { property: self.current, broken, violation });
+        self.violations.push(Entry { property: self.current, broken, violation });
     }
 
     /// Makes the verdict unclear, unless a violation is found. Only the first reason is kept.
@@ -78,7 +79,7 @@ impl Findings {
     /// Sets the end time of each reported mutual-exclusion violation that involves this tenure and is still
     /// ongoing.
     pub fn overlap_ended(&mut self, tenure: TenureId, at: Instant) {
-        for Found { violation, .. } in self.violations.iter_mut().filter(|it| it.property == self.current) {
+        for Entry { violation, .. } in self.violations.iter_mut().filter(|it| it.property == self.current) {
             if let Evidence::Overlap { first, second, until: until @ None, .. } = &mut violation.evidence
                 && (*first == tenure || *second == tenure)
             {
@@ -93,7 +94,7 @@ impl Findings {
         self.of_current().next().is_some_and(|found| found.violation.standing == Standing::NotClaimed)
     }
 
-    fn of_current(&self) -> impl Iterator<Item = &Found> {
+    fn of_current(&self) -> impl Iterator<Item = &Entry> {
         self.violations.iter().filter(|found| found.property == self.current)
     }
 
@@ -110,7 +111,7 @@ impl Findings {
 
     pub(crate) fn into_reports(mut self) -> Vec<PropertyReport> {
         self.violations.sort_by_key(|found| found.violation.standing != Standing::Inside);
-        for Found { property, violation, .. } in self.violations {
+        for Entry { property, violation, .. } in self.violations {
             match &mut self.reports[property].verdict {
                 Verdict::Violated(earlier) => earlier.push(violation),
                 verdict => *verdict = Verdict::Violated(vec![violation]),
@@ -135,15 +136,15 @@ mod tests {
         let excused = |broken: u32| {
             let standing = Standing::Outside(Vec::new());
             let violation = Violation { at: Instant::START, event: 0, evidence: evidence(), standing };
-            Found { property: 0, broken, violation }
+            Entry { property: 0, broken, violation }
         };
         let mut findings = Findings::new();
         findings.register(WELL_BEHAVED, true);
         findings.current = 0;
-        findings.violations = (1..=KEPT as u32).map(excused).collect();
+        findings.violations = (1..=MAX_VIOLATIONS as u32).map(excused).collect();
         findings.violated(&state, evidence(), &[]);
         let reports = findings.into_reports();
         let violations = reports[0].verdict.violations();
-        assert_eq!((violations.len(), &violations[0].standing), (KEPT + 1, &Standing::Inside));
+        assert_eq!((violations.len(), &violations[0].standing), (MAX_VIOLATIONS + 1, &Standing::Inside));
     }
 }

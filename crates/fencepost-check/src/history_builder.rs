@@ -61,13 +61,13 @@ impl HistoryBuilder {
         }
     }
 
-    /// Like `new`, but without a service.
+    /// Like `new`, but for a lock that has no servers.
     pub fn without_servers() -> HistoryBuilder {
-        let mut story = HistoryBuilder::new();
-        for process in &mut story.cast.processes {
+        let mut history = HistoryBuilder::new();
+        for process in &mut history.cast.processes {
             process.role = ProcessRole::Client;
         }
-        story
+        history
     }
 
     pub fn timeline(self) -> crate::Timeline {
@@ -255,10 +255,10 @@ impl HistoryBuilder {
     }
 
     /// Adds a duplicate delivery of the last operation at the resource.
-    pub fn and_again(self) -> HistoryBuilder {
+    pub fn duplicated(self) -> HistoryBuilder {
         let last = self.events.iter().rev().find(|event| matches!(event.kind, EventKind::Resource(_)));
-        let kind = last.expect("something was decided").kind.clone();
-        self.tell(kind)
+        let kind = last.expect("the history has an operation at the resource").kind.clone();
+        self.push(kind)
     }
 
     /// Adds an event in which `node` processes a request from this tenure's owner without changing the lock.
@@ -267,7 +267,7 @@ impl HistoryBuilder {
         self.row(node, Some((tag, instant(sent))))
     }
 
-    pub fn told_of_a_row_by_itself(self, node: &str) -> HistoryBuilder {
+    pub fn changes_row_by_itself(self, node: &str) -> HistoryBuilder {
         self.row(node, None)
     }
 
@@ -325,7 +325,7 @@ impl HistoryBuilder {
         self.world(WorldEvent::Stepped { machine: MachineId(index_of(machine)), by })
     }
 
-    pub fn runs_at(self, machine: &str, ppm: i32) -> HistoryBuilder {
+    pub fn drifts(self, machine: &str, ppm: i32) -> HistoryBuilder {
         self.world(WorldEvent::RateChanged { machine: MachineId(index_of(machine)), ppm })
     }
 
@@ -339,7 +339,7 @@ impl HistoryBuilder {
     }
 
     pub fn world(self, event: WorldEvent) -> HistoryBuilder {
-        self.tell(EventKind::World(event))
+        self.push(EventKind::World(event))
     }
 
     /// Judges the history as a complete run, with all built-in properties.
@@ -354,7 +354,7 @@ impl HistoryBuilder {
     pub fn measured(self) -> crate::measure::Measures {
         let mut judge = Judge::with(self.cast.into(), self.rules, Vec::new()).with_measures();
         self.events.iter().for_each(|event| judge.observe(event));
-        judge.finish_measured(EndOfRun::Complete, self.now).1.expect("it was asked for")
+        judge.finish_measured(EndOfRun::Complete, self.now).1.expect("measurements were requested")
     }
 
     pub fn judged_by(self, how: EndOfRun, properties: impl Into<Properties>) -> JudgedHistory {
@@ -371,22 +371,22 @@ impl HistoryBuilder {
         let (lock, token) = (self.lock, None);
         let decided =
             ResourceEvent::Decided { tag, tenure: id, lock, access, token, sequence, accepted, sent };
-        self.tell(EventKind::Resource(decided))
+        self.push(EventKind::Resource(decided))
     }
 
     fn client(self, event: ClientEvent) -> HistoryBuilder {
-        self.tell(EventKind::Client(event))
+        self.push(EventKind::Client(event))
     }
 
     fn store(self, event: StoreEvent) -> HistoryBuilder {
-        self.tell(EventKind::Store(event))
+        self.push(EventKind::Store(event))
     }
 
     fn tenure(self, event: TenureEvent) -> HistoryBuilder {
-        self.tell(EventKind::Tenure(event))
+        self.push(EventKind::Tenure(event))
     }
 
-    fn tell(mut self, kind: EventKind) -> HistoryBuilder {
+    fn push(mut self, kind: EventKind) -> HistoryBuilder {
         self.events.push(Event { n: self.events.len() as u64, at: self.now, kind });
         self
     }
@@ -414,11 +414,11 @@ pub fn instant(time: &str) -> Instant {
 
 /// Parses a duration such as `2s` or `1500ms`.
 pub fn span(text: &str) -> Span {
-    text.parse().expect("a time of the story")
+    text.parse().expect("a valid duration")
 }
 
 fn index_of(name: &str) -> u32 {
-    NAMES.iter().position(|known| *known == name).expect("a name of the cast") as u32
+    NAMES.iter().position(|known| *known == name).expect("the name is one of `NAMES`") as u32
 }
 
 fn node_of(name: &str) -> NodeId {

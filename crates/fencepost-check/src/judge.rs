@@ -66,7 +66,8 @@ impl Judge {
     /// Processes the next event. Events must be passed in order.
     pub fn observe(&mut self, event: &Event) {
         match &event.kind {
-            // Every request causes these two events, and usually no property subscribes to them.
+            // Take a fast path for the two store events that every request causes, unless a property needs
+            // them.
             EventKind::Store(store @ (StoreEvent::Row { .. } | StoreEvent::Answered { .. }))
                 if !self.needs_store_events =>
             {
@@ -87,7 +88,7 @@ impl Judge {
 
     #[inline(never)]
     fn publish(&mut self, event: &Event) {
-        // With a constant source, the compiler removes the code that is about other sources.
+        // Pass the source as a constant, so that the compiler removes the code for all other sources.
         match EventSource::of(&event.kind) {
             Some(EventSource::Call) => self.publish_from(EventSource::Call, event),
             Some(EventSource::Owner) => self.publish_from(EventSource::Owner, event),
@@ -151,7 +152,7 @@ impl Judge {
 
     fn close(&mut self, how: EndOfRun, at: Instant) {
         self.state.close(at);
-        let end = RunEnd { how, at, n: self.state.event() };
+        let end = RunEnd { how, at };
         let finish = |Judge { properties, state, findings, .. }: &mut Judge, selected: u64| {
             properties.for_each(
                 #[inline(always)]
@@ -204,11 +205,11 @@ mod tests {
     use crate::property::{ExclusiveBelief, ExclusiveGrant, Property};
     use fencepost_model::{Assumption, EndReason, Quantity, Standing, property_name};
 
-    struct Clumsy {
+    struct Panicking {
         at_end: bool,
     }
 
-    impl Property for Clumsy {
+    impl Property for Panicking {
         fn name(&self) -> &'static str {
             "clumsy"
         }
@@ -227,9 +228,9 @@ mod tests {
     fn a_property_that_panics_is_unclear_and_the_others_go_on() {
         for (at_end, message) in [(false, "stumbled over event 0"), (true, "stumbled at 2.000s")] {
             let table: Vec<Box<dyn Property>> =
-                vec![Box::new(ExclusiveGrant), Box::new(Clumsy { at_end }), Box::new(ExclusiveBelief)];
-            let story = HistoryBuilder::new().at("1s").granted("a1").granted("b1").believes("a1").at("2s");
-            let judged = story.believes("b1").judged_by(EndOfRun::Complete, table);
+                vec![Box::new(ExclusiveGrant), Box::new(Panicking { at_end }), Box::new(ExclusiveBelief)];
+            let history = HistoryBuilder::new().at("1s").granted("a1").granted("b1").believes("a1").at("2s");
+            let judged = history.believes("b1").judged_by(EndOfRun::Complete, table);
             let why = UnclearReason::CheckerPanicked(message.to_owned());
             assert_eq!(judged.verdict("clumsy"), &Verdict::Unclear(why));
             assert_eq!(judged.violations(property_name::EXCLUSIVE_GRANT).len(), 1, "before it");
@@ -238,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn properties_are_told_in_the_order_of_tables() {
+    fn properties_are_reported_in_the_order_of_tables() {
         let judged = HistoryBuilder::new().judged();
         let reported: Vec<_> = judged.judgement.properties.iter().map(|report| report.property).collect();
         let table: Vec<_> = property_name::PROPERTIES.iter().map(|(name, _)| *name).collect();
@@ -249,8 +250,8 @@ mod tests {
     #[test]
     fn the_first_violation_of_each_standing_is_kept_and_inside_comes_first() {
         let no_eviction = (Assumption::NoEviction, Quantity::Times(0));
-        let story = HistoryBuilder::new().claim(property_name::EXCLUSIVE_GRANT, &[&[no_eviction]]);
-        let evicted = story.at("1s").granted("a1").gone("a1", EndReason::Evicted).at("2s").granted("b1");
+        let history = HistoryBuilder::new().claim(property_name::EXCLUSIVE_GRANT, &[&[no_eviction]]);
+        let evicted = history.at("1s").granted("a1").gone("a1", EndReason::Evicted).at("2s").granted("b1");
         let again = evicted.gone("b1", EndReason::Evicted).at("3s").granted("c1").promise_ends("a1");
         let judged = again.promise_ends("b1").at("4s").granted("a2").at("5s").granted("b2").judged();
         let kept = judged.violations(property_name::EXCLUSIVE_GRANT);

@@ -37,11 +37,11 @@ pub struct Rules {
 }
 
 /// Extra time in the final fault-free period, so that a missed time limit is detected before the run ends.
-const SLACK: Span = Span::from_secs(1);
+const TAIL_SLACK: Span = Span::from_secs(1);
 
 /// The number of sequential messages allowed for in one lock call: three round trips. Each may need a disk
 /// sync.
-const HOPS: u64 = 6;
+const MESSAGES_PER_CALL: u64 = 6;
 
 impl Rules {
     /// Creates the rules for a plan of this system.
@@ -83,7 +83,7 @@ impl Rules {
             bounds,
             progress_bound: plan.progress_bound,
             features,
-            call_time: (plan.network.latency.max() + plan.disk.sync.max()).saturating_mul(HOPS),
+            call_time: (plan.network.latency.max() + plan.disk.sync.max()).saturating_mul(MESSAGES_PER_CALL),
             obeys_deadline: plan.workload.obeys_deadline,
             has_readers: plan.workload.has_readers(),
             period: plan.workload.period(),
@@ -95,7 +95,7 @@ impl Rules {
     /// or an orphan, plus the time for the hand-over.
     pub fn calm_tail_length(&self) -> Span {
         let bounds = self.bounds_in_force();
-        bounds.dead_holder.max(bounds.orphan) + bounds.hand_over + SLACK
+        bounds.dead_holder.max(bounds.orphan) + bounds.hand_over + TAIL_SLACK
     }
 
     /// The lock's own bounds, or the scenario's if it has none.
@@ -115,7 +115,7 @@ impl Rules {
         reason == EndReason::NeverPromised || self.rightful_ends.contains(&reason)
     }
 
-    /// `None` if the lock does not claim the property.
+    /// The sets of assumptions under which the lock claims the property; `None` if it does not claim it.
     pub fn claim(&self, property: &str) -> Option<&[Alternative]> {
         let claim = self.claims.iter().find(|claim| claim.property == property)?;
         Some(&claim.alternatives)
@@ -156,7 +156,7 @@ mod tests {
     use super::*;
     use fencepost_model::Assumption::{self, BoundedDelay, BoundedPause, NoLossOrDuplicate, OwnerRecords};
     use fencepost_model::{
-        Bound, Budget, CaseId, Commit, Distribution, DrawKey, Fault, GENERATOR, Gate, NetworkPlan,
+        Bound, Budget, CaseId, Commit, DiskPlan, Distribution, DrawKey, Fault, GENERATOR, Gate, NetworkPlan,
         PLAN_FORMAT, Placement, PlannedFault, Quantity, Settings, Target, VariantPlan, WorkloadPlan,
     };
 
@@ -194,7 +194,7 @@ mod tests {
                 retransmit: Span::ZERO,
                 give_up: Span::ZERO,
             },
-            disk: fencepost_model::DiskPlan { sync: Distribution::constant(Span::ZERO) },
+            disk: DiskPlan { sync: Distribution::constant(Span::ZERO) },
             workload: WorkloadPlan { obeys_deadline: false, ..WorkloadPlan::default() },
             faults: vec![PlannedFault { name: "1".into(), place: Placement::At(Span::ZERO), what: fault }],
             length: Span::from_secs(10),
@@ -215,31 +215,22 @@ mod tests {
 
     #[test]
     fn a_lock_with_a_bound_may_claim_it() {
-        let own = |_: &Settings| {
-            Some(Bounds {
-                hand_over: Span::from_secs(2),
-                dead_holder: Span::from_secs(7),
-                orphan: Span::from_secs(1),
-            })
+        const BOUNDS: Bounds = Bounds {
+            hand_over: Span::from_secs(2),
+            dead_holder: Span::from_secs(7),
+            orphan: Span::from_secs(1),
         };
-        let rules = Rules::of(&descriptor(own), &plan());
+        let rules = Rules::of(&descriptor(|_| Some(BOUNDS)), &plan());
         assert!(rules.claim(property_name::PROGRESS).is_some());
         assert_eq!(rules.calm_tail_length(), Span::from_secs(10));
-    }
-
-    #[test]
-    fn the_tail_lasts_as_long_as_the_slowest_removal() {
-        let own = |_: &Settings| {
-            let (hand_over, dead_holder) = (Span::from_secs(2), Span::from_secs(7));
-            Some(Bounds { hand_over, dead_holder, orphan: Span::from_secs(9) })
-        };
-        assert_eq!(Rules::of(&descriptor(own), &plan()).calm_tail_length(), Span::from_secs(12));
+        let slow_clean_up = descriptor(|_| Some(Bounds { orphan: Span::from_secs(9), ..BOUNDS }));
+        assert_eq!(Rules::of(&slow_clean_up, &plan()).calm_tail_length(), Span::from_secs(12));
     }
 
     /// The resource and the provider each have their own assumptions, and the combined claim needs both sets.
     #[test]
     fn each_site_is_judged_by_its_own_gate() {
-        let claims = |context: &fencepost_model::ClaimContext<'_>| {
+        let claims = |context: &ClaimContext<'_>| {
             let unchecked = vec![Bound { assumption: BoundedPause, limit: Quantity::Span(Span::ZERO) }];
             let alternatives = vec![if context.gate == Gate::None { unchecked } else { vec![] }];
             vec![Claim { property: property_name::NO_LOST_UPDATE, alternatives }]
@@ -265,8 +256,8 @@ mod tests {
     /// Claims that rely on bounded delay must also assume no duplicates, unless streams are used or the gate
     /// rejects them. A duplicated write may arrive long after the release.
     #[test]
-    fn no_lease_keeps_the_copy_of_a_write_away() {
-        let claims = |_: &fencepost_model::ClaimContext<'_>| {
+    fn a_lease_does_not_prevent_a_duplicated_write() {
+        let claims = |_: &ClaimContext<'_>| {
             let in_time = Bound { assumption: BoundedDelay, limit: Quantity::Span(Span::ZERO) };
             vec![Claim {
                 property: property_name::EXCLUSIVE_EFFECT,
@@ -295,7 +286,7 @@ mod tests {
     /// not serialise them.
     #[test]
     fn no_lock_orders_updates_that_are_committed_late() {
-        let claims = |_: &fencepost_model::ClaimContext<'_>| {
+        let claims = |_: &ClaimContext<'_>| {
             vec![Claim { property: property_name::NO_LOST_UPDATE, alternatives: vec![vec![]] }]
         };
         let rests_on = |commit, gate| {

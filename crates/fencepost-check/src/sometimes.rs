@@ -37,8 +37,10 @@ const WORDS: [&str; 9] = [
 
 #[derive(Debug, Default)]
 pub(crate) struct MetConditions {
+    /// A bit for each [`Condition`] that has occurred.
     words: u16,
-    was_led: bool,
+    /// Whether a replicated log has elected a leader yet.
+    elected: bool,
     fired: Vec<FaultId>,
 }
 
@@ -57,8 +59,8 @@ impl MetConditions {
             }
             EventKind::Store(StoreEvent::Promoted { .. }) => self.see(Condition::Failover),
             // The first election is not a failover.
-            EventKind::Store(StoreEvent::Log { change: LogChange::Elected { .. }, .. }) if !self.was_led => {
-                self.was_led = true;
+            EventKind::Store(StoreEvent::Log { change: LogChange::Elected { .. }, .. }) if !self.elected => {
+                self.elected = true;
             }
             EventKind::Store(StoreEvent::Log { change: LogChange::Elected { .. }, .. }) => {
                 self.see(Condition::Failover);
@@ -136,35 +138,31 @@ mod tests {
     use crate::history_builder::HistoryBuilder;
     use fencepost_model::{BeliefEnd, Call, EndReason, FaultId, Outcome, WorldEvent};
 
-    fn seen(story: HistoryBuilder) -> Vec<String> {
-        story.judged().judgement.seen
+    fn seen(history: HistoryBuilder) -> Vec<String> {
+        history.judged().judgement.seen
     }
 
     #[test]
-    fn a_lonely_tenure_shows_nothing() {
-        let story = HistoryBuilder::new().at("1s").asks("a1").granted("a1").believes("a1").writes("a1", 0);
-        let story = story.stops_believing("a1", BeliefEnd::Released).gone("a1", EndReason::Released);
-        assert_eq!(seen(story.granted("a2")), [""; 0], "the same owner takes it again");
+    fn a_single_owner_meets_no_condition() {
+        let history = HistoryBuilder::new().at("1s").asks("a1").granted("a1").believes("a1").writes("a1", 0);
+        let history = history.stops_believing("a1", BeliefEnd::Released).gone("a1", EndReason::Released);
+        assert_eq!(seen(history.granted("a2")), [""; 0], "the same owner takes it again");
     }
 
     #[test]
-    fn contention_is_two_who_ask_or_one_who_asks_for_what_is_taken() {
+    fn contention_needs_another_waiter_or_holder() {
         assert_eq!(seen(HistoryBuilder::new().asks("a1").asks("b1")), ["contention"]);
-        assert_eq!(seen(HistoryBuilder::new().asks("a1").turned_away("a1").asks("b1")), [""; 0]);
+        assert_eq!(seen(HistoryBuilder::new().asks("a1").refused("a1").asks("b1")), [""; 0]);
         assert_eq!(seen(HistoryBuilder::new().granted("a1").asks("b1")), ["contention"]);
         assert_eq!(seen(HistoryBuilder::new().believes("a1").asks("b1")), ["contention"]);
-        assert_eq!(
-            seen(HistoryBuilder::new().granted("a1").asks("a2")),
-            [""; 0],
-            "its own tenure is no rival"
-        );
+        assert_eq!(seen(HistoryBuilder::new().granted("a1").asks("a2")), [""; 0], "the same owner");
     }
 
     #[test]
     fn every_other_word_has_its_event() {
         let start = || HistoryBuilder::new().believes("a1").granted("a1");
         let fired = WorldEvent::Fired { fault: FaultId(1), target: "c1".into(), lasts: Default::default() };
-        for (story, word) in [
+        for (history, word) in [
             (start().believes("b1"), "hand-over"),
             (start().promise_ends("a1"), "lease-expiry"),
             (start().gone("a1", EndReason::Expired), "lease-expiry"),
@@ -178,14 +176,14 @@ mod tests {
             (start().promoted("n2"), "failover"),
             (start().rules(|rules| rules.fault_names = vec!["kill", "pause"]).world(fired), "fired:pause"),
         ] {
-            assert_eq!(seen(story), [word]);
+            assert_eq!(seen(history), [word]);
         }
     }
 
     #[test]
     fn words_are_sorted() {
-        let story =
+        let history =
             HistoryBuilder::new().asks("a1").asks("b1").granted("a1").promise_ends("a1").granted("b1");
-        assert_eq!(seen(story), ["contention", "hand-over", "lease-expiry"]);
+        assert_eq!(seen(history), ["contention", "hand-over", "lease-expiry"]);
     }
 }

@@ -64,7 +64,7 @@ pub(crate) struct ExceededAssumption {
     by: ExcessCause,
 }
 
-/// The cause of a measured value, for the report.
+/// The owner, machine or message that the report blames for exceeding an assumption.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ExcessCause {
     Nobody,
@@ -169,7 +169,7 @@ impl<'a> Scope<'a> {
             let (sharers, limit) = (sharers_of_reserve(bound, alternative), bound.limit);
             let (assumption, Measure { amount, by }) = match sharers.len() {
                 0 | 1 => (bound.assumption, self.measure(bound.assumption)),
-                _ => self.added(&sharers),
+                _ => self.largest_sum(&sharers),
             };
             // A sum is reported only under the assumption that contributed most.
             let is_excess = assumption == bound.assumption && exceeds(amount, limit);
@@ -179,13 +179,13 @@ impl<'a> Scope<'a> {
 
     fn measure(&self, assumption: Assumption) -> Measure {
         match assumption {
-            Assumption::BoundedPause => self.worst(owner::stopped),
-            Assumption::OwnerObeysDeadline => self.all(owner::disobeyed),
-            Assumption::MonotonicCountsSuspension => self.worst(owner::suspended),
-            Assumption::RenewalsGetThrough => self.worst(owner::unanswered),
-            Assumption::WorkWithinLease => self.worst(owner::worked),
-            Assumption::BoundedDelay => self.worst(link::longest_flight),
-            Assumption::NoLossOrDuplicate => self.all(link::doubled),
+            Assumption::BoundedPause => self.longest(owner::pause_past_deadline),
+            Assumption::OwnerObeysDeadline => self.total(owner::deadline_overruns),
+            Assumption::MonotonicCountsSuspension => self.longest(owner::suspended),
+            Assumption::RenewalsGetThrough => self.longest(owner::longest_silence),
+            Assumption::WorkWithinLease => self.longest(owner::hold_time),
+            Assumption::BoundedDelay => self.longest(link::longest_delay),
+            Assumption::NoLossOrDuplicate => self.total(link::duplicates),
             Assumption::BoundedDrift => clock::drift(self),
             Assumption::BoundedSkew => clock::skew(self),
             Assumption::NoWallStep => clock::steps(self),
@@ -199,19 +199,20 @@ impl<'a> Scope<'a> {
             Assumption::ResourceChecksTokens => {
                 Measure { amount: Quantity::Times(1), by: ExcessCause::Resource }
             }
-            Assumption::OwnerCommitsBeforeRelease => self.all(owner::committed_late),
-            Assumption::OwnerRecords => self.all(owner::left_unrecorded),
+            Assumption::OwnerCommitsBeforeRelease => self.total(owner::committed_late),
+            Assumption::OwnerRecords => self.total(owner::left_unrecorded),
         }
     }
 
-    fn worst(&self, of: fn(&Scope<'_>, TenureId) -> Option<(Span, ExcessCause)>) -> Measure {
+    /// The longest time that `of` measures for any tenure involved in the violation.
+    fn longest(&self, of: fn(&Scope<'_>, TenureId) -> Option<(Span, ExcessCause)>) -> Measure {
         let measured = self.tenures.iter().filter_map(|tenure| of(self, *tenure));
         let (span, by) = measured.max_by_key(|(span, _)| *span).unwrap_or((Span::ZERO, ExcessCause::Nobody));
         Measure { amount: Quantity::Span(span), by }
     }
 
     /// Sums `of` over the tenures involved in the violation. Reports the cause of the first non-zero count.
-    fn all(&self, of: impl Fn(&Scope<'_>, TenureId) -> Option<(u64, ExcessCause)>) -> Measure {
+    fn total(&self, of: impl Fn(&Scope<'_>, TenureId) -> Option<(u64, ExcessCause)>) -> Measure {
         let measured = self.tenures.iter().filter_map(|tenure| of(self, *tenure));
         let none = (0, ExcessCause::Nobody);
         let (times, by) = measured.filter(|(times, _)| *times > 0).fold(none, |(sum, first), (times, by)| {
@@ -220,14 +221,15 @@ impl<'a> Scope<'a> {
         Measure { amount: Quantity::Times(times), by }
     }
 
-    /// Adds up the measured times of `sharers` for each tenure. Returns the assumption that contributed most
-    /// to the largest sum, and that sum.
-    fn added(&self, sharers: &[Assumption]) -> (Assumption, Measure) {
+    /// Adds up, for each tenure, the times measured for assumptions that share one safety margin. Returns the
+    /// largest sum, and the assumption that contributed most to it.
+    fn largest_sum(&self, sharers: &[Assumption]) -> (Assumption, Measure) {
         let mut worst = (sharers[0], Measure { amount: Quantity::Span(Span::ZERO), by: ExcessCause::Nobody });
         for tenure in &self.tenures {
             let (mut sum, mut largest) = (Span::ZERO, (Span::ZERO, sharers[0], ExcessCause::Nobody));
             for sharer in sharers {
-                let (span, by) = part(*sharer)(self, *tenure).unwrap_or((Span::ZERO, ExcessCause::Nobody));
+                let (span, by) =
+                    reserve_measure(*sharer)(self, *tenure).unwrap_or((Span::ZERO, ExcessCause::Nobody));
                 sum += span;
                 if span > largest.0 {
                     largest = (span, *sharer, by);
@@ -241,27 +243,27 @@ impl<'a> Scope<'a> {
     }
 }
 
-type OfTenure = fn(&Scope<'_>, TenureId) -> Option<(Span, ExcessCause)>;
+type TenureMeasure = fn(&Scope<'_>, TenureId) -> Option<(Span, ExcessCause)>;
 
 /// The assumptions that share the safety margin before a deadline, each with the function that measures it.
-const RESERVE_MEASURES: [(Assumption, OfTenure); 3] = [
-    (Assumption::BoundedPause, owner::stopped),
-    (Assumption::BoundedDelay, link::longest_flight),
+const RESERVE_MEASURES: [(Assumption, TenureMeasure); 3] = [
+    (Assumption::BoundedPause, owner::pause_past_deadline),
+    (Assumption::BoundedDelay, link::longest_delay),
     (Assumption::MonotonicCountsSuspension, owner::suspended_before_deadline),
 ];
 
-fn part(of: Assumption) -> OfTenure {
+fn reserve_measure(of: Assumption) -> TenureMeasure {
     let known = RESERVE_MEASURES.iter().find(|(assumption, _)| *assumption == of);
-    known.map_or(owner::stopped, |(_, measure)| *measure)
+    known.map_or(owner::pause_past_deadline, |(_, measure)| *measure)
 }
 
 /// The assumptions in `alternative` that share a safety margin with `bound`, including its own.
 fn sharers_of_reserve(bound: &Bound, alternative: &Alternative) -> Vec<Assumption> {
-    let draws = |assumption| RESERVE_MEASURES.iter().any(|(on, _)| *on == assumption);
-    if !draws(bound.assumption) {
+    let uses_reserve = |assumption| RESERVE_MEASURES.iter().any(|(on, _)| *on == assumption);
+    if !uses_reserve(bound.assumption) {
         return Vec::new();
     }
-    let shares = |other: &&Bound| draws(other.assumption) && other.limit == bound.limit;
+    let shares = |other: &&Bound| uses_reserve(other.assumption) && other.limit == bound.limit;
     alternative.iter().filter(shares).map(|other| other.assumption).collect()
 }
 

@@ -21,7 +21,7 @@ pub(super) fn restarts_with_loss(scope: &Scope<'_>) -> Measure {
 /// Sums `of` over the nodes that granted each tenure. The last node with a non-zero count is reported as the
 /// cause.
 pub(super) fn incidents(scope: &Scope<'_>, of: fn(&NodeIncidents) -> u32) -> Measure {
-    scope.all(|scope, id| {
+    scope.total(|scope, id| {
         let promises = &scope.state.tenure(id)?.promises;
         let by = promises.iter().filter(|promise| of(&promise.details) > 0).last()?;
         Some((promises.iter().map(|it| u64::from(of(&it.details))).sum(), ExcessCause::Process(by.node)))

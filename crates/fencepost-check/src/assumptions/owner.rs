@@ -4,7 +4,7 @@ use super::{ExcessCause, Scope};
 use crate::Tenure;
 use fencepost_model::{Instant, Span, TenureId};
 
-pub(super) fn stopped(scope: &Scope<'_>, tenure: TenureId) -> Option<(Span, ExcessCause)> {
+pub(super) fn pause_past_deadline(scope: &Scope<'_>, tenure: TenureId) -> Option<(Span, ExcessCause)> {
     let owner = scope.state.tenure(tenure)?.owner();
     let process = scope.state.process_of(owner)?;
     Some((scope.state.longest_pause_past_deadline(tenure), ExcessCause::Process(process)))
@@ -12,7 +12,7 @@ pub(super) fn stopped(scope: &Scope<'_>, tenure: TenureId) -> Option<(Span, Exce
 
 /// Counts the operations sent after the deadline. Adds one if the workload ignores deadlines and the owner
 /// kept running past its deadline, still thinking that it held the lock.
-pub(super) fn disobeyed(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCause)> {
+pub(super) fn deadline_overruns(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCause)> {
     let tenure = scope.state.tenure(id)?;
     let outlived = !scope.state.rules().obeys_deadline && ran_past_deadline(scope, id).is_some();
     Some((u64::from(tenure.sent_late) + u64::from(outlived), ExcessCause::Owner(tenure.owner())))
@@ -60,7 +60,7 @@ pub(super) fn suspended(scope: &Scope<'_>, id: TenureId) -> Option<(Span, Excess
 }
 
 /// The time for which the owner's machine was suspended between the start of the lease and the deadline.
-/// Later suspensions are left out, because [`stopped`] already counts them.
+/// Later suspensions are left out, because [`pause_past_deadline`] already counts them.
 pub(super) fn suspended_before_deadline(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
     let tenure = scope.state.tenure(id)?;
     let belief = &tenure.belief;
@@ -75,7 +75,7 @@ pub(super) fn suspended_before_deadline(scope: &Scope<'_>, id: TenureId) -> Opti
 
 /// The longest time that the holder went without an answer from the store. Answers count when they are sent;
 /// their travel time falls under bounded delay.
-pub(super) fn unanswered(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
+pub(super) fn longest_silence(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
     let tenure = scope.state.tenure(id)?;
     let attempt = scope.state.attempt(tenure.attempt)?;
     let still_waiting = end_of_belief(scope, id)?.since(attempt.heard);
@@ -84,7 +84,7 @@ pub(super) fn unanswered(scope: &Scope<'_>, id: TenureId) -> Option<(Span, Exces
 
 /// The time for which the owner thought it held the lock. Messages still in flight after that fall under
 /// bounded delay.
-pub(super) fn worked(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
+pub(super) fn hold_time(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
     let tenure = scope.state.tenure(id)?;
     let lasted = end_of_belief(scope, id)?.since(tenure.belief.since?);
     Some((lasted, ExcessCause::Owner(tenure.owner())))

@@ -1,14 +1,14 @@
 //! Writes a history as Jepsen stores it.
 
-use super::{ACQUIRE, CallWords, GRANTED, Line, LineContent, name};
+use super::{ACQUIRE, CallNames, GRANTED, Line, LineContent, name};
 use fencepost_model::Cast;
 use std::collections::BTreeMap;
 
 pub(super) fn write(cast: &Cast, lines: &[Line]) -> String {
     let (mut text, mut processes, mut numbers) = (String::new(), BTreeMap::new(), 0_u64..);
     for (index, line) in lines.iter().enumerate() {
-        let mut of_owner = |kind, call: CallWords| {
-            let process = processes.entry(line.who).or_insert_with(|| numbers.next().expect("it has no end"));
+        let mut of_owner = |kind, call: CallNames| {
+            let process = processes.entry(line.who).or_insert_with(|| numbers.next().expect("endless range"));
             (
                 process.to_string(),
                 kind,

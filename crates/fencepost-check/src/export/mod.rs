@@ -50,11 +50,11 @@ struct Line {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum LineContent {
-    Asks(CallWords),
-    Done(CallWords),
-    Refused(CallWords),
-    Unknown(CallWords),
-    /// An event that is no call: who observed it, and its name.
+    Asks(CallNames),
+    Done(CallNames),
+    Refused(CallNames),
+    Unknown(CallNames),
+    /// An event other than a call. Holds the observer, such as `service`, and the name of the event.
     Observed(&'static str, &'static str),
 }
 
@@ -63,13 +63,13 @@ const ENDED: LineContent = LineContent::Observed("service", "ended");
 
 /// The names of a call: in EDN, and in JSON Lines when it begins and when it succeeds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct CallWords {
+struct CallNames {
     name: &'static str,
     begun: &'static str,
     done: &'static str,
 }
 
-const ACQUIRE: CallWords = CallWords { name: "acquire", begun: "acquiring", done: "acquired" };
+const ACQUIRE: CallNames = CallNames { name: "acquire", begun: "acquiring", done: "acquired" };
 
 fn who(tag: OpTag) -> OwnerIncarnation {
     (tag.owner, tag.incarnation)
@@ -79,7 +79,7 @@ fn lines_of(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event]) -> Vec<Line>
     let mut lines = Vec::new();
     let known = TenureFacts::of(cast, rules, events);
     let mut state = LockState::new(cast.clone(), rules.clone());
-    let mut open: BTreeMap<OwnerIncarnation, (OpTag, CallWords, LockId)> = BTreeMap::new();
+    let mut open: BTreeMap<OwnerIncarnation, (OpTag, CallNames, LockId)> = BTreeMap::new();
     for event in events {
         state.take(event);
         if let EventKind::Client(ClientEvent::Invoked { tag, .. }) = &event.kind
@@ -128,16 +128,16 @@ fn lines_of(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event]) -> Vec<Line>
 }
 
 /// `None` for calls that are not exported: status calls, and the nested calls of a re-entrant lock.
-fn words(call: Call) -> Option<CallWords> {
+fn words(call: Call) -> Option<CallNames> {
     match call {
         Call::Acquire => Some(ACQUIRE),
-        Call::Extend => Some(CallWords { name: "extend", begun: "extending", done: "extended" }),
-        Call::Release => Some(CallWords { name: "release", begun: "releasing", done: "released" }),
+        Call::Extend => Some(CallNames { name: "extend", begun: "extending", done: "extended" }),
+        Call::Release => Some(CallNames { name: "release", begun: "releasing", done: "released" }),
         Call::Status | Call::Enter | Call::Leave => None,
     }
 }
 
-fn ended(call: CallWords, outcome: &Outcome) -> LineContent {
+fn ended(call: CallNames, outcome: &Outcome) -> LineContent {
     match outcome {
         Outcome::Granted { .. } | Outcome::Extended { .. } | Outcome::Released => LineContent::Done(call),
         Outcome::Unknown => LineContent::Unknown(call),
@@ -152,14 +152,14 @@ struct TenureFacts {
     of: BTreeMap<OpTag, TenureId>,
     tokens: BTreeMap<OpTag, u64>,
     /// The token that the service issued for each tenure.
-    minted: BTreeMap<TenureId, u64>,
+    issued_tokens: BTreeMap<TenureId, u64>,
 }
 
 impl TenureFacts {
     fn of(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event]) -> TenureFacts {
         let mut state = LockState::new(cast.clone(), rules.clone());
-        let (mut of, mut tokens, mut minted) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        let mut promised_to_nobody = BTreeSet::new();
+        let (mut of, mut tokens, mut issued_tokens) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
+        let mut never_received = BTreeSet::new();
         for event in events {
             state.take(event);
             match &event.kind {
@@ -172,17 +172,17 @@ impl TenureFacts {
                     ..
                 }) => drop(tokens.insert(*tag, token.0)),
                 EventKind::Tenure(TenureEvent::Granted { tenure, token: Some(token), .. }) => {
-                    minted.entry(*tenure).or_insert(token.0);
+                    issued_tokens.entry(*tenure).or_insert(token.0);
                 }
                 EventKind::Tenure(TenureEvent::Gone { tenure, reason: EndReason::NeverPromised, .. }) => {
-                    promised_to_nobody.insert(*tenure);
+                    never_received.insert(*tenure);
                 }
                 _ => {}
             }
         }
         // Leave out tokens that nobody received, because they may be issued again.
-        minted.retain(|tenure, _| !promised_to_nobody.contains(tenure));
-        TenureFacts { state, of, tokens, minted }
+        issued_tokens.retain(|tenure, _| !never_received.contains(tenure));
+        TenureFacts { state, of, tokens, issued_tokens }
     }
 
     fn call(&self, event: &Event, tag: OpTag, lock: LockId, what: LineContent) -> Line {
@@ -210,7 +210,7 @@ impl TenureFacts {
         }
         let token = match &event.kind {
             EventKind::Resource(ResourceEvent::Decided { token, .. }) => token.map(|token| token.0),
-            _ => self.minted.get(&id).copied().filter(|_| what == GRANTED),
+            _ => self.issued_tokens.get(&id).copied().filter(|_| what == GRANTED),
         };
         let (who, shared) = (who(tenure.attempt), tenure.mode == Mode::Shared);
         let is_refused =

@@ -1,14 +1,25 @@
 //! The calls of owners, and their replies.
 
 use super::HistoryBuilder;
-use fencepost_model::{Call, ClientEvent, OpTag, Outcome, Refusal};
+use fencepost_model::{BeliefEnd, Call, ClientEvent, OpTag, Outcome, Refusal};
 
 impl HistoryBuilder {
     pub fn asks(self, tenure: &str) -> HistoryBuilder {
         self.invokes(tenure, Call::Acquire)
     }
 
-    pub fn turned_away(self, tenure: &str) -> HistoryBuilder {
+    /// The tenure's acquire returns "granted".
+    pub fn acquired(self, tenure: &str) -> HistoryBuilder {
+        self.returns(tenure, Call::Acquire, Outcome::Granted { deadline: None, token: None })
+    }
+
+    /// The tenure's owner calls release, and so stops thinking that it holds the lock.
+    pub fn releases(self, tenure: &str) -> HistoryBuilder {
+        self.invokes(tenure, Call::Release).stops_believing(tenure, BeliefEnd::Released)
+    }
+
+    /// The tenure's acquire returns "held by somebody else".
+    pub fn refused(self, tenure: &str) -> HistoryBuilder {
         self.returns(tenure, Call::Acquire, Outcome::Refused { reason: Refusal::Held })
     }
 
@@ -24,12 +35,12 @@ impl HistoryBuilder {
     }
 
     /// An owner asks for the lock's status without holding it. `a7` means operation 7 of owner `a`.
-    pub fn looks(self, operation: &str) -> HistoryBuilder {
+    pub fn asks_status(self, operation: &str) -> HistoryBuilder {
         let tag = self.tag(operation);
         self.call_begins(tag, Call::Status)
     }
 
-    pub fn saw(self, operation: &str, outcome: Outcome) -> HistoryBuilder {
+    pub fn status_returns(self, operation: &str, outcome: Outcome) -> HistoryBuilder {
         let tag = self.tag(operation);
         self.call_ends(tag, Call::Status, outcome)
     }

@@ -25,7 +25,7 @@ impl JudgedHistory {
     pub fn violation(&self, property: &str) -> &Violation {
         match self.violations(property) {
             [violation] => violation,
-            other => panic!("not one violation of {property} but {other:#?}"),
+            other => panic!("expected one violation of {property}, found {other:#?}"),
         }
     }
 

@@ -95,8 +95,8 @@ impl ContentionMeter {
         }
         match state.changes().touched {
             ChangedLocks::Nothing => {}
-            ChangedLocks::One(lock) => self.look_at(lock, state, state.now()),
-            ChangedLocks::All => state.locks().for_each(|lock| self.look_at(lock, state, state.now())),
+            ChangedLocks::One(lock) => self.update_lock(lock, state, state.now()),
+            ChangedLocks::All => state.locks().for_each(|lock| self.update_lock(lock, state, state.now())),
         }
     }
 
@@ -143,7 +143,7 @@ impl ContentionMeter {
         }
     }
 
-    fn look_at(&mut self, lock: LockId, state: &LockState, now: Instant) {
+    fn update_lock(&mut self, lock: LockId, state: &LockState, now: Instant) {
         self.blocked.resize(self.blocked.len().max(lock.index() + 1), (None, 0));
         let (since, total) = &mut self.blocked[lock.index()];
         *total += since.take().map_or(0, |since| micros(since, now));
@@ -155,7 +155,7 @@ impl ContentionMeter {
     }
 
     pub fn close(mut self, state: &LockState, until: Instant) -> ContentionMetrics {
-        state.locks().for_each(|lock| self.look_at(lock, state, until));
+        state.locks().for_each(|lock| self.update_lock(lock, state, until));
         self.holds.iter().for_each(|hold| hold.lasted_until(until, &mut self.metrics));
         ContentionMetrics { observed: micros(self.ready.unwrap_or(Instant::START), until), ..self.metrics }
     }
@@ -171,15 +171,13 @@ impl Hold {
 #[cfg(test)]
 mod tests {
     use crate::history_builder::HistoryBuilder;
-    use fencepost_model::{BeliefEnd, Call, Outcome};
+    use fencepost_model::BeliefEnd;
 
     #[test]
     fn one_holder_and_two_waiters() {
-        let granted = Outcome::Granted { deadline: None, token: None };
-        let story =
-            HistoryBuilder::new().asks("a1").at("2ms").granted("a1").returns("a1", Call::Acquire, granted);
-        let story = story.believes("a1").asks("b1").asks("c1").at("5ms").extended("a1").turned_away("b1");
-        let it = story.at("9ms").stops_believing("a1", BeliefEnd::Lost).at("20ms").measured().contention;
+        let history = HistoryBuilder::new().asks("a1").at("2ms").granted("a1").acquired("a1");
+        let history = history.believes("a1").asks("b1").asks("c1").at("5ms").extended("a1").refused("b1");
+        let it = history.at("9ms").stops_believing("a1", BeliefEnd::Lost).at("20ms").measured().contention;
         assert_eq!(
             (it.waits.sum, it.holds.sum, it.timeouts, it.renewals, it.losses),
             (2_000, 7_000, 1, 1, 1)

@@ -41,7 +41,7 @@ impl Histogram {
         })
     }
 
-    /// `None` if there are no values.
+    /// The mean, rounded; `None` if there are no values.
     pub fn mean(&self) -> Option<u64> {
         (self.sum + self.count / 2).checked_div(self.count)
     }

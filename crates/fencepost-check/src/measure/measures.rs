@@ -67,9 +67,9 @@ pub struct Recovery {
 pub enum Death {
     /// The process was killed. Its machine stayed up and closed its connections.
     Kill,
-    /// Its machine lost power, and its peers saw only silence.
+    /// The process's machine lost power, and its peers saw only silence.
     PowerCut,
-    /// It was killed and started again at once.
+    /// The process was killed and started again at once.
     Restart,
 }
 
@@ -86,11 +86,11 @@ pub enum Bereft {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct TimeShares {
-    /// Some owner thought it held the lock.
+    /// The time for which some owner thought it held the lock.
     pub held_us: u64,
-    /// No owner thought it held the lock, and nobody asked for it.
+    /// The time for which nobody held the lock or asked for it.
     pub free_us: u64,
-    /// No owner thought it held the lock, although somebody asked for it.
+    /// The time for which somebody asked for the lock, but nobody held it.
     pub blocked_us: u64,
 }
 
@@ -105,7 +105,7 @@ pub struct Window {
     /// The target of the fault, as the run resolved it.
     pub target: String,
     pub from_us: u64,
-    /// Equal to `from_us` for an instantaneous fault.
+    /// When the fault ended. Equal to `from_us` for an instantaneous fault.
     pub until_us: u64,
 }
 

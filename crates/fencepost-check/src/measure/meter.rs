@@ -18,7 +18,7 @@ pub struct Meter {
     measures: Measures,
     /// For each lock, when release was called while somebody was waiting.
     released: Vec<Option<Instant>>,
-    /// For each owner, when it began the work that optimistic concurrency makes it repeat.
+    /// For each owner that is retrying after an optimistic conflict: when its first attempt began.
     repeating_since: Vec<Option<Instant>>,
     durations: StateDurations,
     grants: Overlaps,
@@ -108,7 +108,7 @@ impl Meter {
                     at_us: state.now().0 / 1_000,
                     took_us: state.now().since(invoked).0 / 1_000,
                     owner: tag.owner.0,
-                    under_fault: self.windows.met_since(invoked),
+                    under_fault: self.windows.was_active_since(invoked),
                 });
             }
             Outcome::Refused { reason: Refusal::TimedOut | Refusal::Cancelled } => measures.gave_up += 1,
@@ -117,7 +117,8 @@ impl Meter {
         }
     }
 
-    /// Takes back the grant of an attempt whose write was refused. Its time counts as waiting for the next one.
+    /// Stops counting an optimistic attempt as a grant, because its write was refused. Its duration is added
+    /// to the waiting time of the retry.
     fn lost_conflict(&mut self, tag: OpTag, state: &LockState) {
         let is_current = state.attempt(tag).is_some_and(|attempt| attempt.release_called.is_none());
         let (grants, since) = (&mut self.measures.grants, &mut self.repeating_since[tag.owner.index()]);

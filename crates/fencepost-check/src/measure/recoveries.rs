@@ -14,25 +14,25 @@ use fencepost_model::{
 #[derive(Debug, Default)]
 pub struct RecoveryTracker {
     /// The machine that has just lost power. The death of its process is the next event.
-    powerless: Option<MachineId>,
-    open: Vec<Open>,
-    done: Vec<Recovery>,
+    lost_power: Option<MachineId>,
+    open: Vec<PendingRecovery>,
+    recoveries: Vec<Recovery>,
 }
 
 #[derive(Debug)]
-struct Open {
+struct PendingRecovery {
     process: ProcessId,
     /// The locks that a dead client held; `None` for a dead server, which affects all locks.
     locks: Option<Vec<LockId>>,
-    /// The index of this crash's record in `RecoveryTracker::done`.
-    place: usize,
+    /// The index of this crash's record in `RecoveryTracker::recoveries`.
+    index: usize,
 }
 
 impl RecoveryTracker {
     /// Processes an event before it is applied to `state`, while a dying owner still counts as a holder.
     pub fn before(&mut self, event: &Event, state: &LockState) {
         match event.kind {
-            EventKind::World(WorldEvent::PowerLost { machine }) => self.powerless = Some(machine),
+            EventKind::World(WorldEvent::PowerLost { machine }) => self.lost_power = Some(machine),
             EventKind::World(WorldEvent::Killed { process }) => self.died(process, event.at, state),
             EventKind::World(WorldEvent::Started { process, .. }) => self.started(process, event.at),
             _ => {}
@@ -41,25 +41,25 @@ impl RecoveryTracker {
 
     fn died(&mut self, process: ProcessId, at: Instant, state: &LockState) {
         let Some(entry) = state.cast().processes.get(process.index()) else { return };
-        let powerless = self.powerless.take() == Some(entry.machine);
+        let lost_power = self.lost_power.take() == Some(entry.machine);
         let (of, locks) = match entry.role {
             ProcessRole::Server => (Bereft::Server, None),
-            ProcessRole::Client => match believed_in(process, state) {
+            ProcessRole::Client => match locks_held_by(process, state) {
                 locks if locks.is_empty() => return,
                 locks => (Bereft::Holder, Some(locks)),
             },
             ProcessRole::Resource | ProcessRole::Probe => return,
         };
-        let death = if powerless { Death::PowerCut } else { Death::Kill };
-        self.open.push(Open { process, locks, place: self.done.len() });
-        self.done.push(Recovery { at_us: at.0 / 1_000, death, of, took_us: None });
+        let death = if lost_power { Death::PowerCut } else { Death::Kill };
+        self.open.push(PendingRecovery { process, locks, index: self.recoveries.len() });
+        self.recoveries.push(Recovery { at_us: at.0 / 1_000, death, of, took_us: None });
     }
 
     /// Classifies a death as a restart if the process starts again at the same instant.
     fn started(&mut self, process: ProcessId, at: Instant) {
-        let places = self.open.iter().filter(|open| open.process == process).map(|open| open.place);
-        for place in places {
-            let recovery = &mut self.done[place];
+        let indexes = self.open.iter().filter(|open| open.process == process).map(|open| open.index);
+        for index in indexes {
+            let recovery = &mut self.recoveries[index];
             if recovery.at_us == at.0 / 1_000 && recovery.death == Death::Kill {
                 recovery.death = Death::Restart;
             }
@@ -69,11 +69,11 @@ impl RecoveryTracker {
     pub fn began(&mut self, tenure: TenureId, state: &LockState) {
         let Some(lock) = state.tenure(tenure).map(|tenure| tenure.lock) else { return };
         let now = state.now().0 / 1_000;
-        let done = &mut self.done;
+        let recoveries = &mut self.recoveries;
         self.open.retain(|open| {
             let concerned = open.locks.as_ref().is_none_or(|locks| locks.contains(&lock));
             if concerned {
-                let recovery = &mut done[open.place];
+                let recovery = &mut recoveries[open.index];
                 recovery.took_us = Some(now - recovery.at_us);
             }
             !concerned
@@ -86,11 +86,11 @@ impl RecoveryTracker {
     }
 
     pub fn close(self) -> Vec<Recovery> {
-        self.done
+        self.recoveries
     }
 }
 
-fn believed_in(process: ProcessId, state: &LockState) -> Vec<LockId> {
+fn locks_held_by(process: ProcessId, state: &LockState) -> Vec<LockId> {
     let theirs = |owner: OwnerId| state.process_of(owner) == Some(process);
     state.locks().filter(|lock| state.holders(*lock).any(theirs)).collect()
 }

@@ -6,46 +6,46 @@ use crate::state::ChangedLocks;
 use fencepost_model::{Instant, LockId};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Spent {
+enum Occupancy {
     Held,
     Free,
     Blocked,
 }
 
-impl Spent {
-    fn of(lock: LockId, state: &LockState) -> Spent {
+impl Occupancy {
+    fn of(lock: LockId, state: &LockState) -> Occupancy {
         if !state.believed(lock).is_empty() {
-            Spent::Held
+            Occupancy::Held
         } else if state.is_asked(lock) {
-            Spent::Blocked
+            Occupancy::Blocked
         } else {
-            Spent::Free
+            Occupancy::Free
         }
     }
 }
 
 #[derive(Debug)]
 pub struct StateDurations {
-    locks: Vec<(Spent, Instant)>,
+    locks: Vec<(Occupancy, Instant)>,
     spent: TimeShares,
 }
 
 impl StateDurations {
     pub fn new(locks: usize) -> StateDurations {
-        StateDurations { locks: vec![(Spent::Free, Instant::START); locks], spent: TimeShares::default() }
+        StateDurations { locks: vec![(Occupancy::Free, Instant::START); locks], spent: TimeShares::default() }
     }
 
     pub fn note(&mut self, state: &LockState) {
         match state.changes().touched {
             ChangedLocks::Nothing => {}
-            ChangedLocks::One(lock) => self.look_at(lock, state),
-            ChangedLocks::All => state.locks().for_each(|lock| self.look_at(lock, state)),
+            ChangedLocks::One(lock) => self.update_lock(lock, state),
+            ChangedLocks::All => state.locks().for_each(|lock| self.update_lock(lock, state)),
         }
     }
 
-    fn look_at(&mut self, lock: LockId, state: &LockState) {
+    fn update_lock(&mut self, lock: LockId, state: &LockState) {
         let Some((spent, since)) = self.locks.get_mut(lock.index()) else { return };
-        let now = Spent::of(lock, state);
+        let now = Occupancy::of(lock, state);
         if now != *spent {
             let was = std::mem::replace(spent, now);
             let from = std::mem::replace(since, state.now());
@@ -62,14 +62,14 @@ impl StateDurations {
 }
 
 impl TimeShares {
-    fn add(&mut self, spent: Spent, from: Instant, until: Instant) {
+    fn add(&mut self, spent: Occupancy, from: Instant, until: Instant) {
         // Round to microseconds before subtracting, so that held, free and blocked time add up exactly to the
         // total.
         let micros = until.0 / 1_000 - from.0 / 1_000;
         match spent {
-            Spent::Held => self.held_us += micros,
-            Spent::Free => self.free_us += micros,
-            Spent::Blocked => self.blocked_us += micros,
+            Occupancy::Held => self.held_us += micros,
+            Occupancy::Free => self.free_us += micros,
+            Occupancy::Blocked => self.blocked_us += micros,
         }
     }
 }

@@ -12,21 +12,21 @@ use fencepost_model::{
 /// instantaneous fault, such as a clock jump, has no duration.
 #[derive(Debug, Default)]
 pub struct FaultWindows {
-    finished: Vec<Window>,
-    open: Vec<Open>,
-    /// When a fault last ended.
+    windows: Vec<Window>,
+    open: Vec<ActiveFault>,
+    /// When a fault last ended; `None` if none has.
     last: Option<Instant>,
 }
 
 #[derive(Debug)]
-struct Open {
-    /// The index of this fault's window in `FaultWindows::finished`.
-    place: usize,
-    ends: Ends,
+struct ActiveFault {
+    /// The index of this fault's window in `FaultWindows::windows`.
+    index: usize,
+    ends: EndsWhen,
 }
 
 #[derive(Debug, PartialEq, Eq)]
-enum Ends {
+enum EndsWhen {
     Healed(FaultId),
     Started(ProcessId),
     Recovered(ProcessId),
@@ -37,16 +37,16 @@ impl FaultWindows {
     pub fn note(&mut self, event: &Event, state: &LockState, recoveries: &RecoveryTracker) {
         match &event.kind {
             EventKind::World(WorldEvent::Fired { fault, target, .. }) => self.fired(*fault, target, state),
-            EventKind::World(WorldEvent::Healed { fault }) => self.end(event.at, &Ends::Healed(*fault)),
+            EventKind::World(WorldEvent::Healed { fault }) => self.end(event.at, &EndsWhen::Healed(*fault)),
             EventKind::World(WorldEvent::Started { process, .. }) => {
-                self.end(event.at, &Ends::Started(*process));
+                self.end(event.at, &EndsWhen::Started(*process));
             }
             _ => {}
         }
         // Do not end a crash's fault period on a machine or fault event. The process's death is reported
         // after the fault, so only a later event shows whether it left a lock behind.
         let recovered =
-            |open: &Open| matches!(open.ends, Ends::Recovered(process) if !recoveries.is_open(process));
+            |it: &ActiveFault| matches!(it.ends, EndsWhen::Recovered(dead) if !recoveries.is_open(dead));
         if !matches!(event.kind, EventKind::World(_)) {
             self.close_where(event.at, recovered);
         }
@@ -55,9 +55,9 @@ impl FaultWindows {
     fn fired(&mut self, fault: FaultId, target: &str, state: &LockState) {
         let word = state.rules().fault_names.get(fault.index()).copied().unwrap_or("fault");
         let at_us = state.now().0 / 1_000;
-        let place = self.finished.len();
+        let index = self.windows.len();
         let (from_us, until_us) = (at_us, at_us);
-        self.finished.push(Window {
+        self.windows.push(Window {
             fault: fault.0,
             word: word.into(),
             target: target.into(),
@@ -66,40 +66,40 @@ impl FaultWindows {
         });
         let ends = FaultKind::of(word).and_then(|kind| match kind.facts().ends {
             FaultEnd::AtOnce => None,
-            FaultEnd::Healed => Some(Ends::Healed(fault)),
+            FaultEnd::Healed => Some(EndsWhen::Healed(fault)),
             FaultEnd::Restarted => process_named(target, state).map(|(process, role)| match role {
-                ProcessRole::Client => Ends::Recovered(process),
-                _ => Ends::Started(process),
+                ProcessRole::Client => EndsWhen::Recovered(process),
+                _ => EndsWhen::Started(process),
             }),
         });
         match ends {
-            Some(ends) => self.open.push(Open { place, ends }),
+            Some(ends) => self.open.push(ActiveFault { index, ends }),
             None => self.last = Some(state.now()),
         }
     }
 
-    fn end(&mut self, at: Instant, ended: &Ends) {
+    fn end(&mut self, at: Instant, ended: &EndsWhen) {
         self.close_where(at, |open| open.ends == *ended);
     }
 
-    fn close_where(&mut self, at: Instant, over: impl Fn(&Open) -> bool) {
-        let FaultWindows { finished, open, last } = self;
+    fn close_where(&mut self, at: Instant, over: impl Fn(&ActiveFault) -> bool) {
+        let FaultWindows { windows, open, last } = self;
         open.retain(|one| {
             if over(one) {
-                finished[one.place].until_us = at.0 / 1_000;
+                windows[one.index].until_us = at.0 / 1_000;
                 *last = Some(at);
             }
             !over(one)
         });
     }
 
-    pub fn met_since(&self, since: Instant) -> bool {
+    pub fn was_active_since(&self, since: Instant) -> bool {
         !self.open.is_empty() || self.last.is_some_and(|last| last >= since)
     }
 
     pub fn close(mut self, at: Instant) -> Vec<Window> {
         self.close_where(at, |_| true);
-        self.finished
+        self.windows
     }
 }
 
@@ -108,6 +108,6 @@ fn process_named(name: &str, state: &LockState) -> Option<(ProcessId, ProcessRol
     let cast = state.cast();
     let by_name = cast.processes.iter().position(|process| *process.name == *name);
     let by_owner = || cast.owners.iter().find(|owner| *owner.name == *name).map(|owner| owner.process);
-    let id = by_name.map(|place| ProcessId(place as u32)).or_else(by_owner)?;
+    let id = by_name.map(|index| ProcessId(index as u32)).or_else(by_owner)?;
     Some((id, cast.processes[id.index()].role))
 }

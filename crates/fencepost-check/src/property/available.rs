@@ -20,15 +20,18 @@ pub struct Available {
     is_over: bool,
 }
 
-/// A period in which clients want a lock that nobody holds, as of the previous event.
+/// A period in which clients want a lock that nobody holds. Its fields describe the state after the previous
+/// event.
 #[derive(Clone, Copy)]
 struct Wait {
     began: Instant,
+    /// When the last fault ended. Only the waiting time after this counts.
     healthy_since: Instant,
     /// When the last pending acquire ended; `None` while one is pending.
     unasked_since: Option<Instant>,
     /// Whether the lock was blocked by a leftover entry that no client can remove, so that it has to expire.
     needs_expiry: bool,
+    /// The owner whose entry is still in the store; `None` if there is no entry.
     kept_for: Option<OwnerId>,
 }
 
@@ -52,10 +55,10 @@ impl Property for Available {
         }
         match (&event.kind, state.changes().touched) {
             (EventKind::World(_), _) | (_, ChangedLocks::All) => {
-                self.look_at_all(state, findings);
+                self.update_all(state, findings);
                 self.is_over = state.calm_tail_start().is_some();
             }
-            (_, ChangedLocks::One(lock)) => self.look_at(lock, state, findings),
+            (_, ChangedLocks::One(lock)) => self.update_lock(lock, state, findings),
             (_, ChangedLocks::Nothing) => {}
         }
     }
@@ -63,18 +66,18 @@ impl Property for Available {
 
 impl Available {
     #[inline(never)]
-    fn look_at_all(&mut self, state: &LockState, findings: &mut Findings) {
-        state.locks().for_each(|lock| self.look_at(lock, state, findings));
+    fn update_all(&mut self, state: &LockState, findings: &mut Findings) {
+        state.locks().for_each(|lock| self.update_lock(lock, state, findings));
     }
 
-    fn look_at(&mut self, lock: LockId, state: &LockState, findings: &mut Findings) {
+    fn update_lock(&mut self, lock: LockId, state: &LockState, findings: &mut Findings) {
         if self.waits.len() <= lock.index() {
             self.waits.resize(lock.index() + 1, None);
         }
         let slot = &mut self.waits[lock.index()];
         if let Some(wait) = &slot
             && let Some(bounds) = state.rules().healthy_bounds()
-            && !wait.goes_on(lock, bounds, state, findings)
+            && !wait.check(lock, bounds, state, findings)
         {
             *slot = None;
         }
@@ -93,7 +96,7 @@ impl Wait {
 
     /// Reports a violation if the wait has exceeded its limit. Returns `false` if it has, or if the clients
     /// stopped asking.
-    fn goes_on(&self, lock: LockId, bounds: Bounds, state: &LockState, findings: &mut Findings) -> bool {
+    fn check(&self, lock: LockId, bounds: Bounds, state: &LockState, findings: &mut Findings) -> bool {
         if let Some(unasked) = self.unasked_since {
             // A short gap between a refused acquire and its retry does not end the wait.
             return state.now().since(unasked) <= Span(bounds.hand_over.0 / 2);

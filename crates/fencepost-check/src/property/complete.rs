@@ -26,7 +26,7 @@ struct Transfer {
     updates: u64,
     /// The tenure and time of the transfer's latest update.
     last: Option<(TenureId, Instant)>,
-    /// The tenure of each write in a transaction.
+    /// The tenure of each of the transfer's writes that took place in a transaction.
     staged: Vec<TenureId>,
 }
 
@@ -130,7 +130,7 @@ mod tests {
     fn a_transfer_makes_both_updates_or_none() {
         let begun =
             || HistoryBuilder::new().use_case(UseCase::Transfer).invokes("a1", Call::Acquire).believes("a1");
-        let dies = |story: HistoryBuilder| story.killed("a").judged();
+        let dies = |history: HistoryBuilder| history.killed("a").judged();
         assert!(dies(begun().writes("a1", 0)).verdict(COMPLETE).is_violated());
         assert!(dies(begun().stages("a1", 0).commits("a1", 0)).verdict(COMPLETE).is_violated());
         dies(begun().writes("a1", 0).writes("a1", 1)).holds(COMPLETE);

@@ -14,7 +14,7 @@ use fencepost_model::{
 #[derive(Default)]
 pub struct UsableLease;
 
-/// A lease that is renewed in the background ends only if faults left no time for a renewal.
+/// Checks that a lease with background renewal ends only if faults left no time for a renewal.
 #[derive(Default)]
 pub struct KeepsRenewing {
     /// The renewal interval inferred from the first observed renewal, if the lock does not declare one.
@@ -121,7 +121,9 @@ struct Loss<'a> {
 
 #[derive(Clone, Copy, PartialEq)]
 enum LossCause {
+    /// The deadline passed on the owner's clock.
     Deadline,
+    /// The lock's code told the owner of the loss.
     Notice,
     /// The lease ran out at the lock service.
     Expiry,

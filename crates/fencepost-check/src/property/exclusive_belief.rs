@@ -58,7 +58,7 @@ mod tests {
     }
 
     #[test]
-    fn each_end_of_belief_makes_room() {
+    fn any_end_of_a_belief_admits_the_next_holder() {
         for why in [
             BeliefEnd::Released,
             BeliefEnd::Lost,
@@ -66,10 +66,9 @@ mod tests {
             BeliefEnd::Died,
             BeliefEnd::TaskEnded,
         ] {
-            let twin = HistoryBuilder::new().at("1s").believes("a1").at("2s").stops_believing("a1", why);
-            twin.believes("b1").judged().holds(EXCLUSIVE_BELIEF);
-            let broken = HistoryBuilder::new().at("1s").believes("a1").at("2s").believes("b1");
-            let broken = broken.stops_believing("a1", why).judged();
+            let held = || HistoryBuilder::new().at("1s").believes("a1").at("2s");
+            held().stops_believing("a1", why).believes("b1").judged().holds(EXCLUSIVE_BELIEF);
+            let broken = held().believes("b1").stops_believing("a1", why).judged();
             assert_eq!(broken.violations(EXCLUSIVE_BELIEF).len(), 1, "{why:?}");
         }
     }
@@ -97,7 +96,7 @@ mod tests {
 
     #[test]
     fn readers_believe_together() {
-        let story = HistoryBuilder::new().mode(Mode::Shared).at("1s").believes("a1").believes("b1");
-        story.judged().holds(EXCLUSIVE_BELIEF);
+        let history = HistoryBuilder::new().mode(Mode::Shared).at("1s").believes("a1").believes("b1");
+        history.judged().holds(EXCLUSIVE_BELIEF);
     }
 }

@@ -16,14 +16,14 @@ use fencepost_model::{
     TenureId, property_name,
 };
 
-/// No write of an older tenure is accepted after an operation of a newer one.
+/// Checks that no write of an older tenure is accepted after an operation of a newer one.
 #[derive(Clone, Debug, Default)]
 pub struct ExclusiveEffect {
     marks: Vec<((LockId, Slot, Site), Marks)>,
 }
 
-/// The newest holder's accepted operation for one lock or permit, at the resource or at the provider. Readers
-/// are tracked separately, because they do not conflict with each other.
+/// The high-water marks of one lock or permit: the newest tenures with an accepted operation. Readers are
+/// tracked separately, because they do not conflict with each other.
 #[derive(Clone, Copy, Debug, Default)]
 struct Marks {
     shared: Option<Mark>,
@@ -134,26 +134,26 @@ mod tests {
 
     #[test]
     fn a_write_of_an_older_tenure_after_a_newer_one_is_a_violation() {
-        let story = two_tenures().at("3s").writes("b1", 0).at("3500ms").writes("b1", 1);
-        let judged = story.at("4s").writes("a1", 2).judged();
+        let history = two_tenures().at("3s").writes("b1", 0).at("3500ms").writes("b1", 1);
+        let judged = history.at("4s").writes("a1", 2).judged();
         let violation = judged.violation(EXCLUSIVE_EFFECT);
         let Evidence::Inversion { older, newer, early_at, .. } = violation.evidence else {
             panic!("{violation:?}");
         };
         assert_eq!((judged.name(older), judged.name(newer)), ("a1", "b1"));
-        assert_eq!((early_at, violation.at), (instant("3s"), instant("4s")), "the first write was the end");
+        assert_eq!((early_at, violation.at), (instant("3s"), instant("4s")), "b1's first write counts");
     }
 
     #[test]
     fn operations_in_the_order_of_tenures_are_fine() {
-        let story = two_tenures().at("3s").reads("a1", 0).writes("a1", 0).reads("b1", 1).writes("b1", 1);
-        story.judged().holds(EXCLUSIVE_EFFECT);
+        let history = two_tenures().at("3s").reads("a1", 0).writes("a1", 0).reads("b1", 1).writes("b1", 1);
+        history.judged().holds(EXCLUSIVE_EFFECT);
     }
 
     /// An older tenure's write after a newer tenure's read is a violation. An older tenure's late read is
     /// not.
     #[test]
-    fn a_read_raises_the_mark_and_an_old_read_breaks_nothing() {
+    fn a_newer_read_counts_but_a_late_read_is_harmless() {
         let judged = two_tenures().at("3s").reads("b1", 0).writes("a1", 0).judged();
         assert_eq!(judged.violations(EXCLUSIVE_EFFECT).len(), 1);
         two_tenures().at("3s").writes("b1", 0).reads("a1", 1).judged().holds(EXCLUSIVE_EFFECT);
@@ -180,51 +180,51 @@ mod tests {
     /// The order in which owners hear of their grants does not matter.
     #[test]
     fn grants_decide_which_tenure_is_newer() {
-        let story = || {
+        let history = || {
             HistoryBuilder::new().at("1s").granted("a1").at("2s").granted("b1").believes("b1").believes("a1")
         };
-        story().writes("a1", 0).writes("b1", 1).judged().holds(EXCLUSIVE_EFFECT);
-        let inverted = story().writes("b1", 0).writes("a1", 1).judged();
+        history().writes("a1", 0).writes("b1", 1).judged().holds(EXCLUSIVE_EFFECT);
+        let inverted = history().writes("b1", 0).writes("a1", 1).judged();
         assert_eq!(inverted.violations(EXCLUSIVE_EFFECT).len(), 1);
     }
 
     #[test]
     fn shared_tenures_do_not_conflict_but_a_writer_between_them_does() {
-        let story = || HistoryBuilder::new().mode(Mode::Shared).at("1s").believes("a1").believes("b1");
-        story().writes("b1", 0).writes("a1", 1).judged().holds(EXCLUSIVE_EFFECT);
-        let story = story().mode(Mode::Exclusive).believes("c1");
-        let judged = story.writes("c1", 0).writes("a1", 1).judged();
-        assert_eq!(judged.violations(EXCLUSIVE_EFFECT).len(), 1, "a reader's mark hides no writer's");
+        let history = || HistoryBuilder::new().mode(Mode::Shared).at("1s").believes("a1").believes("b1");
+        history().writes("b1", 0).writes("a1", 1).judged().holds(EXCLUSIVE_EFFECT);
+        let history = history().mode(Mode::Exclusive).believes("c1");
+        let judged = history.writes("c1", 0).writes("a1", 1).judged();
+        assert_eq!(judged.violations(EXCLUSIVE_EFFECT).len(), 1, "the writer c1 conflicts with a1");
     }
 
     /// The older writer changes data that the newer reader has already based its work on.
     #[test]
     fn an_older_writer_may_not_write_after_a_newer_reader_has_read() {
-        let story =
+        let history =
             || HistoryBuilder::new().at("1s").believes("a1").mode(Mode::Shared).at("2s").believes("b1");
-        let judged = story().reads("b1", 0).at("3s").writes("a1", 0).judged();
+        let judged = history().reads("b1", 0).at("3s").writes("a1", 0).judged();
         assert_eq!(judged.violations(EXCLUSIVE_EFFECT).len(), 1);
-        story().writes("a1", 0).at("3s").reads("b1", 1).judged().holds(EXCLUSIVE_EFFECT);
+        history().writes("a1", 0).at("3s").reads("b1", 1).judged().holds(EXCLUSIVE_EFFECT);
     }
 
     #[test]
     fn permits_are_compared_on_their_slot_only() {
-        let story = || HistoryBuilder::new().mode(Mode::Permit).slot(1).at("1s").believes("a1");
-        story().slot(2).believes("b1").writes("b1", 0).writes("a1", 1).judged().holds(EXCLUSIVE_EFFECT);
-        let same = story().believes("b1").writes("b1", 0).writes("a1", 1).judged();
+        let history = || HistoryBuilder::new().mode(Mode::Permit).slot(1).at("1s").believes("a1");
+        history().slot(2).believes("b1").writes("b1", 0).writes("a1", 1).judged().holds(EXCLUSIVE_EFFECT);
+        let same = history().believes("b1").writes("b1", 0).writes("a1", 1).judged();
         assert_eq!(same.violations(EXCLUSIVE_EFFECT).len(), 1);
     }
 
     /// A transaction's write can be stale, but its commit cannot: it only makes visible what the gate has
     /// already accepted.
     #[test]
-    fn a_commit_comes_late_for_nothing_but_a_write_of_a_transaction_may() {
-        let story = || two_tenures().at("3s");
-        let early = story().stages("a1", 0).reads("b1", 0).at("4s").commits("a1", 0);
+    fn a_write_in_a_transaction_can_be_stale_but_its_commit_cannot() {
+        let history = || two_tenures().at("3s");
+        let early = history().stages("a1", 0).reads("b1", 0).at("4s").commits("a1", 0);
         early.judged().holds(EXCLUSIVE_EFFECT);
-        let late = story().reads("b1", 0).at("4s").stages("a1", 0).commits("a1", 0).judged();
+        let late = history().reads("b1", 0).at("4s").stages("a1", 0).commits("a1", 0).judged();
         assert_eq!(late.violations(EXCLUSIVE_EFFECT).len(), 1);
-        let newer = story().stages("b1", 0).at("4s").stages("a1", 1).judged();
-        assert_eq!(newer.violations(EXCLUSIVE_EFFECT).len(), 1, "it raises the mark before it is committed");
+        let newer = history().stages("b1", 0).at("4s").stages("a1", 1).judged();
+        assert_eq!(newer.violations(EXCLUSIVE_EFFECT).len(), 1, "a newer write counts before its commit");
     }
 }

@@ -8,7 +8,7 @@ use super::{EventSource, Property, overlap};
 use crate::{Findings, LockState, Rules};
 use fencepost_model::{Cast, Event, TenureId, property_name};
 
-/// No two conflicting grants are valid at the same time.
+/// Checks that no two conflicting grants are valid at the same time.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ExclusiveGrant;
 
@@ -85,10 +85,10 @@ mod tests {
             EndReason::RolledBack,
             EndReason::Expired,
         ] {
-            let story = || store().at("1s").granted("a1").at("2s").gone("a1", reason);
-            let broken = story().at("3s").granted("b1").at("5s").promise_ends("a1").judged();
+            let history = || store().at("1s").granted("a1").at("2s").gone("a1", reason);
+            let broken = history().at("3s").granted("b1").at("5s").promise_ends("a1").judged();
             assert_eq!(broken.violations(EXCLUSIVE_GRANT).len(), 1, "{reason:?}");
-            story().at("5s").promise_ends("a1").at("6s").granted("b1").judged().holds(EXCLUSIVE_GRANT);
+            history().at("5s").promise_ends("a1").at("6s").granted("b1").judged().holds(EXCLUSIVE_GRANT);
         }
     }
 
@@ -103,16 +103,11 @@ mod tests {
     }
 
     #[test]
-    fn what_is_rightful_the_contract_says() {
+    fn only_ends_that_the_lock_declares_are_rightful() {
         for reason in [EndReason::SessionEnded, EndReason::Forced] {
-            let story = HistoryBuilder::new()
-                .at("1s")
-                .granted("a1")
-                .at("2s")
-                .gone("a1", reason)
-                .at("3s")
-                .granted("b1");
-            assert_eq!(story.judged().violations(EXCLUSIVE_GRANT).len(), 1, "{reason:?}");
+            let ended = HistoryBuilder::new().at("1s").granted("a1").at("2s").gone("a1", reason);
+            let judged = ended.at("3s").granted("b1").judged();
+            assert_eq!(judged.violations(EXCLUSIVE_GRANT).len(), 1, "{reason:?}");
         }
     }
 
@@ -145,25 +140,25 @@ mod tests {
     /// clock was set back.
     #[test]
     fn an_extension_of_present_state_promises_again() {
-        let story = || store().at("1s").granted("a1").at("5s").promise_ends("a1").at("6s").extended("a1");
-        assert_eq!(story().at("7s").granted("b1").judged().violations(EXCLUSIVE_GRANT).len(), 1);
-        story().at("9s").promise_ends("a1").at("10s").granted("b1").judged().holds(EXCLUSIVE_GRANT);
+        let history = || store().at("1s").granted("a1").at("5s").promise_ends("a1").at("6s").extended("a1");
+        assert_eq!(history().at("7s").granted("b1").judged().violations(EXCLUSIVE_GRANT).len(), 1);
+        history().at("9s").promise_ends("a1").at("10s").granted("b1").judged().holds(EXCLUSIVE_GRANT);
     }
 
     #[test]
     fn an_extension_of_absent_state_promises_nothing() {
-        let story = store().at("1s").granted("a1").gone("a1", EndReason::Evicted);
-        let story = story.at("5s").promise_ends("a1").at("6s").extended("a1").at("7s").granted("b1");
-        story.judged().holds(EXCLUSIVE_GRANT);
+        let history = store().at("1s").granted("a1").gone("a1", EndReason::Evicted);
+        let history = history.at("5s").promise_ends("a1").at("6s").extended("a1").at("7s").granted("b1");
+        history.judged().holds(EXCLUSIVE_GRANT);
     }
 
     /// A release processed by the promoted replica also ends the old primary's grant.
     #[test]
     fn a_release_processed_after_a_failover_ends_the_promise() {
-        let story = || store().at("1s").granted("a1").at("2s").promoted("n2");
-        let released = story().at("3s").gone_from("a1", "n2", EndReason::Released);
+        let history = || store().at("1s").granted("a1").at("2s").promoted("n2");
+        let released = history().at("3s").gone_from("a1", "n2", EndReason::Released);
         released.at("4s").granted_on("b1", "n2", None).judged().holds(EXCLUSIVE_GRANT);
-        let lost = story().at("3s").gone_from("a1", "n2", EndReason::LostInFailover);
+        let lost = history().at("3s").gone_from("a1", "n2", EndReason::LostInFailover);
         let lost = lost.at("4s").granted_on("b1", "n2", None).judged();
         assert_eq!(lost.violations(EXCLUSIVE_GRANT).len(), 1);
     }
@@ -171,27 +166,28 @@ mod tests {
     /// A release processed by the old primary does not end the grant on the new one.
     #[test]
     fn a_primary_that_was_replaced_ends_only_its_own_promise() {
-        let story = || store().at("1s").granted("a1").at("2s").promoted("n2").extended_on("a1", "n2");
-        let story = || story().at("3s").gone_from("a1", "n1", EndReason::Released);
-        let broken = story().at("4s").granted_on("b1", "n2", None).judged();
+        let history = || store().at("1s").granted("a1").at("2s").promoted("n2").extended_on("a1", "n2");
+        let history = || history().at("3s").gone_from("a1", "n1", EndReason::Released);
+        let broken = history().at("4s").granted_on("b1", "n2", None).judged();
         assert_eq!(broken.violations(EXCLUSIVE_GRANT).len(), 1);
-        let ended = story().at("4s").promise_ends_on("a1", "n2");
+        let ended = history().at("4s").promise_ends_on("a1", "n2");
         ended.at("5s").granted_on("b1", "n2", None).judged().holds(EXCLUSIVE_GRANT);
     }
 
     #[test]
     fn a_primary_that_was_replaced_still_promises() {
-        let story = store().at("1s").promoted("n2").at("2s").granted_on("a1", "n2", None);
-        let story = story.at("3s").granted_on("b1", "n1", None).gone_from("b1", "n1", EndReason::RolledBack);
-        assert_eq!(story.judged().violations(EXCLUSIVE_GRANT).len(), 1);
+        let history = store().at("1s").promoted("n2").at("2s").granted_on("a1", "n2", None);
+        let history =
+            history.at("3s").granted_on("b1", "n1", None).gone_from("b1", "n1", EndReason::RolledBack);
+        assert_eq!(history.judged().violations(EXCLUSIVE_GRANT).len(), 1);
     }
 
     #[test]
     fn a_promoted_replica_takes_the_promise_over() {
-        let story = || store().at("1s").granted("a1").at("2s").extended_on("a1", "n2");
-        let story = || story().at("5s").promise_ends_on("a1", "n1");
-        assert_eq!(story().at("6s").granted("b1").judged().violations(EXCLUSIVE_GRANT).len(), 1);
-        story().promise_ends_on("a1", "n2").at("6s").granted("b1").judged().holds(EXCLUSIVE_GRANT);
+        let history = || store().at("1s").granted("a1").at("2s").extended_on("a1", "n2");
+        let history = || history().at("5s").promise_ends_on("a1", "n1");
+        assert_eq!(history().at("6s").granted("b1").judged().violations(EXCLUSIVE_GRANT).len(), 1);
+        history().promise_ends_on("a1", "n2").at("6s").granted("b1").judged().holds(EXCLUSIVE_GRANT);
     }
 
     mod quorum {
@@ -203,34 +199,34 @@ mod tests {
 
         #[test]
         fn a_minority_grants_nothing() {
-            let story = majority().granted_on("a1", "n1", None).granted_on("a1", "n2", None);
-            story.granted_on("b1", "n3", None).judged().holds(EXCLUSIVE_GRANT);
+            let history = majority().granted_on("a1", "n1", None).granted_on("a1", "n2", None);
+            history.granted_on("b1", "n3", None).judged().holds(EXCLUSIVE_GRANT);
         }
 
         /// A node that forgets its vote in a restart and votes again gives two owners a majority, which is a
         /// violation.
         #[test]
         fn a_node_that_forgets_and_votes_again_breaks_it() {
-            let story = || {
+            let history = || {
                 let both = majority().granted_on("a1", "n1", None).granted_on("a1", "n2", None);
                 both.at("2s").gone_from("a1", "n2", EndReason::LostInRestart)
             };
-            let broken = story().granted_on("b1", "n2", None).granted_on("b1", "n3", None).judged();
+            let broken = history().granted_on("b1", "n2", None).granted_on("b1", "n3", None).judged();
             assert_eq!(broken.violations(EXCLUSIVE_GRANT).len(), 1);
-            let twin = story().at("3s").promise_ends_on("a1", "n2");
+            let twin = history().at("3s").promise_ends_on("a1", "n2");
             twin.granted_on("b1", "n2", None).granted_on("b1", "n3", None).judged().holds(EXCLUSIVE_GRANT);
         }
 
         /// A node that misses a release but sees the version written after it also ends its grant. Otherwise
         /// an owner that dies during a release would appear to keep the lock.
         #[test]
-        fn what_follows_a_release_elsewhere_ends_the_promise() {
+        fn a_version_written_after_the_release_ends_the_promise() {
             let three = || {
-                let story = store().rules(|rules| {
+                let history = store().rules(|rules| {
                     rules.quorum = 2;
                     rules.rightful_ends = &[EndReason::Released, EndReason::ReleasedElsewhere];
                 });
-                let two = story.at("1s").granted_on("a1", "n1", None).granted_on("a1", "n2", None);
+                let two = history.at("1s").granted_on("a1", "n1", None).granted_on("a1", "n2", None);
                 let three = two.granted_on("a1", "n3", None);
                 three.at("2s").gone_from("a1", "n1", EndReason::Released).granted_on("b1", "n1", None)
             };
@@ -246,7 +242,7 @@ mod tests {
                 two.granted_on("a1", "n3", None).gone_from("a1", "n1", EndReason::Released)
             };
             let votes =
-                |story: HistoryBuilder| story.granted_on("b1", "n1", None).granted_on("b1", "n2", None);
+                |history: HistoryBuilder| history.granted_on("b1", "n1", None).granted_on("b1", "n2", None);
             let overwritten = three().gone_from("a1", "n2", EndReason::Overwritten);
             assert_eq!(votes(overwritten).judged().violations(EXCLUSIVE_GRANT).len(), 1);
             let released = three().gone_from("a1", "n2", EndReason::Released);

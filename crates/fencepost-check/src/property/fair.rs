@@ -15,7 +15,7 @@ use fencepost_model::{
     Cast, Event, EventKind, Evidence, Instant, LockId, Mode, OpTag, TenureEvent, property_name,
 };
 
-/// Nobody is overtaken while waiting.
+/// Checks that no waiting owner is overtaken by one that came later.
 #[derive(Clone, Debug, Default)]
 pub struct Fair {
     /// For each [`LockId`], the waiting acquires in queue order, each with the time at which it was queued.
@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn who_came_later_may_not_be_served_first() {
+    fn a_later_waiter_may_not_be_served_first() {
         let waiting = || queue().at("1s").granted("a1").at("2s").waits("b1").waits("c1").at("3s");
         let judged = waiting().gone("a1", Released).granted("c1").judged();
         let Evidence::Overtaken { tenure, overtaken, .. } = judged.violation(FAIR).evidence else {
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn who_never_waited_may_not_come_first() {
+    fn a_newcomer_may_not_overtake_a_waiter() {
         let waiting = || queue().at("1s").granted("a1").at("2s").waits("b1").at("3s");
         assert_eq!(waiting().gone("a1", Released).granted("c1").judged().violations(FAIR).len(), 1);
         waiting().waits_no_more("b1").gone("a1", Released).granted("c1").judged().holds(FAIR);
@@ -111,7 +111,7 @@ mod tests {
     /// A waiter that queues again after a broken connection keeps its new position when its old entry is
     /// removed.
     #[test]
-    fn who_queued_up_twice_keeps_the_second_place() {
+    fn a_waiter_that_queued_twice_keeps_its_second_place() {
         let twice = || queue().granted("a1").waits("b1").waits("b1").waits("c1").waits_no_more("b1");
         twice().gone("a1", Released).granted("b1").judged().holds(FAIR);
         let judged = twice().waits_no_more("b1").gone("a1", Released).granted("b1").judged();

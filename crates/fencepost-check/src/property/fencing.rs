@@ -12,22 +12,24 @@ use fencepost_model::{
     Token, property_name,
 };
 
-/// Tokens of successive tenures strictly increase.
+/// Checks that the tokens of successive tenures strictly increase.
 #[derive(Clone, Debug, Default)]
 pub struct Fencing {
-    marks: Vec<((LockId, Slot), Mark)>,
+    marks: Vec<((LockId, Slot), HighWaterMark)>,
 }
 
+/// The largest tokens so far of one lock or permit.
 #[derive(Clone, Copy, Debug)]
-struct Mark {
+struct HighWaterMark {
     newest_rank: u32,
-    largest: Ranked,
+    largest: RankedToken,
     /// The previous largest token, in case it turns out that no owner received `largest`.
-    second: Option<Ranked>,
+    second: Option<RankedToken>,
 }
 
+/// A tenure's token, with the tenure's position in the order of grants.
 #[derive(Clone, Copy, Debug)]
-struct Ranked {
+struct RankedToken {
     rank: u32,
     tenure: TenureId,
     token: Token,
@@ -58,7 +60,7 @@ impl Property for Fencing {
             _ => None,
         };
         if let Some((id, Some(token))) = reported {
-            keeps_its_token(id, token, state, findings);
+            check_token_is_unchanged(id, token, state, findings);
         }
         if let EventKind::Tenure(TenureEvent::Gone { tenure, reason: EndReason::NeverPromised, .. }) =
             event.kind
@@ -74,7 +76,7 @@ impl Property for Fencing {
     }
 }
 
-fn keeps_its_token(id: TenureId, token: Token, state: &LockState, findings: &mut Findings) {
+fn check_token_is_unchanged(id: TenureId, token: Token, state: &LockState, findings: &mut Findings) {
     let Some(tenure) = state.tenure(id) else { return };
     if let Some(before_token) = tenure.token.filter(|before| *before != token) {
         let (lock, owner) = (tenure.lock, tenure.owner());
@@ -83,9 +85,9 @@ fn keeps_its_token(id: TenureId, token: Token, state: &LockState, findings: &mut
     }
 }
 
-fn ranked(id: TenureId, state: &LockState) -> Option<(&Tenure, Ranked)> {
+fn ranked(id: TenureId, state: &LockState) -> Option<(&Tenure, RankedToken)> {
     let tenure = state.tenure(id)?;
-    Some((tenure, Ranked { rank: tenure.rank?, tenure: id, token: tenure.token? }))
+    Some((tenure, RankedToken { rank: tenure.rank?, tenure: id, token: tenure.token? }))
 }
 
 impl Fencing {
@@ -100,10 +102,10 @@ impl Fencing {
         });
     }
 
-    fn judge(&mut self, tenure: &Tenure, new: Ranked, state: &LockState, findings: &mut Findings) {
+    fn judge(&mut self, tenure: &Tenure, new: RankedToken, state: &LockState, findings: &mut Findings) {
         let place = (tenure.lock, tenure.slot);
         let Some((_, mark)) = self.marks.iter_mut().find(|(marked, _)| *marked == place) else {
-            self.marks.push((place, Mark { newest_rank: new.rank, largest: new, second: None }));
+            self.marks.push((place, HighWaterMark { newest_rank: new.rank, largest: new, second: None }));
             return;
         };
         if new.rank > mark.newest_rank {
@@ -121,7 +123,7 @@ impl Fencing {
 
 /// Checks a token that was reported out of grant order against all other tokens of the lock. This is slow,
 /// but rare.
-fn judge_late(place: (LockId, Slot), late: Ranked, state: &LockState, findings: &mut Findings) {
+fn judge_late(place: (LockId, Slot), late: RankedToken, state: &LockState, findings: &mut Findings) {
     for (id, tenure) in state.tenures() {
         if (tenure.lock, tenure.slot) != place || id == late.tenure {
             continue;
@@ -135,7 +137,7 @@ fn judge_late(place: (LockId, Slot), late: Ranked, state: &LockState, findings: 
     }
 }
 
-fn report(new: Ranked, before: Ranked, state: &LockState, findings: &mut Findings) {
+fn report(new: RankedToken, before: RankedToken, state: &LockState, findings: &mut Findings) {
     let Some(tenure) = state.tenure(new.tenure) else { return };
     let evidence = Evidence::Token {
         lock: tenure.lock,
@@ -161,14 +163,15 @@ mod tests {
 
     fn handed_out(tokens: [u64; 2]) -> JudgedHistory {
         let [first, second] = tokens.map(Some);
-        let story = with_tokens().granted_on("a1", "n1", first).gone("a1", EndReason::Released);
-        story.at("2s").granted_on("b1", "n1", second).judged()
+        let history = with_tokens().granted_on("a1", "n1", first).gone("a1", EndReason::Released);
+        history.at("2s").granted_on("b1", "n1", second).judged()
     }
 
     #[test]
     fn tokens_must_rise() {
         handed_out([1, 2]).holds(FENCING);
         handed_out([1, 90]).holds(FENCING);
+        assert_eq!(handed_out([5, 5]).violations(FENCING).len(), 1);
         let judged = handed_out([7, 3]);
         let violation = judged.violation(FENCING);
         let Evidence::Token { tenure, token, before, before_token, .. } = violation.evidence else {
@@ -178,18 +181,13 @@ mod tests {
         assert_eq!((judged.name(before), before_token.0), ("a1", 7));
     }
 
-    #[test]
-    fn a_token_may_not_come_twice() {
-        assert_eq!(handed_out([5, 5]).violations(FENCING).len(), 1);
-    }
-
     /// With tokens 9, 4 and 6, both 4 and 6 are violations. An eviction excuses only token 4, so token 6 is
     /// reported separately.
     #[test]
     fn a_token_must_exceed_all_before_not_only_the_last() {
-        let story = with_tokens().claim(FENCING, &[&[(Assumption::NoEviction, Quantity::Times(0))]]);
-        let story = story.granted_on("a1", "n1", Some(9)).granted("b1").gone("b1", EndReason::Evicted);
-        let judged = story.believes_with("b1", Some(4)).granted_on("c1", "n1", Some(6)).judged();
+        let history = with_tokens().claim(FENCING, &[&[(Assumption::NoEviction, Quantity::Times(0))]]);
+        let history = history.granted_on("a1", "n1", Some(9)).granted("b1").gone("b1", EndReason::Evicted);
+        let judged = history.believes_with("b1", Some(4)).granted_on("c1", "n1", Some(6)).judged();
         let [inside, outside] = judged.violations(FENCING) else { panic!("{:?}", judged.judgement) };
         assert_eq!(inside.standing, Standing::Inside);
         assert!(matches!(inside.evidence, Evidence::Token { token: Token(6), before_token: Token(9), .. }));
@@ -210,10 +208,10 @@ mod tests {
 
     /// Tokens are compared in the order of the grants, not in the order in which owners learn them.
     #[test]
-    fn a_token_that_is_told_late_still_belongs_to_the_older_tenure() {
+    fn tokens_are_compared_in_the_order_of_grants() {
         let reported = |older: u64, newer: u64| {
-            let story = with_tokens().granted("a1").at("2s").granted("b1");
-            story.believes_with("b1", Some(newer)).believes_with("a1", Some(older)).judged()
+            let history = with_tokens().granted("a1").at("2s").granted("b1");
+            history.believes_with("b1", Some(newer)).believes_with("a1", Some(older)).judged()
         };
         reported(1, 2).holds(FENCING);
         let judged = reported(2, 1);
@@ -226,36 +224,25 @@ mod tests {
 
     #[test]
     fn a_tenure_without_its_quorum_does_not_count() {
-        let story = || with_tokens().rules(|rules| rules.quorum = 2).granted_on("a1", "n1", Some(9));
+        let history = || with_tokens().rules(|rules| rules.quorum = 2).granted_on("a1", "n1", Some(9));
         let others =
-            |story: HistoryBuilder| story.granted_on("b1", "n2", Some(3)).granted_on("b1", "n3", Some(3));
-        others(story()).judged().holds(FENCING);
-        let counted = others(story().granted_on("a1", "n2", Some(9))).judged();
+            |history: HistoryBuilder| history.granted_on("b1", "n2", Some(3)).granted_on("b1", "n3", Some(3));
+        others(history()).judged().holds(FENCING);
+        let counted = others(history().granted_on("a1", "n2", Some(9))).judged();
         assert_eq!(counted.violations(FENCING).len(), 1);
     }
 
-    /// A token may be reissued if the store lost power before sending it to any client.
+    /// Token 2 may be reissued if the store lost it before sending it to any client. Token 1 still may not.
     #[test]
-    fn a_token_that_was_promised_to_nobody_may_come_again() {
-        let minted_again = |lost: EndReason| {
-            let story = with_tokens().granted_on("a1", "n1", Some(1)).gone("a1", EndReason::Released);
-            let story = story.granted_on("b1", "n1", Some(2)).gone("b1", lost);
-            story.granted_on("c1", "n1", Some(2)).judged()
+    fn a_token_that_nobody_received_may_be_reissued() {
+        let next = |lost, token| {
+            let history = with_tokens().granted_on("a1", "n1", Some(1)).gone("a1", EndReason::Released);
+            let history = history.granted_on("b1", "n1", Some(2)).gone("b1", lost);
+            history.granted_on("c1", "n1", Some(token)).judged()
         };
-        minted_again(EndReason::NeverPromised).holds(FENCING);
-        assert_eq!(minted_again(EndReason::LostInRestart).violations(FENCING).len(), 1);
-    }
-
-    /// Nobody received token 2, so it may be issued again. Reissuing token 1 is still a violation.
-    #[test]
-    fn a_token_that_was_promised_to_nobody_uncovers_the_one_before() {
-        let next = |token| {
-            let story = with_tokens().granted_on("a1", "n1", Some(1)).gone("a1", EndReason::Released);
-            let story = story.granted_on("b1", "n1", Some(2)).gone("b1", EndReason::NeverPromised);
-            story.granted_on("c1", "n1", Some(token)).judged()
-        };
-        next(2).holds(FENCING);
-        assert_eq!(next(1).violations(FENCING).len(), 1);
+        next(EndReason::NeverPromised, 2).holds(FENCING);
+        assert_eq!(next(EndReason::NeverPromised, 1).violations(FENCING).len(), 1);
+        assert_eq!(next(EndReason::LostInRestart, 2).violations(FENCING).len(), 1);
     }
 
     #[test]

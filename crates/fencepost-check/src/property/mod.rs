@@ -161,8 +161,6 @@ impl EventSource {
 pub struct RunEnd {
     pub how: EndOfRun,
     pub at: Instant,
-    /// The number that the next event would have had.
-    pub n: u64,
 }
 
 /// The properties that a [`Judge`](crate::Judge) checks.
@@ -209,7 +207,7 @@ macro_rules! built_in {
     };
 }
 
-// In the order of `property_name::PROPERTIES`.
+// Keep the order of `property_name::PROPERTIES`, because reports list the verdicts in this order.
 built_in! {
     exclusive_grant: ExclusiveGrant,
     exclusive_belief: ExclusiveBelief,

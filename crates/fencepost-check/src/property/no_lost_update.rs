@@ -12,7 +12,7 @@ use crate::{Findings, LockState};
 use fencepost_model::{Cast, Event, Evidence, LockId, OpTag, Site, TenureId, property_name};
 use std::collections::BTreeMap;
 
-/// No two accepted writes start from the same version.
+/// Checks that no two accepted writes start from the same version.
 #[derive(Clone, Debug, Default)]
 pub struct NoLostUpdate {
     writes: BTreeMap<(LockId, Site), Vec<Write>>,
@@ -38,7 +38,7 @@ impl Property for NoLostUpdate {
         let Some((tag, tenure, lock, access)) = event.accepted() else { return };
         let (site, Some(parent)) = (access.site(), access.completed_from()) else { return };
         let write = Write { parent, tag, tenure };
-        if let Some(first) = self.made_before((lock, site), write) {
+        if let Some(first) = self.earlier_write((lock, site), write) {
             let evidence = Evidence::LostUpdate {
                 site,
                 lock,
@@ -56,7 +56,7 @@ impl Property for NoLostUpdate {
 impl NoLostUpdate {
     /// Returns the earlier write from the same version. If there is none, records this one.
     /// Versions rise, so almost every write goes to the end of the sorted list.
-    fn made_before(&mut self, place: (LockId, Site), write: Write) -> Option<Write> {
+    fn earlier_write(&mut self, place: (LockId, Site), write: Write) -> Option<Write> {
         let writes = self.writes.entry(place).or_default();
         if writes.last().is_none_or(|last| last.parent < write.parent) {
             writes.push(write);
@@ -105,7 +105,7 @@ mod tests {
 
     #[test]
     fn a_write_applied_twice_is_two_updates_and_a_refused_one_is_none() {
-        let twice = two_tenures().writes("a1", 0).and_again().judged();
+        let twice = two_tenures().writes("a1", 0).duplicated().judged();
         assert_eq!(twice.violations(NO_LOST_UPDATE).len(), 1);
         two_tenures().writes("a1", 0).write_is_refused("b1", 0).judged().holds(NO_LOST_UPDATE);
     }

@@ -22,33 +22,33 @@ pub(super) fn check_overlaps(
         Some((tenure, Boundary::End)) => findings.overlap_ended(tenure, state.now()),
         Some((tenure, Boundary::Start)) => {
             if let Some(permits) = state.rules().features.permits {
-                return count(open(state, tenure), permits, state, findings);
+                return check_capacity(open(state, tenure), permits, state, findings);
             }
             for other in open(state, tenure) {
                 if *other != tenure {
-                    compare(*other, tenure, state, findings);
+                    check_pair(*other, tenure, state, findings);
                 }
             }
         }
     }
 }
 
-fn count(open: &[TenureId], permits: usize, state: &LockState, findings: &mut Findings) {
+fn check_capacity(open: &[TenureId], permits: usize, state: &LockState, findings: &mut Findings) {
     let Some(surplus) = open.get(permits).and_then(|id| state.tenure(*id)) else { return };
     let owners = open.iter().filter_map(|id| Some(state.tenure(*id)?.owner())).collect();
     let evidence = Evidence::OverCapacity { lock: surplus.lock, permits, tenures: open.to_vec(), owners };
     findings.violated(state, evidence, open);
 }
 
-fn compare(first: TenureId, second: TenureId, state: &LockState, findings: &mut Findings) {
-    let (Some(stood), Some(began)) = (state.tenure(first), state.tenure(second)) else { return };
-    if stood.conflicts(began) {
+fn check_pair(first: TenureId, second: TenureId, state: &LockState, findings: &mut Findings) {
+    let (Some(earlier), Some(later)) = (state.tenure(first), state.tenure(second)) else { return };
+    if earlier.conflicts(later) {
         let evidence = Evidence::Overlap {
-            lock: began.lock,
+            lock: later.lock,
             first,
-            first_owner: stood.owner(),
+            first_owner: earlier.owner(),
             second,
-            second_owner: began.owner(),
+            second_owner: later.owner(),
             from: state.now(),
             until: None,
         };

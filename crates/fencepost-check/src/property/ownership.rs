@@ -28,7 +28,7 @@ impl Property for Ownership {
             EventKind::Tenure(TenureEvent::Extended { tenure, node, .. }) => {
                 judge(tenure, node, false, state, findings);
             }
-            EventKind::Tenure(TenureEvent::Gone { tenure, node, reason }) if is_of_an_operation(reason) => {
+            EventKind::Tenure(TenureEvent::Gone { tenure, node, reason }) if is_caused_by_client(reason) => {
                 judge(tenure, node, true, state, findings);
             }
             _ => {}
@@ -38,7 +38,7 @@ impl Property for Ownership {
 
 /// Whether this reason means that a client's operation ended the tenure. Expiry does not, even if the store
 /// notices it during an operation.
-fn is_of_an_operation(reason: EndReason) -> bool {
+fn is_caused_by_client(reason: EndReason) -> bool {
     matches!(
         reason,
         EndReason::Released | EndReason::Deleted | EndReason::RemovedByOther | EndReason::Overwritten
@@ -51,9 +51,9 @@ fn judge(id: TenureId, node: NodeId, ended: bool, state: &LockState, findings: &
     let (Some(tenure), Some(by)) = (state.tenure(id), state.operation_behind(node)) else { return };
     if by.of_attempt() != tenure.attempt {
         let (lock, owner) = (tenure.lock, tenure.owner());
-        let strangers = state.tenures_of(by).chain([id]);
+        let involved = state.tenures_of(by).chain([id]);
         let evidence = Evidence::Foreign { lock, tenure: id, owner, by, ended };
-        findings.violated(state, evidence, &strangers.collect::<Vec<_>>());
+        findings.violated(state, evidence, &involved.collect::<Vec<_>>());
     }
 }
 
@@ -66,7 +66,7 @@ mod tests {
 
     /// A history in which `a` gets the lock, and at 2 s the server processes a request from the tenure named
     /// `attempt`.
-    fn touched_by(attempt: &str) -> HistoryBuilder {
+    fn request_from(attempt: &str) -> HistoryBuilder {
         HistoryBuilder::new().at("1s").granted("a1").at("2s").processed(attempt, "n1", "2s")
     }
 
@@ -76,24 +76,24 @@ mod tests {
 
     #[test]
     fn a_stranger_may_not_end_a_tenure() {
-        let judged = touched_by("b1").gone("a1", EndReason::RemovedByOther).judged();
+        let judged = request_from("b1").gone("a1", EndReason::RemovedByOther).judged();
         let Evidence::Foreign { tenure, owner, by, ended, .. } = judged.violation(OWNERSHIP).evidence else {
             panic!("{judged:?}");
         };
         assert_eq!((judged.name(tenure), owner.index(), by.owner.index(), ended), ("a1", 0, 1, true));
-        touched_by("a1").gone("a1", EndReason::Released).judged().holds(OWNERSHIP);
+        request_from("a1").gone("a1", EndReason::Released).judged().holds(OWNERSHIP);
     }
 
     #[test]
     fn a_stranger_may_not_write_over_a_tenure() {
-        let judged = touched_by("b1").gone("a1", EndReason::Overwritten).granted("b1").judged();
+        let judged = request_from("b1").gone("a1", EndReason::Overwritten).granted("b1").judged();
         assert!(is_foreign(&judged, true));
     }
 
     #[test]
     fn a_stranger_may_not_extend_a_tenure() {
-        assert!(is_foreign(&touched_by("b1").extended("a1").judged(), false));
-        touched_by("a1").extended("a1").judged().holds(OWNERSHIP);
+        assert!(is_foreign(&request_from("b1").extended("a1").judged(), false));
+        request_from("a1").extended("a1").judged().holds(OWNERSHIP);
     }
 
     /// A late release that removes a newer grant is a violation, even if both belong to the same client.
@@ -103,19 +103,19 @@ mod tests {
             let first = HistoryBuilder::new().at("1s").granted("a1").at("5s").gone("a1", EndReason::Expired);
             first.at("6s").granted("a2").at("7s").processed(by, "n1", "7s").gone("a2", EndReason::Released)
         };
-        assert!(is_foreign(&again("a1").judged(), true), "whatever the projection calls it");
+        assert!(is_foreign(&again("a1").judged(), true), "even if the reason says released");
         again("a2").judged().holds(OWNERSHIP);
     }
 
     #[test]
     fn an_earlier_life_of_the_same_owner_is_a_stranger() {
-        let story = HistoryBuilder::new().incarnation(1).at("1s").granted("a1").at("2s").incarnation(0);
-        assert!(is_foreign(&story.processed("a1", "n1", "2s").extended("a1").judged(), false));
+        let history = HistoryBuilder::new().incarnation(1).at("1s").granted("a1").at("2s").incarnation(0);
+        assert!(is_foreign(&history.processed("a1", "n1", "2s").extended("a1").judged(), false));
     }
 
     /// An operation is not blamed for an expiry or a loss that the store merely notices while handling it.
     #[test]
-    fn what_only_comes_to_light_by_an_operation_is_not_its_doing() {
+    fn an_operation_is_not_blamed_for_a_loss_that_it_reveals() {
         for reason in [
             EndReason::Expired,
             EndReason::SessionEnded,
@@ -123,28 +123,28 @@ mod tests {
             EndReason::LostInRestart,
             EndReason::ReleasedElsewhere,
         ] {
-            touched_by("b1").gone("a1", reason).judged().holds(OWNERSHIP);
+            request_from("b1").gone("a1", reason).judged().holds(OWNERSHIP);
         }
     }
 
     #[test]
     fn a_forced_release_is_excepted() {
-        touched_by("b1").gone("a1", EndReason::Forced).judged().holds(OWNERSHIP);
+        request_from("b1").gone("a1", EndReason::Forced).judged().holds(OWNERSHIP);
     }
 
     #[test]
-    fn only_the_row_just_before_is_the_cause() {
+    fn only_the_latest_request_at_the_node_is_the_cause() {
         let elsewhere = HistoryBuilder::new().at("1s").granted("a1").at("2s").processed("b1", "n2", "2s");
         elsewhere.gone("a1", EndReason::Released).judged().holds(OWNERSHIP);
-        touched_by("b1").at("3s").gone("a1", EndReason::Released).judged().holds(OWNERSHIP);
-        touched_by("b1").processed("a1", "n1", "2s").extended("a1").judged().holds(OWNERSHIP);
-        touched_by("b1").told_of_a_row_by_itself("n1").extended("a1").judged().holds(OWNERSHIP);
+        request_from("b1").at("3s").gone("a1", EndReason::Released).judged().holds(OWNERSHIP);
+        request_from("b1").processed("a1", "n1", "2s").extended("a1").judged().holds(OWNERSHIP);
+        request_from("b1").changes_row_by_itself("n1").extended("a1").judged().holds(OWNERSHIP);
     }
 
     #[test]
     fn readers_own_their_tenures_too() {
-        let story = HistoryBuilder::new().mode(Mode::Shared).at("1s").granted("a1").granted("b1");
-        let judged = story.at("2s").processed("b1", "n1", "2s").gone("a1", EndReason::Released).judged();
+        let history = HistoryBuilder::new().mode(Mode::Shared).at("1s").granted("a1").granted("b1");
+        let judged = history.at("2s").processed("b1", "n1", "2s").gone("a1", EndReason::Released).judged();
         assert!(is_foreign(&judged, true));
     }
 

@@ -26,7 +26,7 @@ use fencepost_model::{
     BeliefEnd, Cast, EndOfRun, Event, Evidence, Instant, LockId, TenureId, UnclearReason, property_name,
 };
 
-/// Once all faults are over, free locks are granted and abandoned locks are freed in time.
+/// Checks that, once all faults are over, free locks are granted and abandoned locks are freed in time.
 #[derive(Clone, Debug, Default)]
 pub struct Progress {
     /// For each [`LockId`], since when it has been free and asked for.
@@ -57,7 +57,7 @@ impl Property for Progress {
                 if let Some((tail, since)) =
                     state.calm_tail_start().zip(state.tenure(*id).and_then(|it| it.kept_since))
                 {
-                    judge_kept(*id, since, tail, state, findings);
+                    check_kept(*id, since, tail, state, findings);
                 }
             }
         }
@@ -75,26 +75,26 @@ impl Progress {
         let changes = state.changes();
         for begun in [changes.grant, changes.belief] {
             if let Some((tenure, Boundary::Start)) = begun {
-                self.served(tenure, state, findings);
+                self.end_wait_at_grant(tenure, state, findings);
             }
         }
         if let Some((tenure, Boundary::End, since)) = changes.kept {
-            judge_kept(tenure, since, tail, state, findings);
+            check_kept(tenure, since, tail, state, findings);
         }
         match changes.touched {
             ChangedLocks::Nothing => {}
-            ChangedLocks::One(lock) => self.look_at(lock, state, findings),
-            ChangedLocks::All => state.locks().for_each(|lock| self.look_at(lock, state, findings)),
+            ChangedLocks::One(lock) => self.update_wait(lock, state, findings),
+            ChangedLocks::All => state.locks().for_each(|lock| self.update_wait(lock, state, findings)),
         }
     }
 
-    fn served(&mut self, tenure: TenureId, state: &LockState, findings: &mut Findings) {
+    fn end_wait_at_grant(&mut self, tenure: TenureId, state: &LockState, findings: &mut Findings) {
         if let Some(tenure) = state.tenure(tenure) {
             self.end_wait(tenure.lock, state, findings);
         }
     }
 
-    fn look_at(&mut self, lock: LockId, state: &LockState, findings: &mut Findings) {
+    fn update_wait(&mut self, lock: LockId, state: &LockState, findings: &mut Findings) {
         if !state.is_asked(lock) {
             self.end_wait(lock, state, findings);
             return;
@@ -124,7 +124,7 @@ impl Progress {
 
 /// Reports a tenure that the service kept too long after its owner died or gave it up. `appeared` is when the
 /// service stored it, and `tail` is when all faults ended.
-fn judge_kept(id: TenureId, appeared: Instant, tail: Instant, state: &LockState, findings: &mut Findings) {
+fn check_kept(id: TenureId, appeared: Instant, tail: Instant, state: &LockState, findings: &mut Findings) {
     let Some(tenure) = state.tenure(id) else { return };
     let (lock, owner) = (tenure.lock, tenure.owner());
     let bounds = state.rules().bounds_in_force();
@@ -144,7 +144,7 @@ fn judge_kept(id: TenureId, appeared: Instant, tail: Instant, state: &LockState,
 /// The time since which a live owner has not wanted this lock. `None` if the owner thinks it holds the lock,
 /// has a pending call for it, or stopped using it without a release.
 fn unwanted_since(tenure: &Tenure, state: &LockState) -> Option<Instant> {
-    let gave_it_back = tenure.belief.end_reason == Some(BeliefEnd::Released);
-    let never_heard_of_it = tenure.belief.since.is_none();
-    if gave_it_back || never_heard_of_it { state.idle_since(tenure.attempt) } else { None }
+    let was_released = tenure.belief.end_reason == Some(BeliefEnd::Released);
+    let never_learned_of_grant = tenure.belief.since.is_none();
+    if was_released || never_learned_of_grant { state.idle_since(tenure.attempt) } else { None }
 }

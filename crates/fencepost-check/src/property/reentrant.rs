@@ -44,7 +44,7 @@ impl Property for Reentrant {
 
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         match event.kind {
-            EventKind::Client(ClientEvent::Invoked { tag, call, .. }) if counts(call) => {
+            EventKind::Client(ClientEvent::Invoked { tag, call, .. }) if changes_count(call) => {
                 self.holds.entry(tag.of_attempt()).or_default().in_doubt += 1;
             }
             EventKind::Client(ClientEvent::Returned { tag, call, outcome, .. }) => {
@@ -61,7 +61,7 @@ impl Property for Reentrant {
 }
 
 /// Whether a call can change the number of holds.
-const fn counts(call: Call) -> bool {
+const fn changes_count(call: Call) -> bool {
     !matches!(call, Call::Extend | Call::Status)
 }
 
@@ -96,9 +96,10 @@ impl Reentrant {
             _ => {}
         }
         holds.in_doubt -= 1;
-        if let Outcome::Counted { holds: said } | Outcome::CountedWithToken { holds: said, .. } = outcome
+        if let Outcome::Counted { holds: reported } | Outcome::CountedWithToken { holds: reported, .. } =
+            outcome
             && holds.in_doubt == 0
-            && said != holds.count
+            && reported != holds.count
         {
             let (owner, count) = (tag.owner, holds.count);
             if let Some(tenure) = state.tenure_of_guard(tag) {
@@ -135,53 +136,45 @@ mod tests {
         Call, EndReason::Released, Evidence, Outcome, Refusal, Verdict, property_name::REENTRANT,
     };
 
-    const GRANTED: Outcome = Outcome::Granted { deadline: None, token: None };
-
     fn taken() -> HistoryBuilder {
-        let story = HistoryBuilder::new().rules(|rules| rules.features.reentrant = true);
-        story.at("1s").invokes("a1", Call::Acquire).granted("a1").returns("a1", Call::Acquire, GRANTED)
+        let history = HistoryBuilder::new().rules(|rules| rules.features.reentrant = true);
+        history.at("1s").invokes("a1", Call::Acquire).granted("a1").acquired("a1")
     }
 
     fn given_back() -> HistoryBuilder {
         taken().at("2s").invokes("a1", Call::Release)
     }
 
+    /// Checks that the hold counts disagree, and that the owner's own count is `expected`.
+    fn assert_unbalanced(history: HistoryBuilder, expected: u32) {
+        let evidence = history.judged().violation(REENTRANT).evidence.clone();
+        assert!(matches!(evidence, Evidence::Unbalanced { holds, .. } if holds == expected), "{evidence:?}");
+    }
+
     #[test]
     fn a_tenure_may_not_survive_its_last_release() {
-        let judged = given_back().returns("a1", Call::Release, Outcome::Released).judged();
-        assert!(
-            matches!(judged.violation(REENTRANT).evidence, Evidence::Unbalanced { holds: 0, .. }),
-            "{judged:?}"
-        );
+        assert_unbalanced(given_back().returns("a1", Call::Release, Outcome::Released), 0);
         let twin = given_back().gone("a1", Released).returns("a1", Call::Release, Outcome::Released);
         twin.judged().holds(REENTRANT);
     }
 
     #[test]
     fn a_tenure_may_not_end_before_its_last_release() {
-        let judged = taken().at("2s").gone("a1", Released).judged();
-        assert!(
-            matches!(judged.violation(REENTRANT).evidence, Evidence::Unbalanced { holds: 1, .. }),
-            "{judged:?}"
-        );
+        assert_unbalanced(taken().at("2s").gone("a1", Released), 1);
         taken().at("2s").gone("a1", fencepost_model::EndReason::Expired).judged().holds(REENTRANT);
     }
 
     #[test]
     fn the_service_counts_as_the_owner_does() {
         let again = || taken().believes("a1").at("2s").invokes("a1", Call::Enter);
-        let judged = again().returns("a1", Call::Enter, Outcome::Counted { holds: 3 }).judged();
-        assert!(
-            matches!(judged.violation(REENTRANT).evidence, Evidence::Unbalanced { holds: 2, .. }),
-            "{judged:?}"
-        );
+        assert_unbalanced(again().returns("a1", Call::Enter, Outcome::Counted { holds: 3 }), 2);
         let twin =
             again().returns("a1", Call::Enter, Outcome::Counted { holds: 2 }).invokes("a1", Call::Leave);
         twin.returns("a1", Call::Leave, Outcome::Counted { holds: 1 }).judged().holds(REENTRANT);
     }
 
     #[test]
-    fn of_a_release_that_may_have_happened_nothing_is_said() {
+    fn a_pending_or_unknown_release_is_not_judged() {
         given_back().gone("a1", Released).judged().holds(REENTRANT);
         given_back().returns("a1", Call::Release, Outcome::Unknown).judged().holds(REENTRANT);
     }
@@ -191,11 +184,7 @@ mod tests {
         let refused = Outcome::Refused { reason: Refusal::TimedOut };
         let again = || taken().believes("a1").at("2s").invokes("a1", Call::Enter);
         let again = || again().returns("a1", Call::Enter, refused).at("3s");
-        let judged = again().gone("a1", Released).judged();
-        assert!(
-            matches!(judged.violation(REENTRANT).evidence, Evidence::Unbalanced { holds: 1, .. }),
-            "{judged:?}"
-        );
+        assert_unbalanced(again().gone("a1", Released), 1);
         let twin = again().invokes("a1", Call::Release).gone("a1", Released);
         twin.returns("a1", Call::Release, Outcome::Released).judged().holds(REENTRANT);
     }

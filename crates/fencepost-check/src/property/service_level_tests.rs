@@ -25,8 +25,9 @@ fn fault(lasts: &str) -> WorldEvent {
     WorldEvent::Fired { fault: FaultId(0), target: "a".into(), lasts: Disturbance(span(lasts)) }
 }
 
+/// Checks that the history `wrong` violates the property, and that `right` does not.
 #[track_caller]
-fn twins(property: &str, wrong: HistoryBuilder, right: HistoryBuilder) {
+fn assert_pair(property: &str, wrong: HistoryBuilder, right: HistoryBuilder) {
     assert!(wrong.judged().verdict(property).is_violated());
     right.judged().holds(property);
 }
@@ -34,69 +35,68 @@ fn twins(property: &str, wrong: HistoryBuilder, right: HistoryBuilder) {
 #[test]
 fn an_owner_does_not_wait_for_its_own_key() {
     let until = |at| lock(None).asks("a1").granted("a1").at(at).gone("a1", EndReason::Expired);
-    twins(AVAILABLE, until("2001ms"), until("2s"));
+    assert_pair(AVAILABLE, until("2001ms"), until("2s"));
 }
 
 #[test]
 fn a_wait_counts_from_the_end_of_the_fault() {
     let until = |at| lock(None).asks("a1").world(fault("5s")).at(at).granted("a1");
-    twins(AVAILABLE, until("8s"), until("7s"));
+    assert_pair(AVAILABLE, until("8s"), until("7s"));
     let down = |at| lock(None).asks("a1").killed("n1").at("5s").started("n1", 1).at(at).granted("a1");
-    twins(AVAILABLE, down("8s"), down("7s"));
+    assert_pair(AVAILABLE, down("8s"), down("7s"));
 }
 
 #[test]
 fn a_later_fault_excuses_nothing() {
     let fault_at = |at| lock(None).asks("a1").at(at).world(fault("5s")).at("6s").granted("a1");
-    twins(AVAILABLE, fault_at("3s"), fault_at("1s"));
+    assert_pair(AVAILABLE, fault_at("3s"), fault_at("1s"));
 }
 
 #[test]
 fn refusals_in_quick_succession_are_one_wait() {
-    let refused =
-        |at| lock(None).asks("a1").at(at).turned_away("a1").at("2s").asks("a2").at("3s").granted("a2");
-    twins(AVAILABLE, refused("1900ms"), refused("1s"));
+    let refused = |at| lock(None).asks("a1").at(at).refused("a1").at("2s").asks("a2").at("3s").granted("a2");
+    assert_pair(AVAILABLE, refused("1900ms"), refused("1s"));
 }
 
 #[test]
 fn a_dead_holder_may_block_for_its_lease() {
     let dead = held(None).killed("a").stops_believing("a1", BeliefEnd::Died).asks("b1");
-    twins(AVAILABLE, dead.clone().at("13s").turned_away("b1"), dead.at("12s").turned_away("b1"));
+    assert_pair(AVAILABLE, dead.clone().at("13s").refused("b1"), dead.at("12s").refused("b1"));
 }
 
 #[test]
 fn half_of_the_lease_is_left() {
     let ends = |at| held(None).at(at);
-    twins(USABLE_LEASE, ends("4s").deadline_reached("a1"), ends("5s").deadline_reached("a1"));
-    twins(USABLE_LEASE, ends("4s").promise_ends("a1"), ends("5s").promise_ends("a1"));
+    assert_pair(USABLE_LEASE, ends("4s").deadline_reached("a1"), ends("5s").deadline_reached("a1"));
+    assert_pair(USABLE_LEASE, ends("4s").promise_ends("a1"), ends("5s").promise_ends("a1"));
     let extended = |at| ends("8s").extended("a1").belief_extended("a1").at(at).deadline_reached("a1");
-    twins(USABLE_LEASE, extended("10s"), extended("18s"));
+    assert_pair(USABLE_LEASE, extended("10s"), extended("18s"));
 }
 
 #[test]
 fn a_late_reply_excuses_a_short_lease_but_not_an_expired_one() {
     let late = lock(None).asks("a1").granted("a1").world(fault("9s")).at("9s").believes("a1");
-    twins(USABLE_LEASE, late.clone().deadline_reached("a1"), late.at("9001ms").deadline_reached("a1"));
+    assert_pair(USABLE_LEASE, late.clone().deadline_reached("a1"), late.at("9001ms").deadline_reached("a1"));
 }
 
 #[test]
 fn renewal_goes_on_after_a_short_outage() {
     let outage = |lasts| held(Some("3s")).at("2s").world(fault(lasts)).at("10s");
-    twins(KEEPS_RENEWING, outage("2s").promise_ends("a1"), outage("5s").promise_ends("a1"));
+    assert_pair(KEEPS_RENEWING, outage("2s").promise_ends("a1"), outage("5s").promise_ends("a1"));
 }
 
 #[test]
 fn renewals_may_meet_connections_from_before_a_power_cut() {
     let outage = held(Some("3s")).at("2s").world(fault("2s"));
     let cut = outage.clone().world(WorldEvent::PowerLost { machine: MachineId(3) });
-    twins(KEEPS_RENEWING, outage.at("10s").promise_ends("a1"), cut.at("10s").promise_ends("a1"));
+    assert_pair(KEEPS_RENEWING, outage.at("10s").promise_ends("a1"), cut.at("10s").promise_ends("a1"));
 }
 
 #[test]
 fn a_holder_is_not_stopped_at_the_first_failure() {
     let reported =
         |at| held(Some("3s")).at("2s").world(fault("20s")).at(at).stops_believing("a1", BeliefEnd::Lost);
-    twins(KEEPS_RENEWING, reported("4s"), reported("9900ms"));
+    assert_pair(KEEPS_RENEWING, reported("4s"), reported("9900ms"));
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn the_lock_of_a_hung_worker_becomes_free() {
     let hung = held(None)
         .claim(BOUNDED_HOLD, &[&[]])
         .world(WorldEvent::Hung { owner: OwnerId(0), background: false });
-    twins(
+    assert_pair(
         BOUNDED_HOLD,
         hung.clone().at("12s").extended("a1"),
         hung.at("10s").promise_ends("a1").at("1m").calm_tail(),

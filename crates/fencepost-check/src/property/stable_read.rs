@@ -4,12 +4,12 @@ use super::{EventSource, Property};
 use crate::{Findings, LockState, Rules};
 use fencepost_model::{Access, Cast, Event, Evidence, OwnerId, TenureId, property_name};
 
-/// A reader sees one version for as long as it holds the lock.
+/// Checks that a reader sees the same version of the data for as long as it holds the lock.
 #[derive(Default)]
 pub struct StableRead {
     /// For each tenure, the version of its last read; `None` if it has written since.
     seen: Vec<Option<u64>>,
-    /// For each lock, who made the current version.
+    /// For each lock, the tenure and the owner that wrote the current version of its data.
     writers: Vec<Option<(TenureId, OwnerId)>>,
 }
 

@@ -35,7 +35,7 @@ pub struct Truthful {
     /// The open calls, indexed by [`OwnerId`].
     calls: Vec<Vec<OpenCall>>,
     /// When each lock was held, indexed by [`LockId`].
-    locks: Vec<Held>,
+    locks: Vec<RecentHolders>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -48,16 +48,17 @@ struct OpenCall {
     own: Option<TenureId>,
 }
 
+/// The recent holders of one lock, as the store saw them.
 #[derive(Clone, Copy, Debug, Default)]
-struct Held {
+struct RecentHolders {
     by_anybody: Presence,
     /// The last two tenures that ended, from different acquires, newest first. So at least one of them is not
     /// from the caller's own acquire.
-    gone: [Option<Gone>; 2],
+    gone: [Option<EndedTenure>; 2],
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Gone {
+struct EndedTenure {
     attempt: OpTag,
     tenure: TenureId,
     event: u64,
@@ -92,7 +93,7 @@ impl Property for Truthful {
                 if !self.is_true(open, lock, outcome, state) {
                     let since = open.since;
                     let evidence = Evidence::FalseReply { lock, tag, call, outcome, since };
-                    findings.violated(state, evidence, &self.subjects(open, lock));
+                    findings.violated(state, evidence, &self.tenures_involved(open, lock));
                 }
             }
             _ => {}
@@ -123,7 +124,7 @@ impl Truthful {
         let held = self.held_mut(tenure.lock);
         held.by_anybody.set(is_taken, event);
         match edge {
-            Boundary::End => held.note_gone(Gone { attempt, tenure: id, event }),
+            Boundary::End => held.note_gone(EndedTenure { attempt, tenure: id, event }),
             Boundary::Start => self.made_by_acquire(id, state),
         }
     }
@@ -164,7 +165,7 @@ impl Truthful {
     }
 
     /// The tenures that a reply may refer to. Only faults that affected them can excuse a false reply.
-    fn subjects(&self, open: OpenCall, lock: LockId) -> Vec<TenureId> {
+    fn tenures_involved(&self, open: OpenCall, lock: LockId) -> Vec<TenureId> {
         let gone = self.held(lock).gone.into_iter().flatten();
         open.own.into_iter().chain(gone.map(|gone| gone.tenure)).collect()
     }
@@ -176,20 +177,20 @@ impl Truthful {
         &mut self.calls[owner.index()]
     }
 
-    fn held(&self, lock: LockId) -> Held {
+    fn held(&self, lock: LockId) -> RecentHolders {
         self.locks.get(lock.index()).copied().unwrap_or_default()
     }
 
-    fn held_mut(&mut self, lock: LockId) -> &mut Held {
+    fn held_mut(&mut self, lock: LockId) -> &mut RecentHolders {
         if self.locks.len() <= lock.index() {
-            self.locks.resize(lock.index() + 1, Held::default());
+            self.locks.resize(lock.index() + 1, RecentHolders::default());
         }
         &mut self.locks[lock.index()]
     }
 }
 
-impl Held {
-    fn note_gone(&mut self, latest: Gone) {
+impl RecentHolders {
+    fn note_gone(&mut self, latest: EndedTenure) {
         if self.gone[0].is_none_or(|gone| gone.attempt != latest.attempt) {
             self.gone[1] = self.gone[0];
         }
@@ -212,20 +213,15 @@ mod tests {
     const BY_ME: Outcome = Outcome::Held { by_me: true };
     const BY_ANOTHER: Outcome = Outcome::Held { by_me: false };
 
-    fn is_false(judged: &JudgedHistory, said: Outcome) {
+    fn assert_false(judged: &JudgedHistory, expected: Outcome) {
         let violation = judged.violation(TRUTHFUL);
         let Evidence::FalseReply { outcome, .. } = violation.evidence else { panic!("{violation:?}") };
-        assert_eq!(outcome, said);
+        assert_eq!(outcome, expected);
     }
 
     /// `a` gets the lock at 1 s.
     fn a_has_it() -> HistoryBuilder {
-        HistoryBuilder::new()
-            .at("1s")
-            .asks("a1")
-            .granted("a1")
-            .returns("a1", Call::Acquire, GRANTED)
-            .believes("a1")
+        HistoryBuilder::new().at("1s").asks("a1").granted("a1").acquired("a1").believes("a1")
     }
 
     /// A history in which the store loses `a`'s lock at 2 s.
@@ -236,35 +232,35 @@ mod tests {
     #[test]
     fn a_grant_that_the_store_did_not_make_is_false() {
         let asks = || HistoryBuilder::new().at("1s").asks("a1").at("2s");
-        let judged = asks().returns("a1", Call::Acquire, GRANTED).judged();
-        is_false(&judged, GRANTED);
+        let judged = asks().acquired("a1").judged();
+        assert_false(&judged, GRANTED);
         let Evidence::FalseReply { call, since, .. } = judged.violation(TRUTHFUL).evidence else {
             panic!("{judged:?}");
         };
         assert_eq!((call, since), (Call::Acquire, instant("1s")));
-        asks().granted("a1").returns("a1", Call::Acquire, GRANTED).judged().holds(TRUTHFUL);
+        asks().granted("a1").acquired("a1").judged().holds(TRUTHFUL);
     }
 
     #[test]
     fn a_grant_that_was_lost_before_its_return_is_true() {
         let lost =
             HistoryBuilder::new().at("1s").asks("a1").granted("a1").gone("a1", EndReason::LostInRestart);
-        lost.at("2s").returns("a1", Call::Acquire, GRANTED).judged().holds(TRUTHFUL);
+        lost.at("2s").acquired("a1").judged().holds(TRUTHFUL);
     }
 
     #[test]
     fn a_grant_to_another_makes_no_grant_true() {
         let both = HistoryBuilder::new().at("1s").asks("a1").asks("b1").granted("b1");
-        is_false(&both.at("2s").returns("a1", Call::Acquire, GRANTED).judged(), GRANTED);
+        assert_false(&both.at("2s").acquired("a1").judged(), GRANTED);
     }
 
     #[test]
     fn a_grant_by_a_minority_is_none() {
         let voted = || HistoryBuilder::new().rules(|rules| rules.quorum = 2).at("1s").asks("a1");
         let minority = voted().granted_on("a1", "n1", None);
-        is_false(&minority.returns("a1", Call::Acquire, GRANTED).judged(), GRANTED);
+        assert_false(&minority.acquired("a1").judged(), GRANTED);
         let majority = voted().granted_on("a1", "n1", None).granted_on("a1", "n3", None);
-        majority.returns("a1", Call::Acquire, GRANTED).judged().holds(TRUTHFUL);
+        majority.acquired("a1").judged().holds(TRUTHFUL);
     }
 
     /// "Granted" is true if a majority's votes were valid at the same time, even if one node had already lost
@@ -275,19 +271,19 @@ mod tests {
             let asks = HistoryBuilder::new().rules(|rules| rules.quorum = 2).at("1s").asks("a1");
             asks.granted_on("a1", "n1", None).at("2s").gone_from("a1", "n1", EndReason::LostInRestart)
         };
-        let second = |story: HistoryBuilder| story.at("3s").granted_on("a1", "n2", None);
-        second(first()).returns("a1", Call::Acquire, GRANTED).judged().holds(TRUTHFUL);
+        let second = |history: HistoryBuilder| history.at("3s").granted_on("a1", "n2", None);
+        second(first()).acquired("a1").judged().holds(TRUTHFUL);
         let ran_out = second(first().promise_ends_on("a1", "n1"));
-        is_false(&ran_out.returns("a1", Call::Acquire, GRANTED).judged(), GRANTED);
+        assert_false(&ran_out.acquired("a1").judged(), GRANTED);
     }
 
     #[test]
     fn an_extension_needs_state_and_no_promise() {
-        let extend = |story: HistoryBuilder| story.at("3s").invokes("a1", Call::Extend).at("4s");
-        let said = |story: HistoryBuilder| extend(story).returns("a1", Call::Extend, EXTENDED);
-        is_false(&said(a_lost_it()).judged(), EXTENDED);
-        said(a_has_it()).judged().holds(TRUTHFUL);
-        said(a_has_it().promise_ends("a1")).judged().holds(TRUTHFUL);
+        let extend = |history: HistoryBuilder| history.at("3s").invokes("a1", Call::Extend).at("4s");
+        let replied = |history: HistoryBuilder| extend(history).returns("a1", Call::Extend, EXTENDED);
+        assert_false(&replied(a_lost_it()).judged(), EXTENDED);
+        replied(a_has_it()).judged().holds(TRUTHFUL);
+        replied(a_has_it().promise_ends("a1")).judged().holds(TRUTHFUL);
         let lost_meanwhile = extend(a_has_it()).gone("a1", EndReason::Evicted);
         lost_meanwhile.returns("a1", Call::Extend, EXTENDED).judged().holds(TRUTHFUL);
     }
@@ -297,48 +293,50 @@ mod tests {
     fn an_extension_that_creates_the_state_again_is_false() {
         let extend = a_lost_it().at("3s").invokes("a1", Call::Extend);
         let again = extend.granted("a1'").returns("a1", Call::Extend, EXTENDED).judged();
-        is_false(&again, EXTENDED);
+        assert_false(&again, EXTENDED);
     }
 
     #[test]
     fn a_release_needs_state_before_and_none_after() {
-        let release = |story: HistoryBuilder| story.at("3s").invokes("a1", Call::Release).at("4s");
-        let said =
-            |story: HistoryBuilder| story.at("5s").returns("a1", Call::Release, Outcome::Released).judged();
-        said(release(a_has_it()).gone("a1", EndReason::Released)).holds(TRUTHFUL);
-        is_false(&said(release(a_lost_it())), Outcome::Released);
-        is_false(&said(release(a_has_it())), Outcome::Released);
+        let release = |history: HistoryBuilder| history.at("3s").invokes("a1", Call::Release).at("4s");
+        let replied = |history: HistoryBuilder| {
+            history.at("5s").returns("a1", Call::Release, Outcome::Released).judged()
+        };
+        replied(release(a_has_it()).gone("a1", EndReason::Released)).holds(TRUTHFUL);
+        assert_false(&replied(release(a_lost_it())), Outcome::Released);
+        assert_false(&replied(release(a_has_it())), Outcome::Released);
     }
 
     #[test]
     fn not_held_needs_an_instant_without_state() {
-        let release = |story: HistoryBuilder| story.at("3s").invokes("a1", Call::Release).at("4s");
-        let said = |story: HistoryBuilder| story.returns("a1", Call::Release, Outcome::NotHeld).judged();
-        is_false(&said(release(a_has_it())), Outcome::NotHeld);
-        said(release(a_lost_it())).holds(TRUTHFUL);
-        said(release(a_lost_it()).granted("b1")).holds(TRUTHFUL);
+        let release = |history: HistoryBuilder| history.at("3s").invokes("a1", Call::Release).at("4s");
+        let replied =
+            |history: HistoryBuilder| history.returns("a1", Call::Release, Outcome::NotHeld).judged();
+        assert_false(&replied(release(a_has_it())), Outcome::NotHeld);
+        replied(release(a_lost_it())).holds(TRUTHFUL);
+        replied(release(a_lost_it()).granted("b1")).holds(TRUTHFUL);
         // "Not held" is also true if the lock went away during the call, as when a release is processed
         // twice.
-        said(release(a_has_it()).gone("a1", EndReason::Released)).holds(TRUTHFUL);
+        replied(release(a_has_it()).gone("a1", EndReason::Released)).holds(TRUTHFUL);
         let extend = a_has_it().at("3s").invokes("a1", Call::Extend);
-        is_false(&extend.returns("a1", Call::Extend, Outcome::NotHeld).judged(), Outcome::NotHeld);
+        assert_false(&extend.returns("a1", Call::Extend, Outcome::NotHeld).judged(), Outcome::NotHeld);
     }
 
     #[test]
-    fn a_refusal_for_another_needs_another() {
-        let said = |story: HistoryBuilder| story.at("9s").returns("b1", Call::Acquire, HELD).judged();
-        is_false(&said(HistoryBuilder::new().at("3s").asks("b1")), HELD);
-        is_false(&said(a_lost_it().at("3s").asks("b1")), HELD);
-        said(a_has_it().at("3s").asks("b1")).holds(TRUTHFUL);
-        said(a_has_it().at("3s").asks("b1").gone("a1", EndReason::Released)).holds(TRUTHFUL);
-        said(HistoryBuilder::new().at("3s").asks("b1").granted("a1")).holds(TRUTHFUL);
+    fn held_needs_another_holder() {
+        let replied = |history: HistoryBuilder| history.at("9s").returns("b1", Call::Acquire, HELD).judged();
+        assert_false(&replied(HistoryBuilder::new().at("3s").asks("b1")), HELD);
+        assert_false(&replied(a_lost_it().at("3s").asks("b1")), HELD);
+        replied(a_has_it().at("3s").asks("b1")).holds(TRUTHFUL);
+        replied(a_has_it().at("3s").asks("b1").gone("a1", EndReason::Released)).holds(TRUTHFUL);
+        replied(HistoryBuilder::new().at("3s").asks("b1").granted("a1")).holds(TRUTHFUL);
     }
 
     /// "Held by somebody else" is false if a retry merely finds the key that its own first try set.
     #[test]
-    fn a_refusal_for_what_one_has_oneself_is_false() {
+    fn held_is_false_if_the_caller_is_the_holder() {
         let own = || HistoryBuilder::new().at("3s").asks("b1").granted("b1");
-        is_false(&own().returns("b1", Call::Acquire, HELD).judged(), HELD);
+        assert_false(&own().returns("b1", Call::Acquire, HELD).judged(), HELD);
         // "Held" is true if another owner had the lock earlier during the call.
         let other = a_has_it().at("3s").asks("b1").gone("a1", EndReason::Released);
         let own = other.granted("b1").gone("b1", EndReason::Released);
@@ -348,12 +346,9 @@ mod tests {
     /// "Held" is true if the lock was left by the same owner's earlier acquire, whose outcome it never
     /// learned.
     #[test]
-    fn an_earlier_attempt_of_ones_own_is_another() {
-        let left = HistoryBuilder::new().at("1s").asks("a1").granted("a1").returns(
-            "a1",
-            Call::Acquire,
-            Outcome::Unknown,
-        );
+    fn an_earlier_acquire_of_the_caller_counts_as_another_holder() {
+        let granted = HistoryBuilder::new().at("1s").asks("a1").granted("a1");
+        let left = granted.returns("a1", Call::Acquire, Outcome::Unknown);
         left.at("2s").asks("a2").returns("a2", Call::Acquire, HELD).judged().holds(TRUTHFUL);
     }
 
@@ -368,68 +363,71 @@ mod tests {
         ];
         let outcomes = silent.map(|reason| Outcome::Refused { reason });
         for outcome in outcomes.into_iter().chain([Outcome::Unknown]) {
-            let story =
+            let history =
                 HistoryBuilder::new().at("1s").asks("a1").at("2s").returns("a1", Call::Acquire, outcome);
-            story.judged().holds(TRUTHFUL);
+            history.judged().holds(TRUTHFUL);
         }
     }
 
     #[test]
-    fn a_status_says_what_was_so_at_some_instant() {
-        let asks = |story: HistoryBuilder| story.at("3s").invokes("a1", Call::Status).at("4s");
-        let said = |story: HistoryBuilder, outcome| story.returns("a1", Call::Status, outcome).judged();
-        said(asks(a_has_it()), BY_ME).holds(TRUTHFUL);
-        is_false(&said(asks(a_has_it()), Outcome::Free), Outcome::Free);
-        is_false(&said(asks(a_has_it()), BY_ANOTHER), BY_ANOTHER);
-        said(asks(a_lost_it()), Outcome::Free).holds(TRUTHFUL);
-        is_false(&said(asks(a_lost_it()), BY_ME), BY_ME);
-        said(asks(a_lost_it().granted("b1")), BY_ANOTHER).holds(TRUTHFUL);
-        is_false(&said(asks(a_lost_it().granted("b1")), Outcome::Free), Outcome::Free);
+    fn a_status_must_be_true_at_some_instant() {
+        let asks = |history: HistoryBuilder| history.at("3s").invokes("a1", Call::Status).at("4s");
+        let replied =
+            |history: HistoryBuilder, outcome| history.returns("a1", Call::Status, outcome).judged();
+        replied(asks(a_has_it()), BY_ME).holds(TRUTHFUL);
+        assert_false(&replied(asks(a_has_it()), Outcome::Free), Outcome::Free);
+        assert_false(&replied(asks(a_has_it()), BY_ANOTHER), BY_ANOTHER);
+        replied(asks(a_lost_it()), Outcome::Free).holds(TRUTHFUL);
+        assert_false(&replied(asks(a_lost_it()), BY_ME), BY_ME);
+        replied(asks(a_lost_it().granted("b1")), BY_ANOTHER).holds(TRUTHFUL);
+        assert_false(&replied(asks(a_lost_it().granted("b1")), Outcome::Free), Outcome::Free);
         // The state changes during the call, so each of these answers is true.
         for outcome in [BY_ME, Outcome::Free, BY_ANOTHER] {
             let changing = asks(a_has_it()).gone("a1", EndReason::Evicted).at("5s").granted("b1");
-            said(changing, outcome).holds(TRUTHFUL);
+            replied(changing, outcome).holds(TRUTHFUL);
         }
     }
 
     #[test]
     fn a_status_without_a_guard_is_about_anybody() {
-        let said =
-            |story: HistoryBuilder, outcome| story.at("3s").looks("a7").at("4s").saw("a7", outcome).judged();
-        said(a_has_it(), BY_ANOTHER).holds(TRUTHFUL);
-        is_false(&said(a_lost_it(), BY_ANOTHER), BY_ANOTHER);
-        said(a_lost_it(), Outcome::Free).holds(TRUTHFUL);
+        let replied = |history: HistoryBuilder, outcome| {
+            history.at("3s").asks_status("a7").at("4s").status_returns("a7", outcome).judged()
+        };
+        replied(a_has_it(), BY_ANOTHER).holds(TRUTHFUL);
+        assert_false(&replied(a_lost_it(), BY_ANOTHER), BY_ANOTHER);
+        replied(a_lost_it(), Outcome::Free).holds(TRUTHFUL);
     }
 
     #[test]
     fn locks_are_told_apart() {
-        let story = a_has_it().lock(1).at("3s").asks("b1").returns("b1", Call::Acquire, HELD);
-        is_false(&story.judged(), HELD);
+        let history = a_has_it().lock(1).at("3s").asks("b1").returns("b1", Call::Acquire, HELD);
+        assert_false(&history.judged(), HELD);
     }
 
     #[test]
-    fn the_calls_of_the_dead_are_forgotten() {
+    fn calls_from_before_a_restart_are_forgotten() {
         let died = HistoryBuilder::new().at("1s").asks("a1").granted("a1").killed("a").started("a", 1);
         let again = died.at("2s").gone("a1", EndReason::LostInRestart).incarnation(1).asks("a1");
-        is_false(&again.at("3s").returns("a1", Call::Acquire, GRANTED).judged(), GRANTED);
+        assert_false(&again.at("3s").acquired("a1").judged(), GRANTED);
     }
 
     /// A false "extended" is excused if the store lost the lock in a restart and the claim assumes durable
     /// nodes.
     #[test]
-    fn what_was_done_to_the_tenure_excuses_what_was_said_of_it() {
-        let extended = |story: HistoryBuilder| {
-            let story = story.at("3s").invokes("a1", Call::Extend);
-            story.returns("a1", Call::Extend, EXTENDED).judged()
+    fn lost_data_can_excuse_a_false_reply() {
+        let extended = |history: HistoryBuilder| {
+            let history = history.at("3s").invokes("a1", Call::Extend);
+            history.returns("a1", Call::Extend, EXTENDED).judged()
         };
-        let claim = |story: HistoryBuilder| story.claim(TRUTHFUL, &[&[(DurableNodes, Quantity::Times(0))]]);
+        let claim =
+            |history: HistoryBuilder| history.claim(TRUTHFUL, &[&[(DurableNodes, Quantity::Times(0))]]);
         let restarted = a_has_it().at("2s").gone("a1", EndReason::LostInRestart).restarts_without_rows("n1");
         assert!(matches!(extended(claim(restarted)).standing(TRUTHFUL), Standing::Outside(_)));
         assert_eq!(extended(claim(a_lost_it())).standing(TRUTHFUL), &Standing::Inside);
     }
 
     #[test]
-    fn without_a_service_there_is_nothing_to_be_true() {
+    fn a_lock_without_servers_does_not_offer_it() {
         let judged = HistoryBuilder::without_servers().at("1s").believes("a1").judged();
         assert_eq!(judged.verdict(TRUTHFUL), &Verdict::NotOffered);
         judged.holds(EXCLUSIVE_GRANT);
@@ -438,12 +436,12 @@ mod tests {
     /// "Held" is true because `a` had the lock during `b`'s call, even though `b` was then granted it and
     /// lost it twice.
     #[test]
-    fn who_had_the_lock_is_remembered_behind_the_callers_own_tenures() {
-        let lost = |story: HistoryBuilder| story.granted("b1").gone("b1", EndReason::Evicted);
-        let story = a_has_it().at("2s").asks("b1").at("3s").gone("a1", EndReason::Released);
-        let reported = lost(lost(story)).returns("b1", Call::Acquire, HELD).judged();
+    fn the_callers_own_tenures_do_not_hide_an_earlier_holder() {
+        let lost = |history: HistoryBuilder| history.granted("b1").gone("b1", EndReason::Evicted);
+        let history = a_has_it().at("2s").asks("b1").at("3s").gone("a1", EndReason::Released);
+        let reported = lost(lost(history)).returns("b1", Call::Acquire, HELD).judged();
         reported.holds(TRUTHFUL);
         let alone = HistoryBuilder::new().at("2s").asks("b1");
-        is_false(&lost(lost(alone)).returns("b1", Call::Acquire, HELD).judged(), HELD);
+        assert_false(&lost(lost(alone)).returns("b1", Call::Acquire, HELD).judged(), HELD);
     }
 }

@@ -4,7 +4,7 @@ use super::{EventSource, Property};
 use crate::{Findings, LockState};
 use fencepost_model::{Cast, ClientEvent, Event, EventKind, Evidence, property_name};
 
-/// The code of the lock and of its servers does not misbehave.
+/// Turns each report of a panic, a busy loop or a hang in the lock's code into a violation.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct WellBehaved;
 

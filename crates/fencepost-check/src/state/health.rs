@@ -11,7 +11,7 @@ pub(crate) struct Health {
     pub hung: Vec<(OwnerId, Instant)>,
     /// When a hung worker last resumed.
     pub hang_ended: Option<Instant>,
-    /// When a clock was last set or stopped.
+    /// When a wall clock last jumped, or a machine was last suspended.
     pub clock_changed: Option<Instant>,
     /// Whether a machine has lost power so far.
     pub has_lost_power: bool,

@@ -11,9 +11,9 @@ pub struct LockTenures {
     /// Tenures that are stored on a quorum of nodes.
     pub present: Vec<TenureId>,
     pub open_acquires: u32,
-    /// Number of owners that keep asking until they get the lock.
+    /// The number of end-of-run probes that are still trying to acquire the lock.
     pub probing: u32,
-    /// Whether a service has ever granted it.
+    /// Whether a server has ever granted the lock.
     pub has_store: bool,
     pub newest: Option<TenureId>,
 }

@@ -63,7 +63,7 @@ pub(crate) struct Changes {
     pub present: Option<(TenureId, Boundary)>,
     /// A tenure that has just become the newest of its lock, and the previous newest one.
     pub ranked: Option<(TenureId, Option<TenureId>)>,
-    /// Locks whose tenures or waiting owners may have changed.
+    /// The locks whose tenures or waiting owners may have changed.
     pub touched: ChangedLocks,
 }
 
@@ -75,8 +75,8 @@ pub(crate) enum Boundary {
 
 impl Boundary {
     /// `Start` if a condition became true, `End` if it became false.
-    pub const fn to(so: bool) -> Boundary {
-        if so { Boundary::Start } else { Boundary::End }
+    pub const fn to(is_true: bool) -> Boundary {
+        if is_true { Boundary::Start } else { Boundary::End }
     }
 }
 

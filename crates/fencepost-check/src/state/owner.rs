@@ -19,7 +19,7 @@ pub struct AcquireAttempt {
     pub tag: OpTag,
     pub lock: LockId,
     pub invoked: Instant,
-    /// Whether the acquire has not returned.
+    /// Whether the acquire is still pending.
     pub open: bool,
     /// Whether a release for this attempt is still open.
     releasing: bool,
@@ -33,8 +33,9 @@ pub struct AcquireAttempt {
     /// The longest time from sending to processing of any of its messages.
     pub longest_delay: Span,
     /// The node that processed the message with the longest delay; `None` for the resource.
-    pub flight_to: Option<ProcessId>,
-    /// When the last request was sent that reached a row before the acquire returned; `None` if none did.
+    pub slowest_target: Option<ProcessId>,
+    /// When the latest request was sent that the store processed during the acquire; `None` if there was
+    /// none.
     pub asked: Option<Instant>,
     /// When the store last answered this attempt, or when it granted the lock.
     pub heard: Instant,
@@ -122,10 +123,10 @@ impl AcquireAttempt {
         (!self.open && !self.releasing).then_some(self.returned)
     }
 
-    pub fn flew(&mut self, took: Span, to: Option<ProcessId>) {
+    pub fn record_delay(&mut self, took: Span, to: Option<ProcessId>) {
         if took > self.longest_delay {
             self.longest_delay = took;
-            self.flight_to = to;
+            self.slowest_target = to;
         }
     }
 
@@ -171,7 +172,7 @@ mod tests {
     fn the_longest_silence_of_a_belief_is_kept() {
         let mut owner = OwnerAttempts::default();
         owner.invoked(tag(1), LockId(0), Instant(0));
-        let attempt = owner.attempt_mut(tag(1)).expect("it was just made");
+        let attempt = owner.attempt_mut(tag(1)).expect("the attempt was just recorded");
         attempt.answered(Instant(90));
         attempt.believed(Instant(100));
         assert_eq!(attempt.longest_silence, Span::ZERO);

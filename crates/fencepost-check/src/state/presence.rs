@@ -39,7 +39,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_ended_before_the_window_was_not_in_it() {
+    fn only_changes_after_the_given_event_count() {
         let mut presence = Presence::default();
         assert!(!presence.was_there(0));
         presence.set(true, 3);

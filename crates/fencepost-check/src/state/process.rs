@@ -14,7 +14,7 @@ pub struct ProcessState {
     deaths: Vec<(u16, Instant)>,
     /// For a server: the times at which it restarted with data missing.
     pub losses: Vec<Instant>,
-    /// When its machine last lost power.
+    /// When the process's machine last lost power.
     pub lost_power: Option<Instant>,
     /// For a server: when it last reported a change to its data, and the operation that caused it.
     pub last_row: Option<(Instant, OpTag)>,
@@ -62,16 +62,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_life_ends_with_its_own_death() {
+    fn each_incarnation_has_its_own_time_of_death() {
         let mut process = ProcessState::default();
         process.started(0, Instant(1));
         assert_eq!(process.death_of(0), None);
         process.killed(Instant(5));
         process.started(1, Instant(7));
         assert_eq!(process.death_of(0), Some(Instant(5)));
-        assert_eq!(process.death_of(1), None, "the new life is not dead");
+        assert_eq!(process.death_of(1), None, "the new incarnation is alive");
         process.started(2, Instant(9));
-        assert_eq!(process.death_of(1), Some(Instant(9)), "a new life ends the one before it");
+        assert_eq!(process.death_of(1), Some(Instant(9)), "a restart ends the previous incarnation");
     }
 
     /// Killing a paused process ends the pause. Otherwise it would still appear paused after its restart.

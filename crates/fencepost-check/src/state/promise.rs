@@ -31,7 +31,7 @@ impl NodeRoles {
     }
 }
 
-/// One node's part of a grant.
+/// The grant that one server made for a tenure. A quorum lock needs several of them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct NodePromise<T = NodeIncidents> {
     pub node: NodeId,
@@ -55,7 +55,7 @@ impl<T: Default> Promises<T> {
         self.first.iter().chain(&self.more)
     }
 
-    /// `None` if the node has never granted this tenure.
+    /// The node's promise; `None` if it has never granted this tenure.
     pub fn get(&self, node: NodeId) -> Option<&NodePromise<T>> {
         self.iter().find(|promise| promise.node == node)
     }

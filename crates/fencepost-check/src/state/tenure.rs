@@ -8,7 +8,7 @@ use fencepost_model::{BeliefEnd, Instant, LockId, Mode, OpTag, OwnerId, Slot, Sp
 /// One holding of one lock by one owner.
 #[derive(Clone, Debug, Default)]
 pub struct Tenure {
-    /// The acquire attempt that created it.
+    /// The acquire that created this tenure.
     pub attempt: OpTag,
     pub lock: LockId,
     /// The permit, if the lock is a semaphore.
@@ -24,19 +24,19 @@ pub struct Tenure {
     pub granted: bool,
     /// Whether a node dropped the lock for a reason other than the end of its lease or session.
     pub(crate) was_removed: bool,
-    /// Since when at least one node has stored it; `None` if none does.
+    /// Since when at least one node has stored the lock for this tenure; `None` if none does.
     pub kept_since: Option<Instant>,
-    /// Whether a quorum of nodes stores it.
+    /// Whether a quorum of nodes stores the lock for this tenure.
     pub(crate) presence: Presence,
     pub belief: Belief,
-    /// The number of its operations that were sent after its deadline.
+    /// The number of the tenure's operations that were sent after its deadline.
     pub(crate) sent_late: u32,
-    /// The number of its commits that were sent after release was called.
+    /// The number of the tenure's commits that were sent after release was called.
     pub(crate) committed_late: u32,
     /// The event number of a job that the provider did for this tenure and that is not yet recorded at the
     /// resource.
     pub(crate) unrecorded_job: Option<u64>,
-    /// The number of its operations that reached the resource as duplicates.
+    /// The number of the tenure's operations that reached the resource as duplicates.
     pub(crate) duplicates: u32,
     /// The first 64 sequence numbers that reached the resource, as a bit mask.
     decided: u64,

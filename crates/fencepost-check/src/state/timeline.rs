@@ -17,7 +17,7 @@ pub struct Timeline {
     pub attempts: BTreeMap<OpTag, TenureId>,
     pub promises: Vec<PromisePeriod>,
     pub beliefs: Vec<BeliefPeriod>,
-    /// The largest number of simultaneous beliefs in one lock.
+    /// The largest number of owners that thought at the same time that they held one lock.
     pub most_holders: usize,
 }
 
@@ -28,7 +28,8 @@ pub struct TenurePeriod {
     pub lock: LockId,
     pub first: Instant,
     pub last: Instant,
-    /// `None` if the owner never thought that it held the lock, or still did at the end of the run.
+    /// Why the belief ended. `None` if the owner never thought that it held the lock, or still did at the end
+    /// of the run.
     pub belief_end: Option<BeliefEnd>,
 }
 
@@ -42,7 +43,7 @@ pub struct PromisePeriod {
     pub from: usize,
     /// When and why the node stopped storing the lock.
     pub gone: Option<(usize, EndReason)>,
-    /// When the lease ran out.
+    /// The index of the event at which the lease ran out.
     pub ended: Option<usize>,
     pub extended: Vec<usize>,
 }
@@ -54,9 +55,9 @@ pub struct BeliefPeriod {
     pub owner: OwnerId,
     pub token: Option<Token>,
     pub from: usize,
-    /// `None` if the belief lasted to the end of the run.
+    /// The index of the event that ended the belief; `None` if it lasted to the end of the run.
     pub until: Option<usize>,
-    /// When the owner's deadline last passed.
+    /// The index of the event at which the owner's deadline last passed.
     pub deadline: Option<usize>,
     pub extended: Vec<usize>,
 }
@@ -140,16 +141,16 @@ mod tests {
 
     #[test]
     fn an_owner_holds_one_lock_after_it_released_another() {
-        let story = HistoryBuilder::new().believes("a1").lock(1).believes("a2");
-        let timeline = story.stops_believing("a1", BeliefEnd::Released).timeline();
+        let history = HistoryBuilder::new().believes("a1").lock(1).believes("a2");
+        let timeline = history.stops_believing("a1", BeliefEnd::Released).timeline();
         assert_eq!([0, 1, 2].map(|index| timeline.believed_at(index).count()), [1, 2, 1]);
         assert_eq!(timeline.most_holders, 1, "each lock is counted by itself");
     }
 
     #[test]
     fn a_promise_outlasts_its_data() {
-        let story = HistoryBuilder::new().granted("a1").extended("a1").gone("a1", EndReason::Evicted);
-        let promise = &story.granted("b1").promise_ends("a1").timeline().promises[0];
+        let history = HistoryBuilder::new().granted("a1").extended("a1").gone("a1", EndReason::Evicted);
+        let promise = &history.granted("b1").promise_ends("a1").timeline().promises[0];
         assert_eq!((promise.gone, promise.ended), (Some((2, EndReason::Evicted)), Some(4)));
         assert_eq!(promise.extended, [1]);
     }

@@ -72,7 +72,8 @@ impl LockState {
         }
     }
 
-    /// A cheaper `take` for a store event that no property sees, so that `changes` need not be reset.
+    /// Applies a store event that no property subscribes to. This is cheaper than `take`, because it does not
+    /// reset the record of what the event changed.
     #[inline]
     pub(crate) fn take_unobserved(&mut self, event: &Event, store: &StoreEvent) {
         (self.now, self.event) = (event.at, event.n);
@@ -84,9 +85,9 @@ impl LockState {
         let at = self.now;
         match event {
             StoreEvent::Row { node, tag, sent, .. } => {
-                self.row_told(*node, *tag);
+                self.record_row_change(*node, *tag);
                 if let (Some(tag), Some(sent)) = (tag, sent) {
-                    self.flew(*tag, *sent, Some(*node));
+                    self.record_delay(*tag, *sent, Some(*node));
                 }
             }
             StoreEvent::Answered { tag, .. } => {
@@ -151,7 +152,7 @@ impl LockState {
     fn take_resource(&mut self, event: &ResourceEvent) {
         let ResourceEvent::Decided { tag, tenure, access, sequence, sent, accepted, .. } = *event;
         let event = self.event;
-        self.flew(tag, sent, None);
+        self.record_delay(tag, sent, None);
         let release_called = self.attempt(tag).and_then(|attempt| attempt.release_called);
         let after_release = release_called.is_some_and(|called| sent >= called);
         if let Some(tenure) = self.tenure_mut(tenure) {
@@ -175,7 +176,7 @@ impl LockState {
             WorldEvent::Resumed { process } => self.with_process(process, |it| it.stops.end(at)),
             WorldEvent::Killed { process } => {
                 self.with_process(process, |it| it.killed(at));
-                self.ask_no_more(process);
+                self.end_calls_of_process(process);
             }
             WorldEvent::Started { process, incarnation } => {
                 self.with_process(process, |it| it.started(incarnation, at));
@@ -324,22 +325,22 @@ impl LockState {
         tenure
     }
 
-    fn flew(&mut self, tag: OpTag, sent: Instant, to: Option<ProcessId>) {
+    fn record_delay(&mut self, tag: OpTag, sent: Instant, to: Option<ProcessId>) {
         let took: Span = self.now.since(sent);
         if let Some(attempt) = self.attempt_mut(tag) {
-            attempt.flew(took, to);
+            attempt.record_delay(took, to);
             if attempt.open {
                 attempt.asked = attempt.asked.max(Some(sent));
             }
         }
     }
 
-    fn row_told(&mut self, node: NodeId, tag: Option<OpTag>) {
+    fn record_row_change(&mut self, node: NodeId, tag: Option<OpTag>) {
         let at = self.now;
         self.with_process(node, |it| it.last_row = tag.map(|tag| (at, tag)));
     }
 
-    fn ask_no_more(&mut self, process: ProcessId) {
+    fn end_calls_of_process(&mut self, process: ProcessId) {
         for index in 0..self.owners.len() {
             if self.cast.owners[index].process == process {
                 self.stop_asking(OwnerId(index as u32), None);
@@ -381,7 +382,7 @@ impl LockState {
         self.owner_mut(tag)?.attempt_mut(tag)
     }
 
-    /// Returns a lock, and marks it as touched by this event.
+    /// Returns the state of a lock, and records that the current event may have changed it.
     #[inline(always)]
     fn lock_mut(&mut self, lock: LockId) -> &mut super::LockTenures {
         self.changes.touched = match self.changes.touched {

@@ -13,17 +13,15 @@ fn bounded() -> HistoryBuilder {
     HistoryBuilder::new().rules(|rules| rules.bounds = Some(bounds)).claim(PROGRESS, &[&[]])
 }
 
-const GRANTED: Outcome = Outcome::Granted { deadline: None, token: None };
-
 /// `a` gets the lock at 1 s.
 fn a_holds() -> HistoryBuilder {
     let asks = bounded().at("1s").asks("a1").granted("a1");
-    asks.returns("a1", Call::Acquire, GRANTED).believes("a1")
+    asks.acquired("a1").believes("a1")
 }
 
 /// `a` releases the lock and gets this reply, but the store keeps the lock.
-fn gives_back(story: HistoryBuilder, outcome: Outcome) -> HistoryBuilder {
-    let releases = story.invokes("a1", Call::Release).stops_believing("a1", BeliefEnd::Released);
+fn gives_back(history: HistoryBuilder, outcome: Outcome) -> HistoryBuilder {
+    let releases = history.releases("a1");
     releases.returns("a1", Call::Release, outcome)
 }
 
@@ -41,15 +39,16 @@ fn is_dead_holder(evidence: &Evidence, begun: &str) -> bool {
 
 #[test]
 fn a_hand_over_within_the_bound_is_progress() {
-    let story = bounded().at("10s").calm_tail().probes("c").at("12s").granted("c1").believes("c1").at("20s");
-    story.judged().holds(PROGRESS);
+    let history =
+        bounded().at("10s").calm_tail().probes("c").at("12s").granted("c1").believes("c1").at("20s");
+    history.judged().holds(PROGRESS);
 }
 
 #[test]
 fn a_hand_over_that_comes_late_is_a_violation_at_the_grant() {
-    let story =
+    let history =
         bounded().at("10s").calm_tail().probes("c").at("12001ms").granted("c1").believes("c1").at("20s");
-    let judged = story.judged();
+    let judged = history.judged();
     let violation = judged.violation(PROGRESS);
     assert!(is_late_hand_over(&violation.evidence, "10s"), "{violation:?}");
     assert_eq!(violation.at, instant("12001ms"));
@@ -78,15 +77,15 @@ fn the_bound_counts_from_when_the_lock_is_free() {
 /// store's clock was set back.
 #[test]
 fn state_that_outlives_its_promise_keeps_the_lock_taken() {
-    let story = a_holds().at("5s").promise_ends("a1");
-    story.at("10s").calm_tail().probes("c").at("20s").judged().holds(PROGRESS);
+    let history = a_holds().at("5s").promise_ends("a1");
+    history.at("10s").calm_tail().probes("c").at("20s").judged().holds(PROGRESS);
 }
 
 #[test]
 fn an_open_acquire_asks_until_it_returns_or_its_owner_dies() {
     let asked = || bounded().at("9s").asks("a1").at("10s").calm_tail();
     assert!(asked().at("20s").judged().verdict(PROGRESS).is_violated());
-    asked().at("11s").turned_away("a1").at("20s").judged().holds(PROGRESS);
+    asked().at("11s").refused("a1").at("20s").judged().holds(PROGRESS);
     asked().at("11s").killed("a").at("20s").judged().holds(PROGRESS);
     asked().at("11s").finishes("a").at("20s").judged().holds(PROGRESS);
 }
@@ -94,20 +93,20 @@ fn an_open_acquire_asks_until_it_returns_or_its_owner_dies() {
 /// A long wait before the final fault-free period is not a violation, because faults may have caused it.
 #[test]
 fn only_the_tail_is_judged() {
-    let story = bounded().at("1s").asks("a1").at("9s").granted("a1").gone("a1", EndReason::Released);
-    story.at("10s").calm_tail().probes("c").at("11s").granted("c1").believes("c1").judged().holds(PROGRESS);
+    let history = bounded().at("1s").asks("a1").at("9s").granted("a1").gone("a1", EndReason::Released);
+    history.at("10s").calm_tail().probes("c").at("11s").granted("c1").believes("c1").judged().holds(PROGRESS);
 }
 
 /// Without a lock service, the lock counts as handed over and taken as soon as an owner thinks it holds it.
 #[test]
 fn a_belief_is_a_hand_over_where_there_is_no_service() {
-    let story = |at| bounded().at("10s").calm_tail().probes("b").probes("c").at(at).believes("c1");
-    story("11s").at("30s").judged().holds(PROGRESS);
-    assert!(is_late_hand_over(&story("13s").judged().violation(PROGRESS).evidence, "10s"));
+    let history = |at| bounded().at("10s").calm_tail().probes("b").probes("c").at(at).believes("c1");
+    history("11s").at("30s").judged().holds(PROGRESS);
+    assert!(is_late_hand_over(&history("13s").judged().violation(PROGRESS).evidence, "10s"));
 }
 
 #[test]
-fn a_belief_keeps_no_lock_of_a_service() {
+fn an_evicted_lock_is_free_although_its_owner_still_believes() {
     let lost = bounded().at("1s").granted("a1").believes("a1").at("2s").gone("a1", EndReason::Evicted);
     let judged = lost.at("10s").calm_tail().probes("c").at("20s").judged();
     assert!(is_late_hand_over(&judged.violation(PROGRESS).evidence, "10s"));
@@ -123,8 +122,8 @@ fn a_probe_that_got_the_lock_asks_no_more() {
 /// If contenders win one node each, nobody gets the lock, so the hand-over is still late.
 #[test]
 fn split_votes_are_no_hand_over() {
-    let story = bounded().rules(|rules| rules.quorum = 2).at("10s").calm_tail().probes("c");
-    let judged = story
+    let history = bounded().rules(|rules| rules.quorum = 2).at("10s").calm_tail().probes("c");
+    let judged = history
         .at("11s")
         .granted_on("a1", "n1", None)
         .granted_on("b1", "n2", None)
@@ -140,7 +139,7 @@ fn split_votes_are_no_hand_over() {
 }
 
 #[test]
-fn a_dead_holder_is_removed_in_time_or_not() {
+fn the_lock_of_a_dead_holder_must_be_removed_in_time() {
     let held = || bounded().at("1s").granted("a1").at("2s").killed("a").at("10s").calm_tail().probes("c");
     let removed =
         |at| held().at(at).gone("a1", EndReason::Expired).granted("c1").believes("c1").at("30s").judged();
@@ -162,7 +161,7 @@ fn the_bound_of_a_dead_holder_counts_from_the_appearance_of_its_state() {
     };
     appeared().at("16s").judged().holds(PROGRESS);
     let judged = appeared().at("17s").judged();
-    assert!(is_dead_holder(&judged.violation(PROGRESS).evidence, "11s"), "a new life does not revive it");
+    assert!(is_dead_holder(&judged.violation(PROGRESS).evidence, "11s"), "dead despite the restart");
 }
 
 #[test]
@@ -171,7 +170,7 @@ fn a_living_holder_is_no_orphan_and_not_a_dead_one() {
 }
 
 #[test]
-fn what_its_owner_gave_back_is_removed_in_time_or_not() {
+fn a_released_lock_must_be_removed_in_time() {
     let left = || gives_back(a_holds().at("9s"), Outcome::Unknown).at("10s").calm_tail().probes("c");
     let removed =
         |at| left().at(at).gone("a1", EndReason::Released).granted("c1").believes("c1").at("30s").judged();
@@ -185,14 +184,14 @@ fn what_its_owner_gave_back_is_removed_in_time_or_not() {
 
 /// If an unanswered or cancelled acquire takes the lock anyway, the lock must be freed within the time limit.
 #[test]
-fn what_its_owner_never_heard_of_is_an_orphan() {
+fn a_grant_that_its_owner_never_learned_of_is_an_orphan() {
     let cancelled = Outcome::Refused { reason: Refusal::Cancelled };
     for outcome in [Outcome::Unknown, cancelled] {
         let left = |at| {
             let unheard = bounded().at("8s").asks("a1").returns("a1", Call::Acquire, outcome);
             unheard.at("10s").calm_tail().probes("c").at("11s").granted("a1").at(at).judged()
         };
-        assert!(is_orphan(&left("13s").violation(PROGRESS).evidence, "11s"), "from its appearance on");
+        assert!(is_orphan(&left("13s").violation(PROGRESS).evidence, "11s"), "counted from the grant");
         left("12s").holds(PROGRESS);
     }
 }
@@ -200,22 +199,21 @@ fn what_its_owner_never_heard_of_is_an_orphan() {
 /// A lock is not orphaned while an acquire or release for it is open. The time limit counts from the call's
 /// return.
 #[test]
-fn what_a_call_sees_to_is_no_orphan() {
+fn a_lock_with_a_pending_call_is_no_orphan() {
     let asked = || bounded().at("8s").asks("a1").granted("a1").at("10s").calm_tail().probes("c");
     asked().at("20s").judged().holds(PROGRESS);
-    let believes = asked().at("20s").returns("a1", Call::Acquire, GRANTED).believes("a1");
+    let believes = asked().at("20s").acquired("a1").believes("a1");
     believes.at("30s").judged().holds(PROGRESS);
     let unknown = |at| asked().at("20s").returns("a1", Call::Acquire, Outcome::Unknown).at(at).judged();
     unknown("21s").holds(PROGRESS);
     assert!(is_orphan(&unknown("22s").violation(PROGRESS).evidence, "20s"));
-    let releasing = a_holds().at("9s").invokes("a1", Call::Release);
-    let releasing = releasing.stops_believing("a1", BeliefEnd::Released).at("10s").calm_tail();
+    let releasing = a_holds().at("9s").releases("a1").at("10s").calm_tail();
     releasing.probes("c").at("20s").judged().holds(PROGRESS);
 }
 
 /// A lock that its owner has given up is an orphan, even if background renewals continue.
 #[test]
-fn extensions_keep_nothing_from_being_an_orphan() {
+fn a_renewed_lock_can_be_an_orphan() {
     let left = gives_back(a_holds().at("9s"), Outcome::Unknown).at("10s").calm_tail().probes("c");
     let renewed = left.at("10500ms").extended("a1").invokes("a1", Call::Extend);
     assert!(is_orphan(&renewed.at("12s").judged().violation(PROGRESS).evidence, "10s"));
@@ -233,7 +231,7 @@ fn a_belief_that_ended_otherwise_leaves_no_orphan() {
 /// A lock left by a dead owner gets the longer time limit for dead holders, because that owner cannot clean
 /// up.
 #[test]
-fn the_dead_leave_no_orphans() {
+fn a_dead_owner_leaves_no_orphan() {
     let left = || gives_back(a_holds().at("8s"), Outcome::Unknown).at("9s").killed("a");
     left().at("10s").calm_tail().probes("c").at("15s").judged().holds(PROGRESS);
     let judged = left().at("10s").calm_tail().probes("c").at("16s").judged();
@@ -241,10 +239,10 @@ fn the_dead_leave_no_orphans() {
 }
 
 #[test]
-fn without_a_tail_or_a_question_nothing_can_be_said() {
+fn without_a_calm_tail_or_an_acquire_the_verdict_is_unclear() {
     let cut = bounded().at("1s").granted("a1").judged_after(EndOfRun::OutOfBudget);
     assert_eq!(cut.verdict(PROGRESS), &Verdict::Unclear(UnclearReason::TailCutShort));
-    let unasked = bounded().at("1s").asks("a1").turned_away("a1").at("10s").calm_tail().at("20s").judged();
+    let unasked = bounded().at("1s").asks("a1").refused("a1").at("10s").calm_tail().at("20s").judged();
     assert_eq!(unasked.verdict(PROGRESS), &Verdict::Unclear(UnclearReason::NobodyAsked));
     let stuck = bounded().at("10s").calm_tail().probes("c").at("20s");
     assert!(stuck.judged_after(EndOfRun::OutOfBudget).verdict(PROGRESS).is_violated());
@@ -252,8 +250,8 @@ fn without_a_tail_or_a_question_nothing_can_be_said() {
 
 #[test]
 fn without_a_bound_of_its_own_a_lock_claims_nothing() {
-    let story = || HistoryBuilder::new().at("10s").calm_tail().probes("c");
-    story().at("70s").judged().holds(PROGRESS);
-    let judged = story().at("71s").judged();
+    let history = || HistoryBuilder::new().at("10s").calm_tail().probes("c");
+    history().at("70s").judged().holds(PROGRESS);
+    let judged = history().at("71s").judged();
     assert_eq!(judged.standing(PROGRESS), &Standing::NotClaimed);
 }
