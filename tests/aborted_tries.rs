@@ -3,10 +3,9 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use crate::support::BINARY;
+use crate::support::{BINARY, env_number, sleep_millis};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
-use std::time::Duration;
 
 /// Overrides how many runs the test aborts: `FENCEPOST_ABORTED_ROUNDS=1000 cargo test aborted`.
 const ROUNDS: &str = "FENCEPOST_ABORTED_ROUNDS";
@@ -28,27 +27,27 @@ const SIGNALS: [&[&str]; 3] = [&["KILL"], &["INT", "INT"], &["TERM"]];
 
 #[test]
 fn an_aborted_try_leaves_nothing_behind() {
-    let rounds = std::env::var(ROUNDS).map_or(24, |rounds| rounds.parse().expect("a number"));
-    let folder = tempfile::tempdir().expect("there is room for a folder");
+    let rounds = env_number(ROUNDS).unwrap_or(24) as usize;
+    let folder = tempfile::tempdir().unwrap();
     for round in 0..rounds {
         let mark = format!("{}-{round}.", std::process::id());
         let mut aborted = start(PROGRAMS[round % PROGRAMS.len()], &mark, folder.path());
         // Abort each run at a different moment.
-        sleep(20 + 37 * (round as u64 % 16));
+        sleep_millis(20 + 37 * (round as u64 % 16));
         for signal in SIGNALS[round / PROGRAMS.len() % SIGNALS.len()] {
             let sent = Command::new("sh").args(["-c", &format!("kill -{signal} {}", aborted.id())]).status();
             assert!(sent.is_ok());
-            sleep(20);
+            sleep_millis(20);
         }
-        aborted.wait().expect("it was started here");
+        aborted.wait().expect("the child process can be waited for");
         // The kernel needs a moment to end the processes.
         let is_clean = (0..200).any(|_| {
-            sleep(20);
+            sleep_millis(20);
             marked(&mark).is_empty()
         });
         assert!(is_clean, "round {round} left {:?}", marked(&mark));
     }
-    let files: Vec<_> = std::fs::read_dir(folder.path()).expect("it is a folder").collect();
+    let files: Vec<_> = std::fs::read_dir(folder.path()).expect("the folder can be listed").collect();
     assert!(files.is_empty(), "{files:?}");
 }
 
@@ -62,7 +61,7 @@ fn start(script: &str, mark: &str, folder: &Path) -> Child {
 /// The command lines of all processes whose environment contains `mark`.
 fn marked(mark: &str) -> Vec<String> {
     let mark = format!("{MARK}={mark}");
-    let processes = std::fs::read_dir("/proc").expect("this is Linux").flatten().map(|entry| entry.path());
+    let processes = std::fs::read_dir("/proc").expect("Linux has /proc").flatten().map(|entry| entry.path());
     let is_marked = |path: &Path| {
         let environment = std::fs::read(path.join("environ")).unwrap_or_default();
         environment.split(|byte| *byte == 0).any(|variable| variable == mark.as_bytes())
@@ -70,9 +69,4 @@ fn marked(mark: &str) -> Vec<String> {
     let text = |path: &Path| std::fs::read(path.join("cmdline")).unwrap_or_default();
     let marked = processes.filter(|path| is_marked(path));
     marked.map(|path| String::from_utf8_lossy(&text(&path)).replace('\0', " ")).collect()
-}
-
-#[expect(clippy::disallowed_methods, reason = "processes end in real time")]
-fn sleep(millis: u64) {
-    std::thread::sleep(Duration::from_millis(millis));
 }

@@ -14,12 +14,12 @@ pause = "5s"
 "#;
 
 #[test]
-fn a_weakened_setting_closes_the_gate_at_its_line() {
+fn a_weakened_setting_fails_ci_at_its_line() {
     let (old, new) = (Advised::of(WATCHDOG), Advised::of(&WATCHDOG.replace("30s", "5s")));
-    let closed = new.losses(Some(&old));
-    assert_eq!(closed.len(), 1);
-    assert_eq!((closed[0].hazard, closed[0].line), (Hazard::Pause, 2));
-    let annotation = report::advice::annotations(&new.file, Some(&old.file), &closed, Some("lock.toml"));
+    let losses = new.losses(Some(&old));
+    assert_eq!(losses.len(), 1);
+    assert_eq!((losses[0].hazard, losses[0].line), (Hazard::Pause, 2));
+    let annotation = report::advice::annotations(&new.file, Some(&old.file), &losses, Some("lock.toml"));
     assert!(annotation.starts_with("::error file=lock.toml,line=2,"), "{annotation}");
     assert!(annotation.contains("lockWatchdogTimeout 30s → 5s: safe pause 19.9"), "{annotation}");
     assert!(annotation.contains(", floor 5s"), "{annotation}");
@@ -29,17 +29,17 @@ fn a_weakened_setting_closes_the_gate_at_its_line() {
 
 /// Even without a `[floor]` section, CI fails if a change makes the lock too weak for the user's environment.
 #[test]
-fn what_is_not_enough_any_more_closes_the_gate() {
+fn a_lock_that_becomes_too_weak_fails_ci() {
     let text = WATCHDOG.replace("1s", "4.1s").replace("pause = \"5s\"", "");
     let (old, new) = (Advised::of(&text), Advised::of(&text.replace("30s", "5s")));
-    let closed = new.losses(Some(&old));
-    assert_eq!(closed.iter().map(|one| one.why).collect::<Vec<_>>(), [HeadroomLossReason::NotEnoughAnyMore]);
+    let losses = new.losses(Some(&old));
+    assert_eq!(losses.iter().map(|one| one.why).collect::<Vec<_>>(), [HeadroomLossReason::NotEnoughAnyMore]);
     assert_eq!(old.losses(Some(&old)), []);
 }
 
 /// After an early stop the report lists the hazards as not tried and claims no headroom.
 #[test]
-fn what_was_stopped_tells_no_room() {
+fn a_stopped_search_reports_no_headroom() {
     let stop = StopFlag::new();
     stop.raise();
     let Advised { result, text, .. } = Advised::with(WATCHDOG, THOROUGH, &stop);
@@ -50,20 +50,20 @@ fn what_was_stopped_tells_no_room() {
 
 /// The search tests up to the tolerance that `[floor]` requires, even if it is far larger than the lease.
 #[test]
-fn a_high_floor_is_tried() {
+fn the_search_reaches_a_high_floor() {
     let file = "lock = 'redis'\nsettings.ttl = '2s'\nobeys-deadline = true\nfloor.unreachable = '60s'";
     assert_eq!(Advised::of(file).losses(None), [], "the store is not needed while the owner works");
 }
 
 /// If `settings`, `obeys-deadline` or `commit` weakens the lock, the CI failure points at that line.
 #[test]
-fn every_key_that_weakens_is_pointed_at() {
+fn ci_points_at_every_key_that_weakens_the_lock() {
     let environment = "[environment]\nfailover = { detect = '1s' }\nholds = { max = '1s' }";
     let with = |more: &str| Advised::of(&format!("lock = {{ preset = 'redsync' }}\n{more}\n{environment}"));
     let old = with("settings = { persistence = \"aof-always\" }");
     let new = with("settings = { persistence = \"none\" }");
-    let closed = new.losses(Some(&old));
-    let failures: Vec<_> = closed.iter().map(|one| (one.hazard, one.why, one.line)).collect();
+    let losses = new.losses(Some(&old));
+    let failures: Vec<_> = losses.iter().map(|one| (one.hazard, one.why, one.line)).collect();
     assert_eq!(failures, [(Hazard::Failover, HeadroomLossReason::NotEnoughAnyMore, 2)]);
     let cautious = with("obeys-deadline = true");
     let careless = with("obeys-deadline = false");
@@ -73,18 +73,18 @@ fn every_key_that_weakens_is_pointed_at() {
     );
     let late = with("commit = \"after-release\"");
     let early = with("commit = \"before-release\"");
-    let closed = late.losses(Some(&early));
-    assert!(closed.iter().any(|one| (one.hazard, one.line) == (Hazard::LostReply, 2)), "{closed:?}");
+    let losses = late.losses(Some(&early));
+    assert!(losses.iter().any(|one| (one.hazard, one.line) == (Hazard::LostReply, 2)), "{losses:?}");
     assert!(early.losses(Some(&late)).is_empty());
 }
 
 /// `floor.death` is an upper limit: CI fails if taking over from a dead holder takes longer.
 #[test]
-fn a_death_has_a_floor_in_time() {
-    let undercut = |floor: &str| {
+fn the_floor_of_a_death_limits_the_takeover_time() {
+    let failed_hazards = |floor: &str| {
         let text = format!("lock = 'redis'\nsettings = {{ ttl = '2s' }}\n[floor]\ndeath = '{floor}'\n");
         Advised::of(&text).losses(None).iter().map(|one| one.hazard).collect::<Vec<_>>()
     };
-    assert_eq!(undercut("4s"), []);
-    assert_eq!(undercut("1s"), [Hazard::Death]);
+    assert_eq!(failed_hazards("4s"), []);
+    assert_eq!(failed_hazards("1s"), [Hazard::Death]);
 }

@@ -36,8 +36,7 @@ fn a_restart_must_not_outlast_the_lease() {
             "lock = {{ preset = 'redisson-rlock', replicas = 0, persistence = 'aof-always' }}\n\
              [environment]\nfailover = {{ detect = '{takes}' }}\nholds = {{ max = '10m' }}"
         );
-        let advised = Advised::of(&file);
-        advised.row(Hazard::Failover).headroom
+        Advised::of(&file).row(Hazard::Failover).headroom
     };
     assert!(matches!(headroom("5s"), Headroom::Left(_)));
     assert!(matches!(headroom("40s"), Headroom::Short(_)));
@@ -47,7 +46,7 @@ fn a_restart_must_not_outlast_the_lease() {
 /// fault.
 #[test]
 fn work_that_outlives_its_lease_comes_first() {
-    for (lock, hold, helps) in [
+    for (lock, hold, remedy) in [
         ("preset = 'redsync', WithExpiry = '15s'", "2m", "redsync.WithExpiry(150000*time.Millisecond)"),
         ("preset = 'python-redis-lock', expire = '10s'", "1m", "expire=10, auto_renewal=True)"),
         ("preset = 'redisson-rlock', leaseTime = '10s'", "45s", "lock.lock();"),
@@ -57,7 +56,7 @@ fn work_that_outlives_its_lease_comes_first() {
         let file = format!("lock = {{ {lock} }}\n[environment]\nholds = {{ max = '{hold}' }}");
         let advised = Advised::of(&file);
         assert!(advised.text.starts_with("No: the work takes up to "));
-        assert!(advised.text.contains(helps));
+        assert!(advised.text.contains(remedy));
         assert_eq!(advised.row(Hazard::Pause).headroom, Headroom::BrokenAnyway);
         assert!(!advised.text.contains("enough"));
         // Control: the same lock with work that fits into the lease.
@@ -79,7 +78,7 @@ fn work_that_stops_at_its_deadline_is_never_finished() {
 /// If the file gives no hold times (`holds`), results that depend on them are "not known". For a lock with a
 /// watchdog, the worst case is assumed.
 #[test]
-fn without_holds_nothing_is_called_enough_that_depends_on_them() {
+fn results_that_need_hold_times_are_unknown_without_them() {
     let file = |lock: &str| {
         format!(
             "lock = {{ {lock} }}\n[environment]\npause = {{ max = '1s' }}\nunreachable = {{ max = '40s' }}"
@@ -91,10 +90,8 @@ fn without_holds_nothing_is_called_enough_that_depends_on_them() {
     }
     assert!(advised.text.starts_with("Not known: it depends on ") && advised.text.contains("  holds = "));
     assert!(!advised.text.contains("enough"));
-    let watched = file("preset = 'redisson-rlock', lockWatchdogTimeout = '60s'");
-    let advised = Advised::of(&watched);
-    let unreachable = advised.row(Hazard::Unreachable);
-    assert!(matches!(unreachable.headroom, Headroom::Short(_)));
+    let watchdog = Advised::of(&file("preset = 'redisson-rlock', lockWatchdogTimeout = '60s'"));
+    assert!(matches!(watchdog.row(Hazard::Unreachable).headroom, Headroom::Short(_)));
 }
 
 /// The longest store outage that a holder tolerates during long work, in milliseconds.
@@ -139,29 +136,24 @@ fn a_lost_reply_locks_everybody_out_without_an_expiry() {
     let lost = advised.row(Hazard::LostReply);
     assert_eq!(lost.headroom, Headroom::None);
     assert_eq!(lost.failing_run.as_ref().map(|(property, _)| *property), Some(property_name::PROGRESS));
-    let expires = file.replace("'redis-py'", "'redis-py', timeout = '30s'");
-    let advised = Advised::of(&expires);
-    assert_ne!(advised.row(Hazard::LostReply).headroom, Headroom::None);
+    let expiring = Advised::of(&file.replace("'redis-py'", "'redis-py', timeout = '30s'"));
+    assert_ne!(expiring.row(Hazard::LostReply).headroom, Headroom::None);
 }
 
 /// If the advice file omits replicas and persistence, the report asks for them instead of assuming that a
 /// failover is safe.
 #[test]
-fn the_deployment_is_asked_for() {
-    let file = |more: &str| {
-        format!("lock = {{ preset = 'redisson-rlock'{more} }}\n[environment]\nholds = {{ max = '2s' }}")
-    };
+fn a_missing_deployment_is_asked_for() {
     let headroom = |more: &str| {
-        let advised = Advised::of(&file(more));
+        let lock = format!("lock = {{ preset = 'redisson-rlock'{more} }}");
+        let advised = Advised::of(&format!("{lock}\n[environment]\nholds = {{ max = '2s' }}"));
         (advised.row(Hazard::Failover).headroom, advised.text)
     };
     let (unknown, text) = headroom("");
     assert_eq!(unknown, Headroom::NotKnown(MissingFigure::Deployment));
     assert!(text.contains("  replicas = ") && text.contains("  persistence = "));
-    assert!(
-        matches!(headroom(", persistence = 'aof-always'").0, Headroom::NotKnown(_)),
-        "there may be replicas"
-    );
+    let (durable, _) = headroom(", persistence = 'aof-always'");
+    assert!(matches!(durable, Headroom::NotKnown(_)), "there may be replicas");
     assert_eq!(headroom(", persistence = 'none'").0, Headroom::None);
     let (unpromised, text) = headroom(", replicas = 1");
     assert_eq!(unpromised, Headroom::NotPromised);
@@ -193,16 +185,15 @@ fn the_first_line_names_the_cause_and_not_a_fault() {
 /// The report warns that a short cron job can run twice: one machine may finish before the other starts.
 #[test]
 fn a_short_job_may_be_done_twice_under_any_lock() {
-    let is_told = |holds: &str, gate: &str| {
+    let warns = |holds: &str, gate: &str| {
         let lock = "lock = { preset = 'python-redis-lock', expire = '599s' }";
         let file = format!("{lock}\n{gate}\n[environment]\nholds = {holds}");
-        let advised = Advised::of(&file);
-        advised.text.contains("not one after the other")
+        Advised::of(&file).text.contains("not one after the other")
     };
-    assert!(is_told("{ per-day = 144, max = '220ms' }", ""));
-    assert!(!is_told("{ per-day = 144, max = '5m' }", ""), "the others find the lock taken");
-    assert!(!is_told("{ per-day = 90000, max = '220ms' }", ""), "these are no scheduled jobs");
-    assert!(!is_told("{ per-day = 144, max = '220ms' }", "gate = 'once-per-key'"));
+    assert!(warns("{ per-day = 144, max = '220ms' }", ""));
+    assert!(!warns("{ per-day = 144, max = '5m' }", ""), "the others find the lock taken");
+    assert!(!warns("{ per-day = 90000, max = '220ms' }", ""), "these are no scheduled jobs");
+    assert!(!warns("{ per-day = 144, max = '220ms' }", "gate = 'once-per-key'"));
 }
 
 /// `advise` handles very long leases, because schedulers hold locks for a day or more.
@@ -222,9 +213,8 @@ fn formula_and_search_agree_for_every_preset() {
     for preset in CATALOGUE.presets() {
         let has_replicas = preset.options.iter().any(|option| option.spec.name == "replicas");
         for more in [""].into_iter().chain(has_replicas.then_some(", replicas = 1")) {
-            for row in
-                Advised::ordinary(&format!("lock = {{ preset = '{}'{more} }}", preset.name)).result.rows
-            {
+            let advised = Advised::ordinary(&format!("lock = {{ preset = '{}'{more} }}", preset.name));
+            for row in advised.result.rows {
                 assert!(row.placements > 0 || matches!(row.headroom, Headroom::NotKnown(_)), "{row:?}");
             }
         }
@@ -255,31 +245,30 @@ fn formula_and_search_agree_behind_every_gate() {
 /// `advise` computes no tolerance for a deliberately flawed check at the resource. With the check
 /// `token-strict`, no pause is tolerated if the owner commits after its release.
 #[test]
-fn no_formula_rests_on_a_gate_that_does_not_hold() {
+fn a_flawed_gate_gets_no_formula() {
     let lock = "lock = { preset = 'redis-py', timeout = '10s' }\nsettings = { fencing = true }";
     let of = |gate: &str, commit: &str| {
-        let text = format!("{lock}\ngate = '{gate}'\ncommit = '{commit}'");
-        let advised = Advised::ordinary(&text);
-        advised.row(Hazard::Pause).formula.as_ref().map(|stand| stand.limit)
+        let advised = Advised::ordinary(&format!("{lock}\ngate = '{gate}'\ncommit = '{commit}'"));
+        advised.row(Hazard::Pause).formula.as_ref().map(|formula| formula.limit)
     };
     for flawed in ["token-writes-only", "token-two-step"] {
         assert_eq!((of(flawed, "at-once"), of(flawed, "after-release")), (None, None), "{flawed}");
     }
     assert_eq!(of("token", "at-once"), Some(ToleratedAmount::Everything));
-    assert!(matches!(of("token-strict", "at-once"), Some(ToleratedAmount::UpTo(_))), "it counts no reads");
+    assert!(matches!(of("token-strict", "at-once"), Some(ToleratedAmount::UpTo(_))), "reads are not checked");
     assert_eq!(of("token-strict", "after-release"), Some(ToleratedAmount::Nothing));
 }
 
 /// An owner that ignores its deadline tolerates only a short outage, because a delayed acquire reply makes it
 /// work past its lease.
 #[test]
-fn a_cut_holds_an_answer_back() {
+fn an_outage_delays_the_reply_to_an_acquire() {
     let advised = Advised::ordinary("lock = { preset = 'redis-py', timeout = '10s', version = '7' }");
     let safe = advised.safe_millis(Hazard::Unreachable);
     // Retransmissions come after 3.0 s and 6.2 s, and one of them has to arrive within 5.88 s.
     assert!((2_800..3_000).contains(&safe), "{safe} ms");
-    let looking = Advised::ordinary("lock = 'redis'\nsettings = { ttl = '10s' }\nobeys-deadline = true");
-    assert!(matches!(looking.row(Hazard::Unreachable).measured, MeasuredTolerance::Everything { .. }));
+    let obedient = Advised::ordinary("lock = 'redis'\nsettings = { ttl = '10s' }\nobeys-deadline = true");
+    assert!(matches!(obedient.row(Hazard::Unreachable).measured, MeasuredTolerance::Everything { .. }));
 }
 
 /// An owner with long work depends on renewals, so it tolerates an outage for as long as one of
@@ -300,21 +289,21 @@ fn formula_and_search_agree_for_work_that_outlives_its_lease() {
 
 /// The tolerated pause is about the lease minus the renewal period.
 #[test]
-fn a_watchdog_lock_stands_its_lease_less_its_period() {
+fn a_watchdog_lock_tolerates_its_lease_minus_the_renewal_period() {
     let file = "lock = { preset = 'redisson-rlock' }\n[environment]\nholds = { max = '10m' }";
     let advised = Advised::of(file);
     let pause = advised.safe_millis(Hazard::Pause);
-    assert!((19_900..20_200).contains(&pause), "30s less 10s, and it stands {pause} ms");
+    assert!((19_900..20_200).contains(&pause), "expected 30s minus 10s, found {pause} ms");
 }
 
 #[test]
-fn a_primary_with_asynchronous_replicas_has_no_room_under_failover() {
+fn asynchronous_replicas_leave_no_headroom_for_a_failover() {
     let advised = Advised::ordinary(
         r#"lock = { preset = "redisson-rlock", replicas = 2, checkLockSyncedSlaves = false }"#,
     );
     let failover = advised.row(Hazard::Failover);
     assert!(matches!(failover.headroom, Headroom::None | Headroom::Short(_)), "{:?}", failover.headroom);
-    assert!(failover.failing_run.is_some(), "a run shows it");
+    assert!(failover.failing_run.is_some(), "a failing run was found");
 }
 
 #[test]
@@ -328,7 +317,7 @@ fn a_hazard_without_any_headroom_gets_a_remedy() {
 
 /// The report says that `WAIT` does not guarantee a safe failover, although no single fault breaks the lock.
 #[test]
-fn a_copy_that_is_waited_for_is_no_promise() {
+fn waiting_for_a_replica_guarantees_nothing() {
     let advised = Advised::ordinary(r#"lock = { preset = "redisson-rlock", replicas = 1 }"#);
     assert_eq!(advised.row(Hazard::Failover).headroom, Headroom::NotPromised);
 }
@@ -338,14 +327,14 @@ fn a_lock_without_an_expiry_never_recovers_from_a_dead_holder() {
     let advised =
         Advised::ordinary("lock = 'redis'\nsettings = { expiry = false, persistence = 'aof-always' }");
     assert_eq!(advised.row(Hazard::Death).measured, MeasuredTolerance::Never);
-    let worst = advised.result.worst().expect("there is no room at all");
+    let worst = advised.result.worst().expect("one hazard has no headroom");
     assert_eq!(worst.hazard, Hazard::Death);
-    let (property, failing_run) = worst.failing_run.as_ref().expect("a run shows it");
+    let (property, failing_run) = worst.failing_run.as_ref().expect("a failing run was found");
     assert_eq!(*property, property_name::PROGRESS);
     assert_eq!(failing_run.plan.faults.len(), 1, "one death is enough");
     let advised = Advised::ordinary("lock = 'redis'\nsettings = { ttl = '10s', persistence = 'aof-always' }");
     let MeasuredTolerance::Within(longest) = advised.row(Hazard::Death).measured else {
-        panic!("it comes free")
+        panic!("the lock should become free")
     };
     assert!((10_000..10_400).contains(&(longest / 1_000_000)), "{longest}");
 }
@@ -359,17 +348,11 @@ fn a_death_does_harm_at_a_provider_without_keys() {
         |provider: &str| Advised::ordinary(&format!("{lock}\ngate = 'token-seq'\nprovider = '{provider}'"));
     let open = of("none");
     let death = open.row(Hazard::Death);
-    assert!(
-        matches!(death.measured, MeasuredTolerance::Within(_)),
-        "the lock comes free: {:?}",
-        death.measured
-    );
+    assert!(matches!(death.measured, MeasuredTolerance::Within(_)), "{:?}", death.measured);
     assert_eq!(death.headroom, Headroom::None);
-    let (property, failing_run) = death.failing_run.as_ref().expect("a run shows it");
-    assert_eq!(
-        (*property, failing_run.violation.evidence.site()),
-        (property_name::NO_LOST_UPDATE, Site::Provider)
-    );
+    let (property, failing_run) = death.failing_run.as_ref().expect("a failing run was found");
+    assert_eq!(*property, property_name::NO_LOST_UPDATE);
+    assert_eq!(failing_run.violation.evidence.site(), Site::Provider);
     let keyed = of("once-per-key");
     assert_eq!(keyed.row(Hazard::Death).failing_run.as_ref().map(|(property, _)| *property), None);
     let floored = Advised::of(&format!("{lock}\nprovider = 'none'\n{ORDINARY}\n[floor]\ndeath = 'hold'\n"));
@@ -379,11 +362,11 @@ fn a_death_does_harm_at_a_provider_without_keys() {
 
 /// The run that shows the worst hazard shrinks to a scenario with a single fault.
 #[test]
-fn the_worst_hazard_has_a_story() {
+fn the_worst_hazard_shrinks_to_one_fault() {
     let advised = Advised::ordinary(r#"lock = { preset = "redsync" }"#);
-    let worst = advised.result.worst().expect("8s of lease and half of it held do not stand a pause of 4.1s");
+    let worst = advised.result.worst().expect("4s of work and a pause of 4.1s outlast the lease of 8s");
     assert_eq!(worst.hazard, Hazard::Pause);
-    let (property, failing_run) = worst.failing_run.as_ref().expect("a run shows it");
+    let (property, failing_run) = worst.failing_run.as_ref().expect("a failing run was found");
     let signature = ViolationSignature::of(property, &failing_run.violation, &failing_run.cast);
     let shrunk = shrink_found(
         &CATALOGUE,
@@ -401,20 +384,17 @@ fn the_worst_hazard_has_a_story() {
 /// If the lock tolerates too little, the report suggests a new value for an option, and simulation confirms
 /// that it is enough.
 #[test]
-fn what_would_help_is_confirmed() {
+fn a_suggested_remedy_is_confirmed() {
     let text = format!(
         "lock = {{ preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }}\nheadroom = \"1s\"\n{ORDINARY}"
     );
     let advised = Advised::of(&text);
     let pause = advised.row(Hazard::Pause);
     assert!(matches!(pause.headroom, Headroom::Short(_)), "{:?}", pause.headroom);
-    let remedy = pause.remedy.as_ref().expect("a longer lease does");
+    let remedy = pause.remedy.as_ref().expect("a longer lease helps");
     assert_eq!(remedy.change.option, "lockWatchdogTimeout");
     assert!(remedy.confirmed, "{remedy:?}");
-    assert!(
-        remedy.tolerance.is_some_and(|stands| stands >= 5_100_000_000),
-        "4.1s and 1s of room: {remedy:?}"
-    );
+    assert!(remedy.tolerance >= Some(5_100_000_000), "a pause of 4.1s and a headroom of 1s: {remedy:?}");
 }
 
 /// With one non-persistent server, four restarts a year and a lock that is held half of the time, `advise`
@@ -425,9 +405,8 @@ fn without_replicas_a_failover_loses_what_is_held() {
                 [environment]\nfailover = { detect = '1s', per-year = 4 }\n\
                 holds = { per-day = 43200, min = '1s', max = '1s' }\n";
     let advised = Advised::of(text);
-    let loss =
-        advised.result.losses.iter().find(|loss| loss.hazard == Hazard::Failover).expect("there is one");
+    let loss = advised.result.losses.iter().find(|loss| loss.hazard == Hazard::Failover).unwrap();
     assert!(!loss.unreplicated, "there is no replica that could have the key");
-    let (held, per_year) = (loss.held.expect("it is given"), loss.per_year.expect("it is given"));
+    let (held, per_year) = (loss.held.unwrap(), loss.per_year.unwrap());
     assert!(held.abs_diff(500_000) < 1_000 && per_year.abs_diff(2_000) < 10, "{loss:?}");
 }

@@ -1,19 +1,19 @@
 //! Tests that bad input gives a clear message and exit code 254, and leaves no partial files.
 
-use crate::support::{Ended, Project};
+use crate::support::{CommandOutput, TempProject};
 use std::fs;
 
 /// Runs a command that has to fail without output, and returns its error message, which has to contain `part`.
-fn refused(project: &Project, args: &str, part: &str) -> String {
-    let ended = project.run(args);
-    let text = ended.expect(254, &[part, "help: "]);
-    assert!(ended.stdout.is_empty() && text.starts_with("error") && !text.contains("panicked"), "{text}");
+fn refused(project: &TempProject, args: &str, part: &str) -> String {
+    let output = project.run(args);
+    let text = output.expect(254, &[part, "help: "]);
+    assert!(output.stdout.is_empty() && text.starts_with("error") && !text.contains("panicked"), "{text}");
     text
 }
 
 /// Writes a scenario and returns the error message, the same from `run` and `replay`.
 fn scenario_error(text: &[u8], part: &str) -> String {
-    let project = Project::new();
+    let project = TempProject::new();
     project.write("bad.toml", text);
     let message = refused(&project, "run bad.toml", part);
     assert_eq!(refused(&project, "replay bad.toml", part), message);
@@ -21,8 +21,8 @@ fn scenario_error(text: &[u8], part: &str) -> String {
 }
 
 #[test]
-fn a_bad_line_is_named() {
-    for (line, names) in [
+fn the_error_points_at_the_bad_line() {
+    for (line, message) in [
         ("lenght = '3s'", "unknown key `lenght`"),
         ("length = '5 parsecs'", "unknown time unit"),
         ("length = '-5s'", "negative"),
@@ -45,18 +45,18 @@ fn a_bad_line_is_named() {
         ("title = 'twice'", "duplicate key"),
     ] {
         let locks = if line.contains("lock") { "" } else { "locks = ['redis']\n" };
-        let text = scenario_error(format!("title = 'bad'\n{locks}{line}\n").as_bytes(), names);
+        let text = scenario_error(format!("title = 'bad'\n{locks}{line}\n").as_bytes(), message);
         assert!(text.contains("bad.toml:"), "{line}: {text}");
     }
 }
 
 #[test]
-fn what_is_no_scenario_at_all_is_refused() {
+fn empty_binary_and_deeply_nested_files_are_refused() {
     let noise: Vec<u8> = (0..300_000_u32).map(|n| (n.wrapping_mul(2_654_435_761) >> 13) as u8).collect();
     let brackets = format!("title = 'deep'\nlocks = {}", "[".repeat(200_000));
     let closed = format!("{brackets}{}", "]".repeat(200_000));
     let dots = format!("{}a = 1", "a.".repeat(200_000));
-    for (text, says) in [
+    for (text, expected) in [
         (&b""[..], "the file is empty"),
         (b"  \n\n", "the file is empty"),
         (&noise, "error"),
@@ -66,26 +66,26 @@ fn what_is_no_scenario_at_all_is_refused() {
         (closed.as_bytes(), "nested too deeply"),
         (dots.as_bytes(), "nested too deeply"),
     ] {
-        let message = scenario_error(text, says);
-        assert!(message.len() < 20_000, "{} bytes are told", message.len());
+        let message = scenario_error(text, expected);
+        assert!(message.len() < 20_000, "the message has {} bytes", message.len());
     }
 }
 
 /// A 100 MB scenario file is rejected by its size, without being read.
 #[test]
 fn a_file_of_100_mb_is_refused_at_once() {
-    let project = Project::new();
-    let file = fs::File::create(project.path("bad.toml")).expect("a temporary folder");
-    file.set_len(100_000_000).expect("a hole takes no room");
+    let project = TempProject::new();
+    let file = fs::File::create(project.path("bad.toml")).unwrap();
+    file.set_len(100_000_000).expect("a sparse file needs no space");
     refused(&project, "run bad.toml", "100000000 bytes are too many for a scenario");
 }
 
 #[test]
-fn what_is_not_there_is_named() {
-    let project = Project::new();
-    fs::create_dir(project.path("empty")).expect("a temporary folder");
+fn unknown_names_and_missing_files_are_reported() {
+    let project = TempProject::new();
+    fs::create_dir(project.path("empty")).unwrap();
     project.write("plan.json", "[".repeat(200_000));
-    for (args, names) in [
+    for (args, message) in [
         ("run no/such/folder", "no scenario, file or folder is called `no/such/folder`"),
         ("run missing.toml", "no scenario, file or folder is called `missing.toml`"),
         ("run empty", "`empty` holds no scenario"),
@@ -98,14 +98,14 @@ fn what_is_not_there_is_named() {
         ("check missing.jsonl", "`missing.jsonl` cannot be read"),
         ("explain fencign", "did you mean `fencing`?"),
     ] {
-        refused(&project, args, names);
+        refused(&project, args, message);
     }
 }
 
 /// A fault that targets a server role which this lock lacks is reported as "not offered", not as an error.
 #[test]
 fn a_known_role_that_a_lock_lacks_is_not_offered() {
-    let project = Project::new();
+    let project = TempProject::new();
     let text = "title = 'lacking'\nlength = '1s'\nseeds = 2\nlocks = ['none']\n\
                 fault = [{ at = '500ms', kill = { who = 'store' } }]\n\
                 expect.broken.none = ['exclusive-belief']\n\
@@ -116,8 +116,8 @@ fn a_known_role_that_a_lock_lacks_is_not_offered() {
 
 /// If a file cannot be written, the command says so before it runs anything.
 #[test]
-fn what_cannot_be_written_leaves_nothing() {
-    let project = Project::new();
+fn an_unwritable_output_leaves_no_file() {
+    let project = TempProject::new();
     project.write("taken.toml", "mine");
     for args in [
         "replay trivial/never@0 --svg missing/lanes.svg",
@@ -128,18 +128,17 @@ fn what_cannot_be_written_leaves_nothing() {
         "new ../mine",
     ] {
         let text = refused(&project, args, "error");
-        let left: Vec<_> = fs::read_dir(project.folder.path()).expect("it is there").collect();
-        assert_eq!(left.len(), 1, "{args:?} left {left:?}: {text}");
+        assert_eq!(project.file_count(), 1, "{args:?} left a file behind: {text}");
     }
     assert_eq!(project.read("taken.toml"), "mine");
 }
 
 #[test]
 #[cfg(target_os = "linux")]
-fn a_full_disk_is_told() {
+fn a_full_disk_is_reported() {
     for args in ["list", "run trivial --seeds 2", "explain redis"] {
-        let full = fs::OpenOptions::new().write(true).open("/dev/full").expect("Linux has it");
-        let ended = Ended::of(Project::new().command(args).stdout(full));
-        ended.expect(254, &["error: standard output cannot be written"]);
+        let full = fs::OpenOptions::new().write(true).open("/dev/full").expect("Linux has /dev/full");
+        let output = CommandOutput::of(TempProject::new().command(args).stdout(full));
+        output.expect(254, &["error: standard output cannot be written"]);
     }
 }

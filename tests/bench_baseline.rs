@@ -14,8 +14,11 @@ fn message_counts_are_those_of_the_workload() {
     }
 }
 
+/// The benchmarks' reference loop has a fixed digest for a seed, so that results are comparable across
+/// builds.
 #[test]
-fn a_key_gives_one_run() {
-    assert_eq!(run(5, 1_000 * 1_000_000, 7), run(5, 1_000 * 1_000_000, 7));
-    assert_ne!(run(5, 1_000 * 1_000_000, 7).digest, run(5, 1_000 * 1_000_000, 8).digest);
+fn the_digest_depends_only_on_the_seed() {
+    let digest = |seed| run(5, 1_000_000_000, seed).digest;
+    assert_eq!(digest(7), 0xb26e_d416_d645_3ff9);
+    assert_ne!(digest(7), digest(8));
 }

@@ -13,22 +13,22 @@ use std::sync::Arc;
 #[derive(Clone, Copy, PartialEq)]
 enum Bug {
     None,
-    SitsOutItsLease,
+    WaitsForLeaseAfterLostReply,
     CountsFromFirstAttempt,
     GivesUpRenewing,
     RenewsForEver,
-    RestartsItsLimit,
+    RestartsMaxHoldAfterError,
 }
 
 #[derive(Clone)]
-struct Renewing {
+struct RenewingLock {
     inner: RedisLock<SimEnv, SimKeyValue>,
     env: SimEnv,
     settings: RedisSettings,
     bug: Bug,
 }
 
-impl Renewing {
+impl RenewingLock {
     async fn renew(self, proof: Weak<RedisProof<SimEnv>>, lease: Lease) {
         let limit = self.settings.max_hold.filter(|_| self.bug != Bug::RenewsForEver);
         let mut end = limit.map_or(Mono(u64::MAX), |limit| self.env.mono() + limit);
@@ -39,7 +39,7 @@ impl Renewing {
             match self.inner.extend(&proof).await {
                 Extended::Until(deadline) if is_valid() => lease.renew(deadline),
                 _ if self.bug == Bug::GivesUpRenewing => return,
-                _ if self.bug == Bug::RestartsItsLimit => {
+                _ if self.bug == Bug::RestartsMaxHoldAfterError => {
                     end = limit.map_or(end, |limit| self.env.mono() + limit)
                 }
                 _ => {}
@@ -48,7 +48,7 @@ impl Renewing {
     }
 }
 
-impl Lock for Renewing {
+impl Lock for RenewingLock {
     type Proof = Rc<RedisProof<SimEnv>>;
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<Self::Proof> {
@@ -64,7 +64,7 @@ impl Lock for Renewing {
             }
             Acquired::Refused(reason) => Acquired::Refused(reason),
             Acquired::Unknown => {
-                if self.bug == Bug::SitsOutItsLease {
+                if self.bug == Bug::WaitsForLeaseAfterLostReply {
                     self.env.sleep_until(gives_up.min(began + self.settings.ttl)).await;
                 }
                 Acquired::Unknown
@@ -89,13 +89,13 @@ impl Lock for Renewing {
 fn compare_finds_each_bug_and_nothing_else() {
     for (bug, expected) in [
         (Bug::None, None),
-        (Bug::SitsOutItsLease, Some("available")),
+        (Bug::WaitsForLeaseAfterLostReply, Some("available")),
         (Bug::CountsFromFirstAttempt, Some("usable-lease")),
         (Bug::GivesUpRenewing, Some("keeps-renewing")),
         (Bug::RenewsForEver, Some("bounded-hold")),
-        (Bug::RestartsItsLimit, Some("bounded-hold")),
+        (Bug::RestartsMaxHoldAfterError, Some("bounded-hold")),
     ] {
-        let system = redis::system(move |env: SimEnv, store, settings: RedisSettings| Renewing {
+        let system = redis::system(move |env: SimEnv, store, settings: RedisSettings| RenewingLock {
             inner: RedisLock::new(env.clone(), store, settings.clone()),
             env,
             settings,

@@ -1,7 +1,7 @@
 //! Tests that a lock that got worse fails the build, at the right line of the scenario, until it is
 //! repaired.
 
-use crate::support::{Ended, Project};
+use crate::support::{CommandOutput, TempProject};
 
 /// A scenario for the Redis lock `mine`. With `MINE=worse`, that lock's release deletes any owner's key,
 /// while its claims stay the same.
@@ -34,19 +34,19 @@ mine = ["exclusive-belief"]  # a pause past the lease
 "#;
 
 fn line_of(entry: &str) -> usize {
-    1 + SCENARIO.lines().position(|line| line.contains(entry)).expect("it stands there")
+    1 + SCENARIO.lines().position(|line| line.contains(entry)).expect("the scenario has this entry")
 }
 
 const FILE: &str = "scenarios/sleep.toml";
 
 /// Runs `fencepost run` with this version of the lock `mine`.
-fn run(project: &Project, version: &str, args: &str) -> Ended {
-    Ended::of(project.command(&format!("run {args}")).env("MINE", version))
+fn run(project: &TempProject, version: &str, args: &str) -> CommandOutput {
+    CommandOutput::of(project.command(&format!("run {args}")).env("MINE", version))
 }
 
 #[test]
-fn made_worse_it_is_red_at_the_right_line_and_made_right_again_green() {
-    let project = Project::with_planted_locks(FILE, SCENARIO);
+fn a_regression_fails_at_the_right_line_until_it_is_repaired() {
+    let project = TempProject::with_planted_locks(FILE, SCENARIO);
     project.run("run sleep --out before").expect(0, &[]);
     let github = "sleep --format github --junit junit.xml --against before";
     let text = run(&project, "worse", github).expect(1, &[]);
@@ -67,8 +67,8 @@ fn made_worse_it_is_red_at_the_right_line_and_made_right_again_green() {
 /// A new violation fails the comparison with an earlier stored run, even if the scenario file was edited to
 /// allow it.
 #[test]
-fn what_the_file_allows_the_baseline_does_not() {
-    let project = Project::with_planted_locks(FILE, SCENARIO);
+fn a_newly_allowed_violation_still_fails_against_the_baseline() {
+    let project = TempProject::with_planted_locks(FILE, SCENARIO);
     project.run("run sleep --out before").expect(0, &[]);
     let allowed = "mine = [\"exclusive-belief\", \"exclusive-effect\", \"no-lost-update\"]";
     let wider = SCENARIO
@@ -82,13 +82,13 @@ fn what_the_file_allows_the_baseline_does_not() {
 }
 
 #[test]
-fn a_break_is_accepted_where_that_is_allowed_and_comments_stay() {
+fn accepting_results_weakens_safety_only_on_request() {
     let strict = SCENARIO
         .replace("\n[expect.may-break]\nmine = [\"exclusive-belief\"]  # a pause past the lease\n", "");
-    let project = Project::with_planted_locks(FILE, &strict);
+    let project = TempProject::with_planted_locks(FILE, &strict);
     let text = || project.read(FILE);
     project.run("run sleep --accept").expect(1, &["add `--accept-weaker` to accept violations of safety"]);
-    assert_eq!(text(), strict, "safety is not weakened by the way");
+    assert_eq!(text(), strict, "`--accept` must not weaken safety");
     project.run("run sleep --accept-weaker").expect(0, &[]);
     assert_eq!(text(), format!("{strict}\n[expect.broken]\nmine = [\"exclusive-belief\"]\n"));
     assert_eq!(project.run("run sleep").code, 0, "what was accepted is expected");
@@ -103,8 +103,8 @@ fn a_break_is_accepted_where_that_is_allowed_and_comments_stay() {
 }
 
 #[test]
-fn a_profile_says_what_a_run_in_ci_is() {
-    let project = Project::with_planted_locks(FILE, SCENARIO);
+fn a_profile_provides_the_options_of_a_run() {
+    let project = TempProject::with_planted_locks(FILE, SCENARIO);
     let profile = "[profile.ci]\nseeds = 7\nformat = \"github\"\njunit = \"junit.xml\"\nstore = false\n";
     project.write(".config/fencepost.toml", profile);
     let text = project.run("run sleep --profile ci").expect(0, &["7 runs"]);
@@ -117,7 +117,7 @@ fn a_profile_says_what_a_run_in_ci_is() {
 
 #[test]
 fn regressions_run_first() {
-    let project = Project::with_planted_locks(FILE, SCENARIO);
+    let project = TempProject::with_planted_locks(FILE, SCENARIO);
     project.write("scenarios/regressions/zzz.toml", SCENARIO);
     let text = project.run("run trivial sleep zzz --seeds 1 -v").stdout;
     let place = |word: &str| text.find(word).unwrap_or_else(|| panic!("{word}: {text}"));
@@ -128,16 +128,17 @@ fn regressions_run_first() {
 /// plugin.
 #[test]
 fn junit_has_the_shape_that_build_servers_read() {
-    let project = Project::with_planted_locks(FILE, SCENARIO);
+    let project = TempProject::with_planted_locks(FILE, SCENARIO);
     run(&project, "worse", "sleep trivial --seeds 9 --junit junit.xml").expect(1, &[]);
     let junit = project.read("junit.xml");
-    let document = roxmltree::Document::parse(&junit).expect("it is XML");
+    let document = roxmltree::Document::parse(&junit).expect("the file is valid XML");
     let root = document.root_element();
     assert_eq!(root.tag_name().name(), "testsuites");
     let (mut cases, mut failures) = (0, 0);
     for node in root.descendants().filter(roxmltree::Node::is_element) {
         let parent = node.parent_element().map_or("", |parent| parent.tag_name().name());
-        let (parents, must, may): (&[&str], &[&str], &[&str]) = match node.tag_name().name() {
+        let name = node.tag_name().name();
+        let (parents, required, optional): (&[&str], &[&str], &[&str]) = match name {
             "testsuites" => (&[""], &[], &["name", "time", "tests", "failures", "errors"]),
             "testsuite" => (
                 &["testsuites"],
@@ -150,16 +151,15 @@ fn junit_has_the_shape_that_build_servers_read() {
             "system-out" | "system-err" => (&["testcase", "testsuite"], &[], &[]),
             other => panic!("`{other}` is no element of JUnit: {junit}"),
         };
-        assert!(parents.contains(&parent), "{parent} > {}", node.tag_name().name());
-        for attribute in must {
-            assert!(node.has_attribute(*attribute), "{} without {attribute}", node.tag_name().name());
+        assert!(parents.contains(&parent), "{parent} > {name}");
+        for attribute in required {
+            assert!(node.has_attribute(*attribute), "{name} without {attribute}");
         }
-        for attribute in node.attributes() {
-            let name = attribute.name();
-            assert!(must.contains(&name) || may.contains(&name), "{} {name}", node.tag_name().name());
+        for key in node.attributes().map(|attribute| attribute.name()) {
+            assert!(required.contains(&key) || optional.contains(&key), "{name} with {key}");
         }
-        cases += usize::from(node.tag_name().name() == "testcase");
-        failures += usize::from(node.tag_name().name() == "failure");
+        cases += usize::from(name == "testcase");
+        failures += usize::from(name == "failure");
     }
     let counted = |attribute: &str| root.attribute(attribute).and_then(|count| count.parse().ok());
     assert_eq!((counted("tests"), counted("failures")), (Some(cases), Some(failures)));

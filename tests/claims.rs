@@ -5,7 +5,6 @@
 use crate::support::{run_plan, shipped, shipped_scenarios};
 use fencepost_model::{Commit, Gate, SettingKind, SettingSpec, Span, Standing, Verdict};
 use fencepost_scenario::{Scenario, Variant};
-use fencepost_sim::RunOptions;
 use std::path::Path;
 
 const SEEDS: u64 = 60;
@@ -13,7 +12,7 @@ const SEEDS: u64 = 60;
 /// Groups variants that are equivalent for this test. Numeric settings count only as on or off. `reserve` is
 /// ignored, because it only limits the size of the faults.
 #[derive(Debug, PartialEq, Eq)]
-struct Kind {
+struct Configuration {
     lock: &'static str,
     settings: Vec<(&'static str, String)>,
     gate: Gate,
@@ -22,18 +21,18 @@ struct Kind {
     extends: bool,
 }
 
-fn kind(scenario: &Scenario, variant: &Variant) -> Kind {
+fn configuration(scenario: &Scenario, variant: &Variant) -> Configuration {
     let plan = scenario.plan(&variant.name, 0);
     let specs = variant.descriptor.settings.iter().filter(|spec| spec.name != "reserve");
-    let sort = |spec: &SettingSpec| match spec.kind {
+    let coarse_value = |spec: &SettingSpec| match spec.kind {
         SettingKind::Flag => variant.settings.flag(spec.name).to_string(),
         SettingKind::Word(_) => variant.settings.word(spec.name).to_owned(),
         SettingKind::Span { .. } => (variant.settings.span(spec.name) > Span::ZERO).to_string(),
         SettingKind::Number { .. } => (variant.settings.number(spec.name) > 0).to_string(),
     };
-    Kind {
+    Configuration {
         lock: variant.descriptor.name,
-        settings: specs.map(|spec| (spec.name, sort(spec))).collect(),
+        settings: specs.map(|spec| (spec.name, coarse_value(spec))).collect(),
         gate: variant.gate,
         commit: variant.commit,
         provider: variant.provider,
@@ -49,26 +48,26 @@ fn in_folder(scenario: &Scenario, folder: &str) -> bool {
 fn sound_variants<'a>(
     scenarios: &'a [Scenario],
     folders: &'a [&str],
-) -> impl Iterator<Item = (String, Kind)> + 'a {
-    let those = scenarios.iter().filter(|it| folders.iter().any(|folder| in_folder(it, folder)));
-    those.flat_map(|scenario| {
+) -> impl Iterator<Item = (String, Configuration)> + 'a {
+    let selected = scenarios.iter().filter(|it| folders.iter().any(|folder| in_folder(it, folder)));
+    selected.flat_map(|scenario| {
         let is_cure = |variant: &&Variant| {
             let breaks = [&scenario.expect.broken, &scenario.expect.may_break];
             !variant.is_planted() && breaks.iter().all(|breaks| !breaks.contains_key(&variant.name))
         };
         let variants = scenario.variants.iter().filter(is_cure);
-        variants.map(move |it| (format!("{}/{}", scenario.id, it.name), kind(scenario, it)))
+        variants.map(move |it| (format!("{}/{}", scenario.id, it.name), configuration(scenario, it)))
     })
 }
 
 #[test]
-fn every_cure_is_tried_inside_its_claims() {
+fn every_correct_variant_is_tested_inside_its_claims() {
     let scenarios = shipped_scenarios();
-    let tried: Vec<(String, Kind)> = sound_variants(&scenarios, &["claims"]).collect();
+    let tried: Vec<(String, Configuration)> = sound_variants(&scenarios, &["claims"]).collect();
     let (mut checked, mut untried) = (0, Vec::new());
-    for (name, kind) in sound_variants(&scenarios, &["classics", "variations", "zoo"]) {
-        if tried.iter().all(|(_, tried)| *tried != kind) {
-            untried.push((name, kind));
+    for (name, configuration) in sound_variants(&scenarios, &["classics", "variations", "zoo"]) {
+        if tried.iter().all(|(_, tried)| *tried != configuration) {
+            untried.push((name, configuration));
         }
         checked += 1;
     }
@@ -82,7 +81,7 @@ fn inside_its_claims_nothing_breaks() {
     let claims: Vec<&Scenario> = scenarios.iter().filter(|it| in_folder(it, "claims")).collect();
     assert!(claims.len() >= 5, "only {} scenarios were found", claims.len());
     for scenario in claims {
-        assert!(scenario.within_claims, "{} draws beyond the claims", scenario.id);
+        assert!(scenario.within_claims, "{} has faults beyond the claims", scenario.id);
         for variant in &scenario.variants {
             (0..SEEDS).for_each(|seed| assert_all_hold(scenario, variant, seed));
         }
@@ -91,7 +90,7 @@ fn inside_its_claims_nothing_breaks() {
 
 fn assert_all_hold(scenario: &Scenario, variant: &Variant, seed: u64) {
     let plan = scenario.plan(&variant.name, seed);
-    for report in run_plan(&plan, RunOptions::default()).judgement.properties {
+    for report in run_plan(&plan).judgement.properties {
         let fine = matches!(report.verdict, Verdict::Holds | Verdict::NotOffered);
         assert!(fine, "{} {}: {:#?}", plan.case, report.property, report.verdict);
     }
@@ -105,7 +104,7 @@ fn no_message_to_the_resource_does_harm_inside_a_claim() {
     let mut harmed = 0;
     for variant in &scenario.variants {
         for seed in 0..SEEDS {
-            let run = run_plan(&scenario.plan(&variant.name, seed), RunOptions::default());
+            let run = run_plan(&scenario.plan(&variant.name, seed));
             let violations = run.judgement.properties.iter().flat_map(|report| report.verdict.violations());
             for violation in violations {
                 assert_ne!(violation.standing, Standing::Inside, "{}@{seed}: {violation:?}", variant.name);
@@ -113,13 +112,14 @@ fn no_message_to_the_resource_does_harm_inside_a_claim() {
             }
         }
     }
-    assert!(harmed > 100, "the faults do harm: {harmed}");
+    assert!(harmed > 100, "only {harmed} violations");
 }
 
 /// In this run, a cancelled acquire has left a node in each of two sessions. Both have to be deleted.
 #[test]
 fn a_node_of_an_old_session_does_not_hide_a_newer_one() {
     let storm = shipped("log-storm");
-    let latch = storm.variants.iter().find(|it| it.name == "zookeeper-latch").expect("it ships");
+    let latch =
+        storm.variants.iter().find(|it| it.name == "zookeeper-latch").expect("the scenario has this variant");
     assert_all_hold(&storm, latch, 8925);
 }

@@ -2,7 +2,7 @@
 //!
 //! The commands run in the root of the checkout. `SNAPSHOTS=overwrite` updates the expected output.
 
-use crate::support::{BINARY, Ended, Project, ROOT, command_in};
+use crate::support::{BINARY, CommandOutput, ROOT, TempProject, command_in};
 use snapbox::{assert_data_eq, file, str};
 use std::process::Command;
 
@@ -13,39 +13,32 @@ fn command(args: &str) -> Command {
     command
 }
 
-fn output(args: &str) -> Ended {
-    Ended::of(&mut command(args))
+fn output(args: &str) -> CommandOutput {
+    CommandOutput::of(&mut command(args))
 }
 
-fn json_lines(ended: Ended) -> Vec<serde_json::Value> {
-    ended.stdout.lines().map(|line| serde_json::from_str(line).expect(line)).collect()
+fn json_lines(output: CommandOutput) -> Vec<serde_json::Value> {
+    output.stdout.lines().map(|line| serde_json::from_str(line).expect(line)).collect()
 }
 
 /// The command, its output and its exit code, without the line with the elapsed time.
 fn session(args: &str) -> String {
-    let Ended { code, stdout, stderr } = output(args);
+    let CommandOutput { code, stdout, stderr } = output(args);
     let stderr: String =
         stderr.split_inclusive('\n').filter(|it| !it.contains("Add -v for details")).collect();
     format!("$ fencepost {args}\n{stdout}{stderr}exit {code}\n")
 }
 
 #[test]
-fn a_calm_run() {
+fn commands_print_their_snapshots() {
     assert_data_eq!(session("run smoke/smoke.toml --seeds 5"), file!["cli/calm_run.txt"]);
-}
-
-#[test]
-fn a_run_that_breaks_as_expected() {
     assert_data_eq!(session("run trivial --seeds 10"), file!["cli/expected_breaks.txt"]);
-}
-
-#[test]
-fn a_replay_of_nothing_special() {
     assert_data_eq!(session("replay trivial/never@0"), file!["cli/replay_never.txt"]);
+    assert_data_eq!(session("--help"), file!["cli/help.txt"]);
 }
 
 #[test]
-fn a_part_of_a_run() {
+fn a_partition_runs_part_of_the_seeds() {
     assert_data_eq!(
         session("run trivial/none --seeds 6 --partition 1/2 -q"),
         str![[r#"
@@ -57,11 +50,6 @@ exit 0
 
 "#]]
     );
-}
-
-#[test]
-fn help() {
-    assert_data_eq!(session("--help"), file!["cli/help.txt"]);
 }
 
 #[test]
@@ -125,7 +113,7 @@ fn wrong_arguments_are_254_and_help_is_0() {
 }
 
 #[test]
-fn threads_do_not_show() {
+fn the_output_is_the_same_on_any_number_of_threads() {
     for detail in ["-v", "-q", "--format json"] {
         let text_of = |jobs| output(&format!("run smoke classics --seeds 4 --jobs {jobs} {detail}")).stdout;
         let one = text_of("1");
@@ -139,10 +127,7 @@ fn threads_do_not_show() {
 fn the_runtimes_agree() {
     let digest = |runtime: &str| {
         let rows = json_lines(output(&format!("run trivial --seeds 5 --format json --runtime {runtime}")));
-        rows.iter()
-            .map(|row| row["tally"]["digest"].clone())
-            .filter(|digest| !digest.is_null())
-            .collect::<Vec<_>>()
+        Vec::from_iter(rows.iter().map(|row| row["tally"]["digest"].clone()).filter(|it| !it.is_null()))
     };
     assert_eq!(digest("madsim").len(), 3);
     assert_eq!(digest("madsim"), digest("bare"));
@@ -159,7 +144,7 @@ fn json_lines_begin_with_their_format() {
 
 #[test]
 fn a_printed_plan_replays() {
-    let project = Project::new();
+    let project = TempProject::new();
     project.write("plan.json", project.run("replay trivial/none@3 --plan").stdout);
     let digest = |what| json_lines(project.run(&format!("replay {what} --format json")))[0]["digest"].clone();
     assert!(digest("plan.json").is_string());
@@ -168,8 +153,8 @@ fn a_printed_plan_replays() {
 
 /// `fencepost … | head -1` must not end in a panic.
 #[test]
-fn a_reader_that_goes_away_is_no_mistake() {
+fn a_closed_pipe_causes_no_panic() {
     let (_, closed) = std::io::pipe().unwrap();
-    let stderr = Ended::of(command("run trivial --seeds 200").stdout(closed)).stderr;
+    let stderr = CommandOutput::of(command("run trivial --seeds 200").stdout(closed)).stderr;
     assert!(!stderr.contains("panicked"), "{stderr}");
 }

@@ -1,39 +1,33 @@
 //! Tests that every command in the documentation works. A command of a new kind fails until this
 //! file says how to test it.
 
-use crate::support::{Ended, Project, ROOT};
+use crate::support::{CommandOutput, ROOT, TempProject};
 use std::collections::BTreeSet;
 use std::path::Path;
 
-/// Documented commands that are only parsed here, and the place that tests them.
-const ELSEWHERE: &[(&str, &str)] = &[
+/// Documented commands that this file only parses, each with a note on where it is really run.
+const PARSE_ONLY: &[(&str, &str)] = &[
     ("run classics", "tests/detection.rs runs every scenario that ships"),
-    ("run comparison", "the same; tests/own_locks.rs adds a row to it"),
     ("run comparison --seeds 8 --store", "the same"),
-    ("run comparison --seeds 200", "the same"),
     ("merge s3://bucket/sweep --out whole", "crates/fencepost-copy copies from a real S3 server"),
-    ("run contention --contention page.html", "tests/monitoring.rs writes the page of a shorter scenario"),
     ("run between-faults --seeds 8000", "tests/detection.rs runs its first seeds"),
     ("new workflow", "tests/workflows.rs writes all workflows and runs them"),
     ("new workflow advice", "the same"),
     ("new workflow lock", "the same"),
     ("new sweep slurm", "the same"),
     ("try try.toml", "the same"),
-    ("run --against RUN", "tests/ci.rs, where there is a run to hold it against"),
-    ("replay FOLDER", "tests/store.rs, where there are stored cases"),
+    ("run --against RUN", "tests/ci.rs, where there is a run to compare with"),
     ("explore two-owners --strategy systematic", "tests/search.rs searches there with one deviation"),
-    ("margin margins --axis pause.hold", "tests/search.rs measures margins"),
-    ("margin margins", "the same"),
+    ("margin margins", "tests/search.rs measures margins"),
     ("margin margins-drift", "the same"),
     ("necessary assumptions", "tests/search.rs finds needed assumptions"),
     ("detection --starts 3 --for 60s", "tests/detection_cost.rs searches for every defect"),
     ("explore cold-start --runs 200", "tests/search.rs searches there"),
-    ("replay pause-past-lease/mine-as-plain@0", "tests/own_locks.rs, where there is a lock called mine"),
     (
         "report --detection history.jsonl",
         "crates/fencepost-report reads stored results, and the gallery has them",
     ),
-    ("new advice", "the place of these commands begins with it"),
+    ("new advice", "`sandbox` in this file runs it"),
     ("new lock mine --out ../mine", "tests/own_locks.rs, which also builds and runs it"),
 ];
 /// Values for the placeholders in documented commands.
@@ -45,8 +39,8 @@ const PLACEHOLDERS: &[(&str, &str)] = &[
     ("NAME", "mine"),
     ("SHELL", "bash"),
 ];
-/// Commands that are meant to exit with a non-zero code.
-const CODES: &[(&str, i32)] = &[
+/// Documented commands that are meant to fail, each with its exit code.
+const EXIT_CODES: &[(&str, i32)] = &[
     ("run no-such-*", 4),
     ("run no-such-scenario", 254),
     ("check history.jsonl --clock-error 50ms", 1),
@@ -54,8 +48,8 @@ const CODES: &[(&str, i32)] = &[
 ];
 
 /// A project with the files that documented commands refer to.
-fn sandbox() -> Project {
-    let project = Project::new();
+fn sandbox() -> TempProject {
+    let project = TempProject::new();
     project.write("history.jsonl", project.run("replay trivial/none@0 --export jsonl").stdout);
     project.run("new advice");
     project.run("new advice --out old.toml");
@@ -63,11 +57,11 @@ fn sandbox() -> Project {
 }
 
 /// Runs a command, and returns an error if its exit code is unexpected.
-fn check(project: &Project, command: &str) -> Result<(), String> {
-    let wanted = CODES.iter().find(|(other, _)| *other == command).map_or(0, |(_, code)| *code);
+fn check(project: &TempProject, command: &str) -> Result<(), String> {
+    let wanted = EXIT_CODES.iter().find(|(other, _)| *other == command).map_or(0, |(_, code)| *code);
     match project.run(&command.replace('\'', "")) {
-        Ended { code, .. } if code == wanted => Ok(()),
-        Ended { code, stderr, .. } => {
+        CommandOutput { code, .. } if code == wanted => Ok(()),
+        CommandOutput { code, stderr, .. } => {
             Err(format!("`fencepost {command}` ends with {code}, not {wanted}\n{stderr}"))
         }
     }
@@ -76,13 +70,13 @@ fn check(project: &Project, command: &str) -> Result<(), String> {
 /// The Markdown files under a folder, as paths and texts.
 fn pages_in(folder: &Path) -> Vec<(String, String)> {
     let mut pages = Vec::new();
-    for entry in std::fs::read_dir(folder).expect("a folder").map(Result::unwrap) {
+    for entry in std::fs::read_dir(folder).unwrap().map(Result::unwrap) {
         let (path, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
         let is_generated = [".", "target", "reports", "node_modules"].iter().any(|it| name.starts_with(it));
         if path.is_dir() && !is_generated {
             pages.extend(pages_in(&path));
         } else if name.ends_with(".md") {
-            pages.push((path.display().to_string(), std::fs::read_to_string(&path).expect("text")));
+            pages.push((path.display().to_string(), std::fs::read_to_string(&path).unwrap()));
         }
     }
     pages.sort();
@@ -126,8 +120,7 @@ fn cargo_target_exists(command: &str) -> bool {
     let file = |path: String| Path::new(ROOT).join(path).is_file();
     match words.as_slice() {
         ["cargo", "xtask", chore, flags @ ..] => {
-            let chores =
-                std::fs::read_to_string(Path::new(ROOT).join("crates/xtask/src/main.rs")).expect("text");
+            let chores = std::fs::read_to_string(Path::new(ROOT).join("crates/xtask/src/main.rs")).unwrap();
             let (first, rest) = chore.split_at(1);
             let has = |flag: &&str| {
                 chores.contains(&format!(" {}:", flag.trim_start_matches("--").replace('-', "_")))
@@ -153,7 +146,7 @@ fn cargo_target_exists(command: &str) -> bool {
 }
 
 #[test]
-fn every_command_of_a_page_does_what_it_should() {
+fn every_documented_command_works() {
     let mut all: BTreeSet<(String, String)> = BTreeSet::new();
     for (path, text) in pages_in(Path::new(ROOT)) {
         all.extend(commands(&text).into_iter().map(|command| (command, path.clone())));
@@ -163,16 +156,14 @@ fn every_command_of_a_page_does_what_it_should() {
     for (command, page) in all {
         let checked = match fencepost_arguments(&command) {
             None if cargo_target_exists(&command) => Ok(()),
-            None => {
-                Err(format!("`{command}` is of no kind that is tested: say in tests/commands.rs how it is"))
-            }
+            None => Err(format!("tests/commands.rs does not know how to test `{command}`")),
             Some(words) if !done.insert(words.clone()) => Ok(()),
             // Do not execute commands that contain ` -- `: what follows is the reader's own program or
             // another command's arguments.
             Some(words) if words.contains(" -- ") => {
                 check(&project, &format!("{} --help", words.split(" -- ").next().unwrap_or_default()))
             }
-            Some(words) if !words.contains(' ') || ELSEWHERE.iter().any(|(other, _)| *other == words) => {
+            Some(words) if !words.contains(' ') || PARSE_ONLY.iter().any(|(other, _)| *other == words) => {
                 check(&project, &format!("{words} --help"))
             }
             Some(words) => check(&project, &words),
@@ -184,7 +175,7 @@ fn every_command_of_a_page_does_what_it_should() {
 
 /// The output shown in the documentation matches the real output. Dots stand for omitted lines.
 #[test]
-fn what_a_page_shows_is_what_comes_out() {
+fn documented_output_matches_the_real_output() {
     let (project, mut shown) = (sandbox(), 0);
     for (page, text) in pages_in(Path::new(ROOT)) {
         for block in text.split("```").skip(1).step_by(2) {
@@ -204,17 +195,17 @@ fn what_a_page_shows_is_what_comes_out() {
             }
         }
     }
-    assert!(shown > 10, "{shown} lines of output stand on pages");
+    assert!(shown > 10, "only {shown} lines of output are documented");
 }
 
 /// `fencepost explain` suggests a working command for each property, assumption, fault, lock and exit code.
 #[test]
-fn what_explain_says_to_try_works() {
+fn the_commands_that_explain_suggests_work() {
     let project = sandbox();
     let all = project.run("explain").stdout;
     let mut commands = BTreeSet::new();
     for family in ["Properties", "Assumptions", "Faults", "Locks", "Exit codes"] {
-        let words = all.split_once(&format!("\n{family}\n")).expect("it is listed").1;
+        let words = all.split_once(&format!("\n{family}\n")).expect("`explain` lists this family").1;
         let words = words.split_once("\n\n").map_or(words, |(words, _)| words);
         for word in words.split([',', '\n', ' ']).filter(|word| !word.is_empty()) {
             let page = project.run(&format!("explain {word}")).stdout;
@@ -233,7 +224,7 @@ fn what_explain_says_to_try_works() {
 }
 
 #[test]
-fn commands_are_found_where_they_stand() {
+fn commands_are_found_in_prose_and_code_blocks() {
     let page =
         "Type `fencepost\nrun smoke`, or `other`.\n```console\n$ cargo xtask tidy\nfencepost no\n```\n";
     assert_eq!(commands(page), ["cargo xtask tidy", "fencepost run smoke"]);
@@ -241,7 +232,7 @@ fn commands_are_found_where_they_stand() {
         fencepost_arguments("cargo run --release -- replay CASE").as_deref(),
         Some("replay pause-past-lease/plain@0")
     );
-    for (command, there) in [
+    for (command, exists) in [
         ("cargo xtask tidy", true),
         ("cargo xtask test --quick", true),
         ("cargo xtask test --slow", false),
@@ -249,6 +240,6 @@ fn commands_are_found_where_they_stand() {
         ("cargo bench -p fencepost-history --bench history", true),
         ("cargo publish", false),
     ] {
-        assert_eq!(cargo_target_exists(command), there, "{command}");
+        assert_eq!(cargo_target_exists(command), exists, "{command}");
     }
 }

@@ -1,36 +1,36 @@
 //! Tests that all comparison scenarios use the same locks, and that the published report covers them all.
 
-use crate::support::shipped_scenarios;
+use crate::support::{ROOT, shipped_scenarios};
 use fencepost::report::page::sections;
 use fencepost_scenario::Scenario;
 
-fn compared() -> Vec<Scenario> {
+fn comparison_scenarios() -> Vec<Scenario> {
     shipped_scenarios().into_iter().filter(|scenario| scenario.path.contains("/comparison/")).collect()
 }
 
 /// All comparison scenarios define the same variants, so that their results are comparable.
 #[test]
 fn every_scenario_of_the_comparison_has_the_same_variants() {
-    let scenarios = compared();
-    let of = |scenario: &Scenario| -> Vec<String> {
+    let scenarios = comparison_scenarios();
+    let variants_of = |scenario: &Scenario| -> Vec<String> {
         let text = scenario.variants.iter().map(|variant| {
             let (lock, gate) = (variant.descriptor.name, variant.gate.word());
             format!("{} {lock} {gate} {:?} {:?}", variant.name, variant.defects, variant.settings)
         });
         text.collect()
     };
-    let first = of(scenarios.first().expect("there is a comparison"));
+    let first = variants_of(scenarios.first().expect("there is a comparison"));
     for scenario in &scenarios {
-        assert_eq!(of(scenario), first, "{} differs from {}", scenario.path, scenarios[0].path);
+        assert_eq!(variants_of(scenario), first, "{} differs from {}", scenario.path, scenarios[0].path);
     }
 }
 
 /// The published report has all current sections, scenarios and locks. Its numbers may be out of date.
 #[test]
-fn the_gallery_has_the_shape_of_a_report_of_today() {
+fn the_gallery_has_every_section_scenario_and_lock() {
     let stale = "is not in reports/gallery: run `cargo xtask gallery`";
     let read = |file: &str| {
-        let path = format!("{}/../reports/gallery/{file}", env!("CARGO_MANIFEST_DIR"));
+        let path = format!("{ROOT}/reports/gallery/{file}");
         std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path} {stale} ({error})"))
     };
     let page = read("index.html");
@@ -38,7 +38,7 @@ fn the_gallery_has_the_shape_of_a_report_of_today() {
         let heading = format!("<h2>{title}</h2></summary><div id=\"{anchor}\">");
         assert!(page.contains(&heading), "the section `{title}` {stale}");
     }
-    for scenario in compared() {
+    for scenario in comparison_scenarios() {
         assert!(page.contains(&format!("id=\"s-{}\"", scenario.id)), "{} {stale}", scenario.id);
         for variant in &scenario.variants {
             let row = format!("id=\"{}.{}\"", scenario.id, variant.name);

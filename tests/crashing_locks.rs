@@ -1,7 +1,7 @@
 //! Tests that code which hangs, overflows its stack or exits the process is reported with its case,
 //! and that the results of all other runs are not lost.
 
-use crate::support::{Ended, Project};
+use crate::support::{CommandOutput, TempProject};
 
 const SCENARIO: &str = "
 title = 'Code that misbehaves'
@@ -14,17 +14,17 @@ budget.steps = 100000
 expect.always = ['exclusive-effect']
 ";
 
-pub fn project_with(locks: &[&str]) -> Project {
-    Project::with_planted_locks("planted.toml", &format!("{SCENARIO}locks = {locks:?}"))
+pub fn project_with(locks: &[&str]) -> TempProject {
+    TempProject::with_planted_locks("planted.toml", &format!("{SCENARIO}locks = {locks:?}"))
 }
 
 /// The seed that is reported for this lock, and the description of what it did.
 fn finding<'a>(text: &'a str, lock: &str) -> (u64, &'a str) {
-    let lead = format!("UNEXPECTED planted/{lock}@");
+    let prefix = format!("UNEXPECTED planted/{lock}@");
     let mut lines =
-        text.lines().skip_while(|line| !(line.starts_with(&lead) && line.contains(": well-behaved")));
-    let line = lines.next().unwrap_or_else(|| panic!("nothing is told of {lock}: {text}"));
-    let (seed, _) = line[lead.len()..].split_once(':').expect("the case ends there");
+        text.lines().skip_while(|line| !(line.starts_with(&prefix) && line.contains(": well-behaved")));
+    let line = lines.next().unwrap_or_else(|| panic!("no finding for {lock}: {text}"));
+    let (seed, _) = line[prefix.len()..].split_once(':').expect("a colon follows the case");
     (seed.parse().expect("a seed"), lines.next().expect("a sentence").trim())
 }
 
@@ -35,20 +35,17 @@ fn assert_reported(locks: &[(&str, &str)]) {
     let project = project_with(&names);
     let text = project.run("run planted.toml").expect(1, &[]);
     for (lock, sentence) in locks {
-        let (seed, said) = finding(&text, lock);
-        assert!(said.contains(sentence), "{lock}: {said}");
+        let (seed, message) = finding(&text, lock);
+        assert!(message.contains(sentence), "{lock}: {message}");
         project.run(&format!("replay planted.toml/{lock}@{seed}")).expect(1, &[sentence]);
     }
-    let line = text
-        .lines()
-        .find(|line| line.trim_start().starts_with("nothing "))
-        .expect("the last lock has its line");
+    let line = text.lines().find(|line| line.trim_start().starts_with("nothing ")).expect(&text);
     assert!(line.contains("40 runs") && !line.contains("UNEXPECTED"), "{line}");
-    assert_eq!(text.matches("Summary").count(), 1, "the table is told once: {text}");
+    assert_eq!(text.matches("Summary").count(), 1, "the table is printed once: {text}");
 }
 
 #[test]
-fn what_can_be_contained_is_named() {
+fn misbehaviour_within_a_run_is_reported() {
     assert_reported(&[
         ("panics", "panicked: planted"),
         ("spins", "without letting time pass"),
@@ -58,7 +55,7 @@ fn what_can_be_contained_is_named() {
 }
 
 #[test]
-fn what_ends_the_process_is_named() {
+fn a_crash_of_the_process_is_reported() {
     assert_reported(&[
         ("overflows", "ended the process that ran it"),
         ("exits", "ended the process that ran it"),
@@ -66,7 +63,7 @@ fn what_ends_the_process_is_named() {
 }
 
 #[test]
-fn what_hangs_is_named() {
+fn a_hang_is_reported() {
     assert_reported(&[("hangs", "did not return for 10 s")]);
 }
 
@@ -109,10 +106,11 @@ fn margins_assumptions_and_shrinking_name_the_plan_that_ends_the_process() {
 }
 
 /// Checks that the command finished and named a plan that reproduces the failure.
-fn assert_plan_named(project: &Project, lock: &str, sentence: &str, output: &Ended) {
+fn assert_plan_named(project: &TempProject, lock: &str, sentence: &str, output: &CommandOutput) {
     output.expect(1, &[]);
-    let said = &output.stderr;
-    assert!(said.contains(&format!("UNEXPECTED planted/{lock}@")) && said.contains(sentence), "{said}");
-    let path = said.lines().find_map(|line| line.trim().strip_prefix("Next  fencepost replay "));
-    project.run(&format!("replay {}", path.expect(said))).expect(1, &[sentence]);
+    let message = &output.stderr;
+    assert!(message.contains(&format!("UNEXPECTED planted/{lock}@")), "{message}");
+    assert!(message.contains(sentence), "{message}");
+    let path = message.lines().find_map(|line| line.trim().strip_prefix("Next  fencepost replay "));
+    project.run(&format!("replay {}", path.expect(message))).expect(1, &[sentence]);
 }

@@ -1,6 +1,8 @@
 //! Tests that the property checkers find every expected violation and raise no false alarms.
 
-use crate::support::{Misbehaviour, Run, ScriptedRun, quick_scenarios, run_plan, shipped_scenarios};
+use crate::support::{
+    Misbehaviour, Run, ScriptedRun, TestSystem, acquire_once, quick_scenarios, run_plan, shipped_scenarios,
+};
 use fencepost_model::Assumption::{
     self, BoundedDelay, BoundedDrift, BoundedPause, ClientClocksAgree, DurableNodes,
     MonotonicCountsSuspension, NoWallStep, OwnerCommitsBeforeRelease, OwnerObeysDeadline, OwnerRecords,
@@ -8,20 +10,21 @@ use fencepost_model::Assumption::{
 };
 use fencepost_model::{EndOfRun, Finding, Standing, UnclearReason, Verdict, property_name};
 use fencepost_scenario::{Scenario, Variant};
-use fencepost_sim::RunOptions;
 use std::collections::BTreeMap;
 
 /// Number of seeds within which every expected violation must occur.
-const SEEDS: u64 = 60;
+const MAX_SEEDS: u64 = 60;
 /// Minimum number of seeds to run, to look for unexpected violations.
-const AT_LEAST: u64 = 12;
+const MIN_SEEDS: u64 = 12;
 
 const GRANT: &str = property_name::EXCLUSIVE_GRANT;
 const BELIEF: &str = property_name::EXCLUSIVE_BELIEF;
 const EFFECT: &str = property_name::EXCLUSIVE_EFFECT;
 const UPDATE: &str = property_name::NO_LOST_UPDATE;
-const STOPPED: &[Assumption] = &[BoundedPause, OwnerObeysDeadline];
-const REPLACED: &[Assumption] = &[SynchronousReplication];
+/// The assumptions that a paused holder breaks, if it then writes without checking its deadline.
+const PAUSED: &[Assumption] = &[BoundedPause, OwnerObeysDeadline];
+/// The assumption that a failover to a lagging replica breaks.
+const FAILOVER: &[Assumption] = &[SynchronousReplication];
 
 /// For each variant: the violated properties, and the assumptions that may be blamed. The first assumption
 /// must be blamed at least once. An empty list means that the lock does not claim the property.
@@ -42,10 +45,10 @@ const BLAMED: &[(&str, &[&str], &[Assumption])] = &[
     ("database-session-lost/for-update", &[BELIEF, EFFECT, UPDATE], &[SessionSurvives]),
     ("database-session-lost/checked", &[BELIEF, EFFECT, UPDATE], &[SessionSurvives]),
     ("advisory-lock-behind-pooler/session-lock", &[GRANT, BELIEF, EFFECT, UPDATE], &[]),
-    ("database-failover/async", &[GRANT, BELIEF, EFFECT, UPDATE], REPLACED),
+    ("database-failover/async", &[GRANT, BELIEF, EFFECT, UPDATE], FAILOVER),
     ("database-failover/advisory-sync", &[BELIEF, EFFECT, UPDATE], &[SessionSurvives]),
-    ("database-holder-paused/lease", &[BELIEF, EFFECT, UPDATE], STOPPED),
-    ("database-holder-paused/fenced", &[BELIEF], STOPPED),
+    ("database-holder-paused/lease", &[BELIEF, EFFECT, UPDATE], PAUSED),
+    ("database-holder-paused/fenced", &[BELIEF], PAUSED),
     ("database-holder-paused/idle-timeout", &[BELIEF, EFFECT, UPDATE], &[SessionSurvives]),
     ("database-holder-dies/row", &[property_name::PROGRESS], &[]),
     ("database-client-clocks/client-time", &[GRANT, BELIEF, EFFECT, UPDATE], &[ClientClocksAgree]),
@@ -64,32 +67,32 @@ const BLAMED: &[(&str, &[&str], &[Assumption])] = &[
     ("zookeeper-server-cut-off/short-session", &[BELIEF], &[]),
     ("two-leaders/plain", &[BELIEF, EFFECT, UPDATE], &[BoundedPause]),
     ("two-leaders/compares-versions", &[BELIEF, EFFECT], &[BoundedPause]),
-    ("log-owner-paused/plain", &[BELIEF, EFFECT, UPDATE], STOPPED),
-    ("log-owner-paused/fenced", &[BELIEF], STOPPED),
-    ("failover-double-grant/sentinel", &[GRANT, BELIEF, EFFECT, UPDATE], REPLACED),
-    ("failover-double-grant/managed", &[GRANT, BELIEF, EFFECT, UPDATE], REPLACED),
-    ("older-write-after-newer/plain", &[BELIEF, EFFECT, UPDATE], STOPPED),
-    ("older-write-after-newer/token", &[BELIEF], STOPPED),
-    ("older-write-after-newer/compare-version", &[BELIEF, EFFECT], STOPPED),
+    ("log-owner-paused/plain", &[BELIEF, EFFECT, UPDATE], PAUSED),
+    ("log-owner-paused/fenced", &[BELIEF], PAUSED),
+    ("failover-double-grant/sentinel", &[GRANT, BELIEF, EFFECT, UPDATE], FAILOVER),
+    ("failover-double-grant/managed", &[GRANT, BELIEF, EFFECT, UPDATE], FAILOVER),
+    ("older-write-after-newer/plain", &[BELIEF, EFFECT, UPDATE], PAUSED),
+    ("older-write-after-newer/token", &[BELIEF], PAUSED),
+    ("older-write-after-newer/compare-version", &[BELIEF, EFFECT], PAUSED),
     ("partition-during-renewal/neither", &[BELIEF, EFFECT, UPDATE], &[RenewalsGetThrough]),
     ("partition-during-renewal/neither-but-fenced", &[BELIEF], &[RenewalsGetThrough]),
     ("pause-before-send/plain", &[BELIEF, EFFECT, UPDATE], &[BoundedPause]),
     ("pause-before-send/fenced", &[BELIEF], &[BoundedPause]),
-    ("pause-past-lease/plain", &[BELIEF, EFFECT, UPDATE], STOPPED),
-    ("pause-past-lease/fenced", &[BELIEF], STOPPED),
-    ("pause-past-lease/fenced-seq", &[BELIEF], STOPPED),
+    ("pause-past-lease/plain", &[BELIEF, EFFECT, UPDATE], PAUSED),
+    ("pause-past-lease/fenced", &[BELIEF], PAUSED),
+    ("pause-past-lease/fenced-seq", &[BELIEF], PAUSED),
     ("redlock-node-clock-jumps/short-lease", &[GRANT, BELIEF, EFFECT, UPDATE], &[NoWallStep]),
     ("redlock-node-clock-jumps/short-lease-five", &[GRANT, BELIEF, EFFECT, UPDATE], &[NoWallStep]),
     ("redlock-node-restarts/memory-only", &[GRANT, BELIEF, EFFECT, UPDATE], &[DurableNodes]),
     ("redlock-node-restarts/memory-only-five", &[GRANT, BELIEF, EFFECT, UPDATE], &[DurableNodes]),
-    ("redlock-owner-paused/plain", &[BELIEF, EFFECT, UPDATE], STOPPED),
-    ("redlock-owner-paused/compare-version", &[BELIEF, EFFECT], STOPPED),
+    ("redlock-owner-paused/plain", &[BELIEF, EFFECT, UPDATE], PAUSED),
+    ("redlock-owner-paused/compare-version", &[BELIEF, EFFECT], PAUSED),
     ("redlock-slow-nodes/no-margin", &[BELIEF, EFFECT, UPDATE], &[BoundedDrift]),
     ("paxos-clock-rates/no-allowance", &[GRANT, BELIEF, EFFECT, UPDATE], &[BoundedDrift]),
-    ("split-brain/sentinel", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::TRUTHFUL], REPLACED),
-    ("split-brain/managed", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::TRUTHFUL], REPLACED),
-    ("split-brain/fenced", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::FENCING, property_name::TRUTHFUL], REPLACED),
-    ("split-brain/wait-one", &[property_name::TRUTHFUL], REPLACED),
+    ("split-brain/sentinel", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::TRUTHFUL], FAILOVER),
+    ("split-brain/managed", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::TRUTHFUL], FAILOVER),
+    ("split-brain/fenced", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::FENCING, property_name::TRUTHFUL], FAILOVER),
+    ("split-brain/wait-one", &[property_name::TRUTHFUL], FAILOVER),
     ("store-clock-jump/jump", &[GRANT, BELIEF, EFFECT, UPDATE], &[NoWallStep]),
     ("store-clock-jump/fenced", &[GRANT, BELIEF], &[NoWallStep]),
     ("store-power-cut/aof-everysec", &[GRANT, BELIEF, EFFECT, UPDATE], &[DurableNodes]),
@@ -99,12 +102,12 @@ const BLAMED: &[(&str, &[&str], &[Assumption])] = &[
     ("suspended-machine/plain", &[BELIEF, EFFECT, UPDATE], &[MonotonicCountsSuspension]),
     ("suspended-machine/fenced", &[BELIEF], &[MonotonicCountsSuspension]),
     ("charged-not-recorded/fenced", &[UPDATE], &[OwnerRecords]),
-    ("outside-provider/fenced", &[BELIEF, EFFECT, UPDATE], STOPPED),
-    ("outside-provider/keyed", &[BELIEF], STOPPED),
+    ("outside-provider/fenced", &[BELIEF, EFFECT, UPDATE], PAUSED),
+    ("outside-provider/keyed", &[BELIEF], PAUSED),
     ("two-locks/renewed", &[property_name::DEADLOCK_FREE], &[]),
     ("unlock-before-commit/after-release", &[UPDATE], &[OwnerCommitsBeforeRelease]),
-    ("wait-is-no-guarantee/wait-none", &[GRANT, BELIEF, EFFECT, UPDATE], REPLACED),
-    ("wait-is-no-guarantee/wait-one", &[GRANT, BELIEF, EFFECT, UPDATE], REPLACED),
+    ("wait-is-no-guarantee/wait-none", &[GRANT, BELIEF, EFFECT, UPDATE], FAILOVER),
+    ("wait-is-no-guarantee/wait-one", &[GRANT, BELIEF, EFFECT, UPDATE], FAILOVER),
     ("coordinator-restarts/ignores-loss", &[BELIEF, EFFECT, UPDATE], &[OwnerObeysDeadline]),
     ("coordinator-restarts/fenced", &[BELIEF], &[OwnerObeysDeadline]),
     ("dynamodb-heartbeat-lost/unaware", &[property_name::KEEPS_RENEWING], &[]),
@@ -125,7 +128,7 @@ const BLAMED: &[(&str, &[&str], &[Assumption])] = &[
     ("trivial/never", &[property_name::PROGRESS, property_name::TRUTHFUL], &[]),
 ];
 
-/// The broken properties, each with the assumptions to blame and the number of violations.
+/// For each violated property: the blamed assumptions, each with its number of violations.
 type Found = BTreeMap<&'static str, BTreeMap<String, u32>>;
 
 /// The exceeded assumptions, or `inside the claims`. Empty if the lock does not claim the property.
@@ -140,14 +143,15 @@ fn blame(standing: &Standing) -> String {
     }
 }
 
+/// Runs seeds of a variant until all expected violations have occurred, and returns all that did.
 fn sweep(scenario: &Scenario, variant: &Variant) -> Found {
     let mut found = Found::new();
     let name = format!("{}/{}", scenario.id, variant.name);
-    for seed in 0..SEEDS.min(scenario.seeds) {
-        let result = run_plan(&scenario.plan(&variant.name, seed), RunOptions::default());
+    for seed in 0..MAX_SEEDS.min(scenario.seeds) {
+        let result = run_plan(&scenario.plan(&variant.name, seed));
         for report in &result.judgement.properties {
             if let Verdict::Unclear(why) = &report.verdict {
-                panic!("{}/{}@{seed}: {} is unclear: {why:?}", scenario.id, variant.name, report.property);
+                panic!("{name}@{seed}: {} is unclear: {why:?}", report.property);
             }
             for violation in report.verdict.violations() {
                 let standings = found.entry(report.property).or_default();
@@ -157,7 +161,7 @@ fn sweep(scenario: &Scenario, variant: &Variant) -> Found {
         let broken = scenario.expect.broken.get(&variant.name);
         let all = broken.is_none_or(|all| all.iter().all(|property| found.contains_key(property)));
         let mut listed = BLAMED.iter().filter(|line| line.0 == name).flat_map(|line| line.1);
-        if all && listed.all(|property| found.contains_key(property)) && seed + 1 >= AT_LEAST {
+        if all && listed.all(|property| found.contains_key(property)) && seed + 1 >= MIN_SEEDS {
             break;
         }
     }
@@ -167,20 +171,18 @@ fn sweep(scenario: &Scenario, variant: &Variant) -> Found {
 /// The built-in scenarios violate only what they expect. Only a planted defect may cause a violation while
 /// the lock's assumptions hold.
 #[test]
-fn shipped_scenarios_break_what_they_say_and_nothing_else() {
+fn shipped_scenarios_violate_exactly_what_they_expect() {
     for scenario in quick_scenarios() {
         for variant in &scenario.variants {
             let (name, found) = (format!("{}/{}", scenario.id, variant.name), sweep(&scenario, variant));
             for (property, standings) in &found {
-                assert!(
-                    scenario.expect.may_violate(&variant.name, property),
-                    "{name} breaks {property}: {standings:?}"
-                );
+                let is_allowed = scenario.expect.may_violate(&variant.name, property);
+                assert!(is_allowed, "{name} breaks {property}: {standings:?}");
                 let inside = standings.contains_key("inside the claims") && !variant.is_planted();
                 assert!(!inside, "{name} breaks {property} inside its claims");
             }
             for property in scenario.expect.broken.get(&variant.name).into_iter().flatten() {
-                assert!(found.contains_key(property), "{name} does not break {property} in {SEEDS} seeds");
+                assert!(found.contains_key(property), "{name} never breaks {property}");
             }
         }
     }
@@ -209,8 +211,8 @@ fn the_classics_blame_the_right_assumption() {
                 let first = blamed.first().cloned().unwrap_or_default();
                 let named: Vec<String> =
                     standings.keys().flat_map(|it| it.split(", ")).map(String::from).collect();
-                let is_strange = |it: &String| *it != first && !blamed.contains(it);
-                if line.is_none() || !named.contains(&first) || named.iter().any(is_strange) {
+                let is_unexpected = |it: &String| *it != first && !blamed.contains(it);
+                if line.is_none() || !named.contains(&first) || named.iter().any(is_unexpected) {
                     wrong.push(format!("{name} {property}: {standings:?} instead of {blamed:?}"));
                 }
                 unseen.retain(|entry| *entry != (name.as_str(), property));
@@ -234,22 +236,19 @@ fn every_property_has_been_seen_broken() {
 }
 
 /// Runs two clients: the first one's lock code misbehaves, and the second keeps acquiring the lock normally.
-fn run_beside_sound_client(how: Misbehaviour) -> Run {
-    let play = ScriptedRun::with_misbehaving_lock(how).clients(2).length("2s").client_after(
-        "10ms",
-        "c1",
-        async |me| {
-            me.acquire().await;
-            me.say("goes on");
-        },
-    );
-    let play = play.client("c2", async |me| {
+fn run_beside_correct_client(how: Misbehaviour) -> Run {
+    let builder = ScriptedRun::with(TestSystem::Misbehaving(how), "").set("length = '2s'");
+    let builder = builder.client_after("10ms", "c1", async |me| {
+        me.acquire().await;
+        me.log("goes on");
+    });
+    let builder = builder.client("c2", async |me| {
         while me.owner.may_begin() {
             me.must_hold("90ms").await;
             me.sleep("10ms").await;
         }
     });
-    if how == Misbehaviour::Floods { play.budget(400).run() } else { play.run() }
+    if how == Misbehaviour::Floods { builder.set("budget.steps = 400").run() } else { builder.run() }
 }
 
 /// Misbehaving lock code is reported with the name of its owner, and the run continues.
@@ -264,7 +263,7 @@ fn misbehaving_code_is_a_finding_with_a_name() {
         (Misbehaviour::WakesItself, Finding::Spun),
         (Misbehaviour::NeverReturns, Finding::NeverReturned("acquire".to_owned())),
     ] {
-        let run = run_beside_sound_client(how);
+        let run = run_beside_correct_client(how);
         assert_eq!(run.findings(), [(Some("c1.1".to_owned()), finding.clone())], "{how:?}");
         let (owner, judged) = run.misbehaviour().unwrap_or_else(|| panic!("{how:?} was not judged"));
         assert_eq!(owner.map(|owner| run.result.cast.owner(owner)), Some("c1.1"), "{how:?}");
@@ -278,42 +277,38 @@ fn misbehaving_code_is_a_finding_with_a_name() {
 /// properties may fail: `truthful`, because no store sees these grants, and `progress`, if an acquire never
 /// returns.
 fn assert_run_goes_on(run: &Run, how: Misbehaviour) {
-    let spoilt = match how {
-        Misbehaviour::NeverReturns => {
-            vec![property_name::WELL_BEHAVED, property_name::TRUTHFUL, property_name::PROGRESS]
-        }
-        _ => vec![property_name::WELL_BEHAVED, property_name::TRUTHFUL],
-    };
+    let mut failing = vec![property_name::WELL_BEHAVED, property_name::TRUTHFUL];
+    failing.extend((how == Misbehaviour::NeverReturns).then_some(property_name::PROGRESS));
     assert_eq!(run.result.end, EndOfRun::Complete, "{how:?}");
-    assert_eq!(run.times_of("c2: has it").len(), 20, "{how:?}: {}", run.all());
-    assert!(run.has_line("probe.orders acquire: granted"), "{how:?}: {}", run.all());
+    assert_eq!(run.times_of("c2: has it").len(), 20, "{how:?}");
+    assert!(run.has_line("probe.orders acquire: granted"), "{how:?}");
     for report in &run.result.judgement.properties {
         let fine = matches!(report.verdict, Verdict::Holds | Verdict::NotOffered);
-        assert_eq!(fine, !spoilt.contains(&report.property), "{how:?}: {report:?}");
+        assert_eq!(fine, !failing.contains(&report.property), "{how:?}: {report:?}");
     }
 }
 
 #[test]
 fn a_panic_in_a_task_ends_that_task_alone() {
-    assert!(run_beside_sound_client(Misbehaviour::PanicsInTask).has_line("c1: goes on"));
-    assert!(!run_beside_sound_client(Misbehaviour::Panics).has_line("c1: goes on"));
+    assert!(run_beside_correct_client(Misbehaviour::PanicsInTask).has_line("c1: goes on"));
+    assert!(!run_beside_correct_client(Misbehaviour::Panics).has_line("c1: goes on"));
 }
 
 /// A server's panic is reported as a finding. The server stays down, because its state is unknown.
 #[test]
 fn a_server_that_panics_is_a_finding() {
-    let run = run_beside_sound_client(Misbehaviour::BreaksServer);
+    let run = run_beside_correct_client(Misbehaviour::BreaksServer);
     assert_eq!(run.findings(), [(None, Finding::ServerPanicked("asked to panic".to_owned()))]);
     assert_eq!(run.misbehaviour().map(|(owner, _)| owner), Some(None));
     assert!(run.has_line("c1: goes on"));
-    assert!(run.has_line("store dies") && !run.has_line("store starts, life 1"), "{}", run.all());
+    assert!(run.has_line("store dies") && !run.has_line("store starts, life 1"));
     assert_run_goes_on(&run, Misbehaviour::BreaksServer);
 }
 
 /// A flood of messages is reported, and ends the run when its budget is used up. `progress` is then unclear.
 #[test]
-fn a_flood_ends_the_run_and_is_told() {
-    let run = run_beside_sound_client(Misbehaviour::Floods);
+fn a_flood_ends_the_run_and_is_reported() {
+    let run = run_beside_correct_client(Misbehaviour::Floods);
     assert_eq!(run.result.end, EndOfRun::OutOfBudget);
     assert!(matches!(&run.findings()[..], [(None, Finding::Flooded(_))]), "{:?}", run.findings());
     assert!(run.verdict(property_name::WELL_BEHAVED).is_violated());
@@ -322,13 +317,10 @@ fn a_flood_ends_the_run_and_is_told() {
 
 /// Control: with a correct lock, nothing is reported and all properties hold.
 #[test]
-fn the_twin_of_the_misbehaving_locks_is_silent() {
+fn a_correct_lock_causes_no_finding() {
     let run = ScriptedRun::with_redis("ttl = '2s'")
-        .clients(2)
-        .length("2s")
-        .client_after("10ms", "c1", async |me| {
-            me.acquire().await;
-        })
+        .set("length = '2s'")
+        .client_after("10ms", "c1", acquire_once)
         .client("c2", async |me| {
             while me.owner.may_begin() {
                 me.try_to_hold("100ms").await;

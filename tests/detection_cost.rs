@@ -10,11 +10,11 @@ use std::fmt::Write;
 
 /// The recorded number of runs needed to find each defect. Each line has a lock, a defect, a strategy and
 /// that number.
-const KNOWN: &str = include_str!("detection_cost.txt");
+const RECORDED_RUNS: &str = include_str!("detection_cost.txt");
 /// The search strategies to check. The systematic one is too slow to run on every commit.
-const GUARDED: [DetectionMethod; 2] = [DetectionMethod::AsWritten, DetectionMethod::Random];
+const STRATEGIES: [DetectionMethod; 2] = [DetectionMethod::AsWritten, DetectionMethod::Random];
 /// The run limit for a defect that is not yet listed in `detection_cost.txt`.
-const MOST: u64 = 2_000;
+const DEFAULT_RUN_LIMIT: u64 = 2_000;
 
 /// Finding a defect takes at most twice the runs recorded in `tests/detection_cost.txt`, plus sixteen. On
 /// failure, the test prints new contents for that file; if you adopt them, say why in the commit message.
@@ -28,13 +28,14 @@ fn every_defect_is_found_as_soon_as_before() {
             worse.push(format!("{name}: no scenario plants it by itself"));
             continue;
         };
-        let field = SearchTarget::new(&CATALOGUE, scenario, variant, Runtime::best()).unwrap();
-        for way in GUARDED {
-            let line = format!("{name} {}", way.word());
-            let known = KNOWN.lines().find_map(|known| known.strip_prefix(&line)?.trim().parse::<u64>().ok());
-            let runs = known.map_or(MOST, |known| 2 * known + 16);
+        let target = SearchTarget::new(&CATALOGUE, scenario, variant, Runtime::best()).unwrap();
+        for strategy in STRATEGIES {
+            let line = format!("{name} {}", strategy.word());
+            let known =
+                RECORDED_RUNS.lines().find_map(|known| known.strip_prefix(&line)?.trim().parse::<u64>().ok());
+            let runs = known.map_or(DEFAULT_RUN_LIMIT, |known| 2 * known + 16);
             let limits = AttemptLimits { runs, jobs: None };
-            let result = search_for_defect(&field, way, 0, limits, &StopFlag::new(), &mut |_| {});
+            let result = search_for_defect(&target, strategy, 0, limits, &StopFlag::new(), &mut |_| {});
             match result.caught {
                 Some((_, run)) => drop(writeln!(table, "{line} {run}")),
                 None => worse.push(format!("{line}: not in {} runs", result.runs)),

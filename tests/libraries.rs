@@ -2,15 +2,15 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use crate::support::{BINARY, Ended, ROOT, command_in, succeed};
+use crate::support::{BINARY, CommandOutput, ROOT, command_in, succeed};
 use std::fs;
 use std::path::Path;
 use std::process::Command;
 
 const PUBLISHED: &str = "reports/libraries";
 
-fn survey(out: &Path, args: &str) -> Ended {
-    Ended::of(command_in(ROOT, BINARY, &format!("survey scenarios/programs {args} --out")).arg(out))
+fn survey(out: &Path, args: &str) -> CommandOutput {
+    CommandOutput::of(command_in(ROOT, BINARY, &format!("survey scenarios/programs {args} --out")).arg(out))
 }
 
 /// Whether the example project and `redis-server` are installed. In CI, `cargo xtask test` fails if a project
@@ -18,9 +18,8 @@ fn survey(out: &Path, args: &str) -> Ended {
 fn is_installed(project: &str) -> bool {
     let list =
         fs::read_to_string(format!("{ROOT}/target/programs.json")).expect("run `cargo xtask programs` first");
-    let list: Vec<serde_json::Value> = serde_json::from_str(&list).expect("the list is ours");
-    let program =
-        list.iter().find(|it| it["name"] == format!("{project}/unfenced")).expect("it is in the list");
+    let list: Vec<serde_json::Value> = serde_json::from_str(&list).unwrap();
+    let program = list.iter().find(|it| it["name"] == format!("{project}/unfenced")).expect(project);
     let is_ready =
         program["problem"].is_null() && Command::new("redis-server").arg("--version").output().is_ok();
     if !is_ready {
@@ -30,7 +29,7 @@ fn is_installed(project: &str) -> bool {
 }
 
 fn copy_of_results() -> tempfile::TempDir {
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().unwrap();
     succeed(Command::new("cp").arg("-R").arg(format!("{ROOT}/{PUBLISHED}/results")).arg(folder.path()));
     folder
 }
@@ -68,8 +67,8 @@ fn a_wrong_figure_in_the_survey_is_noticed() {
     }
     let folder = copy_of_results();
     let path = folder.path().join("results/redsync.json");
-    let text = fs::read_to_string(&path).expect("it was copied");
-    fs::write(path, text.replace(r#""text":"7."#, r#""text":"9."#)).expect("written");
+    let text = fs::read_to_string(&path).unwrap();
+    fs::write(path, text.replace(r#""text":"7."#, r#""text":"9."#)).unwrap();
     survey(folder.path(), "--only redsync --check pause").expect(1, &["instead of `9."]);
 }
 
@@ -79,7 +78,7 @@ fn the_published_page_shows_a_recorded_result_for_every_worker() {
     survey(folder.path(), "--only").expect(0, &[]);
     let body = |folder: &Path| {
         let page = fs::read_to_string(folder.join("index.html")).expect("there is a page");
-        page.split_once("<body>").expect("it has a body").1.to_owned()
+        page.split_once("<body>").expect("the page has a body").1.to_owned()
     };
     let published = body(&Path::new(ROOT).join(PUBLISHED));
     assert!(published == body(folder.path()), "`cargo xtask libraries --only` writes the pages again");

@@ -1,16 +1,17 @@
 //! Tests metrics, alert rules and the page about contention. Prometheus' own `promtool` reads the files.
 
-use crate::support::{Project, command_in, succeed};
+use crate::support::{TempProject, command_in, succeed};
 use serde_json::json;
 
-struct Folder(Project);
+/// A project in which a command has written the files `metrics` and `rules`.
+struct Exported(TempProject);
 
-impl Folder {
+impl Exported {
     /// Runs fencepost in a new folder, and has it write metrics and alerts.
-    fn of(args: &str) -> Folder {
-        let project = Project::new();
+    fn of(args: &str) -> Exported {
+        let project = TempProject::new();
         project.run(&format!("{args} --metrics metrics --alerts rules"));
-        Folder(project)
+        Exported(project)
     }
 
     /// Runs `promtool`, which `apt-get install prometheus` installs.
@@ -22,7 +23,7 @@ impl Folder {
     /// The first sample of a metric.
     fn value(&self, name: &str) -> f64 {
         let text = self.0.read("metrics");
-        let line = text.lines().find(|line| line.starts_with(name)).expect("the metric is there");
+        let line = text.lines().find(|line| line.starts_with(name)).expect("the file has this metric");
         line.rsplit(' ').next().and_then(|value| value.parse().ok()).expect("a number")
     }
 
@@ -30,11 +31,11 @@ impl Folder {
     /// from zero.
     fn assert_alerts(&self, expected: &[&str]) {
         let text = self.0.read("metrics");
-        let dated =
+        let timed =
             |line: &str| if line.starts_with('#') { format!("{line}\n") } else { format!("{line} 1\n") };
         self.promtool(
             "tsdb create-blocks-from openmetrics input data",
-            &text.lines().map(dated).collect::<String>(),
+            &text.lines().map(timed).collect::<String>(),
         );
         let samples =
             text.lines().filter(|line| !line.starts_with('#')).filter_map(|line| line.rsplit_once(' '));
@@ -63,14 +64,14 @@ fn alerts_fire_for_each_bug_and_not_for_its_cure() {
         ("outage-ends-renewal/stops", &["LockLeaseRunningOut", "LockLost"]),
         ("outage-ends-renewal/goes-on", &[]),
     ] {
-        Folder::of(&format!("run {case} --seeds 3")).assert_alerts(alerts);
+        Exported::of(&format!("run {case} --seeds 3")).assert_alerts(alerts);
     }
 }
 
 #[test]
 fn the_wait_for_the_first_election_is_not_measured() {
-    let folder = Folder::of("run fair-queue-drops-live-waiter/heartbeats --seeds 1");
-    assert!((29.0..29.8).contains(&folder.value("lock_observed_seconds_total")));
+    let files = Exported::of("run fair-queue-drops-live-waiter/heartbeats --seeds 1");
+    assert!((29.0..29.8).contains(&files.value("lock_observed_seconds_total")));
 }
 
 /// `fencepost try` exports the right wait and hold times for its example, in which two workers each hold the
@@ -78,18 +79,18 @@ fn the_wait_for_the_first_election_is_not_measured() {
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 #[test]
 fn a_real_program_is_measured() {
-    let folder = Folder::of("try");
-    assert_eq!(folder.0.read("metrics"), Folder::of("try").0.read("metrics"), "the metrics repeat");
-    assert_eq!((folder.value("lock_wait_seconds_count"), folder.value("lock_timeouts_total")), (2.0, 0.0));
-    assert!((0.5..0.7).contains(&folder.value("lock_wait_seconds_sum")));
-    assert!((1.0..1.1).contains(&folder.value("lock_hold_seconds_sum")));
+    let files = Exported::of("try");
+    assert_eq!(files.0.read("metrics"), Exported::of("try").0.read("metrics"), "the metrics repeat");
+    assert_eq!((files.value("lock_wait_seconds_count"), files.value("lock_timeouts_total")), (2.0, 0.0));
+    assert!((0.5..0.7).contains(&files.value("lock_wait_seconds_sum")));
+    assert!((1.0..1.1).contains(&files.value("lock_hold_seconds_sum")));
     // The lock counts as stuck when its only waiter is paused for longer than a lease.
-    folder.assert_alerts(&["LockBlocked", "LockHeldTooLong", "LockLeaseRunningOut", "LockLost", "LockStuck"]);
+    files.assert_alerts(&["LockBlocked", "LockHeldTooLong", "LockLeaseRunningOut", "LockLost", "LockStuck"]);
 }
 
 #[test]
 fn the_page_goes_up_to_ten_thousand_clients() {
-    let project = Project::new();
+    let project = TempProject::new();
     let scenario =
         "title = 'Few'\nseeds = 1\nlocks = ['redis']\nworkload = { think = '1s', patience = '10ms' }";
     project.write("few.toml", scenario);

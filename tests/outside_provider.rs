@@ -1,16 +1,13 @@
 //! Tests that idempotency keys protect an external provider, such as a payment service, where locks and
 //! fencing tokens do not.
 
-use crate::support::{quick_scenarios, run_plan, shipped};
+use crate::support::{quick_plans, run_plan, shipped};
 use fencepost_model::{Gate, MachinePlan, Plan, Site, Violation, property_name};
-use fencepost_sim::{RESOURCE, RunOptions};
+use fencepost_sim::RESOURCE;
 use std::collections::BTreeSet;
 
-const SEEDS: u64 = 2;
-
 fn violations(plan: &Plan, property: &str) -> Vec<Violation> {
-    let result = run_plan(plan, RunOptions::default());
-    result.judgement.of(property).map(|verdict| verdict.violations().to_vec()).unwrap_or_default()
+    run_plan(plan).judgement.of(property).map(|verdict| verdict.violations().to_vec()).unwrap_or_default()
 }
 
 #[test]
@@ -24,13 +21,13 @@ fn fencing_does_not_reach_the_provider() {
             assert_eq!(violations(&outside.plan("keyed", seed), property), [], "{property} @{seed}");
         }
         assert!(sites.len() >= 10, "{property}: only {} in 20 runs", sites.len());
-        assert!(sites.iter().all(|site| *site == Site::Provider), "the resource refuses what is late");
+        assert!(sites.iter().all(|site| *site == Site::Provider), "the resource refuses stale writes");
     }
 }
 
-/// Adds a provider to a plan, and sets the checks at the resource and the provider.
-fn with_provider(mut plan: Plan, gate: Gate, provider: Gate) -> Plan {
-    (plan.variant.gate, plan.workload.provider) = (gate, Some(provider));
+/// Adds a provider to a plan, and sets the check that both the resource and the provider make.
+fn with_provider(mut plan: Plan, gate: Gate) -> Plan {
+    (plan.variant.gate, plan.workload.provider) = (gate, Some(gate));
     if plan.machines.iter().all(|machine| machine.name != Site::Provider.name()) {
         let name = Site::Provider.name().to_owned();
         plan.machines.push(MachinePlan { name, role: RESOURCE.to_owned(), wall_offset: 0, ppm: 0 });
@@ -42,20 +39,13 @@ fn with_provider(mut plan: Plan, gate: Gate, provider: Gate) -> Plan {
 /// faults. Without keys, both happen. A paused holder may still do its job late.
 #[test]
 fn a_unique_key_stops_double_effects_under_every_plan() {
-    let (mut plans, mut sites) = (0, BTreeSet::new());
-    for scenario in quick_scenarios() {
-        for variant in scenario.variants.iter() {
-            for seed in 0..SEEDS {
-                let plan = scenario.plan(&variant.name, seed);
-                let keyed = with_provider(plan.clone(), Gate::OncePerKey, Gate::OncePerKey);
-                assert_eq!(violations(&keyed, property_name::NO_LOST_UPDATE), [], "{}", plan.case);
-                let open =
-                    violations(&with_provider(plan, Gate::None, Gate::None), property_name::NO_LOST_UPDATE);
-                sites.extend(open.iter().map(|violation| violation.evidence.site()));
-                plans += 1;
-            }
-        }
+    let (plans, mut sites) = (quick_plans(2), BTreeSet::new());
+    assert!(plans.len() > 300, "only {} plans", plans.len());
+    for plan in plans {
+        let keyed = with_provider(plan.clone(), Gate::OncePerKey);
+        assert_eq!(violations(&keyed, property_name::NO_LOST_UPDATE), [], "{}", plan.case);
+        let unchecked = violations(&with_provider(plan, Gate::None), property_name::NO_LOST_UPDATE);
+        sites.extend(unchecked.iter().map(|violation| violation.evidence.site()));
     }
-    assert!(plans > 300, "only {plans} plans");
     assert_eq!(sites.into_iter().collect::<Vec<_>>(), [Site::Resource, Site::Provider]);
 }

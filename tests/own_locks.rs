@@ -1,7 +1,7 @@
 //! Tests locks that users write themselves.
 
 use crate::determinism::DIGESTS;
-use crate::support::{Project, ROOT, succeed};
+use crate::support::{CommandOutput, ROOT, TempProject, succeed};
 use fencepost::lock::{AcquireRequest, Acquired, Extended, Lock, Released, Status};
 use fencepost::model::Descriptor;
 use fencepost::redis::{self, Keys, RedisLock, RedisSettings};
@@ -10,10 +10,8 @@ use fencepost::stores::kv::SimKeyValue;
 use fencepost::{Opinion, Trial, compare, scenario};
 use fencepost_catalogue::EnabledDefects;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 use std::sync::Arc;
-use std::thread::sleep;
-use std::time::Duration;
 
 /// The built-in Redis lock, with a prefix on its keys.
 struct Prefixed(RedisLock<SimEnv, SimKeyValue>);
@@ -55,23 +53,23 @@ fn fenced(system: impl SimSystem + 'static) -> Trial {
 const KEYS: Keys = Keys { lock: |lock| format!("lock:{lock}"), counter: |lock| format!("fence:lock:{lock}") };
 
 #[test]
-fn keys_of_another_name_are_read_where_the_lock_says_so() {
+fn a_lock_can_declare_the_names_of_its_keys() {
     fenced(redis::system(Prefixed::new).with_settings(&["fencing"]).keyed(KEYS)).assert_expected();
 }
 
 /// If a lock's grants are not recognised in the store's events, it violates `truthful` instead of looking
 /// safe.
 #[test]
-fn grants_that_nobody_sees_are_no_pass() {
+fn unrecognised_grants_violate_truthful() {
     let system = redis::system(RedisLock::new).with_settings(&["fencing"]);
     let unseen = [
         fenced(redis::system(Prefixed::new).with_settings(&["fencing"])).run().unwrap(),
         fenced(system.with_projection(|_, _| Box::new(NoProjection))).run().unwrap(),
     ];
-    for tried in unseen {
-        let truthful = tried.row.properties().find(|(property, _)| property.property == "truthful");
-        let (tally, opinion) = truthful.expect("it is judged");
-        assert_eq!((tally.broken, opinion), (30, Opinion::BrokeInsideClaims), "{}", tried.message());
+    for result in unseen {
+        let truthful = result.row.properties().find(|(property, _)| property.property == "truthful");
+        let (tally, opinion) = truthful.expect("`truthful` is judged");
+        assert_eq!((tally.broken, opinion), (30, Opinion::BrokeInsideClaims), "{}", result.message());
     }
 }
 
@@ -83,15 +81,15 @@ fn a_data_sheet_can_be_replaced() {
         claims: |_| Vec::new(),
         ..shipped
     });
-    assert_eq!(modest.descriptor().defects.len(), 0, "our switches are no part of it");
-    let tried = scenario("pause-past-lease").variant("mine", modest).seeds(0..10).run().unwrap();
-    assert!(tried.message().contains("this lock does not promise to prevent that"), "{}", tried.message());
-    assert!(tried.row.properties().all(|(_, opinion)| opinion != Opinion::BrokeInsideClaims));
+    assert_eq!(modest.descriptor().defects.len(), 0, "a user's lock inherits no planted defects");
+    let result = scenario("pause-past-lease").variant("mine", modest).seeds(0..10).run().unwrap();
+    assert!(result.message().contains("this lock does not promise to prevent that"), "{}", result.message());
+    assert!(result.row.properties().all(|(_, opinion)| opinion != Opinion::BrokeInsideClaims));
 }
 
 /// A bug that breaks many scenarios is reported once, with its cause and a command to reproduce it.
 #[test]
-fn a_bug_is_one_difference() {
+fn a_bug_is_reported_once() {
     let careless = redis::system(|env, store, settings: RedisSettings| {
         let bug = ["release-no-owner-check".to_owned()];
         let defects = EnabledDefects::named(redis::DESCRIPTOR.defects, &bug);
@@ -111,7 +109,7 @@ fn a_bug_is_one_difference() {
 /// same runs.
 #[test]
 fn the_project_of_the_template_works_without_madsim() {
-    let project = Project::new();
+    let project = TempProject::new();
     succeed(project.command("new lock mine --checkout").arg(ROOT));
     let mine = project.path("mine");
 
@@ -124,10 +122,8 @@ fn the_project_of_the_template_works_without_madsim() {
     let compared = run("compare --seeds 2");
     assert!(compared.starts_with("No difference"), "{compared}");
     let locks = run("list locks");
-    assert!(
-        locks.lines().any(|it| it.starts_with("  mine ") && it.ends_with("your own lock on one Redis")),
-        "{locks}"
-    );
+    let is_mine = |line: &str| line.starts_with("  mine ") && line.ends_with("your own lock on one Redis");
+    assert!(locks.lines().any(is_mine), "{locks}");
     let table = run("run scenarios/comparison -v");
     assert!(table.contains("bare runtime"), "{table}");
     for row in ["redis", "raft", "mine"] {
@@ -150,46 +146,22 @@ fn compare_digests(runs: &str) {
         let Some(known) = DIGESTS.lines().find_map(|line| line.strip_prefix(&format!("{case} "))) else {
             continue;
         };
-        assert_eq!(text("digest"), known, "{case} is another run in a release build without madsim");
+        assert_eq!(text("digest"), known, "{case} differs in a release build without madsim");
         compared += 1;
     }
     assert!(compared > 1_000, "only {compared} digests were compared");
 }
 
-/// Runs cargo in a project without madsim, for at most 30 minutes. Returns its output.
-#[expect(clippy::disallowed_methods, reason = "another process is waited for")]
+/// Runs cargo in a project, without the flags that enable madsim. Returns its standard output.
 fn cargo(project: &Path, args: &str) -> String {
     let target = std::env::var_os("CARGO_TARGET_DIR").map_or_else(|| "../target".into(), PathBuf::from);
     let target = Path::new(env!("CARGO_MANIFEST_DIR")).join(target).join("bare");
-    let logs = (project.join("stdout.txt"), project.join("stderr.txt"));
-    let log = |path: &Path| Stdio::from(std::fs::File::create(path).expect("a file"));
     let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    for flag in [
-        "RUSTFLAGS",
-        "RUSTDOCFLAGS",
-        "CARGO_ENCODED_RUSTFLAGS",
-        "CARGO_BUILD_RUSTFLAGS",
-        "CARGO_MANIFEST_DIR",
-    ] {
-        command.env_remove(flag);
+    for flags in ["RUSTFLAGS", "RUSTDOCFLAGS", "CARGO_ENCODED_RUSTFLAGS", "CARGO_BUILD_RUSTFLAGS"] {
+        command.env_remove(flags);
     }
-    command.args(args.split(' ')).current_dir(project).env("CARGO_TARGET_DIR", target).env("NO_COLOR", "1");
-    command.stdin(Stdio::null()).stdout(log(&logs.0)).stderr(log(&logs.1));
-    let mut child = command.spawn().expect("cargo starts");
-    let mut seconds = 0;
-    let status = loop {
-        if let Some(status) = child.try_wait().expect("it is ours") {
-            break status;
-        }
-        if seconds == 1_800 {
-            child.kill().expect("it is ours");
-            panic!("`cargo {args}` takes too long");
-        }
-        sleep(Duration::from_secs(1));
-        seconds += 1;
-    };
-    let text_of = |path: &Path| std::fs::read_to_string(path).expect("text");
-    let (stdout, stderr) = (text_of(&logs.0), text_of(&logs.1));
-    assert!(status.success(), "cargo {args}\n{stdout}\n{stderr}");
-    stdout
+    command.env_remove("CARGO_MANIFEST_DIR").env("CARGO_TARGET_DIR", target).env("NO_COLOR", "1");
+    let output = CommandOutput::of(command.args(args.split(' ')).current_dir(project));
+    output.expect(0, &[]);
+    output.stdout
 }

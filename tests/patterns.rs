@@ -2,11 +2,13 @@
 //! workload's own terms.
 
 use crate::support::advice::Advised;
-use crate::support::{CATALOGUE, INDEX, Project, parse_scenario, run_plan, shipped, shipped_scenarios};
+use crate::support::{
+    CATALOGUE, INDEX, TempProject, parse_scenario, record_plan, run_plan, shipped, shipped_scenarios,
+};
 use fencepost::report::{sentence, shrunk};
 use fencepost::{StopFlag, shrink};
 use fencepost_model::{UseCase, property_name};
-use fencepost_sim::{RunOptions, Runtime};
+use fencepost_sim::Runtime;
 
 /// Each lock reaches exactly the number of simultaneous holders that it allows. The property checkers would
 /// not notice a semaphore or read-write lock that acts as a mutex.
@@ -28,7 +30,7 @@ fn as_many_owners_hold_a_lock_as_it_allows() {
             "title = 't'\nlocks = ['{lock}']\nlength = '5s'\n[workload]\nreaders = '100%'\nhold = '2s'"
         );
         let scenario = parse_scenario("t", &text);
-        let run = run_plan(&scenario.plan(lock, 0), RunOptions { record: true, ..RunOptions::default() });
+        let run = record_plan(&scenario.plan(lock, 0));
         assert_eq!(fencepost_check::Timeline::of(&run.cast, &run.history).most_holders, allowed, "{lock}");
     }
 }
@@ -50,12 +52,9 @@ fn every_use_case_breaks_in_some_scenario() {
 fn a_run_and_an_advice_use_the_words_of_the_workload() {
     let property = property_name::NO_LOST_UPDATE;
     let scenario = shipped("queue-message-twice");
-    let run = run_plan(&scenario.plan("unprotected", 0), RunOptions::default());
-    let text = sentence::violation(
-        property,
-        &run.judgement.of(property).expect("it is judged").violations()[0],
-        &run.cast,
-    );
+    let run = run_plan(&scenario.plan("unprotected", 0));
+    let violation = &run.judgement.of(property).expect("the property is judged").violations()[0];
+    let text = sentence::violation(property, violation, &run.cast);
     assert!(text.starts_with("a message was processed twice: "), "{text}");
 
     let answer = Advised::ordinary("lock = 'redis'\nsettings.ttl = '2s'\nworkload = 'flash-sale'").headline();
@@ -64,15 +63,9 @@ fn a_run_and_an_advice_use_the_words_of_the_workload() {
 
 #[test]
 fn a_shrunk_run_keeps_the_workload_of_its_variant() {
-    let smaller = shrink(
-        &CATALOGUE,
-        &INDEX,
-        "transfer-half-done/transaction@0",
-        None,
-        Runtime::best(),
-        &StopFlag::new(),
-    );
-    let text = shrunk::scenario_file(&smaller.unwrap_or_else(|_| panic!("two owners overlap in this run")));
+    let case = "transfer-half-done/transaction@0";
+    let smaller = shrink(&CATALOGUE, &INDEX, case, None, Runtime::best(), &StopFlag::new());
+    let text = shrunk::scenario_file(&smaller.expect("two owners overlap in this run"));
     assert!(text.contains("lock = \"ledger\"") && !text.contains("alice"), "{text}");
 }
 
@@ -96,7 +89,7 @@ fn advice_depends_on_what_the_lock_is_for() {
 /// Three owners without a lock work once at the same time, so only the work of one of them is kept.
 #[test]
 fn a_replay_adds_up_the_loss() {
-    let project = Project::new();
+    let project = TempProject::new();
     let loss = |case: &str| {
         let text = project.run(&format!("replay {case}")).stdout;
         assert!(text.contains("repeats exactly"), "{text}");

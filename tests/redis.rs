@@ -1,8 +1,8 @@
 //! Tests the Redis lock under faults. Messages take 1 ms, so an acquire without an open connection
 //! is applied after 3 ms and answered after 4 ms.
 
-use crate::support::ScriptedRun;
-use fencepost_model::{Gate, Instant, LockId, Span, property_name};
+use crate::support::{ScriptedRun, acquire_once, wait_and_release};
+use fencepost_model::{Instant, Span, property_name};
 
 /// One client that tries to take the lock once, and holds it for 100 ms if it succeeds.
 fn one_acquire(settings: &str) -> ScriptedRun {
@@ -18,7 +18,7 @@ fn an_unknown_acquire_is_cleaned_up() {
     assert_eq!(run.first_time_of("orders created"), Instant(3_000_000));
     // Deleting the key needs a new connection, so the command arrives after three network delays.
     assert_eq!(run.first_time_of("orders removed: Deleted"), Instant(7_000_000));
-    assert_eq!(run.lines(&["grant 0 gone"]), ["7ms grant 0 gone: Released"], "by the attempt that made it");
+    assert_eq!(run.lines(&["grant 0 gone"]), ["7ms grant 0 gone: Released"], "its own acquire removes it");
     run.assert_all_hold();
 }
 
@@ -42,20 +42,20 @@ fn an_acquire_that_comes_after_its_clean_up_is_removed_too() {
         .run();
     let created = run.first_time_of("orders created");
     assert_eq!(created, Instant(1_003_000_000));
-    assert!(run.message_times("release")[0].1 < created, "the clean-up was there before:\n{}", run.all());
+    assert!(run.message_times("release")[0].1 < created, "the first clean-up arrives earlier");
     let gone = run.first_time_of("orders removed: Deleted");
-    assert!(gone.since(created) <= Span::from_millis(210), "{}", run.all());
+    assert!(gone.since(created) <= Span::from_millis(210));
     run.assert_all_hold();
 }
 
 /// A killed client cannot clean up, so its key stays until the lease expires.
 #[test]
-fn the_dead_clean_nothing_up() {
+fn a_killed_client_leaves_its_key() {
     let run = one_acquire("ttl = '2s'").fault("at = '3ms 500us'\nkill = { who = 'c1' }").run();
-    assert_eq!(run.message_times("release").len(), 1, "only the probe's");
+    assert_eq!(run.message_times("release").len(), 1, "only the probe releases");
     let expired = run.first_time_of("orders removed: Expired");
     assert!(expired > Instant(2_003_000_000), "{expired:?}");
-    assert!(expired <= Instant(2_103_000_000), "the cycle comes ten times a second: {expired:?}");
+    assert!(expired <= Instant(2_103_000_000), "Redis expires keys ten times a second: {expired:?}");
 }
 
 /// The release is repeated until the store has answered.
@@ -70,36 +70,33 @@ fn an_unknown_release_is_tried_again() {
 /// A release that could not reach the store is retried when the store is back, so the lock is freed before
 /// its lease expires.
 #[test]
-fn a_release_without_a_store_is_made_up_for() {
+fn a_release_is_retried_when_the_store_is_back() {
     let run = one_acquire("ttl = '8s', persistence = 'aof-always'")
         .fault("at = '50ms'\nkill = { who = 'store', restart-after = '1s' }")
         .run();
-    assert!(run.has_line("c1: Unreachable"), "{}", run.all());
+    assert!(run.has_line("c1: Unreachable"));
     let gone = run.first_time_of("orders removed: Deleted");
-    assert!(gone > Instant(1_050_000_000), "{}", run.all());
-    assert!(gone < Instant(1_600_000_000), "{}", run.all());
+    assert!(gone > Instant(1_050_000_000));
+    assert!(gone < Instant(1_600_000_000));
 }
 
 /// An extension resets the key's TTL to a full lease, counted from its arrival at the server.
 #[test]
 fn an_extension_keeps_the_key() {
     let run = ScriptedRun::with_redis("ttl = '1s'")
-        .clients(2)
         .client("c1", async |me| {
-            let mut guard = me.acquire().await.expect("it is the first");
+            let mut guard = me.must_acquire().await;
             for _ in 0..3 {
                 me.sleep("700ms").await;
-                me.say(format!("{:?}", guard.extend().await));
+                me.extend(&mut guard).await;
             }
             me.sleep("1h").await;
         })
-        .client_after("100ms", "c2", async |me| {
-            me.acquire_with_retry().await.release().await;
-        })
+        .client_after("100ms", "c2", wait_and_release)
         .run();
     assert_eq!(run.lines(&["c1:"])[1..], ["706ms c1: Ok(())", "1s 408ms c1: Ok(())", "2s 110ms c1: Ok(())"]);
     // The last extension arrived at 2.109 s, so `c2` cannot get the lock until one lease (1 s) later.
-    assert!(run.time_of("c2: has it") > Instant(3_109_000_000), "{}", run.all());
+    assert!(run.time_of("c2: has it") > Instant(3_109_000_000));
     run.assert_all_hold();
 }
 
@@ -108,16 +105,16 @@ fn an_extension_keeps_the_key() {
 fn a_late_extension_creates_nothing() {
     let run = ScriptedRun::with_redis("ttl = '1s'")
         .client("c1", async |me| {
-            let mut guard = me.acquire().await.expect("nobody else wants it");
+            let mut guard = me.must_acquire().await;
             me.sleep("1s 500ms").await;
-            me.say(format!("{:?}", guard.extend().await));
-            me.say(format!("{:?}", me.owner.status(LockId(0)).await));
+            me.extend(&mut guard).await;
+            me.status().await;
             me.release(guard).await;
         })
         .run();
     assert_eq!(
         run.lines(&["c1:"])[1..],
-        ["1s 506ms c1: Err(Told)", "1s 508ms c1: Free", "1s 510ms c1: NotHeld"]
+        ["1s 506ms c1: Err(Notified)", "1s 508ms c1: Free", "1s 510ms c1: NotHeld"]
     );
     // The key is created a second time only by the simulator's final check that the lock can be acquired.
     assert_eq!(run.times_of("orders created").len(), 2);
@@ -128,8 +125,8 @@ fn a_late_extension_creates_nothing() {
 fn without_an_expiry_nothing_is_extended() {
     let run = ScriptedRun::with_redis("expiry = false")
         .client("c1", async |me| {
-            let mut guard = me.acquire().await.expect("nobody else wants it");
-            me.say(format!("{:?} {:?}", guard.deadline(), guard.extend().await));
+            let mut guard = me.must_acquire().await;
+            me.log(format!("{:?} {:?}", guard.deadline(), guard.extend().await));
             me.sleep("9s").await;
             me.release(guard).await;
         })
@@ -142,11 +139,10 @@ fn without_an_expiry_nothing_is_extended() {
 fn a_restart_loses_what_was_in_memory_only() {
     let restarted = |persistence: &str| {
         ScriptedRun::with_redis(&format!("ttl = '5s', persistence = '{persistence}'"))
-            .clients(2)
             .fault("at = '1s'\nrestart = { who = 'store' }")
             .client("c1", async |me| me.must_hold("3s").await)
             .client_after("1s 500ms", "c2", async |me| {
-                me.say(format!("{:?}", me.owner.status(LockId(0)).await));
+                me.status().await;
                 me.acquire_with_retry().await.release().await;
             })
             .run()
@@ -158,14 +154,14 @@ fn a_restart_loses_what_was_in_memory_only() {
     assert!(lost.verdict(property_name::EXCLUSIVE_GRANT).is_violated());
     let kept = restarted("aof-always");
     assert_eq!(kept.lines(&["c2:"])[..1], ["1s 504ms c2: Held { by_me: false }"]);
-    assert!(kept.time_of("c2: has it") > kept.time_of("grant 0 gone: Released"), "{}", kept.all());
+    assert!(kept.time_of("c2: has it") > kept.time_of("grant 0 gone: Released"));
     kept.assert_all_hold();
 }
 
 /// After a power cut, the key and its fencing counter both survive or are both lost. Otherwise a token could
 /// be issued twice.
 #[test]
-fn a_torn_log_has_all_of_a_script_or_nothing() {
+fn a_power_cut_keeps_all_of_a_script_or_nothing() {
     let lost = |seed| {
         let run = one_acquire("ttl = '8s', fencing = true, persistence = 'aof-everysec'")
             .seed(seed)
@@ -175,10 +171,7 @@ fn a_torn_log_has_all_of_a_script_or_nothing() {
     };
     let lost: Vec<[bool; 2]> = (0..60).map(lost).collect();
     assert!(lost.iter().all(|[key, counter]| key == counter), "{lost:?}");
-    assert!(
-        lost.contains(&[true, true]) && lost.contains(&[false, false]),
-        "some of it was there, and some not"
-    );
+    assert!(lost.contains(&[true, true]) && lost.contains(&[false, false]), "both outcomes occur");
 }
 
 #[test]
@@ -186,13 +179,13 @@ fn status_tells_who_has_it() {
     let run = ScriptedRun::with_redis("ttl = '5s'")
         .fault("at = '2s'\nkill = { who = 'store' }")
         .client("c1", async |me| {
-            me.say(format!("{:?}", me.owner.status(LockId(0)).await));
-            let guard = me.acquire().await.expect("nobody else wants it");
-            me.say(format!("{:?}", me.owner.status(LockId(0)).await));
+            me.status().await;
+            let guard = me.must_acquire().await;
+            me.status().await;
             me.release(guard).await;
-            me.say(format!("{:?}", me.owner.status(LockId(0)).await));
+            me.status().await;
             me.sleep("3s").await;
-            me.say(format!("{:?}", me.owner.status(LockId(0)).await));
+            me.status().await;
         })
         .run();
     assert_eq!(
@@ -204,14 +197,11 @@ fn status_tells_who_has_it() {
 /// An acquire that times out while another client holds the lock returns a definite refusal, not an unknown
 /// outcome.
 #[test]
-fn an_acquire_waits_as_long_as_its_owner() {
+fn an_acquire_is_refused_after_its_time_limit() {
     let run = ScriptedRun::with_redis("ttl = '9s'")
-        .clients(2)
-        .workload("patience = '2s'")
+        .set("workload.patience = '2s'")
         .client("c1", async |me| me.must_hold("5s").await)
-        .client_after("100ms", "c2", async |me| {
-            me.acquire().await;
-        })
+        .client_after("100ms", "c2", acquire_once)
         .run();
     let refused = run.time_of("c2: Refused(Held)");
     assert!(refused > Instant(2_000_000_000), "{refused:?}");
@@ -224,13 +214,13 @@ fn an_acquire_waits_as_long_as_its_owner() {
 fn the_clean_up_of_one_try_leaves_the_next_one_alone() {
     let mut retried = 0;
     for seed in 0..8 {
-        let run = retry_after_a_pause(seed).run();
+        let run = retry_after_a_pause(seed, false).run();
         retried += u32::from(run.times_of("orders created").len() > 1 && run.has_line("c1: has it"));
         for property in [property_name::EXCLUSIVE_GRANT, property_name::EXCLUSIVE_BELIEF] {
-            assert!(!run.verdict(property).is_violated(), "seed {seed}: {property}\n{}", run.all());
+            assert!(!run.verdict(property).is_violated(), "seed {seed}: {property}");
         }
     }
-    assert!(retried > 0, "in no seed did the answer come too late to be used");
+    assert!(retried > 0, "no seed caused a retry");
 }
 
 /// Each attempt of an acquire is a separate tenure. Otherwise one tenure would seem to have two tokens.
@@ -238,23 +228,22 @@ fn the_clean_up_of_one_try_leaves_the_next_one_alone() {
 fn a_second_try_is_a_tenure_of_its_own() {
     let mut retried = 0;
     for seed in 0..8 {
-        let run = retry_after_a_pause(seed).setting("fencing = true").gate(Gate::Token).run();
+        let run = retry_after_a_pause(seed, true).variant("gate = 'token'").run();
         if run.times_of("orders created").len() > 1 && run.has_line("c1: has it") {
             retried += 1;
-            assert_eq!(run.times_of("grant 0 to c1.1").len(), 1, "seed {seed}:\n{}", run.all());
-            assert_eq!(run.times_of("grant 1 to c1.1").len(), 1, "seed {seed}:\n{}", run.all());
-            assert!(run.has_line("belief 1 of c1.1"), "seed {seed}:\n{}", run.all());
+            assert_eq!(run.times_of("grant 0 to c1.1").len(), 1, "seed {seed}");
+            assert_eq!(run.times_of("grant 1 to c1.1").len(), 1, "seed {seed}");
+            assert!(run.has_line("belief 1 of c1.1"), "seed {seed}");
         }
-        assert!(!run.verdict(property_name::FENCING).is_violated(), "seed {seed}\n{}", run.all());
+        assert!(!run.verdict(property_name::FENCING).is_violated(), "seed {seed}");
     }
-    assert!(retried > 0, "in no seed did the answer come too late to be used");
+    assert!(retried > 0, "no seed caused a retry");
 }
 
 /// Builds a run in which a client sends its acquire at 2 ms and is paused from 2.5 ms until the lease has
 /// expired. For about half of the seeds, it then handles the reply before the time-out.
-fn retry_after_a_pause(seed: u64) -> ScriptedRun {
-    ScriptedRun::with_redis("ttl = '1s', command-timeout = '500ms'")
-        .clients(2)
+fn retry_after_a_pause(seed: u64, fencing: bool) -> ScriptedRun {
+    ScriptedRun::with_redis(&format!("ttl = '1s', command-timeout = '500ms', fencing = {fencing}"))
         .seed(seed)
         .fault("at = '2ms 500us'\npause = { who = 'c1', hold = '1s 100ms' }")
         .fault("message = { kind = 'release', client = 'c1', delay = '300ms' }")
@@ -265,32 +254,22 @@ fn retry_after_a_pause(seed: u64) -> ScriptedRun {
                 me.release(guard).await;
             }
         })
-        .client_after("1s 250ms", "c2", async |me| {
-            me.acquire_with_retry().await.release().await;
-        })
+        .client_after("1s 250ms", "c2", wait_and_release)
 }
 
 /// If a power cut undoes an unsynced release, the restored key counts as a new grant to its original owner.
 #[test]
-fn a_released_key_that_comes_back_is_a_grant_to_its_maker() {
+fn a_restored_key_is_a_new_grant_to_its_owner() {
     let run = ScriptedRun::with_redis("ttl = '5s', persistence = 'aof-everysec'")
-        .clients(2)
         .fault("at = '1500ms'\npower-cut = { who = 'store', restart-after = '100ms' }")
-        .client("c1", async |me| {
-            let guard = me.acquire().await.expect("nobody else wants it");
-            // Redis syncs its log every second. Release between the first and second sync, so that the key is
-            // on disk but its deletion is not.
-            me.sleep("1200ms").await;
-            me.release(guard).await;
-        })
-        .client_after("2s", "c2", async |me| {
-            let guard = me.acquire_with_retry().await;
-            me.release(guard).await;
-        })
+        // Redis syncs its log every second. Release between the first and second sync, so that the key is on
+        // disk but its deletion is not.
+        .client("c1", async |me| me.must_hold("1200ms").await)
+        .client_after("2s", "c2", wait_and_release)
         .run();
-    assert_eq!(run.lines(&["grant 0 to", "grant 0 gone"]).len(), 2, "{}", run.all());
-    assert_eq!(run.time_of("grant 1 to c1.1"), Instant(1_600_000_000), "{}", run.all());
-    assert!(run.time_of("grant 2 to c2.1") > Instant(5_000_000_000), "{}", run.all());
+    assert_eq!(run.lines(&["grant 0 to", "grant 0 gone"]).len(), 2);
+    assert_eq!(run.time_of("grant 1 to c1.1"), Instant(1_600_000_000));
+    assert!(run.time_of("grant 2 to c2.1") > Instant(5_000_000_000));
     assert_eq!(run.lines(&["belief"]).iter().filter(|line| line.ends_with("of c1.1")).count(), 1);
     run.assert_all_hold();
 }

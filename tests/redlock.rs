@@ -1,14 +1,19 @@
 //! Tests Redlock under faults. Messages take 1 ms, so an acquire without open connections is
 //! applied after 3 ms and answered after 4 ms, on all nodes at once.
 
-use crate::support::{Run, ScriptedRun};
+use crate::support::{Run, ScriptedRun, acquire_once, wait_and_release};
+use fencepost_catalogue::redlock;
 use fencepost_lock::Env;
 use fencepost_model::{EventKind, Instant, TenureEvent, property_name};
 use std::collections::BTreeMap;
 
+fn with_redlock(settings: &str) -> ScriptedRun {
+    ScriptedRun::with(redlock::shipped(), settings)
+}
+
 /// One client that tries to take the lock once, and holds it for 100 ms if it succeeds.
 fn one_acquire(settings: &str) -> ScriptedRun {
-    ScriptedRun::with_redlock(settings).client("c1", async |me| me.try_to_hold("100ms").await)
+    with_redlock(settings).client("c1", async |me| me.try_to_hold("100ms").await)
 }
 
 /// The number of nodes that granted each tenure.
@@ -29,9 +34,9 @@ fn a_majority_is_enough() {
     let dead = one_acquire("ttl = '8s'").fault("at = '0s'\nkill = { who = 'node-2' }").run();
     assert_eq!(dead.lines(&["c1:"]), ["4ms c1: has it", "106ms c1: Released"]);
     dead.assert_all_hold();
-    let dark = one_acquire("ttl = '8s'").fault("at = '0s'\npower-cut = { who = 'node-2' }").run();
-    assert_eq!(dark.lines(&["c1:"]), ["50ms c1: has it", "200ms c1: Released"]);
-    dark.assert_all_hold();
+    let unpowered = one_acquire("ttl = '8s'").fault("at = '0s'\npower-cut = { who = 'node-2' }").run();
+    assert_eq!(unpowered.lines(&["c1:"]), ["50ms c1: has it", "200ms c1: Released"]);
+    unpowered.assert_all_hold();
 }
 
 /// An acquire that wins only one of three nodes is refused, and deletes its key there.
@@ -42,9 +47,9 @@ fn a_minority_is_not_enough() {
         .fault("at = '0s'\nkill = { who = 'node-3' }")
         .run();
     assert_eq!(run.lines(&["c1.1 acquire"]).len(), 1);
-    assert!(run.has_line("c1.1 acquire: Refused { reason: NoMajority }"), "{}", run.all());
+    assert!(run.has_line("c1.1 acquire: Refused { reason: NoMajority }"));
     let tries = run.times_of("orders created").len() - 3;
-    assert!(tries > 10, "the probe's three keys aside, one for each try: {tries}");
+    assert!(tries > 10, "each try creates one key, apart from the probe's three: {tries}");
     assert_eq!(run.times_of("orders removed: Deleted").len(), tries + 3);
     run.assert_all_hold();
 }
@@ -60,104 +65,98 @@ fn in_turn_a_node_waits_for_the_one_before() {
 
 /// Keys that two attempts left on different nodes are separate tenures, and do not add up to a majority.
 #[test]
-fn the_rests_of_two_tries_are_two_tenures() {
+fn leftover_keys_of_two_tries_are_two_tenures() {
     let run = one_acquire("ttl = '8s'")
-        .workload("patience = '150ms'")
+        .set("workload.patience = '150ms'")
         .fault("at = '0s'\nkill = { who = 'node-3' }")
         .fault("message = { kind = 'acquire', nth = 2, lose = true }")
         .fault("message = { kind = 'release', nth = 1, delay = '1s' }")
         .fault("message = { kind = 'release', nth = 2, delay = '1s' }")
         .fault("message = { kind = 'release', nth = 3, delay = '1s' }")
         .run();
-    assert!(!run.has_line("c1: has it"), "{}", run.all());
+    assert!(!run.has_line("c1: has it"));
     let votes = votes(&run);
-    assert_eq!(votes[..2], [1, 1], "{}", run.all());
-    assert_eq!(votes.last(), Some(&3), "the probe's");
+    assert_eq!(votes[..2], [1, 1]);
+    assert_eq!(votes.last(), Some(&3), "the probe wins all three nodes");
     run.assert_all_hold();
 }
 
 /// An acquire is not granted if the client is paused and reads the replies only after the lease has expired.
 #[test]
 fn answers_that_are_read_too_late_win_nothing() {
-    let run = ScriptedRun::with_redlock("ttl = '1s'")
-        .workload("patience = '500ms'")
-        .client("c1", async |me| {
-            me.acquire().await;
-        })
+    let run = with_redlock("ttl = '1s'")
+        .set("workload.patience = '500ms'")
+        .client("c1", acquire_once)
         .fault("at = '3ms 500us'\npause = { who = 'c1', hold = '2s' }")
         .run();
-    assert_eq!(run.lines(&["c1:"]), ["2s 3ms 500us c1: Unknown"], "{}", run.all());
+    assert_eq!(run.lines(&["c1:"]), ["2s 3ms 500us c1: Unknown"]);
     run.assert_all_hold();
 }
 
 /// The deadline is counted from before the first request, so late replies leave less of the lease.
 #[test]
 fn slow_answers_shorten_the_validity() {
-    let deadline = |settings: &str| {
-        let play = ScriptedRun::with_redlock(settings).client("c1", async |me| {
+    let run = with_redlock("ttl = '1s', drift-allowance = 10000, reserve = '100ms'")
+        .fault("message = { kind = 'acquire-reply', delay = '30ms' }")
+        .client("c1", async |me| {
             let began = me.env().mono();
-            let guard = me.acquire().await.expect("nobody else wants it");
-            me.say(format!("valid for {}", guard.deadline().expect("it has one").since(began)));
-        });
-        play.fault("message = { kind = 'acquire-reply', delay = '30ms' }").run()
-    };
-    let run = deadline("ttl = '1s', drift-allowance = 10000, reserve = '100ms'");
-    assert!(run.has_line("c1: valid for 890ms"), "{}", run.all());
+            let guard = me.must_acquire().await;
+            me.log(format!("valid for {}", guard.deadline().expect("the lease has a deadline").since(began)));
+        })
+        .run();
+    assert!(run.has_line("c1: valid for 890ms"));
 }
 
 /// An extension succeeds on a majority, even if one node is unreachable.
 #[test]
 fn a_majority_extends() {
-    let run = ScriptedRun::with_redlock("ttl = '1s'")
-        .clients(2)
+    let run = with_redlock("ttl = '1s'")
         .client("c1", async |me| {
-            let mut guard = me.acquire().await.expect("it is the first");
+            let mut guard = me.must_acquire().await;
             for _ in 0..3 {
                 me.sleep("600ms").await;
-                me.say(format!("{:?}", guard.extend().await));
+                me.extend(&mut guard).await;
             }
             me.sleep("1h").await;
         })
-        .client_after("100ms", "c2", async |me| {
-            me.acquire_with_retry().await.release().await;
-        })
+        .client_after("100ms", "c2", wait_and_release)
         .fault("at = '500ms'\npartition = { who = 'node-3', hold = '4s' }")
         .run();
-    assert_eq!(run.lines(&["c1: Ok"]).len(), 3, "{}", run.all());
+    assert_eq!(run.lines(&["c1: Ok"]).len(), 3);
     // The last extension arrived after 1.9 s, so `c2` cannot get the lock until one lease later.
-    assert!(run.time_of("c2: has it") > Instant(2_900_000_000), "{}", run.all());
+    assert!(run.time_of("c2: has it") > Instant(2_900_000_000));
     run.assert_all_hold();
 }
 
 /// An extension without a majority has an unknown outcome, and leaves the old lease valid.
 #[test]
 fn an_extension_without_a_majority_changes_nothing() {
-    let run = ScriptedRun::with_redlock("ttl = '1s'")
+    let run = with_redlock("ttl = '1s'")
         .client("c1", async |me| {
-            let mut guard = me.acquire().await.expect("nobody else wants it");
+            let mut guard = me.must_acquire().await;
             me.sleep("500ms").await;
-            me.say(format!("{:?}", guard.extend().await));
+            me.extend(&mut guard).await;
             me.sleep("300ms").await;
             me.release(guard).await;
         })
         .fault("at = '400ms'\npartition = { who = 'node-2', hold = '200ms' }")
         .fault("at = '400ms'\npartition = { who = 'node-3', hold = '200ms' }")
         .run();
-    assert_eq!(run.lines(&["c1: Err"]), ["554ms c1: Err(Unknown)"], "{}", run.all());
-    assert!(run.has_line("belief 0 ended: Released"), "it was kept until the release:\n{}", run.all());
+    assert_eq!(run.lines(&["c1: Err"]), ["554ms c1: Err(Unknown)"]);
+    assert!(run.has_line("belief 0 ended: Released"), "the lock is held until the release");
     run.assert_all_hold();
 }
 
 /// An extension beyond the `extensions` limit fails, so that every tenure ends.
 #[test]
 fn extensions_are_limited() {
-    let run = ScriptedRun::with_redlock("ttl = '1s', extensions = 1")
+    let run = with_redlock("ttl = '1s', extensions = 1")
         .client("c1", async |me| {
-            let mut guard = me.acquire().await.expect("nobody else wants it");
-            me.say(format!("{:?} {:?}", guard.extend().await, guard.extend().await));
+            let mut guard = me.must_acquire().await;
+            me.log(format!("{:?} {:?}", guard.extend().await, guard.extend().await));
         })
         .run();
-    assert!(run.has_line("c1: Ok(()) Err(Unknown)"), "{}", run.all());
+    assert!(run.has_line("c1: Ok(()) Err(Unknown)"));
     assert_eq!(run.message_times("extend").len(), 3);
 }
 
@@ -166,10 +165,9 @@ fn extensions_are_limited() {
 #[test]
 fn a_silent_node_is_away_for_a_lease() {
     let restarted = |persistence: &str| {
-        ScriptedRun::with_redlock(&format!("ttl = '2s', persistence = '{persistence}'"))
-            .clients(2)
+        with_redlock(&format!("ttl = '2s', persistence = '{persistence}'"))
             .client("c1", async |me| {
-                me.acquire().await.expect("it is the first");
+                me.must_acquire().await;
                 me.sleep("1h").await;
             })
             .client_after("100ms", "c2", async |me| {
@@ -181,10 +179,10 @@ fn a_silent_node_is_away_for_a_lease() {
             .run()
     };
     let silent = restarted("silent");
-    assert!(silent.time_of("c2: has it") > Instant(2_500_000_000), "{}", silent.all());
+    assert!(silent.time_of("c2: has it") > Instant(2_500_000_000));
     silent.assert_all_hold();
     let forgetful = restarted("none");
-    assert!(forgetful.time_of("c2: has it") < Instant(1_000_000_000), "{}", forgetful.all());
+    assert!(forgetful.time_of("c2: has it") < Instant(1_000_000_000));
     assert!(!forgetful.violations(property_name::EXCLUSIVE_GRANT).is_empty());
 }
 
@@ -192,17 +190,17 @@ fn a_silent_node_is_away_for_a_lease() {
 #[test]
 fn a_vote_that_comes_after_the_release_is_removed_too() {
     let run = one_acquire("ttl = '8s'").fault("message = { kind = 'acquire', nth = 2, delay = '1s' }").run();
-    assert_eq!(run.lines(&["c1:"]), ["50ms c1: has it", "154ms c1: Released"], "{}", run.all());
+    assert_eq!(run.lines(&["c1:"]), ["50ms c1: has it", "154ms c1: Released"]);
     let late = run.times_of("orders created")[2];
-    assert_eq!(late, Instant(1_003_000_000), "{}", run.all());
+    assert_eq!(late, Instant(1_003_000_000));
     let gone = run.times_of("orders removed: Deleted")[2];
-    assert!(gone > late && gone < Instant(2_100_000_000), "{}", run.all());
+    assert!(gone > late && gone < Instant(2_100_000_000));
     run.assert_all_hold();
 }
 
 #[test]
 fn a_cancelled_acquire_is_undone_everywhere() {
     let run = one_acquire("ttl = '8s'").fault("at = '3ms 500us'\ncancel = { who = 'c1' }").run();
-    assert_eq!(run.times_of("orders removed: Deleted").len(), 6, "three, and the probe's:\n{}", run.all());
+    assert_eq!(run.times_of("orders removed: Deleted").len(), 6, "c1's and the probe's keys");
     run.assert_all_hold();
 }

@@ -4,7 +4,10 @@ use crate::support::CATALOGUE;
 use crate::support::advice::{Advised, ORDINARY, THOROUGH};
 use fencepost::remedies::{REPORTED_PROPERTIES, Remedies, RemedyChange, RemedyResult, remedies};
 use fencepost::{StopFlag, report};
-use fencepost_model::{Gate, Hazard, Span, property_name};
+use fencepost_model::property_name::{
+    EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, EXCLUSIVE_GRANT, NO_LOST_UPDATE, PROGRESS,
+};
+use fencepost_model::{Gate, Hazard, Span};
 
 struct RemedyReport {
     remedies: Remedies,
@@ -27,7 +30,7 @@ fn remedies_for(lock: &str) -> RemedyReport {
 impl RemedyReport {
     fn row(&self, is: impl Fn(&RemedyChange) -> bool) -> &RemedyResult {
         let row = self.remedies.rows.iter().find(|row| is(&row.change));
-        row.unwrap_or_else(|| panic!("it was not tried\n{}", self.text))
+        row.unwrap_or_else(|| panic!("this remedy was not tried\n{}", self.text))
     }
 
     /// The properties that still break under a hazard after a change.
@@ -38,7 +41,7 @@ impl RemedyReport {
     }
 }
 
-fn as_it_is(change: &RemedyChange) -> bool {
+fn is_unchanged(change: &RemedyChange) -> bool {
     *change == RemedyChange::AsItIs
 }
 
@@ -56,13 +59,12 @@ fn is_lock(wanted: &str) -> impl Fn(&RemedyChange) -> bool + '_ {
 fn a_check_at_the_resource_cures_the_effect_and_not_the_belief() {
     let tried = remedies_for("lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }");
     let pause = |is: &dyn Fn(&RemedyChange) -> bool| tried.broken(Hazard::Pause, is);
-    let all =
-        [property_name::EXCLUSIVE_BELIEF, property_name::EXCLUSIVE_EFFECT, property_name::NO_LOST_UPDATE];
-    assert_eq!(pause(&as_it_is), all);
-    assert_eq!(pause(&is_gate(Gate::TokenSeq)), [property_name::EXCLUSIVE_BELIEF]);
+    let all = [EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, NO_LOST_UPDATE];
+    assert_eq!(pause(&is_unchanged), all);
+    assert_eq!(pause(&is_gate(Gate::TokenSeq)), [EXCLUSIVE_BELIEF]);
     assert_eq!(pause(&|change| matches!(change, RemedyChange::Option(_))), [""; 0]);
     for gate in [Gate::OncePerKey, Gate::IfVersion] {
-        assert!(!pause(&is_gate(gate)).contains(&property_name::NO_LOST_UPDATE));
+        assert!(!pause(&is_gate(gate)).contains(&NO_LOST_UPDATE));
     }
 }
 
@@ -71,7 +73,7 @@ fn a_check_at_the_resource_cures_the_effect_and_not_the_belief() {
 fn another_lock_cures_a_failover() {
     let tried = remedies_for("lock = { preset = \"redis-py\", timeout = \"5s\", replicas = 1 }");
     let failover = |is: &dyn Fn(&RemedyChange) -> bool| tried.broken(Hazard::Failover, is);
-    assert!(failover(&as_it_is).contains(&property_name::EXCLUSIVE_GRANT));
+    assert!(failover(&is_unchanged).contains(&EXCLUSIVE_GRANT));
     assert_eq!(failover(&is_lock("raft")), [""; 0]);
     assert!(tried.text.contains("`raft` instead"));
     let raft = RemedyChange::Lock { name: "raft", ttl: Some(Span::from_secs(8)) };
@@ -83,14 +85,14 @@ fn an_expiry_cures_a_dead_holder_and_a_check_does_not() {
     let tried = remedies_for("lock = { preset = \"python-redis-lock\" }");
     let death = |is: &dyn Fn(&RemedyChange) -> bool| tried.broken(Hazard::Death, is);
     let expires = |change: &RemedyChange| matches!(change, RemedyChange::Expiry(_));
-    assert_eq!(death(&as_it_is), [property_name::PROGRESS]);
-    assert_eq!(tried.row(as_it_is).free_after, None);
+    assert_eq!(death(&is_unchanged), [PROGRESS]);
+    assert_eq!(tried.row(is_unchanged).free_after, None);
     assert_eq!(death(&expires), [""; 0]);
     assert!(tried.row(expires).free_after.is_some());
     let twice = RemedyChange::Expiry(Span::from_secs(17));
     assert_eq!(tried.row(expires).change, twice, "twice the work of 4s and the pause of 4.1s");
-    assert_eq!(death(&is_gate(Gate::OncePerKey)), [property_name::PROGRESS]);
-    assert!(tried.row(is_gate(Gate::OncePerKey)).harm().contains(&property_name::PROGRESS));
+    assert_eq!(death(&is_gate(Gate::OncePerKey)), [PROGRESS]);
+    assert!(tried.row(is_gate(Gate::OncePerKey)).harm().contains(&PROGRESS));
 }
 
 /// With an idempotency key, no run loses an update even without a lock, so the report says that no lock is
@@ -100,22 +102,19 @@ fn with_a_unique_key_no_lock_is_needed() {
     let mut tried = remedies_for("lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }");
     for row in tried.remedies.rows.iter().filter(|row| row.gate == Gate::OncePerKey) {
         let broken = row.cells.iter().flat_map(|cell| &cell.broken);
-        assert!(
-            broken
-                .chain(row.bad_days.iter().flat_map(|days| &days.broken))
-                .all(|property| *property != property_name::NO_LOST_UPDATE)
-        );
+        let mut broken = broken.chain(row.bad_days.iter().flat_map(|days| &days.broken));
+        assert!(broken.all(|property| *property != NO_LOST_UPDATE));
     }
     let none = tried.row(|change| *change == RemedyChange::NoLock(Gate::OncePerKey));
-    let days = none.bad_days.as_ref().expect("without a lock there are bad days");
+    let days = none.bad_days.as_ref().expect("a remedy without a lock is tested under random faults");
     assert_eq!(days.plans, 200);
-    assert!(days.broken.contains(property_name::EXCLUSIVE_BELIEF), "they did meet: {:?}", days.broken);
-    assert!(none.costs[1].in_vain > 0, "without a lock some work is in vain");
-    assert_eq!(tried.row(as_it_is).costs[1].in_vain, 0, "with one there is none");
+    assert!(days.broken.contains(EXCLUSIVE_BELIEF), "owners should overlap:  {:?}", days.broken);
+    assert!(none.costs[1].in_vain > 0, "without a lock some work is wasted");
+    assert_eq!(tried.row(is_unchanged).costs[1].in_vain, 0, "with a lock no work is wasted");
     assert!(tried.text.contains("You do not need this lock"));
     for row in &mut tried.remedies.rows {
         if let Some(days) = &mut row.bad_days {
-            days.broken.insert(property_name::NO_LOST_UPDATE);
+            days.broken.insert(NO_LOST_UPDATE);
         }
     }
     assert!(!report::remedies::markdown(&tried.remedies).contains("You do not need this lock"));
@@ -123,18 +122,18 @@ fn with_a_unique_key_no_lock_is_needed() {
 
 /// Control: with no lock and no check at the resource, the injected faults do cause lost updates.
 #[test]
-fn bad_days_are_bad() {
+fn random_faults_lose_updates_without_a_lock() {
     let tried = remedies_for("lock = \"none\"");
     let days =
         |is: &dyn Fn(&RemedyChange) -> bool| tried.row(is).bad_days.clone().expect("there is no lock").broken;
-    assert!(days(&as_it_is).contains(property_name::NO_LOST_UPDATE));
+    assert!(days(&is_unchanged).contains(NO_LOST_UPDATE));
     for gate in [Gate::OncePerKey, Gate::IfVersion] {
-        assert!(!days(&is_gate(gate)).contains(property_name::NO_LOST_UPDATE));
+        assert!(!days(&is_gate(gate)).contains(NO_LOST_UPDATE));
     }
 }
 
 #[test]
-fn what_was_not_tried_tells_nothing() {
+fn a_stopped_search_suggests_nothing() {
     let stop = StopFlag::new();
     stop.raise();
     let Advised { file, result, .. } = Advised::with(&format!("lock = 'redis'\n{ORDINARY}"), THOROUGH, &stop);
@@ -145,9 +144,9 @@ fn what_was_not_tried_tells_nothing() {
 }
 
 #[test]
-fn a_lock_that_stands_everything_is_left_alone() {
+fn a_lock_that_tolerates_everything_needs_no_remedy() {
     let tried = remedies_for("lock = \"raft\"\nobeys-deadline = true\nsettings = { ttl = \"10s\" }");
-    assert_eq!(tried.row(as_it_is).harm(), [""; 0]);
+    assert_eq!(tried.row(is_unchanged).harm(), [""; 0]);
     assert!(tried.text.contains("There is nothing to remedy"));
     let others = tried.remedies.rows.iter();
     let others = others.filter(|row| !matches!(row.change, RemedyChange::AsItIs | RemedyChange::NoLock(_)));
@@ -160,9 +159,8 @@ fn a_lock_that_stands_everything_is_left_alone() {
 fn no_other_lock_cures_a_commit_that_comes_too_late() {
     let lock = "lock = { preset = \"redis-py\", timeout = \"10s\" }\ncommit = \"after-release\"";
     let tried = remedies_for(lock);
-    let loses =
-        |is: &dyn Fn(&RemedyChange) -> bool| tried.row(is).harm().contains(&property_name::NO_LOST_UPDATE);
-    assert!(loses(&as_it_is));
+    let loses = |is: &dyn Fn(&RemedyChange) -> bool| tried.row(is).harm().contains(&NO_LOST_UPDATE);
+    assert!(loses(&is_unchanged));
     assert!(loses(&is_lock("raft")));
     assert!(!loses(&|change| *change == RemedyChange::CommitFirst));
     assert!(!loses(&is_gate(Gate::IfVersion)));
@@ -175,9 +173,7 @@ fn a_provider_is_cured_by_a_key_and_by_nothing_else() {
     let lock = "lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\", replicas = 0, \
                 persistence = \"aof-always\" }";
     let mut tried = remedies_for(&format!("{lock}\ngate = \"once-per-key\"\nprovider = \"none\""));
-    let loses = |change: &RemedyChange| {
-        tried.row(|known| known == change).harm().contains(&property_name::NO_LOST_UPDATE)
-    };
+    let loses = |change: &RemedyChange| tried.row(|known| known == change).harm().contains(&NO_LOST_UPDATE);
     assert!(loses(&RemedyChange::AsItIs));
     assert!(!loses(&RemedyChange::Provider));
     let others = tried.remedies.rows.iter().map(|row| &row.change);
@@ -185,13 +181,12 @@ fn a_provider_is_cured_by_a_key_and_by_nothing_else() {
     {
         assert!(loses(change), "{change:?}\n{}", tried.text);
     }
-    assert!(!loses(&RemedyChange::NoLock(Gate::OncePerKey)), "that one has a key at the provider, too");
+    assert!(!loses(&RemedyChange::NoLock(Gate::OncePerKey)), "this remedy includes a key at the provider");
     assert!(tried.text.contains("Stops all harm: a unique key at the provider"));
     assert!(tried.text.contains(", and the provider takes a key for each job: without any lock"));
     tried.remedies.rows.retain(|row| !matches!(row.change, RemedyChange::Provider | RemedyChange::NoLock(_)));
     let without = report::remedies::markdown(&tried.remedies);
-    assert!(
-        !without.contains("You do not need this lock") && !without.contains("Stops all harm"),
-        "{without}"
-    );
+    for claim in ["You do not need this lock", "Stops all harm"] {
+        assert!(!without.contains(claim), "{without}");
+    }
 }

@@ -17,24 +17,24 @@ use fencepost_sim::{Branch, BranchResult, FaultPlaceListing, RunBuffers, Runtime
 use std::num::NonZero;
 use std::sync::Arc;
 
-fn field<'a>(scenario: &'a Scenario, variant: &str) -> SearchTarget<'a> {
+fn target<'a>(scenario: &'a Scenario, variant: &str) -> SearchTarget<'a> {
     SearchTarget::new(&CATALOGUE, scenario, variant, Runtime::best()).unwrap()
 }
 
 fn run(
-    field: &SearchTarget<'_>,
+    target: &SearchTarget<'_>,
     strategy: &dyn Strategy,
     options: SearchOptions,
 ) -> (SearchEnd, SearchProgress) {
     let mut progress = SearchProgress::default();
-    let end = search(field, strategy, options, &mut progress, &StopFlag::new(), &mut |_| {});
+    let end = search(target, strategy, options, &mut progress, &StopFlag::new(), &mut |_| {});
     (end, progress)
 }
 
 /// Runs a systematic search to its end.
-fn exhaust(field: &SearchTarget<'_>, options: SystematicOptions) -> SearchProgress {
-    let (end, progress) =
-        run(field, &SystematicStrategy::new(field, options).unwrap(), SearchOptions::default());
+fn exhaust(target: &SearchTarget<'_>, options: SystematicOptions) -> SearchProgress {
+    let strategy = SystematicStrategy::new(target, options).unwrap();
+    let (end, progress) = run(target, &strategy, SearchOptions::default());
     assert_eq!(end, SearchEnd::Exhausted);
     progress
 }
@@ -52,12 +52,12 @@ fn small_scenario(variant: &str) -> Scenario {
 /// The search finds that a crash between `SETNX` and `EXPIRE` leaves the key forever. Without that defect, it
 /// finds no broken claim.
 #[test]
-fn a_planted_defect_is_found_and_its_twin_is_exhausted() {
+fn a_planted_defect_is_found_and_the_correct_lock_passes() {
     let settings = "settings = { ttl = '60ms', reserve = '10ms', persistence = 'aof-always' }";
     for (defects, breaks_a_claim) in [("['setnx-then-expire']", true), ("[]", false)] {
         let scenario = small_scenario(&format!("{settings}\ndefects = {defects}"));
         let options = SystematicOptions { deviations: 1, ..SystematicOptions::default() };
-        let progress = exhaust(&field(&scenario, "it"), options);
+        let progress = exhaust(&target(&scenario, "it"), options);
         assert!(progress.findings.runs > 200, "{} runs", progress.findings.runs);
         let inside = progress.findings.breaks.iter().any(|found| found.standing == StandingKind::Inside);
         assert_eq!(inside, breaks_a_claim, "{:?}", found_breaks(&progress));
@@ -73,9 +73,9 @@ fn found_breaks(progress: &SearchProgress) -> Vec<(&'static str, u64, u64)> {
 fn two_owners_inside_the_claims_are_exhausted() {
     let two_owners = shipped("two-owners");
     for variant in ["redis", "redis-fenced", "redis-renewed", "redlock", "paxos"] {
-        let field = field(&two_owners, variant);
+        let target = target(&two_owners, variant);
         let options = SystematicOptions { deviations: 1, ..SystematicOptions::default() };
-        let progress = exhaust(&field, options);
+        let progress = exhaust(&target, options);
         assert_eq!(found_breaks(&progress), [], "{variant}");
         assert!(progress.findings.runs > 300, "{variant}: {} runs", progress.findings.runs);
     }
@@ -86,13 +86,13 @@ fn two_owners_inside_the_claims_are_exhausted() {
 #[test]
 fn merging_loses_no_behaviour() {
     let two_owners = shipped("two-owners");
-    let field = field(&two_owners, "redis");
+    let target = target(&two_owners, "redis");
     let behaviours = |merge| {
         // Include evictions: one that finds no key changes no state, which gives the search plans to skip.
         let kinds = vec![Deviation::Kill, Deviation::Eviction];
         let options =
             SystematicOptions { kinds, reach: PlaceScope::All, merge, ..SystematicOptions::default() };
-        let progress = exhaust(&field, options);
+        let progress = exhaust(&target, options);
         (progress.findings.behaviours, progress.findings.runs, progress.findings.merged)
     };
     let ((all, runs, none), (fewer, less, merged)) = (behaviours(false), behaviours(true));
@@ -106,11 +106,11 @@ fn merging_loses_no_behaviour() {
 fn a_branch_is_the_run_of_its_plan() {
     let two_owners = shipped("two-owners");
     for variant in ["redis", "redis-renewed", "redlock", "paxos"] {
-        let field = field(&two_owners, variant);
-        let trunk = Arc::new(field.fault_free_plan(0));
-        let (topology, mut buffers) = (field.topology(&trunk), RunBuffers::default());
-        let places = field.places_on(&topology, &mut buffers, &trunk, FaultPlaceListing::Listed);
-        let places = places.expect("the calm run is fine");
+        let target = target(&two_owners, variant);
+        let trunk = Arc::new(target.fault_free_plan(0));
+        let (topology, mut buffers) = (target.topology(&trunk), RunBuffers::default());
+        let places = target.places_on(&topology, &mut buffers, &trunk, FaultPlaceListing::Listed);
+        let places = places.expect("the run completes");
         let branch = |(index, place): (usize, &Named<'_>)| {
             let who = Target::Named(place.process.to_owned());
             let what = match index % 3 {
@@ -124,10 +124,11 @@ fn a_branch_is_the_run_of_its_plan() {
         let named = NamedPlaces::of(&places);
         let branches: Vec<Branch> = named.points().step_by(3).enumerate().map(branch).collect();
         let branches = Arc::new(branches);
-        let results = field.run_branches(&topology, &trunk, &branches, || false);
+        let results = target.run_branches(&topology, &trunk, &branches, || false);
         assert!(results.len() > 16, "{variant}: {} of {} branches", results.len(), branches.len());
         for (result, branch) in results.iter().zip(&*branches) {
-            let alone = field.run_on(&topology, &mut buffers, &branch.plan(&trunk)).expect("it is fine, too");
+            let alone =
+                target.run_on(&topology, &mut buffers, &branch.plan(&trunk)).expect("the run completes");
             let digest = branch.is_cross_checked.then_some(alone.digest);
             assert_eq!(*result, BranchResult { digest, ..BranchResult::of(&alone) }, "{variant}: {branch:?}");
         }
@@ -138,36 +139,36 @@ fn a_branch_is_the_run_of_its_plan() {
 #[test]
 fn neither_threads_nor_a_stop_change_what_is_found() {
     let cold = shipped("cold-start");
-    let field = field(&cold, "redis");
+    let target = target(&cold, "redis");
     let strategy = RandomStrategy::default();
-    let on_progress = |progress: &SearchProgress| {
+    let summary = |progress: &SearchProgress| {
         (progress.unit, progress.findings.runs, found_breaks(progress), progress.findings.behaviours.clone())
     };
     let up_to = |runs, jobs| SearchOptions { jobs: NonZero::new(jobs), runs: Some(runs), until: None };
-    let (_, alone) = run(&field, &strategy, up_to(60, 1));
-    let (_, three) = run(&field, &strategy, up_to(60, 3));
-    assert_eq!(on_progress(&alone), on_progress(&three));
-    let folder = tempfile::tempdir().expect("a folder for the state");
+    let (_, alone) = run(&target, &strategy, up_to(60, 1));
+    let (_, three) = run(&target, &strategy, up_to(60, 3));
+    assert_eq!(summary(&alone), summary(&three));
+    let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("deep").join("state.json");
-    let (_, first) = run(&field, &strategy, up_to(24, 2));
-    SearchState::of(&field, &strategy, &first).write(&file).expect("it can be written");
-    let read = SearchState::read(&file, &field, &strategy).expect("it can be read");
-    let mut on = read.expect("there is one");
-    search(&field, &strategy, up_to(60, 2), &mut on, &StopFlag::new(), &mut |_| {});
-    assert_eq!(on_progress(&on), on_progress(&alone));
+    let (_, first) = run(&target, &strategy, up_to(24, 2));
+    SearchState::of(&target, &strategy, &first).write(&file).unwrap();
+    let read = SearchState::read(&file, &target, &strategy).unwrap();
+    let mut resumed = read.expect("the state file exists");
+    search(&target, &strategy, up_to(60, 2), &mut resumed, &StopFlag::new(), &mut |_| {});
+    assert_eq!(summary(&resumed), summary(&alone));
 }
 
 /// Given only the kinds of faults to try, the search quickly breaks every lock in the scenario.
 #[test]
-fn cold_starts_end_in_small_stories() {
+fn a_random_search_breaks_every_lock_with_few_faults() {
     let cold = shipped("cold-start");
     for variant in &cold.variants {
-        let field = field(&cold, &variant.name);
+        let target = target(&cold, &variant.name);
         let until: fn(&SearchTarget<'_>, &FoundViolation) -> bool = |_, _| true;
         let options = SearchOptions { runs: Some(400), until: Some(until), ..SearchOptions::default() };
-        let (end, progress) = run(&field, &RandomStrategy::default(), options);
+        let (end, progress) = run(&target, &RandomStrategy::default(), options);
         assert_eq!(end, SearchEnd::Broken, "{}", variant.name);
-        let found = progress.findings.most_severe(&field).expect("it broke");
+        let found = progress.findings.most_severe(&target).expect("a violation was found");
         let signature = ViolationSignature::of(found.property, &found.violation, &found.cast);
         let shrunk =
             shrink_found(&CATALOGUE, &cold, &found.plan, &signature, Runtime::best(), &StopFlag::new());
@@ -181,18 +182,11 @@ fn cold_starts_end_in_small_stories() {
 #[test]
 fn a_margin_agrees_with_its_claim() {
     let drift = shipped("margins-drift");
-    let field = field(&drift, "redis");
+    let target = target(&drift, "redis");
     let options =
-        MarginOptions { to: 40_000, steps: 4, resolution: 500, ..MarginOptions::of(Axis::DriftPpm, &field) };
-    let measured = margin(
-        &field,
-        Axis::DriftPpm,
-        &[property_name::EXCLUSIVE_BELIEF],
-        &options,
-        &StopFlag::new(),
-        &mut |_| {},
-    )
-    .unwrap();
+        MarginOptions { to: 40_000, steps: 4, resolution: 500, ..MarginOptions::of(Axis::DriftPpm, &target) };
+    let (properties, stop) = ([property_name::EXCLUSIVE_BELIEF], StopFlag::new());
+    let measured = margin(&target, Axis::DriftPpm, &properties, &options, &stop, &mut |_| {}).unwrap();
     let edge = &measured.edges[0];
     let (ThresholdPattern::Below { safe, breaks }, ClaimedTolerance::UpTo(limit)) =
         (&edge.shape, edge.formula)
@@ -206,34 +200,26 @@ fn a_margin_agrees_with_its_claim() {
 /// Faults that cannot be tried must not be reported as safe, such as replication lag without
 /// replicas.
 #[test]
-fn what_cannot_be_tried_is_no_safety() {
+fn an_untested_fault_is_not_reported_as_safe() {
     let calm = shipped("margins");
-    let field_of_calm = field(&calm, "redis");
-    let options = MarginOptions { steps: 2, ..MarginOptions::of(Axis::ReplicationLag, &field_of_calm) };
-    let axis = Axis::ReplicationLag;
-    let measured = margin(
-        &field_of_calm,
-        axis,
-        &[property_name::EXCLUSIVE_GRANT],
-        &options,
-        &StopFlag::new(),
-        &mut |_| {},
-    )
-    .unwrap();
+    let calm_target = target(&calm, "redis");
+    let options = MarginOptions { steps: 2, ..MarginOptions::of(Axis::ReplicationLag, &calm_target) };
+    let (properties, stop) = ([property_name::EXCLUSIVE_GRANT], StopFlag::new());
+    let measured =
+        margin(&calm_target, Axis::ReplicationLag, &properties, &options, &stop, &mut |_| {}).unwrap();
     assert_eq!((measured.edges[0].shape.clone(), measured.runs), (ThresholdPattern::Untried, 0));
 
     // The search must start at a lease longer than the safety margin. Otherwise owners would retry forever.
-    assert!(MarginOptions::of(Axis::Ttl, &field_of_calm).from > 50_000_000);
+    assert!(MarginOptions::of(Axis::Ttl, &calm_target).from > 50_000_000);
 
     let paused = shipped("pause-past-lease");
-    let field_of_paused = field(&paused, "plain");
-    let rate = |field: &SearchTarget<'_>, pause: u64| {
-        let rates = rates(field, Axis::PauseHold, &[pause], 20, &StopFlag::new());
-        rates.unwrap().remove(0)
+    let paused_target = target(&paused, "plain");
+    let rate = |target: &SearchTarget<'_>, pause: u64| {
+        rates(target, Axis::PauseHold, &[pause], 20, &stop).unwrap().remove(0)
     };
-    assert_eq!(rate(&field_of_calm, 3_000_000_000).runs, 0);
+    assert_eq!(rate(&calm_target, 3_000_000_000).runs, 0);
     let broken = |pause: u64| {
-        let rate = rate(&field_of_paused, pause);
+        let rate = rate(&paused_target, pause);
         assert_eq!(rate.runs, 20);
         rate.broken.get(property_name::EXCLUSIVE_BELIEF).copied().unwrap_or(0)
     };
@@ -243,59 +229,61 @@ fn what_cannot_be_tried_is_no_safety() {
 
 /// If any one of several pauses causes the violation, none is reported as necessary, and one as sufficient.
 #[test]
-fn a_violation_names_what_it_needs() {
+fn one_of_several_pauses_is_sufficient_but_not_necessary() {
     let case = "pause-past-lease/plain@0";
     let found = necessary(&CATALOGUE, &INDEX, case, Some(property_name::EXCLUSIVE_BELIEF), Runtime::best());
     let Ok(found) = found else { panic!("{case} breaks belief") };
     assert!(found.faults.len() > 1 && found.faults.iter().all(|need| need.need == Necessity::No));
-    assert!(
-        matches!(&found.enough[..], [only] if matches!(only.need, Necessity::Yes(Some(_)))),
-        "{:?}",
-        found.enough
-    );
+    let [sufficient] = &found.enough[..] else { panic!("{:?}", found.enough) };
+    assert!(matches!(sufficient.need, Necessity::Yes(Some(_))), "{sufficient:?}");
 }
 
 /// Each assumption of `exclusive-belief` is needed: a fault that exceeds it causes a violation.
 #[test]
 fn the_matrix_agrees_with_the_claims() {
     let scenario = shipped("assumptions");
-    let field = field(&scenario, "redis");
-    let found = matrix(&field, 1, &StopFlag::new(), &mut |_| {}).unwrap();
+    let target = target(&scenario, "redis");
+    let found = matrix(&target, 1, &StopFlag::new(), &mut |_| {}).unwrap();
     assert!(found.too_strong.is_empty(), "{:?}", found.too_strong);
-    let unshown: Vec<String> = found
-        .cells
-        .iter()
-        .filter(|cell| cell.is_unshown() && cell.property == property_name::EXCLUSIVE_BELIEF)
-        .map(|cell| cell.assumption.to_string())
-        .collect();
-    assert_eq!(unshown, Vec::<String>::new());
+    for cell in found.cells.iter().filter(|cell| cell.property == property_name::EXCLUSIVE_BELIEF) {
+        assert!(!cell.is_unshown(), "no run shows that {} is needed", cell.assumption);
+    }
 }
 
 /// A killed client reports nothing after its death, wherever in its code it was killed.
 #[test]
-fn nobody_believes_after_his_death() {
+fn a_killed_client_causes_no_more_events() {
     let settings = "settings = { ttl = '100ms', renew = '30ms', deadline = false, loss-notice = false }";
     let scenario = small_scenario(settings);
-    let field = field(&scenario, "it");
+    let target = target(&scenario, "it");
     let mut died = 0;
     for (kind, ..) in PointKind::ALL {
         for nth in 1..=30 {
-            let mut plan = field.fault_free_plan(0);
+            let mut plan = target.fault_free_plan(0);
             let point = Point { kind: *kind, message: None, who: Some("c1".to_owned()), nth };
             let what = Fault::Kill { who: Target::Named("c1".to_owned()), restart_after: None };
             plan.faults = vec![PlannedFault { name: "1".to_owned(), place: Placement::AtPoint(point), what }];
-            let run = field.run(&Arc::new(plan), true).expect("no mistake of ours");
-            let death = run.history.iter().position(
-                |event| matches!(event.kind, EventKind::World(WorldEvent::Killed { process }) if run.cast.process(process) == "c1"),
-            );
-            let Some(death) = death else { continue };
+            let run = target.run(&Arc::new(plan), true).expect("the run completes");
+            let is_c1 = |process| run.cast.process(process) == "c1";
+            let is_death = |kind: &EventKind| match kind {
+                EventKind::World(WorldEvent::Killed { process }) => is_c1(*process),
+                _ => false,
+            };
+            let mut events = run.history.iter().map(|event| &event.kind);
+            if !events.any(is_death) {
+                continue;
+            }
             died += 1;
-            let after = run.history[death..].iter().filter(|event| {
-                matches!(&event.kind, EventKind::Client(
-                    ClientEvent::Invoked { tag, .. } | ClientEvent::Returned { tag, .. } | ClientEvent::BeliefStarted { tag, .. },
-                ) if run.cast.process(run.cast.process_of(tag.owner)) == "c1")
-            });
-            assert_eq!(after.count(), 0, "{kind:?} {nth}");
+            for event in events {
+                if let EventKind::Client(
+                    ClientEvent::Invoked { tag, .. }
+                    | ClientEvent::Returned { tag, .. }
+                    | ClientEvent::BeliefStarted { tag, .. },
+                ) = event
+                {
+                    assert!(!is_c1(run.cast.process_of(tag.owner)), "{kind:?} {nth}: {event:?}");
+                }
+            }
         }
     }
     assert!(died > 20, "only {died} deaths");

@@ -1,7 +1,7 @@
 //! Tests a lock that stores its expiry time, by the server's clock, as the value of its key. Both its Lua
 //! scripts and the code that derives grants from store events need the server's time.
 
-use fencepost::lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lock, Released, Reply, Status};
+use fencepost::lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lock, Released, Reply};
 use fencepost::model::{
     Cast, EndReason, LockId, Mode, OpTag, Plan, Refusal, RowChange, Slot, Span, StoreEvent, StoreValue,
 };
@@ -66,20 +66,16 @@ impl Lock for ServerTimeLock {
             Reply::Unknown => Released::Unknown,
         }
     }
-
-    async fn status(&self, _: Arc<str>, _: Option<&Self::Proof>) -> Status {
-        Status::Unknown
-    }
 }
 
 /// Derives the length of a grant from the expiry stored in the key. If `KNOWS_TIME` is false, treats grants
 /// as unlimited.
 #[derive(Default)]
-struct EndInValue<const KNOWS_TIME: bool> {
+struct Expiry<const KNOWS_TIME: bool> {
     owner: Option<OpTag>,
 }
 
-impl<const KNOWS_TIME: bool> Projection for EndInValue<KNOWS_TIME> {
+impl<const KNOWS_TIME: bool> Projection for Expiry<KNOWS_TIME> {
     fn project(&mut self, event: &StoreEvent, wall: &WallClocks<'_>, changes: &mut Vec<TenureChange>) {
         let StoreEvent::Row { node, change, tag, .. } = event else { return };
         if *change == RowChange::Attempted {
@@ -120,6 +116,6 @@ fn grants_twice(projection: fn(&Plan, &Cast) -> Box<dyn Projection>) -> bool {
 
 #[test]
 fn a_projection_that_knows_the_time_sees_when_a_lease_ends() {
-    assert!(!grants_twice(|_, _| Box::new(EndInValue::<true>::default())));
-    assert!(grants_twice(|_, _| Box::new(EndInValue::<false>::default())), "a promise without an end stands");
+    assert!(!grants_twice(|_, _| Box::new(Expiry::<true>::default())));
+    assert!(grants_twice(|_, _| Box::new(Expiry::<false>::default())), "grants never end");
 }

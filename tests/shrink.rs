@@ -27,7 +27,7 @@ fn shrink_case(case: &str, property: Option<&str>, stop: &StopFlag) -> Result<Sh
 /// Shrinks the first run of a variant that breaks the property.
 fn shrunk_from(variant: &str, property: &str) -> Shrunk {
     let breaks = |case: &String| {
-        let run = run_plan(&plan_of_case(case), Default::default());
+        let run = run_plan(&plan_of_case(case));
         run.judgement.of(property).is_some_and(|verdict| verdict.is_violated())
     };
     let case =
@@ -36,7 +36,7 @@ fn shrunk_from(variant: &str, property: &str) -> Shrunk {
 }
 
 #[test]
-fn the_smallest_story_is_small_and_runs_as_it_expects() {
+fn a_shrunk_scenario_is_small_and_meets_its_expectations() {
     for (variant, property, faults) in CASES {
         let smaller = shrunk_from(variant, property);
         let text = shrunk::scenario_file(&smaller);
@@ -53,10 +53,8 @@ fn the_smallest_story_is_small_and_runs_as_it_expects() {
         let mut violated = 0;
         let summary = sweep(&again, &selection, SweepOptions::default(), &StopFlag::new(), &mut |event| {
             if let fencepost::RunEvent::Row(row) = event {
-                violated += row
-                    .properties()
-                    .filter(|(tally, _)| tally.property == *property && tally.broken == 1)
-                    .count();
+                let tallies = row.properties().map(|(tally, _)| tally);
+                violated += tallies.filter(|it| it.property == *property && it.broken == 1).count();
             }
         });
         assert_eq!((summary.exit, violated), (Exit::AsExpected, 1), "{variant}:\n{text}");
@@ -64,14 +62,14 @@ fn the_smallest_story_is_small_and_runs_as_it_expects() {
 }
 
 #[test]
-fn shrinking_repeats() {
+fn shrinking_is_deterministic() {
     let one = shrunk_from("pause-past-lease/plain", "exclusive-effect");
     let other = shrunk_from("pause-past-lease/plain", "exclusive-effect");
     assert_eq!((shrunk::scenario_file(&one), one.attempts), (shrunk::scenario_file(&other), other.attempts));
 }
 
 #[test]
-fn what_is_stopped_is_told_and_still_breaks() {
+fn a_stopped_shrink_says_so() {
     let stop = StopFlag::new();
     stop.raise();
     let shrunk = shrink_case("pause-past-lease/plain@0", Some("exclusive-effect"), &stop).unwrap();
@@ -80,17 +78,15 @@ fn what_is_stopped_is_told_and_still_breaks() {
 }
 
 #[test]
-fn what_does_not_break_cannot_be_shrunk() {
+fn a_run_without_the_violation_cannot_be_shrunk() {
     let refused = |case: &str, property: Option<&str>| match shrink_case(case, property, &StopFlag::new()) {
         Err(ReplayError::Refused(refused)) => refused,
         _ => panic!("{case} was shrunk"),
     };
     assert!(refused("smoke/redis@0", None).to_string().contains("breaks nothing"));
     let other = refused("pause-past-lease/plain@0", Some("deadlock-free")).to_string();
-    assert!(
-        other.contains("does not break deadlock-free") && other.contains("it breaks exclusive-effect"),
-        "{other}"
-    );
+    assert!(other.contains("does not break deadlock-free"), "{other}");
+    assert!(other.contains("it breaks exclusive-effect"), "{other}");
     let misspelt = refused("pause-past-lease/plain@0", Some("exclusive-efect"));
     assert!(misspelt.to_string().contains("did you mean `exclusive-effect`"), "{misspelt}");
     assert_eq!(misspelt.exit(), Exit::Usage);
@@ -98,7 +94,7 @@ fn what_does_not_break_cannot_be_shrunk() {
 
 /// A shrunk scenario no longer violates its property once the planted defect is commented out of the file.
 #[test]
-fn the_fixed_twin_survives_the_smallest_story() {
+fn a_shrunk_scenario_passes_without_the_planted_defect() {
     for (variant, property) in [
         ("release-no-owner-check/bare-delete", "exclusive-belief"),
         ("watchdog-dies-silently/dies", "no-lost-update"),
@@ -106,8 +102,8 @@ fn the_fixed_twin_survives_the_smallest_story() {
     ] {
         let smaller = shrunk_from(variant, property);
         let fixed = smaller.text.replace("defects = ", "# defects = ");
-        let twin = parse_scenario("twin", &fixed);
-        let run = run_plan(&twin.plan(&smaller.case.variant, 0), Default::default());
+        let repaired = parse_scenario("twin", &fixed);
+        let run = run_plan(&repaired.plan(&smaller.case.variant, 0));
         assert!(run.judgement.of(property).is_some_and(|verdict| !verdict.is_violated()), "{fixed}");
         assert!(smaller.holds.contains(&"without the bug".to_owned()), "{:?}", smaller.holds);
     }

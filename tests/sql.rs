@@ -20,10 +20,7 @@ fn a_lock_table_tolerates_a_little_less_than_the_real_library() {
         for hazard in [Hazard::Pause, Hazard::ClockStep] {
             let safe = advised.safe_millis(hazard);
             assert!((survived - 250..=survived).contains(&safe), "{preset}: {safe} ms");
-            assert!(
-                advised.row(hazard).failing_run.is_some(),
-                "{preset}: no run shows the harm of a {hazard}"
-            );
+            assert!(advised.row(hazard).failing_run.is_some(), "{preset}: no failing run for {hazard}");
         }
         assert_eq!(advised.result.is_safe(), Some(true));
     }
@@ -49,9 +46,8 @@ fn a_lock_table_is_safe_only_if_its_replication_is_known_to_be() {
 fn an_advisory_lock_behind_a_pooler_breaks_without_a_fault() {
     let advised = advice("'pg-advisory-lock', pooler = 'transaction'");
     assert!(advised.headline().starts_with("No: the pooler"));
-    assert!(
-        advised.row(Hazard::Pause).failing_run.as_ref().is_some_and(|(_, run)| run.plan.faults.is_empty())
-    );
+    let (_, failing_run) = advised.row(Hazard::Pause).failing_run.as_ref().expect("a failing run was found");
+    assert!(failing_run.plan.faults.is_empty());
 }
 
 /// `advise` finds that locks tied to a database session survive a pause but not a server restart, as measured

@@ -1,6 +1,6 @@
 //! Tests that stored runs can be merged, and can be read after a crash or a full disk.
 
-use crate::support::{BINARY, CATALOGUE, Ended, INDEX, Project, command_in};
+use crate::support::{BINARY, CATALOGUE, CommandOutput, INDEX, TempProject, command_in, sleep_millis};
 use fencepost::report::StoredTextRenderer;
 use fencepost::store::{Asked, Head, MeasurementScope, Store, StoredRow, StoredSweep, pruning};
 use fencepost::{RunEvent, RunRequest, Seeds, Selection, StopFlag, SweepOptions, sweep_and_store};
@@ -8,10 +8,9 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::time::Duration;
 
 /// Runs a small sweep that produces several kinds of violations.
-fn run_suite(project: &Project, more: &str) -> Ended {
+fn run_suite(project: &TempProject, more: &str) -> CommandOutput {
     project.run(&format!("run pause-past-lease trivial setnx-no-ttl --seeds 24 -q {more}"))
 }
 
@@ -48,8 +47,8 @@ fn assert_same_files(left: &Path, right: &Path) {
 }
 
 #[test]
-fn merged_parts_are_the_whole_to_the_last_byte() {
-    let project = Project::new();
+fn merged_parts_equal_the_whole_sweep() {
+    let project = TempProject::new();
     let whole = run_suite(&project, "--out whole --jobs 2");
     for part in 1..=3 {
         run_suite(&project, &format!("--out part-{part} --partition {part}/3 --jobs 1")).expect(0, &[]);
@@ -61,7 +60,7 @@ fn merged_parts_are_the_whole_to_the_last_byte() {
 
 #[test]
 fn rows_counted_from_the_store_are_the_rows_of_the_sweep() {
-    let project = Project::new();
+    let project = TempProject::new();
     // In `doubled-and-late`, one run violates the same property at the resource and at the provider.
     let what = ["pause-past-lease", "trivial", "setnx-no-ttl", "store-restart", "doubled-and-late"];
     let options = SweepOptions { seeds: Some(Seeds::first(12)), ..SweepOptions::default() };
@@ -86,22 +85,22 @@ fn rows_counted_from_the_store_are_the_rows_of_the_sweep() {
 
 /// If a lock crashes its process, the stored results include that finding.
 #[test]
-fn a_run_that_does_not_come_back_is_stored_as_that() {
+fn a_run_that_crashes_the_process_is_stored() {
     let project = crate::crashing_locks::project_with(&["overflows", "nothing"]);
     project.run("run planted.toml -q --out stored").expect(1, &[]);
     let stored = StoredSweep::open(&project.path("stored")).unwrap();
     let whole = stored.count_runs().unwrap();
     assert!(stored.head.finished.is_some() && whole.missing.is_empty(), "{:?}", whole.missing);
     let row = &whole.rows[0];
-    let lost = row.lost.expect("it overflows one time in four");
-    assert_eq!(row.runs, lost, "what came before it was run");
+    let lost = row.lost.expect("one acquire in four overflows the stack");
+    assert_eq!(row.runs, lost, "all earlier seeds were run");
     assert_eq!(row.property("well-behaved").and_then(|property| property.first), Some(lost));
     assert_eq!(whole.rows[1].runs, 40);
 }
 
 #[test]
 fn the_store_is_the_same_on_any_number_of_threads() {
-    let project = Project::new();
+    let project = TempProject::new();
     for jobs in ["1", "5"] {
         run_suite(&project, &format!("--out {jobs} --jobs {jobs}"));
     }
@@ -109,37 +108,40 @@ fn the_store_is_the_same_on_any_number_of_threads() {
 }
 
 #[test]
-fn parts_that_do_not_belong_together_are_told() {
-    let project = Project::new();
+fn mismatched_parts_are_refused() {
+    let project = TempProject::new();
     for out in ["one --partition 1/2", "two --partition 2/2", "fewer --partition 2/2 --lock none", "whole"] {
         project.run(&format!("run trivial --seeds 6 -q --out {out}")).expect(0, &[]);
     }
     let refused = |parts: &str, sentence: &str| {
         project.run(&format!("merge {parts} --out merged")).expect(254, &[sentence]);
-        assert!(StoredSweep::open(&project.path("merged")).is_err(), "nothing passes as whole");
+        assert!(StoredSweep::open(&project.path("merged")).is_err(), "no merged run was written");
     };
     refused("one", "part 2/2 is missing");
     refused("one two two", "are both part 2/2");
     refused("one fewer", "were asked for different things");
     refused("one whole", "is a whole run, not a part of one");
     refused("one nothing", "is no stored run");
-    let head = project.path("two/run.json");
-    let text = fs::read_to_string(&head).expect("a head");
-    let digest = text.find("\"digest\": \"").expect("a digest") + "\"digest\": \"".len();
-    fs::write(&head, format!("{}0000{}", &text[..digest], &text[digest + 4..])).expect("written");
+    let text = project.read("two/run.json");
+    let digest = text.find("\"digest\": \"").expect("the head has a digest") + "\"digest\": \"".len();
+    project.write("two/run.json", format!("{}0000{}", &text[..digest], &text[digest + 4..]));
     refused("one two", "ran different texts of the scenario `trivial`");
 }
 
 /// If parts of a distributed sweep are missing, `merge` prints the commands that run only those parts.
 #[test]
 fn missing_parts_are_named_with_the_commands_that_run_them() {
-    let project = Project::new();
+    let project = TempProject::new();
     let run = |more: &str| project.run(&format!("run trivial --seeds 12 -q {more}"));
     let merge = || project.run("merge parts --out merged");
     run("--out whole");
     run("--partition 1/3 --out parts/a");
     run("--partition 2/3 --out parts/b");
-    lose_worker(&project.path("parts/b"));
+    // Make the second part look as if its worker had been killed.
+    let head = project.read("parts/b/run.json");
+    let (begun, _) = head.split_once("\"finished\"").expect("the part was finished");
+    project.write("parts/b/run.json", format!("{begun}\"finished\": null\n}}\n"));
+    project.write("parts/b/writing", "1-1");
 
     let text = merge().expect(254, &["2 parts are missing or not finished: 2/3, 3/3"]);
     let commands = text.lines().filter_map(|line| line.strip_prefix("    ")?.split_once(" run "));
@@ -151,29 +153,19 @@ fn missing_parts_are_named_with_the_commands_that_run_them() {
     merge().expect(0, &[]);
     assert_same_files(&project.path("whole"), &project.path("merged"));
 
-    fs::remove_dir_all(project.path("merged")).expect("it was ours");
-    let runs = project.path("parts/a/runs.jsonl");
-    let text = fs::read_to_string(&runs).expect("it is there");
-    fs::write(&runs, &text[..text.len() - 9]).expect("written");
+    fs::remove_dir_all(project.path("merged")).unwrap();
+    let runs = project.read("parts/a/runs.jsonl");
+    project.write("parts/a/runs.jsonl", &runs[..runs.len() - 9]);
     merge().expect(254, &["`parts/a` is damaged"]);
-    assert!(!project.path("merged").exists(), "nothing is left half done");
-}
-
-/// Makes a finished part of a sweep look as if its worker had been killed.
-fn lose_worker(part: &Path) {
-    let head = part.join("run.json");
-    let text = fs::read_to_string(&head).expect("a head");
-    let (begun, _) = text.split_once("\"finished\"").expect("it was finished");
-    fs::write(head, format!("{begun}\"finished\": null\n}}\n")).expect("written");
-    fs::write(part.join("writing"), "1-1").expect("written");
+    assert!(!project.path("merged").exists(), "no partial result is left");
 }
 
 /// A worker that was presumed dead and replaced cannot write to its successor's results.
 #[test]
 fn a_replaced_worker_writes_nothing_more() {
-    let project = Project::new();
+    let project = TempProject::new();
     let seeds = Some(Seeds::first(6));
-    let partition = Some("1/2".parse().expect("a part"));
+    let partition = Some("1/2".parse().unwrap());
     let options = SweepOptions { seeds, partition, ..SweepOptions::default() };
     let dir = project.path("part");
     let work = |(selection, store): &(Selection, Store)| {
@@ -183,9 +175,9 @@ fn a_replaced_worker_writes_nothing_more() {
     };
     let lost = begin(&dir, &["trivial"], options, "2026-11-20T00:00:00Z", "lost");
     let successor = begin(&dir, &["trivial"], options, "2026-11-20T01:00:00Z", "successor");
-    let refused = work(&lost).expect_err("it was replaced").to_string();
+    let refused = work(&lost).expect_err("the worker was replaced").to_string();
     assert!(refused.contains("another process has begun this run again"), "{refused}");
-    assert_eq!(StoredSweep::open(&dir).expect("it is there").head.finished, None);
+    assert_eq!(StoredSweep::open(&dir).unwrap().head.finished, None);
     work(&successor).unwrap();
     let whole = StoredSweep::open(&dir).and_then(|stored| stored.count_runs());
     assert!(whole.unwrap().missing.is_empty());
@@ -193,9 +185,9 @@ fn a_replaced_worker_writes_nothing_more() {
 
 #[test]
 fn another_format_is_refused_in_a_line() {
-    let project = Project::new();
+    let project = TempProject::new();
     project.write("run.json", r#"{"format":77,"what":"ever"}"#);
-    let refused = StoredSweep::open(project.folder.path()).expect_err("nobody knows it").to_string();
+    let refused = StoredSweep::open(project.folder.path()).expect_err("format 77 is unknown").to_string();
     let first = refused.lines().next().unwrap_or_default();
     assert!(first.ends_with("run.json` has format 77, and this build reads format 1"), "{refused}");
 }
@@ -204,9 +196,9 @@ fn another_format_is_refused_in_a_line() {
 /// requested number.
 #[cfg(unix)]
 #[test]
-fn killed_at_any_moment_it_can_be_read() {
+fn a_killed_sweep_leaves_readable_results() {
     use std::os::unix::process::CommandExt;
-    let project = Project::new();
+    let project = TempProject::new();
     let mut unfinished = 0;
     for moment in 0..20 {
         let out = project.path(&format!("run-{moment}"));
@@ -214,14 +206,14 @@ fn killed_at_any_moment_it_can_be_read() {
         let command = command.arg(&out).stdout(Stdio::null()).stderr(Stdio::null()).process_group(0);
         let mut child = command.spawn().expect("the binary runs");
         let begun = (0..60_000).any(|_| {
-            pause(1);
+            sleep_millis(1);
             out.join("run.json").is_file()
         });
-        assert!(begun, "it begins within a minute");
-        pause(moment * moment * 5);
+        assert!(begun, "the sweep begins within a minute");
+        sleep_millis(moment * moment * 5);
         let kill = format!("kill -9 -{}", child.id());
-        Command::new("sh").args(["-c", &kill]).status().expect("there is a shell");
-        child.wait().expect("it was ours");
+        Command::new("sh").args(["-c", &kill]).status().unwrap();
+        child.wait().unwrap();
         let stored = StoredSweep::open(&out).unwrap();
         let whole = stored.count_runs().unwrap();
         let missing: u64 = whole.missing.iter().map(|row| row.seeds).sum();
@@ -235,14 +227,9 @@ fn killed_at_any_moment_it_can_be_read() {
     assert!(unfinished > 5, "{unfinished} runs were killed before they were done");
 }
 
-fn pause(millis: u64) {
-    #[expect(clippy::disallowed_methods, reason = "another process is waited for")]
-    std::thread::sleep(Duration::from_millis(millis));
-}
-
 #[test]
-fn what_cannot_be_written_is_said_before_anything_is_run() {
-    let project = Project::new();
+fn an_unwritable_folder_is_reported_before_the_sweep() {
+    let project = TempProject::new();
     project.write("file", "");
     for out in ["file", "file/inside"] {
         let text = run_suite(&project, &format!("--out {out}")).expect(254, &[]);
@@ -255,57 +242,57 @@ fn what_cannot_be_written_is_said_before_anything_is_run() {
 /// A full disk, simulated by a file size limit, fails the run, and the results are not marked as complete.
 #[cfg(unix)]
 #[test]
-fn a_disk_that_fills_up_ends_the_run_and_nothing_passes_as_whole() {
-    let project = Project::new();
+fn a_full_disk_ends_the_sweep_and_leaves_it_unfinished() {
+    let project = TempProject::new();
     let script =
         format!("trap '' XFSZ; ulimit -f 200; exec '{BINARY}' run trivial --seeds 2000 -q --out full");
-    Ended::of(command_in(&project.folder, "sh", "-c").arg(script))
+    CommandOutput::of(command_in(&project.folder, "sh", "-c").arg(script))
         .expect(254, &["full/runs.jsonl` cannot be written"]);
-    let stored = StoredSweep::open(&project.path("full")).expect("what is there can be read");
+    let stored = StoredSweep::open(&project.path("full")).unwrap();
     assert_eq!(stored.head.finished, None);
-    let whole = stored.count_runs().expect("what is there can be read");
+    let whole = stored.count_runs().unwrap();
     assert!(whole.runs > 0 && !whole.missing.is_empty());
 }
 
 #[test]
-fn a_case_folder_replays_with_nothing_around() {
-    let (project, elsewhere) = (Project::new(), Project::new());
+fn a_case_folder_replays_on_its_own() {
+    let (project, elsewhere) = (TempProject::new(), TempProject::new());
     run_suite(&project, "--out stored");
-    let stored = StoredSweep::open(&project.path("stored")).expect("it was stored");
-    let cases = stored.cases().expect("they can be read");
+    let stored = StoredSweep::open(&project.path("stored")).unwrap();
+    let cases = stored.cases().unwrap();
     assert!(cases.len() > 3, "{}", cases.len());
     for (path, head) in cases {
         let moved = elsewhere.path("sent");
-        fs::rename(path, &moved).expect("one disk");
-        let Ended { code, stdout: text, stderr } = elsewhere.run("replay sent --format json");
+        fs::rename(path, &moved).unwrap();
+        let CommandOutput { code, stdout: text, stderr } = elsewhere.run("replay sent --format json");
         assert!((0..3).contains(&code), "{stderr}");
         let first = text.lines().next().unwrap_or_default();
         assert!(first.contains(&format!("\"digest\":\"{:016x}\"", head.digest)), "{first}");
         assert!(!stderr.contains("note:"), "{stderr}");
-        fs::remove_dir_all(moved).expect("it was ours");
+        fs::remove_dir_all(moved).unwrap();
     }
 }
 
 #[test]
 fn a_project_stores_its_runs_and_prunes_old_ones() {
-    let project = Project::new();
+    let project = TempProject::new();
     let reports = project.path("reports");
     let run = |more: &str| project.run(&format!("run trivial --seeds 2 -q {more}")).expect(0, &[]);
-    assert!(!run("").contains("Stored"), "here is no project");
-    fs::create_dir(&reports).expect("a folder");
+    assert!(!run("").contains("Stored"), "nothing is stored without a `reports` folder");
+    fs::create_dir(&reports).unwrap();
     assert!(!run("--no-store").contains("Stored"));
     for _ in 0..3 {
         assert!(run("").contains("Stored   reports/20"));
     }
     let listed = project.run("list runs").stdout;
     assert_eq!(listed.matches(" · as expected").count(), 3, "{listed}");
-    let newest = fs::read_link(reports.join("latest")).expect("a link");
-    assert!(listed.lines().last().unwrap_or_default().contains(newest.to_str().expect("text")), "{listed}");
-    let stored = || pruning(&reports, 99).expect("it can be read").stays.len();
-    let first = pruning(&reports, 2).expect("it can be read").goes[0].clone();
-    fs::write(first.join("keep"), "").expect("written");
+    let newest = fs::read_link(reports.join("latest")).unwrap();
+    assert!(listed.lines().last().unwrap_or_default().contains(newest.to_str().unwrap()), "{listed}");
+    let stored = || pruning(&reports, 99).unwrap().stays.len();
+    let first = pruning(&reports, 2).unwrap().goes[0].clone();
+    fs::write(first.join("keep"), "").unwrap();
     project.write("reports/gallery/run.json", "{}");
-    fs::write(reports.join("README.md"), "mine").expect("written");
+    project.write("reports/README.md", "mine");
     project.run("prune --keep 1 --dry-run");
     assert_eq!(stored(), 3, "a dry run takes nothing away");
     project.run("prune --keep 1").expect(0, &[]);

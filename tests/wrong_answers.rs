@@ -1,13 +1,12 @@
 //! Tests of situations for which fencepost once gave a wrong answer.
 
 use crate::support::advice::{Advised, THOROUGH};
-use crate::support::{CATALOGUE, parse_scenario, run_plan};
+use crate::support::{CATALOGUE, ROOT, parse_scenario, run_plan};
 use fencepost::advise::{AdviseOptions, Agreement, PlaceSample};
 use fencepost::remedies::remedies;
 use fencepost::{StopFlag, report};
 use fencepost_model::property_name::NO_LOST_UPDATE;
 use fencepost_model::{Hazard, Quantity, Span, ToleratedAmount};
-use fencepost_sim::RunOptions;
 
 /// A leader that keeps working after failing to renew loses an update, even if the outage ends before the
 /// work does.
@@ -21,8 +20,8 @@ fn a_leader_that_cannot_renew_and_goes_on_working_does_damage() {
              [[fault]]\non = {{ event = 'acquired', after = '1s' }}\n\
              partition = {{ who = 'holder', from = 'store', hold = '6s' }}"
         );
-        let run = run_plan(&parse_scenario("cut", &text).plan("lease", 0), RunOptions::default());
-        run.judgement.of(NO_LOST_UPDATE).is_some_and(|verdict| !verdict.violations().is_empty())
+        let run = run_plan(&parse_scenario("cut", &text).plan("lease", 0));
+        run.judgement.of(NO_LOST_UPDATE).is_some_and(|verdict| verdict.is_violated())
     };
     assert!(loses_update(false));
     assert!(!loses_update(true));
@@ -33,8 +32,7 @@ fn remedies_name_the_hazards_that_were_not_tested() {
     let file = "lock = 'redis'\nsettings = { ttl = '10s', persistence = 'aof-always' }\n\
                 [environment]\nholds = { max = '1s' }";
     let Advised { file, result, .. } = Advised::of(file);
-    let found =
-        remedies(&CATALOGUE, &file, &result, THOROUGH, &StopFlag::new(), &mut |_| {}).expect("it runs");
+    let found = remedies(&CATALOGUE, &file, &result, THOROUGH, &StopFlag::new(), &mut |_| {}).unwrap();
     let text = report::remedies::markdown(&found);
     assert!(text.contains("Not tested, because the file gives no figure: a pause"), "{text}");
 }
@@ -45,6 +43,7 @@ fn sampled(lock: &str, rest: &str) -> Advised {
     Advised::with(&format!("lock = {{ preset = {lock} }}\n{rest}"), options, &StopFlag::new())
 }
 
+/// The computed tolerance for a hazard. Panics if the search found harm below it.
 fn limit(advised: &Advised, hazard: Hazard) -> ToleratedAmount {
     let row = advised.row(hazard);
     assert_ne!(row.agreement, Agreement::TooStrong, "{}", report::advice::derivation(&advised.result));
@@ -53,17 +52,16 @@ fn limit(advised: &Advised, hazard: Hazard) -> ToleratedAmount {
 
 /// A library's result in the published survey, in seconds.
 fn surveyed(id: &str, question: &str) -> f64 {
-    let path = format!("{}/../reports/libraries/results/{id}.json", env!("CARGO_MANIFEST_DIR"));
-    let result: serde_json::Value =
-        serde_json::from_slice(&std::fs::read(path).expect("it is published")).expect("it is JSON");
-    let text = result["answers"][question]["text"].as_str().expect("it was asked");
+    let path = format!("{ROOT}/reports/libraries/results/{id}.json");
+    let result: serde_json::Value = serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap();
+    let text = result["answers"][question]["text"].as_str().expect("the survey has this answer");
     text.trim_end_matches(" s").parse().expect("the answer is a time")
 }
 
 /// `advise` is close to what was measured with real libraries, and never more optimistic. The comparison
 /// allows for the survey's rounding to 0.1 s.
 #[test]
-fn advice_is_close_to_what_real_libraries_did_and_never_more_hopeful() {
+fn advice_is_close_to_real_libraries_and_never_more_optimistic() {
     let mut differences = Vec::new();
     for (id, lock, work) in [
         ("redis-py", "'redis-py', timeout = '30s'", "500ms"),
@@ -106,10 +104,8 @@ fn the_lock_delay_of_consul_does_not_protect_long_work() {
     let long = sampled("'consul-lock'", LONG_WORK);
     assert!(long.result.long_work.is_none());
     assert!(limit(&long, Hazard::Pause) < seconds(2));
-    assert!(
-        limit(&sampled("'consul-lock'", "[environment]\nholds = { max = '1s' }"), Hazard::Pause)
-            > seconds(19)
-    );
+    let short = sampled("'consul-lock'", "[environment]\nholds = { max = '1s' }");
+    assert!(limit(&short, Hazard::Pause) > seconds(19));
 }
 
 #[test]

@@ -2,9 +2,9 @@
 //! them crash or hang their process.
 
 use fencepost::lock::{
-    AcquireRequest, Acquired, AnyLock, Env, ErasedLock, Extended, Grant, Lease, Lock, Released, Status,
+    AcquireRequest, Acquired, AnyLock, Env, ErasedLock, Extended, Grant, Lease, Lock, Released,
 };
-use fencepost::model::{Cast, Descriptor, Plan, Slot, Span};
+use fencepost::model::{Cast, Descriptor, Plan, Span};
 use fencepost::sim::{ClientContext, NoProjection, Projection, Server, SimEnv, SimSystem};
 use fencepost_catalogue::EnabledDefects;
 use fencepost_catalogue::redis::{self, RedisLock, RedisSettings};
@@ -12,7 +12,6 @@ use std::future::pending;
 use std::hint::{black_box, spin_loop};
 use std::process::ExitCode;
 use std::rc::Rc;
-use std::sync::Arc;
 
 /// How one acquire in four misbehaves. The others are granted without asking any server.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -55,8 +54,8 @@ struct PlantedLock {
 
 /// Uses more stack with each call, and cannot be compiled to a loop.
 fn deeper(depth: u64) -> u64 {
-    let room = black_box([depth; 64]);
-    if depth == 0 { 0 } else { deeper(depth + 1) + room[depth as usize % 64] }
+    let frame = black_box([depth; 64]);
+    if depth == 0 { 0 } else { deeper(depth + 1) + frame[depth as usize % 64] }
 }
 
 impl Lock for PlantedLock {
@@ -80,7 +79,7 @@ impl Lock for PlantedLock {
                 Planted::Exits => std::process::exit(0),
             }
         }
-        Acquired::Granted(Grant { proof: (), lease: Lease::default(), token: None, slot: Slot(0) })
+        Acquired::Granted(Grant::new((), Lease::default(), None))
     }
 
     async fn extend(&self, _proof: &()) -> Extended {
@@ -89,10 +88,6 @@ impl Lock for PlantedLock {
 
     async fn release(&self, _proof: &()) -> Released {
         Released::Released
-    }
-
-    async fn status(&self, _name: Arc<str>, _proof: Option<&()>) -> Status {
-        Status::Unknown
     }
 }
 

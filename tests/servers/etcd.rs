@@ -3,7 +3,7 @@
 //! The gateway expects keys in base64. The test's keys consist of groups of four letters and digits, so they
 //! need no encoding. Revisions start at 1 in etcd and at 0 in the model.
 
-use crate::lockstep::{Agreed, Both, Sequence, compare};
+use crate::lockstep::{Agreed, Sequence, Servers, compare};
 use crate::sequences::{Choices, sequence_count};
 use fencepost_catalogue::stores::etcd::{
     EtcdAnswer, EtcdCommand, EtcdKey, EtcdKeyspace, EtcdQuery, EtcdTransaction, EtcdView, KeyCondition,
@@ -24,7 +24,7 @@ struct EtcdSequence {
     watch: Option<(KeyDeletion, StoreLink)>,
 }
 
-type Etcd = Both<EtcdKeyspace>;
+type Etcd = Servers<EtcdKeyspace>;
 
 fn request(path: &str, body: &Value) -> Vec<u8> {
     let body = body.to_string();

@@ -22,7 +22,8 @@ use std::sync::mpsc::{Sender, channel};
 const ROUNDS: u64 = 8;
 /// The delay before the first command, which lets the simulated server elect itself leader.
 const START: Span = Span::from_secs(5);
-const PATIENCE: Span = Span::from_secs(10);
+/// The time-out of a request to the simulated server.
+const TIMEOUT: Span = Span::from_secs(10);
 
 /// `Ok` if the real server and the model agree; otherwise a description of the difference.
 pub type Agreed = Result<(), String>;
@@ -41,12 +42,12 @@ pub trait Sequence: 'static {
     fn new(number: u64) -> Self;
     /// A read-only query, used to wait until the simulated server is back after a restart.
     fn probe() -> <Self::Machine as StateMachine>::Query;
-    async fn step(&mut self, both: &mut Both<Self::Machine>, choices: &mut Choices) -> Agreed;
-    async fn compare_state(&mut self, both: &mut Both<Self::Machine>) -> Agreed;
+    async fn step(&mut self, both: &mut Servers<Self::Machine>, choices: &mut Choices) -> Agreed;
+    async fn compare_state(&mut self, both: &mut Servers<Self::Machine>) -> Agreed;
 }
 
 /// A real server, and a client of the simulated server that it is compared with.
-pub struct Both<M> {
+pub struct Servers<M> {
     pub real: RealServer,
     /// A connection to the real server that all sequences may use.
     pub shared: Option<StoreLink>,
@@ -60,13 +61,13 @@ fn answered<T>(reply: Reply<T>) -> Result<T, String> {
     if let Reply::Done(answer) = reply { Ok(answer) } else { Err("the model does not answer".to_owned()) }
 }
 
-impl<M: StateMachine> Both<M> {
+impl<M: StateMachine> Servers<M> {
     pub async fn model_command(&self, command: M::Command) -> Result<M::Answer, String> {
-        answered(self.model.send(Purpose::Acquire, command, self.env.mono() + PATIENCE).await)
+        answered(self.model.send(Purpose::Acquire, command, self.env.mono() + TIMEOUT).await)
     }
 
     pub async fn model_query(&self, query: M::Query) -> Result<M::View, String> {
-        answered(self.model.query(Purpose::Status, query, self.env.mono() + PATIENCE).await)
+        answered(self.model.query(Purpose::Status, query, self.env.mono() + TIMEOUT).await)
     }
 
     /// Checks that the model's watch has fired if and only if the real server's has (`has_fired`).
@@ -107,12 +108,13 @@ pub fn compare<S: Sequence>(count: u64, ppm: u64, kinds: &[&str]) -> Agreed {
         let scenario = fencepost_scenario::parse("lockstep", "lockstep.toml", &text, &catalogue.vocabulary());
         let plan =
             scenario.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false))).plan("model", 0);
-        let server = plan.machines.iter().position(|machine| machine.role == "store").expect("it has one");
+        let server =
+            plan.machines.iter().position(|machine| machine.role == "store").expect("the plan has a server");
         let (result, results) = channel();
         let batch =
             Batch::<S> { numbers, restart_after, server: ProcessId(server as u32), result, of: PhantomData };
         let options = RunOptions { runtime: Runtime::Bare, ..RunOptions::default() };
-        let run = fencepost_sim::run(&plan, catalogue.system(S::LOCK).expect("it ships"), &batch, options);
+        let run = fencepost_sim::run(&plan, catalogue.system(S::LOCK).unwrap(), &batch, options);
         let counts =
             results.try_recv().unwrap_or_else(|_| panic!("{:?}", run.judgement.of("well-behaved")))?;
         counts.into_iter().for_each(|(kind, times)| *seen.entry(kind).or_default() += times);
@@ -124,6 +126,7 @@ pub fn compare<S: Sequence>(count: u64, ppm: u64, kinds: &[&str]) -> Agreed {
         .map_or(Ok(()), |kind| Err(format!("{kind} never came up")))
 }
 
+/// A workload that runs a range of command sequences, and sends the result of the comparison to the test.
 struct Batch<S> {
     numbers: Range<u64>,
     restart_after: u64,
@@ -142,16 +145,20 @@ impl<S: Sequence> Workload<SimEnv> for Batch<S> {
         let (numbers, restart_after) = (self.numbers.clone(), self.restart_after);
         let members = SimMembers::new(env.clone(), [self.server].into());
         Box::pin(async move {
-            let model = LogClient::new(env.clone(), members, PATIENCE, Span::from_millis(5));
-            let mut both =
-                Both { real: RealServer::start(S::SERVER), shared: None, env, model, seen: BTreeMap::new() };
-            let agreed = rounds::<S>(&mut both, numbers, restart_after).await;
-            result.send(agreed.map(|()| both.seen)).expect("the test waits");
+            let model = LogClient::new(env.clone(), members, TIMEOUT, Span::from_millis(5));
+            let real = RealServer::start(S::SERVER);
+            let mut both = Servers { real, shared: None, env, model, seen: BTreeMap::new() };
+            let comparison = rounds::<S>(&mut both, numbers, restart_after).await;
+            result.send(comparison.map(|()| both.seen)).expect("the receiver is alive");
         })
     }
 }
 
-async fn rounds<S: Sequence>(both: &mut Both<S::Machine>, numbers: Range<u64>, restart_after: u64) -> Agreed {
+async fn rounds<S: Sequence>(
+    both: &mut Servers<S::Machine>,
+    numbers: Range<u64>,
+    restart_after: u64,
+) -> Agreed {
     let mut sequences: Vec<_> =
         numbers.map(|number| (number, S::new(number), Choices::new(number))).collect();
     let (mut model_time, mut real_time): (Mono, _) = (both.env.mono() + START, both.real.now());

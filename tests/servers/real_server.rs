@@ -108,7 +108,7 @@ impl RealServer {
 
     fn settle(&mut self) {
         let waits = Host::settle(&mut self.tracer, &mut || {}).expect("the server is traced");
-        assert!(waits, "the server works without end");
+        assert!(waits, "the server never becomes idle");
     }
 
     fn collect(&mut self) {

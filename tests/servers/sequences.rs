@@ -32,6 +32,6 @@ impl Choices {
 
 /// Splits `0..count` into batches of command sequences. Each batch runs on one server.
 pub fn batches(count: u64) -> impl Iterator<Item = std::ops::Range<u64>> {
-    const SIDE_BY_SIDE: u64 = 250;
-    (0..count).step_by(SIDE_BY_SIDE as usize).map(move |first| first..count.min(first + SIDE_BY_SIDE))
+    const BATCH_SIZE: u64 = 250;
+    (0..count).step_by(BATCH_SIZE as usize).map(move |first| first..count.min(first + BATCH_SIZE))
 }

@@ -21,7 +21,7 @@ failover    = { detect = "5s", promote = "2s", lag = "100ms", per-year = 4 }
 holds       = { max = "4s" }
 "#;
 
-/// Injects each fault at every possible point.
+/// Options for `advise` that inject each fault at every possible point.
 pub const THOROUGH: AdviseOptions =
     AdviseOptions { runtime: Runtime::best(), jobs: None, places: PlaceSample::All };
 

@@ -4,7 +4,7 @@
 use std::fmt::Write;
 
 /// Deterministic choices for one generated advice file.
-struct Draw {
+struct Chooser {
     /// The index of the file's combination of options, as a mixed-radix number. Each call of `in_turn`
     /// consumes one digit.
     combination: usize,
@@ -13,16 +13,17 @@ struct Draw {
 
 /// The number of lock categories: one for each Redis preset, one for all consensus-based presets, and one for
 /// the built-in locks.
-const KINDS: usize = ON_REDIS.len() + 2;
+const LOCK_CATEGORIES: usize = REDIS_PRESETS.len() + 2;
 
 /// The number of combinations of lock, replicas, persistence, gate and provider.
-const COMBINATIONS: usize = KINDS * REPLICAS.len() * PERSISTENCE.len() * GATES.len() * PROVIDERS.len();
+const COMBINATIONS: usize =
+    LOCK_CATEGORIES * REPLICAS.len() * PERSISTENCE.len() * GATES.len() * PROVIDERS.len();
 
-impl Draw {
-    fn of(file: u64) -> Draw {
+impl Chooser {
+    fn of(file: u64) -> Chooser {
         // Step through the option combinations with a prime stride, so that even the first few files differ
         // widely.
-        Draw { combination: (file as usize * 1_039) % COMBINATIONS, state: file }
+        Chooser { combination: (file as usize * 1_039) % COMBINATIONS, state: file }
     }
 
     /// Picks an index below `count`. Across all generated files, every combination of these picks occurs
@@ -34,7 +35,7 @@ impl Draw {
     }
 
     fn below(&mut self, bound: usize) -> usize {
-        // SplitMix64.
+        // Advance the SplitMix64 random number generator by one step.
         self.state = self.state.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut mixed = self.state;
         mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -57,9 +58,9 @@ const PROVIDERS: [&str; 3] = ["", "provider = 'none'", "provider = 'once-per-key
 const MEMBERS: [&str; 4] = ["", "members = 1", "members = 3", "members = 5"];
 
 /// A preset, and the choices for each of its relevant options. An empty string keeps the default.
-type Choices = (&'static str, &'static [&'static [&'static str]]);
+type PresetChoices = (&'static str, &'static [&'static [&'static str]]);
 
-const ON_REDIS: &[Choices] = &[
+const REDIS_PRESETS: &[PresetChoices] = &[
     (
         "preset = 'redisson-rlock'",
         &[
@@ -116,7 +117,7 @@ const ON_REDIS: &[Choices] = &[
     ),
 ];
 
-const ON_A_LOG: &[Choices] = &[
+const CONSENSUS_PRESETS: &[PresetChoices] = &[
     (
         "preset = 'etcd-mutex'",
         &[
@@ -160,8 +161,8 @@ const ON_A_LOG: &[Choices] = &[
     ),
 ];
 
-/// Locks of the catalogue with their settings.
-const OWN: &[&str] = &[
+/// Complete `lock` entries for the built-in locks, and for presets whose options are not varied.
+const OTHER_LOCKS: &[&str] = &[
     "lock = { preset = 'shedlock', lockAtMostFor = '30s', replication = 'none' }",
     "lock = { preset = 'spring-jdbc', replication = 'sync' }",
     "lock = { preset = 'pg-advisory-lock', pooler = 'none', replication = 'none' }",
@@ -192,16 +193,17 @@ const OWN: &[&str] = &[
 /// Generates the advice file with this number. Some options exclude each other, so the parser may
 /// refuse it.
 pub fn generate_file(number: u64) -> String {
-    let mut draw = Draw::of(number);
-    let nth = draw.in_turn(KINDS);
-    let deployment = [REPLICAS[draw.in_turn(REPLICAS.len())], PERSISTENCE[draw.in_turn(PERSISTENCE.len())]];
-    let gate = GATES[draw.in_turn(GATES.len())];
-    let provider = PROVIDERS[draw.in_turn(PROVIDERS.len())];
-    let on_a_log = &ON_A_LOG[number as usize / KINDS % ON_A_LOG.len()];
-    let mut text = match ON_REDIS.iter().chain([on_a_log]).nth(nth) {
+    let mut chooser = Chooser::of(number);
+    let nth = chooser.in_turn(LOCK_CATEGORIES);
+    let deployment =
+        [REPLICAS[chooser.in_turn(REPLICAS.len())], PERSISTENCE[chooser.in_turn(PERSISTENCE.len())]];
+    let gate = GATES[chooser.in_turn(GATES.len())];
+    let provider = PROVIDERS[chooser.in_turn(PROVIDERS.len())];
+    let consensus_preset = &CONSENSUS_PRESETS[number as usize / LOCK_CATEGORIES % CONSENSUS_PRESETS.len()];
+    let mut text = match REDIS_PRESETS.iter().chain([consensus_preset]).nth(nth) {
         Some((preset, options)) => {
-            let drawn = options.iter().map(|values| draw.one(values)).collect::<Vec<_>>();
-            let is_redis = nth < ON_REDIS.len();
+            let drawn = options.iter().map(|values| chooser.one(values)).collect::<Vec<_>>();
+            let is_redis = nth < REDIS_PRESETS.len();
             let deployment = deployment.into_iter().filter(|_| is_redis);
             let all = drawn.into_iter().chain(deployment).filter(|option| !option.is_empty());
             let lock = all.fold((*preset).to_owned(), |lock, option| format!("{lock}, {option}"));
@@ -209,7 +211,7 @@ pub fn generate_file(number: u64) -> String {
                 if is_redis && gate.contains("token") { "settings = { fencing = true }\n" } else { "" };
             format!("lock = {{ {lock} }}\n{tokens}")
         }
-        None => format!("{}\n", draw.one(OWN)),
+        None => format!("{}\n", chooser.one(OTHER_LOCKS)),
     };
     let _ = writeln!(text, "{gate}\n{provider}");
     let lines: &[&[&str]] = &[
@@ -235,7 +237,7 @@ pub fn generate_file(number: u64) -> String {
         ],
     ];
     for line in lines {
-        let _ = writeln!(text, "{}", draw.one(line));
+        let _ = writeln!(text, "{}", chooser.one(line));
     }
     text
 }

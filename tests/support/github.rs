@@ -1,10 +1,9 @@
 //! Runs a workflow of GitHub Actions on this machine, as far as the workflows of fencepost need it.
 
-use super::succeed;
+use super::{TempProject, succeed};
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Command, Stdio};
-use tempfile::TempDir;
 use yaml_rust2::{Yaml, YamlLoader};
 
 /// Runs all jobs of a workflow in order, each in a fresh copy of the repository, as a runner does.
@@ -13,7 +12,7 @@ use yaml_rust2::{Yaml, YamlLoader};
 pub fn run_workflow(repository: &Path, workflow: &str) -> String {
     let text = fs::read_to_string(repository.join(workflow)).expect("the workflow was written");
     let documents = YamlLoader::load_from_str(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-    let (artifacts, mut output) = (tempfile::tempdir().expect("a folder"), String::new());
+    let (artifacts, mut output) = (tempfile::tempdir().unwrap(), String::new());
     for job in documents[0]["jobs"].as_hash().expect("there are jobs").values() {
         let parts = job["strategy"]["matrix"]["part"].as_vec().cloned().unwrap_or(vec![Yaml::Integer(0)]);
         for part in parts {
@@ -24,39 +23,36 @@ pub fn run_workflow(repository: &Path, workflow: &str) -> String {
     output
 }
 
-/// The machine of one job.
+/// Runs one job of a workflow, in a temporary folder that stands for its machine.
 struct Runner<'a> {
-    machine: TempDir,
+    machine: TempProject,
     artifacts: &'a Path,
+    /// The value of `matrix.part` for this job.
     part: String,
 }
 
 impl Runner<'_> {
     fn new<'a>(repository: &Path, artifacts: &'a Path, part: String) -> Runner<'a> {
-        let runner = Runner { machine: tempfile::tempdir().expect("a folder"), artifacts, part };
-        fs::create_dir_all(runner.place("home")).expect("a folder");
-        fs::create_dir_all(runner.place("work")).expect("a folder");
-        succeed(Command::new("cp").arg("-r").arg(repository).arg(runner.place("work/repository")));
+        let runner = Runner { machine: TempProject::new(), artifacts, part };
+        fs::create_dir_all(runner.machine.path("home")).unwrap();
+        fs::create_dir_all(runner.machine.path("work")).unwrap();
+        succeed(Command::new("cp").arg("-r").arg(repository).arg(runner.machine.path("work/repository")));
         runner
-    }
-
-    fn place(&self, name: &str) -> PathBuf {
-        self.machine.path().join(name)
     }
 
     fn run(&self, job: &Yaml) -> String {
         let mut output = String::new();
         for step in job["steps"].as_vec().expect("a job has steps") {
-            let with = |name: &str| self.filled(step["with"][name].as_str().unwrap_or_default());
+            let with = |name: &str| self.expand(step["with"][name].as_str().unwrap_or_default());
             let action = step["uses"].as_str().unwrap_or_default();
             let (artifacts, name, path) = (self.artifacts.display(), with("name"), with("path"));
             output += &match action.split('@').next().unwrap_or_default() {
-                "" => self.script(&self.filled(step["run"].as_str().expect("a step runs or uses something"))),
+                "" => self.script(&self.expand(step["run"].as_str().expect("a step runs or uses something"))),
                 // Nothing to do: the repository is already copied, and there is no cache.
                 "actions/checkout" | "actions/cache" => String::new(),
                 "actions/upload-artifact" => {
                     // If the path is a single folder, upload only its contents.
-                    let is_folder = self.place("work/repository").join(&path).is_dir();
+                    let is_folder = self.machine.path("work/repository").join(&path).is_dir();
                     let paths = if is_folder { format!("{path}/.") } else { path.replace('\n', " ") };
                     self.script(&format!("mkdir -p {artifacts}/{name}; cp -r {paths} {artifacts}/{name}"))
                 }
@@ -70,20 +66,22 @@ impl Runner<'_> {
     }
 
     /// Substitutes `${{ matrix.part }}`, the only supported expression.
-    fn filled(&self, text: &str) -> String {
+    fn expand(&self, text: &str) -> String {
         let text = text.replace("${{ matrix.part }}", &self.part);
         assert!(!text.contains("${{"), "this runner knows no such expression: {text}");
         text
     }
 
     fn script(&self, script: &str) -> String {
-        let path_file = self.place("path");
+        let path_file = self.machine.path("path");
         let added = fs::read_to_string(&path_file).unwrap_or_default().replace('\n', ":");
         let path = added + &std::env::var("PATH").expect("there is a PATH");
         let mut bash = Command::new("bash");
-        bash.args(["-e", "-c", script]).current_dir(self.place("work/repository")).stdin(Stdio::null());
-        bash.env("PATH", path).env("HOME", self.place("home")).env("GITHUB_PATH", path_file);
-        bash.env("GITHUB_STEP_SUMMARY", self.place("summary")).env("NO_COLOR", "1");
+        bash.args(["-e", "-c", script])
+            .current_dir(self.machine.path("work/repository"))
+            .stdin(Stdio::null());
+        bash.env("PATH", path).env("HOME", self.machine.path("home")).env("GITHUB_PATH", path_file);
+        bash.env("GITHUB_STEP_SUMMARY", self.machine.path("summary")).env("NO_COLOR", "1");
         succeed(bash.env_remove("GITHUB_WORKSPACE").env_remove("FENCEPOST_STORE"))
     }
 }

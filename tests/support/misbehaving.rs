@@ -1,16 +1,9 @@
-//! Locks whose code misbehaves in client `c1`. For other clients every acquire succeeds locally.
+//! A lock whose code misbehaves.
 
-use super::Echo;
-use super::script::machine_of;
-use fencepost_catalogue::trivial;
-use fencepost_lock::{
-    AcquireRequest, Acquired, AnyLock, Env, ErasedLock, Extended, Lock, Released, Reply, Status,
-};
-use fencepost_model::{Cast, Descriptor, Plan, ProcessId, Refusal, Span};
-use fencepost_sim::{ClientContext, MessageLabel, Projection, Server, SimEnv, SimSystem};
+use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Lock, Released, Reply};
+use fencepost_model::{ProcessId, Refusal, Span};
+use fencepost_sim::{MessageLabel, SimEnv};
 use std::future::{pending, poll_fn};
-use std::rc::Rc;
-use std::sync::Arc;
 use std::task::Poll;
 
 /// How an acquire misbehaves.
@@ -24,45 +17,19 @@ pub enum Misbehaviour {
     /// Reads the clock like `SpinsOnClock`, with a value on its stack whose destructor calls the
     /// environment.
     SpinsWithGuard,
-    /// Wakes itself up without using the environment.
+    /// Wakes its own task in an endless loop, without calling the environment.
     WakesItself,
-    /// Sends message after message.
+    /// Sends requests in an endless loop.
     Floods,
     NeverReturns,
     /// Sends a request that makes the server panic.
     BreaksServer,
 }
 
-/// A system whose lock misbehaves in this way.
-pub struct MisbehavingSystem(pub Misbehaviour);
-
-impl SimSystem for MisbehavingSystem {
-    fn descriptor(&self) -> Descriptor {
-        Descriptor { name: "naughty", ..Echo.descriptor() }
-    }
-
-    fn server(&self, plan: &Plan, index: usize) -> Box<dyn Server> {
-        Echo.server(plan, index)
-    }
-
-    fn lock(&self, client: ClientContext) -> Rc<dyn AnyLock> {
-        let machine = client.plan.machines.get(machine_of(&client.env));
-        if machine.is_some_and(|machine| machine.name == "c1") {
-            ErasedLock::boxed(MisbehavingLock { how: self.0, env: client.env, server: client.servers[0] })
-        } else {
-            trivial::none().lock(client)
-        }
-    }
-
-    fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection> {
-        Echo.projection(plan, cast)
-    }
-}
-
-struct MisbehavingLock {
-    how: Misbehaviour,
-    env: SimEnv,
-    server: ProcessId,
+pub struct MisbehavingLock {
+    pub how: Misbehaviour,
+    pub env: SimEnv,
+    pub server: ProcessId,
 }
 
 impl MisbehavingLock {
@@ -78,7 +45,7 @@ impl MisbehavingLock {
     }
 }
 
-/// Spawns a task when it is dropped, as the clean-up of a sound lock does.
+/// Spawns a task when it is dropped, as a correct lock does to clean up after a cancelled acquire.
 struct SpawnOnDrop(SimEnv);
 
 impl Drop for SpawnOnDrop {
@@ -126,9 +93,5 @@ impl Lock for MisbehavingLock {
 
     async fn release(&self, _proof: &()) -> Released {
         Released::NotHeld
-    }
-
-    async fn status(&self, _name: Arc<str>, _proof: Option<&()>) -> Status {
-        Status::Unknown
     }
 }

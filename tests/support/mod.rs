@@ -11,16 +11,16 @@ mod run;
 mod script;
 mod scripted_run;
 mod shipped;
+mod system;
 
-pub use echo::Echo;
 pub use github::run_workflow;
-pub use misbehaving::{MisbehavingSystem, Misbehaviour};
-pub use pair::ServerPair;
-pub use project::{BINARY, Ended, Project, ROOT, command_in, succeed};
+pub use misbehaving::Misbehaviour;
+pub use project::{BINARY, CommandOutput, ROOT, TempProject, command_in, env_number, sleep_millis, succeed};
 pub use run::Run;
-pub use script::ScriptedClient;
+pub use script::{ScriptedClient, acquire_once, wait_and_release};
 pub use scripted_run::ScriptedRun;
 pub use shipped::{
-    CATALOGUE, INDEX, parse_scenario, plan_of_case, quick_scenarios, run_plan, run_plan_in, shipped,
-    shipped_scenarios,
+    CATALOGUE, INDEX, parse_scenario, plan_of_case, quick_plans, quick_scenarios, record_plan, run_plan,
+    run_plan_in, run_plan_with, shipped, shipped_scenarios,
 };
+pub use system::TestSystem;

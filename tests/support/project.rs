@@ -10,18 +10,18 @@ pub const BINARY: &str = env!("CARGO_BIN_EXE_fencepost-under-test");
 pub const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 
 /// The exit code and the output of a process.
-pub struct Ended {
+pub struct CommandOutput {
     pub code: i32,
     pub stdout: String,
     pub stderr: String,
 }
 
-impl Ended {
-    pub fn of(command: &mut Command) -> Ended {
+impl CommandOutput {
+    pub fn of(command: &mut Command) -> CommandOutput {
         let output = command.output().unwrap_or_else(|error| panic!("{command:?} does not start: {error}"));
         let [stdout, stderr] =
             [output.stdout, output.stderr].map(|it| String::from_utf8_lossy(&it).into_owned());
-        Ended { code: output.status.code().expect("nobody killed it"), stdout, stderr }
+        CommandOutput { code: output.status.code().expect("no signal ended the process"), stdout, stderr }
     }
 
     /// Checks the exit code, and that the output contains all these `parts`. Returns the output.
@@ -39,7 +39,7 @@ impl Ended {
 /// Runs a command, which has to succeed, and returns its output.
 #[track_caller]
 pub fn succeed(command: &mut Command) -> String {
-    Ended::of(command).expect(0, &[])
+    CommandOutput::of(command).expect(0, &[])
 }
 
 /// A command whose output does not depend on the test's environment. Spaces separate the `args`.
@@ -53,20 +53,32 @@ pub fn command_in(folder: impl AsRef<Path>, program: &str, args: &str) -> Comman
     command
 }
 
+/// The value of a numeric environment variable; `None` if it is not set.
+pub fn env_number(name: &str) -> Option<u64> {
+    std::env::var(name)
+        .ok()
+        .map(|text| text.parse().unwrap_or_else(|_| panic!("{name} is no number: {text}")))
+}
+
+#[expect(clippy::disallowed_methods, reason = "other processes run in real time")]
+pub fn sleep_millis(millis: u64) {
+    std::thread::sleep(std::time::Duration::from_millis(millis));
+}
+
 /// A user's folder outside the checkout, which is deleted after the test.
-pub struct Project {
+pub struct TempProject {
     pub folder: TempDir,
     binary: &'static str,
 }
 
-impl Project {
-    pub fn new() -> Project {
-        Project { folder: tempfile::tempdir().expect("a temporary folder"), binary: BINARY }
+impl TempProject {
+    pub fn new() -> TempProject {
+        TempProject { folder: tempfile::tempdir().expect("a temporary folder"), binary: BINARY }
     }
 
     /// A project with one scenario file, and the locks of `cli/planted.rs`.
-    pub fn with_planted_locks(file: &str, scenario: &str) -> Project {
-        let project = Project { binary: env!("CARGO_BIN_EXE_fencepost-planted"), ..Project::new() };
+    pub fn with_planted_locks(file: &str, scenario: &str) -> TempProject {
+        let project = TempProject { binary: env!("CARGO_BIN_EXE_fencepost-planted"), ..TempProject::new() };
         project.write(file, scenario);
         project
     }
@@ -75,12 +87,17 @@ impl Project {
         command_in(&self.folder, self.binary, args)
     }
 
-    pub fn run(&self, args: &str) -> Ended {
-        Ended::of(&mut self.command(args))
+    pub fn run(&self, args: &str) -> CommandOutput {
+        CommandOutput::of(&mut self.command(args))
     }
 
     pub fn path(&self, name: &str) -> PathBuf {
         self.folder.path().join(name)
+    }
+
+    /// The number of files and folders at the top of the project.
+    pub fn file_count(&self) -> usize {
+        fs::read_dir(&self.folder).unwrap().count()
     }
 
     /// Writes a file, and creates its folder if necessary.

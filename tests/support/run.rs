@@ -14,8 +14,8 @@ pub struct Run {
 }
 
 impl Run {
-    pub fn new(result: RunResult, said: &[String]) -> Run {
-        let line = |event: &Event| Some((event.at, describe(event, &result.cast, said)?));
+    pub fn new(result: RunResult, logged: &[String]) -> Run {
+        let line = |event: &Event| Some((event.at, describe(event, &result.cast, logged)?));
         let lines = result.history.iter().filter_map(line).collect();
         Run { result, lines }
     }
@@ -27,10 +27,6 @@ impl Run {
         lines.map(|(at, text)| format!("{at} {text}")).collect()
     }
 
-    pub fn all(&self) -> String {
-        self.lines(&[""]).join("\n")
-    }
-
     /// The times of all lines with exactly this text.
     pub fn times_of(&self, text: &str) -> Vec<Instant> {
         self.lines.iter().filter(|(_, line)| line == text).map(|(at, _)| *at).collect()
@@ -38,21 +34,21 @@ impl Run {
 
     /// The time of the first line with exactly this text. Panics if there is none.
     pub fn first_time_of(&self, text: &str) -> Instant {
-        *self.times_of(text).first().unwrap_or_else(|| panic!("`{text}` was never told in\n{}", self.all()))
+        *self.times_of(text).first().unwrap_or_else(|| panic!("no line is `{text}`"))
     }
 
     /// The time of the only line with exactly this text. Panics unless there is exactly one.
     pub fn time_of(&self, text: &str) -> Instant {
         match self.times_of(text)[..] {
             [at] => at,
-            ref times => panic!("`{text}` was told at {times:?} in\n{}", self.all()),
+            ref times => panic!("`{text}` should occur once, but occurs at {times:?}"),
         }
     }
 
     /// The position of the only line with exactly this text.
     pub fn position_of(&self, text: &str) -> usize {
         self.time_of(text);
-        self.lines.iter().position(|(_, line)| line == text).expect("it is there")
+        self.lines.iter().position(|(_, line)| line == text).expect("`time_of` found the line")
     }
 
     /// Applies `of` to every event, and returns the `Some` results with their times.
@@ -79,7 +75,7 @@ impl Run {
     pub fn assert_all_hold(&self) {
         for report in &self.result.judgement.properties {
             let fine = matches!(report.verdict, Verdict::Holds | Verdict::NotOffered);
-            assert!(fine, "{}: {:#?}\n{}", report.property, report.verdict, self.all());
+            assert!(fine, "{}: {:#?}", report.property, report.verdict);
         }
     }
 
@@ -98,7 +94,7 @@ impl Run {
     pub fn misbehaviour(&self) -> Option<(Option<OwnerId>, Finding)> {
         match &self.violations(property_name::WELL_BEHAVED).first()?.evidence {
             Evidence::Misbehaviour { owner, finding } => Some((*owner, finding.clone())),
-            other => panic!("another evidence: {other:?}"),
+            other => panic!("unexpected evidence:  {other:?}"),
         }
     }
 
@@ -112,21 +108,30 @@ impl Run {
 
     /// The times of sending and delivery of each message of this kind.
     pub fn message_times(&self, kind: &str) -> Vec<(Instant, Instant)> {
-        let flight = |event: &Event| match &event.kind {
+        let delivery = |event: &Event| match &event.kind {
             EventKind::Trace(TraceEvent::Delivered { label, sent, .. }) if *label == kind => {
                 Some((*sent, event.at))
             }
             _ => None,
         };
-        self.result.history.iter().filter_map(flight).collect()
+        self.result.history.iter().filter_map(delivery).collect()
+    }
+}
+
+/// Prints the run's history if the test is failing, so that assertions need not include it.
+impl Drop for Run {
+    fn drop(&mut self) {
+        if std::thread::panicking() {
+            println!("{}\n", self.lines(&[""]).join("\n"));
+        }
     }
 }
 
 /// Formats an event as a line of text; `None` if it is not shown.
-fn describe(event: &Event, cast: &Cast, said: &[String]) -> Option<String> {
+fn describe(event: &Event, cast: &Cast, logged: &[String]) -> Option<String> {
     let owner_of = |tag: &OpTag| cast.owner(tag.owner);
     Some(match &event.kind {
-        EventKind::Client(event) => return of_client(event, cast, said),
+        EventKind::Client(event) => return describe_client(event, cast, logged),
         EventKind::Store(StoreEvent::Row { node, key, change, primary, .. }) => {
             let change = match change {
                 RowChange::Attempted => key.to_string(),
@@ -148,14 +153,14 @@ fn describe(event: &Event, cast: &Cast, said: &[String]) -> Option<String> {
             TenureEvent::Waits { tag, .. } => format!("{} waits", owner_of(tag)),
             TenureEvent::WaitsNoMore { tag, .. } => format!("{} waits no more", owner_of(tag)),
         },
-        EventKind::World(event) => of_world(event, cast)?,
+        EventKind::World(event) => describe_world(event, cast)?,
         _ => return None,
     })
 }
 
-fn of_client(event: &ClientEvent, cast: &Cast, said: &[String]) -> Option<String> {
+fn describe_client(event: &ClientEvent, cast: &Cast, logged: &[String]) -> Option<String> {
     Some(match event {
-        ClientEvent::HeldBack { tag } => said[line_of(tag)?].clone(),
+        ClientEvent::HeldBack { tag } => logged[line_of(tag)?].clone(),
         ClientEvent::Invoked { tag, call, .. } => {
             format!("{} calls {}", cast.owner(tag.owner), format!("{call:?}").to_lowercase())
         }
@@ -178,7 +183,7 @@ fn of_client(event: &ClientEvent, cast: &Cast, said: &[String]) -> Option<String
     })
 }
 
-fn of_world(event: &WorldEvent, cast: &Cast) -> Option<String> {
+fn describe_world(event: &WorldEvent, cast: &Cast) -> Option<String> {
     let fault_of = |fault: &FaultId| format!("fault {}", fault.0 + 1);
     Some(match event {
         WorldEvent::Fired { fault, target, .. } => format!("{} at {target}", fault_of(fault)),

@@ -1,6 +1,6 @@
 //! Lets a test write the behaviour of a simulated client as an async closure, called its script.
 
-use fencepost_lock::{Env, Guard, LocalBoxFuture, ObservedEnv, Owner, Released, Reply, Workload};
+use fencepost_lock::{Env, Guard, LocalBoxFuture, ObservedEnv, Owner, Reply, Workload};
 use fencepost_model::{LockId, Mode, OpTag, Plan, ProcessId, Span, WorkloadSpec};
 use fencepost_sim::{DedicatedConnection, MessageLabel, SimEnv};
 use std::collections::BTreeMap;
@@ -26,7 +26,7 @@ const HOUR: u64 = 3_600_000_000_000;
 pub struct ScriptedClient {
     /// The only owner in this client.
     pub owner: Owner<SimEnv>,
-    /// Number of earlier restarts.
+    /// How often this client has been restarted.
     pub life: u32,
     name: String,
     lines: Lines,
@@ -38,14 +38,14 @@ impl ScriptedClient {
     }
 
     /// Logs a line in the run's history, without affecting time or random values.
-    pub fn say(&self, what: impl std::fmt::Display) {
-        say(self.env(), &self.lines, &self.name, what);
+    pub fn log(&self, what: impl std::fmt::Display) {
+        log(self.env(), &self.lines, &self.name, what);
     }
 
-    /// A function that does the same as [`ScriptedClient::say`], for tasks and destructors.
-    pub fn line_writer(&self) -> impl Fn(&str) + 'static {
+    /// A function that does the same as [`ScriptedClient::log`], for tasks and destructors.
+    pub fn logger(&self) -> impl Fn(&str) + 'static {
         let (env, lines, name) = (self.env().clone(), self.lines.clone(), self.name.clone());
-        move |what| say(&env, &lines, &name, what)
+        move |what| log(&env, &lines, &name, what)
     }
 
     /// Sleeps by the client's own clock, which may drift.
@@ -59,9 +59,9 @@ impl ScriptedClient {
         self.env().request(SERVER, ASK, body.to_owned(), deadline)
     }
 
-    /// Sends a request and reports the result.
-    pub async fn ask_and_say(&self, body: &str, patience: &str) {
-        self.say_of(body, self.ask(body, patience).await);
+    /// Sends a request and logs the result.
+    pub async fn ask_and_log(&self, body: &str, patience: &str) {
+        self.log_reply(body, self.ask(body, patience).await);
     }
 
     /// Creates a connection that other requests do not share.
@@ -69,32 +69,37 @@ impl ScriptedClient {
         self.env().dedicated_connection(SERVER)
     }
 
-    /// Sends a request over this connection and reports the result.
-    pub async fn ask_on_connection(&self, line: &DedicatedConnection, body: &str, patience: &str) {
+    /// Sends a request over this connection and logs the result.
+    pub async fn ask_on_connection(&self, connection: &DedicatedConnection, body: &str, patience: &str) {
         let deadline = self.env().mono() + span_of(patience);
-        self.say_of(body, line.request(ASK, body.to_owned(), deadline).await);
+        self.log_reply(body, connection.request(ASK, body.to_owned(), deadline).await);
     }
 
-    fn say_of(&self, body: &str, reply: Reply<String>) {
-        self.say(match reply {
+    fn log_reply(&self, body: &str, reply: Reply<String>) {
+        self.log(match reply {
             Reply::Done(answer) => format!("answered {answer}"),
             Reply::Refused => format!("{body} refused"),
             Reply::Unknown => format!("{body} unknown"),
         });
     }
 
-    /// Asks for the lock and reports the result.
+    /// Asks for the lock and logs the result.
     pub async fn acquire(&self) -> Option<Guard<'_, SimEnv>> {
         match self.owner.acquire(LockId(0), Mode::Exclusive).await {
             Ok(guard) => {
-                self.say("has it");
+                self.log("has it");
                 Some(guard)
             }
             Err(denied) => {
-                self.say(format!("{denied:?}"));
+                self.log(format!("{denied:?}"));
                 None
             }
         }
+    }
+
+    /// Like `acquire`, but panics if the lock is not granted.
+    pub async fn must_acquire(&self) -> Guard<'_, SimEnv> {
+        self.acquire().await.expect("the lock is granted at the first attempt")
     }
 
     /// Asks for the lock until it is granted.
@@ -116,7 +121,7 @@ impl ScriptedClient {
 
     /// Like `try_to_hold`, but panics if the lock is not granted.
     pub async fn must_hold(&self, span: &str) {
-        let guard = self.acquire().await.expect("the first acquire succeeds");
+        let guard = self.must_acquire().await;
         self.sleep(span).await;
         self.release(guard).await;
     }
@@ -128,20 +133,37 @@ impl ScriptedClient {
         self.release(guard).await;
     }
 
-    /// Releases the lock and reports the result.
-    pub async fn release(&self, guard: Guard<'_, SimEnv>) -> Released {
-        let released = guard.release().await;
-        self.say(format!("{released:?}"));
-        released
+    /// Extends the lock and logs the result.
+    pub async fn extend(&self, guard: &mut Guard<'_, SimEnv>) {
+        self.log(format!("{:?}", guard.extend().await));
+    }
+
+    /// Asks who holds the lock and logs the result.
+    pub async fn status(&self) {
+        self.log(format!("{:?}", self.owner.status(LockId(0)).await));
+    }
+
+    /// Releases the lock and logs the result.
+    pub async fn release(&self, guard: Guard<'_, SimEnv>) {
+        self.log(format!("{:?}", guard.release().await));
     }
 }
 
-fn say(env: &SimEnv, lines: &Lines, name: &str, what: impl std::fmt::Display) {
-    let line = {
-        let mut lines = lines.lock().expect("no script panics while it says something");
-        lines.push(format!("{name}: {what}"));
-        lines.len() as u32 - 1
-    };
+/// A script that asks for the lock once, and ends without a release.
+pub async fn acquire_once(me: ScriptedClient) {
+    me.acquire().await;
+}
+
+/// A script that waits for the lock, and releases it at once.
+pub async fn wait_and_release(me: ScriptedClient) {
+    me.release(me.acquire_with_retry().await).await;
+}
+
+fn log(env: &SimEnv, lines: &Lines, name: &str, what: impl std::fmt::Display) {
+    let mut lines = lines.lock().expect("the mutex is not poisoned");
+    let line = lines.len() as u32;
+    lines.push(format!("{name}: {what}"));
+    drop(lines);
     env.report_held_back(OpTag { attempt: LINE, op: line, ..OpTag::default() });
 }
 
@@ -159,6 +181,7 @@ pub fn span_of(text: &str) -> Span {
 pub struct ScriptWorkload {
     machines: Vec<String>,
     scripts: BTreeMap<String, ClientScript>,
+    /// The latest value of [`ScriptedClient::life`] for each client.
     lives: Mutex<BTreeMap<String, u32>>,
     lines: Lines,
 }
@@ -182,12 +205,8 @@ impl Workload<SimEnv> for ScriptWorkload {
 
     fn owner(&self, owner: Owner<SimEnv>) -> LocalBoxFuture<()> {
         let name = self.machines[machine_of(owner.env())].clone();
-        let life = {
-            let mut lives = self.lives.lock().expect("counting lives does not panic");
-            let next = lives.entry(name.clone()).or_default();
-            *next += 1;
-            *next - 1
-        };
+        let mut lives = self.lives.lock().expect("the mutex is not poisoned");
+        let life = *lives.entry(name.clone()).and_modify(|life| *life += 1).or_insert(0);
         match self.scripts.get(&name) {
             Some(script) => script(ScriptedClient { owner, life, name, lines: self.lines.clone() }),
             None => Box::pin(std::future::ready(())),
@@ -195,7 +214,7 @@ impl Workload<SimEnv> for ScriptWorkload {
     }
 }
 
-/// The index of the client's machine, derived from the hours that it has been up.
+/// The index of the client's machine. The simulator starts machine `n` with an uptime of `n + 1` hours.
 pub fn machine_of(env: &SimEnv) -> usize {
     (env.mono().0 / HOUR) as usize - 1
 }

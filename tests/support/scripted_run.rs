@@ -1,10 +1,10 @@
 //! Runs whose clients follow the script of a test.
 
+use super::TestSystem;
 use super::run::Run;
 use super::script::{ClientScript, Lines, ScriptWorkload, ScriptedClient};
-use super::{Echo, MisbehavingSystem, Misbehaviour};
-use fencepost_catalogue::{raft, redis, redis_failover, redlock, trivial};
-use fencepost_model::{Commit, Gate, Plan, property_name};
+use fencepost_catalogue::{redis, trivial};
+use fencepost_model::{Plan, property_name};
 use fencepost_scenario::{Vocabulary, parse};
 use fencepost_sim::{RunOptions, SimSystem, run};
 use std::collections::BTreeMap;
@@ -14,119 +14,61 @@ use std::sync::Arc;
 pub struct ScriptedRun {
     system: Box<dyn SimSystem>,
     seed: u64,
-    length: String,
     clients: u32,
-    network: String,
-    workload: String,
-    budget: String,
-    variant: String,
+    /// The scenario file without its faults, as dotted keys with their values.
+    keys: BTreeMap<String, String>,
     faults: String,
     scripts: BTreeMap<String, ClientScript>,
     options: RunOptions,
 }
 
 impl ScriptedRun {
-    pub fn with(system: impl SimSystem + 'static) -> ScriptedRun {
-        ScriptedRun {
+    /// Uses a lock with these settings, such as `ttl = '2s'`.
+    pub fn with(system: impl SimSystem + 'static, settings: &str) -> ScriptedRun {
+        let lock = system.descriptor().name;
+        let builder = ScriptedRun {
             system: Box::new(system),
             seed: 0,
-            length: "10s".into(),
             clients: 1,
-            network: "latency = '1ms'\n".into(),
-            workload: String::new(),
-            budget: String::new(),
-            variant: String::new(),
+            keys: BTreeMap::new(),
             faults: String::new(),
             scripts: BTreeMap::new(),
             options: RunOptions { record: true, ..RunOptions::default() },
-        }
+        };
+        builder
+            .set("length = '10s'")
+            .set("network.latency = '1ms'")
+            .variant(&format!("lock = '{lock}'"))
+            .variant(&format!("settings = {{ {settings} }}"))
     }
 
     pub fn with_echo() -> ScriptedRun {
-        ScriptedRun::with(Echo)
+        ScriptedRun::with(TestSystem::Echo, "")
     }
 
     pub fn with_redis(settings: &str) -> ScriptedRun {
-        ScriptedRun::with(redis::shipped()).with_settings(settings)
+        ScriptedRun::with(redis::shipped(), settings)
     }
 
-    pub fn with_redlock(settings: &str) -> ScriptedRun {
-        ScriptedRun::with(redlock::shipped()).with_settings(settings)
-    }
-
-    pub fn with_raft(settings: &str) -> ScriptedRun {
-        ScriptedRun::with(raft::shipped()).with_settings(settings)
-    }
-
-    /// Uses the Redis lock on a primary with replicas and failover.
-    pub fn with_failover(settings: &str) -> ScriptedRun {
-        ScriptedRun::with(redis_failover::shipped()).with_settings(settings)
-    }
-
-    pub fn with_misbehaving_lock(how: Misbehaviour) -> ScriptedRun {
-        ScriptedRun::with(MisbehavingSystem(how))
-    }
-
-    /// Replaces the settings of the lock, such as `ttl = '2s'`.
-    pub fn with_settings(self, settings: &str) -> ScriptedRun {
-        ScriptedRun { variant: format!("settings = {{ {settings} }}\n"), ..self }
-    }
-
-    /// Adds a setting to those of the lock.
-    pub fn setting(mut self, setting: &str) -> ScriptedRun {
-        self.variant = self.variant.replace(" }\n", &format!(", {setting} }}\n"));
+    /// Adds or replaces a line of the scenario file, such as `workload.patience = '2s'`.
+    pub fn set(mut self, line: &str) -> ScriptedRun {
+        let (key, value) = line.split_once(" = ").expect("the line has a key and a value");
+        self.keys.insert(key.to_owned(), value.to_owned());
         self
     }
 
-    pub fn gate(mut self, gate: Gate) -> ScriptedRun {
-        self.variant += &format!("gate = '{}'\n", gate.word());
-        self
-    }
-
-    pub fn commit(mut self, commit: Commit) -> ScriptedRun {
-        self.variant += &format!("commit = '{}'\n", commit.word());
-        self
-    }
-
-    /// Adds an outside provider with this check.
-    pub fn provider(mut self, gate: Gate) -> ScriptedRun {
-        self.variant += &format!("provider = '{}'\n", gate.word());
-        self
+    /// Adds or replaces a line of the scenario's only variant, such as `gate = 'token'`.
+    pub fn variant(self, line: &str) -> ScriptedRun {
+        self.set(&format!("variant.it.{line}"))
     }
 
     pub fn seed(self, seed: u64) -> ScriptedRun {
         ScriptedRun { seed, ..self }
     }
 
-    pub fn length(self, length: &str) -> ScriptedRun {
-        ScriptedRun { length: length.into(), ..self }
-    }
-
+    /// Sets the number of clients. Only needed for clients that are not named in [`ScriptedRun::client`].
     pub fn clients(self, clients: u32) -> ScriptedRun {
         ScriptedRun { clients, ..self }
-    }
-
-    /// Sets the latency of every message, as in a scenario file.
-    pub fn latency(mut self, distribution: &str) -> ScriptedRun {
-        self.network = self.network.replace("latency = '1ms'", &format!("latency = {distribution}"));
-        self
-    }
-
-    /// Adds a line to `[network]`.
-    pub fn network(mut self, line: &str) -> ScriptedRun {
-        self.network += &format!("{line}\n");
-        self
-    }
-
-    /// Adds a line to `[workload]`.
-    pub fn workload(mut self, line: &str) -> ScriptedRun {
-        self.workload += &format!("{line}\n");
-        self
-    }
-
-    pub fn budget(mut self, steps: u64) -> ScriptedRun {
-        self.budget = format!("steps = {steps}\n");
-        self
     }
 
     /// Adds a `[[fault]]` with these lines.
@@ -135,12 +77,13 @@ impl ScriptedRun {
         self
     }
 
-    /// Sets the script of one client.
+    /// Sets the script of one client, such as `c2`, and adds clients up to that one.
     pub fn client(
         mut self,
         name: &str,
         script: impl AsyncFn(ScriptedClient) + Send + Sync + 'static,
     ) -> Self {
+        self.clients = self.clients.max(name[1..].parse().expect("a client is called c1, c2, ..."));
         self.scripts.insert(name.to_owned(), boxed(script));
         self
     }
@@ -180,21 +123,13 @@ impl ScriptedRun {
     }
 
     pub fn plan(&self) -> Plan {
-        let descriptor = self.system.descriptor();
+        let keys: String = self.keys.iter().map(|(key, value)| format!("{key} = {value}\n")).collect();
         let text = format!(
-            "title = 'A test'\nlength = '{}'\nprogress-bound = '5s'\n[clients]\ncount = {}\n\
-             [network]\n{}[workload]\n{}[budget]\n{}[variant.it]\nlock = '{}'\n{}{}",
-            self.length,
-            self.clients,
-            self.network,
-            self.workload,
-            self.budget,
-            descriptor.name,
-            self.variant,
-            self.faults,
+            "title = 'A test'\nprogress-bound = '5s'\nclients.count = {}\n{keys}{}",
+            self.clients, self.faults
         );
         let vocabulary = Vocabulary {
-            systems: vec![descriptor, trivial::none().descriptor()],
+            systems: vec![self.system.descriptor(), trivial::none().descriptor()],
             lock_lists: Vec::new(),
             workloads: vec![ScriptWorkload::SPEC],
             presets: Vec::new(),
@@ -212,8 +147,8 @@ impl ScriptedRun {
     /// Runs another plan with the same scripts.
     pub fn run_plan(self, plan: &Plan) -> Run {
         let lines = Lines::default();
-        let players = ScriptWorkload::new(plan, self.scripts, lines.clone());
-        let result = run(plan, &*self.system, &players, self.options);
+        let workload = ScriptWorkload::new(plan, self.scripts, lines.clone());
+        let result = run(plan, &*self.system, &workload, self.options);
         let lines = std::mem::take(&mut *lines.lock().expect("the run is over"));
         Run::new(result, &lines)
     }

@@ -33,12 +33,15 @@ pub fn parse_scenario(id: &str, text: &str) -> Scenario {
 /// The scenarios that are fast enough for tests to loop over. Includes only two from the `comparison` suite,
 /// whose scenarios all use the same locks.
 pub fn quick_scenarios() -> Vec<Scenario> {
-    let speaks = |scenario: &Scenario| {
-        let compares = scenario.path.contains("/comparison/");
-        !compares || ["calm", "everything-goes-wrong"].contains(&scenario.id.as_str())
+    let is_representative = |scenario: &Scenario| {
+        let is_comparison = scenario.path.contains("/comparison/");
+        !is_comparison || ["calm", "everything-goes-wrong"].contains(&scenario.id.as_str())
     };
     let is_cheap = |scenario: &Scenario| scenario.seeds_max.is_none_or(|most| most >= 10);
-    shipped_scenarios().into_iter().filter(|scenario| is_cheap(scenario) && speaks(scenario)).collect()
+    shipped_scenarios()
+        .into_iter()
+        .filter(|scenario| is_cheap(scenario) && is_representative(scenario))
+        .collect()
 }
 
 /// The plan of a case, such as `pause-past-lease/plain@0`.
@@ -48,8 +51,28 @@ pub fn plan_of_case(name: &str) -> Plan {
     shipped(id).plan(variant, seed.parse().expect("a seed is a number"))
 }
 
-/// Runs a plan of a built-in scenario.
-pub fn run_plan(plan: &Plan, options: RunOptions) -> RunResult {
+/// The plans of the first seeds of every variant in [`quick_scenarios`].
+pub fn quick_plans(seeds: u64) -> Vec<Plan> {
+    let mut plans = Vec::new();
+    for scenario in quick_scenarios() {
+        for variant in &scenario.variants {
+            plans.extend((0..seeds).map(|seed| scenario.plan(&variant.name, seed)));
+        }
+    }
+    plans
+}
+
+/// Runs and judges a plan whose lock and workload are built in.
+pub fn run_plan(plan: &Plan) -> RunResult {
+    run_plan_with(plan, RunOptions::default())
+}
+
+/// Like [`run_plan`], and keeps the events of the run.
+pub fn record_plan(plan: &Plan) -> RunResult {
+    run_plan_with(plan, RunOptions { record: true, ..RunOptions::default() })
+}
+
+pub fn run_plan_with(plan: &Plan, options: RunOptions) -> RunResult {
     let system = CATALOGUE.system(&plan.variant.lock).expect("the lock ships");
     let workload = CATALOGUE.workload(&plan.workload.name).expect("the workload ships");
     run(plan, system, workload, options)

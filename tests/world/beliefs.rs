@@ -6,9 +6,9 @@ use fencepost_model::{Instant, property_name};
 /// One client that takes the lock at once and holds it for `span`.
 fn single_holder(settings: &str, span: &'static str) -> ScriptedRun {
     ScriptedRun::with_redis(settings).client("c1", async move |me| {
-        let guard = me.acquire().await.expect("nobody else wants it");
+        let guard = me.must_acquire().await;
         me.sleep(span).await;
-        me.say("done");
+        me.log("done");
         me.release(guard).await;
     })
 }
@@ -31,13 +31,13 @@ fn a_belief_ends_when_the_owner_is_told_of_a_loss() {
     let run = ScriptedRun::with_redis("ttl = '5s', persistence = 'none'")
         .fault("at = '1s'\nrestart = { who = 'store' }")
         .client("c1", async |me| {
-            let mut guard = me.acquire().await.expect("nobody else wants it");
+            let mut guard = me.must_acquire().await;
             me.sleep("2s").await;
-            me.say(format!("{:?}", guard.extend().await));
+            me.extend(&mut guard).await;
             me.release(guard).await;
         })
         .run();
-    assert_eq!(run.time_of("belief 0 ended: Lost"), run.time_of("c1: Err(Told)"));
+    assert_eq!(run.time_of("belief 0 ended: Lost"), run.time_of("c1: Err(Notified)"));
     assert_eq!(run.lines(&["grant 0 gone"]), ["1s grant 0 gone: LostInRestart"]);
 }
 
@@ -55,8 +55,8 @@ fn a_reserve_brings_the_deadline_forward() {
 }
 
 #[test]
-fn a_belief_outlives_the_deadline_of_an_owner_that_does_not_look() {
-    let run = single_holder("ttl = '2s'", "3s").workload("obeys-deadline = false").run();
+fn a_belief_outlasts_an_ignored_deadline() {
+    let run = single_holder("ttl = '2s'", "3s").set("workload.obeys-deadline = false").run();
     assert_eq!(run.time_of("deadline of 0"), DEADLINE_OF_2S);
     assert_eq!(run.lines(&["belief 0 ended"]), ["3s 4ms belief 0 ended: Released"]);
 }
@@ -71,7 +71,7 @@ fn a_belief_ends_with_its_process() {
 fn a_belief_ends_with_its_guard() {
     let run = ScriptedRun::with_redis("ttl = '2s'")
         .client("c1", async |me| {
-            let guard = me.acquire().await.expect("nobody else wants it");
+            let guard = me.must_acquire().await;
             me.sleep("1s").await;
             drop(guard);
             me.sleep("1s").await;
@@ -81,9 +81,9 @@ fn a_belief_ends_with_its_guard() {
 
     let run = ScriptedRun::with_redis("ttl = '2s'")
         .client("c1", async |me| {
-            let _guard = me.acquire().await.expect("nobody else wants it");
+            let _guard = me.must_acquire().await;
             me.sleep("1s").await;
-            panic!("no idea");
+            panic!("planted");
         })
         .run();
     assert_eq!(run.lines(&["belief 0 ended"]), ["1s 4ms belief 0 ended: TaskEnded"]);
@@ -92,7 +92,7 @@ fn a_belief_ends_with_its_guard() {
 
 /// The deadline passes while the process is paused, so the owner learns of it when it resumes.
 #[test]
-fn a_stopped_owner_learns_of_its_deadline_first_thing() {
+fn a_paused_owner_notices_its_deadline_when_it_resumes() {
     let run = single_holder("ttl = '2s'", "2s").fault("at = '1s'\npause = { who = 'c1', hold = '3s' }").run();
     assert_eq!(run.time_of("deadline of 0"), DEADLINE_OF_2S);
     assert_eq!(
@@ -111,15 +111,11 @@ fn a_pause_before_the_deadline_ends_no_belief() {
 /// The clock of a suspended machine stands still, so the owner still has the rest of its lease when
 /// the machine wakes up.
 #[test]
-fn a_suspended_owner_believes_on() {
+fn a_suspension_postpones_the_deadline() {
     let run =
         single_holder("ttl = '2s'", "9s").fault("at = '1s'\nsuspend = { who = 'c1', hold = '3s' }").run();
     assert_eq!(run.time_of("belief 0 ended: DeadlinePassed"), Instant(DEADLINE_OF_2S.0 + 3_000_000_000));
-    assert_eq!(
-        run.lines(&["grant 0 ran out"]),
-        ["2s 3ms grant 0 ran out"],
-        "the promise has run out meanwhile"
-    );
+    assert_eq!(run.lines(&["grant 0 ran out"]), ["2s 3ms grant 0 ran out"]);
 }
 
 #[test]
@@ -132,7 +128,7 @@ fn a_fast_clock_reaches_its_deadline_early() {
 
 /// A 2 s grant is timed by the store's hardware clock: drift affects it, but wall-clock steps do not.
 #[test]
-fn a_promise_runs_out_by_the_stores_oscillator() {
+fn a_grant_expires_by_the_hardware_clock_of_the_store() {
     let ran_out =
         |fault: &str| single_holder("ttl = '2s'", "9s").fault(fault).run().time_of("grant 0 ran out");
     assert_eq!(ran_out("at = '0s'\ndrift = { who = 'c1', ppm = '500000ppm' }"), Instant(2_003_000_000));
@@ -148,14 +144,14 @@ fn a_promise_runs_out_by_the_stores_oscillator() {
 }
 
 #[test]
-fn a_promise_ends_once() {
+fn a_released_or_extended_grant_does_not_expire_at_its_old_time() {
     let run = single_holder("ttl = '2s'", "1s").run();
     assert_eq!(run.times_of("grant 0 ran out"), []);
     let run = ScriptedRun::with_redis("ttl = '2s'")
         .client("c1", async |me| {
-            let mut guard = me.acquire().await.expect("nobody else wants it");
+            let mut guard = me.must_acquire().await;
             me.sleep("1s").await;
-            me.say(format!("{:?}", guard.extend().await));
+            me.extend(&mut guard).await;
             me.sleep("1h").await;
         })
         .run();
@@ -167,28 +163,29 @@ fn a_promise_ends_once() {
 
 /// If the reply to an extension arrives after the owner's deadline, the lock still counts as lost.
 #[test]
-fn a_late_extension_reopens_nothing() {
+fn a_late_extension_does_not_restore_the_belief() {
     let run = ScriptedRun::with_redis("ttl = '2s'")
         .fault("message = { kind = 'extend-reply', delay = '400ms' }")
         .client("c1", async |me| {
-            let mut guard = me.acquire().await.expect("nobody else wants it");
+            let mut guard = me.must_acquire().await;
             me.sleep("1s 700ms").await;
-            me.say(format!("{:?}", guard.extend().await));
+            me.extend(&mut guard).await;
             me.release(guard).await;
         })
         .run();
-    assert!(run.has_line("grant 0 extended"), "{}", run.all());
+    assert!(run.has_line("grant 0 extended"));
     assert_eq!(run.lines(&["c1: Err"]), ["2s 106ms c1: Err(DeadlinePassed)"]);
     assert_eq!(run.lines(&["belief 0"])[1..], ["1s 998ms belief 0 ended: DeadlinePassed"]);
 }
 
 #[test]
-fn nobody_notices_the_observer() {
-    let play = || single_holder("ttl = '2s'", "3s").fault("at = '1s'\npause = { who = 'c1', hold = '3s' }");
-    let (watched, unwatched) = (play().run(), play().unobserved().run());
+fn observing_does_not_change_a_run() {
+    let builder =
+        || single_holder("ttl = '2s'", "3s").fault("at = '1s'\npause = { who = 'c1', hold = '3s' }");
+    let (watched, unwatched) = (builder().run(), builder().unobserved().run());
     assert_eq!(watched.result.digest, unwatched.result.digest);
     assert!(unwatched.result.history.is_empty());
-    assert_ne!(watched.result.digest, single_holder("ttl = '2s'", "3s").run().result.digest, "another run");
+    assert_ne!(watched.result.digest, single_holder("ttl = '2s'", "3s").run().result.digest);
 }
 
 /// An owner that is paused just before checking its deadline believes that it holds the lock until it
@@ -198,7 +195,6 @@ fn a_belief_does_not_end_during_a_pause() {
     let mut overlaps = 0;
     for nth in 1.. {
         let run = ScriptedRun::with_redis("ttl = '1s'")
-            .clients(2)
             .fault(&format!(
                 "at-point = {{ kind = 'clock-read', who = 'c1', nth = {nth} }}\n\
                  pause = {{ who = 'c1', hold = '3s' }}"
@@ -212,7 +208,7 @@ fn a_belief_does_not_end_during_a_pause() {
         let Some(stops) = run.times_of("c1 stops").first().copied() else { break };
         let resumes = run.time_of("c1 goes on");
         let ended = run.times_of("belief 0 ended: TaskEnded");
-        assert!(ended.iter().all(|at| *at <= stops || *at >= resumes), "read {nth}:\n{}", run.all());
+        assert!(ended.iter().all(|at| *at <= stops || *at >= resumes), "read {nth}");
         overlaps += run.violations(property_name::EXCLUSIVE_BELIEF).len();
     }
     assert!(overlaps > 0, "no pause came between the grant and the end of the work");

@@ -1,19 +1,20 @@
 //! Tests clocks and timers that drift, are set, or stand still. Times are exact to the nanosecond.
 
-use crate::support::{Run, ScriptedClient, ScriptedRun};
+use crate::support::{Run, ScriptedRun};
 use fencepost_lock::Env;
 use fencepost_model::{Event, EventKind, Instant, Span, WorldEvent};
 use fencepost_sim::EPOCH;
+use std::collections::BTreeSet;
 
 /// One client that sleeps once, and then reports how far its clocks have advanced.
 fn sleeper(span: &'static str) -> ScriptedRun {
     ScriptedRun::with_echo().client("c1", async move |me| {
         let (mono, wall) = (me.env().mono(), me.env().wall());
         me.sleep(span).await;
-        me.say("awake");
-        me.say(format!("mono +{}", me.env().mono().since(mono)));
+        me.log("awake");
+        me.log(format!("mono +{}", me.env().mono().since(mono)));
         let wall = me.env().wall().0 - wall.0;
-        me.say(format!("wall {}{}", if wall < 0 { "-" } else { "+" }, Span(wall.unsigned_abs())));
+        me.log(format!("wall {}{}", if wall < 0 { "-" } else { "+" }, Span(wall.unsigned_abs())));
     })
 }
 
@@ -29,9 +30,9 @@ fn a_sleep_takes_local_time() {
         .client("c1", async |me| {
             // Wait briefly first, because the drift at time 0 starts only after this code has run.
             me.sleep("1001us").await;
-            me.say("lies down");
+            me.log("lies down");
             me.sleep("1s").await;
-            me.say("awake");
+            me.log("awake");
         })
         .run();
     assert_eq!(run.time_of("c1: lies down"), Instant(1_000_000));
@@ -40,23 +41,19 @@ fn a_sleep_takes_local_time() {
 
 /// If the rate changes while a timer is pending, the rest of its time counts at the new rate.
 #[test]
-fn a_change_of_rate_aims_a_pending_timer_again() {
+fn a_change_of_rate_reschedules_a_pending_timer() {
     let fast = sleeper("2s").fault("at = '1s'\ndrift = { who = 'c1', ppm = '500000ppm' }").run();
-    assert_eq!(
-        wake_up_time(&fast),
-        Instant(1_666_666_667),
-        "the second half at one and a half times the speed"
-    );
+    assert_eq!(wake_up_time(&fast), Instant(1_666_666_667), "the second half at 1.5 times the speed");
     let slow = sleeper("2s").fault("at = '1s'\ndrift = { who = 'c1', ppm = '-500000ppm' }").run();
     assert_eq!(wake_up_time(&slow), Instant(3_000_000_000), "the second half at half the speed");
 }
 
 #[test]
-fn a_drift_lasts_as_long_as_it_says() {
+fn a_drift_ends_after_its_duration() {
     let run =
         sleeper("2s").fault("at = '500ms'\ndrift = { who = 'c1', ppm = '-500000ppm', hold = '1s' }").run();
     assert_eq!(wake_up_time(&run), Instant(2_500_000_000));
-    assert!(run.has_line("c1: mono +2s"), "{}", run.all());
+    assert!(run.has_line("c1: mono +2s"));
 }
 
 /// While two drifts overlap, the newer one applies. The clock advances 1 s, 1.5 s, 0.5 s and 1.5 s, or 4.5 s
@@ -82,20 +79,14 @@ fn after_a_drift_the_newest_other_one_counts() {
     assert_eq!(wake_up_time(&run), Instant(5_000_000_000));
 }
 
-#[test]
-fn a_drift_elsewhere_changes_nothing_here() {
-    let run = sleeper("2s").fault("at = '1s'\ndrift = { who = 'store', ppm = '500000ppm' }").run();
-    assert_eq!(wake_up_time(&run), Instant(2_000_000_000));
-}
-
 /// A wall-clock step does not affect timers, which use the monotonic clock.
 #[test]
 fn a_step_of_the_wall_clock_moves_no_timer() {
     for (by, wall) in [("+1h", "c1: wall +1h 1s"), ("-1h", "c1: wall -59m 59s")] {
         let run = sleeper("1s").fault(&format!("at = '500ms'\njump = {{ who = 'c1', by = '{by}' }}")).run();
         assert_eq!(wake_up_time(&run), Instant(1_000_000_000));
-        assert!(run.has_line(wall), "{}", run.all());
-        assert!(run.has_line("c1: mono +1s"), "{}", run.all());
+        assert!(run.has_line(wall));
+        assert!(run.has_line("c1: mono +1s"));
     }
 }
 
@@ -105,9 +96,9 @@ fn a_skew_is_there_before_the_run_begins() {
         let run = ScriptedRun::with_echo()
             .fault(&format!("skew = {{ who = 'c1', by = '{by}' }}"))
             .client("c1", async |me| {
-                me.say(me.env().wall().0 - EPOCH);
+                me.log(me.env().wall().0 - EPOCH);
                 me.sleep("2s").await;
-                me.say(me.env().wall().0 - EPOCH);
+                me.log(me.env().wall().0 - EPOCH);
             })
             .run();
         let steps = |event: &Event| matches!(event.kind, EventKind::World(WorldEvent::Stepped { .. }));
@@ -131,7 +122,7 @@ fn a_suspended_machine_sleeps_the_rest_after_it_wakes() {
 
 /// Clocks keep running while a process is paused, so an overdue timer fires when it resumes.
 #[test]
-fn a_paused_process_wakes_late_and_its_clocks_know() {
+fn clocks_keep_running_during_a_pause() {
     let run = sleeper("2s").fault("at = '500ms'\npause = { who = 'c1', hold = '3s' }").run();
     assert_eq!(
         run.lines(&["c1 stops", "c1 goes on", "c1:"]),
@@ -146,11 +137,14 @@ fn a_paused_process_wakes_late_and_its_clocks_know() {
 }
 
 #[test]
-fn a_pause_that_nobody_notices() {
-    let early = sleeper("2s").fault("at = '500ms'\npause = { who = 'c1', hold = '1s' }").run();
-    assert_eq!(wake_up_time(&early), Instant(2_000_000_000));
-    let elsewhere = sleeper("2s").fault("at = '500ms'\npause = { who = 'store', hold = '3s' }").run();
-    assert_eq!(wake_up_time(&elsewhere), Instant(2_000_000_000));
+fn a_timer_is_unaffected_by_an_earlier_pause_and_by_faults_elsewhere() {
+    for fault in [
+        "at = '500ms'\npause = { who = 'c1', hold = '1s' }",
+        "at = '500ms'\npause = { who = 'store', hold = '3s' }",
+        "at = '1s'\ndrift = { who = 'store', ppm = '500000ppm' }",
+    ] {
+        assert_eq!(wake_up_time(&sleeper("2s").fault(fault).run()), Instant(2_000_000_000), "{fault}");
+    }
 }
 
 #[test]
@@ -158,9 +152,9 @@ fn messages_wait_for_a_paused_server() {
     let run = ScriptedRun::with_echo()
         .fault("at = '100ms'\npause = { who = 'store', hold = '1s' }")
         .client("c1", async |me| {
-            me.ask_and_say("one", "5s").await;
+            me.ask_and_log("one", "5s").await;
             me.sleep("196ms").await;
-            me.ask_and_say("two", "5s").await;
+            me.ask_and_log("two", "5s").await;
         })
         .run();
     assert_eq!(run.lines(&["c1:"]), ["4ms c1: answered one", "1s 101ms c1: answered two"]);
@@ -170,61 +164,54 @@ fn messages_wait_for_a_paused_server() {
 /// real runtimes.
 #[test]
 fn an_answer_and_its_time_out_wake_up_in_either_order() {
-    let mut ends: Vec<String> = Vec::new();
+    let mut ends = BTreeSet::new();
     for seed in 0..20 {
         let run = ScriptedRun::with_echo()
             .seed(seed)
             .fault("at = '10ms'\npause = { who = 'c1', hold = '1s' }")
-            .client("c1", async |me| me.ask_and_say("late 50ms", "100ms").await)
+            .client("c1", async |me| me.ask_and_log("late 50ms", "100ms").await)
             .run();
         ends.extend(run.lines(&["c1:"]));
     }
-    ends.sort_unstable();
-    ends.dedup();
-    assert_eq!(ends, ["1s 10ms c1: answered late 50ms", "1s 10ms c1: late 50ms unknown"]);
+    assert_eq!(Vec::from_iter(ends), ["1s 10ms c1: answered late 50ms", "1s 10ms c1: late 50ms unknown"]);
 }
 
 /// When a paused server resumes, it may handle an overdue timer and a pending message in either order.
 #[test]
 fn a_servers_timer_and_a_message_wake_up_in_either_order() {
-    let mut orders: Vec<Vec<String>> = Vec::new();
+    let mut orders = BTreeSet::new();
     for seed in 0..20 {
         let run = ScriptedRun::with_echo()
-            .clients(2)
             .seed(seed)
             .fault("at = '10ms'\npause = { who = 'store', hold = '1s' }")
-            .client("c1", async |me| me.ask_and_say("late 50ms", "5s").await)
+            .client("c1", async |me| me.ask_and_log("late 50ms", "5s").await)
             .client("c2", async |me| {
-                me.ask_and_say("one", "5s").await;
+                me.ask_and_log("one", "5s").await;
                 me.sleep("50ms").await;
-                me.ask_and_say("two", "5s").await;
+                me.ask_and_log("two", "5s").await;
             })
             .run();
-        orders.push(run.lines(&["store: answers", "store: heard two"]));
+        orders.insert(run.lines(&["store: answers", "store: heard two"]));
     }
-    orders.sort_unstable();
-    orders.dedup();
-    let at_wake_up =
-        |first: &str, second: &str| vec![format!("1s 10ms {first}"), format!("1s 10ms {second}")];
-    let (timer, message) = ("store: answers late 50ms", "store: heard two");
-    assert_eq!(orders, [at_wake_up(timer, message), at_wake_up(message, timer)]);
+    let (timer, message) = ("1s 10ms store: answers late 50ms", "1s 10ms store: heard two");
+    assert_eq!(Vec::from_iter(orders), [[timer, message], [message, timer]]);
 }
 
 /// If the run's final fault-free period cuts a pause short, the clock shows the pause's actual end, not the
 /// planned one.
 #[test]
-fn a_clock_never_shows_what_the_calm_tail_prevents() {
+fn a_clock_shows_the_actual_end_of_a_shortened_pause() {
     let run = ScriptedRun::with_echo()
-        .length("1s")
+        .set("length = '1s'")
         .fault(
             "at-point = { kind = 'clock-read', who = 'c1', nth = 3 }\npause = { who = 'c1', hold = '30s' }",
         )
-        .client("c1", async |me: ScriptedClient| {
+        .client("c1", async |me| {
             me.sleep("900ms").await;
             let read = me.env().mono();
             me.sleep("1ms").await;
-            me.say(format!("later by {}", me.env().mono().since(read)));
+            me.log(format!("later by {}", me.env().mono().since(read)));
         })
         .run();
-    assert_eq!(run.lines(&["c1: later"])[..], ["1s 1ms c1: later by 1ms"], "{}", run.all());
+    assert_eq!(run.lines(&["c1: later"])[..], ["1s 1ms c1: later by 1ms"]);
 }

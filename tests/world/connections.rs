@@ -11,8 +11,8 @@ const CLIENT_AND_STORE: &[&str] = &["c1:", "store:"];
 fn a_request_is_answered() {
     let run = ScriptedRun::with_echo()
         .client("c1", async |me| {
-            me.ask_and_say("hello", "1s").await;
-            me.ask_and_say("again", "1s").await;
+            me.ask_and_log("hello", "1s").await;
+            me.ask_and_log("again", "1s").await;
         })
         .run();
     assert_eq!(
@@ -28,12 +28,11 @@ fn a_request_is_answered() {
 
 /// Concurrent requests use separate connections, so a slow reply does not delay the others.
 #[test]
-fn requests_at_once_take_connections_of_their_own() {
+fn concurrent_requests_use_separate_connections() {
     let run = ScriptedRun::with_echo()
         .client("c1", async |me| {
-            let asked = fencepost_lock::join_all([me.ask("late 100ms", "1s"), me.ask("at once", "1s")]);
-            asked.await;
-            me.say("both answered");
+            join_all([me.ask("late 100ms", "1s"), me.ask("at once", "1s")]).await;
+            me.log("both answered");
         })
         .run();
     assert_eq!(run.time_of("store: heard at once"), run.time_of("store: heard late 100ms"));
@@ -45,7 +44,7 @@ fn requests_at_once_take_connections_of_their_own() {
 fn a_server_that_is_killed_closes_its_connections() {
     let run = ScriptedRun::with_echo()
         .fault("at = '100ms'\nkill = { who = 'store' }")
-        .client("c1", async |me| me.ask_and_say("quiet", "8s").await)
+        .client("c1", async |me| me.ask_and_log("quiet", "8s").await)
         .run();
     assert_eq!(run.lines(CLIENT_AND_STORE)[..2], ["3ms store: heard quiet", "101ms c1: quiet unknown"]);
 }
@@ -55,7 +54,7 @@ fn a_server_that_is_killed_closes_its_connections() {
 fn a_server_that_is_dead_refuses() {
     let run = ScriptedRun::with_echo()
         .fault("at = '1ms'\nkill = { who = 'store' }")
-        .client_after("100ms", "c1", async |me| me.ask_and_say("hello", "8s").await)
+        .client_after("100ms", "c1", async |me| me.ask_and_log("hello", "8s").await)
         .run();
     assert_eq!(run.lines(&["c1:", "store: heard"]), ["102ms c1: hello refused"]);
 }
@@ -63,11 +62,11 @@ fn a_server_that_is_dead_refuses() {
 /// If a paused server is killed after its kernel has accepted a connection, the client notices without
 /// waiting for its time-out.
 #[test]
-fn a_server_that_is_killed_while_it_stands_still_refuses_whoever_waits_for_it() {
+fn killing_a_paused_server_refuses_waiting_clients() {
     let run = ScriptedRun::with_echo()
         .fault("at = '50ms'\npause = { who = 'store', hold = '8s' }")
         .fault("at = '200ms'\nkill = { who = 'store' }")
-        .client_after("100ms", "c1", async |me| me.ask_and_say("hello", "5s").await)
+        .client_after("100ms", "c1", async |me| me.ask_and_log("hello", "5s").await)
         .run();
     assert_eq!(run.lines(&["c1:", "store: heard"]), ["201ms c1: hello refused"]);
 }
@@ -75,16 +74,16 @@ fn a_server_that_is_killed_while_it_stands_still_refuses_whoever_waits_for_it() 
 /// One client that asks once to open a connection, and again at 99.5 ms.
 fn asks_at_99_5_ms(patience: &'static str) -> ScriptedRun {
     ScriptedRun::with_echo().client("c1", async move |me| {
-        me.ask_and_say("one", "1s").await;
+        me.ask_and_log("one", "1s").await;
         me.sleep("95ms 500us").await;
-        me.ask_and_say("two", patience).await;
+        me.ask_and_log("two", patience).await;
     })
 }
 
 /// A request sent into a partition is retransmitted at doubling intervals, and arrives long after the client
 /// has given up. This is how late writes happen.
 #[test]
-fn a_cut_holds_back_what_is_under_way_and_the_server_gets_it_after_the_heal() {
+fn a_request_arrives_after_the_partition_has_healed() {
     let run = asks_at_99_5_ms("500ms").fault("at = '100ms'\npartition = { who = 'c1', hold = '1s' }").run();
     assert_eq!(
         run.lines(CLIENT_AND_STORE)[2..],
@@ -105,75 +104,49 @@ fn a_server_learns_which_connection_is_gone() {
     assert_eq!(lost, ["51ms store: lost keep short", "501ms store: lost keep long"]);
 }
 
+/// A partition delays only the messages on the links and in the directions that it cuts. `to` and `from` are
+/// relative to its target. A blocked message gets through 1400 ms after it was first sent.
 #[test]
-fn a_cut_only_delays_a_patient_caller() {
-    let run = asks_at_99_5_ms("5s").fault("at = '100ms'\npartition = { who = 'c1', hold = '1s' }").run();
-    assert_eq!(
-        run.lines(CLIENT_AND_STORE)[2..],
-        ["1s 500ms 500us store: heard two", "1s 501ms 500us c1: answered two"]
-    );
-}
-
-/// A one-way partition blocks only one direction. `to` and `from` are relative to its target.
-#[test]
-fn a_one_way_cut_holds_back_one_way_only() {
-    let cut = |who, direction| {
-        let partition =
-            format!("at = '100ms'\npartition = {{ who = '{who}', direction = '{direction}', hold = '1s' }}");
-        asks_at_99_5_ms("5s").fault(&partition).run()
-    };
-    for (who, direction) in [("store", "to"), ("c1", "from")] {
-        let run = cut(who, direction);
-        assert_eq!(
-            run.lines(&["store: heard two"]),
-            ["1s 500ms 500us store: heard two"],
-            "{direction} {who}"
-        );
+fn a_partition_delays_only_the_messages_that_it_blocks() {
+    let request_blocked = ["1s 500ms 500us store: heard two", "1s 501ms 500us c1: answered two"];
+    let reply_blocked = ["100ms 500us store: heard two", "1s 501ms 500us c1: answered two"];
+    let unaffected = ["100ms 500us store: heard two", "101ms 500us c1: answered two"];
+    for (partition, expected) in [
+        ("who = 'c1'", request_blocked),
+        ("who = 'c1', from = 'store'", request_blocked),
+        ("who = 'c1', from = 'resource'", unaffected),
+        ("who = 'store', direction = 'to'", request_blocked),
+        ("who = 'c1', direction = 'from'", request_blocked),
+        ("who = 'store', direction = 'from'", reply_blocked),
+        ("who = 'c1', direction = 'to'", reply_blocked),
+    ] {
+        let fault = format!("at = '100ms'\npartition = {{ {partition}, hold = '1s' }}");
+        let run = asks_at_99_5_ms("5s").fault(&fault).run();
+        assert_eq!(run.lines(CLIENT_AND_STORE)[2..], expected, "{partition}");
     }
-    for (who, direction) in [("store", "from"), ("c1", "to")] {
-        let run = cut(who, direction);
-        assert_eq!(run.lines(&["store: heard two"]), ["100ms 500us store: heard two"], "{direction} {who}");
-        // Retransmissions of the blocked reply count from 100.5 ms, when it was first sent.
-        assert_eq!(
-            run.lines(&["c1: answered two"]),
-            ["1s 501ms 500us c1: answered two"],
-            "{direction} {who}"
-        );
-    }
-}
-
-#[test]
-fn a_cut_from_one_machine_is_no_cut_from_another() {
-    let run = |from: &str| {
-        let partition = format!("at = '100ms'\npartition = {{ who = 'c1', from = '{from}', hold = '1s' }}");
-        asks_at_99_5_ms("5s").fault(&partition).run()
-    };
-    assert_eq!(run("resource").lines(&["c1: answered two"]), ["101ms 500us c1: answered two"]);
-    assert_eq!(run("store").lines(&["c1: answered two"]), ["1s 501ms 500us c1: answered two"]);
 }
 
 /// A partition from the `holder` does not begin until somebody holds the lock.
 #[test]
-fn a_cut_from_the_holder_waits_for_a_holder() {
+fn a_partition_from_the_holder_waits_for_a_holder() {
     let run = ScriptedRun::with_echo()
-        .clients(2)
         .fault("at = '100ms'\npartition = { who = 'store', from = 'holder', hold = '1s' }")
         .client_after("500ms", "c1", async |me| {
-            let guard = me.acquire().await.expect("everybody gets it");
-            me.ask_and_say("hello", "400ms").await;
+            let guard = me.must_acquire().await;
+            me.ask_and_log("hello", "400ms").await;
             me.release(guard).await;
         })
-        .client_after("600ms", "c2", async |me| me.ask_and_say("hello", "400ms").await)
+        .client_after("600ms", "c2", async |me| me.ask_and_log("hello", "400ms").await)
         .run();
     assert_eq!(run.lines(&["fault 1 at"]), ["500ms fault 1 at store"]);
-    assert!(run.has_line("c1: hello refused"), "{}", run.all());
-    assert!(run.has_line("c2: answered hello"), "{}", run.all());
+    assert!(run.has_line("c1: hello refused"));
+    assert!(run.has_line("c2: answered hello"));
 }
 
 #[test]
-fn a_cut_that_lasts_longer_than_streams_try_breaks_the_connection() {
+fn a_partition_that_outlasts_all_retransmissions_breaks_the_connection() {
     let run = asks_at_99_5_ms("8s")
-        .network("give-up = '2s'")
+        .set("network.give-up = '2s'")
         .fault("at = '100ms'\npartition = { who = 'c1', hold = '5s' }")
         .run();
     assert_eq!(run.lines(CLIENT_AND_STORE)[2..], ["2s 99ms 500us c1: two unknown"]);
@@ -184,23 +157,23 @@ fn a_cut_that_lasts_longer_than_streams_try_breaks_the_connection() {
 #[test]
 fn a_reset_arrives_after_a_message_that_was_given_up() {
     let run = ScriptedRun::with_echo()
-        .network("give-up = '2s'")
+        .set("network.give-up = '2s'")
         .fault("at = '100ms'\npartition = { who = 'c1', hold = '5s' }")
         .fault("at = '200ms'\nrestart = { who = 'store' }")
         .client("c1", async |me| {
-            me.ask_and_say("one", "1s").await;
+            me.ask_and_log("one", "1s").await;
             me.sleep("5996ms").await;
-            me.ask_and_say("two", "3s").await;
+            me.ask_and_log("two", "3s").await;
         })
         .run();
-    assert_eq!(run.lines(&["c1:"]), ["4ms c1: answered one", "6s 2ms c1: two unknown"], "{}", run.all());
+    assert_eq!(run.lines(&["c1:"]), ["4ms c1: answered one", "6s 2ms c1: two unknown"]);
 }
 
 #[test]
 fn a_caller_that_never_got_through_is_refused() {
     let run = ScriptedRun::with_echo()
         .fault("at = '0s'\npartition = { who = 'c1', hold = '5s' }")
-        .client_after("10ms", "c1", async |me| me.ask_and_say("hello", "300ms").await)
+        .client_after("10ms", "c1", async |me| me.ask_and_log("hello", "300ms").await)
         .run();
     assert_eq!(run.lines(&["c1:"]), ["310ms c1: hello refused"]);
     assert!(!run.has_line("store: heard hello"));
@@ -213,7 +186,7 @@ fn the_answer_to_a_dropped_request_reaches_nobody() {
         .client("c1", async |me| {
             let asked = me.ask("late 50ms", "1s");
             race(asked, me.sleep("20ms")).await;
-            me.ask_and_say("late 40ms", "1s").await;
+            me.ask_and_log("late 40ms", "1s").await;
         })
         .run();
     assert_eq!(
@@ -235,10 +208,10 @@ fn a_restarted_server_resets_old_connections() {
     let run = ScriptedRun::with_echo()
         .fault("at = '100ms'\nrestart = { who = 'store' }")
         .client("c1", async |me| {
-            me.ask_and_say("one", "1s").await;
+            me.ask_and_log("one", "1s").await;
             me.sleep("96ms 500us").await;
-            me.ask_and_say("two", "1s").await;
-            me.ask_and_say("three", "1s").await;
+            me.ask_and_log("two", "1s").await;
+            me.ask_and_log("three", "1s").await;
         })
         .run();
     assert_eq!(
@@ -255,10 +228,10 @@ fn a_restarted_server_resets_old_connections() {
 /// A restarted server is not notified when connections from before the restart close. It could mistake them
 /// for new sessions.
 #[test]
-fn a_new_life_is_not_told_of_the_ends_of_old_connections() {
+fn a_restarted_server_is_not_notified_about_old_connections() {
     let run = ScriptedRun::with_echo()
         .fault("at = '500ms 500us'\nrestart = { who = 'store' }")
-        .client("c1", async |me| me.ask_and_say("quiet", "500ms").await)
+        .client("c1", async |me| me.ask_and_log("quiet", "500ms").await)
         .run();
     assert_eq!(
         run.lines(CLIENT_AND_STORE),
@@ -268,11 +241,11 @@ fn a_new_life_is_not_told_of_the_ends_of_old_connections() {
 
 /// A lost message breaks its connection. The client cannot know whether the request arrived.
 #[test]
-fn a_lost_message_leaves_the_caller_in_the_dark() {
+fn a_lost_message_makes_the_outcome_unknown() {
     let lose = |kind: &str| {
         let run = ScriptedRun::with_echo()
             .fault(&format!("message = {{ kind = '{kind}', lose = true }}"))
-            .client("c1", async |me| me.ask_and_say("hello", "1s").await)
+            .client("c1", async |me| me.ask_and_log("hello", "1s").await)
             .run();
         run.lines(&["c1:", "store: heard"])
     };
@@ -286,7 +259,7 @@ fn a_chosen_message_is_late() {
         .fault("message = { kind = 'status', nth = 2, delay = '50ms' }")
         .client("c1", async |me| {
             for word in ["one", "two", "three"] {
-                me.ask_and_say(word, "1s").await;
+                me.ask_and_log(word, "1s").await;
             }
         })
         .run();
@@ -306,9 +279,9 @@ fn a_delay_slows_the_messages_of_its_target() {
         let run = ScriptedRun::with_echo()
             .fault(&delay)
             .client_after("100ms", "c1", async |me| {
-                me.ask_and_say("slow", "1s").await;
+                me.ask_and_log("slow", "1s").await;
                 me.sleep("2s").await;
-                me.ask_and_say("quick", "1s").await;
+                me.ask_and_log("quick", "1s").await;
             })
             .run();
         run.lines(&["c1:"])
@@ -325,59 +298,55 @@ fn a_connection_keeps_its_order() {
     for seed in 0..40 {
         let run = ScriptedRun::with_echo()
             .seed(seed)
-            .latency("{ min = '1ms', max = '50ms' }")
+            .set("network.latency = { min = '1ms', max = '50ms' }")
             .client("c1", async |me| {
-                me.ask_and_say("one", "1s").await;
-                me.ask_and_say("quiet", "5ms").await;
+                me.ask_and_log("one", "1s").await;
+                me.ask_and_log("quiet", "5ms").await;
             })
             .run();
-        assert!(
-            run.position_of("store: heard quiet") < run.position_of("store: lost c1"),
-            "seed {seed}:\n{}",
-            run.all()
-        );
+        assert!(run.position_of("store: heard quiet") < run.position_of("store: lost c1"), "seed {seed}");
         caught_up += u32::from(run.time_of("store: heard quiet") == run.time_of("store: lost c1"));
     }
-    assert!(caught_up > 0, "in no seed was the second message drawn to be faster than the first");
+    assert!(caught_up > 0, "no seed made the close faster than the request");
 }
 
 /// Messages delayed by a partition arrive in order and exactly once, whether it delays all of them or only
 /// the first.
 #[test]
-fn a_connection_keeps_its_order_after_a_cut() {
+fn a_connection_keeps_its_order_after_a_partition() {
     for (after, hold) in [("3ms", "300ms"), ("7ms", "8ms")] {
         for seed in 0..40 {
             let run = ScriptedRun::with_echo()
                 .seed(seed)
-                .latency("{ min = '1ms', max = '50ms' }")
+                .set("network.latency = { min = '1ms', max = '50ms' }")
                 .fault(&format!(
                     "on = {{ event = 'acquired', after = '{after}' }}\npartition = {{ who = 'c1', hold = '{hold}' }}"
                 ))
                 .client("c1", async |me| {
-                    me.ask_and_say("one", "1s").await;
-                    let guard = me.acquire().await.expect("everybody gets it");
-                    me.ask_and_say("quiet", "5ms").await;
+                    me.ask_and_log("one", "1s").await;
+                    let guard = me.must_acquire().await;
+                    me.ask_and_log("quiet", "5ms").await;
                     me.release(guard).await;
                 })
                 .run();
             let kept = run.position_of("store: heard quiet") < run.position_of("store: lost c1");
-            assert!(kept, "cut for {hold}, seed {seed}:\n{}", run.all());
+            assert!(kept, "cut for {hold}, seed {seed}");
         }
     }
 }
 
 /// The dedicated connection is opened once, and closed when its handle is dropped.
 #[test]
-fn a_line_is_nobody_elses() {
+fn a_dedicated_connection_is_not_shared() {
     let run = ScriptedRun::with_echo()
         .client("c1", async |me| {
-            let line = me.dedicated_connection();
-            me.ask_on_connection(&line, "one", "1s").await;
-            me.ask_and_say("beside", "1s").await;
-            me.ask_on_connection(&line, "two", "1s").await;
-            drop(line);
+            let connection = me.dedicated_connection();
+            me.ask_on_connection(&connection, "one", "1s").await;
+            me.ask_and_log("beside", "1s").await;
+            me.ask_on_connection(&connection, "two", "1s").await;
+            drop(connection);
             me.sleep("10ms").await;
-            me.say("over");
+            me.log("over");
         })
         .run();
     assert_eq!(
@@ -397,15 +366,15 @@ fn a_line_is_nobody_elses() {
 
 /// After a time-out the dedicated connection is closed, and the next request opens a new one.
 #[test]
-fn a_line_is_over_with_a_request_that_runs_out_of_time() {
+fn a_time_out_closes_a_dedicated_connection() {
     let run = ScriptedRun::with_echo()
         .client("c1", async |me| {
-            let line = me.dedicated_connection();
-            me.ask_on_connection(&line, "quiet", "10ms").await;
-            me.ask_on_connection(&line, "again", "1s").await;
+            let connection = me.dedicated_connection();
+            me.ask_on_connection(&connection, "quiet", "10ms").await;
+            me.ask_on_connection(&connection, "again", "1s").await;
         })
         .run();
-    let said = run.lines(CLIENT_AND_STORE);
-    assert_eq!(said[..3], ["3ms store: heard quiet", "10ms c1: quiet unknown", "11ms store: lost c1"]);
-    assert_eq!(said[3..5], ["13ms store: heard again", "14ms c1: answered again"]);
+    let lines = run.lines(CLIENT_AND_STORE);
+    assert_eq!(lines[..3], ["3ms store: heard quiet", "10ms c1: quiet unknown", "11ms store: lost c1"]);
+    assert_eq!(lines[3..5], ["13ms store: heard again", "14ms c1: answered again"]);
 }

@@ -1,8 +1,8 @@
 //! Tests when faults fire, and which processes they hit.
 
-use crate::support::{Run, ScriptedClient, ScriptedRun, quick_scenarios, run_plan};
-use fencepost_model::{EventKind, Instant, Span, TraceEvent, WorldEvent};
-use fencepost_sim::{FaultOutcome, RunOptions};
+use crate::support::{ScriptedClient, ScriptedRun, quick_plans, record_plan};
+use fencepost_model::{EventKind, Fault, Instant, LockId, Mode, Span, Split, Target, TraceEvent, WorldEvent};
+use fencepost_sim::FaultOutcome;
 
 /// A fault that is easy to see and harmless: it sets a wall clock that nobody reads.
 fn harmless_fault(place: &str) -> String {
@@ -13,10 +13,10 @@ fn harmless_fault(place: &str) -> String {
 fn one_holder(ttl: &str) -> ScriptedRun {
     ScriptedRun::with_redis(&format!("ttl = '{ttl}'")).clients(2).client("c1", async |me| {
         for _ in 0..2 {
-            let guard = me.acquire().await.expect("nobody else wants it");
-            let version = guard.read().await.expect("it is in time");
+            let guard = me.must_acquire().await;
+            let version = guard.read().await.expect("the deadline has not passed");
             me.sleep("500ms").await;
-            me.say("writes");
+            me.log("writes");
             let _ = guard.write(version).await;
             me.sleep("500ms").await;
             me.release(guard).await;
@@ -30,12 +30,9 @@ fn a_lease_expires_once() {
     let expires = |nth: u32| {
         let run = ScriptedRun::with_redis("ttl = '500ms'")
             .fault(&harmless_fault(&format!("on = {{ event = 'expired', nth = {nth} }}")))
-            .client("c1", async |me| {
-                let _guard = me.acquire().await.expect("nobody else wants it");
-                me.sleep("5s").await;
-            })
+            .client("c1", async |me| me.must_hold("5s").await)
             .run();
-        assert!(run.has_line("grant 0 ran out") && run.has_line("grant 0 gone: Expired"), "{}", run.all());
+        assert!(run.has_line("grant 0 ran out") && run.has_line("grant 0 gone: Expired"));
         run.fired_at(0).is_some()
     };
     assert!(expires(1));
@@ -53,8 +50,7 @@ fn a_fault_follows_its_trigger() {
         let ttl = if event == "expired" { "800ms" } else { "5s" };
         let place = format!("on = {{ event = '{event}', after = '7ms' }}");
         let run = one_holder(ttl).fault(&harmless_fault(&place)).run();
-        let happened = *run.times_of(line).first().unwrap_or_else(|| panic!("no `{line}` in\n{}", run.all()));
-        assert_eq!(run.fired_at(0), Some(happened + Span::from_millis(7)), "{event}");
+        assert_eq!(run.fired_at(0), Some(run.first_time_of(line) + Span::from_millis(7)), "{event}");
     }
     for (event, kind) in [("acquire-sent", "acquire"), ("write-sent", "write")] {
         let place = format!("on = {{ event = '{event}', after = '7ms' }}");
@@ -70,7 +66,7 @@ fn a_fault_fires_at_the_instant_of_its_trigger() {
     let run =
         one_holder("5s").fault("on = { event = 'acquired' }\npause = { who = 'c1', hold = '500ms' }").run();
     assert_eq!(run.times_of("c1.1 acquire: granted")[0], run.time_of("c1 stops"));
-    assert!(run.position_of("c1 stops") > run.position_of("belief 0 of c1.1"), "{}", run.all());
+    assert!(run.position_of("c1 stops") > run.position_of("belief 0 of c1.1"));
     assert_eq!(run.times_of("c1: has it")[0], run.time_of("c1 goes on"));
 }
 
@@ -100,7 +96,7 @@ fn a_fault_fires_at_the_same_point_of_every_tenure() {
                     _ => {}
                 }
             }
-            let stops = stops.unwrap_or_else(|| panic!("no pause on {event} {nth}:\n{}", run.all()));
+            let stops = stops.unwrap_or_else(|| panic!("no pause on {event} {nth}"));
             assert_eq!([sent[stops - 1], sent[stops]], [before, after], "{event} {nth}");
         }
     }
@@ -111,28 +107,23 @@ fn a_fault_waits_for_the_occurrence_that_it_names() {
     let run = one_holder("5s").fault(&harmless_fault("on = { event = 'acquired', nth = 2 }")).run();
     assert_eq!(run.fired_at(0), Some(run.times_of("c1: has it")[1]));
     let run = one_holder("5s").fault(&harmless_fault("on = { event = 'acquired', nth = 9 }")).run();
-    assert_eq!(run.result.fates, [FaultOutcome::NotFired], "nine times it never was");
+    assert_eq!(run.result.fates, [FaultOutcome::NotFired], "the lock is acquired fewer than nine times");
 }
 
 /// Two clients that hold the lock one after the other, each for longer than its lease.
 fn two_holders() -> ScriptedRun {
-    let holder = |wait: &'static str| {
-        async move |me: ScriptedClient| {
-            me.sleep(wait).await;
-            me.try_to_hold("1500ms").await;
-        }
-    };
-    ScriptedRun::with_redis("ttl = '1s'").clients(2).client("c1", holder("0ms")).client("c2", holder("2s"))
+    let holder = async |me: ScriptedClient| me.try_to_hold("1500ms").await;
+    ScriptedRun::with_redis("ttl = '1s'").client_after("0ms", "c1", holder).client_after("2s", "c2", holder)
 }
 
 /// A fault's trigger can be restricted to one owner's events, including the expiry of its lease.
 #[test]
-fn a_trigger_can_be_one_owners_own() {
+fn a_trigger_can_name_an_owner() {
     for event in ["acquire-sent", "granted", "acquired", "released", "expired"] {
         let fired = |owner: &str| {
             let place = format!("on = {{ event = '{event}', owner = '{owner}' }}");
             let run = two_holders().fault(&harmless_fault(&place)).run();
-            run.fired_at(0).unwrap_or_else(|| panic!("{event} of {owner} did not fire:\n{}", run.all()))
+            run.fired_at(0).unwrap_or_else(|| panic!("{event} of {owner} did not fire"))
         };
         assert!(fired("c1.1") < Instant(2_000_000_000), "{event}");
         assert!(fired("c2.1") >= Instant(2_000_000_000), "{event}");
@@ -154,24 +145,18 @@ fn a_fault_at_the_holder_hits_the_holder_of_the_moment() {
 
 #[test]
 fn the_newest_holder_is_the_holder() {
-    let believer = |wait: &'static str| {
-        async move |me: ScriptedClient| {
-            me.sleep(wait).await;
-            me.must_hold("3s").await;
-        }
-    };
+    let holder = async |me: ScriptedClient| me.must_hold("3s").await;
     let run = ScriptedRun::with_echo()
-        .clients(3)
-        .client("c1", believer("100ms"))
-        .client("c2", believer("300ms"))
-        .client("c3", believer("200ms"))
+        .client_after("100ms", "c1", holder)
+        .client_after("300ms", "c2", holder)
+        .client_after("200ms", "c3", holder)
         .fault("at = '1s'\npause = { who = 'holder', hold = '10ms' }")
         .run();
     assert_eq!(run.lines(&["fault 1 at"]), ["1s fault 1 at c2"]);
 }
 
 #[test]
-fn a_fault_that_found_nobody_is_not_fired() {
+fn a_fault_without_a_target_does_not_fire() {
     let run = ScriptedRun::with_echo().fault("at = '1s'\npause = { who = 'holder', hold = '1s' }").run();
     assert_eq!(run.result.fates, [FaultOutcome::NotFired]);
 }
@@ -179,10 +164,10 @@ fn a_fault_that_found_nobody_is_not_fired() {
 #[test]
 fn no_fault_fires_in_the_calm_tail() {
     for place in ["at = '10s'", "on = { event = 'released', nth = 2, after = '8s' }"] {
-        let run = one_holder("5s").length("10s").fault(&harmless_fault(place)).run();
+        let run = one_holder("5s").set("length = '10s'").fault(&harmless_fault(place)).run();
         assert_eq!(run.result.fates, [FaultOutcome::NotFired], "{place}");
     }
-    let run = one_holder("5s").length("10s").fault(&harmless_fault("at = '9s 999ms'")).run();
+    let run = one_holder("5s").set("length = '10s'").fault(&harmless_fault("at = '9s 999ms'")).run();
     assert_eq!(run.fired_at(0), Some(Instant(9_999_000_000)));
 }
 
@@ -197,7 +182,7 @@ fn faults_of_one_instant_fire_in_the_order_of_the_file() {
 }
 
 #[test]
-fn a_fault_at_the_dead_is_not_fired() {
+fn a_fault_at_a_dead_process_does_not_fire() {
     for what in ["kill = { who = 'c1' }", "pause = { who = 'c1', hold = '1s' }", "restart = { who = 'c1' }"] {
         let run = ScriptedRun::with_echo()
             .fault("at = '1s'\nkill = { who = 'c1' }")
@@ -209,15 +194,13 @@ fn a_fault_at_the_dead_is_not_fired() {
 }
 
 #[test]
-fn a_fault_at_what_is_not_there_is_not_offered() {
+fn a_fault_at_a_missing_role_is_not_offered() {
     let plan_of = |what: &str| {
         let mut plan = ScriptedRun::with_echo().fault(what).plan();
-        let lacking = fencepost_model::Target::Lacking("replica".to_owned());
+        let lacking = Target::Lacking("replica".to_owned());
         match &mut plan.faults[0].what {
-            fencepost_model::Fault::Kill { who, .. } => *who = lacking,
-            fencepost_model::Fault::Partition { split, .. } => {
-                *split = fencepost_model::Split::Between(lacking);
-            }
+            Fault::Kill { who, .. } => *who = lacking,
+            Fault::Partition { split, .. } => *split = Split::Between(lacking),
             other => panic!("{other:?}"),
         }
         plan
@@ -230,31 +213,23 @@ fn a_fault_at_what_is_not_there_is_not_offered() {
 
 /// The result of a run and its history agree on which faults fired, when and where.
 #[test]
-fn fates_and_histories_agree_in_every_shipped_scenario() {
+fn fault_outcomes_match_the_history_in_every_shipped_scenario() {
     let mut fired = 0;
-    for scenario in quick_scenarios() {
-        for variant in &scenario.variants {
-            for seed in 0..3 {
-                let plan = scenario.plan(&variant.name, seed);
-                let result = run_plan(&plan, RunOptions { record: true, ..RunOptions::default() });
-                assert_eq!(result.fates.len(), plan.faults.len(), "{}", plan.case);
-                for (index, fate) in result.fates.iter().enumerate() {
-                    let reported = result.history.iter().find_map(|event| match &event.kind {
-                        EventKind::World(WorldEvent::Fired { fault, target, .. })
-                            if fault.index() == index =>
-                        {
-                            Some(FaultOutcome::Fired { at: event.at, target: target.clone() })
-                        }
-                        _ => None,
-                    });
-                    fired += u32::from(reported.is_some());
-                    let silent = matches!(fate, FaultOutcome::NotFired | FaultOutcome::NotOffered)
-                        .then(|| fate.clone());
-                    assert_eq!(Some(fate.clone()), reported.or(silent), "{} fault {index}", plan.case);
+    for plan in quick_plans(3) {
+        let result = record_plan(&plan);
+        assert_eq!(result.fates.len(), plan.faults.len(), "{}", plan.case);
+        for (index, outcome) in result.fates.iter().enumerate() {
+            let in_history = result.history.iter().find_map(|event| match &event.kind {
+                EventKind::World(WorldEvent::Fired { fault, target, .. }) if fault.index() == index => {
+                    Some(FaultOutcome::Fired { at: event.at, target: target.clone() })
                 }
-                assert!(result.history.is_sorted_by_key(|event| event.at), "{}: time goes back", plan.case);
-            }
+                _ => None,
+            });
+            fired += u32::from(in_history.is_some());
+            let in_result = matches!(outcome, FaultOutcome::Fired { .. }).then_some(outcome);
+            assert_eq!(in_result, in_history.as_ref(), "{} fault {index}", plan.case);
         }
+        assert!(result.history.is_sorted_by_key(|event| event.at), "{}: time goes back", plan.case);
     }
     assert!(fired > 50, "only {fired} faults fired");
 }
@@ -262,25 +237,19 @@ fn fates_and_histories_agree_in_every_shipped_scenario() {
 /// A fault triggered by one lease's expiry is recorded before a slightly later expiry, so events stay in time
 /// order.
 #[test]
-fn a_fault_that_follows_a_silent_end_comes_before_the_next_one() {
-    let holder = |lock: u16, wait: &'static str| {
-        async move |me: ScriptedClient| {
-            me.sleep(wait).await;
-            let granted =
-                me.owner.acquire(fencepost_model::LockId(lock), fencepost_model::Mode::Exclusive).await;
-            let guard = granted.expect("nobody else wants it");
-            me.sleep("5s").await;
-            guard.release().await;
-        }
+fn a_fault_triggered_by_an_expiry_precedes_the_next_expiry() {
+    let hold = async |me: ScriptedClient, lock| {
+        let guard = me.owner.acquire(LockId(lock), Mode::Exclusive).await.expect("the lock is free");
+        me.sleep("5s").await;
+        guard.release().await;
     };
-    let run: Run = ScriptedRun::with_redis("ttl = '950ms'")
-        .clients(2)
-        .workload("locks = ['orders', 'stock']")
-        .client("c1", holder(0, "10ms"))
-        .client("c2", holder(1, "11ms"))
+    let run = ScriptedRun::with_redis("ttl = '950ms'")
+        .set("workload.locks = ['orders', 'stock']")
+        .client_after("10ms", "c1", async move |me| hold(me, 0).await)
+        .client_after("11ms", "c2", async move |me| hold(me, 1).await)
         .fault("on = { event = 'expired' }\npause = { who = 'c1', hold = '1s' }")
         .run();
     assert_eq!(run.time_of("c1 stops"), run.time_of("grant 0 ran out"));
-    assert!(run.position_of("c1 stops") < run.position_of("grant 1 ran out"), "{}", run.all());
-    assert!(run.result.history.is_sorted_by_key(|event| event.at), "{}", run.all());
+    assert!(run.position_of("c1 stops") < run.position_of("grant 1 ran out"));
+    assert!(run.result.history.is_sorted_by_key(|event| event.at));
 }

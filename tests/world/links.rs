@@ -1,7 +1,7 @@
 //! Tests the streams between two servers. Every message takes 1 ms, so a link is open after 1 ms at
 //! the server that accepts it, and after 2 ms at the one that opened it.
 
-use crate::support::{Run, ScriptedRun, ServerPair};
+use crate::support::{Run, ScriptedClient, ScriptedRun, TestSystem};
 use fencepost_lock::Env;
 use fencepost_model::Span;
 
@@ -9,8 +9,8 @@ const SERVERS: &[&str] = &["a: linked", "a: hears", "a: unlinked", "b:"];
 
 /// Builds a run with one client, which sends each command so that it reaches server `a` at the given time in
 /// milliseconds.
-fn send_words(words: &'static [(u64, &'static str)]) -> ScriptedRun {
-    ScriptedRun::with(ServerPair).client("c1", async move |me| {
+fn send_commands(words: &'static [(u64, &'static str)]) -> ScriptedRun {
+    ScriptedRun::with(TestSystem::ServerPair, "").client("c1", async move |me| {
         let begin = me.env().mono();
         for (at, word) in words {
             // Send 3 ms early: opening a connection takes 2 ms, and delivery 1 ms.
@@ -20,10 +20,16 @@ fn send_words(words: &'static [(u64, &'static str)]) -> ScriptedRun {
     })
 }
 
+fn with_random_latency(seed: u64) -> ScriptedRun {
+    ScriptedRun::with(TestSystem::ServerPair, "")
+        .seed(seed)
+        .set("network.latency = { min = '1ms', max = '30ms' }")
+}
+
 /// The basic case: server `a` opens a link to `b`, both are notified, and both can send.
 #[test]
-fn both_ends_are_told_and_both_write() {
-    let run = send_words(&[(10, "open"), (20, "hello"), (30, "echo back")]).run();
+fn both_ends_are_notified_and_can_send() {
+    let run = send_commands(&[(10, "open"), (20, "hello"), (30, "echo back")]).run();
     assert_eq!(
         run.lines(SERVERS),
         [
@@ -37,37 +43,32 @@ fn both_ends_are_told_and_both_write() {
 }
 
 #[test]
-fn who_closes_is_told_nothing_and_the_other_end_is() {
-    let run = send_words(&[(10, "open"), (20, "close"), (30, "lost")]).run();
-    assert_eq!(
-        run.lines(SERVERS),
-        ["11ms b: linked to a", "12ms a: linked to b", "21ms b: unlinked"],
-        "by the opener"
-    );
-    let run = send_words(&[(10, "open"), (20, "shut"), (30, "lost")]).run();
-    assert_eq!(run.lines(SERVERS)[2..], ["21ms b: hears shut", "22ms a: unlinked"], "by the acceptor");
+fn closing_a_link_notifies_only_the_other_end() {
+    let run = send_commands(&[(10, "open"), (20, "close"), (30, "lost")]).run();
+    assert_eq!(run.lines(SERVERS), ["11ms b: linked to a", "12ms a: linked to b", "21ms b: unlinked"]);
+    let run = send_commands(&[(10, "open"), (20, "shut"), (30, "lost")]).run();
+    assert_eq!(run.lines(SERVERS)[2..], ["21ms b: hears shut", "22ms a: unlinked"]);
 }
 
 /// Messages on a link arrive once and in order. Otherwise a replica could apply a deletion before the key is
 /// created.
 #[test]
 fn messages_arrive_in_order_and_once() {
-    const MANY: &[(u64, &str)] =
+    const COMMANDS: &[(u64, &str)] =
         &[(50, "open"), (200, "1"), (201, "2"), (202, "3"), (203, "4"), (204, "5"), (205, "6"), (206, "7")];
     for seed in 0..20 {
-        let play = ScriptedRun::with(ServerPair).seed(seed).latency("{ min = '1ms', max = '30ms' }");
-        let play = play.client("c1", async |me| {
+        let builder = with_random_latency(seed).client("c1", async |me| {
             let begin = me.env().mono();
-            let say = |at: u64, word: &'static str| {
+            let send = |at: u64, word: &'static str| {
                 let (env, asked) = (me.env().clone(), me.ask(word, "1s"));
                 async move {
                     env.sleep_until(begin + Span::from_millis(at)).await;
                     let _ = asked.await;
                 }
             };
-            fencepost_lock::join_all(MANY.iter().map(|(at, word)| say(*at, word))).await;
+            fencepost_lock::join_all(COMMANDS.iter().map(|(at, word)| send(*at, word))).await;
         });
-        let run = play.run();
+        let run = builder.run();
         // Compare with the order in which `a` forwarded the messages, because the client's requests may
         // overtake each other.
         let (written, heard) = (words(&run, "a: writes"), words(&run, "b: hears"));
@@ -82,12 +83,13 @@ fn words(run: &Run, beginning: &str) -> Vec<String> {
     run.lines(&[beginning]).iter().filter_map(word).collect()
 }
 
-const CUT: &str = "at = '100ms'\npartition = { who = 'a', from = 'b', hold = '1s' }";
+const PARTITION: &str = "at = '100ms'\npartition = { who = 'a', from = 'b', hold = '1s' }";
 
 /// Messages sent during a partition arrive in order with the first retransmission after it.
 #[test]
-fn a_cut_holds_messages_back_and_they_arrive_after_it_in_order() {
-    let run = send_words(&[(10, "open"), (150, "one"), (160, "two"), (1_200, "three")]).fault(CUT).run();
+fn messages_arrive_in_order_after_a_partition() {
+    let run =
+        send_commands(&[(10, "open"), (150, "one"), (160, "two"), (1_200, "three")]).fault(PARTITION).run();
     assert_eq!(
         run.lines(SERVERS)[2..],
         // The first message is sent at 150 ms, and retransmitted 200, 600 and 1400 ms later.
@@ -98,9 +100,9 @@ fn a_cut_holds_messages_back_and_they_arrive_after_it_in_order() {
 /// A partition that outlasts all retransmissions breaks the link. Only the sender is notified, and none of
 /// its pending messages arrive.
 #[test]
-fn a_cut_that_lasts_longer_than_streams_try_breaks_the_link() {
-    let run = send_words(&[(10, "open"), (150, "one"), (1_900, "two"), (3_000, "three")])
-        .network("give-up = '2s'")
+fn a_partition_that_outlasts_all_retransmissions_breaks_the_link() {
+    let run = send_commands(&[(10, "open"), (150, "one"), (1_900, "two"), (3_000, "three")])
+        .set("network.give-up = '2s'")
         .fault("at = '100ms'\npartition = { who = 'a', from = 'b', hold = '2500ms' }")
         .run();
     assert_eq!(run.lines(SERVERS)[2..], ["2s 150ms a: unlinked"]);
@@ -108,9 +110,9 @@ fn a_cut_that_lasts_longer_than_streams_try_breaks_the_link() {
 
 /// If one server has timed out a link, its peer finds out through a reset when it next sends.
 #[test]
-fn an_end_that_was_not_told_learns_of_it_when_it_writes() {
-    let run = send_words(&[(10, "open"), (50, "echo back"), (1_000, "lost")])
-        .network("give-up = '2s'")
+fn the_other_end_notices_a_broken_link_when_it_sends() {
+    let run = send_commands(&[(10, "open"), (50, "echo back"), (1_000, "lost")])
+        .set("network.give-up = '2s'")
         // The partition blocks `b`'s reply for so long that `b` gives up on the link.
         .fault("at = '51ms 500us'\npartition = { who = 'a', from = 'b', hold = '2500ms' }")
         .run();
@@ -118,16 +120,14 @@ fn an_end_that_was_not_told_learns_of_it_when_it_writes() {
     // reset.
     assert_eq!(
         run.lines(SERVERS)[2..],
-        ["51ms b: hears echo back", "2s 51ms b: unlinked", "4s 2ms a: unlinked"],
-        "{}",
-        run.all()
+        ["51ms b: hears echo back", "2s 51ms b: unlinked", "4s 2ms a: unlinked"]
     );
 }
 
 #[test]
 fn a_link_that_cannot_be_opened_is_given_up() {
-    let run = send_words(&[(150, "open")])
-        .network("give-up = '2s'")
+    let run = send_commands(&[(150, "open")])
+        .set("network.give-up = '2s'")
         .fault("at = '100ms'\npartition = { who = 'a', from = 'b', hold = '5s' }")
         .run();
     assert_eq!(run.lines(&["a:"])[..1], ["2s 150ms a: unlinked"]);
@@ -136,31 +136,33 @@ fn a_link_that_cannot_be_opened_is_given_up() {
 /// A killed server's links close only after delivering what it had sent, so a primary's last write still
 /// reaches its replicas.
 #[test]
-fn a_kill_is_seen_behind_what_was_sent() {
+fn a_killed_server_closes_its_links_after_its_last_message() {
     let run =
-        send_words(&[(10, "open"), (100, "last")]).fault("at = '100ms 1us'\nkill = { who = 'a' }").run();
+        send_commands(&[(10, "open"), (100, "last")]).fault("at = '100ms 1us'\nkill = { who = 'a' }").run();
     assert_eq!(run.lines(SERVERS)[2..], ["101ms b: hears last", "101ms 1us b: unlinked"]);
-    let run =
-        send_words(&[(10, "open"), (100, "unheard")]).fault("at = '100ms 1us'\nkill = { who = 'b' }").run();
+    let run = send_commands(&[(10, "open"), (100, "unheard")])
+        .fault("at = '100ms 1us'\nkill = { who = 'b' }")
+        .run();
     assert_eq!(run.lines(SERVERS)[2..], ["101ms 1us a: unlinked"]);
 }
 
 #[test]
 fn a_dead_server_refuses_links() {
-    let run = send_words(&[(100, "open")]).fault("at = '50ms'\nkill = { who = 'b' }").run();
+    let run = send_commands(&[(100, "open")]).fault("at = '50ms'\nkill = { who = 'b' }").run();
     assert_eq!(run.lines(SERVERS), ["102ms a: unlinked"]);
 }
 
 /// A power cut does not close links. The peer notices only when it sends, through a reset or a time-out.
 #[test]
-fn a_power_cut_is_silence() {
+fn a_power_cut_closes_no_link() {
     let cut = "at = '100ms'\npower-cut = { who = 'b', restart-after = '1s' }";
-    let silent = send_words(&[(10, "open"), (150, "close")]).fault(cut).run();
+    let silent = send_commands(&[(10, "open"), (150, "close")]).fault(cut).run();
     assert_eq!(silent.lines(SERVERS)[2..], Vec::<String>::new());
-    let writes = send_words(&[(10, "open"), (150, "lost")]).fault(cut).run();
+    let writes = send_commands(&[(10, "open"), (150, "lost")]).fault(cut).run();
     // The message is retransmitted after 1400 ms, and the restarted server answers with a reset.
     assert_eq!(writes.lines(SERVERS)[2..], ["1s 552ms a: unlinked"]);
-    let gives_up = send_words(&[(10, "open"), (150, "lost")]).network("give-up = '500ms'").fault(cut).run();
+    let gives_up =
+        send_commands(&[(10, "open"), (150, "lost")]).set("network.give-up = '500ms'").fault(cut).run();
     assert_eq!(gives_up.lines(SERVERS)[2..], ["650ms a: unlinked"]);
 }
 
@@ -169,8 +171,8 @@ fn a_power_cut_is_silence() {
 #[test]
 fn a_machine_that_lost_power_retransmits_nothing() {
     let run = |death: &str| {
-        send_words(&[(10, "open"), (150, "kept back")])
-            .fault(CUT)
+        send_commands(&[(10, "open"), (150, "kept back")])
+            .fault(PARTITION)
             .fault(&format!("at = '200ms'\n{death}"))
             .run()
     };
@@ -181,8 +183,8 @@ fn a_machine_that_lost_power_retransmits_nothing() {
 }
 
 #[test]
-fn a_stopped_server_hears_everything_when_it_goes_on() {
-    let run = send_words(&[(10, "open"), (150, "one"), (160, "two"), (170, "close")])
+fn a_paused_server_receives_everything_when_it_resumes() {
+    let run = send_commands(&[(10, "open"), (150, "one"), (160, "two"), (170, "close")])
         .fault("at = '100ms'\npause = { who = 'b', hold = '1s' }")
         .run();
     assert_eq!(
@@ -193,9 +195,9 @@ fn a_stopped_server_hears_everything_when_it_goes_on() {
 
 /// If a link times out while a server is paused, the server is notified when it resumes.
 #[test]
-fn a_stopped_server_learns_late_that_its_link_was_given_up() {
-    let run = send_words(&[(10, "open"), (150, "lost")])
-        .network("give-up = '500ms'")
+fn a_paused_server_notices_a_broken_link_when_it_resumes() {
+    let run = send_commands(&[(10, "open"), (150, "lost")])
+        .set("network.give-up = '500ms'")
         .fault("at = '100ms'\npartition = { who = 'a', from = 'b', hold = '5s' }")
         .fault("at = '200ms'\npause = { who = 'a', hold = '2s' }")
         .run();
@@ -205,39 +207,38 @@ fn a_stopped_server_learns_late_that_its_link_was_given_up() {
 #[test]
 fn a_chosen_message_that_is_lost_breaks_the_link_in_its_place() {
     let lose = |kind: &str| format!("message = {{ kind = '{kind}', lose = true }}");
-    let run = send_words(&[(10, "open"), (50, "one"), (60, "two")]).fault(&lose("replicate")).run();
-    assert_eq!(run.lines(SERVERS)[2..], ["51ms b: unlinked", "51ms a: unlinked"], "{}", run.all());
-    let run = send_words(&[(10, "open"), (50, "echo one"), (60, "two")]).fault(&lose("replicate-ack")).run();
+    let run = send_commands(&[(10, "open"), (50, "one"), (60, "two")]).fault(&lose("replicate")).run();
+    assert_eq!(run.lines(SERVERS)[2..], ["51ms b: unlinked", "51ms a: unlinked"]);
+    let run =
+        send_commands(&[(10, "open"), (50, "echo one"), (60, "two")]).fault(&lose("replicate-ack")).run();
     assert_eq!(run.lines(SERVERS)[2..], ["51ms b: hears echo one", "52ms b: unlinked", "52ms a: unlinked"]);
 }
 
 #[test]
 fn slow_links_and_late_messages_keep_their_order() {
     let late = "message = { kind = 'replicate', delay = '500ms' }";
-    let run = send_words(&[(10, "open"), (50, "one"), (60, "two")]).fault(late).run();
+    let run = send_commands(&[(10, "open"), (50, "one"), (60, "two")]).fault(late).run();
     assert_eq!(run.lines(SERVERS)[2..], ["551ms b: hears one", "551ms b: hears two"]);
     let slow = "at = '40ms'\ndelay = { who = 'b', by = '100ms', hold = '5s' }";
-    let run = send_words(&[(10, "open"), (50, "one")]).fault(slow).run();
+    let run = send_commands(&[(10, "open"), (50, "one")]).fault(slow).run();
     assert_eq!(run.lines(SERVERS)[2..], ["151ms b: hears one"]);
 }
 
 /// Extra traffic in one direction does not change the latencies of other messages.
 #[test]
-fn one_direction_moves_no_flight_of_the_other() {
-    let flights = |run: &Run, kind: &str| -> Vec<u64> {
+fn traffic_in_one_direction_changes_no_latency_in_the_other() {
+    let latencies = |run: &Run, kind: &str| -> Vec<u64> {
         run.message_times(kind).iter().map(|(sent, at)| at.since(*sent).0).collect()
     };
-    let patient = |echo: &'static str| {
-        ScriptedRun::with(ServerPair).seed(3).latency("{ min = '1ms', max = '30ms' }").client(
-            "c1",
-            async move |me| {
-                for word in ["open", echo, "last"] {
-                    let _ = me.ask(word, "200ms").await;
-                }
-            },
-        )
+    let run = |echo: &'static str| {
+        let script = async move |me: ScriptedClient| {
+            for word in ["open", echo, "last"] {
+                me.ask(word, "200ms").await;
+            }
+        };
+        with_random_latency(3).client("c1", script).run()
     };
-    let (quiet, echoing) = (patient("quiet").run(), patient("echo").run());
-    assert_eq!(flights(&quiet, "replicate"), flights(&echoing, "replicate"));
-    assert_eq!(flights(&quiet, "status"), flights(&echoing, "status"));
+    let (quiet, echoing) = (run("quiet"), run("echo"));
+    assert_eq!(latencies(&quiet, "replicate"), latencies(&echoing, "replicate"));
+    assert_eq!(latencies(&quiet, "status"), latencies(&echoing, "status"));
 }

@@ -6,32 +6,44 @@ use fencepost_model::{ClientEvent, EventKind, Instant, Span, TraceEvent, propert
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// Reports each start, and then works until something stops it.
-async fn worker(me: ScriptedClient) {
-    me.say(format!("life {}", me.life));
-    loop {
-        me.sleep("1s").await;
-        me.say("works");
-    }
+/// One client that logs each of its starts, and then logs `works` every second.
+fn worker() -> ScriptedRun {
+    ScriptedRun::with_echo().client("c1", async |me| {
+        me.log(format!("life {}", me.life));
+        loop {
+            me.sleep("1s").await;
+            me.log("works");
+        }
+    })
 }
 
 /// Calls a function when it is dropped.
-struct OnDrop<F: FnMut()>(F);
+struct OnDrop(Option<Box<dyn FnOnce()>>);
 
-impl<F: FnMut()> Drop for OnDrop<F> {
+fn on_drop(action: impl FnOnce() + 'static) -> OnDrop {
+    OnDrop(Some(Box::new(action)))
+}
+
+impl Drop for OnDrop {
     fn drop(&mut self) {
-        (self.0)();
+        self.0.take().into_iter().for_each(|action| action());
     }
+}
+
+/// Sends `goodbye` to the server from a new task when the result is dropped.
+fn goodbye_on_drop(me: &ScriptedClient) -> OnDrop {
+    let (env, goodbye) = (me.env().clone(), me.ask("goodbye", "1s"));
+    on_drop(move || {
+        env.spawn(async move {
+            goodbye.await;
+        });
+    })
 }
 
 /// A restarted client runs its script from the start, and no timer of the old process fires.
 #[test]
-fn a_killed_client_starts_a_new_life() {
-    let run = ScriptedRun::with_echo()
-        .length("5s")
-        .fault("at = '1s 500ms'\nkill = { who = 'c1', restart-after = '1s' }")
-        .client("c1", worker)
-        .run();
+fn a_restarted_client_starts_from_the_beginning() {
+    let run = worker().fault("at = '1s 500ms'\nkill = { who = 'c1', restart-after = '1s' }").run();
     assert_eq!(
         run.lines(&["c1:", "c1 "])[..6],
         [
@@ -48,12 +60,10 @@ fn a_killed_client_starts_a_new_life() {
 
 /// A process restart that falls due while the machine is suspended happens when the machine wakes up.
 #[test]
-fn nothing_starts_on_a_machine_that_sleeps() {
-    let run = ScriptedRun::with_echo()
-        .length("5s")
+fn a_restart_waits_for_a_suspended_machine() {
+    let run = worker()
         .fault("at = '1s'\nsuspend = { who = 'c1', hold = '2s' }")
         .fault("at = '1500ms'\nkill = { who = 'c1', restart-after = '200ms' }")
-        .client("c1", worker)
         .run();
     assert_eq!(
         run.lines(&["c1 ", "c1:"])[..8],
@@ -72,70 +82,54 @@ fn nothing_starts_on_a_machine_that_sleeps() {
 
 /// The owner's belief ends with its process, but the store keeps the key until the lease ends.
 #[test]
-fn a_new_life_waits_for_the_lease_of_the_old_one() {
+fn a_restarted_client_waits_for_its_old_lease() {
     let run = ScriptedRun::with_redis("ttl = '3s'")
         .fault("on = { event = 'acquired', after = '100ms' }\nkill = { who = 'c1', restart-after = '100ms' }")
         .client("c1", async |me| me.hold("500ms").await)
         .run();
     assert_eq!(run.lines(&["belief 0"]), ["4ms belief 0 of c1.1", "104ms belief 0 ended: Died"]);
     // The lock was granted at 3 ms for 3 s, so the restarted client cannot get it until after 3.003 s.
-    assert!(run.time_of("belief 1 of c1.1") > Instant(3_003_000_000), "{}", run.all());
-    assert!(run.time_of("belief 1 of c1.1") < Instant(3_200_000_000), "{}", run.all());
-    let lives: Vec<u16> = run.result.history.iter().filter_map(started_in).collect();
-    assert_eq!(lives[..2], [0, 1], "the second belief is the new life's");
+    assert!(run.time_of("belief 1 of c1.1") > Instant(3_003_000_000));
+    assert!(run.time_of("belief 1 of c1.1") < Instant(3_200_000_000));
+    let lives = run.select_events(|kind| match kind {
+        EventKind::Client(ClientEvent::BeliefStarted { tag, .. }) => Some(tag.incarnation),
+        _ => None,
+    });
+    assert_eq!([lives[0].1, lives[1].1], [0, 1], "the second belief starts after the restart");
     assert!(run.has_line("c1: Released"));
     run.assert_all_hold();
 }
 
-/// If the event starts a belief, returns the owner's restart count.
-fn started_in(event: &fencepost_model::Event) -> Option<u16> {
-    match &event.kind {
-        EventKind::Client(ClientEvent::BeliefStarted { tag, .. }) => Some(tag.incarnation),
-        _ => None,
-    }
-}
-
 /// A killed client's destructors send nothing, because a real dead process could not clean up its lock.
 #[test]
-fn the_destructors_of_the_dead_send_nothing() {
+fn destructors_of_a_killed_client_send_nothing() {
     let dropped = Arc::new(AtomicBool::new(false));
     let is_dropped = dropped.clone();
     let run = ScriptedRun::with_echo()
         .fault("at = '1s'\nkill = { who = 'c1' }")
         .client("c1", async move |me| {
             let dropped = dropped.clone();
-            me.ask_and_say("one", "1s").await;
-            let (env, say) = (me.env().clone(), me.line_writer());
-            let goodbye = me.ask("goodbye", "1s");
-            let mut goodbye = Some(goodbye);
-            let _last_words = OnDrop(move || {
+            me.ask_and_log("one", "1s").await;
+            let log = me.logger();
+            let _goodbye = goodbye_on_drop(&me);
+            let _last_words = on_drop(move || {
                 dropped.store(true, Ordering::Relaxed);
-                say("dropped");
-                let goodbye = goodbye.take().expect("dropped once");
-                env.spawn(async move {
-                    goodbye.await;
-                });
+                log("dropped");
             });
             me.sleep("1h").await;
         })
         .run();
     assert!(is_dropped.load(Ordering::Relaxed), "the destructor ran");
-    assert_eq!(run.lines(&["c1:"])[..], ["4ms c1: answered one"], "and what it tells is not heard");
+    assert_eq!(run.lines(&["c1:"])[..], ["4ms c1: answered one"], "the destructor logs nothing");
     assert_eq!(run.lines(&["store:"]), ["3ms store: heard one", "1s 1ms store: lost c1"]);
 }
 
 /// Control: a message sent by a destructor does reach the store if the client is alive.
 #[test]
-fn the_destructors_of_the_living_do() {
+fn destructors_of_a_live_client_send_messages() {
     let run = ScriptedRun::with_echo()
         .client("c1", async |me| {
-            let (env, mut goodbye) = (me.env().clone(), Some(me.ask("goodbye", "1s")));
-            drop(OnDrop(move || {
-                let goodbye = goodbye.take().expect("dropped once");
-                env.spawn(async move {
-                    goodbye.await;
-                });
-            }));
+            drop(goodbye_on_drop(&me));
             me.sleep("100ms").await;
         })
         .run();
@@ -143,10 +137,10 @@ fn the_destructors_of_the_living_do() {
 }
 
 #[test]
-fn what_the_dead_had_sent_arrives() {
+fn messages_sent_before_a_kill_arrive() {
     let run = ScriptedRun::with_echo()
         .fault("at = '2ms 500us'\nkill = { who = 'c1' }")
-        .client("c1", async |me| me.ask_and_say("last", "1s").await)
+        .client("c1", async |me| me.ask_and_log("last", "1s").await)
         .run();
     assert_eq!(run.lines(&["c1:", "store:"]), ["3ms store: heard last", "3ms 500us store: lost c1"]);
 }
@@ -154,43 +148,33 @@ fn what_the_dead_had_sent_arrives() {
 /// Tasks that still wait at the end are dropped. Their destructors must not send messages or end
 /// beliefs.
 #[test]
-fn the_end_of_the_run_is_no_event_of_the_run() {
+fn dropping_tasks_at_the_end_causes_no_events() {
     let run = ScriptedRun::with_echo()
         .client("c1", async |me| {
-            let _guard = me.acquire().await.expect("everybody gets it");
-            let env = me.env().clone();
-            let nested = OnDrop({
-                let env = env.clone();
-                move || drop(env.spawn(std::future::pending()))
-            });
+            let _guard = me.must_acquire().await;
+            let (env, inner_env) = (me.env().clone(), me.env().clone());
             // The destructor starts a task whose own destructor starts another one.
-            let mut nested = Some(nested);
-            let _outer = OnDrop(move || {
-                let nested = nested.take();
+            let nested = on_drop(move || drop(inner_env.spawn(std::future::pending())));
+            let _outer = on_drop(move || {
                 env.spawn(async move {
                     let _nested = nested;
                     std::future::pending::<()>().await;
                 });
             });
-            me.ask_and_say("quiet", "1h").await;
+            me.ask_and_log("quiet", "1h").await;
         })
         .run();
-    assert_eq!(run.lines(&["belief 0"]), ["0s belief 0 of c1.1"], "it believed to the end");
-    let closed = run
-        .result
-        .history
-        .iter()
-        .any(|event| matches!(&event.kind, EventKind::Trace(TraceEvent::Sent { label: "close", .. })));
-    assert!(!closed, "a connection was closed by the end of the world");
+    assert_eq!(run.lines(&["belief 0"]), ["0s belief 0 of c1.1"], "the belief never ends");
+    let is_close =
+        |kind: &EventKind| matches!(kind, EventKind::Trace(TraceEvent::Sent { label: "close", .. }));
+    assert!(!run.result.history.iter().any(|event| is_close(&event.kind)), "no connection is closed");
 }
 
 #[test]
 fn a_paused_process_that_is_killed_and_restarted_runs() {
-    let run = ScriptedRun::with_echo()
-        .length("5s")
+    let run = worker()
         .fault("at = '500ms'\npause = { who = 'c1', hold = '1h' }")
         .fault("at = '1s 500ms'\nkill = { who = 'c1', restart-after = '1s' }")
-        .client("c1", worker)
         .run();
     assert_eq!(run.lines(&["c1:"])[..3], ["0s c1: life 0", "2s 500ms c1: life 1", "3s 500ms c1: works"]);
 }
@@ -198,15 +182,13 @@ fn a_paused_process_that_is_killed_and_restarted_runs() {
 /// If a paused process is restarted and paused again, the scheduled end of the first pause does not end the
 /// second.
 #[test]
-fn a_pause_of_the_dead_wakes_nobody() {
-    let run = ScriptedRun::with_echo()
-        .length("9s")
+fn a_pause_from_before_a_restart_resumes_nothing() {
+    let run = worker()
         .fault("at = '500ms'\npause = { who = 'c1', hold = '3s' }")
         .fault("at = '1s'\nkill = { who = 'c1', restart-after = '100ms' }")
         .fault("at = '1500ms'\npause = { who = 'c1', hold = '4s' }")
-        .client("c1", worker)
         .run();
-    assert_eq!(run.times_of("c1: works")[0], Instant(5_500_000_000), "{}", run.all());
+    assert_eq!(run.times_of("c1: works")[0], Instant(5_500_000_000));
 }
 
 #[test]
@@ -214,18 +196,16 @@ fn a_paused_server_that_is_restarted_serves() {
     let run = ScriptedRun::with_echo()
         .fault("at = '500ms'\npause = { who = 'store', hold = '1h' }")
         .fault("at = '1s'\nrestart = { who = 'store' }")
-        .client_after("2s", "c1", async |me| me.ask_and_say("hello", "1s").await)
+        .client_after("2s", "c1", async |me| me.ask_and_log("hello", "1s").await)
         .run();
-    assert!(run.has_line("c1: answered hello"), "{}", run.all());
+    assert!(run.has_line("c1: answered hello"));
 }
 
 #[test]
 fn overlapping_pauses_end_with_the_last() {
-    let run = ScriptedRun::with_echo()
-        .length("5s")
+    let run = worker()
         .fault("at = '500ms'\npause = { who = 'c1', hold = '2s' }")
         .fault("at = '1s'\npause = { who = 'c1', hold = '500ms' }")
-        .client("c1", worker)
         .run();
     assert_eq!(
         run.lines(&["c1 stops", "c1 goes", "c1: works"])[..3],
@@ -237,36 +217,28 @@ fn overlapping_pauses_end_with_the_last() {
 #[test]
 fn a_pause_and_a_suspension_overlap() {
     let works = |pause: &str, suspension: &str| {
-        let run = ScriptedRun::with_echo()
-            .length("9s")
+        let run = worker()
             .fault(&format!("at = '500ms'\npause = {{ who = 'c1', hold = '{pause}' }}"))
             .fault(&format!("at = '750ms'\nsuspend = {{ who = 'c1', hold = '{suspension}' }}"))
-            .client("c1", worker)
             .run();
         run.times_of("c1: works")[0]
     };
-    assert_eq!(
-        works("1s", "2s"),
-        Instant(3_000_000_000),
-        "a quarter of a second was left when it fell asleep"
-    );
-    assert_eq!(works("3s", "500ms"), Instant(3_500_000_000), "due while it was paused");
+    assert_eq!(works("1s", "2s"), Instant(3_000_000_000), "250 ms were left at the suspension");
+    assert_eq!(works("3s", "500ms"), Instant(3_500_000_000), "the timer fell due during the pause");
 }
 
 #[test]
 fn overlapping_suspensions_end_with_the_last() {
-    let run = ScriptedRun::with_echo()
-        .length("9s")
+    let run = worker()
         .fault("at = '500ms'\nsuspend = { who = 'c1', hold = '1s' }")
         .fault("at = '1s'\nsuspend = { who = 'c1', hold = '2s' }")
-        .client("c1", worker)
         .run();
     assert_eq!(run.lines(&["c1 wakes"]), ["3s c1 wakes"]);
     assert_eq!(run.times_of("c1: works")[0], Instant(3_500_000_000));
 }
 
 #[test]
-fn the_calm_tail_heals_what_lasts() {
+fn the_calm_tail_ends_all_faults() {
     for what in [
         "pause = { who = 'c1', hold = '1h' }",
         "suspend = { who = 'c1', hold = '1h' }",
@@ -274,7 +246,7 @@ fn the_calm_tail_heals_what_lasts() {
         "partition = { who = 'store', hold = '1h' }",
         "delay = { who = 'store', by = '10s', hold = '1h' }",
     ] {
-        let run = ScriptedRun::with_echo().length("5s").fault(&format!("at = '1s'\n{what}")).run();
+        let run = ScriptedRun::with_echo().set("length = '5s'").fault(&format!("at = '1s'\n{what}")).run();
         assert_eq!(run.lines(&["fault 1 over"]), ["5s fault 1 over"], "{what}");
         assert!(run.position_of("fault 1 over") < run.position_of("calm tail"), "{what}");
     }
@@ -283,9 +255,9 @@ fn the_calm_tail_heals_what_lasts() {
 /// The run's final fault-free period restarts dead servers but not dead clients. An extra client then checks
 /// that the lock can be acquired.
 #[test]
-fn the_calm_tail_starts_servers_and_asks() {
+fn the_calm_tail_restarts_servers_and_probes_the_lock() {
     let run = ScriptedRun::with_redis("ttl = '2s'")
-        .length("5s")
+        .set("length = '5s'")
         .fault("at = '1s'\nkill = { who = 'store' }")
         .fault("at = '1s'\nkill = { who = 'c1' }")
         .run();
@@ -298,9 +270,9 @@ fn the_calm_tail_starts_servers_and_asks() {
 /// Restarts scheduled for the run's final fault-free period are skipped: dead clients stay down, and servers
 /// restart only once.
 #[test]
-fn nobody_restarts_in_the_calm_tail_but_for_it() {
+fn scheduled_restarts_are_skipped_in_the_calm_tail() {
     let run = ScriptedRun::with_redis("ttl = '2s'")
-        .length("5s")
+        .set("length = '5s'")
         .fault("at = '4s'\nkill = { who = 'store', restart-after = '1s 1ms' }")
         .fault("at = '4s'\nkill = { who = 'c1', restart-after = '1s 1ms' }")
         .run();
@@ -313,18 +285,18 @@ fn nobody_restarts_in_the_calm_tail_but_for_it() {
 fn a_cancelled_task_is_dropped_where_it_waits() {
     let run = ScriptedRun::with_echo()
         .client("c1", async |me| {
-            let (asked, say) = (me.ask("quiet", "1h"), me.line_writer());
+            let (asked, log) = (me.ask("quiet", "1h"), me.logger());
             let task = me.env().spawn(async move {
-                let _last_words = OnDrop(|| say("dropped"));
+                let _last_words = on_drop(move || log("dropped"));
                 asked.await;
             });
             me.sleep("100ms").await;
             task.cancel();
             me.sleep("100ms").await;
-            me.say("goes on");
+            me.log("goes on");
             // Cancelling again must not drop another task that has reused the slot.
             task.cancel();
-            me.ask_and_say("hello", "1s").await;
+            me.ask_and_log("hello", "1s").await;
         })
         .run();
     assert_eq!(
@@ -338,8 +310,8 @@ fn a_cancelled_task_is_dropped_where_it_waits() {
 fn a_server_that_panics_is_dead() {
     let run = ScriptedRun::with_echo()
         .client("c1", async |me| {
-            me.ask_and_say("panic", "1s").await;
-            me.ask_and_say("hello", "1s").await;
+            me.ask_and_log("panic", "1s").await;
+            me.ask_and_log("hello", "1s").await;
         })
         .run();
     assert_eq!(
@@ -352,10 +324,10 @@ fn a_server_that_panics_is_dead() {
 /// Ten thousand clients that read the clock at the same instant are not mistaken for one client in a busy
 /// loop.
 #[test]
-fn a_crowd_does_not_spin() {
+fn many_clients_are_not_mistaken_for_a_busy_loop() {
     let run = ScriptedRun::with_echo()
         .clients(10_000)
-        .length("1s")
+        .set("length = '1s'")
         .unrecorded()
         .each_client(async |me| {
             for _ in 0..12 {

@@ -1,37 +1,37 @@
 //! Tests transactions at the resource. The lock grants every acquire immediately, so owners wait only for
 //! each other's rows.
 
-use crate::support::{ScriptedRun, plan_of_case, run_plan};
+use crate::support::{Run, ScriptedRun, plan_of_case, record_plan};
 use fencepost_catalogue::trivial;
-use fencepost_model::{Access, ClientEvent, Commit, Event, EventKind, Gate, OpTag, ResourceEvent, Span};
-use fencepost_sim::RunOptions;
+use fencepost_model::{Access, ClientEvent, Commit, Event, EventKind, OpTag, ResourceEvent, Span};
 
 /// Builds a run with two clients. The first writes at once and commits after two seconds. The second starts
 /// after half a second, and reads, writes and commits.
 fn two_writers() -> ScriptedRun {
-    let play = ScriptedRun::with(trivial::none()).commit(Commit::BeforeRelease).clients(2);
-    play.workload("resource-timeout = '4s'")
+    let builder = ScriptedRun::with(trivial::none(), "").variant("commit = 'before-release'");
+    builder
+        .set("workload.resource-timeout = '4s'")
         .client("c1", async |me| {
             if me.life > 0 {
                 return;
             }
-            let guard = me.acquire().await.expect("everybody is granted");
-            me.say(format!("wrote {:?}", guard.write(0).await));
+            let guard = me.must_acquire().await;
+            me.log(format!("wrote {:?}", guard.write(0).await));
             me.sleep("2s").await;
-            me.say(format!("committed {:?}", guard.commit().await));
-            me.say(format!("then wrote {:?}", guard.write(0).await));
+            me.log(format!("committed {:?}", guard.commit().await));
+            me.log(format!("then wrote {:?}", guard.write(0).await));
         })
         .client_after("500ms", "c2", async |me| {
-            let guard = me.acquire().await.expect("everybody is granted");
-            me.say(format!("read {:?}", guard.read().await));
-            me.say(format!("wrote {:?}", guard.write(0).await));
-            me.say(format!("committed {:?}", guard.commit().await));
+            let guard = me.must_acquire().await;
+            me.log(format!("read {:?}", guard.read().await));
+            me.log(format!("wrote {:?}", guard.write(0).await));
+            me.log(format!("committed {:?}", guard.commit().await));
         })
 }
 
-/// The committed updates of a run, as pairs of parent and new version.
-fn updates(play: ScriptedRun) -> (crate::support::Run, Vec<(u64, u64)>) {
-    let run = play.run();
+/// Runs the clients. Returns the run and its committed updates, as pairs of parent and new version.
+fn updates(builder: ScriptedRun) -> (Run, Vec<(u64, u64)>) {
+    let run = builder.run();
     let update = |kind: &EventKind| match kind {
         EventKind::Resource(ResourceEvent::Decided {
             access: Access::Commit { parent, version }, ..
@@ -45,19 +45,19 @@ fn updates(play: ScriptedRun) -> (crate::support::Run, Vec<(u64, u64)>) {
 #[test]
 fn a_write_waits_for_the_commit_and_a_read_does_not() {
     let (run, updates) = updates(two_writers());
-    assert!(run.time_of("c2: read Ok(0)") < run.time_of("c1: committed Ok(())"), "it sees what is committed");
+    assert!(run.time_of("c2: read Ok(0)") < run.time_of("c1: committed Ok(())"), "the read does not wait");
     assert!(run.time_of("c2: wrote Ok(2)") >= run.time_of("c1: committed Ok(())"));
-    assert_eq!(updates, [(0, 1), (0, 2)], "the first one is lost\n{}", run.all());
+    assert_eq!(updates, [(0, 1), (0, 2)], "the first update is lost");
     assert_eq!(run.violations("no-lost-update").len(), 1);
-    assert!(run.has_line("c1: then wrote Err(Unknown)"), "the transaction is over\n{}", run.all());
+    assert!(run.has_line("c1: then wrote Err(Unknown)"), "the transaction is over");
 }
 
 /// A second writer blocks until the first one commits, and is then rejected because the row's version has
 /// changed.
 #[test]
-fn a_waiter_is_ruled_on_by_committed_data() {
-    let (run, updates) = updates(two_writers().gate(Gate::IfVersion));
-    assert!(run.has_line("c2: wrote Err(Told)"), "{}", run.all());
+fn a_blocked_write_is_checked_against_committed_data() {
+    let (run, updates) = updates(two_writers().variant("gate = 'if-version'"));
+    assert!(run.has_line("c2: wrote Err(Notified)"));
     assert_eq!(updates, [(0, 1)]);
 }
 
@@ -67,8 +67,8 @@ fn the_row_of_a_killed_owner_is_freed() {
     let kill = "at = '1s'\nkill = { who = 'c1', restart-after = '5s' }";
     let (run, updates) = updates(two_writers().fault(kill));
     let freed = run.time_of("c2: wrote Ok(1)").since(run.time_of("c1 dies"));
-    assert!(freed < Span::from_millis(10), "after {freed}\n{}", run.all());
-    assert_eq!(updates, [(0, 1)], "what the dead one had written was never there");
+    assert!(freed < Span::from_millis(10), "after {freed}");
+    assert_eq!(updates, [(0, 1)], "the killed owner's write is rolled back");
 }
 
 /// A paused owner keeps its row locked, so the next writer waits for its commit.
@@ -85,7 +85,7 @@ fn the_row_of_a_paused_owner_stays_locked() {
 fn the_row_of_an_owner_without_power_stays_locked() {
     let cut = "at = '1s'\npower-cut = { who = 'c1', restart-after = '8s' }";
     let (run, updates) = updates(two_writers().fault(cut));
-    assert!(run.has_line("c2: wrote Err(Unknown)"), "{}", run.all());
+    assert!(run.has_line("c2: wrote Err(Unknown)"));
     assert_eq!(updates, []);
 }
 
@@ -94,20 +94,20 @@ fn the_row_of_an_owner_without_power_stays_locked() {
 fn an_operation_without_an_answer_ends_the_transaction() {
     let late = "message = { kind = 'write-reply', nth = 1, delay = '9s' }";
     let (run, updates) = updates(two_writers().fault(late));
-    assert!(run.has_line("c1: wrote Err(Unknown)"), "{}", run.all());
+    assert!(run.has_line("c1: wrote Err(Unknown)"));
     assert!(run.has_line("c1: committed Err(Unknown)"));
-    assert_eq!(updates, [(0, 1)], "the second one's");
+    assert_eq!(updates, [(0, 1)], "only the second owner commits");
 }
 
 /// An owner whose deadline passes before its write or its commit commits nothing.
 #[test]
-fn an_owner_that_keeps_an_operation_back_commits_nothing() {
+fn an_owner_past_its_deadline_commits_nothing() {
     let (mut held_back, mut committed) = (0, 0);
     for seed in 0..12 {
         let mut plan = plan_of_case(&format!("pause-past-lease/plain@{seed}"));
         (plan.workload.commit, plan.workload.obeys_deadline) = (Commit::BeforeRelease, true);
-        let result = run_plan(&plan, RunOptions { record: true, ..RunOptions::default() });
-        let kept: Vec<OpTag> = attempts_with(&result.history, |kind| match kind {
+        let result = record_plan(&plan);
+        let unsent: Vec<OpTag> = attempts_with(&result.history, |kind| match kind {
             EventKind::Client(ClientEvent::HeldBack { tag }) => Some(*tag),
             _ => None,
         });
@@ -117,13 +117,13 @@ fn an_owner_that_keeps_an_operation_back_commits_nothing() {
             }
             _ => None,
         });
-        assert!(kept.iter().all(|tag| !done.contains(tag)), "{}: {kept:?}", plan.case);
-        (held_back, committed) = (held_back + kept.len(), committed + done.len());
+        assert!(unsent.iter().all(|tag| !done.contains(tag)), "{}: {unsent:?}", plan.case);
+        (held_back, committed) = (held_back + unsent.len(), committed + done.len());
     }
     assert!(held_back > 0 && committed > held_back, "{held_back} kept back, {committed} committed");
 }
 
-/// The acquires that belong to the selected events.
+/// For each operation that `of` finds in an event, the acquire under which it ran.
 fn attempts_with(history: &[Event], of: impl Fn(&EventKind) -> Option<OpTag>) -> Vec<OpTag> {
     history.iter().filter_map(|event| of(&event.kind)).map(|tag| tag.of_attempt()).collect()
 }

@@ -148,6 +148,6 @@ mod tests {
         let waiting = notify.notified();
         notify.notify_all();
         assert_eq!(poll_once(waiting), Poll::Ready(()));
-        assert_eq!(poll_once(notify.notified()), Poll::Pending, "an old notice wakes nobody new");
+        assert_eq!(poll_once(notify.notified()), Poll::Pending, "earlier calls do not count");
     }
 }

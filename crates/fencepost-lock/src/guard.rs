@@ -14,7 +14,7 @@ use std::rc::Rc;
 pub enum LockLost {
     DeadlinePassed,
     /// The store or the resource reported the loss.
-    Told,
+    Notified,
     Unknown,
 }
 
@@ -32,6 +32,7 @@ pub struct Guard<'a, E: ObservedEnv> {
     sequence: Cell<u32>,
     /// The transaction of everything that is done under the guard, if the plan asks for one.
     transaction: Option<Rc<Transaction<E>>>,
+    /// Whether `release` has not been called yet.
     open: bool,
 }
 
@@ -46,12 +47,12 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
     ) -> Self {
         let Grant { proof, lease, token, .. } = grant;
         let env = owner.env.clone();
-        lease.listen(move |news| match news {
+        lease.listen(move |change| match change {
             LeaseChange::Renewed(deadline) => env.report_renewal(tenure, deadline),
             LeaseChange::Lost => env.report_loss(tenure),
         });
-        let works = || Rc::new(Transaction::new(owner, (lock, tenure, tag), token));
-        let transaction = owner.plan.commit.is_transaction().then(works);
+        let begin = || Rc::new(Transaction::new(owner, (lock, tenure, tag), token));
+        let transaction = owner.plan.commit.is_transaction().then(begin);
         let (sequence, open) = (Cell::new(0), true);
         Guard { owner, lock, mode, tag, tenure, proof, lease, token, sequence, transaction, open }
     }
@@ -82,7 +83,7 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
     /// the deadline has passed and the owner obeys deadlines.
     fn check_still_held(&self) -> Result<(), LockLost> {
         let reason = if self.lease.is_lost() {
-            LockLost::Told
+            LockLost::Notified
         } else if self.is_past_deadline() {
             LockLost::DeadlinePassed
         } else {
@@ -96,7 +97,7 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
     pub async fn read(&self) -> Result<u64, LockLost> {
         match self.at_resource(ResourceOperation::Read).await? {
             ResourceReply::Read { version } => Ok(version),
-            _ => Err(LockLost::Told),
+            _ => Err(LockLost::Notified),
         }
     }
 
@@ -104,7 +105,7 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
     pub async fn write(&self, parent: u64) -> Result<u64, LockLost> {
         match self.at_resource(ResourceOperation::Write { parent }).await? {
             ResourceReply::Written { version } => Ok(version),
-            _ => Err(LockLost::Told),
+            _ => Err(LockLost::Notified),
         }
     }
 
@@ -117,7 +118,7 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
         self.check_still_held()?;
         match self.operate_outside_transaction(ResourceOperation::Charge { job }).await? {
             ResourceReply::Written { .. } => Ok(()),
-            _ => Err(LockLost::Told),
+            _ => Err(LockLost::Notified),
         }
     }
 
@@ -191,7 +192,7 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
             }
             Extended::NotHeld => {
                 self.lease.lose();
-                Err(LockLost::Told)
+                Err(LockLost::Notified)
             }
             Extended::Unreachable | Extended::Unknown => Err(LockLost::Unknown),
         }
@@ -200,7 +201,7 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
     /// Re-enters the lock within the same tenure. Each call needs a matching [`Guard::leave`].
     pub async fn enter(&mut self) -> Result<(), LockLost> {
         let entered = self.owner.lock.enter(self.proof.clone());
-        if let Some(token) = self.count(Call::Enter, entered).await? {
+        if let Some(token) = self.change_hold_count(Call::Enter, entered).await? {
             // Adopt the fencing token returned on re-entry, even if a buggy lock has changed it.
             self.token = Some(token);
             self.transaction.iter().for_each(|transaction| transaction.set_token(token));
@@ -216,11 +217,11 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
     /// Undoes one [`Guard::enter`].
     pub async fn leave(&mut self) -> Result<(), LockLost> {
         let left = self.owner.lock.leave(self.proof.clone());
-        self.count(Call::Leave, left).await.map(drop)
+        self.change_hold_count(Call::Leave, left).await.map(drop)
     }
 
-    /// Changes the number of holds. Returns the fencing token if the lock returned it.
-    async fn count(
+    /// Runs an `enter` or a `leave` of a re-entrant lock. Returns the fencing token if the lock returned it.
+    async fn change_hold_count(
         &self,
         call: Call,
         work: LocalBoxFuture<ReentryResult>,
@@ -233,7 +234,7 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
             ReentryResult::HoldsWithToken(holds, token) => {
                 (Outcome::CountedWithToken { holds, token }, Ok(Some(token)))
             }
-            ReentryResult::NotHeld => (Outcome::NotHeld, Err(LockLost::Told)),
+            ReentryResult::NotHeld => (Outcome::NotHeld, Err(LockLost::Notified)),
             ReentryResult::Unreachable => {
                 (Outcome::Refused { reason: Refusal::Unreachable }, Err(LockLost::Unknown))
             }
@@ -271,7 +272,7 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
 
     async fn wait_until(&self, until: Mono) -> Result<(), LockLost> {
         match race(self.lease.lost(), self.owner.env.sleep_until(until)).await {
-            Either::First(()) => Err(LockLost::Told),
+            Either::First(()) => Err(LockLost::Notified),
             Either::Second(()) => Ok(()),
         }
     }

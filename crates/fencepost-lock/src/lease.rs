@@ -39,7 +39,7 @@ impl Lease {
         lease
     }
 
-    /// `None` if there is no deadline.
+    /// When the lease ends on the owner's monotonic clock; `None` if there is no deadline.
     pub fn deadline(&self) -> Option<Mono> {
         self.shared.deadline.get()
     }
@@ -58,7 +58,7 @@ impl Lease {
     pub fn renew(&self, deadline: Option<Mono>) {
         if !self.is_lost() {
             self.shared.deadline.set(deadline);
-            self.tell(LeaseChange::Renewed(deadline));
+            self.notify_listener(LeaseChange::Renewed(deadline));
         }
     }
 
@@ -66,7 +66,7 @@ impl Lease {
     pub fn lose(&self) {
         if !self.shared.lost.replace(true) {
             self.shared.changed.notify_all();
-            self.tell(LeaseChange::Lost);
+            self.notify_listener(LeaseChange::Lost);
         }
     }
 
@@ -77,8 +77,8 @@ impl Lease {
         }
     }
 
-    /// Sets the listener, which is told of each change immediately. The instrumented guard uses
-    /// this.
+    /// Sets a function that is called at each renewal or loss. The guard uses it to report these to the
+    /// checkers.
     pub(crate) fn listen(&self, listener: impl Fn(LeaseChange) + 'static) {
         *self.shared.listener.borrow_mut() = Some(Box::new(listener));
     }
@@ -88,9 +88,9 @@ impl Lease {
         *self.shared.listener.borrow_mut() = None;
     }
 
-    fn tell(&self, news: LeaseChange) {
+    fn notify_listener(&self, change: LeaseChange) {
         if let Some(listener) = &*self.shared.listener.borrow() {
-            listener(news);
+            listener(change);
         }
     }
 }
@@ -100,26 +100,26 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lost_lease_is_told_once_and_never_renewed() {
-        let (lease, replies) = (Lease::until(Some(Mono(5))), Rc::new(RefCell::new(Vec::new())));
-        let heard = replies.clone();
-        lease.listen(move |news| heard.borrow_mut().push(news));
+    fn a_loss_is_reported_once_and_is_final() {
+        let (lease, changes) = (Lease::until(Some(Mono(5))), Rc::new(RefCell::new(Vec::new())));
+        let recorded = changes.clone();
+        lease.listen(move |change| recorded.borrow_mut().push(change));
         lease.renew(Some(Mono(9)));
         lease.lose();
         lease.lose();
         lease.renew(Some(Mono(12)));
-        assert_eq!(*replies.borrow(), [LeaseChange::Renewed(Some(Mono(9))), LeaseChange::Lost]);
+        assert_eq!(*changes.borrow(), [LeaseChange::Renewed(Some(Mono(9))), LeaseChange::Lost]);
         assert_eq!(lease.deadline(), Some(Mono(9)));
     }
 
     #[test]
-    fn a_closed_guard_hears_nothing() {
-        let (lease, replies) = (Lease::default(), Rc::new(Cell::new(0)));
-        let heard = replies.clone();
-        lease.listen(move |_| heard.set(heard.get() + 1));
+    fn a_removed_listener_is_not_called() {
+        let (lease, changes) = (Lease::default(), Rc::new(Cell::new(0)));
+        let recorded = changes.clone();
+        lease.listen(move |_| recorded.set(recorded.get() + 1));
         lease.stop_listening();
         lease.lose();
-        assert_eq!(replies.get(), 0);
+        assert_eq!(changes.get(), 0);
         assert!(lease.is_lost());
     }
 }

@@ -3,8 +3,8 @@
 use crate::{ObservedEnv, Owner};
 use fencepost_model::{LockId, Mode, Span};
 
-/// The pause after a refusal.
-const PAUSE: Span = Span::from_millis(10);
+/// The time that the probe waits after a failed acquire before it tries again.
+const RETRY_DELAY: Span = Span::from_millis(10);
 
 /// Asks for `lock` until it is granted, and then releases it.
 pub async fn probe<E: ObservedEnv>(owner: Owner<E>, lock: LockId) {
@@ -14,7 +14,7 @@ pub async fn probe<E: ObservedEnv>(owner: Owner<E>, lock: LockId) {
                 guard.release().await;
                 return;
             }
-            Err(_) => owner.env().sleep(PAUSE).await,
+            Err(_) => owner.env().sleep(RETRY_DELAY).await,
         }
     }
 }

@@ -29,7 +29,7 @@ pub struct Transaction<E: ObservedEnv> {
 enum State {
     New,
     Open,
-    /// Committed, rolled back, or of unknown outcome. In the last case, the connection is closed.
+    /// The transaction was committed or rolled back, or an unanswered request closed its connection.
     Over,
 }
 
@@ -61,7 +61,7 @@ impl<E: ObservedEnv> Transaction<E> {
         }
         match self.operate(ResourceOperation::Commit).await? {
             ResourceReply::Committed => Ok(()),
-            _ => Err(LockLost::Told),
+            _ => Err(LockLost::Notified),
         }
     }
 

@@ -21,9 +21,9 @@ struct Database {
 }
 
 impl Database {
-    /// Runs one random statement sequence on the real database and on a model of the dialect `of_model`.
+    /// Runs one random statement sequence on the real database and on a model of the dialect `model_dialect`.
     /// Returns the result of the comparison and a transcript.
-    fn run(&mut self, number: u64, of_model: Dialect) -> (Result<(), Stop>, String) {
+    fn run(&mut self, number: u64, model_dialect: Dialect) -> (Result<(), Stop>, String) {
         let mut choices = Choices::new(number);
         let rules = SqlRules {
             dialect: self.dialect,
@@ -35,9 +35,10 @@ impl Database {
             idle_timeout: (choices.below(8) == 0).then_some(Span::from_secs(2)),
             one_lock_per_session: false,
         };
-        let model = SqlEngine::new(SqlRules { dialect: of_model, ..rules });
+        let model = SqlEngine::new(SqlRules { dialect: model_dialect, ..rules });
         let transcript = vec![format!("sequence {number}, {rules:?}")];
-        let pair = Pair { real: &mut self.real, rules, model, twins: Vec::new(), transcript, lead: 0 };
+        let pair =
+            Pair { real: &mut self.real, rules, model, twins: Vec::new(), transcript, clock_offset: 0 };
         let mut sequence = SqlSequence { pair, number, choices };
         let end = sequence.run(&mut self.used);
         let transcript = sequence.pair.transcript.join("\n");
@@ -72,7 +73,8 @@ fn compare_on_one_server(
     pair::prepare(&mut real, dialect, link, text::TABLE);
     let mut database = Database { real, dialect, used: vec![link] };
     let (mut differences, mut other_victims, mut races) = (0, 0, 0);
-    let mut seen: Vec<(&str, usize)> = situations.iter().chain(&IN_BOTH).map(|text| (*text, 0)).collect();
+    let mut seen: Vec<(&str, usize)> =
+        situations.iter().chain(&COMMON_SITUATIONS).map(|text| (*text, 0)).collect();
     for number in numbers.clone().chain(RACES.into_iter().filter(|race| !numbers.contains(race))) {
         let (end, transcript) = database.run(number, dialect);
         seen.iter_mut().for_each(|(text, times)| *times += transcript.matches(*text).count());
@@ -101,7 +103,7 @@ const RACES: [u64; 2] = [4891, 5924];
 
 /// Strings that must appear in the transcripts of both PostgreSQL and MariaDB, to show that the random
 /// statements cover these situations.
-const IN_BOTH: [&str; 8] =
+const COMMON_SITUATIONS: [&str; 8] =
     ["gets", "SHARE", "DuplicateKey", "LockTimeout", "Deadlock", "idle for", "disconnects", "restarts"];
 
 #[test]

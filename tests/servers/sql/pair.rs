@@ -26,7 +26,7 @@ pub enum Stop {
 
 /// A session of the model, paired with the corresponding connection to the real server.
 #[derive(Default)]
-pub struct Twin {
+pub struct PairedSession {
     /// The connection to the real server; `None` once it is closed.
     pub link: Option<StoreLink>,
     pub running: Option<Statement>,
@@ -43,11 +43,11 @@ pub struct Pair<'a> {
     pub rules: SqlRules,
     pub model: SqlEngine,
     /// The state of each session on both servers, indexed by the model's session id.
-    pub twins: Vec<Twin>,
+    pub twins: Vec<PairedSession>,
     pub transcript: Vec<String>,
     /// The lead of the real server's clock over the test's wall clock, in nanoseconds. It changes with each
     /// restart.
-    pub lead: i64,
+    pub clock_offset: i64,
 }
 
 /// Runs a statement on the real server only, and returns the resulting row.
@@ -72,9 +72,9 @@ impl Pair<'_> {
             }
             let micros =
                 prepare(self.real, dialect, link, &format!("SELECT floor({} * 1000000)", text::now(dialect)));
-            self.lead = micros[0].parse::<i64>().expect("a number") * 1_000 - self.real.wall().0;
+            self.clock_offset = micros[0].parse::<i64>().expect("a number") * 1_000 - self.real.wall().0;
         }
-        self.twins.push(Twin { link: Some(link), ..Twin::default() });
+        self.twins.push(PairedSession { link: Some(link), ..PairedSession::default() });
         self.set_time();
         let session = self.model.connect();
         self.pass(Span::ZERO).map(|()| session)
@@ -84,7 +84,7 @@ impl Pair<'_> {
         let sql = text::sql(self.rules.dialect, &statement, wait);
         self.note(&format!("{session}: {sql}"));
         self.set_time();
-        self.real.send(self.twins[session].link.expect("it is open"), &query(self.rules.dialect, &sql));
+        self.real.send(self.twins[session].link.expect("not closed"), &query(self.rules.dialect, &sql));
         self.twins[session].running = Some(statement.clone());
         self.model.execute(session, statement, wait);
         self.pass(Span::ZERO)
@@ -93,7 +93,7 @@ impl Pair<'_> {
     pub fn disconnect(&mut self, session: SqlSessionId) -> Result<(), Stop> {
         self.note(&format!("{session} disconnects"));
         self.set_time();
-        self.real.close(self.twins[session].link.take().expect("it is open"));
+        self.real.close(self.twins[session].link.take().expect("not closed"));
         self.model.disconnect(session);
         self.pass(Span::ZERO)
     }
@@ -133,7 +133,7 @@ impl Pair<'_> {
     }
 
     pub fn wall(&self) -> Wall {
-        Wall(self.real.wall().0 + self.lead)
+        Wall(self.real.wall().0 + self.clock_offset)
     }
 
     fn note(&mut self, what: &str) {

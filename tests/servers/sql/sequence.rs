@@ -41,7 +41,7 @@ impl SqlSequence<'_> {
         for _ in 0..STEPS {
             let session = &mut sessions[self.choices.below(3) as usize];
             self.step(session, share_of_named)?;
-            self.roll_back_other_locks()?;
+            self.roll_back_gap_locks()?;
         }
         if self.number % 200 == 7 {
             self.pair.restart()?;
@@ -137,8 +137,8 @@ impl SqlSequence<'_> {
         self.pair.execute(session, Statement::Row(key, statement), wait)
     }
 
-    /// Returns a statement to send with `NOWAIT` instead, if this one may meet something that the README of the
-    /// model lists as left out.
+    /// Returns a replacement to send with `NOWAIT` if the statement could trigger database behaviour that the
+    /// model leaves out, such as several waiters for one row.
     fn substitute(
         &self,
         session: SqlSessionId,
@@ -165,8 +165,9 @@ impl SqlSequence<'_> {
         (model.has_several_readers(session, key) || may_see_two_rows).then_some(RowStatement::SelectForUpdate)
     }
 
-    /// InnoDB locks the gap of a missing row. The model does not, so such a transaction ends at once.
-    fn roll_back_other_locks(&mut self) -> Result<(), Stop> {
+    /// Rolls back every MySQL transaction that has just looked for a missing row. InnoDB takes a gap lock in
+    /// that case, which the model leaves out.
+    fn roll_back_gap_locks(&mut self) -> Result<(), Stop> {
         let missing = self.row(2);
         let has_one = |pair: &Pair<'_>, session: SqlSessionId| {
             let twin = &pair.twins[session];

@@ -2,7 +2,7 @@
 
 mod wire;
 
-use crate::lockstep::{Agreed, Both, Sequence, compare};
+use crate::lockstep::{Agreed, Sequence, Servers, compare};
 use crate::sequences::{Choices, sequence_count};
 use fencepost_catalogue::stores::zookeeper::{
     NodePath, RequestId, Tree, Znode, ZooKeeperAnswer, ZooKeeperCommand, ZooKeeperQuery, ZooKeeperSessionId,
@@ -24,7 +24,7 @@ struct ZooKeeperSequence {
     watch: Option<(NodePath, StoreLink)>,
 }
 
-type ZooKeeper = Both<Tree>;
+type ZooKeeper = Servers<Tree>;
 
 fn real_path(path: &NodePath) -> String {
     format!("{}/lock-{:010}", path.parent, path.sequence)

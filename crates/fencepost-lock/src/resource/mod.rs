@@ -46,7 +46,7 @@ use row::Row;
 use std::collections::BTreeSet;
 pub use ticket::Ticket;
 
-/// The name that a client gives to a transaction.
+/// Identifies a transaction by its owner and the acquire that it belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TransactionId {
     pub owner: OwnerId,
@@ -138,10 +138,10 @@ pub struct Decision {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CheckResult {
     /// The request was carried out or refused.
-    Ruled(ResourceResult),
+    Done(ResourceResult),
     /// The write passed a non-atomic token check. The caller must apply it later with [`Resource::write`].
-    LetThrough,
-    /// It waits for a row that another transaction has locked. [`Resource::next_ready`] returns it
+    Deferred,
+    /// The request waits for a row that another transaction has locked. [`Resource::next_ready`] returns it
     /// when its turn comes.
     Waits(Ticket),
 }
@@ -153,17 +153,17 @@ pub struct Resource {
     gate: Gate,
     rows: Vec<Row>,
     /// Rows that were unlocked, and whose waiting requests have not been looked at since.
-    freed: BTreeSet<LockId>,
-    /// Transactions that are over, but whose connections are still open.
-    over: BTreeSet<TransactionId>,
+    unlocked: BTreeSet<LockId>,
+    /// Transactions that have ended, but whose connections are still open.
+    ended: BTreeSet<TransactionId>,
     tickets: Ticket,
 }
 
 impl Resource {
     /// Creates a register at version 0 for each of `locks` locks.
     pub fn new(gate: Gate, locks: usize) -> Resource {
-        let (freed, over) = (BTreeSet::new(), BTreeSet::new());
-        Resource { gate, rows: vec![Row::default(); locks], freed, over, tickets: Ticket::default() }
+        let (unlocked, ended) = (BTreeSet::new(), BTreeSet::new());
+        Resource { gate, rows: vec![Row::default(); locks], unlocked, ended, tickets: Ticket::default() }
     }
 
     /// Accepts a request. Carries it out, unless the gate refuses it or it has to wait for a row.
@@ -171,13 +171,13 @@ impl Resource {
     /// Panics if the gate compares tokens and the request has none, or if a commit or a rollback
     /// names no transaction. Scenarios that would cause this are refused before they run.
     pub fn check(&mut self, request: ResourceRequest) -> CheckResult {
-        if request.transaction.is_some_and(|id| self.over.contains(&id)) {
-            return CheckResult::Ruled(ResourceResult { decided: None, reply: ResourceReply::AlreadyEnded });
+        if request.transaction.is_some_and(|id| self.ended.contains(&id)) {
+            return CheckResult::Done(ResourceResult { decided: None, reply: ResourceReply::AlreadyEnded });
         }
         let row = &mut self.rows[request.lock.index()];
         match request.act {
-            ResourceOperation::Commit => CheckResult::Ruled(self.commit(request)),
-            ResourceOperation::RollBack => CheckResult::Ruled(self.roll_back(request)),
+            ResourceOperation::Commit => CheckResult::Done(self.commit(request)),
+            ResourceOperation::RollBack => CheckResult::Done(self.roll_back(request)),
             ResourceOperation::Read | ResourceOperation::Write { .. } | ResourceOperation::Charge { .. }
                 if row.is_locked_for(self.gate, &request) =>
             {
@@ -200,14 +200,14 @@ impl Resource {
     /// Returns the next request whose wait for a row is over, with its new state. Call this after
     /// every request and every [`Resource::connection_closed`], until it returns `None`.
     pub fn next_ready(&mut self) -> Option<(Ticket, ResourceRequest, CheckResult)> {
-        while let Some(lock) = self.freed.first().copied() {
+        while let Some(lock) = self.unlocked.first().copied() {
             let row = &mut self.rows[lock.index()];
             match row.queue.front().copied() {
                 Some((ticket, request)) if !row.is_locked_for(self.gate, &request) => {
                     row.queue.pop_front();
                     return Some((ticket, request, row.check(self.gate, request)));
                 }
-                _ => self.freed.remove(&lock),
+                _ => self.unlocked.remove(&lock),
             };
         }
         None
@@ -216,11 +216,11 @@ impl Resource {
     /// Ends a transaction whose connection was closed. Rolls it back if it is not over yet, and
     /// drops its waiting requests.
     pub fn connection_closed(&mut self, transaction: TransactionId) {
-        self.over.remove(&transaction);
+        self.ended.remove(&transaction);
         for (index, row) in self.rows.iter_mut().enumerate() {
             row.queue.retain(|(_, request)| request.transaction != Some(transaction));
             if row.unlock(transaction).is_some() {
-                self.freed.insert(LockId(index as u16));
+                self.unlocked.insert(LockId(index as u16));
             }
         }
     }
@@ -238,11 +238,11 @@ impl Resource {
 
     /// Ends a transaction. Returns what it has written; `None` if it had locked nothing.
     fn end(&mut self, request: ResourceRequest) -> Option<(&mut Row, row::Staged)> {
-        let id = request.transaction.expect("a transaction that ends has a name");
-        self.over.insert(id);
+        let id = request.transaction.expect("a commit or rollback names its transaction");
+        self.ended.insert(id);
         let row = &mut self.rows[request.lock.index()];
         let staged = row.unlock(id)?;
-        self.freed.insert(request.lock);
+        self.unlocked.insert(request.lock);
         Some((row, staged))
     }
 }

@@ -22,7 +22,7 @@ impl Register {
 
     /// Returns a working copy for a new transaction. It omits the idempotency keys, because there may be
     /// many.
-    pub fn as_base(&self) -> Register {
+    pub fn working_copy(&self) -> Register {
         Register {
             version: self.version,
             highest_token: self.highest_token,
@@ -48,7 +48,7 @@ impl Register {
     ) -> Option<ResourceResult> {
         match gate {
             Gate::None => None,
-            Gate::OncePerKey => self.first_of_its_key(base, request),
+            Gate::OncePerKey => self.check_key(base, request),
             Gate::IfVersion => {
                 let is_outdated = request.act.parent().is_some_and(|parent| parent != self.version);
                 is_outdated.then(|| self.refuse(request))
@@ -56,29 +56,29 @@ impl Register {
             Gate::TokenStrict => {
                 let token = token_of(request);
                 request.act.parent()?;
-                if self.highest_token.is_some_and(|mark| token <= mark) {
+                if self.highest_token.is_some_and(|highest| token <= highest) {
                     return Some(self.refuse(request));
                 }
                 self.highest_token = Some(token);
                 None
             }
             Gate::Token | Gate::TokenSeq | Gate::TokenWritesOnly | Gate::TokenTwoStep => {
-                self.older_token(gate, request)
+                self.check_token(gate, request)
             }
         }
     }
 
     /// Returns the earlier reply if the request's idempotency key was used before. A write's key is the
     /// version that it is based on.
-    fn first_of_its_key(&self, base: Option<&Register>, request: ResourceRequest) -> Option<ResourceResult> {
+    fn check_key(&self, base: Option<&Register>, request: ResourceRequest) -> Option<ResourceResult> {
         let key = request.act.parent()?;
         let version = *self.written.get(&key).or_else(|| base?.written.get(&key))?;
         Some(repeat(ResourceReply::Written { version }))
     }
 
-    fn older_token(&mut self, gate: Gate, request: ResourceRequest) -> Option<ResourceResult> {
+    fn check_token(&mut self, gate: Gate, request: ResourceRequest) -> Option<ResourceResult> {
         let token = token_of(request);
-        if self.highest_token.is_some_and(|mark| token < mark) {
+        if self.highest_token.is_some_and(|highest| token < highest) {
             return Some(self.refuse(request));
         }
         let counts = gate != Gate::TokenWritesOnly || request.act.parent().is_some();

@@ -39,14 +39,14 @@ impl Row {
     /// Decides on a read or a write that need not wait for the row.
     pub fn check(&mut self, gate: Gate, request: ResourceRequest) -> CheckResult {
         if let Some(transaction) = request.transaction {
-            return CheckResult::Ruled(self.stage(gate, request, transaction));
+            return CheckResult::Done(self.stage(gate, request, transaction));
         }
-        if let Some(ruling) = self.committed.check(None, gate, request) {
-            return CheckResult::Ruled(ruling);
+        if let Some(result) = self.committed.check(None, gate, request) {
+            return CheckResult::Done(result);
         }
         match gate == Gate::TokenTwoStep && request.act.parent().is_some() {
-            true => CheckResult::LetThrough,
-            false => CheckResult::Ruled(self.committed.apply(gate, request)),
+            true => CheckResult::Deferred,
+            false => CheckResult::Done(self.committed.apply(gate, request)),
         }
     }
 
@@ -59,18 +59,19 @@ impl Row {
     /// changes something.
     fn stage(&mut self, gate: Gate, request: ResourceRequest, transaction: TransactionId) -> ResourceResult {
         let own = self.staged.as_ref().filter(|staged| staged.transaction == transaction);
-        let mut register = own.map_or_else(|| self.committed.as_base(), |staged| staged.register.clone());
+        let mut register =
+            own.map_or_else(|| self.committed.working_copy(), |staged| staged.register.clone());
         let parent = own.and_then(|staged| staged.parent);
-        let objection = register.check(Some(&self.committed), gate, request);
-        if let Some(ruling) = objection {
-            return ruling;
+        let early_result = register.check(Some(&self.committed), gate, request);
+        if let Some(result) = early_result {
+            return result;
         }
-        let ruling = register.apply(gate, request);
+        let result = register.apply(gate, request);
         if writes(gate, &request) {
             let parent = parent.or(request.act.parent());
             self.staged = Some(Staged { transaction, register, parent });
         }
-        ruling
+        result
     }
 
     /// Unlocks the row if this transaction has locked it, and returns the transaction's writes.

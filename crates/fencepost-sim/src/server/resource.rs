@@ -63,8 +63,8 @@ impl ResourceServer {
         checked: CheckResult,
     ) {
         match checked {
-            CheckResult::Ruled(ruling) => decide(world, &from, request, ruling),
-            CheckResult::LetThrough => self.write_later(world, from, request),
+            CheckResult::Done(ruling) => decide(world, &from, request, ruling),
+            CheckResult::Deferred => self.write_later(world, from, request),
             CheckResult::Waits(ticket) => drop(self.waiting.insert(ticket, from)),
         }
     }

@@ -1,7 +1,7 @@
 //! Tests the checks that the resource makes on each request, such as comparing fencing tokens, outside
 //! transactions.
 
-use super::{CheckResult, LockId, Resource, ResourceRequest, answers, read, ruled, write};
+use super::{CheckResult, LockId, Resource, ResourceRequest, answers, execute, read, write};
 use crate::ResourceOperation;
 use crate::ResourceReply::{Read, Refused, Written};
 use fencepost_model::{Access, Gate};
@@ -21,12 +21,12 @@ fn a_token_gate_refuses_an_old_token_after_a_newer_read() {
         assert_eq!(answers(gate, late), replies);
     }
     let mut resource = Resource::new(Gate::TokenTwoStep, 1);
-    let two_step = [late[0], late[1], late[2], late[3]].map(|request| ruled(&mut resource, request).reply);
-    assert_eq!(two_step, replies[..4], "the check itself is not what is wrong with it");
+    let two_step = [late[0], late[1], late[2], late[3]].map(|request| execute(&mut resource, request).reply);
+    assert_eq!(two_step, replies[..4], "the two-step gate compares tokens correctly");
 }
 
 #[test]
-fn a_gate_of_writes_only_takes_an_old_write_after_a_newer_read() {
+fn a_writes_only_gate_accepts_a_stale_write_after_a_newer_read() {
     let late = [read(1, 1), read(2, 1), write(1, 2, 0), write(2, 2, 0)];
     let replies = answers(Gate::TokenWritesOnly, late);
     assert_eq!(replies[2..], [Written { version: 1 }, Written { version: 2 }], "the first update is lost");
@@ -43,11 +43,11 @@ fn a_token_gate_alone_applies_a_doubled_write_twice() {
 #[test]
 fn a_sequence_gate_applies_a_doubled_write_once_and_answers_it_twice() {
     let mut resource = Resource::new(Gate::TokenSeq, 1);
-    let first = ruled(&mut resource, write(1, 1, 0));
-    let second = ruled(&mut resource, write(1, 1, 0));
+    let first = execute(&mut resource, write(1, 1, 0));
+    let second = execute(&mut resource, write(1, 1, 0));
     assert_eq!(second.decided, None);
     assert_eq!(second.reply, first.reply);
-    assert_eq!(ruled(&mut resource, read(1, 2)).reply, Read { version: 1 });
+    assert_eq!(execute(&mut resource, read(1, 2)).reply, Read { version: 1 });
 }
 
 /// A sequence gate refuses an operation that arrives after a later one of the same tenure.
@@ -71,15 +71,15 @@ fn a_strict_gate_takes_one_write_of_each_token_and_counts_no_reads() {
 
 /// The second request for a job gets the answer of the first one, and nothing is done again.
 #[test]
-fn a_key_is_written_once_whoever_it_is_from() {
+fn an_idempotency_key_is_written_once() {
     let no_token = |request| ResourceRequest { token: None, ..request };
     let mut resource = Resource::new(Gate::OncePerKey, 1);
-    let mut rule = |request| ruled(&mut resource, no_token(request));
-    assert_eq!(rule(write(1, 1, 0)).reply, Written { version: 1 });
-    assert_eq!(rule(write(2, 1, 1)).reply, Written { version: 2 });
-    let again = rule(write(3, 1, 0));
+    let mut send = |request| execute(&mut resource, no_token(request));
+    assert_eq!(send(write(1, 1, 0)).reply, Written { version: 1 });
+    assert_eq!(send(write(2, 1, 1)).reply, Written { version: 2 });
+    let again = send(write(3, 1, 0));
     assert_eq!((again.decided, again.reply), (None, Written { version: 1 }));
-    assert_eq!(rule(read(3, 2)).reply, Read { version: 2 });
+    assert_eq!(send(read(3, 2)).reply, Read { version: 2 });
 }
 
 /// A provider with idempotency keys does each job once. Any other provider does it as often as it is asked.
@@ -89,7 +89,7 @@ fn a_provider_does_a_job_once_only_by_its_key() {
         let mut provider = Resource::new(gate, 1);
         let mut charge = |token, job| {
             let request = ResourceRequest { act: ResourceOperation::Charge { job }, ..read(token, 1) };
-            ruled(&mut provider, request).decided.filter(|decision| decision.accepted).map(|it| it.access)
+            execute(&mut provider, request).decided.filter(|decision| decision.accepted).map(|it| it.access)
         };
         [charge(1, 5), charge(2, 5), charge(2, 6), charge(1, 7)]
     };
@@ -101,28 +101,28 @@ fn a_provider_does_a_job_once_only_by_its_key() {
 }
 
 #[test]
-fn a_version_gate_takes_only_what_was_made_from_the_current_one() {
+fn a_version_gate_accepts_only_writes_based_on_the_current_version() {
     let replies = answers(Gate::IfVersion, [write(1, 1, 0), write(2, 1, 0), read(1, 2), write(1, 3, 1)]);
     assert_eq!(replies, [Written { version: 1 }, Refused, Read { version: 1 }, Written { version: 2 }]);
 }
 
 /// A gate that checks and writes in separate steps lets a stale write overwrite a newer one.
 #[test]
-fn a_gate_of_two_steps_takes_an_old_write_after_a_newer_one() {
+fn a_two_step_gate_accepts_a_stale_write() {
     let mut flawed = Resource::new(Gate::TokenTwoStep, 1);
-    assert_eq!(flawed.check(write(1, 1, 0)), CheckResult::LetThrough);
-    assert_eq!(ruled(&mut flawed, read(2, 1)).reply, Read { version: 0 });
-    assert_eq!(flawed.check(write(2, 2, 0)), CheckResult::LetThrough);
+    assert_eq!(flawed.check(write(1, 1, 0)), CheckResult::Deferred);
+    assert_eq!(execute(&mut flawed, read(2, 1)).reply, Read { version: 0 });
+    assert_eq!(flawed.check(write(2, 2, 0)), CheckResult::Deferred);
     assert_eq!(flawed.write(write(2, 2, 0)).reply, Written { version: 1 });
     assert_eq!(flawed.write(write(1, 1, 0)).reply, Written { version: 2 });
     let replies = answers(Gate::Token, [write(1, 1, 0), read(2, 1), write(2, 2, 1), write(1, 1, 0)]);
-    assert_eq!(replies[3], Refused, "in one step the late one is refused");
+    assert_eq!(replies[3], Refused, "an atomic gate refuses the stale write");
 }
 
 #[test]
-fn registers_are_apart() {
+fn each_lock_has_its_own_register() {
     let mut resource = Resource::new(Gate::Token, 2);
-    assert_eq!(ruled(&mut resource, read(9, 1)).reply, Read { version: 0 });
+    assert_eq!(execute(&mut resource, read(9, 1)).reply, Read { version: 0 });
     let other = ResourceRequest { lock: LockId(1), ..read(1, 1) };
-    assert_eq!(ruled(&mut resource, other).reply, Read { version: 0 });
+    assert_eq!(execute(&mut resource, other).reply, Read { version: 0 });
 }

@@ -14,16 +14,16 @@ fn write(token: u64, sequence: u32, parent: u64) -> ResourceRequest {
     ResourceRequest { act: ResourceOperation::Write { parent }, ..read(token, sequence) }
 }
 
-/// The result of a request that need not wait.
-fn ruled(resource: &mut Resource, request: ResourceRequest) -> ResourceResult {
+/// Sends a request to the resource and returns the result. Panics if the request has to wait.
+fn execute(resource: &mut Resource, request: ResourceRequest) -> ResourceResult {
     match resource.check(request) {
-        CheckResult::Ruled(ruling) => ruling,
-        other => panic!("{request:?} is not ruled on at once: {other:?}"),
+        CheckResult::Done(result) => result,
+        other => panic!("{request:?} did not complete at once: {other:?}"),
     }
 }
 
-/// The answers to requests that need not wait, one after the other.
+/// Sends these requests in order to a new resource with this gate, and returns the replies.
 fn answers<const N: usize>(gate: Gate, requests: [ResourceRequest; N]) -> [ResourceReply; N] {
     let mut resource = Resource::new(gate, 1);
-    requests.map(|request| ruled(&mut resource, request).reply)
+    requests.map(|request| execute(&mut resource, request).reply)
 }

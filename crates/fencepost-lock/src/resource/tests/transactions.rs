@@ -1,6 +1,7 @@
 //! Tests of how transactions affect each other.
 
 use super::*;
+use crate::ResourceOperation::{Commit, RollBack};
 use crate::ResourceReply::{AlreadyEnded, Committed, Read, Refused, RolledBack, Written};
 
 /// A test resource in which each transaction's fencing token also serves as its id.
@@ -11,45 +12,45 @@ impl Table {
         Table(Resource::new(gate, 1))
     }
 
-    /// An operation of transaction `of`.
-    fn request(of: u64, sequence: u32, act: ResourceOperation) -> ResourceRequest {
-        ResourceRequest { act, transaction: Some(id(of)), ..read(of, sequence) }
+    /// Builds a request of the transaction with this number.
+    fn request(number: u64, sequence: u32, act: ResourceOperation) -> ResourceRequest {
+        ResourceRequest { act, transaction: Some(id(number)), ..read(number, sequence) }
     }
 
-    fn ask(&mut self, of: u64, sequence: u32, act: ResourceOperation) -> CheckResult {
-        self.0.check(Table::request(of, sequence, act))
+    fn ask(&mut self, number: u64, sequence: u32, act: ResourceOperation) -> CheckResult {
+        self.0.check(Table::request(number, sequence, act))
     }
 
-    fn answer_to(&mut self, of: u64, sequence: u32, act: ResourceOperation) -> ResourceResult {
-        ruled(&mut self.0, Table::request(of, sequence, act))
+    fn answer_to(&mut self, number: u64, sequence: u32, act: ResourceOperation) -> ResourceResult {
+        execute(&mut self.0, Table::request(number, sequence, act))
     }
 
-    fn read(&mut self, of: u64) -> ResourceReply {
-        self.answer_to(of, 1, ResourceOperation::Read).reply
+    fn read(&mut self, number: u64) -> ResourceReply {
+        self.answer_to(number, 1, ResourceOperation::Read).reply
     }
 
-    fn write(&mut self, of: u64, parent: u64) -> ResourceReply {
-        self.answer_to(of, 2, ResourceOperation::Write { parent }).reply
+    fn write(&mut self, number: u64, parent: u64) -> ResourceReply {
+        self.answer_to(number, 2, ResourceOperation::Write { parent }).reply
     }
 
-    /// Sends a request that has to wait.
-    fn waits(&mut self, of: u64, act: ResourceOperation) -> Ticket {
-        match self.ask(of, 2, act) {
+    /// Sends a request, and panics unless it has to wait for the row.
+    fn waits(&mut self, number: u64, act: ResourceOperation) -> Ticket {
+        match self.ask(number, 2, act) {
             CheckResult::Waits(ticket) => ticket,
-            other => panic!("{act:?} of {of} does not wait: {other:?}"),
+            other => panic!("{act:?} of {number} does not wait: {other:?}"),
         }
     }
 
-    fn commit(&mut self, of: u64) -> ResourceResult {
-        self.answer_to(of, 9, ResourceOperation::Commit)
+    fn commit(&mut self, number: u64) -> ResourceResult {
+        self.answer_to(number, 9, Commit)
     }
 
-    /// The requests whose wait is over, with their answers.
+    /// The requests that no longer wait for the row, with their replies.
     fn woken(&mut self) -> Vec<(Ticket, ResourceReply)> {
         std::iter::from_fn(|| self.0.next_ready())
             .map(|(ticket, _, checked)| match checked {
-                CheckResult::Ruled(ruling) => (ticket, ruling.reply),
-                other => panic!("nobody who is woken {other:?}"),
+                CheckResult::Done(result) => (ticket, result.reply),
+                other => panic!("an unblocked request should complete: {other:?}"),
             })
             .collect()
     }
@@ -70,7 +71,7 @@ fn a_write_is_seen_by_its_own_transaction_and_by_others_when_it_is_committed() {
     let mut table = Table::new(Gate::None);
     let staged = table.answer_to(1, 1, WRITE);
     let access = Access::Stage { parent: 0, version: 1 };
-    assert_eq!(staged.decided, Some(Decision { access, accepted: true }), "and no write that all see");
+    assert_eq!(staged.decided, Some(Decision { access, accepted: true }), "the write is only staged");
     assert_eq!((table.read(1), table.read(2)), (Read { version: 1 }, Read { version: 0 }));
     assert_eq!(table.commit(1), ResourceResult { decided: committed(0, 1), reply: Committed });
     assert_eq!(table.read(2), Read { version: 1 });
@@ -79,7 +80,7 @@ fn a_write_is_seen_by_its_own_transaction_and_by_others_when_it_is_committed() {
 /// This is how an update gets lost: the second transaction reads before the first one commits, and
 /// writes afterwards.
 #[test]
-fn who_read_before_the_commit_writes_over_it_where_no_gate_objects() {
+fn without_a_gate_a_write_based_on_an_old_read_loses_an_update() {
     let mut table = Table::new(Gate::None);
     table.write(1, 0);
     assert_eq!(table.read(2), Read { version: 0 });
@@ -92,56 +93,48 @@ fn who_read_before_the_commit_writes_over_it_where_no_gate_objects() {
 
 /// The gate checks a blocked write against the data that is committed when the write is unblocked.
 #[test]
-fn a_gate_rules_on_a_waiter_by_committed_data() {
+fn a_blocked_write_is_checked_against_committed_data() {
     let after = |gate, commits: bool| {
         let mut table = Table::new(gate);
         table.write(1, 0);
         let ticket = table.waits(2, WRITE);
-        table.answer_to(1, 3, if commits { ResourceOperation::Commit } else { ResourceOperation::RollBack });
+        table.answer_to(1, 3, if commits { Commit } else { RollBack });
         let woken = table.woken();
         assert_eq!(woken[0].0, ticket);
         (woken[0].1, table.commit(2).decided)
     };
     assert_eq!(after(Gate::IfVersion, true), (Refused, None), "it finds no row of that version");
-    assert_eq!(after(Gate::OncePerKey, true), (Written { version: 1 }, None), "it does nothing");
+    assert_eq!(after(Gate::OncePerKey, true), (Written { version: 1 }, None), "the write is not repeated");
     for gate in [Gate::IfVersion, Gate::OncePerKey] {
-        assert_eq!(after(gate, false), (Written { version: 1 }, committed(0, 1)), "the first did nothing");
+        assert_eq!(after(gate, false), (Written { version: 1 }, committed(0, 1)), "after a rollback");
     }
 }
 
 #[test]
-fn a_roll_back_drops_what_was_written_and_the_mark() {
+fn a_rollback_discards_writes_and_tokens() {
     let mut table = Table::new(Gate::Token);
     assert_eq!(table.read(7), Read { version: 0 });
     table.write(7, 0);
-    assert_eq!(
-        table.answer_to(7, 3, ResourceOperation::RollBack),
-        ResourceResult { decided: None, reply: RolledBack }
-    );
-    assert_eq!(table.read(3), Read { version: 0 }, "token 7 was never there");
+    assert_eq!(table.answer_to(7, 3, RollBack), ResourceResult { decided: None, reply: RolledBack });
+    assert_eq!(table.read(3), Read { version: 0 }, "token 7 was rolled back");
     let mut table = Table::new(Gate::Token);
     table.read(7);
     table.commit(7);
-    assert_eq!(table.read(3), Refused, "here it was");
+    assert_eq!(table.read(3), Refused, "token 7 was committed");
 }
 
 #[test]
 fn a_read_locks_the_row_only_where_the_gate_counts_it() {
-    let reads_behind_a_reader = |gate| {
+    let read_waits_after = |gate, first| {
         let mut table = Table::new(gate);
-        table.read(1);
+        table.answer_to(1, 1, first);
         matches!(table.ask(2, 1, ResourceOperation::Read), CheckResult::Waits(_))
     };
     for (gate, ..) in Gate::ALL {
-        assert_eq!(reads_behind_a_reader(*gate), gate.counts_reads(), "{gate:?}");
+        for first in [ResourceOperation::Read, WRITE] {
+            assert_eq!(read_waits_after(*gate, first), gate.counts_reads(), "{gate:?}, {first:?}");
+        }
     }
-    let behind_a_writer = |gate| {
-        let mut table = Table::new(gate);
-        table.write(1, 0);
-        matches!(table.ask(2, 1, ResourceOperation::Read), CheckResult::Waits(_))
-    };
-    assert!(!behind_a_writer(Gate::TokenStrict), "a plain read waits for nobody");
-    assert!(behind_a_writer(Gate::TokenSeq));
 }
 
 /// If the gate stores tokens on reads, a read waits for an open transaction and sees its update.
@@ -182,7 +175,7 @@ fn waiters_are_woken_in_order_until_one_locks_the_row_again() {
     table.commit(1);
     // A refused write does not lock the row, so the next waiting write proceeds immediately.
     assert_eq!(table.woken(), [(outdated, Refused), (current, Written { version: 2 })]);
-    table.answer_to(3, 3, ResourceOperation::RollBack);
+    table.answer_to(3, 3, RollBack);
     assert_eq!(table.woken(), [(last, Written { version: 2 })]);
 }
 
@@ -203,19 +196,19 @@ fn a_closed_connection_rolls_back_and_waits_no_more() {
 /// half of its work without noticing.
 #[test]
 fn a_transaction_that_is_over_stays_over() {
-    for end in [ResourceOperation::Commit, ResourceOperation::RollBack] {
+    for end in [Commit, RollBack] {
         let mut table = Table::new(Gate::None);
         table.write(1, 0);
         table.answer_to(1, 3, end);
-        for act in [ResourceOperation::Read, WRITE, ResourceOperation::Commit, ResourceOperation::RollBack] {
+        for act in [ResourceOperation::Read, WRITE, Commit, RollBack] {
             assert_eq!(table.answer_to(1, 4, act), ResourceResult { decided: None, reply: AlreadyEnded });
         }
-        assert_eq!(table.read(2), Read { version: u64::from(end == ResourceOperation::Commit) });
+        assert_eq!(table.read(2), Read { version: u64::from(end == Commit) });
     }
 }
 
 #[test]
-fn what_is_no_transaction_waits_as_well() {
+fn a_write_outside_a_transaction_waits_too() {
     let mut table = Table::new(Gate::None);
     table.write(1, 0);
     let CheckResult::Waits(ticket) = table.0.check(write(2, 1, 0)) else { panic!("the row is locked") };
@@ -226,7 +219,7 @@ fn what_is_no_transaction_waits_as_well() {
 
 /// A two-step gate is atomic within a transaction, because the row stays locked from the check to the write.
 #[test]
-fn in_a_transaction_a_gate_of_two_steps_takes_one() {
+fn a_two_step_gate_is_atomic_in_a_transaction() {
     let mut table = Table::new(Gate::TokenTwoStep);
     assert_eq!(table.write(1, 0), Written { version: 1 });
     let ticket = table.waits(2, ResourceOperation::Read);
