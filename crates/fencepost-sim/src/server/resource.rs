@@ -63,8 +63,8 @@ impl ResourceServer {
         checked: CheckResult,
     ) {
         match checked {
-            CheckResult::Ruled(result) => decide(world, &from, request, result),
-            CheckResult::LetThrough => self.write_later(world, from, request),
+            CheckResult::Done(result) => decide(world, &from, request, result),
+            CheckResult::Deferred => self.write_later(world, from, request),
             CheckResult::Waits(ticket) => drop(self.waiting.insert(ticket, from)),
         }
     }
