@@ -158,6 +158,23 @@ fn neither_threads_nor_a_stop_change_what_is_found() {
     assert_eq!(summary(&resumed), summary(&alone));
 }
 
+/// Otherwise a resumed search would report that every run held.
+#[test]
+fn a_resumed_search_remembers_unclear_runs_and_crashes() {
+    let scenario = small_scenario("[budget]\nsteps = 20");
+    let (target, strategy) = (target(&scenario, "it"), RandomStrategy::default());
+    let (_, mut before) =
+        run(&target, &strategy, SearchOptions { runs: Some(1), ..SearchOptions::default() });
+    before.findings.count(&Arc::new(target.plan(0)), Err("a planted crash".to_owned()), &target);
+    assert!(before.findings.unclear.is_some() && before.findings.first_crash.is_some());
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("state.json");
+    SearchState::of(&target, &strategy, &before).write(&file).unwrap();
+    let after = SearchState::read(&file, &target, &strategy).unwrap().expect("the state file exists");
+    assert_eq!(after.findings.unclear, before.findings.unclear);
+    assert_eq!(after.findings.first_crash, before.findings.first_crash);
+}
+
 /// Given only the kinds of faults to try, the search quickly breaks every lock in the scenario.
 #[test]
 fn a_random_search_breaks_every_lock_with_few_faults() {
