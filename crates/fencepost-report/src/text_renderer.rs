@@ -1,6 +1,6 @@
 //! The texts and pictures that are stored with runs.
 
-use crate::{PictureOptions, sentence, svg};
+use crate::{PictureOptions, picture, sentence};
 use fencepost_explore::Replayed;
 use fencepost_explore::store::TextRenderer;
 use fencepost_model::{Cast, Standing, UnclearReason, Violation};
@@ -22,6 +22,6 @@ impl TextRenderer for StoredTextRenderer {
     }
 
     fn lanes(&self, replayed: &Replayed) -> String {
-        svg(replayed, &PictureOptions::default())
+        picture(replayed, &PictureOptions::default()).svg
     }
 }

@@ -1,8 +1,6 @@
 //! The width of terminal output.
 
-/// Columns to use if `COLUMNS` is unset or invalid.
-pub const DEFAULT: usize = TEXT;
-/// Width of prose and tables.
+/// The width in columns of prose and tables, and of diagrams if `COLUMNS` is unset or invalid.
 pub const TEXT: usize = 80;
 /// The minimum width in columns. Narrower diagrams would be unreadable.
 const NARROWEST: usize = 60;
@@ -14,7 +12,7 @@ const WIDEST: usize = 240;
 pub fn of_columns(columns: Option<&str>) -> usize {
     let wanted =
         columns.and_then(|columns| columns.trim().parse::<usize>().ok()).filter(|columns| *columns > 0);
-    wanted.map_or(DEFAULT, |columns| columns.clamp(NARROWEST, WIDEST))
+    wanted.map_or(TEXT, |columns| columns.clamp(NARROWEST, WIDEST))
 }
 
 /// Wraps text. The first line begins with `first`, all others with `rest`. Commands and code in

@@ -127,7 +127,7 @@ fn story(advised: &AdviceResult, replayed: &Replayed, path: &str) -> Markup {
         @if let Some(row) = advised.worst() {
             p { "The shortest run that shows it, with a " strong { (headline::noun(row.hazard)) } "." }
         }
-        (first_screen(replayed, "lanes").0)
+        (first_screen(replayed).0)
         ol.events { @for sentence in story_of(replayed) { li { (figure::sentence(&sentence)) } } }
         pre { "fencepost replay " (path) }
     }

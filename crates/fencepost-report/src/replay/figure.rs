@@ -6,37 +6,26 @@ use super::svg::{PictureForm, PictureOptions, drawn};
 use fencepost_explore::Replayed;
 use maud::{Markup, PreEscaped, html};
 
-/// The part of a run that a figure shows.
-pub(super) struct Choice<'a> {
-    /// Prefix of ids in the pictures. It has to be unique on a page.
-    pub name: &'a str,
-    pub every_event: bool,
-    pub rows: usize,
-}
-
-impl Choice<'_> {
-    /// Selects as many events as fit on the first screen, below a headline.
-    pub fn first_screen(name: &str, every_event: bool) -> Choice<'_> {
-        Choice { name, every_event, rows: 14 }
-    }
-}
+/// The number of rows that fit on the first screen, below a headline.
+pub(super) const FIRST_SCREEN: usize = 14;
 
 /// Draws the most important events. Also returns how many were left out.
-pub(crate) fn first_screen(replayed: &Replayed, name: &str) -> (Markup, usize) {
-    figure(RecordedRun::of(replayed), titles(replayed), &Choice::first_screen(name, false))
+pub(crate) fn first_screen(replayed: &Replayed) -> (Markup, usize) {
+    of_replay(replayed, PictureOptions { rows: FIRST_SCREEN, ..PictureOptions::default() })
 }
 
-/// The title and subtitle of a picture, for screen readers.
-pub(super) fn titles(replayed: &Replayed) -> (&str, &str) {
-    (&replayed.plan.variant.lock, replayed.scenario.as_ref().map_or("", |scenario| &scenario.title))
+pub(super) fn of_replay(replayed: &Replayed, options: PictureOptions) -> (Markup, usize) {
+    let title = replayed.scenario.as_ref().map_or("", |scenario| &scenario.title);
+    figure(RecordedRun::of(replayed), (&replayed.plan.variant.lock, title), options)
 }
 
-pub(super) fn figure(run: RecordedRun<'_>, titles: (&str, &str), choice: &Choice<'_>) -> (Markup, usize) {
-    let picture = |form: PictureForm, suffix: &str| {
-        let name = format!("{}{suffix}", choice.name);
-        drawn(run, titles, &PictureOptions { name, every_event: choice.every_event, rows: choice.rows, form })
-    };
-    let (wide, narrow) = (picture(PictureForm::Page, ""), picture(PictureForm::Phone, "-phone"));
+/// Draws both pictures, and returns how many rows the wide one leaves out. `titles` are the title and the
+/// subtitle for screen readers.
+pub(super) fn figure(run: RecordedRun<'_>, titles: (&str, &str), options: PictureOptions) -> (Markup, usize) {
+    let phone =
+        PictureOptions { name: format!("{}-phone", options.name), form: PictureForm::Phone, ..options };
+    let wide = drawn(run, titles, &PictureOptions { form: PictureForm::Page, ..options });
+    let narrow = drawn(run, titles, &phone);
     let markup = html! {
         figure.run {
             div.wide { (PreEscaped(wide.svg)) }

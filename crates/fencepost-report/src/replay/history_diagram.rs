@@ -33,21 +33,15 @@ impl HistoryDiagram<'_> {
 
     /// Draws the diagram as SVG. `name` consists of letters, digits and `-`, and must be unique on a page.
     pub fn svg(&self, name: &str) -> String {
-        let detail = PictureOptions {
-            name: name.to_owned(),
-            every_event: true,
-            rows: usize::MAX,
-            ..PictureOptions::default()
-        };
-        svg::drawn(self.recorded(), (self.title, self.under), &detail).svg
+        svg::drawn(self.recorded(), (self.title, self.under), &PictureOptions::new(name, true, usize::MAX))
+            .svg
     }
 
     /// Draws the most important events for a page, with the times of the events. The name is as for
     /// [`HistoryDiagram::svg`].
     pub fn figure(&self, name: &str) -> String {
         let run = RecordedRun { elsewhere: None, ..self.recorded() };
-        figure::figure(run, (self.title, self.under), &figure::Choice::first_screen(name, true))
-            .0
-            .into_string()
+        let options = PictureOptions::new(name, true, figure::FIRST_SCREEN);
+        figure::figure(run, (self.title, self.under), options).0.into_string()
     }
 }

@@ -1,7 +1,7 @@
 //! A replay as a self-contained HTML page. The result and the picture that shows it come first.
 
 use super::svg::{PictureOptions, messages};
-use super::{fault_text, figure, headline, narrative, recorded_run};
+use super::{fault_text, figure, headline, recorded_run, story_of};
 use crate::page::document;
 use crate::page::figure as format;
 use crate::sentence;
@@ -13,7 +13,7 @@ use maud::{Markup, PreEscaped, html};
 const ROWS: usize = 80;
 
 pub fn replay_html(replayed: &Replayed, every_event: bool) -> String {
-    let (first, left_out) = figure::first_screen(replayed, "lanes");
+    let (first, left_out) = figure::first_screen(replayed);
     let body = html! {
         main.story {
             (head(replayed))
@@ -26,7 +26,7 @@ pub fn replay_html(replayed: &Replayed, every_event: bool) -> String {
                 h2 { "Messages" }
                 details {
                     summary { "Who sent what to whom, and when it arrived" }
-                    figure.lanes { (PreEscaped(sent(replayed, every_event))) }
+                    figure.lanes { (PreEscaped(messages(replayed, &PictureOptions::new("messages", every_event, ROWS)).svg)) }
                 }
             }
             section #repeat { h2 { "Run it again" } pre { "fencepost replay " (replayed.called) } }
@@ -55,17 +55,11 @@ fn head(replayed: &Replayed) -> Markup {
 
 fn steps(replayed: &Replayed, every_event: bool) -> Markup {
     let rows = if every_event { usize::MAX } else { ROWS };
-    let choice = figure::Choice { name: "steps", every_event, rows };
-    figure::figure(recorded_run::RecordedRun::of(replayed), figure::titles(replayed), &choice).0
-}
-
-fn sent(replayed: &Replayed, every_event: bool) -> String {
-    let name = "messages".to_owned();
-    messages(replayed, &PictureOptions { name, every_event, ..PictureOptions::default() }).svg
+    figure::of_replay(replayed, PictureOptions::new("steps", every_event, rows)).0
 }
 
 fn story(replayed: &Replayed) -> Markup {
-    let sentences = narrative::account(&recorded_run::RecordedRun::of(replayed));
+    let sentences = story_of(replayed);
     html! {
         @if let Some(scenario) = &replayed.scenario {
             p.note { strong { (scenario.title) } ". " (format::sentence(&scenario.about)) }

@@ -1,15 +1,14 @@
 //! Converts events to entries of the diagram.
 
-use super::ReplayOptions;
 use super::event_words::{belief_end, call_word, end_word, refusal, with_token};
 use super::focus::Focus;
-use super::lane_state::LaneState;
+use super::lane_state::{LaneState, LaneStates};
 use super::recorded_run::RecordedRun;
 use crate::replay::fault_text;
 use crate::sentence;
 use fencepost_model::{
     Access, Call, ClientEvent, Event, EventKind, LogChange, OpTag, Outcome, OwnerId, ProcessId,
-    ResourceEvent, ShownAs, Span, StoreEvent, TenureEvent, TenureId, TraceEvent, WorldEvent,
+    ResourceEvent, ShownAs, Span, StoreEvent, TenureEvent, TraceEvent, WorldEvent,
 };
 
 /// If a message takes longer than this, the time at which it was sent is shown as well.
@@ -35,20 +34,35 @@ pub(super) struct Mark {
     pub answer: Option<String>,
 }
 
-pub(super) struct Marker<'a> {
-    run: RecordedRun<'a>,
-    focus: &'a Focus,
-    every_event: bool,
-    messages: bool,
+impl Mark {
+    pub fn new(lane: Lane, text: impl Into<String>) -> Mark {
+        Mark { lane, glyph: None, text: text.into(), answer: None }
+    }
 }
 
-impl<'a> Marker<'a> {
-    pub fn new(run: RecordedRun<'a>, focus: &'a Focus, detail: &ReplayOptions) -> Marker<'a> {
-        Marker { run, focus, every_event: detail.every_event, messages: detail.messages }
+/// Decides which events a diagram shows, and with which text.
+pub(super) struct Marker<'a> {
+    pub run: RecordedRun<'a>,
+    pub focus: &'a Focus,
+    pub every_event: bool,
+    /// Whether sent and delivered messages get entries too.
+    pub messages: bool,
+}
+
+impl Marker<'_> {
+    /// Calls `visit` for each event of the history with its index, its entry if it is shown, and the states of
+    /// the owners after it.
+    pub fn for_each_event(&self, mut visit: impl FnMut(usize, Option<Mark>, &[LaneState])) {
+        let mut states = LaneStates::new(self.run, self.focus, self.every_event);
+        for (index, event) in self.run.history.iter().enumerate() {
+            let mark = self.mark(index, event, states.all());
+            states.step(index, event);
+            visit(index, mark, states.all());
+        }
     }
 
     /// Returns the entry for an event, if it is shown. `states` are the owners' states before it.
-    pub fn mark(&self, index: usize, event: &Event, states: &[LaneState]) -> Option<Mark> {
+    fn mark(&self, index: usize, event: &Event, states: &[LaneState]) -> Option<Mark> {
         if !self.every_event && !self.focus.follows(event) {
             return None;
         }
@@ -61,11 +75,13 @@ impl<'a> Marker<'a> {
             {
                 None
             }
-            EventKind::Tenure(tenure) => Some(service(self.tenure(tenure))),
+            EventKind::Tenure(tenure) => Some(Mark::new(Lane::Service, self.tenure(tenure))),
             EventKind::Resource(decided) => Some(self.resource(decided, event)),
             EventKind::World(world) if in_window => self.world(world, index),
             EventKind::Trace(trace) if self.messages && in_window => self.trace(trace),
-            EventKind::Store(store) if self.every_event => self.store(store).map(service),
+            EventKind::Store(store) if self.every_event => {
+                self.store(store).map(|text| Mark::new(Lane::Service, text))
+            }
             _ => None,
         }
     }
@@ -99,17 +115,20 @@ impl<'a> Marker<'a> {
     fn client(&self, event: &ClientEvent, states: &[LaneState]) -> Option<Mark> {
         match event {
             ClientEvent::BeliefStarted { tenure, tag, .. } => {
-                Some(owner(self.focus.lane(tag.owner)?, Some('┐'), format!("holds #{}", tenure.0)))
+                self.of_belief(tag.owner, '┐', &format!("holds #{}", tenure.0))
             }
-            ClientEvent::BeliefExtended { tenure, .. } => self.of_tenure(*tenure, Some('├'), "extended"),
+            ClientEvent::BeliefExtended { tenure, .. } => {
+                self.of_belief(self.focus.owner_of(*tenure)?, '├', "extended")
+            }
             ClientEvent::DeadlineReached { tenure } => {
-                let lane = self.focus.lane(self.focus.owner_of(*tenure)?)?;
+                let index = self.focus.position(self.focus.owner_of(*tenure)?)?;
                 // Show a missed deadline only for a stopped owner. A running owner notices it at once, which
                 // is a separate event.
-                let Lane::Owner(index) = lane else { return None };
-                (states[index].is_stopped()).then(|| owner(lane, None, "deadline missed".to_owned()))
+                states[index].is_stopped().then(|| Mark::new(Lane::Owner(index), "deadline missed"))
             }
-            ClientEvent::BeliefEnded { tenure, why } => self.of_tenure(*tenure, Some('┘'), belief_end(*why)),
+            ClientEvent::BeliefEnded { tenure, why } => {
+                self.of_belief(self.focus.owner_of(*tenure)?, '┘', belief_end(*why))
+            }
             ClientEvent::Invoked { call: Call::Release, .. } => None,
             ClientEvent::Invoked { tag, call, .. } => {
                 self.note(self.every_event, tag.owner, call_word(*call))
@@ -121,7 +140,7 @@ impl<'a> Marker<'a> {
                 let text = format!("the lock's code {}", sentence::finding(finding));
                 let lane = id.and_then(|id| self.focus.lane(id)).map_or(Lane::Service, |_| Lane::Across);
                 let who = id.map(|id| format!("{}: ", self.run.cast.owner(id))).unwrap_or_default();
-                Some(Mark { lane, glyph: None, text: who + &text, answer: None })
+                Some(Mark::new(lane, who + &text))
             }
         }
     }
@@ -145,7 +164,7 @@ impl<'a> Marker<'a> {
     }
 
     fn note(&self, is_shown: bool, id: OwnerId, text: &str) -> Option<Mark> {
-        Some(owner(self.focus.lane(id).filter(|_| is_shown)?, None, text.to_owned()))
+        Some(Mark::new(self.focus.lane(id).filter(|_| is_shown)?, text))
     }
 
     fn is_of_followed(&self, tag: &OpTag) -> bool {
@@ -153,13 +172,17 @@ impl<'a> Marker<'a> {
         tenure.is_some_and(|tenure| self.every_event || self.focus.tenures.contains(tenure))
     }
 
-    fn of_tenure(&self, tenure: TenureId, glyph: Option<char>, text: &str) -> Option<Mark> {
-        Some(owner(self.focus.lane(self.focus.owner_of(tenure)?)?, glyph, text.to_owned()))
+    fn of_belief(&self, owner: OwnerId, glyph: char, text: &str) -> Option<Mark> {
+        Some(Mark { glyph: Some(glyph), ..Mark::new(self.focus.lane(owner)?, text) })
     }
 
     fn resource(&self, event: &ResourceEvent, at: &Event) -> Mark {
         let ResourceEvent::Decided { tag, tenure, access, accepted, sent, .. } = event;
-        let mut answer = match access {
+        let is_late = at.at.since(*sent) > LONG_FLIGHT;
+        let answer = match access {
+            // Imported histories have no meaningful data versions.
+            _ if self.run.elsewhere.is_some() => if *accepted { "accepted" } else { "refused" }.to_owned(),
+            _ if is_late => format!("{}sent {}", if *accepted { "" } else { "refused, " }, sent.in_seconds()),
             _ if !accepted => "refused".to_owned(),
             Access::Read { version }
             | Access::Commit { version, .. }
@@ -167,29 +190,17 @@ impl<'a> Marker<'a> {
             | Access::Stage { version, .. } => format!("version {version}"),
             Access::Charge { job, .. } => format!("job {job}"),
         };
-        let is_late = at.at.since(*sent) > LONG_FLIGHT;
-        if self.run.elsewhere.is_some() {
-            // Show only whether the operation was accepted, because imported histories have no meaningful
-            // data versions.
-            answer = if *accepted { "accepted".to_owned() } else { "refused".to_owned() };
-        } else if is_late {
-            let refused = if *accepted { "" } else { "refused, " };
-            answer = format!("{refused}sent {}", sent.in_seconds());
-        }
         let text = format!("{} #{}", access.word(), tenure.0);
         match self.focus.lane(tag.owner) {
             Some(lane) => Mark { lane, glyph: Some('├'), text, answer: Some(answer) },
-            None => {
-                let text = format!("{} {text}: {answer}", self.run.cast.owner(tag.owner));
-                Mark { lane: Lane::Resource, glyph: None, text, answer: None }
-            }
+            None => Mark::new(Lane::Resource, format!("{} {text}: {answer}", self.run.cast.owner(tag.owner))),
         }
     }
 
     fn world(&self, event: &WorldEvent, index: usize) -> Option<Mark> {
         let (process, text) = match event {
             WorldEvent::CalmTail => {
-                return Some(across("── faults end: everything works again ──"));
+                return Some(Mark::new(Lane::Across, "── faults end: everything works again ──"));
             }
             WorldEvent::Paused { process } | WorldEvent::Resumed { process }
                 if self.sleeps(index, *process) =>
@@ -222,20 +233,17 @@ impl<'a> Marker<'a> {
                 let fault = &self.run.faults[fault.index()].what;
                 // Skip faults that a more specific event describes, such as pauses and kills.
                 (fault.facts().shown_as != ShownAs::Events).then_some(())?;
-                let process = self.run.cast.processes.iter().position(|process| process.name == *target)?;
-                (ProcessId(process as u32), fault_text::what(fault))
+                let process = self.run.process_named(target)?;
+                (process, fault_text::what(fault))
             }
             WorldEvent::Healed { fault } => {
                 let fault = &self.run.faults[fault.index()].what;
                 (fault.facts().shown_as != ShownAs::Events).then_some(())?;
-                return Some(across(&format!("{} is over", fault.word())));
+                return Some(Mark::new(Lane::Across, format!("{} is over", fault.word())));
             }
         };
-        let text = match self.lane_of(process)? {
-            Lane::Service => self.node(process, text),
-            _ => text,
-        };
-        Some(Mark { lane: self.lane_of(process)?, glyph: None, text, answer: None })
+        let lane = self.lane_of(process)?;
+        Some(Mark::new(lane, if lane == Lane::Service { self.node(process, text) } else { text }))
     }
 
     /// Whether the process stops or wakes only because its machine is suspended or resumed, which is shown
@@ -254,29 +262,30 @@ impl<'a> Marker<'a> {
 
     fn trace(&self, event: &TraceEvent) -> Option<Mark> {
         let name = |process: &ProcessId| self.run.cast.process(*process);
+        let is_client = |process: &ProcessId| matches!(self.lane_of(*process), Some(Lane::Owner(_)));
         // To save space, name the other end of a message only if it is a client. For servers and the
         // resource, the message's label is enough.
-        let beyond = |peer: &ProcessId, word: &str| match self.lane_of(*peer) {
-            Some(Lane::Owner(_)) => format!(" {word} {}", name(peer)),
-            _ => String::new(),
+        let other_end = |peer, word: &str| {
+            if is_client(peer) { format!(" {word} {}", name(peer)) } else { String::new() }
         };
-        let is_client = |process: &ProcessId| matches!(self.lane_of(*process), Some(Lane::Owner(_)));
-        let (place, text) = match event {
+        let (process, text) = match event {
+            TraceEvent::Sent { source, target, .. }
+            | TraceEvent::Delivered { source, target, .. }
+            | TraceEvent::HeldUp { source, target, .. }
+                if !is_client(source) && !is_client(target) =>
+            {
+                return None;
+            }
             TraceEvent::Sent { source, target, label } => {
-                (is_client(source) || is_client(target)).then_some(())?;
-                (*source, format!("→ {label}{}", beyond(target, "to")))
+                (source, format!("→ {label}{}", other_end(target, "to")))
             }
             TraceEvent::Delivered { source, target, label, .. } => {
-                (is_client(source) || is_client(target)).then_some(())?;
-                (*target, format!("← {label}{}", beyond(source, "of")))
+                (target, format!("← {label}{}", other_end(source, "of")))
             }
-            TraceEvent::HeldUp { source, target, label, by } => {
-                (is_client(source) || is_client(target)).then_some(())?;
-                (*source, format!("{label}: {by}"))
-            }
-            TraceEvent::Broken { at, peer, how } => (*at, format!("{how}: {}", name(peer))),
+            TraceEvent::HeldUp { source, label, by, .. } => (source, format!("{label}: {by}")),
+            TraceEvent::Broken { at, peer, how } => (at, format!("{how}: {}", name(peer))),
         };
-        Some(Mark { lane: self.lane_of(place)?, glyph: None, text, answer: None })
+        Some(Mark::new(self.lane_of(*process)?, text))
     }
 
     fn store(&self, event: &StoreEvent) -> Option<String> {
@@ -293,16 +302,4 @@ impl<'a> Marker<'a> {
         };
         Some(self.node(*node, text.to_owned()))
     }
-}
-
-fn owner(lane: Lane, glyph: Option<char>, text: String) -> Mark {
-    Mark { lane, glyph, text, answer: None }
-}
-
-fn service(text: String) -> Mark {
-    Mark { lane: Lane::Service, glyph: None, text, answer: None }
-}
-
-fn across(text: &str) -> Mark {
-    Mark { lane: Lane::Across, glyph: None, text: text.to_owned(), answer: None }
 }

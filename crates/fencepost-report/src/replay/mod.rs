@@ -25,7 +25,7 @@ pub(crate) use fault_text::{described, what as fault_in_words};
 pub(crate) use figure::first_screen;
 pub use history_diagram::HistoryDiagram;
 pub use html::replay_html;
-pub use svg::{Picture, PictureOptions, PlacedText, messages, picture, svg};
+pub use svg::{Picture, PictureOptions, PlacedText, messages, picture};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReplayOptions {
@@ -39,7 +39,7 @@ pub struct ReplayOptions {
 
 impl Default for ReplayOptions {
     fn default() -> ReplayOptions {
-        ReplayOptions { width: crate::width::DEFAULT, messages: false, every_event: false }
+        ReplayOptions { width: TEXT, messages: false, every_event: false }
     }
 }
 
@@ -55,7 +55,7 @@ pub fn replay_story(replayed: &Replayed, detail: &ReplayOptions) -> String {
     let mut text = header(replayed);
     text += &fault_text::drew(&replayed.plan, &result.fates, detail.messages);
     text += &format!("\n{}\n", lanes::lanes(&run, detail));
-    for sentence in narrative::account(&run) {
+    for sentence in story_of(replayed) {
         text += &wrapped("", "  ", &sentence, detail.width.min(TEXT));
     }
     text + &format!("\n{}", verdicts::verdicts(replayed))

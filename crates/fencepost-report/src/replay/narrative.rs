@@ -8,7 +8,7 @@ use super::recorded_run::{RecordedRun, flags};
 use crate::formatting::thousands;
 use fencepost_model::{
     Access, BeliefEnd, ClientEvent, EndReason, Event, EventKind, Instant, Mode, OwnerId, ProcessId,
-    ProcessRole, ResourceEvent, ShownAs, Site, Span, StoreEvent, TenureEvent, TenureId, WorldEvent,
+    ProcessRole, ResourceEvent, ShownAs, Site, StoreEvent, TenureEvent, TenureId, WorldEvent,
 };
 use std::collections::BTreeSet;
 
@@ -27,9 +27,9 @@ pub(super) fn account(run: &RecordedRun<'_>) -> Vec<String> {
     let mut clauses = events.filter_map(|(index, event)| narrator.clause(index, event)).peekable();
     let mut sentences = Vec::new();
     // Join at most two consecutive clauses about the same subject.
-    while let Some(Clause { subject, predicate }) = clauses.next() {
-        sentences.push(match clauses.next_if(|next| next.subject == subject && subject != FAULT) {
-            Some(next) => format!("{subject} {predicate}, then {}.", next.predicate),
+    while let Some((subject, predicate)) = clauses.next() {
+        sentences.push(match clauses.next_if(|(next, _)| *next == subject && subject != FAULT) {
+            Some((_, next)) => format!("{subject} {predicate}, then {next}."),
             None => format!("{subject} {predicate}."),
         });
     }
@@ -42,11 +42,8 @@ pub(super) fn account(run: &RecordedRun<'_>) -> Vec<String> {
     sentences
 }
 
-/// One thing that a participant did, or that happened to it.
-struct Clause {
-    subject: String,
-    predicate: String,
-}
+/// The subject and the predicate of a sentence: one thing that a participant did, or that happened to it.
+type Clause = (String, String);
 
 struct Narrator<'a> {
     run: RecordedRun<'a>,
@@ -70,9 +67,10 @@ impl Narrator<'_> {
             EventKind::Client(client) => self.client(client, event.at),
             EventKind::Resource(decided) => self.resource(decided, event),
             EventKind::World(world) if in_window => self.world(world, index),
-            EventKind::Store(StoreEvent::Promoted { node }) if in_window => {
-                Some(clause(self.process(*node), format!("became primary at {}", event.at.in_seconds())))
-            }
+            EventKind::Store(StoreEvent::Promoted { node }) if in_window => Some((
+                self.run.cast.process(*node).to_owned(),
+                format!("became primary at {}", event.at.in_seconds()),
+            )),
             _ => None,
         }
     }
@@ -88,7 +86,7 @@ impl Narrator<'_> {
                         "ended at {when}, but {} still thought that it held the lock",
                         self.owner(owner)
                     );
-                    clause(format!("The lease of #{}", tenure.0), predicate)
+                    (format!("The lease of #{}", tenure.0), predicate)
                 })
             }
             // Skip the server's side of a release, because the owner's side is already described.
@@ -103,8 +101,10 @@ impl Narrator<'_> {
                     EndReason::Expired => "expired too early".to_owned(),
                     _ => format!("was {}", end_word(*reason)),
                 };
-                let at_node = self.at_node(*node);
-                Some(clause(format!("Tenure #{}", tenure.0), format!("{what}{at_node} at {when}")))
+                let server =
+                    self.run.has_several_servers().then(|| format!(" on {}", self.run.cast.process(*node)));
+                let at_node = server.unwrap_or_default();
+                Some((format!("Tenure #{}", tenure.0), format!("{what}{at_node} at {when}")))
             }
             _ => None,
         }
@@ -131,7 +131,7 @@ impl Narrator<'_> {
                     Mode::Permit => "a permit of",
                 };
                 let predicate = format!("got {what} `{lock}` at {when} (tenure #{}{token}{late})", tenure.0);
-                Some(clause(self.owner(tag.owner), predicate))
+                Some((self.owner(tag.owner), predicate))
             }
             ClientEvent::BeliefEnded { tenure, why } => {
                 let owner = self.owner(self.focus.owner_of(*tenure)?);
@@ -143,7 +143,7 @@ impl Narrator<'_> {
                     // Skip the owner's death, which is described by the event that killed it.
                     BeliefEnd::Died => return None,
                 };
-                Some(clause(owner, format!("{what} at {when}")))
+                Some((owner, format!("{what} at {when}")))
             }
             _ => None,
         }
@@ -155,7 +155,7 @@ impl Narrator<'_> {
         if let Access::Commit { version, .. } = access {
             let when = at.at.in_seconds();
             let predicate = format!("committed version {version} at {when}");
-            return Some(clause(self.owner(tag.owner), predicate));
+            return Some((self.owner(tag.owner), predicate));
         }
         let is_write = access.is_write();
         let wrote = (*tenure, access.site());
@@ -172,38 +172,42 @@ impl Narrator<'_> {
         let (sent, when) = (sent.unwrap_or_default(), at.at.in_seconds());
         let late =
             if *accepted && self.promise_over.contains(tenure) { ", after its lease had ended" } else { "" };
-        Some(clause(self.owner(tag.owner), format!("{what} at {when}{sent}{late}")))
+        Some((self.owner(tag.owner), format!("{what} at {when}{sent}{late}")))
     }
 
     fn world(&self, event: &WorldEvent, index: usize) -> Option<Clause> {
-        let at = self.run.history[index].at;
-        let when = at.in_seconds();
+        let when = self.run.history[index].at.in_seconds();
+        let machine_of = |process: &ProcessId| self.run.cast.machine_of(*process);
         match event {
             // Skip a pause caused by suspending the machine, because the suspension is described instead.
-            WorldEvent::Paused { process } if !self.is_suspended(index, *process) => {
+            WorldEvent::Paused { process }
+                if !self.run.coincides(index, WorldEvent::Suspended { machine: machine_of(process) }) =>
+            {
                 self.stop(*process, "was paused", index)
             }
             WorldEvent::Suspended { machine } => {
                 self.stop(self.run.process_on(*machine)?, "was suspended", index)
             }
-            WorldEvent::Killed { process } if !self.lost_power(index, *process) => {
-                Some(clause(self.shown(*process)?, format!("was killed at {when}")))
+            WorldEvent::Killed { process }
+                if !self.run.coincides(index, WorldEvent::PowerLost { machine: machine_of(process) }) =>
+            {
+                Some((self.shown(*process)?, format!("was killed at {when}")))
             }
             WorldEvent::PowerLost { machine } => {
-                Some(clause(self.shown(self.run.process_on(*machine)?)?, format!("lost power at {when}")))
+                Some((self.shown(self.run.process_on(*machine)?)?, format!("lost power at {when}")))
             }
             WorldEvent::Started { process, incarnation } if *incarnation > 0 => {
-                Some(clause(self.shown(*process)?, format!("started again at {when}")))
+                Some((self.shown(*process)?, format!("started again at {when}")))
             }
             WorldEvent::Stepped { machine, by } => {
                 let who = self.shown(self.run.process_on(*machine)?)?;
-                Some(clause(who, format!("had its clock changed by {} at {when}", fault_text::signed(*by))))
+                Some((who, format!("had its clock changed by {} at {when}", fault_text::signed(*by))))
             }
             WorldEvent::Fired { fault, .. } => {
                 let fault = &self.run.faults[fault.index()].what;
                 let has_events = fault.facts().shown_as == ShownAs::Events;
                 let what = fault_text::what(fault);
-                (!has_events).then(|| clause(FAULT.to_owned(), format!("began at {when}: {what}")))
+                (!has_events).then(|| (FAULT.to_owned(), format!("began at {when}: {what}")))
             }
             _ => None,
         }
@@ -216,7 +220,7 @@ impl Narrator<'_> {
         let machine = self.run.cast.machine_of(process);
         let ends = [WorldEvent::Resumed { process }, WorldEvent::Woken { machine }];
         let Some(end) = self.run.next_time_of(index, &ends) else {
-            return Some(clause(who, format!("{verb} at {} and never resumed", from.in_seconds())));
+            return Some((who, format!("{verb} at {} and never resumed", from.in_seconds())));
         };
         let theirs = |tenure: &TenureId| {
             self.believer(*tenure, index).is_some_and(|it| self.run.cast.process_of(it) == process)
@@ -231,53 +235,26 @@ impl Narrator<'_> {
             }
             _ => None,
         });
-        let past = passed.min_by_key(|(at, _)| *at).map(|(at, what)| past(end.since(at), what));
+        let past = passed
+            .min_by_key(|(at, _)| *at)
+            .map(|(at, what)| format!(", {} past its {what}", end.since(at).in_seconds()));
         let took = end.since(from).in_seconds();
-        Some(clause(who, format!("{verb} at {} for {took}{}", from.in_seconds(), past.unwrap_or_default())))
-    }
-
-    fn is_suspended(&self, index: usize, process: ProcessId) -> bool {
-        self.run.coincides(index, WorldEvent::Suspended { machine: self.run.cast.machine_of(process) })
-    }
-
-    fn lost_power(&self, index: usize, process: ProcessId) -> bool {
-        self.run.coincides(index, WorldEvent::PowerLost { machine: self.run.cast.machine_of(process) })
+        Some((who, format!("{verb} at {} for {took}{}", from.in_seconds(), past.unwrap_or_default())))
     }
 
     /// The name to show for a process: the server's name, or that of a described owner in it. `None` for
     /// other processes.
     fn shown(&self, process: ProcessId) -> Option<String> {
         if self.run.cast.processes[process.index()].role == ProcessRole::Server {
-            return Some(self.process(process));
+            return Some(self.run.cast.process(process).to_owned());
         }
         let owner = self.focus.owners.iter().find(|owner| self.run.cast.process_of(**owner) == process)?;
         Some(self.owner(*owner))
     }
 
-    fn process(&self, process: ProcessId) -> String {
-        self.run.cast.process(process).to_owned()
-    }
-
     fn owner(&self, owner: OwnerId) -> String {
         self.run.cast.owner(owner).to_owned()
     }
-
-    /// Names the server if there are several, and is empty otherwise.
-    fn at_node(&self, node: ProcessId) -> String {
-        if self.run.has_several_servers() {
-            format!(" on {}", self.run.cast.process(node))
-        } else {
-            String::new()
-        }
-    }
-}
-
-fn clause(subject: String, predicate: String) -> Clause {
-    Clause { subject, predicate }
-}
-
-fn past(by: Span, what: &str) -> String {
-    format!(", {} past its {what}", by.in_seconds())
 }
 
 #[cfg(test)]
@@ -287,10 +264,8 @@ mod tests {
 
     #[test]
     fn the_classic_in_sentences() {
-        let run = testing::TestRun::default();
-        let recorded = run.recorded();
         assert_eq!(
-            account(&recorded),
+            account(&testing::TestRun::default().recorded()),
             [
                 "c1.1 got the lock `orders` at 7.413s (tenure #1, token 1), then was paused at 7.415s for 3.000s, \
                  1.003s past its lease.",

@@ -80,6 +80,11 @@ impl<'a> RecordedRun<'a> {
         on.map(|index| ProcessId(index as u32))
     }
 
+    pub fn process_named(&self, name: &str) -> Option<ProcessId> {
+        let index = self.cast.processes.iter().position(|process| &*process.name == name)?;
+        Some(ProcessId(index as u32))
+    }
+
     pub fn has_several_servers(&self) -> bool {
         self.cast.processes.iter().filter(|process| process.role == ProcessRole::Server).count() > 1
     }

@@ -12,7 +12,7 @@ use fencepost_explore::{
 };
 use fencepost_model::{Finding, property_name};
 use fencepost_report::{
-    PictureOptions, ReplayOptions, json, messages, replay_html, replay_text, sentence, svg, width,
+    PictureOptions, ReplayOptions, json, messages, picture, replay_html, replay_text, sentence, width,
 };
 use fencepost_sim::Runtime;
 use std::path::Path;
@@ -107,10 +107,9 @@ fn drawings(args: &ReplayArgs) -> [Option<&Path>; 3] {
 
 fn draw(args: &ReplayArgs, replayed: &Replayed) -> Result<(), Refused> {
     let detail = PictureOptions { every_event: args.all, ..PictureOptions::default() };
+    let lanes = || picture(replayed, &detail).svg;
     let renderers: [&dyn Fn() -> String; 3] =
-        [&|| svg(replayed, &detail), &|| messages(replayed, &detail).svg, &|| {
-            replay_html(replayed, args.all)
-        }];
+        [&lanes, &|| messages(replayed, &detail).svg, &|| replay_html(replayed, args.all)];
     for (path, render) in drawings(args).into_iter().zip(renderers) {
         let Some(path) = path else { continue };
         save(path, &render())?;
@@ -125,7 +124,7 @@ fn draw(args: &ReplayArgs, replayed: &Replayed) -> Result<(), Refused> {
 mod tests {
     use super::*;
     use fencepost_explore::{RunRequest, ScenarioIndex, Selection};
-    use fencepost_report::{Picture, picture};
+    use fencepost_report::Picture;
 
     /// Returns the first replay with a violation among a few seeds.
     fn first_violation(catalogue: &Catalogue, index: &ScenarioIndex, variant: &str) -> Option<Replayed> {

@@ -14,7 +14,7 @@ mod canvas;
 
 use super::ReplayOptions;
 use super::focus::Focus;
-use super::lane_state::{LaneState, LaneStates};
+use super::lane_state::LaneState;
 use super::mark::{Mark, Marker};
 use super::recorded_run::{RecordedRun, behind, flags, service_name};
 use crate::formatting::counted;
@@ -62,17 +62,14 @@ struct DiagramRow {
 /// Returns the rows to draw, and the number of those that were left out.
 fn rows(run: &RecordedRun<'_>, focus: &Focus, detail: &ReplayOptions) -> (Vec<DiagramRow>, usize) {
     let flags = flags(run);
-    let mut states = LaneStates::new(*run, focus, detail.every_event);
-    let marker = Marker::new(*run, focus, detail);
+    let marker = Marker { run: *run, focus, every_event: detail.every_event, messages: detail.messages };
     let mut rows = Vec::new();
-    for (index, event) in run.history.iter().enumerate() {
-        let mark = marker.mark(index, event, states.all());
-        states.step(index, event);
-        let Some(mark) = mark else { continue };
+    marker.for_each_event(|index, mark, states| {
+        let (Some(mark), event) = (mark, &run.history[index]) else { return };
         let flag = flags.get(&event.n).filter(|_| !matches!(event.kind, EventKind::Trace(_)));
         let flag = flag.map(|names| format!("✗ {}", names.join(", "))).unwrap_or_default();
-        rows.push(DiagramRow { stamp: run.stamp(index), mark, states: states.all().to_vec(), flag });
-    }
+        rows.push(DiagramRow { stamp: run.stamp(index), mark, states: states.to_vec(), flag });
+    });
     let most = if detail.every_event || detail.messages { rows.len() } else { ROWS };
     let more = rows.len().saturating_sub(most);
     rows.truncate(most);
@@ -106,9 +103,10 @@ mod tests {
     use fencepost_model::Judgement;
 
     fn drawn(width: usize) -> String {
-        let run = testing::TestRun::default();
-        let recorded = run.recorded();
-        plain(&lanes(&recorded, &ReplayOptions { width, ..ReplayOptions::default() }))
+        plain(&lanes(
+            &testing::TestRun::default().recorded(),
+            &ReplayOptions { width, ..ReplayOptions::default() },
+        ))
     }
 
     #[test]

@@ -10,24 +10,19 @@ use crate::formatting::counted;
 use crate::replay::mark::Lane;
 use fencepost_model::{EventKind, StoreEvent, WorldEvent};
 
-const WORDS: Letters = Letters::new("mark", SMALL);
-const TIME: Letters = Letters::new("time", SMALL);
-const CLOCK: Letters = Letters::new("clock", SMALL);
-const MUTED: Letters = Letters::new("mute", SMALL);
-
 /// Draws the gaps where time was cut out, on top of the bars.
 pub(super) fn tears(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
     for tear in &layout.scale.tears {
         let right = layout.sheet.flags - 4;
         let half = TEAR / 2 - 3;
-        svg.rect((0, tear.y - half, right, 2 * half), "class=\"paper\"", "");
+        svg.rect((0, tear.y - half, right, 2 * half), "paper", "");
         let text = describe(tear);
         let from = MARGIN + width(&text, SMALL) + 8;
         for y in [tear.y - half, tear.y + half] {
             let teeth = "l5 -3 5 3".repeat(((right - from) / 10).max(0) as usize);
-            svg.path(&format!("M{from} {y}{teeth}"), "class=\"tear\"", "");
+            svg.path(&format!("M{from} {y}{teeth}"), "tear", "");
         }
-        svg.text(MARGIN, tear.y, MUTED, Anchor::Start, &text);
+        svg.text(MARGIN, tear.y, Letters::MUTED, Anchor::Start, &text);
     }
 }
 
@@ -42,18 +37,23 @@ fn describe(tear: &Tear) -> String {
 /// Writes the true time of each row. Readings of clocks that are off are added where they matter.
 pub(super) fn times(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
     let mut last = String::new();
-    for (index, (row, placed)) in layout.rows.iter().zip(&layout.scale.placed).enumerate() {
+    for (index, (row, placed)) in layout.placed_rows().enumerate() {
         let time = row.event.map_or_else(|| row.at.in_seconds(), |event| layout.run.stamp(event));
         if time != last {
-            svg.text(layout.sheet.times(), placed.y, TIME, Anchor::End, &time);
+            svg.text(layout.sheet.times(), placed.y, Letters::TIME, Anchor::End, &time);
         }
         last = time;
-        for (column, clock) in (1..).zip(&layout.clocks).take(if layout.sheet.is_narrow { 0 } else { 9 }) {
+        for (column, clock) in (1..).zip(&layout.clocks).filter(|_| !layout.sheet.is_narrow) {
             let is_first = index == 0 || index + 1 == layout.rows.len();
             let is_its_own = clock.lanes.contains(&row.lane) || !row.flags.is_empty();
             if is_first || is_its_own || clock.turns(index) {
-                let x = layout.sheet.clocks + column * super::columns::CLOCK - 10;
-                svg.text(x, placed.y, CLOCK, Anchor::End, &clock.describe(index));
+                svg.text(
+                    layout.sheet.clock(column),
+                    placed.y,
+                    Letters::CLOCK,
+                    Anchor::End,
+                    &clock.describe(index),
+                );
             }
         }
     }
@@ -61,35 +61,35 @@ pub(super) fn times(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
 
 /// Draws thin lines from the times to the lanes, below everything else.
 pub(super) fn threads(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
-    for (row, placed) in layout.rows.iter().zip(&layout.scale.placed) {
+    for (row, placed) in layout.placed_rows() {
         let to = match layout.sheet.is_narrow {
             true => layout.sheet.text(row.lane).0 - 3,
             false => sign_at(layout, row).0 - 8,
         };
         let from = layout.sheet.times() + 6;
         if row.lane != Lane::Across && to > from {
-            svg.path(&format!("M{from} {}.5H{to}", placed.y), "class=\"row\"", "");
+            svg.path(&format!("M{from} {}.5H{to}", placed.y), "row", "");
         }
     }
 }
 
 /// Writes the text of each row and draws its symbol.
 pub(super) fn words(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
-    for (row, placed) in layout.rows.iter().zip(&layout.scale.placed) {
+    for (row, placed) in layout.placed_rows() {
         let x = layout.sheet.text(row.lane).0;
         if row.lane == Lane::Across {
             let x = layout.sheet.text(Lane::Service).0;
             let text = row.text.trim_matches(['─', ' ']).to_owned();
             let from = x + width(&text, SMALL) + 8;
             let path = format!("M{from} {}.5H{}", placed.y, layout.sheet.lane(Lane::Across).1);
-            svg.path(&path, "class=\"calm\"", "");
-            svg.rect((x - 2, placed.y - 9, from - x + 2, 18), "class=\"paper\"", "");
-            svg.text(x, placed.y, WORDS, Anchor::Start, &text);
+            svg.path(&path, "calm", "");
+            svg.rect((x - 2, placed.y - 9, from - x + 2, 18), "paper", "");
+            svg.text(x, placed.y, Letters::LABEL, Anchor::Start, &text);
             continue;
         }
         sign(svg, layout, row, placed.y);
-        svg.lines(x, placed.y, WORDS, &placed.lines);
-        svg.lines(layout.sheet.text(Lane::Resource).0, placed.y, WORDS, &placed.answer);
+        svg.lines(x, placed.y, Letters::LABEL, &placed.lines);
+        svg.lines(layout.sheet.text(Lane::Resource).0, placed.y, Letters::LABEL, &placed.answer);
     }
 }
 
@@ -106,31 +106,29 @@ fn sign_at(layout: &DiagramLayout<'_>, row: &Row) -> (i64, i64) {
 }
 
 fn promise_column(layout: &DiagramLayout<'_>, row: &Row) -> Option<i64> {
-    let EventKind::Tenure(event) = &layout.run.history[row.event?].kind else { return None };
+    let EventKind::Tenure(event) = row.kind(&layout.run)? else { return None };
     let of = event.promise()?;
     layout.held.promises.iter().find(|(_, it)| (it.tenure, it.node) == of).map(|(column, _)| *column)
 }
 
 fn sign(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, row: &Row, y: i64) {
     let (left, right) = sign_at(layout, row);
-    let kind = row.event.map(|index| &layout.run.history[index].kind);
-    match kind {
+    let x = (left + right) / 2;
+    match row.kind(&layout.run) {
         Some(EventKind::World(WorldEvent::Stepped { .. } | WorldEvent::RateChanged { .. })) => {
-            let x = (left + right) / 2;
-            svg.diamond((x, y), "class=\"step\"", &row.text);
+            svg.diamond((x, y), "step", &row.text);
         }
         Some(
             EventKind::World(WorldEvent::Killed { .. } | WorldEvent::PowerLost { .. })
             | EventKind::Store(StoreEvent::NodeDown { .. }),
         ) => {
-            let x = (left + right) / 2;
             let path = format!("M{} {}l12 12m0 -12l-12 12", x - 6, y - 6);
-            svg.path(&path, "class=\"dead\"", &row.text);
+            svg.path(&path, "dead", &row.text);
         }
         Some(EventKind::Resource(_)) => {}
         _ if row.lane != Lane::Resource && !layout.sheet.is_narrow => {
             let to = layout.sheet.text(row.lane).0 - 3;
-            svg.path(&format!("M{} {y}.5H{to}", right + 1), "class=\"guide\"", "");
+            svg.path(&format!("M{} {y}.5H{to}", right + 1), "guide", "");
         }
         _ => {}
     }

@@ -3,8 +3,8 @@
 
 use super::columns::BAR;
 use super::diagram_layout::DiagramLayout;
-use super::intervals::{Disruption, DisruptionKind, is_owed};
-use super::svg_writer::SvgWriter;
+use super::intervals::{Disruption, is_owed};
+use super::svg_writer::{Hatching, SvgWriter};
 use crate::replay::event_words::with_token;
 use crate::replay::mark::Lane;
 use fencepost_check::{BeliefPeriod, PromisePeriod};
@@ -18,7 +18,7 @@ pub(super) fn guides(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
             Lane::Resource => layout.sheet.resource,
             Lane::Service | Lane::Across => layout.sheet.promise(0) + BAR / 2,
         };
-        svg.path(&format!("M{x}.5 {top}V{bottom}"), "class=\"guide\"", "");
+        svg.path(&format!("M{x}.5 {top}V{bottom}"), "guide", "");
     }
 }
 
@@ -53,9 +53,9 @@ fn promised(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, x: i64, promise: &P
     if is_owed(promise) {
         let end = promise.ended.map_or(layout.scale.bottom, |ended| layout.event(ended));
         let says = format!("the state of #{number} is gone, and its promise to {owner} still stands");
-        svg.rect((x, bottom, BAR, (end - bottom).max(4)), "class=\"owed\"", &says);
+        svg.rect((x, bottom, BAR, (end - bottom).max(4)), "owed", &says);
     }
-    svg.rect((x, top, BAR, (bottom - top).max(4)), "class=\"promise\"", &format!("{title}: {times}"));
+    svg.rect((x, top, BAR, (bottom - top).max(4)), "promise", &format!("{title}: {times}"));
 }
 
 fn believed(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, x: i64, belief: &BeliefPeriod) {
@@ -63,7 +63,7 @@ fn believed(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, x: i64, belief: &Be
     let (top, bottom) = layout.reach(belief.from, until);
     let (number, times) = (belief.tenure.0, layout.times(belief.from, until));
     let title = format!("{owner} believes that it holds #{number}{}: {times}", with_token(belief.token));
-    svg.rect((x, top, BAR, (bottom - top).max(4)), "class=\"belief\"", &title);
+    svg.rect((x, top, BAR, (bottom - top).max(4)), "belief", &title);
 }
 
 /// Draws lines across the bar at `x`: one for each extension, and a wider one where its time runs out.
@@ -77,10 +77,10 @@ fn ticks(
     let line =
         |event, overhang: i64| format!("M{} {}h{}", x - overhang, layout.event(event), BAR + 2 * overhang);
     for extended in extended.iter().filter(|extended| layout.scale.row_of(**extended).is_some()) {
-        svg.path(&line(*extended, 2), "class=\"tick\"", "extended");
+        svg.path(&line(*extended, 2), "tick", "extended");
     }
     if let Some(end) = end {
-        svg.path(&line(end, overhang), "class=\"deadline\"", title);
+        svg.path(&line(end, overhang), "deadline", title);
     }
 }
 
@@ -99,8 +99,8 @@ fn stopped(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, stop: &Disruption) {
         }
     };
     // Draw a network fault next to the bar rather than over it, because the process may still be running.
-    let (left, wide) = if stop.kind == DisruptionKind::Cut { (bar - 8, 6) } else { (bar - 2, wide + 5) };
-    let look = format!("fill=\"url(#@-{})\" class=\"stop\"", stop.kind.words().0);
+    let (left, wide) = if stop.kind == Hatching::CUT { (bar - 8, 6) } else { (bar - 2, wide + 5) };
+
     let title = format!("{}: {}", stop.what, layout.times(stop.from, stop.until));
-    svg.rect((left, from, wide, until - from), &look, &title);
+    svg.hatched((left, from, wide, until - from), stop.kind, &title);
 }

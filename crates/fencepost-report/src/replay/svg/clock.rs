@@ -11,17 +11,12 @@ const TRUE: u64 = 20_000_000;
 /// At most this many clocks get a column.
 const COLUMNS: usize = 3;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Which {
-    Wall,
-    Monotonic,
-}
-
 /// The readings of one clock at each row.
 #[derive(Clone, Debug)]
 pub(super) struct LocalClock {
     pub machine: MachineId,
-    pub which: Which,
+    /// `wall clock` or `monotonic`.
+    pub name: &'static str,
     /// Lanes of the processes on this machine.
     pub lanes: Vec<Lane>,
     /// Readings by row, in nanoseconds since the start of the run.
@@ -82,11 +77,9 @@ fn read(
 ) -> [LocalClock; 2] {
     let entry = &run.cast.machines[machine.index()];
     let mut clock = MachineClock::new(0, entry.wall_offset, entry.ppm);
-    let new = |which| {
-        let lanes = lanes.to_vec();
-        LocalClock { machine, which, lanes, readings: Vec::new(), off: Vec::new() }
-    };
-    let (mut wall, mut mono) = (new(Which::Wall), new(Which::Monotonic));
+    let new =
+        |name| LocalClock { machine, name, lanes: lanes.to_vec(), readings: Vec::new(), off: Vec::new() };
+    let (mut wall, mut mono) = (new("wall clock"), new("monotonic"));
     let (mut next, mut has_power) = (0, true);
     for (before, at) in rows {
         for event in run.history.iter().take(*before).skip(next) {

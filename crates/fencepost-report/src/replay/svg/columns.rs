@@ -40,7 +40,7 @@ pub(super) struct ColumnLayout {
     /// Whether this is the phone layout: bars close together, with a single text column to their right.
     pub is_narrow: bool,
     /// Start of the clock columns.
-    pub clocks: i64,
+    clocks: i64,
     service: i64,
     service_text: (i64, i64),
     owners: i64,
@@ -130,6 +130,11 @@ impl ColumnLayout {
     /// The right edge of the time column.
     pub fn times(&self) -> i64 {
         self.clocks - 8
+    }
+
+    /// The right edge of the readings of a clock. The first clock has `column` 1.
+    pub fn clock(&self, column: i64) -> i64 {
+        self.clocks + column * CLOCK - 10
     }
 
     /// The left edge of the bar of a grant.

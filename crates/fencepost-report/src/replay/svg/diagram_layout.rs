@@ -4,13 +4,14 @@ use super::clock::{LocalClock, clocks};
 use super::columns::{ColumnLayout, Needs, widest};
 use super::intervals::Intervals;
 use super::row::{Row, rows};
-use super::scale::Scale;
+use super::scale::{Placed, Scale};
+use super::svg_writer::Letters;
 use super::violation_marks;
-use super::{HEAD, PictureForm, PictureOptions};
+use super::{PictureForm, PictureOptions};
 use crate::replay::focus::Focus;
-use crate::replay::mark::{LONG_FLIGHT, Lane};
+use crate::replay::mark::Lane;
 use crate::replay::recorded_run::{RecordedRun, service_name};
-use fencepost_model::{EventKind, Instant, OwnerId, ResourceEvent, Span};
+use fencepost_model::{Instant, Span};
 
 /// The maximum number of owner lanes: on a wide screen, and on a phone.
 const OWNERS: (usize, usize) = (8, 3);
@@ -25,19 +26,8 @@ pub(super) struct DiagramLayout<'a> {
     pub clocks: Vec<LocalClock>,
     /// The largest error among the clocks whose readings the diagram does not show.
     pub other_clocks: Option<Span>,
-    pub flights: Vec<SlowOperation>,
     pub sheet: ColumnLayout,
     pub scale: Scale,
-}
-
-/// An operation that was delayed on its way to the resource.
-pub(super) struct SlowOperation {
-    pub owner: OwnerId,
-    /// The diagram row at which the operation was sent; `None` if its owner has no lane.
-    pub from: Option<usize>,
-    /// The diagram row at which the operation reaches the resource.
-    pub to: usize,
-    pub sent: Instant,
 }
 
 impl<'a> DiagramLayout<'a> {
@@ -52,7 +42,6 @@ impl<'a> DiagramLayout<'a> {
         let held = Intervals::of(&run, &focus, detail.every_event);
         let before: Vec<(usize, Instant)> = rows.iter().map(|row| (before(&run, row), row.at)).collect();
         let (clocks, other_clocks) = clocks(&run, &focus, &before);
-        let flights = flights(&run, &rows);
         let of = |wanted: fn(Lane) -> bool| {
             widest(rows.iter().filter(|row| wanted(row.lane)).map(|row| row.text.as_str()))
         };
@@ -62,7 +51,7 @@ impl<'a> DiagramLayout<'a> {
             clocks: clocks.len() as i64,
             promises: held.columns.max(1),
             owners: focus.owners.len(),
-            flights: flights.len().min(3) as i64,
+            flights: rows.iter().filter_map(|row| row.delayed_operation(&run)).count().min(3) as i64,
             texts: (
                 of(|lane| lane == Lane::Service),
                 of(|lane| matches!(lane, Lane::Owner(_))),
@@ -71,17 +60,23 @@ impl<'a> DiagramLayout<'a> {
             has_flags: rows.iter().any(|row| !row.flags.is_empty()),
         };
         let sheet = if is_narrow {
-            let owners = focus.owners.iter().map(|owner| HEAD.width(run.cast.owner(*owner)));
-            let heads = (HEAD.width(&service_name(run.cast)), owners.max().unwrap_or(0));
+            let owners = focus.owners.iter().map(|owner| Letters::HEADING.width(run.cast.owner(*owner)));
+            let heads = (Letters::HEADING.width(&service_name(run.cast)), owners.max().unwrap_or(0));
             ColumnLayout::narrow(needs.promises, needs.owners, heads)
         } else {
             ColumnLayout::new(needs)
         };
         let space = (detail.form.top(), detail.form.longest_gap());
         let scale = Scale::new(&rows, &sheet, space, |row| violation_marks::lines(&run, row).len());
-        DiagramLayout { run, focus, rows, more, held, clocks, other_clocks, flights, sheet, scale }
+        DiagramLayout { run, focus, rows, more, held, clocks, other_clocks, sheet, scale }
     }
 
+    /// Each row with its position and its wrapped texts.
+    pub fn placed_rows(&self) -> impl Iterator<Item = (&Row, &Placed)> {
+        self.rows.iter().zip(&self.scale.placed)
+    }
+
+    /// The vertical position of the event with this index in the history.
     pub fn event(&self, index: usize) -> i64 {
         self.scale.event(index, self.run.history[index].at)
     }
@@ -106,19 +101,4 @@ fn before(run: &RecordedRun<'_>, row: &Row) -> usize {
         Some(index) => index + 1,
         None => run.history.partition_point(|event| event.at <= row.at),
     }
-}
-
-fn flights(run: &RecordedRun<'_>, rows: &[Row]) -> Vec<SlowOperation> {
-    let flight = |(to, row): (usize, &Row)| {
-        let event = &run.history[row.event?];
-        let EventKind::Resource(ResourceEvent::Decided { tag, tenure, sent, .. }) = &event.kind else {
-            return None;
-        };
-        (event.at.since(*sent) > LONG_FLIGHT).then_some(())?;
-        let number = format!("#{}", tenure.0);
-        let leaves = |row: &Row| row.departs && row.at == *sent && row.text.ends_with(&number);
-        let from = rows.iter().position(leaves);
-        Some(SlowOperation { owner: tag.owner, from, to, sent: *sent })
-    };
-    rows.iter().enumerate().filter_map(flight).collect()
 }

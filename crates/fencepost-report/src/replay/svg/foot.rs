@@ -2,19 +2,16 @@
 
 use super::columns::{BAR, MARGIN};
 use super::diagram_layout::DiagramLayout;
-use super::intervals::{DisruptionKind, Intervals, is_owed};
+use super::intervals::{Intervals, is_owed};
 use super::operation;
-use super::svg_writer::{Anchor, Letters, SvgWriter};
-use super::text::{SMALL, wrap};
+use super::svg_writer::{Anchor, Hatching, Letters, SvgWriter};
+use super::text::wrap;
 use super::violation_marks::stretch;
 use crate::formatting::counted;
 use crate::sentence;
 use fencepost_model::{Access, EventKind, Evidence, ResourceEvent, Verdict, WorldEvent, property_name};
 use std::collections::BTreeMap;
 
-const SAY: Letters = Letters::new("say", 12);
-const BAD: Letters = Letters::bold("badhead", 12);
-const MUTED: Letters = Letters::new("mute", SMALL);
 /// Line height in pixels.
 const LINE: i64 = 17;
 
@@ -23,25 +20,31 @@ pub(super) fn foot(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) -> i64 {
     let mut y = legend(svg, layout, layout.scale.bottom + 22) + 28;
     if let Some(elsewhere) = layout.run.elsewhere {
         for text in elsewhere.said {
-            y = say(svg, layout, y, SAY, text);
+            y = say(svg, layout, y, Letters::PROSE, text);
         }
         return y;
     }
     for (property, violation) in layout.run.violations() {
         let plain = property_name::plain_description(property);
-        y = say(svg, layout, y, BAD, &format!("✗ {} {property} ({plain})", violation.at.in_seconds()));
-        y = say(svg, layout, y, SAY, &sentence::violation(property, violation, layout.run.cast));
-        y = say(svg, layout, y, SAY, &sentence::standing(&violation.standing)) + 8;
+        y = say(
+            svg,
+            layout,
+            y,
+            Letters::BAD_HEADING,
+            &format!("✗ {} {property} ({plain})", violation.at.in_seconds()),
+        );
+        y = say(svg, layout, y, Letters::PROSE, &sentence::violation(property, violation, layout.run.cast));
+        y = say(svg, layout, y, Letters::PROSE, &sentence::standing(&violation.standing)) + 8;
     }
     for (property, why) in layout.run.unclear() {
-        y = say(svg, layout, y, SAY, &format!("? {property} is unclear: {why}"));
+        y = say(svg, layout, y, Letters::PROSE, &format!("? {property} is unclear: {why}"));
     }
     let held = layout.run.judged(&Verdict::Holds);
     if !held.is_empty() {
-        y = say(svg, layout, y, SAY, &format!("✓ held in this run: {held}")) + 8;
+        y = say(svg, layout, y, Letters::PROSE, &format!("✓ held in this run: {held}")) + 8;
     }
     for note in notes(layout) {
-        y = say(svg, layout, y, MUTED, &note);
+        y = say(svg, layout, y, Letters::MUTED, &note);
     }
     y
 }
@@ -66,12 +69,12 @@ pub(super) fn legend(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, top: i64) 
         if !is_used {
             return;
         }
-        let wide = 26 + MUTED.width(words) + 18;
+        let wide = 26 + Letters::MUTED.width(words) + 18;
         if x + wide > layout.sheet.width - MARGIN && x > MARGIN {
             (x, y) = (MARGIN, y + 20);
         }
         draw(svg, x, y);
-        svg.text(x + 26, y, MUTED, Anchor::Start, words);
+        svg.text(x + 26, y, Letters::MUTED, Anchor::Start, words);
         x += wide;
     };
     keys_of_bars(&layout.held, &mut key);
@@ -81,17 +84,17 @@ pub(super) fn legend(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, top: i64) 
 
 fn keys_of_bars(held: &Intervals, key: &mut impl FnMut(bool, &str, DrawSymbol<'_>)) {
     let bar = |look| move |svg: &mut SvgWriter, x, y| svg.rect((x + 6, y - 6, BAR, 12), look, "");
-    key(!held.promises.is_empty() || !held.beliefs.is_empty(), "holds the lock", &bar("class=\"belief\""));
+    key(!held.promises.is_empty() || !held.beliefs.is_empty(), "holds the lock", &bar("belief"));
     let has_owed = held.promises.iter().any(|(_, promise)| is_owed(promise));
-    key(has_owed, "promised, but lost by the store", &bar("class=\"owed\""));
+    key(has_owed, "promised, but lost by the store", &bar("owed"));
     let has_deadline = held.beliefs.iter().any(|(_, belief)| belief.deadline.is_some())
         || held.promises.iter().any(|(_, promise)| promise.ended.is_some());
     key(has_deadline, "lease or deadline ends", &|svg, x, y| {
-        svg.path(&format!("M{x} {y}h20"), "class=\"deadline\"", "");
+        svg.path(&format!("M{x} {y}h20"), "deadline", "");
     });
-    for (kind, pattern, words) in DisruptionKind::ALL {
-        key(held.stops.iter().any(|stop| stop.kind == kind), words, &|svg, x, y| {
-            svg.rect((x, y - 7, 20, 14), &format!("fill=\"url(#@-{pattern})\" class=\"stop\""), "");
+    for hatching in Hatching::ALL {
+        key(held.stops.iter().any(|stop| stop.kind == hatching), hatching.legend, &|svg, x, y| {
+            svg.hatched((x, y - 7, 20, 14), hatching, "");
         });
     }
 }
@@ -100,7 +103,7 @@ fn keys_of_events(layout: &DiagramLayout<'_>, key: &mut impl FnMut(bool, &str, D
     let (mut has_clock_change, mut has_refusal, mut has_late, mut accesses) =
         (false, false, false, Vec::new());
     for row in &layout.rows {
-        match row.event.map(|index| &layout.run.history[index].kind) {
+        match row.kind(&layout.run) {
             Some(EventKind::World(WorldEvent::Stepped { .. } | WorldEvent::RateChanged { .. })) => {
                 has_clock_change = true;
             }
@@ -112,19 +115,19 @@ fn keys_of_events(layout: &DiagramLayout<'_>, key: &mut impl FnMut(bool, &str, D
             _ => {}
         }
     }
-    key(has_clock_change, "a clock is changed", &|svg, x, y| svg.diamond((x + 10, y), "class=\"step\"", ""));
+    key(has_clock_change, "a clock is changed", &|svg, x, y| svg.diamond((x + 10, y), "step", ""));
     let meanings: BTreeMap<_, _> = accesses.iter().map(|access| (meaning(access), access)).collect();
     for ((_, words), access) in meanings {
         key(true, words, &|svg, x, y| operation::symbol(svg, (x + 10, y), access, ""));
     }
     key(has_refusal, "refused", &|svg, x, y| {
-        svg.path(&format!("M{} {}h10v10h-10zl10 10", x + 5, y - 5), "class=\"refused\"", "");
+        svg.path(&format!("M{} {}h10v10h-10zl10 10", x + 5, y - 5), "refused", "");
     });
-    key(has_late, "accepted, but too late", &|svg, x, y| svg.diamond((x + 10, y), "class=\"wrong\"", ""));
+    key(has_late, "accepted, but too late", &|svg, x, y| svg.diamond((x + 10, y), "wrong", ""));
     for (is_overlap, words) in [(true, "two holders at once"), (false, "stuck")] {
         let mut bands = layout.run.violations().filter(|(_, violation)| stretch(violation).is_some());
         let is_used = bands.any(|(_, it)| matches!(it.evidence, Evidence::Overlap { .. }) == is_overlap);
-        key(is_used, words, &|svg, x, y| svg.rect((x, y - 6, 20, 12), "class=\"band\"", ""));
+        key(is_used, words, &|svg, x, y| svg.rect((x, y - 6, 20, 12), "band", ""));
     }
 }
 

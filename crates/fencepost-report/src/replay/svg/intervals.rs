@@ -1,5 +1,6 @@
 //! Collects the intervals to draw: grants, beliefs and outages.
 
+use super::svg_writer::Hatching;
 use crate::replay::fault_text;
 use crate::replay::focus::Focus;
 use crate::replay::mark::Lane;
@@ -22,30 +23,6 @@ pub(super) fn is_owed(promise: &PromisePeriod) -> bool {
     promise.ended.map_or(lost, |ended| ended > gone)
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum DisruptionKind {
-    Paused,
-    Suspended,
-    Down,
-    /// A fault affects network links or a disk.
-    Cut,
-}
-
-impl DisruptionKind {
-    pub const ALL: [(DisruptionKind, &'static str, &'static str); 4] = [
-        (DisruptionKind::Paused, "pause", "paused"),
-        (DisruptionKind::Suspended, "suspend", "suspended"),
-        (DisruptionKind::Down, "down", "dead or without power"),
-        (DisruptionKind::Cut, "cut", "links or disk disturbed"),
-    ];
-
-    /// The name of this outage's hatching pattern, and its text in the legend.
-    pub fn words(self) -> (&'static str, &'static str) {
-        let known = DisruptionKind::ALL.iter().find(|(kind, ..)| *kind == self);
-        known.map_or(("pause", ""), |(_, pattern, word)| (*pattern, *word))
-    }
-}
-
 /// The key that matches the end of an outage to its start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Cause {
@@ -56,7 +33,7 @@ enum Cause {
 #[derive(Clone, Debug)]
 pub(super) struct Disruption {
     pub lane: Lane,
-    pub kind: DisruptionKind,
+    pub kind: Hatching,
     cause: Cause,
     pub from: usize,
     pub until: Option<usize>,
@@ -94,11 +71,10 @@ impl Intervals {
     /// Removes pauses of processes that are suspended together with their machine.
     fn one_stop_each(&mut self, run: &RecordedRun<'_>) {
         let at = |stop: &Disruption| run.history[stop.from].at;
-        let wider: Vec<(Lane, DisruptionKind, _)> =
-            self.stops.iter().map(|s| (s.lane, s.kind, at(s))).collect();
+        let wider: Vec<(Lane, Hatching, _)> = self.stops.iter().map(|s| (s.lane, s.kind, at(s))).collect();
         self.stops.retain(|stop| {
-            let is_covered = wider.contains(&(stop.lane, DisruptionKind::Suspended, at(stop)));
-            !(stop.kind == DisruptionKind::Paused && is_covered)
+            let is_covered = wider.contains(&(stop.lane, Hatching::SUSPENDED, at(stop)));
+            !(stop.kind == Hatching::PAUSED && is_covered)
         });
     }
 
@@ -126,36 +102,34 @@ impl Intervals {
         };
         let on = |machine: &MachineId| run.process_on(*machine);
         match event {
-            WorldEvent::Paused { process } => begin(Some(*process), DisruptionKind::Paused, "is paused"),
-            WorldEvent::Suspended { machine } => {
-                begin(on(machine), DisruptionKind::Suspended, "is suspended")
-            }
-            WorldEvent::Killed { process } => begin(Some(*process), DisruptionKind::Down, "is dead"),
-            WorldEvent::PowerLost { machine } => begin(on(machine), DisruptionKind::Down, "has no power"),
+            WorldEvent::Paused { process } => begin(Some(*process), Hatching::PAUSED, "is paused"),
+            WorldEvent::Suspended { machine } => begin(on(machine), Hatching::SUSPENDED, "is suspended"),
+            WorldEvent::Killed { process } => begin(Some(*process), Hatching::DOWN, "is dead"),
+            WorldEvent::PowerLost { machine } => begin(on(machine), Hatching::DOWN, "has no power"),
             WorldEvent::Resumed { process } => {
-                self.end(index, &[DisruptionKind::Paused], Cause::Process(*process));
+                self.end(index, &[Hatching::PAUSED], Cause::Process(*process));
             }
             WorldEvent::Woken { machine } => on(machine)
                 .into_iter()
-                .for_each(|process| self.end(index, &[DisruptionKind::Suspended], Cause::Process(process))),
+                .for_each(|process| self.end(index, &[Hatching::SUSPENDED], Cause::Process(process))),
             WorldEvent::Started { process, .. } => {
-                let all = [DisruptionKind::Down, DisruptionKind::Paused, DisruptionKind::Suspended];
+                let all = [Hatching::DOWN, Hatching::PAUSED, Hatching::SUSPENDED];
                 self.end(index, &all, Cause::Process(*process));
             }
             WorldEvent::Fired { fault, target, .. } => self.cut(index, fault.index(), target, run, focus),
             WorldEvent::Healed { fault } => {
-                self.end(index, &[DisruptionKind::Cut], Cause::Fault(fault.index()));
+                self.end(index, &[Hatching::CUT], Cause::Fault(fault.index()));
             }
             WorldEvent::CalmTail => {
                 let cut = self.stops.iter_mut();
-                let cut = cut.filter(|stop| stop.kind == DisruptionKind::Cut && stop.until.is_none());
+                let cut = cut.filter(|stop| stop.kind == Hatching::CUT && stop.until.is_none());
                 cut.for_each(|stop| stop.until = Some(index));
             }
             _ => {}
         }
     }
 
-    fn end(&mut self, index: usize, kinds: &[DisruptionKind], cause: Cause) {
+    fn end(&mut self, index: usize, kinds: &[Hatching], cause: Cause) {
         let open = self.stops.iter_mut().filter(|stop| stop.until.is_none() && stop.cause == cause);
         open.filter(|stop| kinds.contains(&stop.kind)).for_each(|stop| stop.until = Some(index));
     }
@@ -168,18 +142,10 @@ impl Intervals {
             return;
         }
         let other = fault.peer().map(Target::word);
-        let named = |name: &str| run.cast.processes.iter().position(|process| &*process.name == name);
-        for end in [Some(target), other].into_iter().flatten().filter_map(named) {
-            for lane in focus.lanes_of(ProcessId(end as u32), run.cast) {
-                let what = fault_text::what(fault);
-                self.stops.push(Disruption {
-                    lane,
-                    kind: DisruptionKind::Cut,
-                    cause,
-                    from: index,
-                    until: None,
-                    what,
-                });
+        for end in [Some(target), other].into_iter().flatten().filter_map(|name| run.process_named(name)) {
+            for lane in focus.lanes_of(end, run.cast) {
+                let (kind, what) = (Hatching::CUT, fault_text::what(fault));
+                self.stops.push(Disruption { lane, kind, cause, from: index, until: None, what });
             }
         }
     }

@@ -25,19 +25,15 @@ mod violation_marks;
 pub use messages::messages;
 pub use svg_writer::PlacedText;
 
+use super::mark::Lane;
 use super::recorded_run::{RecordedRun, behind, service_name};
-use clock::Which;
 use columns::MARGIN;
 use diagram_layout::DiagramLayout;
 use fencepost_explore::Replayed;
-use intervals::DisruptionKind;
-use svg_writer::{Anchor, Letters, SvgWriter};
+use svg_writer::{Anchor, Hatching, Letters, SvgWriter};
 use text::escaped;
 
 const STYLE: &str = include_str!("style.css");
-const TITLE: Letters = Letters::bold("title", 16);
-const HEAD: Letters = Letters::bold("head", 12);
-const MUTED: Letters = Letters::new("mute", text::SMALL);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PictureOptions {
@@ -78,9 +74,15 @@ impl PictureForm {
     }
 }
 
+impl PictureOptions {
+    pub(super) fn new(name: &str, every_event: bool, rows: usize) -> PictureOptions {
+        PictureOptions { name: name.to_owned(), every_event, rows, form: PictureForm::File }
+    }
+}
+
 impl Default for PictureOptions {
     fn default() -> PictureOptions {
-        PictureOptions { name: "lanes".to_owned(), every_event: false, rows: 80, form: PictureForm::File }
+        PictureOptions::new("lanes", false, 80)
     }
 }
 
@@ -96,11 +98,6 @@ pub struct Picture {
     pub left_out: usize,
     /// Every text with the largest area that it may cover, so that tests can find overlaps.
     pub labels: Vec<PlacedText>,
-}
-
-/// Draws the diagram of a replay and returns only the SVG element.
-pub fn svg(replayed: &Replayed, detail: &PictureOptions) -> String {
-    picture(replayed, detail).svg
 }
 
 pub fn picture(replayed: &Replayed, detail: &PictureOptions) -> Picture {
@@ -159,9 +156,8 @@ fn framed(writer: SvgWriter, (width, height): (i64, i64), spoken: &str, detail: 
 
 fn title(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, (title, run): (&str, &str)) {
     let room = layout.sheet.width - 2 * MARGIN;
-    let say = Letters::new("say", 12);
-    svg.text(MARGIN, 26, TITLE, Anchor::Start, &clipped(TITLE, title, room));
-    svg.text(MARGIN, 50, say, Anchor::Start, &clipped(say, run, room));
+    svg.text(MARGIN, 26, Letters::TITLE, Anchor::Start, &clipped(Letters::TITLE, title, room));
+    svg.text(MARGIN, 50, Letters::PROSE, Anchor::Start, &clipped(Letters::PROSE, run, room));
 }
 
 /// Writes the headings of the lanes.
@@ -170,26 +166,20 @@ fn heads(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, form: PictureForm) {
     let is_narrow = form == PictureForm::Phone;
     let names = if is_narrow { form.top() - 17 } else { form.top() - 40 };
     let mut head = |x: i64, anchor: Anchor, room: i64, name: &str, word: &str| {
-        svg.text(x, names, HEAD, anchor, &clipped(HEAD, name, room));
+        svg.text(x, names, Letters::HEADING, anchor, &clipped(Letters::HEADING, name, room));
         if !is_narrow && !word.is_empty() {
-            svg.text(x, below, MUTED, anchor, &clipped(MUTED, word, room));
+            svg.text(x, below, Letters::MUTED, anchor, &clipped(Letters::MUTED, word, room));
         }
     };
     let (time, whose) = if layout.run.elsewhere.is_some() { ("line", "in the file") } else { ("time", "") };
     head(layout.sheet.times(), Anchor::End, 60, time, whose);
     if !is_narrow {
         for (column, clock) in (1..).zip(&layout.clocks) {
-            let word = match clock.which {
-                Which::Wall => "wall clock",
-                Which::Monotonic => "monotonic",
-            };
-            let x = layout.sheet.clocks + column * columns::CLOCK - 10;
-            head(x, Anchor::End, columns::CLOCK - 8, layout.run.cast.machine(clock.machine), word);
+            let x = layout.sheet.clock(column);
+            head(x, Anchor::End, columns::CLOCK - 8, layout.run.cast.machine(clock.machine), clock.name);
         }
     }
-    let lanes = layout.sheet.lanes();
-    for lane in lanes {
-        use super::mark::Lane;
+    for lane in layout.sheet.lanes() {
         let (left, right) = layout.sheet.lane(lane);
         // On a phone, start each heading at the lane's left edge rather than at its bar, to gain space.
         let place = |bar: i64| if is_narrow { left + 2 } else { bar };
@@ -218,17 +208,11 @@ fn clipped(letters: Letters, text: &str, room: i64) -> String {
 
 /// The hatching patterns for each kind of outage.
 fn patterns(name: &str) -> String {
-    let pattern = |(_, id, _): &(DisruptionKind, &str, &str)| {
-        let (size, path) = match *id {
-            "pause" => (6, "M-1 7L7 -1"),
-            "suspend" => (6, "M-1 -1L7 7"),
-            "down" => (7, "M-1 -1L8 8M-1 8L8 -1"),
-            _ => (5, "M0 2.5H5"),
-        };
+    let pattern = |Hatching { id, tile: (size, path), .. }| {
         format!(
             "<pattern id=\"{name}-{id}\" width=\"{size}\" height=\"{size}\" patternUnits=\"userSpaceOnUse\">\
              <path d=\"{path}\" class=\"hatch\"/></pattern>\n"
         )
     };
-    DisruptionKind::ALL.iter().map(pattern).collect()
+    Hatching::ALL.map(pattern).concat()
 }

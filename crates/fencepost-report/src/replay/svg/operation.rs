@@ -1,23 +1,26 @@
 //! Draws operations at the resource: requests, answers, and links between conflicting operations.
 
 use super::columns::{BAR, FLIGHT};
-use super::diagram_layout::{DiagramLayout, SlowOperation};
-use super::row::Row;
+use super::diagram_layout::DiagramLayout;
+use super::row::{DelayedOperation, Row};
 use super::scale::Placed;
 use super::svg_writer::SvgWriter;
 use super::text::{SMALL, width};
+use super::violation_marks::is_of;
 use crate::replay::event_words::with_token;
 use crate::replay::mark::Lane;
 use fencepost_model::{Access, Event, EventKind, Evidence, Instant, OpTag, ResourceEvent, Site};
 
 pub(super) fn operations(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
-    for (place, flight) in (0..).zip(&layout.flights) {
-        fly(svg, layout, place, flight);
+    let delayed = layout
+        .placed_rows()
+        .filter_map(|(row, placed)| Some((row, placed, row.delayed_operation(&layout.run)?)));
+    for (column, (row, placed, operation)) in (0..).zip(delayed) {
+        fly(svg, layout, (row, placed), column, &operation);
     }
-    for (row, placed) in layout.rows.iter().zip(&layout.scale.placed) {
-        let Some(event) = row.event.map(|index| &layout.run.history[index]) else { continue };
-        if let EventKind::Resource(decided) = &event.kind {
-            decide(svg, layout, (row, placed), event.at, decided);
+    for (row, placed) in layout.placed_rows() {
+        if let Some(EventKind::Resource(decided)) = row.kind(&layout.run) {
+            decide(svg, layout, (row, placed), decided);
         }
     }
     links(svg, layout);
@@ -27,7 +30,6 @@ fn decide(
     svg: &mut SvgWriter,
     layout: &DiagramLayout<'_>,
     (row, placed): (&Row, &Placed),
-    at: Instant,
     decided: &ResourceEvent,
 ) {
     let ResourceEvent::Decided { tag, tenure, access, token, accepted, sent, .. } = decided;
@@ -53,17 +55,16 @@ fn decide(
         "{what} by {owner} (tenure #{}{token}), sent at {}, {gate} at {}",
         tenure.0,
         sent.in_seconds(),
-        at.in_seconds()
+        row.at.in_seconds()
     );
     if let Lane::Owner(_) = row.lane {
-        let look = if is_wrong { "class=\"wrongflow\"" } else { "class=\"flow\"" };
         let from = behind_text(layout, row, placed);
-        svg.path(&format!("M{from} {y}.5H{}", x - 7), look, &title);
-        head(svg, x - 6, y, look, is_wrong);
+        svg.path(&format!("M{from} {y}.5H{}", x - 7), if is_wrong { "wrongflow" } else { "flow" }, &title);
+        head(svg, x - 6, y, is_wrong);
     }
     match (accepted, is_wrong) {
-        (false, _) => svg.path(&refused(x, y), "class=\"refused\"", &title),
-        (true, true) => svg.diamond((x, y), "class=\"wrong\"", &title),
+        (false, _) => svg.path(&refused(x, y), "refused", &title),
+        (true, true) => svg.diamond((x, y), "wrong", &title),
         (true, false) => symbol(svg, (x, y), access, &title),
     }
 }
@@ -79,7 +80,7 @@ fn behind_text(layout: &DiagramLayout<'_>, row: &Row, placed: &Placed) -> i64 {
 
 /// Draws an accepted operation: a ring, a disc, a ring with a dot if it is not committed, or a square.
 pub(super) fn symbol(svg: &mut SvgWriter, (x, y): (i64, i64), access: &Access, title: &str) {
-    let (hollow, filled) = ("class=\"read\"", "class=\"write\"");
+    let (hollow, filled) = ("read", "write");
     match access {
         Access::Read { .. } => svg.circle((x, y), 4, hollow, title),
         Access::Write { .. } | Access::Commit { .. } => svg.circle((x, y), 5, filled, title),
@@ -97,31 +98,36 @@ fn refused(x: i64, y: i64) -> String {
 }
 
 /// Draws the head of an arrow that points to the right.
-fn head(svg: &mut SvgWriter, x: i64, y: i64, look: &str, is_wrong: bool) {
-    let size = if is_wrong { 4 } else { 3 };
+fn head(svg: &mut SvgWriter, x: i64, y: i64, is_wrong: bool) {
+    let (size, look) = if is_wrong { (4, "wrongflow") } else { (3, "flow") };
     svg.path(&format!("M{} {}.5l{size} {size} -{size} {size}", x - size, y - size), look, "");
 }
 
 /// Draws the arrow of a delayed operation: to the right, then down to its arrival.
-fn fly(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, place: i64, flight: &SlowOperation) {
-    let is_wrong = !layout.rows[flight.to].flags.is_empty();
-    let look = if is_wrong { "class=\"wrongflight\"" } else { "class=\"flight\"" };
-    let x = layout.sheet.flights + 6 + place.min(2) * FLIGHT;
-    let to = layout.scale.placed[flight.to].y;
-    let lasted = layout.rows[flight.to].at.since(flight.sent).in_seconds();
-    let title = format!("from {}: {lasted} under way", layout.run.cast.owner(flight.owner));
-    let start = flight.from.map(|from| {
-        let placed = &layout.scale.placed[from];
-        (behind_text(layout, &layout.rows[from], placed), placed.y)
-    });
-    let start = match start {
-        Some((left, y)) => format!("M{left} {y}.5H{x}"),
-        None => format!("M{x} {}", layout.scale.at(flight.sent)),
+fn fly(
+    svg: &mut SvgWriter,
+    layout: &DiagramLayout<'_>,
+    (row, placed): (&Row, &Placed),
+    column: i64,
+    operation: &DelayedOperation,
+) {
+    let is_wrong = !row.flags.is_empty();
+    let (x, end) = (layout.sheet.flights + 6 + column.min(2) * FLIGHT, layout.sheet.resource - 7);
+    let lasted = row.at.since(operation.sent).in_seconds();
+    let title = format!("from {}: {lasted} under way", layout.run.cast.owner(operation.owner));
+    let number = format!("#{}", operation.tenure.0);
+    let is_departure = |row: &Row| row.departs && row.at == operation.sent && row.text.ends_with(&number);
+    // There is no row for the departure if the owner has no lane.
+    let start = match layout.placed_rows().find(|(row, _)| is_departure(row)) {
+        Some((row, placed)) => format!("M{} {}.5H{x}", behind_text(layout, row, placed), placed.y),
+        None => format!("M{x} {}", layout.scale.at(operation.sent)),
     };
-    let end = layout.sheet.resource - 7;
-    svg.path(&format!("{start}V{to}.5H{end}"), look, &title);
-    let solid = if is_wrong { "class=\"wrongflow\"" } else { "class=\"flow\"" };
-    head(svg, end + 1, to, solid, is_wrong);
+    svg.path(
+        &format!("{start}V{}.5H{end}", placed.y),
+        if is_wrong { "wrongflight" } else { "flight" },
+        &title,
+    );
+    head(svg, end + 1, placed.y, is_wrong);
 }
 
 /// Links each late write, and each write that overwrote another, to the earlier operation.
@@ -145,10 +151,7 @@ fn links(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
             }
             _ => continue,
         };
-        let late = layout
-            .rows
-            .iter()
-            .position(|row| row.event.is_some_and(|index| layout.run.history[index].n == violation.event));
+        let late = layout.rows.iter().position(|row| is_of(violation, &layout.run, row));
         let (Some(earlier), Some(late)) = (earlier, late) else { continue };
         if drawn.contains(&(earlier, late)) || drawn.len() == 3 {
             continue;
@@ -158,7 +161,7 @@ fn links(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
         let (bow, from) = (10 + step * drawn.len() as i64, layout.scale.placed[earlier].y);
         let to = layout.scale.placed[late].y;
         let path = format!("M{} {from}.5H{}V{to}.5H{}", x + 6, x + bow, x + 8);
-        svg.path(&path, "class=\"bracket\"", &says);
+        svg.path(&path, "bracket", &says);
         drawn.push((earlier, late));
     }
 }

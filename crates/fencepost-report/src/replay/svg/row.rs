@@ -2,14 +2,12 @@
 
 use super::PictureOptions;
 use crate::formatting::short;
-use crate::replay::ReplayOptions;
 use crate::replay::focus::Focus;
-use crate::replay::lane_state::LaneStates;
 use crate::replay::mark::{LONG_FLIGHT, Lane, Mark, Marker};
 use crate::replay::recorded_run::{RecordedRun, flags};
 use fencepost_model::{
-    Cast, ClientEvent, Event, EventKind, Evidence, Instant, OwnerId, ResourceEvent, TenureEvent, TraceEvent,
-    Violation, WorldEvent,
+    Access, Cast, ClientEvent, Event, EventKind, Evidence, Instant, OwnerId, ResourceEvent, TenureEvent,
+    TenureId, Violation, WorldEvent,
 };
 
 #[derive(Clone, Debug)]
@@ -29,9 +27,37 @@ pub(super) struct Row {
     pub left_out: usize,
 }
 
+/// An operation that took long to reach the resource.
+pub(super) struct DelayedOperation {
+    pub owner: OwnerId,
+    pub tenure: TenureId,
+    pub access: Access,
+    pub sent: Instant,
+}
+
 impl Row {
     fn new(at: Instant, lane: Lane, text: String) -> Row {
         Row { at, event: None, lane, text, answer: None, departs: false, flags: Vec::new(), left_out: 0 }
+    }
+
+    /// The kind of the event in this row; `None` for a row without an event.
+    pub fn kind<'a>(&self, run: &RecordedRun<'a>) -> Option<&'a EventKind> {
+        Some(&run.history[self.event?].kind)
+    }
+
+    /// The operation that reaches the resource in this row, if it was delayed.
+    pub fn delayed_operation(&self, run: &RecordedRun<'_>) -> Option<DelayedOperation> {
+        let &EventKind::Resource(ResourceEvent::Decided { tag, tenure, access, sent, .. }) =
+            self.kind(run)?
+        else {
+            return None;
+        };
+        (self.at.since(sent) > LONG_FLIGHT).then_some(DelayedOperation {
+            owner: tag.owner,
+            tenure,
+            access,
+            sent,
+        })
     }
 
     /// Prefixes the text with the owner's name, for layouts that show it outside the owner's lane.
@@ -69,7 +95,7 @@ pub(super) fn rows(run: &RecordedRun<'_>, focus: &Focus, detail: &PictureOptions
 /// A row's priority if not all rows fit, 0 being highest: violations, then faults and starts of beliefs, then
 /// recoveries and ends of grants, then the rest.
 fn rank(run: &RecordedRun<'_>, row: &Row) -> u8 {
-    match row.event.map(|index| &run.history[index].kind) {
+    match row.kind(run) {
         _ if !row.flags.is_empty() => 0,
         Some(EventKind::World(WorldEvent::CalmTail | WorldEvent::Healed { .. })) => 3,
         Some(
@@ -84,13 +110,13 @@ fn rank(run: &RecordedRun<'_>, row: &Row) -> u8 {
 }
 
 fn extends(run: &RecordedRun<'_>, row: &Row) -> bool {
-    row.event.is_some_and(|index| {
-        matches!(
-            run.history[index].kind,
+    matches!(
+        row.kind(run),
+        Some(
             EventKind::Tenure(TenureEvent::Extended { .. })
                 | EventKind::Client(ClientEvent::BeliefExtended { .. })
         )
-    })
+    )
 }
 
 /// Whether this row and the two on either side are all routine renewals, so that it can be left out.
@@ -101,39 +127,29 @@ fn is_amid(steady: &[bool], index: usize) -> bool {
 }
 
 fn of_events(run: &RecordedRun<'_>, focus: &Focus, every_event: bool) -> Vec<Row> {
-    let detail = ReplayOptions { width: 0, messages: false, every_event };
-    let marker = Marker::new(*run, focus, &detail);
-    let mut states = LaneStates::new(*run, focus, every_event);
     let flags = flags(run);
     let mut rows = Vec::new();
-    for (index, event) in run.history.iter().enumerate() {
-        let mark =
-            marker.mark(index, event, states.all()).or_else(|| deadline(run, focus, index, every_event));
-        states.step(index, event);
-        let Some(mark) = mark else { continue };
-        let is_trace = matches!(event.kind, EventKind::Trace(TraceEvent::Sent { .. }));
-        let flags = flags.get(&event.n).filter(|_| !is_trace).cloned().unwrap_or_default();
-        let Mark { lane, text, answer, .. } = mark;
-        let text = worded(run, index, text);
-        let answer = answer.map(|answer| with_token(event, answer));
-        rows.push(arrived(run, Row { event: Some(index), answer, flags, ..Row::new(event.at, lane, text) }));
-    }
+    Marker { run: *run, focus, every_event, messages: false }.for_each_event(|index, mark, _| {
+        let Some(mark) = mark.or_else(|| deadline(run, focus, index, every_event)) else { return };
+        let event = &run.history[index];
+        let flags = flags.get(&event.n).cloned().unwrap_or_default();
+        let answer = mark.answer.map(|answer| with_token(event, answer));
+        let mut row = Row {
+            event: Some(index),
+            answer,
+            flags,
+            ..Row::new(event.at, mark.lane, worded(run, index, mark.text))
+        };
+        // A delayed operation is described in the resource's lane, where it arrives.
+        if let Some(operation) = row.delayed_operation(run)
+            && let Some(answer) = row.answer.take()
+        {
+            row.text += &format!(" of {}: {answer}", run.cast.owner(operation.owner));
+            row.lane = Lane::Resource;
+        }
+        rows.push(row);
+    });
     rows
-}
-
-/// Moves a delayed operation to the resource's lane.
-fn arrived(run: &RecordedRun<'_>, row: Row) -> Row {
-    let event = row.event.map(|index| &run.history[index]);
-    let Some(Event { at, kind: EventKind::Resource(ResourceEvent::Decided { tag, sent, .. }), .. }) = event
-    else {
-        return row;
-    };
-    let Row { answer: Some(answer), .. } = &row else { return row };
-    if at.since(*sent) <= LONG_FLIGHT {
-        return row;
-    }
-    let text = format!("{} of {}: {answer}", row.text, run.cast.owner(tag.owner));
-    Row { lane: Lane::Resource, text, answer: None, ..row }
 }
 
 /// Adds a row for a deadline that passes unnoticed, because its owner is stopped or ignores it.
@@ -146,8 +162,7 @@ fn deadline(run: &RecordedRun<'_>, focus: &Focus, index: usize, every_event: boo
     let belief = focus.timeline.believed_at(index).find(|belief| belief.tenure == *tenure)?;
     let ends_now = belief.until.is_some_and(|until| run.history[until].at == now);
     let lane = focus.lane(belief.owner)?;
-    let text = "deadline passes".to_owned();
-    (!ends_now).then_some(Mark { lane, glyph: None, text, answer: None })
+    (!ends_now).then(|| Mark::new(lane, "deadline passes"))
 }
 
 /// If a server lost a grant early, appends how early to the text.
@@ -173,15 +188,9 @@ fn with_token(event: &Event, answer: String) -> String {
 /// Adds rows for the times at which slow operations were sent.
 fn departures(run: &RecordedRun<'_>, focus: &Focus, rows: &[Row]) -> Vec<Row> {
     let began = |row: &Row| {
-        let event = &run.history[row.event?];
-        let EventKind::Resource(ResourceEvent::Decided { tag, tenure, access, sent, .. }) = &event.kind
-        else {
-            return None;
-        };
-        (event.at.since(*sent) > LONG_FLIGHT).then_some(())?;
-        let lane = focus.lane(tag.owner)?;
+        let DelayedOperation { owner, tenure, access, sent } = row.delayed_operation(run)?;
         let text = format!("sends {} #{}", access.word(), tenure.0);
-        Some(Row { departs: true, ..Row::new(*sent, lane, text) })
+        Some(Row { departs: true, ..Row::new(sent, focus.lane(owner)?, text) })
     };
     rows.iter().filter_map(began).collect()
 }

@@ -39,12 +39,6 @@ pub(super) struct Scale {
     by_event: BTreeMap<usize, usize>,
 }
 
-/// The lowest occupied position in each lane.
-struct Floors {
-    lanes: BTreeMap<usize, i64>,
-    flags: i64,
-}
-
 impl Scale {
     /// Places rows below `top`. `most` is the maximum extra distance for the time between two rows;
     /// longer periods are cut out.
@@ -56,7 +50,9 @@ impl Scale {
     ) -> Scale {
         let unit = unit(rows, most);
         let lanes = sheet.lanes();
-        let mut floors = Floors { lanes: (0..lanes.len()).map(|lane| (lane, top)).collect(), flags: top };
+        // The lowest occupied position in each lane, and last in the column for violations.
+        let mut floors = vec![top; lanes.len() + 1];
+        let lowest = |floors: &[i64]| floors.iter().copied().max().unwrap_or(top);
         let by_event = rows.iter().enumerate().filter_map(|(index, row)| Some((row.event?, index))).collect();
         let mut scale = Scale { placed: Vec::new(), tears: Vec::new(), top, bottom: top, by_event };
         let mut y = top;
@@ -64,7 +60,7 @@ impl Scale {
             let passed = if index == 0 { Span::ZERO } else { row.at.since(rows[index - 1].at) };
             let room = i64::try_from(passed.as_nanos() / unit).unwrap_or(i64::MAX);
             if room > most || row.left_out > 0 {
-                let lowest = floors.lowest().max(y + 10);
+                let lowest = lowest(&floors).max(y + 10);
                 scale.tears.push(Tear { y: lowest + TEAR / 2, lasted: passed, rows: row.left_out });
                 y = lowest + TEAR + 10;
             } else {
@@ -74,16 +70,16 @@ impl Scale {
             let answer = row.answer.as_deref().map(|answer| fitted(sheet, Lane::Resource, answer));
             let answer = answer.unwrap_or_default();
             if sheet.is_narrow {
-                y = y.max(floors.lowest() + 9);
+                y = y.max(lowest(&floors) + 9);
                 let high = lines.len() + flag_lines(row);
-                floors.lanes.insert(0, y - 8 + LINE * high as i64);
+                floors[0] = y - 8 + LINE * high as i64;
                 scale.placed.push(Placed { at: row.at, y, lines, answer });
                 continue;
             }
-            y = y.max(floors.above(&touched(row, &lanes)) + 9);
+            y = touched(row, &lanes).iter().map(|lane| floors[*lane] + 9).fold(y, i64::max);
             if !row.flags.is_empty() {
-                y = y.max(floors.flags + 9);
-                floors.flags = y - 8 + LINE * flag_lines(row) as i64;
+                y = y.max(floors[lanes.len()] + 9);
+                floors[lanes.len()] = y - 8 + LINE * flag_lines(row) as i64;
             }
             for lane in touched(row, &lanes) {
                 let high = match lanes[lane] {
@@ -91,11 +87,11 @@ impl Scale {
                     Lane::Resource => answer.len(),
                     _ => 0,
                 };
-                floors.lanes.insert(lane, y - 8 + LINE * high as i64);
+                floors[lane] = y - 8 + LINE * high as i64;
             }
             scale.placed.push(Placed { at: row.at, y, lines, answer });
         }
-        scale.bottom = floors.lowest().max(y + 8) + 10;
+        scale.bottom = lowest(&floors).max(y + 8) + 10;
         scale
     }
 
@@ -130,16 +126,6 @@ pub(super) fn interpolate<T>(
             from + (i128::from(to - from) * i128::from(at.since(start).0) / i128::from(end.since(start).0))
                 as i64
         }
-    }
-}
-
-impl Floors {
-    fn lowest(&self) -> i64 {
-        self.lanes.values().copied().max().unwrap_or(0).max(self.flags)
-    }
-
-    fn above(&self, touched: &[usize]) -> i64 {
-        touched.iter().filter_map(|lane| self.lanes.get(lane)).copied().max().unwrap_or(0)
     }
 }
 

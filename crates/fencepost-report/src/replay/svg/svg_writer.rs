@@ -1,6 +1,6 @@
 //! Writes SVG elements and records the position of every text.
 
-use super::text::{LINE, bold_width, escaped, width};
+use super::text::{LINE, SMALL, escaped, width};
 use std::fmt::Write;
 
 /// A text in a picture, with the largest area that it may cover, in pixels.
@@ -30,17 +30,40 @@ pub(super) struct Letters {
 }
 
 impl Letters {
-    pub const fn new(class: &'static str, size: i64) -> Letters {
-        Letters { class, size, bold: false }
-    }
+    pub const TITLE: Letters = Letters { class: "title", size: 16, bold: true };
+    pub const HEADING: Letters = Letters { class: "head", size: 12, bold: true };
+    pub const PROSE: Letters = Letters { class: "say", size: 12, bold: false };
+    pub const BAD_HEADING: Letters = Letters { class: "badhead", ..Letters::HEADING };
+    pub const LABEL: Letters = Letters { class: "mark", size: SMALL, bold: false };
+    pub const BAD_LABEL: Letters = Letters { class: "badmark mark", ..Letters::LABEL };
+    pub const VIOLATION: Letters = Letters { class: "badmark", bold: true, ..Letters::LABEL };
+    pub const TIME: Letters = Letters { class: "time", ..Letters::LABEL };
+    pub const CLOCK: Letters = Letters { class: "clock", ..Letters::LABEL };
+    pub const MUTED: Letters = Letters { class: "mute", ..Letters::LABEL };
 
-    pub const fn bold(class: &'static str, size: i64) -> Letters {
-        Letters { class, size, bold: true }
-    }
-
+    /// The largest width in pixels that a text may have in this style.
     pub fn width(self, text: &str) -> i64 {
-        if self.bold { bold_width(text, self.size) } else { width(text, self.size) }
+        if self.bold { width(text, self.size) * 115 / 100 + 1 } else { width(text, self.size) }
     }
+}
+
+/// A fill pattern that marks one kind of outage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Hatching {
+    pub id: &'static str,
+    pub legend: &'static str,
+    /// The side of the repeated tile in pixels, and the SVG path in it.
+    pub tile: (i64, &'static str),
+}
+
+impl Hatching {
+    pub const PAUSED: Hatching = Hatching { id: "pause", legend: "paused", tile: (6, "M-1 7L7 -1") };
+    pub const SUSPENDED: Hatching = Hatching { id: "suspend", legend: "suspended", tile: (6, "M-1 -1L7 7") };
+    pub const DOWN: Hatching =
+        Hatching { id: "down", legend: "dead or without power", tile: (7, "M-1 -1L8 8M-1 8L8 -1") };
+    pub const CUT: Hatching =
+        Hatching { id: "cut", legend: "links or disk disturbed", tile: (5, "M0 2.5H5") };
+    pub const ALL: [Hatching; 4] = [Hatching::PAUSED, Hatching::SUSPENDED, Hatching::DOWN, Hatching::CUT];
 }
 
 /// The side of a text that its x coordinate refers to.
@@ -83,29 +106,40 @@ impl SvgWriter {
     }
 
     /// Draws a rectangle, with a tooltip if `title` is not empty.
-    pub fn rect(&mut self, (x, y, width, height): (i64, i64, i64, i64), look: &str, title: &str) {
-        let start = format!("<rect x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{height}\" {look}");
-        self.element("rect", &start, title);
+    pub fn rect(&mut self, area: Rectangle, class: &str, title: &str) {
+        self.element("rect", &rectangle(area), class, title);
     }
 
-    pub fn path(&mut self, path: &str, look: &str, title: &str) {
-        self.element("path", &format!("<path d=\"{path}\" {look}"), title);
+    pub fn hatched(&mut self, area: Rectangle, hatching: Hatching, title: &str) {
+        // `@` is replaced by the name of the picture when it is finished.
+        self.element("rect", &format!("{} fill=\"url(#@-{})\"", rectangle(area), hatching.id), "stop", title);
     }
 
-    pub fn diamond(&mut self, (x, y): (i64, i64), look: &str, title: &str) {
-        self.path(&format!("M{x} {}l7 7 -7 7 -7 -7z", y - 7), look, title);
+    pub fn path(&mut self, path: &str, class: &str, title: &str) {
+        self.element("path", &format!("d=\"{path}\""), class, title);
     }
 
-    pub fn circle(&mut self, (x, y): (i64, i64), radius: i64, look: &str, title: &str) {
-        self.element("circle", &format!("<circle cx=\"{x}\" cy=\"{y}\" r=\"{radius}\" {look}"), title);
+    pub fn diamond(&mut self, (x, y): (i64, i64), class: &str, title: &str) {
+        self.path(&format!("M{x} {}l7 7 -7 7 -7 -7z", y - 7), class, title);
     }
 
-    fn element(&mut self, name: &str, start: &str, title: &str) {
-        self.body += start;
-        let end = match title {
-            "" => "/>\n".to_owned(),
-            _ => format!("><title>{}</title></{name}>\n", escaped(title)),
+    pub fn circle(&mut self, (x, y): (i64, i64), radius: i64, class: &str, title: &str) {
+        self.element("circle", &format!("cx=\"{x}\" cy=\"{y}\" r=\"{radius}\""), class, title);
+    }
+
+    fn element(&mut self, name: &str, attributes: &str, class: &str, title: &str) {
+        let end = if title.is_empty() {
+            "/>".to_owned()
+        } else {
+            format!("><title>{}</title></{name}>", escaped(title))
         };
-        self.body += &end;
+        let _ = writeln!(self.body, "<{name} {attributes} class=\"{class}\"{end}");
     }
+}
+
+/// Left edge, top edge, width and height, in pixels.
+type Rectangle = (i64, i64, i64, i64);
+
+fn rectangle((x, y, width, height): Rectangle) -> String {
+    format!("x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{height}\"")
 }

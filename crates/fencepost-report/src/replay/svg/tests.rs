@@ -3,6 +3,7 @@
 use super::*;
 use crate::testing::TestRun;
 use fencepost_model::{EventKind, Judgement, MachineId, ProcessId, ResourceEvent, Span, WorldEvent};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The expected picture. `SNAPSHOTS=overwrite` regenerates it.
@@ -16,28 +17,27 @@ fn classic() -> Picture {
     picture_of(&TestRun::default(), "A holder pauses past its lease")
 }
 
-/// Returns texts that overlap or leave the picture.
-fn misplaced(picture: &Picture) -> Vec<String> {
-    let mut found = Vec::new();
-    for (place, label) in picture.labels.iter().enumerate() {
-        if label.left < 0 || label.top < 0 || label.right > picture.width || label.bottom > picture.height {
-            found.push(format!("`{}` leaves the picture", label.text));
-        }
-        let others = picture.labels[place + 1..].iter().filter(|other| label.overlaps(other));
-        found.extend(others.map(|other| format!("`{}` and `{}`", label.text, other.text)));
+/// Fails if texts overlap or leave the picture.
+#[track_caller]
+fn assert_legible(picture: &Picture) {
+    for (index, label) in picture.labels.iter().enumerate() {
+        let is_inside = label.left >= 0
+            && label.top >= 0
+            && label.right <= picture.width
+            && label.bottom <= picture.height;
+        assert!(is_inside, "`{}` leaves the picture", label.text);
+        let covered = picture.labels[index + 1..].iter().find(|other| label.overlaps(other));
+        assert_eq!(covered, None, "`{}` covers another text", label.text);
     }
-    found
 }
 
-fn elements(svg: &str) -> Vec<&str> {
-    let starts = svg.split('<').skip(1);
-    let mut names: Vec<&str> = starts
-        .map(|rest| rest.trim_start_matches('/'))
-        .map(|rest| rest.split([' ', '>', '/', '\n']).next().unwrap_or_default())
-        .collect();
-    names.sort_unstable();
-    names.dedup();
-    names
+fn has_text(picture: &Picture, text: &str) -> bool {
+    picture.labels.iter().any(|label| label.text.contains(text))
+}
+
+fn elements(svg: &str) -> BTreeSet<&str> {
+    let tags = svg.split('<').skip(1).map(|tag| tag.trim_start_matches('/'));
+    tags.filter_map(|tag| tag.split([' ', '>', '/', '\n']).next()).collect()
 }
 
 #[test]
@@ -57,7 +57,7 @@ fn the_same_run_is_the_same_bytes() {
 
 #[test]
 fn no_two_texts_meet() {
-    assert_eq!(misplaced(&classic()), Vec::<String>::new());
+    assert_legible(&classic());
 }
 
 /// On a phone, the pause and both violations are in the text beside the bars.
@@ -66,13 +66,13 @@ fn a_phone_shows_the_same_in_one_column() {
     let run = TestRun::default();
     let of = |form| drawn(run.recorded(), ("", ""), &PictureOptions { form, ..PictureOptions::default() });
     let phone = of(PictureForm::Phone);
-    assert_eq!(misplaced(&phone), Vec::<String>::new());
+    assert_legible(&phone);
     assert!(phone.width <= 340, "{}", phone.width);
     let texts: Vec<&str> = phone.labels.iter().map(|label| label.text.as_str()).collect();
     for text in ["c1.1 paused 3.000s", "✗ belief", "✗ effect"] {
         assert!(texts.contains(&text), "{text}: {texts:?}");
     }
-    assert_eq!(misplaced(&of(PictureForm::Page)), Vec::<String>::new());
+    assert_legible(&of(PictureForm::Page));
 }
 
 /// If only a few rows fit, violations and the faults that caused them are kept.
@@ -81,8 +81,11 @@ fn the_first_screen_has_the_pause_and_the_damage() {
     let run = TestRun::default();
     let detail = PictureOptions { rows: 6, form: PictureForm::Phone, ..PictureOptions::default() };
     let picture = drawn(run.recorded(), ("a case", "a lock"), &detail);
-    let has = |text: &str| picture.labels.iter().any(|label| label.text.contains(text));
-    assert!(has("c1.1 paused") && has("✗ effect") && picture.left_out > 0, "{:?}", picture.labels);
+    assert!(
+        has_text(&picture, "c1.1 paused") && has_text(&picture, "✗ effect") && picture.left_out > 0,
+        "{:?}",
+        picture.labels
+    );
 }
 
 #[test]
@@ -99,7 +102,7 @@ fn names_are_never_markup() {
     let found = elements(&picture.svg);
     assert!(found.iter().all(|name| known.contains(name)), "{found:?}");
     assert!(!picture.svg.contains(['\u{0}', '\u{202e}']));
-    assert_eq!(misplaced(&picture), Vec::<String>::new());
+    assert_legible(&picture);
 }
 
 #[test]
@@ -118,7 +121,7 @@ fn a_clock_that_is_set_gets_a_column_and_a_true_one_does_not() {
     let mut run = TestRun::default();
     let texts = |run: &TestRun| {
         let picture = picture_of(run, "clocks");
-        assert_eq!(misplaced(&picture), Vec::<String>::new());
+        assert_legible(&picture);
         picture.labels.into_iter().map(|label| label.text).collect::<Vec<_>>()
     };
     assert!(!texts(&run).contains(&"wall clock".to_owned()));
@@ -139,10 +142,9 @@ fn what_was_long_under_way_is_told_where_it_arrives() {
     let late = late.expect("c1.1 writes");
     *late = *late - Span::from_secs(2);
     let picture = picture_of(&run, "late");
-    let has = |text: &str| picture.labels.iter().any(|label| label.text.contains(text));
-    assert!(has("sends write #1"));
+    assert!(has_text(&picture, "sends write #1"));
     assert!(picture.svg.contains("class=\"wrongflight\""));
-    assert_eq!(misplaced(&picture), Vec::<String>::new());
+    assert_legible(&picture);
 }
 
 #[test]
@@ -160,5 +162,5 @@ fn a_run_in_which_nothing_happened_is_a_picture_too() {
     let run = TestRun { judgement: Judgement::default(), history: Vec::new(), ..TestRun::default() };
     let picture = picture_of(&run, "nothing");
     assert!(picture.labels.iter().any(|label| label.text == "nobody took the lock"));
-    assert_eq!(misplaced(&picture), Vec::<String>::new());
+    assert_legible(&picture);
 }

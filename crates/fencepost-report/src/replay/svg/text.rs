@@ -28,11 +28,6 @@ pub(super) fn width(text: &str, size: i64) -> i64 {
     (text.chars().map(of).sum::<i64>() * size + 999) / 1_000
 }
 
-/// The largest width in pixels that a bold text may have.
-pub(super) fn bold_width(text: &str, size: i64) -> i64 {
-    width(text, size) * 115 / 100 + 1
-}
-
 /// Wraps text to a width in pixels. Words are only broken if they are too long for a line.
 pub(super) fn wrap(text: &str, size: i64, room: i64) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();

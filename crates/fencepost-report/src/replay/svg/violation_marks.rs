@@ -3,14 +3,13 @@
 use super::diagram_layout::DiagramLayout;
 use super::row::Row;
 use super::svg_writer::{Letters, SvgWriter};
-use super::text::{LINE, SMALL};
+use super::text::LINE;
 use crate::formatting::short;
 use crate::replay::mark::Lane;
 use crate::replay::recorded_run::RecordedRun;
 use crate::sentence;
 use fencepost_model::{Evidence, Instant, OwnerId, Violation, property_name};
 
-const WORDS: Letters = Letters::bold("badmark", SMALL);
 /// Distance between brackets in pixels.
 const BRACKET: i64 = 6;
 
@@ -28,7 +27,8 @@ pub(super) fn lines(run: &RecordedRun<'_>, row: &Row) -> Vec<String> {
     lines
 }
 
-fn is_of(violation: &Violation, run: &RecordedRun<'_>, row: &Row) -> bool {
+/// Whether the violation occurred at the event in this row.
+pub(super) fn is_of(violation: &Violation, run: &RecordedRun<'_>, row: &Row) -> bool {
     row.event.is_some_and(|index| run.history[index].n == violation.event)
 }
 
@@ -99,7 +99,7 @@ fn across(layout: &DiagramLayout<'_>, property: &str, violation: &Violation) -> 
 pub(super) fn under(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
     for band in bands(layout) {
         let place = (band.left, band.top, band.right - band.left, band.bottom - band.top);
-        svg.rect(place, "class=\"band\"", &band.says);
+        svg.rect(place, "band", &band.says);
     }
 }
 
@@ -107,9 +107,9 @@ pub(super) fn under(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
 /// text.
 pub(super) fn margin(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
     if layout.sheet.is_narrow {
-        for (row, placed) in layout.rows.iter().zip(&layout.scale.placed) {
+        for (row, placed) in layout.placed_rows() {
             let below = placed.y + LINE * placed.lines.len() as i64;
-            svg.lines(layout.sheet.text(row.lane).0, below, WORDS, &lines(&layout.run, row));
+            svg.lines(layout.sheet.text(row.lane).0, below, Letters::VIOLATION, &lines(&layout.run, row));
         }
         return;
     }
@@ -117,10 +117,10 @@ pub(super) fn margin(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
     for (place, band) in (0..).zip(&bands).take(3) {
         let x = layout.sheet.flags + place * BRACKET;
         let path = format!("M{} {}H{x}V{}H{}", x + 4, band.top, band.bottom, x + 4);
-        svg.path(&path, "class=\"bracket\"", &band.says);
+        svg.path(&path, "bracket", &band.says);
     }
     let text = layout.sheet.flags + bands.len().min(3) as i64 * BRACKET + 6;
-    for (row, placed) in layout.rows.iter().zip(&layout.scale.placed) {
-        svg.lines(text, placed.y, WORDS, &lines(&layout.run, row));
+    for (row, placed) in layout.placed_rows() {
+        svg.lines(text, placed.y, Letters::VIOLATION, &lines(&layout.run, row));
     }
 }

@@ -6,9 +6,8 @@ mod notes;
 mod rows;
 
 use super::columns::{BAR, MARGIN};
-use super::svg_writer::{Anchor, Letters, SvgWriter};
-use super::text::SMALL;
-use super::{HEAD, MUTED, Picture, PictureOptions, TITLE, clipped, framed};
+use super::svg_writer::{Anchor, Hatching, Letters, SvgWriter};
+use super::{Picture, PictureOptions, clipped, framed};
 use crate::formatting::{counted, distinct};
 use crate::replay::focus::Focus;
 use crate::replay::recorded_run::RecordedRun;
@@ -29,15 +28,6 @@ const APART: (i64, i64) = (128, 230);
 /// Width of a picture, unless it needs more.
 const USUAL: i64 = 1_000;
 
-const WORD: Letters = Letters::new("mark", SMALL);
-const TIME: Letters = Letters::new("time", SMALL);
-const WRONG: Letters = Letters::new("badmark mark", SMALL);
-
-pub fn messages(replayed: &Replayed, detail: &PictureOptions) -> Picture {
-    let run = RecordedRun::of(replayed);
-    drawn(&run, &replayed.plan.case.to_string(), detail)
-}
-
 struct Diagram<'a> {
     run: &'a RecordedRun<'a>,
     flights: Vec<Flight>,
@@ -48,7 +38,8 @@ struct Diagram<'a> {
     rows: Rows,
 }
 
-pub(super) fn drawn(run: &RecordedRun<'_>, title: &str, detail: &PictureOptions) -> Picture {
+pub fn messages(replayed: &Replayed, detail: &PictureOptions) -> Picture {
+    let (run, title) = (&RecordedRun::of(replayed), &replayed.plan.case.to_string());
     let focus = Focus::of(run, OWNERS);
     let (flights, in_vain) = flights::flights(run, &focus);
     let mut notes = notes::notes(run, &focus);
@@ -91,7 +82,7 @@ impl Diagram<'_> {
         let bottom = self.rows.bottom;
         for process in &self.columns {
             let x = self.x(*process).expect("it has a line");
-            svg.path(&format!("M{x}.5 {}V{bottom}", TOP - 8), "class=\"guide\"", "");
+            svg.path(&format!("M{x}.5 {}V{bottom}", TOP - 8), "guide", "");
         }
         for stretch in &self.stretches {
             let Some(x) = self.x(stretch.process) else { continue };
@@ -100,15 +91,15 @@ impl Diagram<'_> {
             if until <= from {
                 continue;
             }
-            let (wide, look) = match stretch.is_belief {
-                true => (BAR, "class=\"belief\""),
-                false => (BAR + 6, "fill=\"url(#@-pause)\" class=\"stop\""),
-            };
-            svg.rect((x - wide / 2, from, wide, until - from), look, "");
+            let area = |wide: i64| (x - wide / 2, from, wide, until - from);
+            match stretch.is_belief {
+                true => svg.rect(area(BAR), "belief", ""),
+                false => svg.hatched(area(BAR + 6), Hatching::PAUSED, ""),
+            }
         }
         for (y, lasted) in &self.rows.gaps {
             let times = MARGIN + TIMES - 14;
-            svg.text(times, *y, MUTED, Anchor::End, &format!("⋮ {}", lasted.in_seconds()));
+            svg.text(times, *y, Letters::MUTED, Anchor::End, &format!("⋮ {}", lasted.in_seconds()));
         }
     }
 
@@ -123,20 +114,16 @@ impl Diagram<'_> {
                     let (look, end) =
                         (if flight.held_up.is_some() { "flight" } else { "flow" }, self.rows.at(at));
                     let (start, tip) = (from + 6 * way, to - 7 * way);
-                    svg.path(&format!("M{start} {y}L{tip} {end}"), &format!("class=\"{look}\""), &title);
+                    svg.path(&format!("M{start} {y}L{tip} {end}"), look, &title);
                     let head =
                         format!("M{} {}L{tip} {end}L{} {}", tip - 5 * way, end - 4, tip - 5 * way, end + 4);
-                    svg.path(&head, "class=\"flow\"", "");
+                    svg.path(&head, "flow", "");
                 }
                 None => {
                     let stop = from + (to - from) / 3;
-                    svg.path(
-                        &format!("M{} {y}L{stop} {}", from + 6 * way, y + 6),
-                        "class=\"wrongflight\"",
-                        &title,
-                    );
+                    svg.path(&format!("M{} {y}L{stop} {}", from + 6 * way, y + 6), "wrongflight", &title);
                     let cross = format!("M{} {}l8 8m0 -8l-8 8", stop - 4, y + 2);
-                    svg.path(&cross, "class=\"wrongflow\"", &title);
+                    svg.path(&cross, "wrongflow", &title);
                 }
             }
         }
@@ -145,7 +132,7 @@ impl Diagram<'_> {
     fn words(&self, svg: &mut SvgWriter) {
         for row in &self.rows.all {
             if !matches!(row.what, What::Arrival) {
-                svg.text(MARGIN + TIMES - 14, row.y, TIME, Anchor::End, &row.at.in_seconds());
+                svg.text(MARGIN + TIMES - 14, row.y, Letters::TIME, Anchor::End, &row.at.in_seconds());
             }
             match &row.what {
                 What::Departure(indices) => self.departure(svg, row.y, indices),
@@ -160,10 +147,10 @@ impl Diagram<'_> {
         let flight = &self.flights[indices[0]];
         let (Some(from), Some(to)) = (self.x(flight.source), self.x(flight.target)) else { return };
         let lost = flight.held_up.map(|by| format!(" ({by})")).unwrap_or_default();
-        let text = clipped(WORD, &format!("{}{lost}", flight.label), self.apart - 24);
+        let text = clipped(Letters::LABEL, &format!("{}{lost}", flight.label), self.apart - 24);
         match to > from || from < MARGIN + TIMES + self.apart {
-            true => svg.text(from + 11, y - 6, WORD, Anchor::Start, &text),
-            false => svg.text(from - 11, y - 6, WORD, Anchor::End, &text),
+            true => svg.text(from + 11, y - 6, Letters::LABEL, Anchor::Start, &text),
+            false => svg.text(from - 11, y - 6, Letters::LABEL, Anchor::End, &text),
         }
     }
 
@@ -171,27 +158,33 @@ impl Diagram<'_> {
         let Some(x) = self.x(note.process) else { return };
         let bad =
             if note.flags.is_empty() { String::new() } else { format!(" ✗ {}", note.flags.join(", ")) };
-        let letters = if bad.is_empty() { WORD } else { WRONG };
+        let letters = if bad.is_empty() { Letters::LABEL } else { Letters::BAD_LABEL };
         let last = self.columns.last() == Some(&note.process);
         let room = if last { self.apart + 40 } else { self.apart - 14 };
-        svg.circle((x, y), 3, if bad.is_empty() { "class=\"write\"" } else { "class=\"wrong\"" }, "");
+        svg.circle((x, y), 3, if bad.is_empty() { "write" } else { "wrong" }, "");
         svg.text(x + 11, y, letters, Anchor::Start, &clipped(letters, &format!("{}{bad}", note.text), room));
     }
 
     fn heads(&self, svg: &mut SvgWriter, title: &str) {
         let room = self.apart * self.columns.len() as i64;
-        svg.text(MARGIN, 26, TITLE, Anchor::Start, &clipped(TITLE, &format!("Messages of {title}"), room));
-        svg.text(MARGIN + TIMES - 14, TOP - 40, HEAD, Anchor::End, "time");
+        svg.text(
+            MARGIN,
+            26,
+            Letters::TITLE,
+            Anchor::Start,
+            &clipped(Letters::TITLE, &format!("Messages of {title}"), room),
+        );
+        svg.text(MARGIN + TIMES - 14, TOP - 40, Letters::HEADING, Anchor::End, "time");
         for process in &self.columns {
             let x = self.x(*process).expect("it has a line");
-            let name = clipped(HEAD, self.run.cast.process(*process), self.apart - 14);
-            svg.text(x - 6, TOP - 40, HEAD, Anchor::Start, &name);
+            let name = clipped(Letters::HEADING, self.run.cast.process(*process), self.apart - 14);
+            svg.text(x - 6, TOP - 40, Letters::HEADING, Anchor::Start, &name);
             let role = match self.run.cast.processes[process.index()].role {
                 ProcessRole::Server => "server",
                 ProcessRole::Resource => "what is protected",
                 ProcessRole::Client | ProcessRole::Probe => "client",
             };
-            svg.text(x - 6, TOP - 25, MUTED, Anchor::Start, role);
+            svg.text(x - 6, TOP - 25, Letters::MUTED, Anchor::Start, role);
         }
     }
 
@@ -207,7 +200,7 @@ impl Diagram<'_> {
         }
         let mut y = self.rows.bottom + 22;
         for line in &said {
-            svg.text(MARGIN, y, MUTED, Anchor::Start, line);
+            svg.text(MARGIN, y, Letters::MUTED, Anchor::Start, line);
             y += 16;
         }
         y + MARGIN

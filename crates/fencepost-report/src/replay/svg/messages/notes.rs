@@ -86,12 +86,8 @@ pub(super) fn stretches(run: &RecordedRun<'_>, focus: &Focus) -> Vec<Stretch> {
     let stretch = |(index, event): (usize, &Event)| {
         if let EventKind::World(WorldEvent::Paused { process } | WorldEvent::Killed { process }) = event.kind
         {
-            return Some(Stretch {
-                process,
-                from: event.at,
-                until: runs_again(run, process, event.at),
-                is_belief: false,
-            });
+            let until = runs_again(run, process, event.at);
+            return Some(Stretch { process, from: event.at, until, is_belief: false });
         }
         let belief = beliefs.iter().find(|belief| belief.from == index)?;
         let until = belief.until.map(|until| run.history[until].at);

@@ -63,24 +63,17 @@ impl Rows {
             all.drain(FIRST..middle.saturating_sub(BEFORE).max(FIRST));
         }
         let left_out = whole - all.len();
-        let mut rows = Rows { all, gaps: Vec::new(), bottom: top, left_out, top };
-        rows.place();
-        rows
-    }
-
-    fn place(&mut self) {
-        let (mut y, mut before) = (self.top, None);
-        for row in &mut self.all {
-            let passed = before.map_or(Span::ZERO, |before| row.at.since(before));
+        let (mut y, mut previous, mut gaps) = (top, None, Vec::new());
+        for row in &mut all {
+            let passed = previous.replace(row.at).map_or(Span::ZERO, |previous| row.at.since(previous));
             if passed > GAP {
-                self.gaps.push((y + GAP_ROOM / 2 + 4, passed));
+                gaps.push((y + GAP_ROOM / 2 + 4, passed));
                 y += GAP_ROOM;
             }
             y += if matches!(row.what, What::Arrival) { ARRIVAL } else { ROW };
             row.y = y;
-            before = Some(row.at);
         }
-        self.bottom = y + 16;
+        Rows { all, gaps, bottom: y + 16, left_out, top }
     }
 
     /// The position at which a message is sent. `None` if its row was left out.
@@ -108,11 +101,9 @@ fn unplaced(flights: &[Flight], notes: &[Note]) -> Vec<Row> {
             all.push(Row { at, y: 0, what: What::Arrival });
         }
     }
-    all.extend(notes.iter().enumerate().map(|(index, note)| Row {
-        at: note.at,
-        y: 0,
-        what: What::Note(index),
-    }));
+    for (index, note) in notes.iter().enumerate() {
+        all.push(Row { at: note.at, y: 0, what: What::Note(index) });
+    }
     all.sort_by_key(|row| row.at);
     all.dedup_by(|one, other| {
         one.at == other.at && matches!((&one.what, &other.what), (What::Arrival, What::Arrival))
