@@ -228,7 +228,7 @@ fn killed_at_any_moment_it_can_be_read() {
         assert_eq!(whole.runs + missing, 6 * 400, "moment {moment}");
         if stored.head.finished.is_none() {
             unfinished += 1;
-            assert!(fencepost::report::stored::missing(&stored, &whole).contains("was not finished"));
+            assert!(fencepost::report::stored::in_short(&stored, &whole).contains("not finished"));
         }
         stored.cases().unwrap();
     }

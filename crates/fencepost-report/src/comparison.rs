@@ -13,14 +13,13 @@ pub fn comparison(comparison: &Comparison, baseline: &str) -> String {
     for change in &comparison.changes {
         text += &line(change);
     }
-    let names = |rows: &[String]| rows.join(", ");
     let message = [
         (&comparison.gone, "not in this run"),
         (&comparison.new, "not in that run"),
         (&comparison.edited, "edited since"),
     ];
     for (rows, word) in message.iter().filter(|(rows, _)| !rows.is_empty()) {
-        text += &paint(MUTED, format!("  {word}: {}\n", names(rows)));
+        text += &paint(MUTED, format!("  {word}: {}\n", rows.join(", ")));
     }
     let worse = comparison.worse().count() as u64;
     if comparison.changes.is_empty() {
@@ -38,13 +37,8 @@ pub fn comparison(comparison: &Comparison, baseline: &str) -> String {
 /// Describes a change: `held before, broke now inside the claims (0 of 9 runs before, …)`.
 pub fn change_in_words(change: &PropertyChange) -> String {
     let [(was, of), (is, of_now)] = change.counts;
-    let counts = format!(
-        "{} of {} before, {} of {} now",
-        thousands(was),
-        counted(of, "run"),
-        thousands(is),
-        thousands(of_now)
-    );
+    let before = format!("{} of {}", thousands(was), counted(of, "run"));
+    let counts = format!("{before} before, {} of {} now", thousands(is), thousands(of_now));
     match change.kind {
         ChangeKind::Worse(before, now) | ChangeKind::Better(before, now) => {
             format!("{}, {} ({counts})", step(before, "before"), step(now, "now"))

@@ -27,9 +27,18 @@ pub(crate) fn counted(number: u64, noun: &str) -> String {
     format!("{} {noun}{plural}", thousands(number))
 }
 
-/// Joins words as in a sentence: `a, b and c` if `conjunction` is `and`.
-pub(crate) fn listed(words: &[impl AsRef<str>], conjunction: &str) -> String {
-    let words: Vec<&str> = words.iter().map(AsRef::as_ref).collect();
+/// Joins words as in a sentence: `a`, `a and b`, `a, b and c`.
+pub fn list(words: impl IntoIterator<Item: ToString>) -> String {
+    joined(words, "and")
+}
+
+/// Joins alternatives: `a`, `a or b`, `a, b or c`.
+pub(crate) fn either(words: impl IntoIterator<Item: ToString>) -> String {
+    joined(words, "or")
+}
+
+fn joined(words: impl IntoIterator<Item: ToString>, conjunction: &str) -> String {
+    let words: Vec<String> = words.into_iter().map(|word| word.to_string()).collect();
     match words.split_last() {
         Some((last, rest)) if !rest.is_empty() => format!("{} {conjunction} {last}", rest.join(", ")),
         _ => words.concat(),
@@ -37,7 +46,7 @@ pub(crate) fn listed(words: &[impl AsRef<str>], conjunction: &str) -> String {
 }
 
 /// The items in their order, without repetitions.
-pub(crate) fn distinct<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<T> {
+pub fn distinct<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<T> {
     let mut kept = Vec::new();
     for item in items {
         if !kept.contains(&item) {
@@ -109,6 +118,13 @@ mod tests {
         assert_eq!(roughly(Span::from_secs(108_000)), "30h");
         assert_eq!(in_words(Span::from_millis(2_093)), "2.1 s");
         assert_eq!(in_words(Span::from_millis(93)), "93 ms");
+    }
+
+    #[test]
+    fn a_list_reads_like_a_sentence() {
+        assert_eq!(list(["a"]), "a");
+        assert_eq!(list(["a", "b", "c"]), "a, b and c");
+        assert_eq!(list([""; 0]), "");
     }
 
     #[test]

@@ -9,7 +9,7 @@ mod assumption_text;
 pub mod ci;
 mod comparison;
 pub mod detection;
-mod formatting;
+pub mod formatting;
 pub mod json;
 pub mod libraries;
 pub mod lock_comparison;

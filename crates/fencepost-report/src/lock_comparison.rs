@@ -2,9 +2,9 @@
 
 use crate::formatting::{counted, thousands};
 use crate::paint::{BAD, COMMAND, GOOD, HEAD, MUTED, paint};
-use crate::program::wrapped;
 use crate::replay::fault_in_words;
 use crate::sentence;
+use crate::width::hanging;
 use fencepost_explore::{ComparedLocks, DifferentRow, LockComparison, LockDifference};
 use fencepost_model::property_name::plain_description;
 
@@ -33,7 +33,7 @@ pub fn to_text(locks: &ComparedLocks, comparison: &LockComparison, whole: bool) 
              from `env`?",
             first.case
         );
-        text += &format!("{}  {}\n", paint(BAD, "NOT REPEATED"), wrapped(&why, 14));
+        text += &format!("{}  {}\n", paint(BAD, "NOT REPEATED"), hanging(&why, 14));
     }
     let mut notes = vec![format!("Both locks ran under the same faults: {extent}.")];
     if runs < MANY_RUNS && comparison.differences.is_empty() {
@@ -47,7 +47,7 @@ pub fn to_text(locks: &ComparedLocks, comparison: &LockComparison, whole: bool) 
         ));
     }
     for note in notes {
-        text += &format!("{}\n", paint(MUTED, wrapped(&note, 0)));
+        text += &format!("{}\n", paint(MUTED, hanging(&note, 0)));
     }
     text
 }
@@ -58,7 +58,7 @@ fn describe(locks: &ComparedLocks, difference: &LockDifference, whole: bool) -> 
     let head = format!("{} ({property})", plain_description(property));
     let mut text = format!("{}  {}\n", paint(BAD, "WORSE"), paint(HEAD, head));
     let mut line = |label: &str, content: &str| {
-        text += &format!("  {label:<LABEL$}{}\n", wrapped(content, LABEL + 2));
+        text += &format!("  {label:<LABEL$}{}\n", hanging(content, LABEL + 2));
     };
     line("example", &sentence::violation(property, &first.example.violation, &first.example.cast));
     line("how often", &how_often(locks, first));

@@ -12,8 +12,7 @@ use std::fmt::Write;
 /// Describes the largest safe value and the smallest that breaks each property, and the claims.
 pub fn to_text(name: &str, margin: &Margin) -> String {
     let (axis, options) = (margin.axis, &margin.options);
-    let about = Axis::ALL.iter().find(|(known, ..)| *known == axis).map_or("", |(_, _, about)| about);
-    let mut text = wrapped("", "  ", &format!("{name} · {axis}: {about}"), TEXT);
+    let mut text = wrapped("", "  ", &format!("{name} · {axis}: {}", axis.meaning()), TEXT);
     let _ = writeln!(
         text,
         "  {} to {} in {} steps, then to within {}; {} moments, {} runs{}",
@@ -108,20 +107,15 @@ fn formula(axis: Axis, edge: &PropertyThreshold, resolution: u64) -> String {
 pub fn rates(name: &str, axis: Axis, rates: &[Rate], properties: &[&'static str]) -> String {
     let mut text = format!("{name} · {axis}, stress runs of the scenario, not a probability\n");
     for rate in rates {
+        let value = axis.format_value(rate.value);
         if rate.runs == 0 {
-            let value = axis.format_value(rate.value);
             let _ = writeln!(text, "  {value:>12}  not tried: no run of this scenario has such a fault");
             continue;
         }
         for property in properties {
             let broken = rate.broken.get(property).copied().unwrap_or(0);
-            let _ = writeln!(
-                text,
-                "  {:>12}  {property:<17} {broken} of {}: {}",
-                axis.format_value(rate.value),
-                rate.runs,
-                interval(broken, rate.runs)
-            );
+            let (runs, interval) = (rate.runs, interval(broken, rate.runs));
+            let _ = writeln!(text, "  {value:>12}  {property:<17} {broken} of {runs}: {interval}");
         }
     }
     text

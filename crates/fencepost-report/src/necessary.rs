@@ -13,12 +13,8 @@ use std::fmt::Write;
 pub fn to_text(case: &str, necessary: &Necessary) -> String {
     let property = necessary.signature.property;
     let plain = property_name::plain_description(property);
-    let mut text = wrapped(
-        "",
-        "  ",
-        &format!("{case}: {property} ({plain}) breaks, {}", claim_status(&necessary.signature.standing)),
-        TEXT,
-    );
+    let status = claim_status(&necessary.signature.standing);
+    let mut text = wrapped("", "  ", &format!("{case}: {property} ({plain}) breaks, {status}"), TEXT);
     let line = |need: &FaultNeed| {
         let what = described(&need.fault);
         let how = match &need.need {

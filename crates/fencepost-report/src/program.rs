@@ -8,7 +8,6 @@ pub(crate) use ci::story_text;
 pub use ci::{annotations, junit};
 pub use page::page;
 pub(crate) use page::story as story_table;
-pub(crate) use text::wrapped;
 pub use text::{finding_text, hint, margin_note, setup_text, summary};
 
 use serde::{Deserialize, Serialize};

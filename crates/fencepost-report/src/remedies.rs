@@ -1,7 +1,7 @@
 //! Formats the table of remedies: for each change to a lock, the harm that remains and the costs.
 
 use crate::advice::{assigned, headline, noun, of_hazard, which_lock};
-use crate::formatting::{counted, distinct, listed};
+use crate::formatting::{counted, distinct, list};
 use crate::width::{TEXT, wrapped};
 use fencepost_explore::advise::{AdviceResult, HazardOutcome, ToleranceDoubt};
 use fencepost_explore::remedies::{CROWD, Remedies, RemedyChange, RemedyResult, WorkCost};
@@ -205,7 +205,7 @@ fn sentences(remedies: &Remedies) -> Vec<String> {
 fn untried(remedies: &Remedies) -> String {
     let all = Hazard::ALL.iter().map(|(hazard, ..)| *hazard);
     let untried = all.filter(|hazard| remedies.hazards.iter().all(|(tried, _)| tried != hazard));
-    listed(&untried.map(|hazard| format!("a {}", noun(hazard))).collect::<Vec<_>>(), "and")
+    list(untried.map(|hazard| format!("a {}", noun(hazard))))
 }
 
 /// Lists the problems that remain after a change.
@@ -297,9 +297,7 @@ pub fn markdown(remedies: &Remedies) -> String {
         let line: Vec<String> = [change(&row.change)].into_iter().chain(cells).chain(costs(row)).collect();
         let _ = writeln!(text, "| {} |", line.join(" | "));
     }
-    sentences(remedies).into_iter().for_each(|sentence| {
-        let _ = write!(text, "\n{sentence}\n");
-    });
+    text.extend(sentences(remedies).iter().map(|sentence| format!("\n{sentence}\n")));
     text
 }
 

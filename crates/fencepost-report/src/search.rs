@@ -76,12 +76,8 @@ pub fn ended(
         let _ = writeln!(text, "  nearest miss: two holders, only {} apart", in_words(*gap));
     }
     if let Some(crash) = &findings.first_crash {
-        let _ = writeln!(
-            text,
-            "  a bug in fencepost ended {}: {}",
-            counted(findings.crashes, "run"),
-            crash.message
-        );
+        let runs = counted(findings.crashes, "run");
+        let _ = writeln!(text, "  a bug in fencepost ended {runs}: {}", crash.message);
     }
     if let Some((property, _)) = &findings.unclear {
         let _ = writeln!(text, "  unclear: {property} could not be judged in some runs");

@@ -212,8 +212,7 @@ fn call_name(call: Call) -> &'static str {
 
 /// Joins the names of owners: `c1.1, c2.1 and c3.1`.
 fn names(owners: &[OwnerId], cast: &Cast) -> String {
-    let names: Vec<&str> = owners.iter().map(|owner| cast.owner(*owner)).collect();
-    crate::formatting::listed(&names, "and")
+    crate::formatting::list(owners.iter().map(|owner| cast.owner(*owner)))
 }
 
 fn who<'a>(tag: &OpTag, cast: &'a Cast) -> &'a str {
@@ -296,10 +295,13 @@ mod tests {
     use crate::testing;
     use fencepost_model::Token;
 
+    fn first_violation(property: &str) -> Violation {
+        testing::judgement().of(property).expect("the test run judges this property").violations()[0].clone()
+    }
+
     #[test]
     fn the_same_overlap_is_told_by_its_property() {
-        let (cast, judgement) = (testing::cast(), testing::judgement());
-        let overlap = &judgement.of(property_name::EXCLUSIVE_BELIEF).expect("it was judged").violations()[0];
+        let (cast, overlap) = (testing::cast(), &first_violation(property_name::EXCLUSIVE_BELIEF));
         assert_eq!(
             violation(property_name::EXCLUSIVE_BELIEF, overlap, &cast),
             "c1.1 and c2.1 both thought that they held `orders` for 0.469s (9.431s to 9.900s)"
@@ -312,9 +314,7 @@ mod tests {
 
     #[test]
     fn a_late_write_is_told_with_how_late_it_was() {
-        let (cast, judgement) = (testing::cast(), testing::judgement());
-        let inversion =
-            &judgement.of(property_name::EXCLUSIVE_EFFECT).expect("it was judged").violations()[0];
+        let (cast, inversion) = (testing::cast(), &first_violation(property_name::EXCLUSIVE_EFFECT));
         assert_eq!(
             violation(property_name::EXCLUSIVE_EFFECT, inversion, &cast),
             "a write of c1.1 (tenure #1) was accepted 0.975s after c2.1 (tenure #2), a newer holder of `orders`, had \
@@ -324,8 +324,7 @@ mod tests {
 
     #[test]
     fn a_second_token_of_one_tenure_reads_differently_from_an_older_token() {
-        let (cast, judgement) = (testing::cast(), testing::judgement());
-        let some = &judgement.of(property_name::EXCLUSIVE_BELIEF).expect("it was judged").violations()[0];
+        let (cast, some) = (testing::cast(), first_violation(property_name::EXCLUSIVE_BELIEF));
         let text_of = |before: u32| {
             let evidence = Evidence::Token {
                 lock: LockId(0),

@@ -1,7 +1,6 @@
 //! Formats the result of shrinking a run: a comparison with the original, and a scenario file.
 
-use crate::formatting::{counted, thousands};
-use crate::page::figure::either;
+use crate::formatting::{counted, either, thousands};
 use crate::search::claim_status;
 use crate::sentence;
 use crate::width::{TEXT, wrapped};

@@ -1,4 +1,4 @@
-//! Summarises stored runs and lists what an unfinished one lacks.
+//! Summarises stored and merged runs.
 
 use crate::ci::findings;
 use crate::formatting::{counted, roughly, thousands};
@@ -6,17 +6,15 @@ use crate::paint::{BAD, COMMAND, HEAD, MUTED, UNCLEAR, paint};
 use fencepost_explore::store::{CountedSweep, StoredRow, StoredSweep};
 use fencepost_explore::{Exit, NotRepeated, RowStatus, Summary};
 
-/// The maximum number of incomplete scenario variants to list individually.
-const TOLD: usize = 5;
-
 /// Summarises a stored run in one line.
 pub fn in_short(stored: &StoredSweep, whole: &CountedSweep) -> String {
     let head = &stored.head;
     let part = head.partition.map(|part| format!("part {part} · ")).unwrap_or_default();
     let (rows, runs) = (counted(head.rows.len() as u64, "row"), counted(whole.runs, "run"));
+    let missing = counted(whole.missing.iter().map(|row| row.seeds).sum(), "run");
     let ended = match &head.finished {
-        None => format!("not finished, {} missing", counted(lacking(whole), "run")),
-        Some(finished) if finished.stopped => format!("stopped, {} missing", counted(lacking(whole), "run")),
+        None => format!("not finished, {missing} missing"),
+        Some(finished) if finished.stopped => format!("stopped, {missing} missing"),
         Some(finished) => match finished.exit {
             Exit::AsExpected => "as expected".to_owned(),
             Exit::Unexpected => "UNEXPECTED".to_owned(),
@@ -24,33 +22,6 @@ pub fn in_short(stored: &StoredSweep, whole: &CountedSweep) -> String {
         },
     };
     format!("{part}{rows} · {runs} · {ended}")
-}
-
-/// Lists which runs are missing from a stored sweep. Empty if it is complete.
-pub fn missing(stored: &StoredSweep, whole: &CountedSweep) -> String {
-    let mut text = String::new();
-    if stored.head.finished.is_none() {
-        text += "this run was not finished, so results are missing\n";
-    }
-    if whole.torn {
-        text += "  its last line is incomplete and was ignored\n";
-    }
-    for row in whole.missing.iter().take(TOLD) {
-        let (lacks, of) = (thousands(row.seeds), counted(row.of, "run"));
-        let (scenario, variant) = (&row.scenario, &row.variant);
-        text += &format!("  {scenario}/{variant}: {lacks} of {of} are missing, from seed {} on\n", row.first);
-    }
-    if let Some(more) = whole.missing.len().checked_sub(TOLD).filter(|more| *more > 0) {
-        text += &format!("  runs are also missing from {}\n", counted(more as u64, "other row"));
-    }
-    if stored.head.finished.is_none() {
-        text += "  examples of violations are stored last, so they may be missing too\n";
-    }
-    text
-}
-
-fn lacking(whole: &CountedSweep) -> u64 {
-    whole.missing.iter().map(|row| row.seeds).sum()
 }
 
 /// Reports merged partial runs: everything that is not as expected, then the totals.

@@ -33,6 +33,33 @@ pub fn wrapped(first: &str, rest: &str, text: &str, width: usize) -> String {
     lines + &format!("{}\n", line.trim_end())
 }
 
+/// Formats names and their descriptions in two columns. Descriptions are wrapped.
+pub fn two_columns(indent: &str, rows: &[(impl AsRef<str>, impl AsRef<str>)]) -> String {
+    let width = rows.iter().map(|(name, _)| name.as_ref().chars().count()).max().unwrap_or(0) + 2;
+    let blank = " ".repeat(indent.len() + width);
+    let line = |name: &str, about: &str| wrapped(&format!("{indent}{name:<width$}"), &blank, about, TEXT);
+    rows.iter().map(|(name, about)| line(name.as_ref(), about.as_ref())).collect()
+}
+
+/// Wraps text that begins at column `indent`, and indents all further lines to that column. Unlike
+/// [`wrapped`], it keeps runs of spaces, may break inside backticks, and adds no final line break.
+pub(crate) fn hanging(text: &str, indent: usize) -> String {
+    let (mut lines, mut column) = (String::new(), indent);
+    for word in text.split(' ') {
+        let length = word.chars().count();
+        if column > indent && column + 1 + length > TEXT {
+            lines += &format!("\n{}", " ".repeat(indent));
+            column = indent;
+        } else if column > indent {
+            lines.push(' ');
+            column += 1;
+        }
+        lines += word;
+        column += length;
+    }
+    lines
+}
+
 /// Splits text at spaces, except for those inside backticks.
 fn pieces(text: &str) -> Vec<String> {
     let (mut pieces, mut is_code) = (Vec::<String>::new(), false);

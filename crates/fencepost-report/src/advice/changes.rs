@@ -2,8 +2,8 @@
 
 use super::headline::noun;
 use super::{AdviceResult, HazardResult, Headroom, words};
-use crate::formatting::listed;
-use crate::program::wrapped;
+use crate::formatting::{either, list};
+use crate::width::hanging;
 use fencepost_explore::advise::SuggestedChange;
 use fencepost_model::{Commit, Gate, SettingValue, Span};
 use fencepost_scenario::{Advice, HoldFigures};
@@ -59,10 +59,9 @@ fn reason(advice: &Advice, advised: &AdviceResult, change: &SuggestedChange) -> 
     let remedied = |row: &&HazardResult| row.remedy.as_ref().is_some_and(|one| one.change.option == *option);
     let rows: Vec<&HazardResult> = advised.rows.iter().filter(remedied).collect();
     if !rows.is_empty() {
-        let hazards: Vec<String> = rows.iter().map(|row| tolerated(row)).collect();
         let is_confirmed = rows.iter().all(|row| row.remedy.as_ref().is_some_and(|remedy| remedy.confirmed));
         let doubt = if is_confirmed { "" } else { " by the formula, but the search did not confirm it" };
-        effects.push(format!("it tolerates {}{doubt}", listed(&hazards, "and")));
+        effects.push(format!("it tolerates {}{doubt}", list(rows.iter().map(|row| tolerated(row)))));
     }
     let is_doubled = advice.headroom.is_none() && rows.iter().any(|row| new_tolerance(row).is_some());
     let headroom = if is_doubled {
@@ -121,13 +120,11 @@ pub(super) fn remarks(advice: &Advice, advised: &AdviceResult) -> Vec<String> {
         let is_short = matches!(row.headroom, Headroom::Short(_) | Headroom::None | Headroom::NotPromised);
         is_short && row.remedy.is_none()
     };
-    let open: Vec<String> =
-        advised.rows.iter().filter(is_open).map(|row| format!("a {}", noun(row.hazard))).collect();
+    let open = either(advised.rows.iter().filter(is_open).map(|row| format!("a {}", noun(row.hazard))));
     if !open.is_empty() {
         let of = preset.map_or_else(|| "this lock".to_owned(), |chosen| chosen.preset.name.to_owned());
         remarks.push(format!(
-            "no single option of {of} makes it safe against {}. To see what does, run `fencepost remedies {}`",
-            listed(&open, "or"),
+            "no single option of {of} makes it safe against {open}. To see what does, run `fencepost remedies {}`",
             advice.path
         ));
     }
@@ -143,10 +140,10 @@ pub(super) fn describe(advice: &Advice, advised: &AdviceResult) -> String {
     let mut text = "\nWhat to change\n".to_owned();
     for Suggestion { code, reason } in suggestions {
         code.lines().for_each(|line| text += &format!("  {line}\n"));
-        let _ = writeln!(text, "      {}", wrapped(&reason, 6));
+        let _ = writeln!(text, "      {}", hanging(&reason, 6));
     }
     for remark in remarks {
-        let _ = writeln!(text, "  - {}", wrapped(&remark, 4));
+        let _ = writeln!(text, "  - {}", hanging(&remark, 4));
     }
     text
 }

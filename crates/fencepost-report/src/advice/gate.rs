@@ -7,7 +7,7 @@ use fencepost_explore::advise::{
     AdviceResult, HazardResult, HeadroomLoss, HeadroomLossReason, MeasuredTolerance, OptionDifference,
     amount, changes,
 };
-use fencepost_model::{Hazard, Span};
+use fencepost_model::Hazard;
 use fencepost_scenario::{Advice, LeastTolerance};
 use std::fmt::Write;
 
@@ -105,7 +105,7 @@ fn measured(hazard: Hazard, measured: MeasuredTolerance) -> String {
         MeasuredTolerance::Everything { .. } => "any".to_owned(),
         MeasuredTolerance::Nothing => "none".to_owned(),
         MeasuredTolerance::UpTo { safe, .. } => words::of_hazard(hazard, safe),
-        MeasuredTolerance::Within(longest) => words::of_hazard(hazard, Span(longest).0),
+        MeasuredTolerance::Within(longest) => words::of_hazard(hazard, longest),
         MeasuredTolerance::Never => "never".to_owned(),
     }
 }
@@ -129,21 +129,12 @@ pub fn markdown(
         let name = if is_red { format!("**{}**", row.hazard) } else { row.hazard.to_string() };
         let before = old.and_then(|(_, old)| old.rows.iter().find(|before| before.hazard == row.hazard));
         let before = before.map(|before| format!(" {} |", stands(before))).unwrap_or_default();
-        let yours = headline::yours(row);
-        let _ = writeln!(
-            text,
-            "| {name} |{before} {} | {yours} | {} | {} |",
-            stands(row),
-            super::headroom(row),
-            floor(advice, row)
-        );
+        let cells = [stands(row), headline::yours(row), super::headroom(row), floor(advice, row)];
+        let _ = writeln!(text, "| {name} |{before} {} |", cells.join(" | "));
     }
     for undercut in undercuts {
-        let _ = writeln!(
-            text,
-            "\n{}",
-            escape_markdown(&sentence(advice, old.map(|(advice, _)| advice), undercut))
-        );
+        let sentence = sentence(advice, old.map(|(advice, _)| advice), undercut);
+        let _ = writeln!(text, "\n{}", escape_markdown(&sentence));
     }
     if undercuts.is_empty() {
         let covered = covered(advice, old.is_some());

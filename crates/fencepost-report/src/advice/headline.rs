@@ -2,7 +2,7 @@
 
 use super::words::{exact, of_hazard, stands, value};
 use super::{AdviceResult, Axis, Hazard, HazardResult, Headroom, MeasuredTolerance};
-use crate::formatting::listed;
+use crate::formatting::{either, list};
 use fencepost_explore::advise::{LongWork, MissingFigure, deployment, environment_key};
 use fencepost_model::{Commit, Quantity, Span, ToleratedAmount, UseCase, property_name};
 use fencepost_scenario::Advice;
@@ -59,25 +59,21 @@ fn answer(advice: &Advice, advised: &AdviceResult) -> String {
         let why = without_fault(advice, advised).unwrap_or_else(|| broken(worst));
         return format!("No: {why}");
     }
-    let names = |is: fn(&HazardResult) -> bool, last: &str| {
-        let rows = advised.rows.iter().filter(|row| is(row));
-        listed(&rows.map(|row| format!("a {}", noun(row.hazard))).collect::<Vec<_>>(), last)
+    let names = |is: fn(&HazardResult) -> bool| {
+        either(advised.rows.iter().filter(|row| is(row)).map(|row| format!("a {}", noun(row.hazard))))
     };
-    let unpromised = names(|row| row.headroom == Headroom::NotPromised, "or");
+    let unpromised = names(|row| row.headroom == Headroom::NotPromised);
     if !unpromised.is_empty() {
         return format!(
             "No: nothing guarantees that this lock survives {unpromised}; one alone did no harm here, but two faults may."
         );
     }
-    let missing = questions(advice, advised);
-    let missing: Vec<String> = missing.iter().map(|question| format!("`{}`", question.key)).collect();
+
     if advised.rows.iter().any(|row| matches!(row.headroom, Headroom::NotKnown(_))) {
-        return format!(
-            "Not known: it depends on {}, which the file does not give.",
-            listed(&missing, "and")
-        );
+        let missing = list(questions(advice, advised).iter().map(|question| format!("`{}`", question.key)));
+        return format!("Not known: it depends on {missing}, which the file does not give.");
     }
-    let unasked = names(is_unasked, "or");
+    let unasked = names(is_unasked);
     if !unasked.is_empty() {
         return format!(
             "Not known: nothing in the file breaks this lock, but it gives no figure for {unasked}."

@@ -2,7 +2,7 @@
 
 use super::{AdviceResult, INDENT, words};
 use crate::formatting::{decimal, thousands};
-use crate::program::wrapped;
+use crate::width::hanging;
 use fencepost_explore::advise::{ExpectedLoss, HazardFrequency};
 use fencepost_model::Hazard;
 use std::fmt::Write;
@@ -17,7 +17,7 @@ pub(super) fn describe(advised: &AdviceResult) -> String {
     }
     let mut text = "\nHow often this may happen (assuming faults are as likely under the lock)\n".to_owned();
     for loss in &advised.losses {
-        let _ = writeln!(text, "  {:<12} {}", loss.hazard.word(), wrapped(&sentence(loss), INDENT));
+        let _ = writeln!(text, "  {:<12} {}", loss.hazard.word(), hanging(&sentence(loss), INDENT));
     }
     text
 }
@@ -26,12 +26,8 @@ pub(super) fn describe(advised: &AdviceResult) -> String {
 pub fn sentence(loss: &ExpectedLoss) -> String {
     let mut text = tail(loss);
     if let Some(over) = loss.tail.too_short() {
-        let _ = write!(
-            text,
-            ". {} is too short for an estimate: give the log of a week or more",
-            words::long(over)
-        );
-        return text;
+        let over = words::long(over);
+        return format!("{text}. {over} is too short for an estimate: give the log of a week or more");
     }
     if let HazardFrequency::Share { ppm: ALL, count: None, .. } = loss.tail {
         return text + ". A quantile below that, such as `p50` or `p99`, would tell";

@@ -9,7 +9,7 @@ mod page;
 mod words;
 
 use crate::formatting::counted;
-use crate::program::wrapped;
+use crate::width::hanging;
 use fencepost_explore::advise::{AdviceResult, Agreement, HazardResult, Headroom, MeasuredTolerance, amount};
 use fencepost_explore::margin::Axis;
 use fencepost_model::{Hazard, Span, ToleratedAmount, property_name};
@@ -30,13 +30,13 @@ pub use words::{headroom, stands};
 pub fn describe(advice: &Advice, advised: &AdviceResult) -> String {
     let mut text = String::new();
     if !advised.stopped {
-        let _ = writeln!(text, "{}\n", wrapped(&headline(advice, advised), 0));
+        let _ = writeln!(text, "{}\n", hanging(&headline(advice, advised), 0));
     }
     text += &table(advised);
     for row in advised.disagreements() {
         let sentence =
             format!("For `{}`, formula and search differ; the table shows the worse value.", row.hazard);
-        let _ = writeln!(text, "  {}", wrapped(&sentence, 2));
+        let _ = writeln!(text, "  {}", hanging(&sentence, 2));
     }
     if !advised.stopped {
         text += &asked(advice, advised);
@@ -59,7 +59,7 @@ pub fn derivation(advised: &AdviceResult) -> String {
     for row in &advised.rows {
         for (place, note) in notes(row).into_iter().enumerate() {
             let name = if place == 0 { row.hazard.word() } else { "" };
-            let _ = writeln!(text, "  {name:<12} {}", wrapped(&note, INDENT));
+            let _ = writeln!(text, "  {name:<12} {}", hanging(&note, INDENT));
         }
     }
     let _ = writeln!(text, "  {}", counted(advised.runs, "run"));
@@ -100,13 +100,11 @@ fn asked(advice: &Advice, advised: &AdviceResult) -> String {
 /// Describes the lock and the fault-free run that hazards are added to.
 fn head(advice: &Advice, advised: &AdviceResult) -> String {
     let mut text = "What this answer assumes\n".to_owned();
-    let habits = [which_lock(advice), habits(advice, advised)].into_iter();
-    for line in habits
-        .chain(advised.calm.assumed.iter().cloned())
-        .chain(data_during_outage(advised).filter(|_| !advice.variant.is_semaphore()))
-        .chain(read(advice))
-    {
-        let _ = writeln!(text, "  - {}", wrapped(&line, 4));
+    let mut lines = vec![which_lock(advice), habits(advice, advised)];
+    lines.extend(advised.calm.assumed.iter().cloned());
+    lines.extend(data_during_outage(advised).filter(|_| !advice.variant.is_semaphore()));
+    for line in lines.into_iter().chain(read(advice)) {
+        let _ = writeln!(text, "  - {}", hanging(&line, 4));
     }
     text
 }
@@ -193,6 +191,7 @@ fn outcome(row: &HazardResult, limit: ToleratedAmount) -> String {
 
 fn searched(row: &HazardResult) -> String {
     let places = counted(row.placements as u64, "place");
+    let value = |amount| words::value(row.axis, amount);
     let found = match row.searched {
         MeasuredTolerance::NotTried if row.formula.is_some() => {
             return "search: not done, because runs with replicas and so long a lease take too long"
@@ -201,14 +200,10 @@ fn searched(row: &HazardResult) -> String {
         MeasuredTolerance::NotTried => {
             return "search: this hazard cannot affect this lock".to_owned();
         }
-        MeasuredTolerance::Everything { tried } => format!("no harm up to {}", words::value(row.axis, tried)),
+        MeasuredTolerance::Everything { tried } => format!("no harm up to {}", value(tried)),
         MeasuredTolerance::Nothing => "harm at the smallest amount".to_owned(),
         MeasuredTolerance::UpTo { safe, breaks } => {
-            format!(
-                "safe up to {}, harm from {} on",
-                words::value(row.axis, safe),
-                words::value(row.axis, breaks)
-            )
+            format!("safe up to {}, harm from {} on", value(safe), value(breaks))
         }
         MeasuredTolerance::Within(longest) => format!("the longest was {}", words::value(None, longest)),
         MeasuredTolerance::Never => "nobody else ever got the lock".to_owned(),

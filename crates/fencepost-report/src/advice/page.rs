@@ -7,7 +7,6 @@ use fencepost_explore::Replayed;
 use fencepost_explore::advise::{
     AdviceResult, HazardResult, Headroom, HeadroomLoss, MeasuredTolerance, ToleranceMap,
 };
-use fencepost_model::Hazard;
 use fencepost_scenario::Advice;
 use maud::{Markup, html};
 
@@ -144,13 +143,9 @@ fn figures(advised: &AdviceResult) -> Markup {
         }
         dl.words { @for row in &advised.rows {
             dt { (row.hazard.word()) }
-            dd { @for note in notes(row) { (note) br; } span.note { (meaning(row.hazard)) } }
+            dd { @for note in notes(row) { (note) br; } span.note { (row.hazard.meaning()) } }
         } }
     }
-}
-
-fn meaning(hazard: Hazard) -> &'static str {
-    Hazard::ALL.iter().find(|(known, ..)| *known == hazard).map_or("", |(_, _, meaning)| meaning)
 }
 
 fn losses(advised: &AdviceResult) -> Markup {

@@ -29,7 +29,7 @@ pub(super) fn long(span: Span) -> String {
     match span.0 {
         0 => span.to_string(),
         nanos if nanos % DAY == 0 => counted(nanos / DAY, "day"),
-        nanos if span > Span::from_secs(300) => roughly(Span(nanos)),
+        _ if span > Span::from_secs(300) => roughly(span),
         nanos => time(nanos),
     }
 }

@@ -50,7 +50,8 @@ pub(super) fn of_row(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<CiFin
     all.extend(row.properties.iter().filter_map(|property| of_property(row, property)));
     let unseen = row.sights.iter().filter(|(_, opinion)| *opinion == SightOpinion::NeverSeen);
     all.extend(unseen.map(|(sight, _)| {
-        let text = format!("none of {} saw it, so what held may have held for want of it", runs(row));
+        let text =
+            format!("none of {} saw it, so what held may have held for want of it", counted(row.runs, "run"));
         finding(row, sight, RowStatus::Unclear, format!("no run saw {sight}"), text, None)
     }));
     all
@@ -70,12 +71,12 @@ fn of_property(row: &StoredRow, property: &StoredProperty) -> Option<CiFinding> 
                 violation.sentence,
                 violation.excuse,
                 property.broken,
-                runs(row)
+                counted(row.runs, "run")
             );
             (format!("{name} ({plain}) {lead}"), text, Some(worst.example.seed))
         }
         Opinion::NeverBroke => {
-            let text = format!("the scenario expects a break, and none came in {}", runs(row));
+            let text = format!("the scenario expects a break, and none came in {}", counted(row.runs, "run"));
             (format!("{name} ({plain}) never breaks"), text, None)
         }
         Opinion::Unclear => {
@@ -89,10 +90,6 @@ fn of_property(row: &StoredRow, property: &StoredProperty) -> Option<CiFinding> 
         _ => return None,
     };
     Some(finding(row, name, property.opinion.status(), title, text, seed))
-}
-
-fn runs(row: &StoredRow) -> String {
-    counted(row.runs, "run")
 }
 
 fn finding(

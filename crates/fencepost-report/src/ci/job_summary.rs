@@ -29,8 +29,8 @@ pub fn job_summary(
     for finding in found.iter().take(FULL) {
         text += &describe(finding);
     }
-    if let Some(more) = found.len().checked_sub(FULL).filter(|more| *more > 0) {
-        text += &format!("\nand {} more\n", thousands(more as u64));
+    if found.len() > FULL {
+        text += &format!("\nand {} more\n", thousands((found.len() - FULL) as u64));
     }
     text + &table(rows)
 }
@@ -70,19 +70,12 @@ fn table(rows: &[StoredRow]) -> String {
     let mut sorted: Vec<&StoredRow> = rows.iter().collect();
     sorted.sort_by_key(|row| std::cmp::Reverse(row.status));
     for row in sorted.iter().take(ROWS) {
-        let head = &row.head;
-        text += &format!(
-            "| {} | {} | {} | {} | {} | {} |\n",
-            escape_markdown(&head.scenario),
-            escape_markdown(&head.variant),
-            escape_markdown(&head.lock),
-            row.runs,
-            word(row.status),
-            escape_markdown(&broken(row))
-        );
+        let names = [&row.head.scenario, &row.head.variant, &row.head.lock].map(|name| escape_markdown(name));
+        let broken = escape_markdown(&broken(row));
+        text += &format!("| {} | {} | {} | {broken} |\n", names.join(" | "), row.runs, word(row.status));
     }
-    if let Some(more) = sorted.len().checked_sub(ROWS).filter(|more| *more > 0) {
-        text += &format!("\nand {}\n", counted(more as u64, "more row"));
+    if rows.len() > ROWS {
+        text += &format!("\nand {}\n", counted((rows.len() - ROWS) as u64, "more row"));
     }
     text + "\nCounts are of stress runs, not a probability.\n"
 }

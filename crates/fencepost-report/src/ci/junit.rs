@@ -10,13 +10,9 @@ use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 pub fn junit(rows: &[StoredRow], not_repeated: &[NotRepeated]) -> String {
     let mut report = Report::new("fencepost run");
-    let mut scenarios: Vec<&str> = rows.iter().map(|row| row.head.scenario.as_str()).collect();
-    scenarios.dedup();
-    for scenario in scenarios {
-        let mut suite = TestSuite::new(scenario);
-        for row in rows.iter().filter(|row| row.head.scenario == scenario) {
-            suite.add_test_cases(cases(row, not_repeated));
-        }
+    for rows in rows.chunk_by(|one, next| one.head.scenario == next.head.scenario) {
+        let mut suite = TestSuite::new(rows[0].head.scenario.as_str());
+        suite.add_test_cases(rows.iter().flat_map(|row| cases(row, not_repeated)));
         report.add_test_suite(suite);
     }
     xml(&report)

@@ -25,15 +25,10 @@ pub fn alert_rules(locks: &[MonitoredLock]) -> String {
         let name = lock.labels.iter().map(|(_, value)| value.as_str()).collect::<Vec<_>>().join("/");
         text += &format!("  - name: {}\n", quoted(&name));
         let mut alerts = of_promises(lock);
-        for bound in assumptions(lock) {
+        for bound @ Bound { assumption, limit } in assumptions(lock) {
             match of_assumption(bound) {
                 Some(alert) => alerts.push(alert),
-                None => {
-                    text += &format!(
-                        "    # Also assumed, without a rule: {} ({}).\n",
-                        bound.assumption, bound.limit
-                    )
-                }
+                None => text += &format!("    # Also assumed, without a rule: {assumption} ({limit}).\n"),
             }
         }
         text += "    rules:\n";

@@ -54,11 +54,8 @@ fn per_second(count: u64, metrics: &ContentionMetrics) -> f64 {
 }
 
 fn capacity(series: &CrowdSeries<'_>) -> String {
-    let served = series
-        .points
-        .iter()
-        .take_while(|(_, it)| it.waits.count > 0 && failed(it) * 100 <= ended(it))
-        .count();
+    let is_served = |it: &ContentionMetrics| it.waits.count > 0 && failed(it) * 100 <= ended(it);
+    let served = series.points.iter().take_while(|(_, it)| is_served(it)).count();
     let enough = series.points[..served].last().map(|(clients, _)| {
         format!("It grants at least 99 % of the acquires of {}. ", counted(*clients, "client"))
     });
@@ -73,8 +70,7 @@ fn capacity(series: &CrowdSeries<'_>) -> String {
 
 fn panels(group: &[CrowdSeries<'_>]) -> Markup {
     let powers = |from: i32, to: i32| {
-        let marks = (from..=to).map(|power| 10_f64.powi(power)).map(|at| (at, at.to_string()));
-        PlotAxis::log(0.8 * 10_f64.powi(from), 1.4 * 10_f64.powi(to), marks.collect())
+        PlotAxis::log(0.8 * 10_f64.powi(from), 1.4 * 10_f64.powi(to), |at| at.to_string())
     };
     let panel = |name: &str, y: PlotAxis, height: fn(&ContentionMetrics) -> Option<f64>| {
         let curve = |(series, one): (usize, &CrowdSeries<'_>)| {

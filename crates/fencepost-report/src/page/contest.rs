@@ -34,29 +34,28 @@ pub struct Contestant<'a> {
 impl<'a> Contest<'a> {
     /// Selects the lock variants to compare in a stored run. There may be none.
     pub fn of(reading: &'a LoadedRun) -> Contest<'a> {
-        let mut contestants: Vec<Contestant<'a>> = Vec::new();
+        let mut variants: Vec<Vec<usize>> = Vec::new();
+        let head = |rows: &[usize]| &reading.rows[rows[0]].head;
         for (place, row) in reading.rows.iter().enumerate().filter(|(_, row)| !row.of.is_pattern()) {
-            match contestants.iter_mut().find(|known| is_same(known.head, &row.head)) {
-                Some(known) => known.rows.push(place),
-                None => contestants.push(Contestant {
-                    name: &row.head.variant,
-                    head: &row.head,
-                    rows: vec![place],
-                    is_first_of_its_kind: false,
-                }),
+            match variants.iter_mut().find(|rows| is_same(head(rows), &row.head)) {
+                Some(rows) => rows.push(place),
+                None => variants.push(vec![place]),
             }
         }
-        contestants.retain(|one| one.rows.len() >= SCENARIOS && one.head.defects.is_empty());
+        let mut contestants: Vec<Contestant<'a>> = Vec::new();
+        for rows in
+            variants.into_iter().filter(|rows| rows.len() >= SCENARIOS && head(rows).defects.is_empty())
+        {
+            let head = head(&rows);
+            let is_first_of_its_kind = !contestants.iter().any(|known| costs_the_same(known.head, head));
+            contestants.push(Contestant { name: &head.variant, head, rows, is_first_of_its_kind });
+        }
         if contestants.len() < 2 {
             contestants.clear();
         }
-        for place in 0..contestants.len() {
-            let (before, rest) = contestants.split_at_mut(place);
-            let is_known = before.iter().any(|known| costs_the_same(known.head, rest[0].head));
-            rest[0].is_first_of_its_kind = !is_known;
-        }
         let mut contest = Contest { reading, contestants, calm: None, paired: BTreeMap::new() };
-        contest.calm = contest.calmest();
+        let calm = reading.compared().filter(|id| contest.is_calm(id));
+        contest.calm = calm.rev().max_by_key(|id| reading.rows_of(id).map(|row| row.runs).sum::<u64>());
         for scenario in &reading.head.scenarios {
             contest.paired.insert(&scenario.id, contest.seeds_of(&scenario.id));
         }
@@ -80,31 +79,13 @@ impl<'a> Contest<'a> {
         &self.reading.rows[place]
     }
 
-    /// The scenarios with faults.
-    pub fn faulty(&self) -> impl Iterator<Item = &'a str> + '_ {
-        let ids = self.reading.compared();
-        ids.filter(|id| !self.is_calm(id))
-    }
-
     /// The fault-free scenarios other than the main one (`calm`). They differ in the number of contenders.
     pub fn crowds(&self) -> impl Iterator<Item = &'a str> + '_ {
-        let ids = self.reading.compared();
-        ids.filter(|id| self.is_calm(id) && Some(*id) != self.calm)
+        self.reading.compared().filter(|id| self.is_calm(id) && Some(*id) != self.calm)
     }
 
     fn is_calm(&self, scenario: &str) -> bool {
-        let mut rows = self.reading.rows.iter().filter(|row| row.head.scenario == scenario);
-        rows.all(|row| row.faults.is_empty())
-    }
-
-    fn calmest(&self) -> Option<&'a str> {
-        let reading = self.reading;
-        let ids = reading.compared();
-        let runs = |id: &str| -> u64 {
-            reading.rows.iter().filter(|row| row.head.scenario == id).map(|row| row.runs).sum()
-        };
-        let calm = ids.filter(|id| self.is_calm(id));
-        calm.rev().max_by_key(|id| runs(id))
+        self.reading.rows_of(scenario).all(|row| row.faults.is_empty())
     }
 
     /// The scenario's seeds on which locks are compared: those in which each fault took effect for every lock
@@ -126,8 +107,7 @@ impl<'a> Contest<'a> {
 
     /// The number of seeds of a scenario that are compared, and the number that were run.
     pub fn pairs(&self, scenario: &str) -> (usize, u64) {
-        let of =
-            self.reading.rows.iter().filter(|row| row.head.scenario == scenario).map(|row| row.runs).max();
+        let of = self.reading.rows_of(scenario).map(|row| row.runs).max();
         (self.paired.get(scenario).map_or(0, BTreeSet::len), of.unwrap_or(0))
     }
 
@@ -148,15 +128,14 @@ impl<'a> Contest<'a> {
         &'s self,
         contestant: &'s Contestant<'a>,
     ) -> impl Iterator<Item = &'a RunMeasurements> + use<'s, 'a> {
-        self.faulty().flat_map(move |scenario| self.runs(contestant, scenario))
+        let faulty = self.reading.compared().filter(|id| !self.is_calm(id));
+        faulty.flat_map(move |scenario| self.runs(contestant, scenario))
     }
 
-    /// The number of a variant's runs, and how many of them violated at least one of these properties.
-    pub fn broken(&self, contestant: &Contestant<'_>, properties: &[&str]) -> (u64, u64) {
-        let runs = contestant.rows.iter().map(|place| self.row(*place).runs).sum();
+    /// The number of a variant's runs that violated at least one of these properties.
+    pub fn broken(&self, contestant: &Contestant<'_>, properties: &[&str]) -> u64 {
         let measured = contestant.rows.iter().flat_map(|place| &self.reading.measured[*place]);
-        let hit = measured.filter(|run| properties.iter().any(|property| run.breaks(property)));
-        (runs, hit.count() as u64)
+        measured.filter(|run| run.breaks(properties)).count() as u64
     }
 }
 

@@ -15,16 +15,14 @@ pub struct DataSheets {
     /// The claims, keyed by scenario and variant. Scenarios edited since the run are left out.
     claims: BTreeMap<(String, String), Vec<Claim>>,
     /// Whether the searches find planted defects; `None` if that was not tested.
-    detection: Option<DetectionResults>,
+    pub detection: Option<DetectionResults>,
 }
 
 impl DataSheets {
     /// Collects the data sheets for a stored run. Skips locks and scenarios that are no longer known.
     pub fn of(catalogue: &Catalogue, index: &ScenarioIndex, head: &Head) -> DataSheets {
-        let mut sheets = DataSheets::default();
-        for descriptor in catalogue.descriptors() {
-            sheets.locks.insert(descriptor.name, descriptor);
-        }
+        let locks = catalogue.descriptors().map(|descriptor| (descriptor.name, descriptor)).collect();
+        let mut sheets = DataSheets { locks, ..DataSheets::default() };
         let vocabulary = catalogue.vocabulary();
         for wanted in &head.scenarios {
             let source = index.sources().iter().find(|source| source.id == wanted.id);
@@ -45,17 +43,6 @@ impl DataSheets {
             let claims = variant.descriptor.claims_for(&context);
             self.claims.insert((scenario.id.clone(), variant.name.clone()), claims);
         }
-    }
-
-    /// Adds the results of `fencepost detection`, which tests whether searches find planted defects.
-    #[must_use]
-    pub fn with_detection(mut self, detection: DetectionResults) -> DataSheets {
-        self.detection = Some(detection);
-        self
-    }
-
-    pub const fn detection(&self) -> Option<&DetectionResults> {
-        self.detection.as_ref()
     }
 
     pub fn lock(&self, name: &str) -> Option<&Descriptor> {

@@ -1,6 +1,7 @@
 //! Formats numbers for HTML pages, with units and without needless digits.
 
 use crate::formatting;
+pub(crate) use crate::formatting::{either, list};
 use maud::{Markup, html};
 
 /// A narrow space that does not break the line, for thousands and before units.
@@ -100,16 +101,6 @@ pub fn of(part: u64, all: u64) -> String {
     format!("{} of {}", thousands(part), thousands(all))
 }
 
-/// Joins words: `a`, `a and b`, `a, b and c`.
-pub fn list<T: AsRef<str>>(words: &[T]) -> String {
-    formatting::listed(words, "and")
-}
-
-/// Joins alternatives: `a`, `a or b`, `a, b or c`.
-pub fn either<T: AsRef<str>>(names: &[T]) -> String {
-    formatting::listed(names, "or")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -133,12 +124,5 @@ mod tests {
     fn names_in_a_sentence_are_code_and_never_markup() {
         let text = sentence("two had `<b>` at once").into_string();
         assert_eq!(text, "two had <code>&lt;b&gt;</code> at once");
-    }
-
-    #[test]
-    fn a_list_reads_like_a_sentence() {
-        assert_eq!(list(&["a"]), "a");
-        assert_eq!(list(&["a", "b", "c"]), "a, b and c");
-        assert_eq!(list::<&str>(&[]), "");
     }
 }

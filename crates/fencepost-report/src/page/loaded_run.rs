@@ -1,8 +1,8 @@
 //! A stored run, reduced to the data that a page needs.
 
 use fencepost_check::measure::Measures;
-use fencepost_explore::Refused;
 use fencepost_explore::store::{CaseHead, Head, MissingRuns, StoredRow, StoredRun, StoredSweep};
+use fencepost_explore::{Refused, RowStatus};
 use std::fs;
 use std::path::PathBuf;
 
@@ -69,6 +69,15 @@ impl LoadedRun {
         self.head.scenarios.iter().filter(|it| !it.is_pattern()).map(|it| it.id.as_str())
     }
 
+    pub(super) fn rows_of(&self, scenario: &str) -> impl Iterator<Item = &StoredRow> {
+        self.rows.iter().filter(move |row| row.head.scenario == scenario)
+    }
+
+    /// The results that crashed, or are not as their scenario expects.
+    pub(super) fn unexpected(&self) -> Vec<&StoredRow> {
+        self.rows.iter().filter(|row| row.status >= RowStatus::Unexpected).collect()
+    }
+
     /// The number of completed runs over all scenarios and variants.
     pub fn runs(&self) -> u64 {
         self.rows.iter().map(|row| row.runs).sum()
@@ -84,14 +93,12 @@ impl RunMeasurements {
             under_fault: grant.under_fault,
         });
 
-        let mut broken: Vec<String> = run.broken.iter().map(|violation| violation.property.clone()).collect();
-        broken.dedup();
         Some(RunMeasurements {
             seed: run.seed,
             fired: run.faults.iter().all(|fault| fault.fired > 0),
             waits: waits.collect(),
             by_owner: measures.grants_by_owner(),
-            broken,
+            broken: run.broken.iter().map(|violation| violation.property.clone()).collect(),
             rest: Measures { grants: Vec::new(), ..measures.clone() },
         })
     }
@@ -104,8 +111,9 @@ impl RunMeasurements {
         ended.max(without)
     }
 
-    pub fn breaks(&self, property: &str) -> bool {
-        self.broken.iter().any(|broken| broken == property)
+    /// Whether the run violated at least one of these properties.
+    pub fn breaks(&self, properties: &[&str]) -> bool {
+        self.broken.iter().any(|broken| properties.contains(&broken.as_str()))
     }
 }
 

@@ -10,7 +10,6 @@
 //!                  measures      at what cost
 //! ```
 
-mod baseline;
 mod contention;
 mod contest;
 mod cost;
@@ -33,9 +32,9 @@ pub use loaded_run::LoadedRun;
 pub use summary::summary;
 
 use contest::Contest;
-use fencepost_explore::RowStatus;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use recommendation::{LockResults, Requirement};
+use section::Section;
 
 /// The sections that a page may have, as anchor and heading, in reading order.
 pub fn sections() -> impl Iterator<Item = (&'static str, &'static str)> {
@@ -66,29 +65,23 @@ impl<'a> ReportContext<'a> {
     fn picks(&self, need: Requirement) -> Vec<&LockResults<'a>> {
         recommendation::picks(need, &self.records)
     }
-
-    /// Whether a result is not as its scenario expects.
-    fn has_surprises(&self) -> bool {
-        self.reading.rows.iter().any(|row| row.status >= RowStatus::Unexpected)
-    }
 }
 
 /// Renders the report on a stored run. `against` is an earlier run to compare it with.
 pub fn page(reading: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedRun>) -> String {
     let report = ReportContext::of(reading, sheets, against);
-    let sections: Vec<(&str, &str, Markup)> = section::SECTIONS
-        .iter()
-        .filter_map(|section| Some((section.anchor, section.title, (section.tell)(&report)?)))
-        .collect();
+
     let body = html! {
         (hatching())
         main {
             (section::first(&report))
             // Put each anchor inside its `details` element, so that following a link expands the section.
-            @for (anchor, title, body) in &sections {
-                details.section open[*anchor == "unexpected" && report.has_surprises()] {
-                    summary { h2 { (title) } }
-                    div id=(anchor) { (body) }
+            @for Section { anchor, title, render } in section::SECTIONS {
+                @if let Some(body) = render(&report) {
+                    details.section open[*anchor == "unexpected" && !reading.unexpected().is_empty()] {
+                        summary { h2 { (title) } }
+                        div id=(anchor) { (body) }
+                    }
                 }
             }
         }

@@ -86,13 +86,13 @@ pub fn to_install(picks: &[&LockResults<'_>]) -> Vec<&'static str> {
 
 impl<'a> LockResults<'a> {
     pub fn of(contest: &Contest<'a>, one: &Contestant<'a>, sheets: &DataSheets) -> LockResults<'a> {
-        let broken = |properties: &[&str]| contest.broken(one, properties).1;
-        let server = RecoveryTimes::of(contest, one, Bereft::Server, &[Death::Kill, Death::PowerCut]);
+        let broken = |properties: &[&str]| contest.broken(one, properties);
+
         let sheet = sheets.lock(&one.head.lock);
         LockResults {
             name: one.name,
             gate: Some(one.head.gate.as_str()).filter(|gate| *gate != "none"),
-            runs: contest.broken(one, &[]).0,
+            runs: one.rows.iter().map(|place| contest.row(*place).runs).sum(),
             granted_twice: broken(&[property_name::EXCLUSIVE_GRANT]),
             believed_twice: broken(&[property_name::EXCLUSIVE_BELIEF]),
             damaged: broken(&DAMAGE),
@@ -100,7 +100,7 @@ impl<'a> LockResults<'a> {
             cost: GrantCost::of(contest, one),
             libraries: sheet.map(|sheet| (sheet.libraries)(&one.head.settings)),
             machines: sheet.map(|sheet| (sheet.machines)(&one.head.settings).len()),
-            server,
+            server: RecoveryTimes::of(contest, one, Bereft::Server, &[Death::Kill, Death::PowerCut]),
             rests_on: [&[property_name::EXCLUSIVE_BELIEF][..], &DAMAGE]
                 .map(|properties| rests_on(contest, one, sheets, properties)),
             damaged_by: damaged_by(contest, one),

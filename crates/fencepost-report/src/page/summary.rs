@@ -16,22 +16,20 @@ const ROWS: usize = 20;
 /// Summarises whether the lock is safe or which one to choose, then unexpected results and changes.
 pub fn summary(reading: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedRun>) -> String {
     let report = ReportContext::of(reading, sheets, against);
-    let mut text = String::new();
-    let bad = reading.rows.iter().filter(|row| row.status >= RowStatus::Unexpected);
-    let bad: Vec<_> = bad.collect();
+    let bad = reading.unexpected();
     let rows = counted(reading.rows.len() as u64, "row");
     let expected = match bad.len() {
         0 => "Everything is as the scenarios expect".to_owned(),
         some => format!("{} not as expected", counted(some as u64, "row")),
     };
     let runs = thousands(reading.runs());
-    if report.contest.is_empty() {
+    let title = if report.contest.is_empty() {
         let safety = Safety::of(reading);
-        let _ = writeln!(text, "# Is it safe? {}: {}\n", safety.word, escape_markdown(&safety.why));
+        format!("Is it safe? {}: {}", safety.word, escape_markdown(&safety.why))
     } else {
-        let _ = writeln!(text, "# Which lock\n");
-    }
-    let _ = writeln!(text, "{expected}: {rows}, {runs} stress runs.\n");
+        "Which lock".to_owned()
+    };
+    let mut text = format!("# {title}\n\n{expected}: {rows}, {runs} stress runs.\n\n");
     if !bad.is_empty() {
         let _ = writeln!(text, "| row | what | repeat |\n| --- | --- | --- |");
         for row in bad.iter().take(ROWS) {
@@ -92,7 +90,7 @@ pub(super) const KEY: &str =
 /// Names the software to install, and the recommended locks as the report calls them. Tied locks are joined
 /// with "or".
 pub(super) fn names(picks: &[&LockResults<'_>]) -> String {
-    let names = either(&picks.iter().map(|pick| escape_markdown(pick.name)).collect::<Vec<_>>());
+    let names = either(picks.iter().map(|pick| escape_markdown(pick.name)));
     match to_install(picks) {
         libraries if libraries.is_empty() => format!("**{names}**"),
         libraries => format!("**{}** (in the report: {names})", either(&libraries)),

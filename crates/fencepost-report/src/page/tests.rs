@@ -1,19 +1,26 @@
 //! Tests of report pages, with synthetic runs.
 
 use super::loaded_run::RunMeasurements;
-use super::{DataSheets, LoadedRun, decision, page, summary};
+use super::recommendation::Requirement;
+use super::{DataSheets, LoadedRun, decision};
 use fencepost_check::measure::{Bereft, Death, GrantTaken, Measures, Recovery, TimeShares, Window};
 use fencepost_explore::store::{
     Asked, Finished, Head, RowCounter, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredFault,
     StoredProperty, StoredRun, StoredViolation, is_safety,
 };
 use fencepost_explore::{Exit, Seeds};
+use fencepost_model::property_name::{EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT};
 use fencepost_model::{
     Assumption, Commit, Exceeded, Instant, Quantity, SettingValue, Settings, Span, Standing, property_name,
 };
 
 const SCENARIOS: [&str; 4] = ["calm", "<script>alert(1)</script>", "dies", "one-pause"];
 const VARIANTS: [&str; 3] = ["plain", "\"><b onload='x'>gated", "none|`less`"];
+
+/// The properties that a pause violates in the variant with this index. Only the second one checks tokens.
+fn broken_by_a_pause(place: usize) -> &'static [&'static str] {
+    if place == 1 { &[EXCLUSIVE_BELIEF] } else { &[EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT] }
+}
 
 fn head() -> Head {
     let scenario = |id: &&str| ScenarioHead {
@@ -28,6 +35,7 @@ fn head() -> Head {
         within_claims: false,
     };
     let row = |(scenario, place): (&&str, usize)| {
+        let may_break = if *scenario == "calm" { &[] } else { broken_by_a_pause(place) };
         let mut settings = Settings::default();
         settings.set("ttl", SettingValue::Span(Span::from_secs(2)));
         settings.set("number", SettingValue::Number(place as u64));
@@ -45,14 +53,7 @@ fn head() -> Head {
             properties: property_name::PROPERTIES.iter().map(|(name, _)| (*name).to_owned()).collect(),
             expect: StoredExpect {
                 broken: Vec::new(),
-                may_break: match (*scenario, place) {
-                    ("calm", _) => Vec::new(),
-                    (_, 1) => vec![property_name::EXCLUSIVE_BELIEF.to_owned()],
-                    _ => vec![
-                        property_name::EXCLUSIVE_BELIEF.to_owned(),
-                        property_name::EXCLUSIVE_EFFECT.to_owned(),
-                    ],
-                },
+                may_break: may_break.iter().map(|name| (*name).to_owned()).collect(),
                 ..StoredExpect::default()
             },
         }
@@ -113,13 +114,8 @@ fn run(scenario: &str, place: usize, seed: u64) -> StoredRun {
     };
     let died =
         Recovery { at_us: 2_000_000, death: Death::Kill, of: Bereft::Server, took_us: Some(900_000 / cost) };
-    let broken: Vec<StoredViolation> = match (fault, place, seed % 2) {
-        (Some("pause"), 1, 1) => vec![violation(property_name::EXCLUSIVE_BELIEF)],
-        (Some("pause"), _, 1) => {
-            [property_name::EXCLUSIVE_BELIEF, property_name::EXCLUSIVE_EFFECT].map(violation).to_vec()
-        }
-        _ => Vec::new(),
-    };
+    let broken = if fault == Some("pause") && seed % 2 == 1 { broken_by_a_pause(place) } else { &[] };
+    let fired = |word: &str| StoredFault { word: word.to_owned(), fired: 1, ..StoredFault::default() };
     let measures = Measures {
         until_us: 12_000_000,
         owners: 3,
@@ -137,11 +133,8 @@ fn run(scenario: &str, place: usize, seed: u64) -> StoredRun {
         variant: VARIANTS[place].to_owned(),
         seed,
         messages: 800 * cost,
-        broken,
-        faults: fault
-            .map(|word| StoredFault { word: word.to_owned(), fired: 1, ..StoredFault::default() })
-            .into_iter()
-            .collect(),
+        broken: broken.iter().copied().map(violation).collect(),
+        faults: fault.map(fired).into_iter().collect(),
         measures: Some(measures),
         ..StoredRun::default()
     }
@@ -164,8 +157,16 @@ fn reading() -> LoadedRun {
     LoadedRun { head, rows, missing: Vec::new(), torn: false, measured, cases: Vec::new() }
 }
 
+fn page(reading: &LoadedRun, against: Option<&LoadedRun>) -> String {
+    super::page(reading, &DataSheets::default(), against)
+}
+
+fn summary(reading: &LoadedRun, against: Option<&LoadedRun>) -> String {
+    super::summary(reading, &DataSheets::default(), against)
+}
+
 fn whole_page() -> String {
-    page(&reading(), &DataSheets::default(), Some(&reading()))
+    page(&reading(), Some(&reading()))
 }
 
 /// Markup in names is escaped, so that a browser does not run it.
@@ -178,7 +179,7 @@ fn names_with_markup_are_text() {
     );
     assert!(page.contains("&lt;script&gt;alert(1)&lt;/script&gt;"));
     assert!(page.contains("owner &lt;i&gt;c1&lt;/i&gt; &amp; another"));
-    let short = summary(&reading(), &DataSheets::default(), None);
+    let short = summary(&reading(), None);
     assert!(!short.contains("<script") && !short.contains("| none|"), "{short}");
 }
 
@@ -201,21 +202,8 @@ fn the_page_stands_by_itself() {
 #[test]
 fn every_section_is_there_and_every_link_leads_somewhere() {
     let page = whole_page();
-    for anchor in [
-        "unexpected",
-        "matrix",
-        "unclear",
-        "exercised",
-        "comparison",
-        "latency",
-        "deaths",
-        "overlaps",
-        "edge",
-        "breaks",
-        "against",
-        "repeat",
-        "glossary",
-    ] {
+    // The synthetic run has no data for these two sections.
+    for (anchor, _) in super::sections().filter(|(anchor, _)| !["patterns", "detection"].contains(anchor)) {
         assert!(page.contains(&format!("<div id=\"{anchor}\">")), "{anchor}");
     }
     let links = page.split("href=\"#").skip(1).filter_map(|rest| rest.split('"').next());
@@ -230,7 +218,6 @@ fn the_answer_is_computed() {
     let reading = reading();
     let sheets = DataSheets::default();
     let report = super::ReportContext::of(&reading, &sheets, None);
-    use super::recommendation::Requirement;
     let names = |need| report.picks(need).iter().map(|record| record.name).collect::<Vec<_>>();
     assert_eq!(names(Requirement::Efficiency), [VARIANTS[0]], "the fewest messages");
     assert_eq!(names(Requirement::Correctness), [VARIANTS[1]], "no damage");
@@ -250,7 +237,7 @@ fn locks_that_cost_nearly_the_same_are_a_tie() {
     for run in &mut reading.measured[calm.expect("it is there")] {
         run.rest.messages = 840;
     }
-    let page = page(&reading, &DataSheets::default(), None);
+    let page = page(&reading, None);
     assert!(page.contains("plain or none|`less`"), "the plain one sends 800");
     assert!(page.contains("They are a tie"));
 }
@@ -280,9 +267,7 @@ fn no_lock_is_recommended_for_what_leaves_the_system() {
     let page = whole_page();
     let first = page.split("<article class=\"card\">").nth(1).expect("there are cards");
     assert!(first.contains("No lock is enough") && first.contains("Idempotency-Key: "), "{first}");
-    for text in
-        [summary(&reading(), &DataSheets::default(), None), decision(&reading(), &DataSheets::default())]
-    {
+    for text in [summary(&reading(), None), decision(&reading(), &DataSheets::default())] {
         assert!(text.contains("no lock is enough") && text.contains("Idempotency-Key: "), "{text}");
     }
 }
@@ -295,9 +280,7 @@ fn the_question_is_answered() {
         let is_kept = |row: &fencepost_explore::store::StoredRow| {
             row.head.scenario == scenario && places.iter().any(|place| row.head.variant == VARIANTS[*place])
         };
-        let kept: Vec<bool> = reading.rows.iter().map(is_kept).collect();
-        let mut kept = kept.into_iter();
-        reading.rows.retain(|_| kept.next().unwrap_or_default());
+        reading.rows.retain(is_kept);
         reading.measured = vec![Vec::new(); reading.rows.len()];
         reading.head.finished = Some(Finished {
             runs: 8,
@@ -309,7 +292,7 @@ fn the_question_is_answered() {
         reading
     };
     let answer = |reading: &LoadedRun| {
-        let page = page(reading, &DataSheets::default(), None);
+        let page = page(reading, None);
         let answer = page.split("Is it safe? ").nth(1).expect("it is asked");
         answer.split("</p>").next().expect("there is an answer").replace('\u{202f}', " ")
     };
@@ -342,7 +325,7 @@ fn runs_are_paired() {
 fn a_run_that_was_cut_off_says_so() {
     let mut reading = reading();
     reading.torn = true;
-    let page = page(&reading, &DataSheets::default(), None);
+    let page = page(&reading, None);
     assert!(page.contains("The last result is incomplete: ") && page.contains("The run has not finished."));
 }
 
@@ -367,13 +350,13 @@ fn what_got_worse_is_told() {
     let held = properties.find(breaks).expect("something breaks");
     (held.broken, held.first) = (0, None);
     held.standings.clear();
-    assert!(page(&now, &DataSheets::default(), Some(&baseline)).contains("worse: held before, broke now"));
-    let text = summary(&now, &DataSheets::default(), Some(&baseline));
+    assert!(page(&now, Some(&baseline)).contains("worse: held before, broke now"));
+    let text = summary(&now, Some(&baseline));
     assert!(text.contains("Against the baseline: 1 change, 1 for the worse."), "{text}");
     baseline.rows.iter_mut().for_each(|row| row.head.seeds = Seeds::first(1));
-    let text = summary(&now, &DataSheets::default(), Some(&baseline));
+    let text = summary(&now, Some(&baseline));
     assert!(text.contains("0 for the worse"), "the older run did not try the seed that breaks: {text}");
-    let better = page(&baseline, &DataSheets::default(), Some(&now));
+    let better = page(&baseline, Some(&now));
     assert!(better.contains("held now") && !better.contains("worse: "));
 }
 
@@ -386,7 +369,9 @@ fn detection_results_are_shown_even_from_files_with_the_old_names() {
 {"event":"tooth","lock":"<b>","defect":"a","place":"one/planted","caught":true,"strategies":[{"strategy":"random","starts":3,"caught":2,"property":"fair","median-runs":7,"median-millis":20,"most-runs":9,"failed":null,"false-alarms":[["twin","fair",4]]}]}
 {"event":"tooth","lock":"x","defect":"b","place":null,"caught":false,"strategies":[]}"#;
     let detection = crate::detection::DetectionResults::read(text).expect("it is right");
-    let page = page(&reading(), &DataSheets::default().with_detection(detection), None);
+    let mut sheets = DataSheets::default();
+    sheets.detection = Some(detection);
+    let page = super::page(&reading(), &sheets, None);
     for message in [
         "<strong>1 of 2 were found</strong>, with 1 false alarm",
         "&lt;b&gt;",

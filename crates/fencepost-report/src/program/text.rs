@@ -2,21 +2,21 @@
 
 use super::{Found, Moment, Program};
 use crate::paint::{BAD, COMMAND, GOOD, HEAD, MUTED, UNCLEAR, paint};
+use crate::width::{TEXT, hanging};
 
-const WIDTH: usize = 80;
 /// The maximum number of steps to print for a run. Longer runs are trimmed so that the first wrong step stays
 /// visible.
 const LONGEST_STORY: usize = 24;
 
 /// Describes the program under test and its run without faults.
 pub fn setup_text(program: &Program) -> String {
-    let setting = wrapped(&program.setting, 0);
-    format!("{}\n{}\n", setting, wrapped(&program.calm, 0))
+    let setting = hanging(&program.setting, 0);
+    format!("{}\n{}\n", setting, hanging(&program.calm, 0))
 }
 
 pub fn finding_text(found: &Found) -> String {
     let mark = if found.is_harm { paint(BAD, "BROKEN") } else { paint(UNCLEAR, "note  ") };
-    let mut text = format!("\n{mark}  {}\n\n", wrapped(&found.what, 8));
+    let mut text = format!("\n{mark}  {}\n\n", hanging(&found.what, 8));
     let who = found.story.iter().map(|moment| moment.who.len()).max().unwrap_or(0);
     let wrong = found.story.iter().position(|moment| moment.wrong.is_some());
     let end = wrong.map_or(usize::MAX, |wrong| LONGEST_STORY.max(wrong + 1)).min(found.story.len());
@@ -31,7 +31,7 @@ pub fn finding_text(found: &Found) -> String {
 fn line(moment: &Moment, who: usize) -> String {
     let head = format!("{:>9}s  {:who$}  ", moment.at, moment.who);
     let wrong = moment.wrong.as_ref().map(|wrong| format!("   <- {wrong}")).unwrap_or_default();
-    let text = wrapped(&format!("{}{wrong}", moment.text), head.len());
+    let text = hanging(&format!("{}{wrong}", moment.text), head.len());
     if moment.wrong.is_some() { format!("{head}{}\n", paint(BAD, text)) } else { format!("{head}{text}\n") }
 }
 
@@ -42,7 +42,7 @@ pub fn summary(program: &Program, shown: Option<&Found>, is_verbose: bool) -> St
     let mut text = String::new();
     let has_all = is_verbose || !program.is_harmed();
     let figures: Vec<String> =
-        program.tolerance.iter().chain(&program.advised).map(|it| wrapped(it, 0)).collect();
+        program.tolerance.iter().chain(&program.advised).map(|it| hanging(it, 0)).collect();
     if !figures.is_empty() {
         text += &format!("\n{}\n", figures.join("\n"));
     }
@@ -50,24 +50,24 @@ pub fn summary(program: &Program, shown: Option<&Found>, is_verbose: bool) -> St
     for found in others.filter(|found| shown.is_none_or(|shown| shown.what != found.what)) {
         let mark = if found.is_harm { paint(BAD, "BROKEN") } else { paint(MUTED, "seen  ") };
         let after = found.after.first().map(|after| format!(" ({after})")).unwrap_or_default();
-        text += &format!("{mark}  {}\n", wrapped(&format!("{}{after}", found.what), 8));
+        text += &format!("{mark}  {}\n", hanging(&format!("{}{after}", found.what), 8));
     }
     for unclear in &program.unclear {
         text += &format!("{}  {}\n", paint(UNCLEAR, "UNCLEAR"), hint(unclear, 9));
     }
     if !program.is_harmed() && program.unclear.is_empty() && !program.tried.is_empty() {
         let only = "None of these faults did damage. That says nothing about faults that were not tried.";
-        text += &format!("{}  {}\n", paint(GOOD, "ok    "), wrapped(only, 8));
+        text += &format!("{}  {}\n", paint(GOOD, "ok    "), hanging(only, 8));
     }
     if !program.tried.is_empty() && has_all {
         let stopped = if program.is_complete { "" } else { "; more was planned, see `--for`" };
-        text += &format!("\nTried   {}\n", wrapped(&format!("{}{stopped}", program.tried.join(", ")), 8));
+        text += &format!("\nTried   {}\n", hanging(&format!("{}{stopped}", program.tried.join(", ")), 8));
     }
     if let Some(untried) = &program.untried {
         text += &margin_note("Missing", untried);
     }
     if let Some(worst) = shown.or_else(|| program.findings.first()).filter(|worst| worst.is_harm) {
-        let is_long = "Repeat  ".len() + worst.repeat.chars().count() > WIDTH;
+        let is_long = "Repeat  ".len() + worst.repeat.chars().count() > TEXT;
         // Put a long command on its own line, so that it is easy to copy.
         let space = if is_long { "\n" } else { "  " };
         text += &format!("{}{space}{}\n", paint(HEAD, "Repeat"), paint(COMMAND, &worst.repeat));
@@ -81,25 +81,7 @@ pub fn summary(program: &Program, shown: Option<&Found>, is_verbose: bool) -> St
 
 /// Formats a summary line: the label `word` in the left margin, followed by `note`.
 pub fn margin_note(word: &str, note: &str) -> String {
-    format!("{}{}\n", paint(HEAD, format!("{word:<8}")), wrapped(note, 8))
-}
-
-/// Wraps text at [`WIDTH`] columns and indents all lines but the first.
-pub(crate) fn wrapped(text: &str, indent: usize) -> String {
-    let (mut lines, mut column) = (String::new(), indent);
-    for word in text.split(' ') {
-        let length = word.chars().count();
-        if column > indent && column + 1 + length > WIDTH {
-            lines += &format!("\n{}", " ".repeat(indent));
-            column = indent;
-        } else if column > indent {
-            lines.push(' ');
-            column += 1;
-        }
-        lines += word;
-        column += length;
-    }
-    lines
+    format!("{}{}\n", paint(HEAD, format!("{word:<8}")), hanging(note, 8))
 }
 
 /// Wraps text to the terminal width without breaking commands in backticks. A command that is too long gets
@@ -111,7 +93,7 @@ pub fn hint(text: &str, indent: usize) -> String {
         let last = paragraphs.last_mut().expect("it begins with one");
         if index % 2 == 0 {
             *last += part;
-        } else if indent + part.chars().count() + 2 <= WIDTH {
+        } else if indent + part.chars().count() + 2 <= TEXT {
             *last += &format!("`{}`", part.replace(' ', UNBROKEN));
         } else {
             paragraphs.extend([part.to_owned(), String::new()]);
@@ -120,7 +102,7 @@ pub fn hint(text: &str, indent: usize) -> String {
     let is_text = |text: &&String| text.contains(char::is_alphanumeric);
     let lines = paragraphs.iter().enumerate().filter(|(_, text)| is_text(text)).map(|(index, text)| {
         let space = if index == 0 { 0 } else { indent };
-        let wrapped = || " ".repeat(space) + &wrapped(text.trim(), indent).replace(UNBROKEN, " ");
+        let wrapped = || " ".repeat(space) + &hanging(text.trim(), indent).replace(UNBROKEN, " ");
         if index % 2 == 0 { wrapped() } else { text.clone() }
     });
     lines.collect::<Vec<_>>().join("\n")
@@ -166,7 +148,7 @@ mod tests {
         let text = anstream::adapter::strip_str(&text).to_string();
         assert_eq!(text.matches("an update was lost").count(), 1, "{text}");
         assert!(text.contains("Cure    fencepost explain fencing"), "{text}");
-        assert!(text.lines().all(|line| line.chars().count() <= WIDTH), "{text}");
+        assert!(text.lines().all(|line| line.chars().count() <= TEXT), "{text}");
     }
 
     #[test]

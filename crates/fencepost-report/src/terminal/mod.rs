@@ -72,9 +72,8 @@ impl SweepReport {
             RunEvent::Started(started) => {
                 self.started = Some(started.clone());
                 match self.detail {
-                    Verbosity::Quiet => String::new(),
                     Verbosity::Normal if self.is_overview() => overview::header(),
-                    Verbosity::Normal => String::new(),
+                    Verbosity::Quiet | Verbosity::Normal => String::new(),
                     Verbosity::Verbose => header(started),
                 }
             }

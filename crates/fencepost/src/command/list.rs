@@ -6,7 +6,7 @@ use fencepost_explore::store::{REPORTS, list_stored_runs};
 use fencepost_explore::{Catalogue, Refused};
 use fencepost_model::property_name;
 use fencepost_report::stored;
-use fencepost_report::width::{TEXT, wrapped};
+use fencepost_report::width::two_columns;
 use std::path::Path;
 
 const CLASSICS: &str = "classics";
@@ -26,7 +26,7 @@ pub(crate) fn list(catalogue: &Catalogue, args: &ListArgs) -> Result<String, Ref
         Kind::Scenarios => scenarios(catalogue, args.suite.as_deref()),
         Kind::Locks => Ok(table(catalogue.descriptors().map(|lock| (lock.name, lock.about)))),
         Kind::Presets => Ok(table(catalogue.presets().iter().map(|preset| (preset.name, preset.about)))),
-        Kind::Properties => Ok(table(property_name::PROPERTIES.iter().map(|(name, it)| (*name, *it)))),
+        Kind::Properties => Ok(table(property_name::PROPERTIES.iter().copied())),
         Kind::Workloads => Ok(table(catalogue.workloads().map(|work| (work.name, work.about)))),
         Kind::Runs => runs(),
     }
@@ -59,13 +59,13 @@ fn scenarios(catalogue: &Catalogue, suite: Option<&str>) -> Result<String, Refus
             }
         }
         let name = if folder.is_empty() { "scenarios" } else { folder };
-        text += &format!("{name}\n{}\n", table(rows.into_iter()));
+        text += &format!("{name}\n{}\n", table(rows));
     }
     if !diagnostics.is_empty() {
         return Err(Refused::Diagnostics(diagnostics));
     }
     if suite.is_none() {
-        text += &format!("Other suites\n{}\n", table(OTHERS.iter().map(|(name, it)| (*name, *it))));
+        text += &format!("Other suites\n{}\n", table(OTHERS.iter().copied()));
         text += "Next  fencepost list scenarios zoo\n      fencepost run pause-past-lease\n";
     }
     Ok(text)
@@ -83,23 +83,18 @@ fn runs() -> Result<String, Refused> {
     if rows.is_empty() {
         return Ok(format!("No runs are stored in `{REPORTS}`. `fencepost run --store` stores one.\n"));
     }
-    Ok(table(rows.into_iter()))
+    Ok(table(rows))
 }
 
 /// Formats names with their descriptions, in two columns.
-fn table<N: AsRef<str>>(rows: impl Iterator<Item = (N, N)>) -> String {
-    let rows: Vec<(N, N)> = rows.collect();
-    let width = rows.iter().map(|(name, _)| name.as_ref().chars().count()).max().unwrap_or(0);
-    let blank = " ".repeat(width + 4);
-    let line = |(name, about): &(N, N)| {
-        wrapped(&format!("  {:<width$}  ", name.as_ref()), &blank, about.as_ref(), TEXT)
-    };
-    rows.iter().map(line).collect()
+fn table<N: AsRef<str>>(rows: impl IntoIterator<Item = (N, N)>) -> String {
+    two_columns("  ", &Vec::from_iter(rows))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use fencepost_report::width::TEXT;
 
     /// The default list starts with the classics and stays short. A suite missing from `OTHERS` would be
     /// listed in full.
@@ -122,8 +117,7 @@ mod tests {
     #[test]
     fn no_table_is_torn() {
         let long = "a-name-that-is-longer-than-twenty-letters";
-        let text =
-            table([("short", "one"), (long, "two words that follow each other again and again")].into_iter());
+        let text = table([("short", "one"), (long, "two words that follow each other again and again")]);
         assert!(
             text.contains(&format!("{long}  two")) && text.lines().all(|line| line.len() <= TEXT),
             "{text}"

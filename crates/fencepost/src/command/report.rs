@@ -16,9 +16,7 @@ pub(crate) fn report(catalogue: &Catalogue, args: &ReportArgs) -> Result<(), Ref
     let against = args.against.as_deref().map(|run| LoadedRun::of(&find(Some(run))?));
     let against = against.transpose()?;
     let mut sheets = DataSheets::of(catalogue, &index(catalogue)?, &reading.head);
-    if let Some(path) = &args.detection {
-        sheets = sheets.with_detection(detection(path)?);
-    }
+    sheets.detection = args.detection.as_deref().map(detection).transpose()?;
     if args.decision || args.summary {
         let text = match args.decision {
             true => decision(&reading, &sheets),

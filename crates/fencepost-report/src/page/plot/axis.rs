@@ -8,40 +8,32 @@ pub struct PlotAxis {
     from: f64,
     to: f64,
     is_log: bool,
-    marks: Vec<(f64, String)>,
+    marks: Vec<f64>,
+    label: fn(f64) -> String,
 }
 
 impl PlotAxis {
-    /// A linear axis. Each mark is a value with its label.
-    pub fn linear(from: f64, to: f64, marks: Vec<(f64, String)>) -> PlotAxis {
-        PlotAxis { from, to, is_log: false, marks }
+    /// A linear axis with a mark at each of `marks`. `label` formats their values.
+    pub fn linear(from: f64, to: f64, marks: &[f64], label: fn(f64) -> String) -> PlotAxis {
+        PlotAxis { from, to, is_log: false, marks: marks.to_vec(), label }
     }
 
-    /// A logarithmic axis. Panics unless both ends are positive and in ascending order.
-    pub fn log(from: f64, to: f64, marks: Vec<(f64, String)>) -> PlotAxis {
-        assert!(0.0 < from && from < to, "an axis by powers goes up from something");
-        PlotAxis { from, to, is_log: true, marks }
+    /// A logarithmic axis with a mark at each power of ten.
+    pub fn log(from: f64, to: f64, label: fn(f64) -> String) -> PlotAxis {
+        assert!(0.0 < from && from < to, "the ends of a logarithmic axis must be positive and ascending");
+        let marks = (-1..=8).map(|power| 10_f64.powi(power)).filter(|at| (from..=to).contains(at)).collect();
+        PlotAxis { from, to, is_log: true, marks, label }
     }
 
     /// A linear axis from 0 % to 100 %.
     pub fn shares() -> PlotAxis {
-        let marks = [0.0, 0.25, 0.5, 0.75, 1.0];
-        PlotAxis::linear(0.0, 1.0, marks.map(|share| (share, format!("{:.0} %", share * 100.0))).to_vec())
+        PlotAxis::linear(0.0, 1.0, &[0.0, 0.25, 0.5, 0.75, 1.0], |share| format!("{:.0} %", share * 100.0))
     }
 
     /// A logarithmic axis for durations in microseconds.
     pub fn times(from_us: f64, to_us: f64) -> PlotAxis {
-        let tens = [
-            (100.0, "0.1 ms"),
-            (1e3, "1 ms"),
-            (1e4, "10 ms"),
-            (1e5, "0.1 s"),
-            (1e6, "1 s"),
-            (1e7, "10 s"),
-            (1e8, "100 s"),
-        ];
-        let inside = tens.into_iter().filter(|(at, _)| from_us <= *at && *at <= to_us);
-        PlotAxis::log(from_us, to_us, inside.map(|(at, text)| (at, text.to_owned())).collect())
+        let label = |us| if us < 1e5 { format!("{} ms", us / 1e3) } else { format!("{} s", us / 1e6) };
+        PlotAxis::log(from_us, to_us, label)
     }
 
     pub fn count(&self) -> usize {
@@ -67,7 +59,7 @@ impl Ranged for PlotAxis {
     }
 
     fn key_points<Hint: KeyPointHint>(&self, _: Hint) -> Vec<f64> {
-        self.marks.iter().map(|(at, _)| *at).collect()
+        self.marks.clone()
     }
 
     fn range(&self) -> Range<f64> {
@@ -77,7 +69,6 @@ impl Ranged for PlotAxis {
 
 impl ValueFormatter<f64> for PlotAxis {
     fn format_ext(&self, value: &f64) -> String {
-        let mark = self.marks.iter().find(|(at, _)| at == value);
-        mark.map(|(_, text)| text.clone()).unwrap_or_default()
+        (self.label)(*value)
     }
 }

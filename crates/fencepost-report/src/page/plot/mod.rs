@@ -11,4 +11,4 @@ mod theme;
 
 pub use axis::PlotAxis;
 pub use bar::{bar, range};
-pub use panel::{Curve, Panel, Whisker};
+pub use panel::{Curve, Panel};

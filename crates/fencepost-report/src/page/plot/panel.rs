@@ -2,6 +2,7 @@
 
 use super::axis::PlotAxis;
 use super::theme::{Area, Drawn, GRID, INK, SERIES, SHADE, render};
+use fencepost_explore::Interval;
 use plotters::coord::ranged1d::Ranged;
 use plotters::prelude::{ChartBuilder, Circle, DashedLineSeries, LineSeries, PathElement, Rectangle};
 use plotters::style::{Color, IntoFont, ShapeStyle};
@@ -16,16 +17,8 @@ pub struct Curve {
     /// Whether each point is drawn as a dot.
     pub has_dots: bool,
     pub points: Vec<(f64, f64)>,
-    /// Confidence intervals of the points.
-    pub whiskers: Vec<Whisker>,
-}
-
-/// A vertical line that shows the interval around a point.
-#[derive(Clone, Copy, Debug)]
-pub struct Whisker {
-    pub at: f64,
-    pub low: f64,
-    pub high: f64,
+    /// Confidence intervals, each with its horizontal position.
+    pub whiskers: Vec<(f64, Interval)>,
 }
 
 #[derive(Clone, Debug)]
@@ -78,10 +71,9 @@ impl Panel {
         for curve in &self.curves {
             let style = SERIES[curve.series % SERIES.len()].stroke_width(2);
             let thin = ShapeStyle { stroke_width: 1, ..style };
-            let whiskers = curve.whiskers.iter();
-            chart.draw_series(
-                whiskers.map(|one| PathElement::new(vec![(one.at, one.low), (one.at, one.high)], thin)),
-            )?;
+            let whisker =
+                |(at, range): &(f64, Interval)| PathElement::new([(*at, range.low), (*at, range.high)], thin);
+            chart.draw_series(curve.whiskers.iter().map(whisker))?;
             let points = curve.points.iter().copied();
             if curve.is_dashed {
                 chart.draw_series(DashedLineSeries::new(points.clone(), 5, 4, style))?;
@@ -107,7 +99,7 @@ mod tests {
             is_dashed: false,
             has_dots: true,
             points: vec![(1e3, 0.2), (1e5, 0.9)],
-            whiskers: vec![Whisker { at: 1e3, low: 0.1, high: 0.3 }],
+            whiskers: vec![(1e3, Interval { low: 0.1, high: 0.3 })],
         };
         Panel {
             name: "how <long> it took".to_owned(),

@@ -2,7 +2,8 @@
 
 use crate::comparison::change_in_words;
 use crate::page::ReportContext;
-use crate::page::baseline::{CostChange, moves};
+use crate::page::contest::Contest;
+use crate::page::cost::GrantCost;
 use crate::page::figure::{headings, rounded};
 use fencepost_explore::store::Comparison;
 use maud::{Markup, html};
@@ -10,7 +11,7 @@ use maud::{Markup, html};
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let baseline = report.against?;
     let changes = Comparison::of(&baseline.rows, &report.reading.rows).changes;
-    let moves = moves(report.reading, baseline);
+    let moves = cost_changes(&report.contest, &Contest::of(baseline));
     Some(html! {
         p { "Compared with the run of " (baseline.head.started) ", version " (baseline.head.version) "." }
         @if changes.is_empty() { p { "No verdict changed." } }
@@ -30,11 +31,36 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
             p { "Costs that changed by more than 5 %:" }
             div.scroll { table.stack {
                 thead { tr { (headings(&["lock", "what", "then", "now", "change"])) } }
-                tbody { @for CostChange { name, what, before, now } in &moves { tr {
-                    th scope="row" { (name) } td data-label="what" { (what) } td data-label="then" { (rounded(*before)) } td data-label="now" { (rounded(*now)) }
-                    td data-label="change" { (format!("{:+.0} %", (now / before - 1.0) * 100.0)) }
-                } } }
+                tbody { @for row in moves { (row) } }
             } }
         }
     })
+}
+
+/// Returns a table row for each cost per grant that changed by more than 5 %.
+fn cost_changes(contest: &Contest<'_>, baseline: &Contest<'_>) -> Vec<Markup> {
+    let mut rows = Vec::new();
+    for one in contest.kinds() {
+        let Some(other) = baseline.contestants.iter().find(|other| other.name == one.name) else { continue };
+        let Some((old, new)) = GrantCost::of(baseline, other).zip(GrantCost::of(contest, one)) else {
+            continue;
+        };
+        for (what, before, now) in [
+            ("messages", old.messages, new.messages),
+            ("syncs", old.syncs, new.syncs),
+            ("median acquire, ms", old.median_us as f64 / 1e3, new.median_us as f64 / 1e3),
+        ] {
+            let change = now / before - 1.0;
+            if before > 0.0 && change.abs() > 0.05 {
+                rows.push(html! { tr {
+                    th scope="row" { (one.name) }
+                    td data-label="what" { (what) }
+                    td data-label="then" { (rounded(before)) }
+                    td data-label="now" { (rounded(now)) }
+                    td data-label="change" { (format!("{:+.0} %", change * 100.0)) }
+                } });
+            }
+        }
+    }
+    rows
 }

@@ -56,11 +56,12 @@ fn picture(report: &ReportContext<'_>, lesson: &Lesson<'_>) -> Option<String> {
 }
 
 fn places(lesson: &Lesson<'_>) -> String {
-    let text = lesson
-        .places
-        .iter()
-        .map(|(scenario, locks)| format!("{scenario} ({})", counted(*locks as u64, "lock")));
-    list(&text.collect::<Vec<_>>())
+    list(
+        lesson
+            .places
+            .iter()
+            .map(|(scenario, locks)| format!("{scenario} ({})", counted(*locks as u64, "lock"))),
+    )
 }
 
 fn by(assumptions: &[Assumption]) -> String {
@@ -81,12 +82,8 @@ fn lessons<'a>(report: &ReportContext<'a>) -> Lessons<'a> {
                     StandingKind::Outside(assumptions) => assumptions.clone(),
                     StandingKind::Inside | StandingKind::NotClaimed => Vec::new(),
                 };
-                let lesson = lessons.entry((place, &property.property, assumptions)).or_insert(Lesson {
-                    row,
-                    example: &standing.example,
-                    runs: 0,
-                    places: BTreeMap::new(),
-                });
+                let first = Lesson { row, example: &standing.example, runs: 0, places: BTreeMap::new() };
+                let lesson = lessons.entry((place, &property.property, assumptions)).or_insert(first);
                 lesson.runs += standing.runs;
                 *lesson.places.entry(&row.head.scenario).or_default() += 1;
             }

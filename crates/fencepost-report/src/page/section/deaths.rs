@@ -24,9 +24,6 @@ const WHOM: [(Bereft, Death, &str, &str); 5] = [
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let contest = &report.contest;
-    if contest.is_empty() {
-        return None;
-    }
     let tables: Vec<Markup> = WHOM.iter().filter_map(|whom| recoveries(contest, *whom)).collect();
     if tables.is_empty() {
         return None;
@@ -58,11 +55,8 @@ fn recoveries(
         return None;
     }
     // Use a square-root scale, so that tenths of a second stay visible next to ten seconds.
-    let slowest = rows
-        .iter()
-        .filter_map(|(_, one)| one.quantile(90).or(one.took_us.last().copied()))
-        .max()
-        .unwrap_or(1);
+    let slow = rows.iter().filter_map(|(_, one)| one.quantile(90).or(one.took_us.last().copied()));
+    let slowest = slow.max().unwrap_or(1);
     let place = |us: Option<u64>| us.map_or(1.0, |us| (us as f64 / slowest.max(1) as f64).sqrt());
     Some(html! {
         h3 { (title) " " span.aside { (about) } }
@@ -93,11 +87,9 @@ const TO: i64 = 8_000;
 
 /// Plots the grants over time around the death of a server.
 fn availability(contest: &Contest<'_>) -> Markup {
-    let panels: Vec<Markup> = contest
-        .families()
-        .into_iter()
-        .filter_map(|(lock, members)| around_death(contest, lock, &members))
-        .collect();
+    let families = contest.families();
+    let panels: Vec<_> =
+        families.iter().filter_map(|(lock, members)| around_death(contest, lock, members)).collect();
     html! {
         @if !panels.is_empty() {
             h3 { "While a server is down" }
@@ -141,16 +133,12 @@ fn around_death(contest: &Contest<'_>, lock: &str, members: &[&Contestant<'_>]) 
     }
     away.sort_unstable();
     let away = *away.get(away.len() / 2)?;
-    let marks = [-2, 0, 2, 4, 6, 8].map(|at: i64| (at as f64 * 1e3, format!("{at} s"))).to_vec();
+    let marks = [-2e3, 0.0, 2e3, 4e3, 6e3, 8e3];
     let panel = Panel {
         name: format!("{lock}: grants around the crash of a server"),
-        x: PlotAxis::linear(FROM as f64, TO as f64, marks),
+        x: PlotAxis::linear(FROM as f64, TO as f64, &marks, |ms| format!("{} s", ms / 1e3)),
         x_label: "since the crash",
-        y: PlotAxis::linear(
-            0.0,
-            1.5,
-            [0.0, 0.5, 1.0, 1.5].map(|part| (part, format!("{:.0} %", part * 100.0))).to_vec(),
-        ),
+        y: PlotAxis::linear(0.0, 1.5, &[0.0, 0.5, 1.0, 1.5], |part| format!("{:.0} %", part * 100.0)),
         shades: vec![(0.0, (away as f64).min(TO as f64))],
         curves,
     };

@@ -6,14 +6,11 @@ use crate::page::figure::{counted, list, thousands, time};
 use maud::{Markup, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
-    let results = report.sheets.detection()?;
+    let results = report.sheets.detection.as_ref()?;
     let (all, caught) = (results.defects.len(), results.defects.iter().filter(|bug| bug.caught).count());
-    let strategies: Vec<&str> = results
-        .defects
-        .iter()
-        .map(|bug| bug.strategies.iter().map(|column| column.strategy.as_str()).collect())
-        .max_by_key(Vec::len)
-        .unwrap_or_default();
+    let longest = results.defects.iter().map(|bug| &bug.strategies).max_by_key(|strategies| strategies.len());
+    let strategies: Vec<&str> =
+        longest.into_iter().flatten().map(|column| column.strategy.as_str()).collect();
     Some(html! {
         p {
             "Each lock has bugs that can be switched on. The search has to find them, and must not report anything \
@@ -81,11 +78,9 @@ fn caught(column: &StrategyResult) -> Markup {
 
 /// Lists the defects that no strategy caught, each with the reason.
 fn missed(results: &DetectionResults) -> Vec<String> {
-    let missed = results.defects.iter().filter(|bug| !bug.caught);
-    missed
-        .map(|bug| {
-            let why = if bug.place.is_some() { "within the budget" } else { "no scenario has it alone" };
-            format!("{} {} ({why})", bug.lock, bug.defect)
-        })
-        .collect()
+    let describe = |bug: &DefectResult| {
+        let why = if bug.place.is_some() { "within the budget" } else { "no scenario has it alone" };
+        format!("{} {} ({why})", bug.lock, bug.defect)
+    };
+    results.defects.iter().filter(|bug| !bug.caught).map(describe).collect()
 }

@@ -3,9 +3,9 @@
 use super::latency::figure;
 use crate::page::ReportContext;
 use crate::page::contest::{Contest, Contestant, families};
-use crate::page::plot::{Curve, Panel, PlotAxis, Whisker};
+use crate::page::plot::{Curve, Panel, PlotAxis};
 use crate::page::recommendation::DAMAGE;
-use fencepost_explore::{Interval, exact_interval};
+use fencepost_explore::exact_interval;
 use fencepost_model::{SettingValue, property_name};
 use maud::{Markup, html};
 
@@ -64,17 +64,13 @@ fn panel(
     properties: &[&str],
 ) -> Option<Markup> {
     let members: Vec<&Contestant<'_>> = members.iter().copied().filter(|one| lease(one).is_some()).collect();
-    let curves: Vec<Curve> = members
-        .iter()
-        .enumerate()
-        .filter_map(|(series, one)| curve(contest, scenario, one, series, properties))
-        .collect();
+    let curve = |(series, one): (usize, &&Contestant<'_>)| curve(contest, scenario, one, series, properties);
+    let curves: Vec<Curve> = members.iter().enumerate().filter_map(curve).collect();
     if curves.is_empty() {
         return None;
     }
-    let marks = [0.0, 1.0, 2.0, 3.0];
     let name = format!("{lock}: share of failed runs by the length of the pause");
-    let x = PlotAxis::linear(0.0, LONGEST, marks.map(|at| (at, format!("{at:.0}"))).to_vec());
+    let x = PlotAxis::linear(0.0, LONGEST, &[0.0, 1.0, 2.0, 3.0], |at| at.to_string());
     Some(figure(lock, &members, &Panel::new(name, x, "pause, in leases", PlotAxis::shares(), curves)))
 }
 
@@ -92,16 +88,15 @@ fn curve(
         let ratio = (window.until_us - window.from_us) as f64 / lease;
         if let Some((hits, runs)) = bins.get_mut((ratio / WIDTH) as usize) {
             *runs += 1;
-            *hits += u64::from(properties.iter().any(|property| run.breaks(property)));
+            *hits += u64::from(run.breaks(properties));
         }
     }
     let mut curve = Curve { series, has_dots: true, ..Curve::default() };
     for (place, (hits, runs)) in bins.iter().enumerate().filter(|(_, (_, runs))| *runs > 0) {
         // Shift the curves of one lock slightly, so that their confidence intervals do not overlap.
         let at = (place as f64 + 0.5) * WIDTH + (series % 4) as f64 * 0.03 - 0.045;
-        let Interval { low, high } = exact_interval(*hits, *runs);
         curve.points.push((at, *hits as f64 / *runs as f64));
-        curve.whiskers.push(Whisker { at, low, high });
+        curve.whiskers.push((at, exact_interval(*hits, *runs)));
     }
     Some(curve).filter(|curve| !curve.points.is_empty())
 }

@@ -23,7 +23,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
                 @if !report.contest.is_empty() { th scope="col" { "runs compared" } }
             } }
             tbody { @for scenario in &report.reading.head.scenarios {
-                @let rows = report.reading.rows.iter().filter(|row| row.head.scenario == scenario.id).collect::<Vec<_>>();
+                @let rows = report.reading.rows_of(&scenario.id).collect::<Vec<_>>();
                 tr {
                     th scope="row" { (scenario.id) }
                     td data-label="runs" { (thousands(rows.iter().map(|row| row.runs).sum())) }
@@ -53,14 +53,11 @@ fn fired(rows: &[&StoredRow]) -> String {
         *fired += fault.fired;
         *waited += fault.not_fired;
     }
-    let words: Vec<String> = counted
-        .iter()
-        .map(|(word, (fired, waited))| match waited {
-            0 => format!("{word} {}", thousands(*fired)),
-            _ => format!("{word} {} ({} were never reached)", thousands(*fired), thousands(*waited)),
-        })
-        .collect();
-    if words.is_empty() { "none".to_owned() } else { list(&words) }
+    let words = counted.iter().map(|(word, (fired, waited))| match waited {
+        0 => format!("{word} {}", thousands(*fired)),
+        _ => format!("{word} {} ({} were never reached)", thousands(*fired), thousands(*waited)),
+    });
+    if counted.is_empty() { "none".to_owned() } else { list(words) }
 }
 
 fn seen(rows: &[&StoredRow]) -> String {
@@ -70,7 +67,5 @@ fn seen(rows: &[&StoredRow]) -> String {
             *counted.entry(word).or_default() += runs;
         }
     }
-    let words: Vec<String> =
-        counted.iter().map(|(word, runs)| format!("{word} {}", thousands(*runs))).collect();
-    list(&words)
+    list(counted.iter().map(|(word, runs)| format!("{word} {}", thousands(*runs))))
 }

@@ -7,7 +7,7 @@ use crate::page::figure::{
 use crate::page::recommendation::{LockResults, Requirement, to_install};
 use crate::page::safety::Safety;
 use crate::page::summary::OUTSIDE;
-use fencepost_explore::{Exit, RowStatus};
+use fencepost_explore::Exit;
 use maud::{Markup, html};
 
 pub fn title(report: &ReportContext<'_>) -> String {
@@ -63,8 +63,7 @@ fn safety(report: &ReportContext<'_>) -> Markup {
 
 /// Warns about unexpected results and missing runs. Empty if there are none.
 fn trouble(report: &ReportContext<'_>) -> Markup {
-    let is_bad = |status: RowStatus| matches!(status, RowStatus::Unexpected | RowStatus::Crashed);
-    let bad = report.reading.rows.iter().filter(|row| is_bad(row.status)).count() as u64;
+    let bad = report.reading.unexpected().len() as u64;
     let missing = &report.reading.missing;
     html! {
         @if bad > 0 {

@@ -2,6 +2,7 @@
 
 use crate::page::ReportContext;
 use crate::page::figure::sentence;
+use fencepost_explore::StandingKind;
 use fencepost_model::{Assumption, property_name};
 use maud::{Markup, html};
 use std::collections::BTreeSet;
@@ -47,7 +48,6 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
 
 /// The assumptions that occur on this page.
 fn named(report: &ReportContext<'_>) -> BTreeSet<Assumption> {
-    use fencepost_explore::StandingKind;
     let standings =
         report.reading.rows.iter().flat_map(|row| &row.properties).flat_map(|property| &property.standings);
     let broken = standings.filter_map(|standing| match &standing.standing {

@@ -74,23 +74,16 @@ fn crowds(contest: &Contest<'_>) -> Markup {
     if scenarios.len() < 2 {
         return html! {};
     }
-    let panels = |axis: &PlotAxis, about: &str, of: Height| -> Vec<Markup> {
-        let families = contest.families();
-        let drawn = families
-            .iter()
-            .map(|(lock, members)| crowd(contest, &scenarios, lock, members, (axis, about, of)));
-        drawn.collect()
-    };
-    let rates = [1.0, 10.0, 100.0, 1_000.0].map(|at| (at, format!("{at:.0}/s"))).to_vec();
+    let (wait, rates) = (PlotAxis::times(500.0, 2e7), PlotAxis::log(1.0, 1_000.0, |at| format!("{at}/s")));
     html! {
         h3 { "With many clients" }
         p {
             "The median wait, without faults. A curve ends where fewer than half of the clients got the lock in the \
              run."
         }
-        div.panels { @for panel in panels(&PlotAxis::times(500.0, 2e7), "median wait", median) { (panel) } }
+        (crowd_panels(contest, &scenarios, &wait, "median wait", median))
         p { "How often the lock was granted per second to all clients together:" }
-        div.panels { @for panel in panels(&PlotAxis::log(1.0, 1_000.0, rates), "grants per second", rate) { (panel) } }
+        (crowd_panels(contest, &scenarios, &rates, "grants per second", rate))
         (served(contest, &scenarios))
     }
 }
@@ -114,39 +107,37 @@ fn rate(runs: &[&RunMeasurements]) -> Option<f64> {
     (grants > 0 && micros > 0).then(|| grants as f64 * 1e6 / micros as f64)
 }
 
-fn crowd(
+/// Draws a panel for each lock, with `height` plotted against the number of clients.
+fn crowd_panels(
     contest: &Contest<'_>,
     scenarios: &[&str],
-    lock: &str,
-    members: &[&Contestant<'_>],
-    (y, about, of): (&PlotAxis, &str, Height),
+    y: &PlotAxis,
+    about: &str,
+    height: Height,
 ) -> Markup {
-    let mut curves = Vec::new();
-    for (series, one) in members.iter().enumerate() {
-        let mut points: Vec<(f64, f64)> = Vec::new();
-        for scenario in scenarios {
+    let curve = |(series, one): (usize, &&Contestant<'_>)| {
+        let point = |scenario: &&str| {
             let runs: Vec<&RunMeasurements> = contest.runs(one, scenario).collect();
-            let Some(owners) = runs.first().map(|run| run.rest.owners) else { continue };
-            points.extend(of(&runs).map(|height| (f64::from(owners), height)));
-        }
+            Some((f64::from(runs.first()?.rest.owners), height(&runs)?))
+        };
+        let mut points: Vec<(f64, f64)> = scenarios.iter().filter_map(point).collect();
         points.sort_by(|left, right| left.0.total_cmp(&right.0));
-        curves.push(Curve { series, has_dots: true, points, ..Curve::default() });
-    }
-    let marks = [1.0, 10.0, 100.0, 1_000.0, 10_000.0];
-    let name = format!("{lock}: {about} against the number of clients");
-    let x = PlotAxis::log(0.8, 14_000.0, marks.map(|at| (at, format!("{at:.0}"))).to_vec());
-    figure(lock, members, &Panel::new(name, x, "clients", y.clone(), curves))
+        Curve { series, has_dots: true, points, ..Curve::default() }
+    };
+    let panel = |lock: &str, members: &[&Contestant<'_>]| {
+        let name = format!("{lock}: {about} against the number of clients");
+        let x = PlotAxis::log(0.8, 14_000.0, |at| at.to_string());
+        let curves = members.iter().enumerate().map(curve).collect();
+        figure(lock, members, &Panel::new(name, x, "clients", y.clone(), curves))
+    };
+    html! { div.panels { @for (lock, members) in contest.families() { (panel(lock, &members)) } } }
 }
 
 /// Shows throughput and the share of owners that ever got the lock, for each number of contenders.
 fn served(contest: &Contest<'_>, scenarios: &[&str]) -> Markup {
-    let mut columns: Vec<(u32, &str)> = scenarios
-        .iter()
-        .filter_map(|scenario| {
-            let mut runs = contest.kinds().flat_map(|one| contest.runs(one, scenario));
-            runs.next().map(|run| (run.rest.owners, *scenario))
-        })
-        .collect();
+    let owners =
+        |scenario| Some(contest.kinds().flat_map(|one| contest.runs(one, scenario)).next()?.rest.owners);
+    let mut columns: Vec<(u32, &str)> = scenarios.iter().filter_map(|id| Some((owners(id)?, *id))).collect();
     columns.sort_unstable();
     html! {
         details {

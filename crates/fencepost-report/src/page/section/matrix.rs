@@ -6,7 +6,7 @@ use crate::page::figure::{counted, list, thousands};
 use crate::page::recommendation::LockResults;
 use fencepost_explore::Opinion;
 use fencepost_explore::store::{ScenarioHead, StoredProperty, StoredRow};
-use fencepost_model::property_name;
+use fencepost_model::{Assumption, property_name};
 use maud::{Markup, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
@@ -40,17 +40,13 @@ fn causes(records: &[LockResults<'_>]) -> Markup {
 }
 
 fn damaged_by(record: &LockResults<'_>) -> String {
-    let words: Vec<&str> = record
-        .damaged_by
-        .iter()
-        .map(|assumption| assumption.map_or("nothing is claimed", |one| one.name_and_meaning().0))
-        .collect();
-    list(&words)
+    let name =
+        |cause: &Option<Assumption>| cause.map_or("nothing is claimed", |one| one.name_and_meaning().0);
+    list(record.damaged_by.iter().map(name))
 }
 
 fn of_scenario(report: &ReportContext<'_>, scenario: &ScenarioHead) -> Markup {
-    let rows: Vec<&StoredRow> =
-        report.reading.rows.iter().filter(|row| row.head.scenario == scenario.id).collect();
+    let rows: Vec<&StoredRow> = report.reading.rows_of(&scenario.id).collect();
     let always = [
         property_name::EXCLUSIVE_GRANT,
         property_name::EXCLUSIVE_BELIEF,
@@ -97,9 +93,7 @@ fn of_property(property: Option<&StoredProperty>) -> Markup {
         Opinion::Held => html! { td.held { "·" } },
         Opinion::NotOffered => html! { td.held { "–" } },
         Opinion::Expected => html! { td { (count) } },
-        Opinion::Planted => {
-            html! { td title="This variant has a bug on purpose" { (count) } }
-        }
+        Opinion::Planted => html! { td title="This variant has a bug on purpose" { (count) } },
         Opinion::Unclear => html! { td.open { "unclear" } },
         Opinion::Deferred => html! { td.open { "not yet" } },
         Opinion::NeverBroke => html! { td.bad { "not violated" } },

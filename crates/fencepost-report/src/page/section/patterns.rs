@@ -19,7 +19,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
             tbody { @for scenario in scenarios { tr {
                 th scope="row" { a href={ "#s-" (scenario.id) } { (scenario.title) } }
                 td style="text-align:left" {
-                    @for row in report.reading.rows.iter().filter(|row| row.head.scenario == scenario.id) {
+                    @for row in report.reading.rows_of(&scenario.id) {
                         div { code { (row.head.variant) } " " (worst(row)) }
                     }
                 }

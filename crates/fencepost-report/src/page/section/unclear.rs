@@ -1,5 +1,6 @@
 //! Report section: results that are neither a pass nor a failure.
 
+use crate::formatting::distinct;
 use crate::page::ReportContext;
 use crate::page::figure::list;
 use fencepost_explore::store::StoredRow;
@@ -19,7 +20,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
             p { "Some locks lack a feature, such as tokens. That counts neither as a success nor as a failure." }
             ul {
                 @for (property, names) in &lacking {
-                    li { code { (property) } ": no such feature in " (list(names)) }
+                    li { code { (property) } ": no such feature in " (list(distinct(names))) }
                 }
                 @for ((scenario, word), names) in &faults {
                     li { code { (word) } " in " (scenario) ": has no target in " (list(names)) }
@@ -62,19 +63,14 @@ fn lacking(rows: &[StoredRow]) -> BTreeMap<&str, Vec<&str>> {
     let mut lacking: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for row in rows {
         for property in row.properties.iter().filter(|one| one.opinion == Opinion::NotOffered) {
-            let names = lacking.entry(&property.property).or_default();
-            if !names.contains(&row.head.variant.as_str()) {
-                names.push(&row.head.variant);
-            }
+            lacking.entry(&property.property).or_default().push(&row.head.variant);
         }
     }
     lacking
 }
 
-type Aimless<'a> = BTreeMap<(&'a str, &'a str), Vec<&'a str>>;
-
-fn faults_not_offered(rows: &[StoredRow]) -> Aimless<'_> {
-    let mut aimless: Aimless<'_> = BTreeMap::new();
+fn faults_not_offered(rows: &[StoredRow]) -> BTreeMap<(&str, &str), Vec<&str>> {
+    let mut aimless: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
     for row in rows {
         for fault in row.faults.iter().filter(|fault| fault.not_offered > 0) {
             aimless.entry((&row.head.scenario, &fault.word)).or_default().push(&row.head.variant);

@@ -10,9 +10,7 @@ use maud::{Markup, PreEscaped, html};
 const OPEN: usize = 12;
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
-    let rows = report.reading.rows.iter();
-    let rows: Vec<&StoredRow> =
-        rows.filter(|row| matches!(row.status, RowStatus::Unexpected | RowStatus::Crashed)).collect();
+    let rows = report.reading.unexpected();
     let (open, rest) = rows.split_at(rows.len().min(OPEN));
     Some(html! {
         @if rows.is_empty() {

@@ -10,6 +10,7 @@ use fencepost_model::{
     TenureEvent, TenureId, Token, Verdict, Violation,
 };
 use fencepost_report::HistoryDiagram;
+use fencepost_report::formatting::distinct;
 
 const LOCK: LockId = LockId(0);
 const SERVICE: NodeId = ProcessId(0);
@@ -59,12 +60,7 @@ fn state(checked: &Checked, row: &PropertyVerdict) -> Option<ConvertedRun> {
             | ViolationKind::StaleWrite
     );
     tells.then_some(())?;
-    let mut owners: Vec<HistoryOwnerId> = Vec::new();
-    for event in &example.events {
-        if !owners.contains(&event.who) {
-            owners.push(event.who);
-        }
-    }
+    let owners = distinct(example.events.iter().map(|event| event.who));
     let tenures = tenures(example, &owners);
     let places = example.events.iter().map(|event| format!("line {}", event.stamp.line)).collect();
     let history = (0..).zip(example.events.iter().zip(&tenures)).filter_map(|(n, (event, tenure))| {

@@ -5,6 +5,7 @@ use fencepost_history::{
     Action, Certainty, CitedEvent, CounterExample, HistoryVerdict, LeaseTerm, Phase, PropertyVerdict,
     Uncertainty, ViolationKind,
 };
+use fencepost_report::formatting::list;
 
 /// The name of a verdict.
 pub(super) fn word(opinion: &HistoryVerdict) -> &'static str {
@@ -107,13 +108,12 @@ fn happened(checked: &Checked, example: &CounterExample) -> String {
         ViolationKind::Stale => "a read missed an element that was known".to_owned(),
         ViolationKind::Twice => "a read has an element twice".to_owned(),
     };
-    let mut lines: Vec<String> = example.events.iter().map(|event| event.stamp.line.to_string()).collect();
+    let mut lines: Vec<_> = example.events.iter().map(|event| event.stamp.line).collect();
     lines.dedup();
-    let last = lines.pop();
-    let lines = match (lines.is_empty(), last) {
-        (_, None) => String::new(),
-        (true, Some(last)) => format!(", line {last}"),
-        (false, Some(last)) => format!(", lines {} and {last}", lines.join(", ")),
+    let lines = match lines[..] {
+        [] => String::new(),
+        [line] => format!(", line {line}"),
+        _ => format!(", lines {}", list(&lines)),
     };
     let key = if checked.keys.len() > 1 {
         format!(" [{}]", checked.keys.name(example.key.0))

@@ -11,6 +11,7 @@ mod words;
 use super::index;
 use crate::args::ExplainArgs;
 use fencepost_explore::{Catalogue, Refused};
+use fencepost_report::formatting::distinct;
 use fencepost_report::width::{TEXT, wrapped};
 use page::{Family, Page};
 
@@ -53,10 +54,8 @@ fn one(pages: &[Page], word: &str) -> Result<String, Refused> {
 fn all(pages: &[Page]) -> String {
     let mut text = String::new();
     for (family, _, several) in Family::ALL {
-        let mut names: Vec<&str> =
-            pages.iter().filter(|page| page.family == *family).map(|page| page.name.as_str()).collect();
-        let mut seen = std::collections::BTreeSet::new();
-        names.retain(|name| seen.insert(*name));
+        let names =
+            distinct(pages.iter().filter(|page| page.family == *family).map(|page| page.name.as_str()));
         if !names.is_empty() {
             text += &format!("{several}\n{}\n", wrapped("  ", "  ", &names.join(", "), TEXT));
         }

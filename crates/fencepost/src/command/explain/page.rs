@@ -1,6 +1,6 @@
 //! The layout of a page of `fencepost explain`.
 
-use fencepost_report::width::{TEXT, wrapped};
+use fencepost_report::width::{TEXT, two_columns, wrapped};
 
 /// Categories of terms, in the order in which they are listed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -138,9 +138,9 @@ impl Page {
         if !self.rows.is_empty() {
             text.push('\n');
         }
-        text += &table("  ", &self.rows);
+        text += &two_columns("  ", &self.rows);
         for (heading, rows) in &self.sections {
-            text += &format!("\n  {heading}\n{}", table("    ", rows));
+            text += &format!("\n  {heading}\n{}", two_columns("    ", rows));
         }
         if !self.code.is_empty() {
             text.push('\n');
@@ -151,15 +151,6 @@ impl Page {
         }
         text
     }
-}
-
-/// Formats rows in two columns.
-fn table(indent: &str, rows: &[(String, String)]) -> String {
-    let label = rows.iter().map(|(label, _)| label.chars().count()).max().unwrap_or(0) + 2;
-    let rest = " ".repeat(indent.len() + label);
-    let line =
-        |(name, value): &(String, String)| wrapped(&format!("{indent}{name:<label$}"), &rest, value, TEXT);
-    rows.iter().map(line).collect()
 }
 
 /// Turns a fragment into a sentence, with a capital letter and a full stop.
