@@ -5,6 +5,7 @@ use crate::command::{
 };
 use crate::scheduler::PartitionArg;
 use clap::{Args, Parser, Subcommand, ValueEnum};
+use fencepost_explore::advise::{AdviseOptions, PlaceSample};
 use fencepost_explore::{Refused, RunRequest, Seeds};
 use fencepost_model::Span;
 use fencepost_sim::Runtime;
@@ -138,12 +139,8 @@ pub(crate) struct RunArgs {
     /// Run only scenarios whose id matches
     #[arg(long, value_name = "GLOB")]
     pub scenario: Option<String>,
-    /// Number of threads [default: one per processor]
-    #[arg(long, short, value_name = "N")]
-    pub jobs: Option<NonZero<usize>>,
-    /// Runtime under the simulator [default: the best in this build]
-    #[arg(long, value_enum)]
-    pub runtime: Option<RuntimeArg>,
+    #[command(flatten)]
+    pub execution: ExecutionArgs,
     /// Output format [default: pretty]
     #[arg(long, value_enum)]
     pub format: Option<RunFormat>,
@@ -239,6 +236,16 @@ pub(crate) struct ShrinkArgs {
     /// `scenarios/regressions`]
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
+    /// Runtime under the simulator [default: the best in this build]
+    #[arg(long, value_enum)]
+    pub runtime: Option<RuntimeArg>,
+}
+
+#[derive(Clone, Debug, Args)]
+pub(crate) struct ExecutionArgs {
+    /// Number of threads [default: one per processor]
+    #[arg(long, short, value_name = "N")]
+    pub jobs: Option<NonZero<usize>>,
     /// Runtime under the simulator [default: the best in this build]
     #[arg(long, value_enum)]
     pub runtime: Option<RuntimeArg>,
@@ -396,6 +403,12 @@ impl RunArgs {
     }
 }
 
+impl ExecutionArgs {
+    pub fn advise_options(&self) -> Result<AdviseOptions, Refused> {
+        Ok(AdviseOptions { runtime: runtime(self.runtime)?, jobs: self.jobs, places: PlaceSample::All })
+    }
+}
+
 impl Common {
     pub fn runtime(&self) -> Result<Runtime, Refused> {
         runtime(self.runtime)
@@ -416,4 +429,13 @@ pub(crate) fn runtime(word: Option<RuntimeArg>) -> Result<Runtime, Refused> {
         format!("this build has no {} runtime", runtime.word()),
         "build in the checkout, whose .cargo/config.toml sets `--cfg madsim`, with RUSTFLAGS unset",
     ))
+}
+
+/// Parses the arguments that follow `fencepost run`.
+#[cfg(test)]
+pub(crate) fn run_args(typed: &[&str]) -> RunArgs {
+    match Cli::parse_from(["fencepost", "run"].iter().chain(typed)).command {
+        Command::Run(args) => args,
+        other => panic!("{other:?}"),
+    }
 }

@@ -93,9 +93,9 @@ impl Profile {
     fn under(self, typed: &RunArgs) -> RunArgs {
         let mut args = typed.clone();
         args.seeds = args.seeds.or(self.seeds);
-        args.jobs = args.jobs.or(self.jobs);
+        args.execution.jobs = args.execution.jobs.or(self.jobs);
         args.format = args.format.or(self.format);
-        args.runtime = args.runtime.or(self.runtime);
+        args.execution.runtime = args.execution.runtime.or(self.runtime);
         args.junit = args.junit.or(self.junit);
         args.against = args.against.or(self.against);
         args.measure |= self.measure.unwrap_or(false);
@@ -140,8 +140,7 @@ pub(crate) fn is_there() -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::args::{Cli, Command};
-    use clap::Parser;
+    use crate::args::run_args;
 
     const TEXT: &str = "\
 [profile.default]
@@ -153,16 +152,8 @@ junit = \"junit.xml\"
 store = true
 ";
 
-    fn run(typed: &[&str]) -> RunArgs {
-        let words = ["fencepost", "run"].iter().chain(typed);
-        match Cli::try_parse_from(words).expect("it can be typed").command {
-            Command::Run(args) => args,
-            other => panic!("{other:?}"),
-        }
-    }
-
     fn resolved(typed: &[&str]) -> RunArgs {
-        let args = run(typed);
+        let args = run_args(typed);
         let profile = profile_of(CONFIG, TEXT, args.profile.as_deref()).expect("there is one");
         profile.under(&args)
     }
@@ -177,12 +168,12 @@ store = true
         assert_eq!(args.seeds, Some(Seeds { from: 50, to: 100 }));
         assert_eq!(args.format, Some(RunFormat::Github));
         assert!(args.store && !args.no_store);
-        assert_eq!(args.jobs, None, "one profile says nothing about another");
+        assert_eq!(args.execution.jobs, None, "one profile says nothing about another");
         let args = resolved(&["--profile", "ci", "--seeds", "7", "--format", "json", "--no-store"]);
         assert_eq!(args.seeds, Some(Seeds::first(7)));
         assert_eq!(args.format, Some(RunFormat::Json));
         assert!(!args.store && args.no_store);
-        assert_eq!(resolved(&[]).jobs, NonZero::new(3), "without a name it is `default`");
+        assert_eq!(resolved(&[]).execution.jobs, NonZero::new(3), "without a name it is `default`");
     }
 
     #[test]

@@ -62,7 +62,6 @@ mod help;
 mod output;
 mod output_file;
 mod progress;
-mod progress_line;
 mod scheduler;
 mod stopwatch;
 mod supervisor;
@@ -89,7 +88,7 @@ pub use trial::{ComparisonResult, ComparisonTrial, Trial, TrialResult, compare, 
 
 use args::{Cli, Command};
 use clap::FromArgMatches;
-use output::{Output, print_stderr};
+use output::{print, print_stderr};
 use std::process::ExitCode;
 use supervisor::{Supervision, WorkKind, WorkOutcome, supervise};
 
@@ -108,7 +107,7 @@ pub fn run_cli(catalogue: Catalogue) -> ExitCode {
                 print_stderr(&text);
                 return Exit::Usage.into();
             }
-            Output::stdout().print(&text);
+            print(&text);
             Exit::AsExpected.into()
         }
     }

@@ -3,39 +3,32 @@
 use crate::typed_command::as_typed;
 use fencepost_explore::Exit;
 use std::io::{ErrorKind, Write};
+use std::sync::atomic::{AtomicBool, Ordering};
 
-/// Standard output. Once the pipe is closed, nothing more is printed.
-pub(crate) struct Output {
-    stream: anstream::AutoStream<std::io::Stdout>,
-    closed: bool,
+/// Whether the reader of standard output has closed the pipe. Nothing more is printed then.
+static IS_CLOSED: AtomicBool = AtomicBool::new(false);
+
+/// Prints text for people. Suggested commands are adapted to how the user started fencepost.
+pub(crate) fn print(text: &str) {
+    print_data(&as_typed(text));
 }
 
-impl Output {
-    pub fn stdout() -> Output {
-        Output { stream: anstream::AutoStream::auto(std::io::stdout()), closed: false }
+/// Prints text for other programs, unchanged. Exits if writing fails, for example on a full disk. A closed
+/// pipe (`| head`) is not an error.
+pub(crate) fn print_data(text: &str) {
+    if is_stdout_closed() || text.is_empty() {
+        return;
     }
+    let mut stdout = anstream::stdout();
+    match stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush()) {
+        Ok(()) => {}
+        Err(error) if error.kind() == ErrorKind::BrokenPipe => IS_CLOSED.store(true, Ordering::Relaxed),
+        Err(error) => unwritable(&error),
+    }
+}
 
-    /// Prints text for people. Suggested commands are adapted to how the user started fencepost.
-    pub fn print(&mut self, text: &str) {
-        self.print_data(&as_typed(text));
-    }
-
-    /// Prints text for other programs, unchanged. Exits if writing fails, for example on a full disk. A
-    /// closed pipe (`| head`) is not an error.
-    pub fn print_data(&mut self, text: &str) {
-        if self.closed || text.is_empty() {
-            return;
-        }
-        match self.stream.write_all(text.as_bytes()).and_then(|()| self.stream.flush()) {
-            Ok(()) => {}
-            Err(error) if error.kind() == ErrorKind::BrokenPipe => self.closed = true,
-            Err(error) => unwritable(&error),
-        }
-    }
-
-    pub fn is_closed(&self) -> bool {
-        self.closed
-    }
+pub(crate) fn is_stdout_closed() -> bool {
+    IS_CLOSED.load(Ordering::Relaxed)
 }
 
 /// Ends the process, because its results cannot be printed.
@@ -43,6 +36,11 @@ pub(crate) fn unwritable(error: &std::io::Error) -> ! {
     print_stderr(&format!("error: standard output cannot be written: {error}\n"));
     print_stderr("  help: check the free space on the disk\n");
     std::process::exit(i32::from(Exit::Usage.code()))
+}
+
+/// The number of columns for diagrams.
+pub(crate) fn terminal_width() -> usize {
+    fencepost_report::width::of_columns(std::env::var("COLUMNS").ok().as_deref())
 }
 
 pub(crate) fn colours_on_stderr() -> bool {

@@ -1,6 +1,6 @@
 //! Writes output files completely or not at all. The path `-` stands for standard output.
 
-use crate::output::{Output, print_stderr};
+use crate::output::{print_data, print_stderr};
 use fencepost_explore::Refused;
 use std::fs::{self, File};
 use std::io::{self, Write};
@@ -24,7 +24,7 @@ pub(crate) fn check_writable(paths: &[Option<&Path>]) -> Result<(), Refused> {
 /// Writes a file, so that readers never see partial content.
 pub(crate) fn save(path: &Path, text: &str) -> Result<(), Refused> {
     if is_stdout(path) {
-        Output::stdout().print_data(text);
+        print_data(text);
         return Ok(());
     }
     if is_special(path) {

@@ -1,4 +1,4 @@
-//! Shows a progress bar on standard error, which keeps it out of the results on standard output.
+//! Shows progress on standard error, which keeps it out of the results on standard output.
 
 use crate::stopwatch::Stopwatch;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
@@ -34,5 +34,25 @@ impl Progress {
     pub fn finish(&self) -> Duration {
         self.bar.finish_and_clear();
         self.watch.elapsed()
+    }
+}
+
+/// A status line that is updated in place. It is hidden if standard error is not a terminal.
+pub(crate) struct ProgressLine {
+    bar: ProgressBar,
+}
+
+impl ProgressLine {
+    pub fn new() -> ProgressLine {
+        ProgressLine { bar: ProgressBar::new_spinner() }
+    }
+
+    pub fn show(&self, text: &str) {
+        self.bar.set_message(text.to_owned());
+        self.bar.tick();
+    }
+
+    pub fn end(&self) {
+        self.bar.finish_and_clear();
     }
 }

@@ -91,10 +91,8 @@ fn assigned(
         [] => {
             let names: Vec<&str> = SCHEDULERS.iter().map(|scheduler| scheduler.index).collect();
             let message = "`--partition auto` finds no scheduler that has assigned a part to this process";
-            return Err(Refused::bad(
-                message,
-                format!("type `--partition K/N`, or set one of {}", names.join(", ")),
-            ));
+            let help = format!("type `--partition K/N`, or set one of {}", names.join(", "));
+            return Err(Refused::bad(message, help));
         }
         many => {
             let names: Vec<&str> = many.iter().map(|scheduler| scheduler.name).collect();
@@ -139,12 +137,10 @@ impl Scheduler {
             }
             (None, None) => {
                 let message = format!("{name} says that this is job {at}, but not of how many");
-                return Err(Refused::bad(
-                    message,
-                    "type `--partition auto/N`, where N is the number of all parts",
-                ));
+                let help = "type `--partition auto/N`, where N is the number of all parts";
+                return Err(Refused::bad(message, help));
             }
-            (of, counted) => of.or(counted).expect("one of them is there"),
+            (Some(of), _) | (None, Some(of)) => of,
         };
         let last = first + of - 1;
         let part = (*first..=last).contains(&at).then(|| format!("{}/{of}", at - first + 1));

@@ -20,7 +20,7 @@ pub fn junit(rows: &[StoredRow], not_repeated: &[NotRepeated]) -> String {
 
 /// Writes a report without the total number of skipped tests. The schema of Jenkins' xUnit plugin
 /// (`junit-10.xsd`) allows that attribute only on a suite and rejects files that have it elsewhere.
-pub(crate) fn xml(report: &Report) -> String {
+pub fn xml(report: &Report) -> String {
     let mut text = report.to_string().expect("a string can always be written");
     let root = text.find("<testsuites ").and_then(|start| Some(start..start + text[start..].find('>')?));
     let root = root.unwrap_or_default();

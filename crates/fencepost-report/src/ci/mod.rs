@@ -10,5 +10,4 @@ pub use finding::{CiFinding, findings};
 pub(crate) use github::at_line;
 pub use github::{annotations, worse};
 pub use job_summary::job_summary;
-pub use junit::junit;
-pub(crate) use junit::xml;
+pub use junit::{junit, xml};

@@ -2,16 +2,16 @@
 
 use super::new::schema_line;
 use super::{Outcome, index, outcome};
-use crate::args::{RuntimeArg, runtime};
-use crate::output::{Output, print_stderr};
+use crate::args::ExecutionArgs;
+use crate::output::{print, print_data, print_stderr};
 use crate::output_file::{check_writable, is_stdout, save, save_and_say};
-use crate::progress_line::ProgressLine;
+use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use crate::text_source::text_source;
 use clap::{Args, ValueEnum};
 use fencepost_explore::advise::{
-    AdviceResult, AdviseOptions, HazardResult, HeadroomLoss, MeasuredTolerance, PlaceSample, ToleranceMap,
+    AdviceResult, AdviseOptions, HazardResult, HeadroomLoss, MeasuredTolerance, ToleranceMap,
     advise as study, headroom_losses, sweep,
 };
 use fencepost_explore::{
@@ -23,7 +23,6 @@ use fencepost_report::shrunk;
 use fencepost_scenario::{Advice, parse_advice};
 use std::fs::{self, File};
 use std::io::Read;
-use std::num::NonZero;
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Args)]
@@ -55,12 +54,8 @@ pub(crate) struct AdviseArgs {
     /// Output format
     #[arg(long, value_enum, default_value_t)]
     pub format: AdviseFormat,
-    /// Number of threads [default: one per processor]
-    #[arg(short, long, value_name = "N")]
-    pub jobs: Option<NonZero<usize>>,
-    /// Runtime under the simulator [default: the best in this build]
-    #[arg(long, value_enum)]
-    pub runtime: Option<RuntimeArg>,
+    #[command(flatten)]
+    pub execution: ExecutionArgs,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -102,13 +97,12 @@ impl<'a> Asked<'a> {
         check_writable(&[args.html.as_deref()])?;
         let advice = read(catalogue, &args.file)?;
         let old = args.against.as_deref().map(|old| read(catalogue, old)).transpose()?;
-        let how =
-            AdviseOptions { runtime: runtime(args.runtime)?, jobs: args.jobs, places: PlaceSample::All };
+        let how = args.execution.advise_options()?;
         Ok(Asked { catalogue, args, advice, old, how, stop: supervision.stop_on_ctrl_c() })
     }
 
     fn tell(&self) -> Result<Exit, ReplayError> {
-        let (advice, mut output) = (&self.advice, Output::stdout());
+        let advice = &self.advice;
         let live = ProgressLine::new();
         let show = &mut |hazard| live.show(&format!("trying: {hazard}"));
         let mut study = |advice| study(self.catalogue, advice, self.how, &self.stop, show);
@@ -119,36 +113,34 @@ impl<'a> Asked<'a> {
         let is_asked = self.args.gate || before.is_some();
         let map = self.map(&advised)?;
         let path = self.story(&advised)?;
-        let page = || self.page(&advised, path.as_deref(), map.as_ref(), is_asked.then_some(&found));
+        let page = || self.page(&advised, path.as_deref(), map.as_ref(), is_asked.then_some(&found[..]));
         if self.args.html.as_deref().is_some_and(is_stdout) {
-            output.print_data(&page()?);
+            print_data(&page()?);
             return Ok(self.exit(&found));
         }
         let old = self.old.as_ref();
         match self.args.format {
-            AdviseFormat::Json => output.print_data(&format!("{}\n", report::value(advice, &advised))),
-            AdviseFormat::Markdown => {
-                output.print_data(&report::markdown((advice, &advised), before, &found))
-            }
+            AdviseFormat::Json => print_data(&format!("{}\n", report::value(advice, &advised))),
+            AdviseFormat::Markdown => print_data(&report::markdown((advice, &advised), before, &found)),
             AdviseFormat::Pretty | AdviseFormat::Github => {
-                output.print(&report::describe(advice, &advised));
+                print(&report::describe(advice, &advised));
                 if self.args.verbose {
-                    output.print(&report::derivation(&advised));
+                    print(&report::derivation(&advised));
                 }
                 if let Some(map) = &map {
-                    output.print(&format!("\n{}\n", report::map(map)));
+                    print(&format!("\n{}\n", report::map(map)));
                 }
                 if is_asked || !advice.floor.is_empty() {
-                    output.print(&report::verdict(advice, old, &found));
+                    print(&report::verdict(advice, old, &found));
                 }
                 if let Some(path) = &path {
-                    output.print(&format!("\nNext   fencepost replay {}\n", path.display()));
+                    print(&format!("\nNext   fencepost replay {}\n", path.display()));
                 }
             }
         }
         if self.args.format == AdviseFormat::Github {
             let file = outcome::file_in_repository(&advice.path);
-            output.print_data(&report::annotations(advice, old, &found, file.as_deref()));
+            print_data(&report::annotations(advice, old, &found, file.as_deref()));
             outcome::summarise(&report::markdown((advice, &advised), before, &found));
         }
         if let Some(html) = &self.args.html {
@@ -211,17 +203,13 @@ impl<'a> Asked<'a> {
         advised: &AdviceResult,
         story: Option<&Path>,
         map: Option<&ToleranceMap>,
-        undercuts: Option<&Vec<HeadroomLoss>>,
+        undercuts: Option<&[HeadroomLoss]>,
     ) -> Result<String, ReplayError> {
         let called = story.map(|path| path.display().to_string());
         let replay = |called| replay(self.catalogue, &index(self.catalogue)?, called, self.how.runtime);
         let run = called.as_deref().map(replay).transpose()?;
-        let beside = PageExtras {
-            story: run.as_ref().zip(called),
-            map,
-            undercuts: undercuts.map(Vec::as_slice),
-            command: format!("fencepost advise {}", self.args.file.display()),
-        };
+        let command = format!("fencepost advise {}", self.args.file.display());
+        let beside = PageExtras { story: run.as_ref().zip(called), map, undercuts, command };
         Ok(report::page(&self.advice, advised, &beside))
     }
 }

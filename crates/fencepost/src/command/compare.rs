@@ -1,14 +1,13 @@
 //! `fencepost compare`: compares the user's lock with a built-in one, on the same plans.
 
 use super::index;
-use crate::args::{RuntimeArg, runtime};
-use crate::output::Output;
+use crate::args::{ExecutionArgs, runtime};
+use crate::output::print;
 use crate::progress::Progress;
 use crate::supervisor::Supervision;
 use clap::Args;
 use fencepost_explore::{Catalogue, ComparedLocks, Exit, Refused, Seeds, SweepOptions, find_fatal_run};
 use fencepost_report::lock_comparison;
-use std::num::NonZero;
 
 /// The number of runs of each lock in each scenario variant.
 const RUNS: u64 = 30;
@@ -23,12 +22,8 @@ pub(crate) struct CompareArgs {
     /// Number of seeds (`500`) or a range (`50..100`) for each scenario variant [default: 30]
     #[arg(long, value_name = "N|A..B")]
     pub seeds: Option<Seeds>,
-    /// Number of threads [default: one per processor]
-    #[arg(long, short, value_name = "N")]
-    pub jobs: Option<NonZero<usize>>,
-    /// Runtime under the simulator [default: the best in this build]
-    #[arg(long, value_enum)]
-    pub runtime: Option<RuntimeArg>,
+    #[command(flatten)]
+    pub execution: ExecutionArgs,
     /// Name every scenario variant that shows a difference
     #[arg(long, short)]
     pub verbose: bool,
@@ -39,12 +34,12 @@ pub(crate) fn compare(
     args: &CompareArgs,
     supervision: &Supervision,
 ) -> Result<Exit, Refused> {
-    let (runtime, index) = (runtime(args.runtime)?, index(catalogue)?);
+    let (runtime, index) = (runtime(args.execution.runtime)?, index(catalogue)?);
     let mut locks =
         ComparedLocks::resolve(catalogue, &index, args.lock.as_deref(), args.reference.as_deref())?;
     locks.selection.fatal_runs = supervision.lost();
     let seeds = Some(args.seeds.unwrap_or(Seeds::first(RUNS)));
-    let mut options = SweepOptions { seeds, jobs: args.jobs, runtime, ..SweepOptions::default() };
+    let mut options = SweepOptions { seeds, jobs: args.execution.jobs, runtime, ..SweepOptions::default() };
     let watch = supervision.watch(options.threads());
     options.watch = Some(watch);
     let stop = supervision.stop_on_ctrl_c();
@@ -58,6 +53,6 @@ pub(crate) fn compare(
     if !stop.is_raised() {
         comparison.find_needed_faults(catalogue, &index, runtime);
     }
-    Output::stdout().print(&lock_comparison::to_text(&locks, &comparison, args.verbose));
+    print(&lock_comparison::to_text(&locks, &comparison, args.verbose));
     Ok(comparison.exit())
 }

@@ -1,32 +1,26 @@
 //! `fencepost completions`: prints completion scripts for shells.
 
-use crate::args::{Cli, CompletionsArgs};
-use crate::output::Output;
+use crate::args::Cli;
 use clap::CommandFactory;
-use clap_complete::generate;
-use fencepost_explore::Exit;
+use clap_complete::{Shell, generate};
 
-pub(crate) fn completions(args: &CompletionsArgs) -> Exit {
+pub(crate) fn script(shell: Shell) -> String {
     let mut script = Vec::new();
-    generate(args.shell, &mut Cli::command(), "fencepost", &mut script);
-    Output::stdout().print_data(&String::from_utf8_lossy(&script));
-    Exit::AsExpected
+    generate(shell, &mut Cli::command(), "fencepost", &mut script);
+    String::from_utf8_lossy(&script).into_owned()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use clap::ValueEnum;
-    use clap_complete::Shell;
 
     /// The script of every shell contains all visible commands and flags.
     #[test]
     fn every_shell_completes_every_command() {
         let command = Cli::command();
         for shell in Shell::value_variants() {
-            let mut script = Vec::new();
-            generate(*shell, &mut Cli::command(), "fencepost", &mut script);
-            let script = String::from_utf8(script).expect("text");
+            let script = script(*shell);
             for visible in command.get_subcommands().filter(|one| !one.is_hide_set()) {
                 assert!(script.contains(visible.get_name()), "{shell}: {}", visible.get_name());
                 for long in visible.get_arguments().filter_map(clap::Arg::get_long) {

@@ -2,7 +2,7 @@
 
 use super::{Outcome, index};
 use crate::args::{Common, Format};
-use crate::output::{Output, print_stderr};
+use crate::output::{print, print_data, print_stderr};
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use clap::Args;
@@ -10,8 +10,7 @@ use fencepost_explore::detection::{
     AttemptLimits, DetectionMethod, DetectionResult, PlantedDefect, false_alarms, planted, search_for_defect,
 };
 use fencepost_explore::search::SearchTarget;
-use fencepost_explore::threads;
-use fencepost_explore::{Catalogue, Exit, ReplayError, StopFlag};
+use fencepost_explore::{Catalogue, Exit, ReplayError, StopFlag, threads};
 use fencepost_model::Span;
 use fencepost_report::detection::{DefectResult, DetectionHead, StrategyResult, summary};
 use fencepost_sim::Runtime;
@@ -48,11 +47,11 @@ pub(crate) struct DetectionArgs {
 /// Returns [`Exit::Unexpected`] if a defect is not found, or if a variant without it fails.
 pub(crate) fn detection(catalogue: &Catalogue, args: &DetectionArgs, supervision: &Supervision) -> Outcome {
     let (runtime, index) = (args.common.runtime()?, index(catalogue)?);
-    let (stop, mut output, watch) = (supervision.stop_on_ctrl_c(), Output::stdout(), Stopwatch::start());
+    let (stop, watch) = (supervision.stop_on_ctrl_c(), Stopwatch::start());
     let wanted = |name: &str, asked: &Option<String>| asked.as_deref().is_none_or(|asked| asked == name);
     let mut rows = Vec::new();
     if args.common.format == Format::Json {
-        output.print_data(&head(args).line());
+        print_data(&head(args).line());
     }
     for planted in planted(catalogue, &index)? {
         if stop.is_raised() || !wanted(planted.lock, &args.lock) || !wanted(planted.defect, &args.defect) {
@@ -60,13 +59,13 @@ pub(crate) fn detection(catalogue: &Catalogue, args: &DetectionArgs, supervision
         }
         let row = DefectTest { catalogue, args, planted: &planted, runtime, stop: &stop }.run()?;
         match args.common.format {
-            Format::Pretty => output.print(&row.describe()),
-            Format::Json => output.print_data(&row.line()),
+            Format::Pretty => print(&row.describe()),
+            Format::Json => print_data(&row.line()),
         }
         rows.push(row);
     }
     if args.common.format == Format::Pretty {
-        output.print(&summary(&rows));
+        print(&summary(&rows));
     }
     print_stderr(&format!("{:.1}s\n", watch.elapsed().as_secs_f64()));
     let alarms = rows.iter().any(|row| row.false_alarms() > 0);

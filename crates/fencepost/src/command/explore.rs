@@ -2,8 +2,8 @@
 
 use super::{Outcome, save_run, select};
 use crate::args::{Common, Format};
-use crate::output::{Output, print_stderr};
-use crate::progress_line::ProgressLine;
+use crate::output::{print, print_data, print_stderr};
+use crate::progress::ProgressLine;
 use crate::scheduler::PartitionArg;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
@@ -13,9 +13,8 @@ use fencepost_explore::search::{
     SearchProgress, SearchState, SearchTarget, StateError, Strategy, SystematicOptions, SystematicStrategy,
     search,
 };
-use fencepost_explore::shrink_found;
 use fencepost_explore::{
-    Catalogue, Exit, Partition, Refused, ReplayError, RunRequest, StopFlag, ViolationSignature,
+    Catalogue, Exit, Partition, Refused, ReplayError, RunRequest, StopFlag, ViolationSignature, shrink_found,
 };
 use fencepost_model::Span;
 use fencepost_report::{search as report, shrunk};
@@ -25,8 +24,6 @@ use std::num::NonZero;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// Default folder for violations and interrupted searches.
-const FOLDER: &str = ".fencepost";
 /// Interval at which the state of a search is saved.
 const WRITTEN: Duration = Duration::from_secs(2);
 
@@ -86,7 +83,7 @@ pub(crate) struct ExploreArgs {
     #[arg(long, short, value_name = "N")]
     pub jobs: Option<NonZero<usize>>,
     /// Folder for violations and interrupted searches
-    #[arg(long, value_name = "FOLDER", default_value = FOLDER)]
+    #[arg(long, value_name = "FOLDER", default_value = ".fencepost")]
     pub folder: PathBuf,
     #[command(flatten)]
     pub common: Common,
@@ -118,12 +115,11 @@ pub(crate) fn explore(catalogue: &Catalogue, args: &ExploreArgs, supervision: &S
     }
     let partition = args.partition.map(PartitionArg::resolve).transpose()?;
     let (stop, mut exit) = (supervision.stop_on_ctrl_c(), Exit::AsExpected);
-    let mut output = Output::stdout();
     for (scenario, variant) in selection.variants().take_while(|_| !stop.is_raised()) {
         let field = SearchTarget::new(catalogue, scenario, &variant.name, runtime)?;
         let goes_on = supervision.is_again() || !args.anew;
         let hunt = VariantSearch { catalogue, args, partition, goes_on, field: &field, runtime, stop: &stop };
-        exit = exit.worst(hunt.explore(&mut output)?);
+        exit = exit.worst(hunt.explore()?);
     }
     Ok(if stop.is_raised() { exit.worst(Exit::Stopped) } else { exit })
 }
@@ -141,12 +137,12 @@ struct VariantSearch<'a> {
 }
 
 impl VariantSearch<'_> {
-    fn explore(&self, output: &mut Output) -> Result<Exit, ReplayError> {
+    fn explore(&self) -> Result<Exit, ReplayError> {
         let watch = Stopwatch::start();
         let strategy = self.strategy()?;
         let pretty = self.args.common.format == Format::Pretty;
         if pretty {
-            output.print(&report::begun(self.field, &*strategy));
+            print(&report::begun(self.field, &*strategy));
         }
         let state = self.state_file(&*strategy);
         let mut progress = self.go_on(&state, &*strategy)?;
@@ -157,10 +153,10 @@ impl VariantSearch<'_> {
             SearchEnd::Exhausted | SearchEnd::Broken => drop(fs::remove_file(&state)),
         }
         if pretty {
-            output.print(&report::ended(self.field, &*strategy, end, &progress));
+            print(&report::ended(self.field, &*strategy, end, &progress));
         } else {
             let value = report::value(self.field, &*strategy, end, &progress);
-            output.print_data(&format!("{value}\n"));
+            print_data(&format!("{value}\n"));
         }
         print_stderr(&format!("{seconds}\n"));
         let findings = &progress.findings;
@@ -169,7 +165,7 @@ impl VariantSearch<'_> {
             let is_shown =
                 self.args.shrink_all || gravest.is_some_and(|gravest| std::ptr::eq(gravest, found));
             if is_shown && !self.args.no_shrink {
-                self.shrink(found, output, pretty);
+                self.shrink(found, pretty);
             }
         }
         Ok(if findings.crashes > 0 {
@@ -183,34 +179,34 @@ impl VariantSearch<'_> {
         })
     }
 
-    fn strategy(&self) -> Result<Box<dyn Strategy>, ReplayError> {
-        let whole = self.whole_strategy()?;
-        Ok(match self.partition {
-            Some(partition) => Box::new(PartialStrategy { whole, partition }),
-            None => whole,
-        })
-    }
-
     /// The partition's label for file names, so that several parts can write to one folder.
     fn part_name(&self) -> String {
         self.partition.map_or(String::new(), |it| format!(".part-{}-of-{}", it.part, it.of))
     }
 
-    fn whole_strategy(&self) -> Result<Box<dyn Strategy>, ReplayError> {
-        if self.args.strategy == How::Random {
-            return Ok(Box::new(RandomStrategy { from: self.args.from, as_written: self.args.as_written }));
-        }
-        let options = SystematicOptions {
-            deviations: self.args.deviations,
-            reach: match self.args.points {
-                Points::All => PlaceScope::All,
-                Points::Clients => PlaceScope::Clients,
-            },
-            kinds: self.args.kinds.iter().map(|word| deviation(word)).collect::<Result<_, _>>()?,
-            seed: self.args.from,
-            merge: !self.args.no_merge,
+    fn strategy(&self) -> Result<Box<dyn Strategy>, ReplayError> {
+        let whole: Box<dyn Strategy> = match self.args.strategy {
+            How::Random => {
+                Box::new(RandomStrategy { from: self.args.from, as_written: self.args.as_written })
+            }
+            How::Systematic => {
+                let options = SystematicOptions {
+                    deviations: self.args.deviations,
+                    reach: match self.args.points {
+                        Points::All => PlaceScope::All,
+                        Points::Clients => PlaceScope::Clients,
+                    },
+                    kinds: self.args.kinds.iter().map(|word| deviation(word)).collect::<Result<_, _>>()?,
+                    seed: self.args.from,
+                    merge: !self.args.no_merge,
+                };
+                Box::new(SystematicStrategy::new(self.field, options).map_err(ReplayError::Internal)?)
+            }
         };
-        Ok(Box::new(SystematicStrategy::new(self.field, options).map_err(ReplayError::Internal)?))
+        Ok(match self.partition {
+            Some(partition) => Box::new(PartialStrategy { whole, partition }),
+            None => whole,
+        })
     }
 
     /// Runs the search within its time limit. Returns how it ended, and a description of its speed.
@@ -291,7 +287,7 @@ impl VariantSearch<'_> {
     }
 
     /// Shrinks a violation and writes it to a file.
-    fn shrink(&self, found: &FoundViolation, output: &mut Output, pretty: bool) {
+    fn shrink(&self, found: &FoundViolation, pretty: bool) {
         let watch = Stopwatch::start();
         let signature = ViolationSignature::of(found.property, &found.violation, &found.cast);
         let scenario = self.field.scenario;
@@ -305,13 +301,12 @@ impl VariantSearch<'_> {
         }
         let path = save_run(&folder, &name, smaller.as_ref().map(shrunk::scenario_file), &found.plan);
         if let Some(path) = path.filter(|_| pretty) {
-            output.print(&format!("  Next  fencepost replay {}\n", path.display()));
+            print(&format!("  Next  fencepost replay {}\n", path.display()));
         }
     }
 }
 
 fn deviation(word: &str) -> Result<Deviation, Refused> {
-    let known = Deviation::ALL.iter().find(|(_, name, ..)| *name == word);
-    let names = Deviation::ALL.iter().map(|(_, name, ..)| *name);
-    Ok(known.ok_or_else(|| Refused::not_among(["kind of fault", "kinds"], word, names))?.0)
+    let names = Deviation::ALL.iter().map(|(_, name, _)| *name);
+    Deviation::of(word).ok_or_else(|| Refused::not_among(["kind of fault", "kinds"], word, names))
 }

@@ -2,8 +2,8 @@
 
 use super::{Outcome, save_run, select};
 use crate::args::{Common, Format};
-use crate::output::{Output, print_stderr};
-use crate::progress_line::ProgressLine;
+use crate::output::{print, print_data, print_stderr};
+use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use clap::Args;
@@ -68,11 +68,11 @@ pub(crate) fn margin(catalogue: &Catalogue, args: &MarginArgs, supervision: &Sup
     let selection = select(catalogue, &request)?;
     let axis = axis(&args.axis)?;
     let properties = properties(catalogue, args)?;
-    let (stop, mut output) = (supervision.stop_on_ctrl_c(), Output::stdout());
+    let stop = supervision.stop_on_ctrl_c();
     for (scenario, variant) in selection.variants().take_while(|_| !stop.is_raised()) {
         let field = SearchTarget::new(catalogue, scenario, &variant.name, runtime)?;
         let asked = Asked { catalogue, args, axis, properties: &properties, stop: &stop };
-        asked.measure(&field, &mut output)?;
+        asked.measure(&field)?;
     }
     Ok(if stop.is_raised() { Exit::Stopped } else { Exit::AsExpected })
 }
@@ -86,7 +86,7 @@ struct Asked<'a> {
 }
 
 impl Asked<'_> {
-    fn measure(&self, field: &SearchTarget<'_>, output: &mut Output) -> Result<(), ReplayError> {
+    fn measure(&self, field: &SearchTarget<'_>) -> Result<(), ReplayError> {
         let (watch, options) = (Stopwatch::start(), self.options(field)?);
         let name = format!("{}/{}", field.scenario.id, field.variant.name);
         let live = ProgressLine::new();
@@ -95,21 +95,20 @@ impl Asked<'_> {
         let measured = measure(field, self.axis, self.properties, &options, self.stop, on_progress);
         live.end();
         let measured = measured.map_err(ReplayError::Internal)?;
-        match self.args.common.format {
-            Format::Pretty => output.print(&report::to_text(&name, &measured)),
-            Format::Json => output.print_data(&format!("{}\n", report::to_json(&name, &measured))),
-        }
-        if self.args.common.format == Format::Pretty {
+        if self.args.common.format == Format::Json {
+            print_data(&format!("{}\n", report::to_json(&name, &measured)));
+        } else {
+            print(&report::to_text(&name, &measured));
             let written: Vec<PathBuf> =
                 measured.edges.iter().filter_map(|edge| self.write(field, edge)).collect();
             if let Some(path) = written.last() {
-                output.print(&format!("Next  fencepost replay {}\n", path.display()));
+                print(&format!("Next  fencepost replay {}\n", path.display()));
             }
         }
         if let Some(seeds) = self.args.rates {
             let values: Vec<u64> = measured.grid.iter().map(|(value, _)| *value).collect();
             let rates = rates(field, self.axis, &values, seeds, self.stop).map_err(ReplayError::Internal)?;
-            output.print(&report::rates(&name, self.axis, &rates, self.properties));
+            print(&report::rates(&name, self.axis, &rates, self.properties));
         }
         print_stderr(&format!("{:.2}s\n", watch.elapsed().as_secs_f64()));
         Ok(())
@@ -126,12 +125,9 @@ impl Asked<'_> {
         set(&self.args.resolution, &mut options.resolution)?;
         options.steps = self.args.steps.unwrap_or(options.steps);
         if let Some(text) = &self.args.against {
-            let (word, value) = text.split_once('=').ok_or_else(|| {
-                Refused::bad(
-                    format!("`{text}` is not a fault with its size"),
-                    "write an axis and a value, such as `pause.hold=300ms`",
-                )
-            })?;
+            let help = "write an axis and a value, such as `pause.hold=300ms`";
+            let malformed = || Refused::bad(format!("`{text}` is not a fault with its size"), help);
+            let (word, value) = text.split_once('=').ok_or_else(malformed)?;
             let against = axis(word)?;
             options.against = Some((against, value_of(against, value)?));
         }

@@ -27,7 +27,7 @@ pub(crate) mod try_program;
 mod worker;
 
 use crate::args::Command;
-use crate::output::{Output, colours_on_stderr, print_stderr};
+use crate::output::{colours_on_stderr, print, print_data, print_stderr};
 use crate::supervisor::Supervision;
 use fencepost_explore::{
     Catalogue, Exit, Refused, ReplayError, RunRequest, SCENARIO_FOLDER, ScenarioIndex, Selection,
@@ -42,8 +42,8 @@ pub(crate) type Outcome = Result<Exit, ReplayError>;
 
 /// Runs a command in this process.
 pub(crate) fn execute(catalogue: &Catalogue, command: &Command, supervision: &Supervision) -> Outcome {
-    let print = |text: String| {
-        Output::stdout().print(&text);
+    let show = |print: fn(&str), text: String| {
+        print(&text);
         Exit::AsExpected
     };
     Ok(match command {
@@ -59,15 +59,15 @@ pub(crate) fn execute(catalogue: &Catalogue, command: &Command, supervision: &Su
         Command::Replay(args) => replay::replay(catalogue, args, supervision)?,
         Command::Shrink(args) => shrink::shrink(catalogue, args, supervision)?,
         Command::Check(args) => check::check(args)?,
-        Command::List(args) => print(list::list(catalogue, args)?),
-        Command::Explain(args) => print(explain::explain(catalogue, args)?),
-        Command::New(args) => print(new::new(catalogue, args)?),
+        Command::List(args) => show(print, list::list(catalogue, args)?),
+        Command::Explain(args) => show(print, explain::explain(catalogue, args)?),
+        Command::New(args) => show(print, new::new(catalogue, args)?),
         Command::Merge(args) => merge::merge(args)?,
         Command::Report(args) => report::report(catalogue, args).map(|()| Exit::AsExpected)?,
-        Command::Prune(args) => print(prune::prune(args)?),
-        Command::Schema(args) => schema::schema(catalogue, args),
-        Command::Completions(args) => completions::completions(args),
-        Command::Man(args) => print(man::man(args)?),
+        Command::Prune(args) => show(print, prune::prune(args)?),
+        Command::Schema(args) => show(print_data, schema::schema(catalogue, args)),
+        Command::Completions(args) => show(print_data, completions::script(args.shell)),
+        Command::Man(args) => show(print, man::man(args)?),
         Command::Survey(args) => survey::survey(args, supervision)?,
         Command::Worker(args) => worker::worker(args),
     })

@@ -3,8 +3,8 @@
 
 use super::{Outcome, index};
 use crate::args::{Common, Format};
-use crate::output::{Output, print_stderr};
-use crate::progress_line::ProgressLine;
+use crate::output::{print, print_data, print_stderr};
+use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use clap::Args;
@@ -33,10 +33,10 @@ pub(crate) struct NecessaryArgs {
 
 pub(crate) fn necessary(catalogue: &Catalogue, args: &NecessaryArgs, supervision: &Supervision) -> Outcome {
     let (runtime, index) = (args.common.runtime()?, index(catalogue)?);
-    let (mut output, watch) = (Output::stdout(), Stopwatch::start());
+    let watch = Stopwatch::start();
     if args.what.contains('@') {
         let found = needed(catalogue, &index, &args.what, args.keep.as_deref(), runtime)?;
-        output.print(&report::to_text(&args.what, &found));
+        print(&report::to_text(&args.what, &found));
         return Ok(Exit::AsExpected);
     }
     let request = RunRequest { what: vec![args.what.clone()], lock: args.lock.clone(), scenario: None };
@@ -53,8 +53,8 @@ pub(crate) fn necessary(catalogue: &Catalogue, args: &NecessaryArgs, supervision
         let found = found.map_err(ReplayError::Internal)?;
         let name = format!("{}/{} · {}", scenario.id, variant.name, variant.descriptor.name);
         match args.common.format {
-            Format::Pretty => output.print(&report::matrix(&name, &found)),
-            Format::Json => output.print_data(&format!("{}\n", report::to_json(&name, &found))),
+            Format::Pretty => print(&report::matrix(&name, &found)),
+            Format::Json => print_data(&format!("{}\n", report::to_json(&name, &found))),
         }
         if !found.too_strong.is_empty() && !variant.is_planted() {
             exit = exit.worst(Exit::Unexpected);

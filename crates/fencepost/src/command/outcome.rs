@@ -1,11 +1,10 @@
 //! Reports that follow the runs: JUnit, GitHub annotations, and a comparison with an earlier run.
 
-use crate::output::{Output, print_stderr};
+use crate::output::{print, print_data, print_stderr};
 use crate::output_file::{check_writable, save};
 use fencepost_explore::store::{Comparison, StoredRow, find};
 use fencepost_explore::{Exit, NotRepeated, Refused, Summary};
-use fencepost_report::ci;
-use fencepost_report::comparison;
+use fencepost_report::{ci, comparison};
 use std::fs::OpenOptions;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -54,30 +53,25 @@ impl RequestedReports {
     }
 
     /// Writes the reports. Returns [`Exit::Unexpected`] if a safety property got worse.
-    pub fn tell(&self, outcome: &ResultsToReport<'_>, output: &mut Output) -> Result<Exit, Refused> {
+    pub fn tell(&self, results: &ResultsToReport<'_>) -> Result<Exit, Refused> {
+        let ResultsToReport { rows, not_repeated, summary, command } = results;
         let mut exit = Exit::AsExpected;
         if let Some(baseline) = &self.against {
-            let compared = Comparison::of(&baseline.rows, outcome.rows);
-            output.print(&comparison(&compared, &baseline.name));
+            let compared = Comparison::of(&baseline.rows, rows);
+            print(&comparison(&compared, &baseline.name));
             if compared.worse().next().is_some() {
                 exit = Exit::Unexpected;
             }
             if self.github {
-                output.print_data(&ci::worse(&compared, outcome.rows, &file_in_repository));
+                print_data(&ci::worse(&compared, rows, &file_in_repository));
             }
         }
         if self.github {
-            let findings = ci::findings(outcome.rows, outcome.not_repeated);
-            output.print_data(&ci::annotations(&findings, &file_in_repository));
-            summarise(&ci::job_summary(
-                outcome.rows,
-                outcome.not_repeated,
-                outcome.summary,
-                &outcome.command,
-            ));
+            print_data(&ci::annotations(&ci::findings(rows, not_repeated), &file_in_repository));
+            summarise(&ci::job_summary(rows, not_repeated, summary, command));
         }
         if let Some(path) = &self.junit {
-            save(path, &ci::junit(outcome.rows, outcome.not_repeated))?;
+            save(path, &ci::junit(rows, not_repeated))?;
         }
         Ok(exit)
     }

@@ -2,17 +2,16 @@
 
 use super::Outcome;
 use super::advise::read;
-use crate::args::{RuntimeArg, runtime};
-use crate::output::{Output, print_stderr};
-use crate::progress_line::ProgressLine;
+use crate::args::ExecutionArgs;
+use crate::output::{print, print_data, print_stderr};
+use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use clap::{Args, ValueEnum};
-use fencepost_explore::advise::{AdviseOptions, PlaceSample, advise};
+use fencepost_explore::advise::advise;
 use fencepost_explore::remedies::remedies as study;
 use fencepost_explore::{Catalogue, Exit};
 use fencepost_report::remedies as report;
-use std::num::NonZero;
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
@@ -23,12 +22,8 @@ pub(crate) struct RemediesArgs {
     /// Output format
     #[arg(long, value_enum, default_value_t)]
     pub format: RemediesFormat,
-    /// Number of threads [default: one per processor]
-    #[arg(short, long, value_name = "N")]
-    pub jobs: Option<NonZero<usize>>,
-    /// Runtime under the simulator [default: the best in this build]
-    #[arg(long, value_enum)]
-    pub runtime: Option<RuntimeArg>,
+    #[command(flatten)]
+    pub execution: ExecutionArgs,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -42,7 +37,7 @@ pub(crate) enum RemediesFormat {
 pub(crate) fn remedies(catalogue: &Catalogue, args: &RemediesArgs, supervision: &Supervision) -> Outcome {
     let watch = Stopwatch::start();
     let advice = read(catalogue, &args.file)?;
-    let how = AdviseOptions { runtime: runtime(args.runtime)?, jobs: args.jobs, places: PlaceSample::All };
+    let how = args.execution.advise_options()?;
     let stop = supervision.stop_on_ctrl_c();
     let live = ProgressLine::new();
     let advised = advise(catalogue, &advice, how, &stop, &mut |hazard| {
@@ -53,11 +48,10 @@ pub(crate) fn remedies(catalogue: &Catalogue, args: &RemediesArgs, supervision: 
     });
     live.end();
     let found = found?;
-    let mut output = Output::stdout();
     match args.format {
-        RemediesFormat::Pretty => output.print(&report::describe(&advice, &advised, &found)),
-        RemediesFormat::Json => output.print_data(&format!("{}\n", report::to_json(&advice, &found))),
-        RemediesFormat::Markdown => output.print_data(&report::markdown(&found)),
+        RemediesFormat::Pretty => print(&report::describe(&advice, &advised, &found)),
+        RemediesFormat::Json => print_data(&format!("{}\n", report::to_json(&advice, &found))),
+        RemediesFormat::Markdown => print_data(&report::markdown(&found)),
     }
     print_stderr(&format!("{:.1} s\n", watch.elapsed().as_secs_f64()));
     Ok(if found.stopped { Exit::Stopped } else { Exit::AsExpected })

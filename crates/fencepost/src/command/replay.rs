@@ -2,18 +2,15 @@
 
 use super::{Outcome, index, tell_what_is_hidden};
 use crate::args::{Export, Format, ReplayArgs};
-use crate::output::{Output, print_stderr};
+use crate::output::{print, print_data, print_stderr, terminal_width};
 use crate::output_file::{check_writable, is_stdout, save};
-use crate::supervisor::Supervision;
-use fencepost_check::Rules;
-use fencepost_check::export;
+use crate::supervisor::{Supervision, fatal_plan};
+use fencepost_check::{Rules, export};
 use fencepost_explore::{
     Catalogue, Exit, Refused, ReplayError, Replayed, plan_of, replay as replay_case, stored_digest,
 };
-use fencepost_model::{Finding, property_name};
-use fencepost_report::{
-    PictureOptions, ReplayOptions, json, messages, picture, replay_html, replay_text, sentence, width,
-};
+use fencepost_model::Finding;
+use fencepost_report::{PictureOptions, ReplayOptions, json, messages, picture, replay_html, replay_text};
 use fencepost_sim::Runtime;
 use std::path::Path;
 use std::sync::Arc;
@@ -25,15 +22,9 @@ pub(crate) fn replay(catalogue: &Catalogue, args: &ReplayArgs, supervision: &Sup
 
 /// Reports that the replayed run hung or crashed its process. There are no events to show.
 pub(crate) fn lost(args: &ReplayArgs, finding: &Finding) -> Exit {
-    let property = property_name::WELL_BEHAVED;
-    let text = format!(
-        "UNEXPECTED {}: {property} ({})\n  the lock's code {}\n",
-        args.case,
-        property_name::plain_description(property),
-        sentence::finding(finding)
-    );
+    let text = fatal_plan::describe(&args.case, "", finding);
     match args.common.format {
-        Format::Pretty if drawings(args) == [None; 3] => Output::stdout().print(&text),
+        Format::Pretty if drawings(args) == [None; 3] => print(&text),
         _ => print_stderr(&text),
     }
     Exit::Unexpected
@@ -43,7 +34,7 @@ fn show_plan(catalogue: &Catalogue, args: &ReplayArgs) -> Result<Exit, ReplayErr
     let (plan, _) = plan_of(catalogue, &index(catalogue)?, &args.case)?;
     let text =
         serde_json::to_string_pretty(&plan).map_err(|error| ReplayError::Internal(error.to_string()))?;
-    Output::stdout().print_data(&format!("{text}\n"));
+    print_data(&format!("{text}\n"));
     Ok(Exit::AsExpected)
 }
 
@@ -51,17 +42,12 @@ fn show_run(catalogue: &Catalogue, args: &ReplayArgs) -> Result<Exit, ReplayErro
     let runtime = args.common.runtime()?;
     check_writable(&drawings(args))?;
     let replayed = replay_here(catalogue, args, runtime)?;
-    let columns = std::env::var("COLUMNS").ok();
-    let detail = ReplayOptions {
-        width: width::of_columns(columns.as_deref()),
-        messages: args.verbose,
-        every_event: args.all,
-    };
+    let detail = ReplayOptions { width: terminal_width(), messages: args.verbose, every_event: args.all };
     match (args.export, args.common.format) {
         _ if drawings(args) != [None; 3] => draw(args, &replayed)?,
-        (Some(export), _) => Output::stdout().print_data(&exported(catalogue, &replayed, export)),
-        (None, Format::Pretty) => Output::stdout().print(&replay_text(&replayed, &detail)),
-        (None, Format::Json) => Output::stdout().print_data(&json::replay(&replayed)),
+        (Some(export), _) => print_data(&exported(catalogue, &replayed, export)),
+        (None, Format::Pretty) => print(&replay_text(&replayed, &detail)),
+        (None, Format::Json) => print_data(&json::replay(&replayed)),
     }
     Ok(replayed.exit())
 }
@@ -114,7 +100,7 @@ fn draw(args: &ReplayArgs, replayed: &Replayed) -> Result<(), Refused> {
         let Some(path) = path else { continue };
         save(path, &render())?;
         if !is_stdout(path) {
-            Output::stdout().print(&format!("Wrote  {}\n", path.display()));
+            print(&format!("Wrote  {}\n", path.display()));
         }
     }
     Ok(())

@@ -2,25 +2,22 @@
 //! files.
 
 use crate::args::{SchemaArgs, SchemaOf};
-use crate::output::Output;
-use fencepost_explore::{Catalogue, Exit};
+use fencepost_explore::Catalogue;
 use fencepost_scenario::{advice_schema, schema as schema_of};
 
-pub(crate) fn schema(catalogue: &Catalogue, args: &SchemaArgs) -> Exit {
+pub(crate) fn schema(catalogue: &Catalogue, args: &SchemaArgs) -> String {
     let vocabulary = catalogue.vocabulary();
     let schema = match args.of {
         SchemaOf::Scenario => schema_of(&vocabulary),
         SchemaOf::Advice => advice_schema(&vocabulary),
     };
-    Output::stdout().print_data(&format!("{schema:#}\n"));
-    Exit::AsExpected
+    format!("{schema:#}\n")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use fencepost_explore::ScenarioIndex;
-
     use std::path::Path;
 
     /// Editors read a checked-in schema file. It has to match the keys and locks of this build.

@@ -3,7 +3,7 @@
 use super::new::schema_line;
 use super::{Outcome, index};
 use crate::args::{ShrinkArgs, runtime};
-use crate::output::Output;
+use crate::output::{print, print_data};
 use crate::output_file::{is_stdout, save};
 use crate::supervisor::Supervision;
 use fencepost_explore::{
@@ -17,15 +17,14 @@ pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, supervision: &Sup
     let (runtime, index) = (runtime(args.runtime)?, index(catalogue)?);
     let stop = supervision.stop_on_ctrl_c();
     let smaller = shrink_case(catalogue, &index, &args.case, args.keep.as_deref(), runtime, &stop)?;
-    let mut output = Output::stdout();
     if args.out.as_deref().is_some_and(is_stdout) {
-        output.print_data(&shrunk::scenario_file(&smaller));
+        print_data(&shrunk::scenario_file(&smaller));
     } else {
         let path = args.out.clone().unwrap_or_else(|| usual_place(&smaller));
         write(&path, &format!("{}\n{}", schema_line(&path), shrunk::scenario_file(&smaller)))?;
-        output.print(&shrunk::to_text(&smaller));
+        print(&shrunk::to_text(&smaller));
         let path = path.display();
-        output.print(&format!("Wrote  {path}\nNext   fencepost replay {path}\n"));
+        print(&format!("Wrote  {path}\nNext   fencepost replay {path}\n"));
     }
     Ok(if smaller.stopped { Exit::Stopped } else { Exit::AsExpected })
 }

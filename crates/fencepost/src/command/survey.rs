@@ -1,7 +1,7 @@
 //! `fencepost survey`: tests an example program for each of many lock libraries, records the results, and
 //! writes comparison pages.
 
-use super::try_program::{Setting, TryArgs, bad};
+use super::try_program::{Setting, TryArgs};
 use crate::output::print_stderr;
 use crate::output_file::{save, save_and_say};
 use crate::stopwatch::Stopwatch;
@@ -54,13 +54,13 @@ struct Project {
 }
 
 pub(crate) fn survey(args: &SurveyArgs, supervision: &Supervision) -> Result<Exit, Refused> {
-    let date = supervision.began().at().chars().take_while(|c| *c != 'T').collect::<String>();
-    args.run(&date, &supervision.stop_on_ctrl_c())
+    let began = supervision.began().at();
+    args.run(&began[.."YYYY-MM-DD".len()], &supervision.stop_on_ctrl_c())
 }
 
 fn unusable(path: &Path, error: impl Display) -> Refused {
-    bad(
-        &format!("`{}` cannot be used: {error}", path.display()),
+    Refused::bad(
+        format!("`{}` cannot be used: {error}", path.display()),
         "`scenarios/programs/README.md` describes the files of the survey",
     )
 }
@@ -91,8 +91,9 @@ impl SurveyArgs {
                 return Ok(Exit::Stopped);
             }
             print_stderr(&format!("{id}: {} s\n", watch.elapsed().as_secs()));
-            let failed =
-                |error| bad(&format!("{id}: {error}"), "`cargo xtask programs --all` installs the workers");
+            let failed = |error| {
+                Refused::bad(format!("{id}: {error}"), "`cargo xtask programs --all` installs the workers")
+            };
             let kept = result.map_err(failed).and_then(|result| self.keep_or_compare(&result));
             Ok(kept.unwrap_or_else(|refused| super::report_refusal(&refused)))
         };
@@ -164,12 +165,8 @@ impl SurveyArgs {
             let before = recorded.answers.get(question);
             if !before.is_some_and(|before| agree(before, now)) {
                 let before = before.map_or("", |before| &before.text);
-                print_stderr(&format!(
-                    "{}, {}: `{}` instead of `{before}`\n",
-                    result.worker.id,
-                    question.name(),
-                    now.text
-                ));
+                let (id, question) = (&result.worker.id, question.name());
+                print_stderr(&format!("{id}, {question}: `{}` instead of `{before}`\n", now.text));
                 exit = Exit::Unexpected;
             }
         }
@@ -180,10 +177,8 @@ impl SurveyArgs {
         let (mut results, mut omitted) = (Vec::new(), listing(&self.programs.join("not-run.toml"))?.library);
         for Project { worker, .. } in projects {
             if !self.result_file(worker).exists() {
-                omitted.push(OmittedLibrary {
-                    name: worker.id.clone(),
-                    reason: "no result has been recorded.".to_owned(),
-                });
+                let reason = "no result has been recorded.".to_owned();
+                omitted.push(OmittedLibrary { name: worker.id.clone(), reason });
                 continue;
             }
             let mut result = self.recorded(worker)?;

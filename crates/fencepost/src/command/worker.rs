@@ -8,8 +8,7 @@ use std::time::Duration;
 
 pub(crate) fn worker(args: &WorkerArgs) -> Exit {
     let work = if args.fenced { fenced } else { unfenced };
-    let worked = work(args.redis, Duration::from_nanos(args.lease.0));
-    match worked {
+    match work(args.redis, Duration::from_nanos(args.lease.0)) {
         Ok(()) => Exit::AsExpected,
         Err(error) => {
             print_stderr(&format!("error: {error}\n"));

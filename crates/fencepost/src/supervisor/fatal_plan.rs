@@ -9,13 +9,15 @@ use std::{fs, io};
 
 const FOUND: &str = ".fencepost/found";
 
+/// Says that a run hung or crashed the process. `cause` is inserted before the sentence about the lock.
+pub(crate) fn describe(case: &str, cause: &str, finding: &Finding) -> String {
+    let (property, what) = (property_name::WELL_BEHAVED, sentence::finding(finding));
+    let plain = property_name::plain_description(property);
+    format!("UNEXPECTED {case}: {property} ({plain})\n  {cause}the lock's code {what}\n")
+}
+
 pub(super) fn report(plan: &Plan, finding: &Finding) {
-    let (property, case) = (property_name::WELL_BEHAVED, &plan.case);
-    print_stderr(&format!(
-        "UNEXPECTED {case}: {property} ({})\n  with the faults of its plan, the lock's code {}\n",
-        property_name::plain_description(property),
-        sentence::finding(finding)
-    ));
+    print_stderr(&describe(&plan.case.to_string(), "with the faults of its plan, ", finding));
     match store(plan) {
         Ok(path) => print_stderr(&format!("  Next  fencepost replay {}\n", path.display())),
         Err(error) => print_stderr(&format!("note: its plan cannot be written under `{FOUND}`: {error}\n")),

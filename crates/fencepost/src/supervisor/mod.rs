@@ -5,7 +5,7 @@
 //! these runs one by one to find the culprit, and then restarts the command. The new child reports that run
 //! as a finding about the lock instead of executing it.
 
-mod fatal_plan;
+pub(crate) mod fatal_plan;
 mod progress_file;
 mod start_time;
 mod supervision;

@@ -7,7 +7,7 @@ use fencepost_report::{ReplayOptions, replay_story};
 
 /// Returns the message without colours, because the output of tests often goes to files.
 pub(super) fn describe(tried: &TrialResult) -> String {
-    let mut text = format!("{}{}", tried.line, tried.table.not_as_expected());
+    let mut text = tried.table.not_as_expected();
     if let Some(example) = &tried.example {
         text += &format!("\n{}", replay_story(example, &ReplayOptions::default()));
     }

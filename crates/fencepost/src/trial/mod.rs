@@ -59,7 +59,6 @@ pub struct TrialResult {
     pub example: Option<Replayed>,
     scenario: Scenario,
     table: SweepReport,
-    line: String,
 }
 
 impl Trial {
@@ -175,14 +174,12 @@ impl Trial {
         if self.seeds.is_some_and(|seeds| seeds.count() == 0) {
             return Err(Refused::bad("no seed is tried", "say which: `.seeds(0..500)`"));
         }
-        let (mut rows, mut table, mut line) = (Vec::new(), SweepReport::new(Verbosity::Quiet), String::new());
-        let summary = sweep(catalogue, &selection, options, &StopFlag::new(), &mut |event| match event {
-            RunEvent::Row(row) => {
+        let (mut rows, mut table) = (Vec::new(), SweepReport::new(Verbosity::Quiet));
+        let summary = sweep(catalogue, &selection, options, &StopFlag::new(), &mut |event| {
+            if let RunEvent::Row(row) = event {
                 rows.push((**row).clone());
-                line = table.handle_event(event);
             }
-            RunEvent::Finished(_) => {}
-            _ => drop(table.handle_event(event)),
+            table.handle_event(event);
         });
         let row = rows.pop().expect("one variant is one row");
         let example = first_of(&row).map(|seed| {
@@ -192,7 +189,7 @@ impl Trial {
         });
         // Ignore a failed replay: internal errors are already counted in the sweep's results.
         let example = example.and_then(Result::ok);
-        Ok(TrialResult { row, summary, example, scenario, table, line })
+        Ok(TrialResult { row, summary, example, scenario, table })
     }
 
     /// Returns the scenario with the lock added.
@@ -204,13 +201,10 @@ impl Trial {
         let (clients, owners) = scenario.clients_and_owners();
         let wanted = (self.clients.unwrap_or(clients), self.owners.unwrap_or(owners));
         scenario.with_clients(wanted.0, wanted.1).ok_or_else(|| {
-            Refused::bad(
-                format!(
-                    "`{}` has {clients} clients of {owners} owners, and faults may name any of them",
-                    self.what
-                ),
-                "ask for at least as many",
-            )
+            let what = &self.what;
+            let message =
+                format!("`{what}` has {clients} clients of {owners} owners, and faults may name any of them");
+            Refused::bad(message, "ask for at least as many")
         })
     }
 }

@@ -23,10 +23,16 @@ struct ConvertedRun {
     places: Vec<String>,
 }
 
+impl ConvertedRun {
+    fn diagram(&self) -> HistoryDiagram<'_> {
+        let ConvertedRun { cast, judgement, history, places } = self;
+        HistoryDiagram { title: "", under: "", cast, judgement, history, places, said: &[] }
+    }
+}
+
 /// Draws the diagram as text. `None` if the counter-example does not involve tenures.
 pub(super) fn lanes(checked: &Checked, row: &PropertyVerdict, width: usize) -> Option<String> {
-    let state = state(checked, row)?;
-    Some(strip(&state, "", &[]).lanes(width))
+    Some(state(checked, row)?.diagram().lanes(width))
 }
 
 /// Draws the first counter-example that involves tenures as SVG. Violations come before unclear
@@ -37,15 +43,9 @@ pub(super) fn svg(checked: &Checked) -> Option<String> {
     let unclear = rows.iter().filter(|row| matches!(row.opinion, HistoryVerdict::Unclear(_)));
     let (row, state) = broken.chain(unclear).find_map(|row| Some((row, state(checked, row)?)))?;
     let said = [format!("{} {}: {}", row.property, story::word(&row.opinion), story::why(checked, row))];
-    let title = if checked.file == "-" { "standard input" } else { &checked.file };
+    let title = super::display_name(&checked.file);
     let under = format!("model {}", checked.rules.model);
-    let strip = HistoryDiagram { title, under: &under, said: &said, ..strip(&state, "", &[]) };
-    Some(strip.svg("lanes"))
-}
-
-fn strip<'a>(state: &'a ConvertedRun, title: &'a str, said: &'a [String]) -> HistoryDiagram<'a> {
-    let ConvertedRun { cast, judgement, history, places } = state;
-    HistoryDiagram { title, under: "", cast, judgement, history, places, said }
+    Some(HistoryDiagram { title, under: &under, said: &said, ..state.diagram() }.svg("lanes"))
 }
 
 fn state(checked: &Checked, row: &PropertyVerdict) -> Option<ConvertedRun> {
@@ -63,21 +63,16 @@ fn state(checked: &Checked, row: &PropertyVerdict) -> Option<ConvertedRun> {
     let owners = distinct(example.events.iter().map(|event| event.who));
     let tenures = tenures(example, &owners);
     let places = example.events.iter().map(|event| format!("line {}", event.stamp.line)).collect();
-    let history = (0..).zip(example.events.iter().zip(&tenures)).filter_map(|(n, (event, tenure))| {
+    let convert = |(n, (event, tenure)): (u64, (&CitedEvent, &TenureId))| {
         Some(Event { n, at: at(example, n as usize), kind: kind(event, *tenure, &owners)? })
-    });
-    let history: Vec<Event> = history.collect();
+    };
+    let history = (0..).zip(example.events.iter().zip(&tenures)).map(convert).collect::<Option<_>>()?;
     let violated = matches!(row.opinion, HistoryVerdict::Violated(_));
     let violations = violated.then(|| violation(example, &tenures, &owners)).flatten();
     let verdict = violations.map_or(Verdict::Holds, |violation| Verdict::Violated(vec![violation]));
     let properties = vec![PropertyReport { property: row.property, verdict }];
     let judgement = Judgement { properties, seen: Vec::new() };
-    (history.len() == example.events.len()).then(|| ConvertedRun {
-        cast: cast(checked, example, &owners),
-        judgement,
-        history,
-        places,
-    })
+    Some(ConvertedRun { cast: cast(checked, example, &owners), judgement, history, places })
 }
 
 /// The time since the first event. If the history has no times, events are one second apart.
@@ -102,8 +97,7 @@ fn tenures(example: &CounterExample, owners: &[HistoryOwnerId]) -> Vec<TenureId>
     };
     let each = example.events.iter().map(|event| {
         let whose = &mut now[place_of(event.who, owners)];
-        let begins = begins(event) || is_taken && whose.is_none();
-        if begins || whose.is_none() {
+        if begins(event) || whose.is_none() {
             *whose = Some(new());
         }
         whose.unwrap_or_default()
@@ -134,28 +128,15 @@ fn kind(event: &CitedEvent, tenure: TenureId, owners: &[HistoryOwnerId]) -> Opti
     let ended = |why| EventKind::Client(ClientEvent::BeliefEnded { tenure, why });
     Some(match (event.action, event.phase) {
         (Action::Acquire | Action::AcquireShared, Phase::Ok) => {
-            EventKind::Client(ClientEvent::BeliefStarted {
-                tenure,
-                tag,
-                lock,
-                slot,
-                mode,
-                deadline: None,
-                token,
-            })
+            let deadline = None;
+            EventKind::Client(ClientEvent::BeliefStarted { tenure, tag, lock, slot, mode, deadline, token })
         }
         (Action::Release, Phase::Invoke | Phase::Ok) => ended(BeliefEnd::Released),
         (Action::Lost, _) => ended(BeliefEnd::Lost),
-        (Action::Granted | Action::GrantedShared, _) => EventKind::Tenure(TenureEvent::Granted {
-            tenure,
-            node: SERVICE,
-            tag,
-            lock,
-            slot,
-            mode,
-            promised: None,
-            token,
-        }),
+        (Action::Granted | Action::GrantedShared, _) => {
+            let (node, promised) = (SERVICE, None);
+            EventKind::Tenure(TenureEvent::Granted { tenure, node, tag, lock, slot, mode, promised, token })
+        }
         (Action::Ended, _) => EventKind::Tenure(TenureEvent::PromiseEnded { tenure, node: SERVICE }),
         (Action::GuardedRead | Action::GuardedWrite | Action::Charge, phase) => {
             let access = match event.action {

@@ -21,7 +21,7 @@ pub(super) fn line(checked: &Checked) -> String {
         "model-guessed": checked.guessed,
         "lease": lease,
         "clock-error": rules.clock_error,
-        "searched": checked.searched,
+        "searched": rules.search,
         "owners": owners.len(),
         "objects": keys.len(),
         "events": report.events,

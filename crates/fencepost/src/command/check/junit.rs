@@ -1,53 +1,29 @@
 //! The verdicts on a history as JUnit: one suite, with a test case for each property.
 
 use super::{Checked, events, story};
-use fencepost_history::{HistoryVerdict, PropertyVerdict};
+use fencepost_history::HistoryVerdict;
+use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 pub(super) fn document(checked: &Checked) -> String {
-    let rows = &checked.report.rows;
-    let count = |wanted: fn(&HistoryVerdict) -> bool| rows.iter().filter(|row| wanted(&row.opinion)).count();
-    let failures = count(|opinion| matches!(opinion, HistoryVerdict::Violated(_)));
-    let errors = count(|opinion| matches!(opinion, HistoryVerdict::Unclear(_)));
-    let skipped = count(|opinion| matches!(opinion, HistoryVerdict::NotOffered));
-    let cases: String = rows.iter().map(|row| case(checked, row)).collect();
-    let (name, tests) = (escaped(&checked.file), rows.len());
-    let counts = format!(r#"tests="{tests}" failures="{failures}" errors="{errors}""#);
-    format!(
-        r#"<?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="fencepost check" {counts}>
-  <testsuite name="{name}" {counts} skipped="{skipped}">
-{cases}  </testsuite>
-</testsuites>
-"#
-    )
-}
-
-fn case(checked: &Checked, row: &PropertyVerdict) -> String {
-    let (model, why) = (escaped(&checked.rules.model.to_string()), escaped(&story::why(checked, row)));
-    let drawn =
-        row.opinion.example().map(|example| escaped(&events::list(checked, example))).unwrap_or_default();
-    let inside = match row.opinion {
-        HistoryVerdict::Holds => String::new(),
-        HistoryVerdict::Violated(_) => format!("<failure message=\"{why}\">{drawn}</failure>"),
-        HistoryVerdict::Unclear(_) => format!("<error message=\"unclear: {why}\">{drawn}</error>"),
-        HistoryVerdict::NotOffered => "<skipped message=\"not offered\"/>".to_owned(),
-    };
-    format!("    <testcase classname=\"{model}\" name=\"{}\">{inside}</testcase>\n", row.property)
-}
-
-/// Escapes text for XML. Characters that XML does not allow become question marks.
-fn escaped(text: &str) -> String {
-    let mut escaped = String::new();
-    for letter in text.chars() {
-        match letter {
-            '&' => escaped += "&amp;",
-            '<' => escaped += "&lt;",
-            '>' => escaped += "&gt;",
-            '"' => escaped += "&quot;",
-            '\n' | '\t' => escaped.push(letter),
-            letter if letter.is_control() || matches!(letter, '\u{fffe}' | '\u{ffff}') => escaped.push('?'),
-            letter => escaped.push(letter),
+    let mut suite = TestSuite::new(checked.file.as_str());
+    for row in &checked.report.rows {
+        let why = story::why(checked, row);
+        let (mut status, message) = match row.opinion {
+            HistoryVerdict::Holds => (TestCaseStatus::success(), why),
+            HistoryVerdict::Violated(_) => (TestCaseStatus::non_success(NonSuccessKind::Failure), why),
+            HistoryVerdict::Unclear(_) => {
+                (TestCaseStatus::non_success(NonSuccessKind::Error), format!("unclear: {why}"))
+            }
+            HistoryVerdict::NotOffered => (TestCaseStatus::skipped(), "not offered".to_owned()),
+        };
+        // A passed test ignores its message.
+        status.set_message(message);
+        if let Some(example) = row.opinion.example() {
+            status.set_description(events::list(checked, example));
         }
+        let mut case = TestCase::new(row.property, status);
+        case.set_classname(checked.rules.model.to_string());
+        suite.add_test_case(case);
     }
-    escaped
+    fencepost_report::ci::xml(Report::new("fencepost check").add_test_suite(suite))
 }

@@ -7,7 +7,7 @@ mod junit;
 mod story;
 mod text;
 
-use crate::output::{Output, print_stderr};
+use crate::output::{print, print_data, print_stderr, terminal_width};
 use crate::output_file::{check_writable, is_stdout, save_and_say};
 use crate::text_source::text_source;
 use clap::{Args, ValueEnum};
@@ -15,7 +15,6 @@ use fencepost_explore::{Exit, Refused};
 use fencepost_history::read::{Format, ReadError, Reader, Skipped};
 use fencepost_history::{HistoryRules, HistoryVerdict, LeaseTerm, Model, NameTable, Report, judge_all};
 use fencepost_model::Span;
-use fencepost_report::width;
 use std::fs::File;
 use std::io::{BufRead, Read, stdin};
 use std::path::PathBuf;
@@ -67,25 +66,19 @@ struct Checked {
     keys: NameTable,
     skipped: Skipped,
     report: Report,
-    /// Whether the whole history was searched, because a single pass could not decide.
-    searched: bool,
 }
 
 pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Refused> {
     check_writable(&[args.svg.as_deref()])?;
     let checked = judge(args)?;
     if args.svg.as_deref().is_some_and(is_stdout) {
-        Output::stdout().print_data(&diagram::svg(&checked).unwrap_or_default());
+        print_data(&diagram::svg(&checked).unwrap_or_default());
         return Ok(checked.exit());
     }
-    let mut output = Output::stdout();
     match args.format {
-        CheckFormat::Pretty => {
-            let width = width::of_columns(std::env::var("COLUMNS").ok().as_deref());
-            output.print(&text::text(&checked, width));
-        }
-        CheckFormat::Json => output.print_data(&json::line(&checked)),
-        CheckFormat::Junit => output.print_data(&junit::document(&checked)),
+        CheckFormat::Pretty => print(&text::text(&checked, terminal_width())),
+        CheckFormat::Json => print_data(&json::line(&checked)),
+        CheckFormat::Junit => print_data(&junit::document(&checked)),
     }
     if let Some(path) = &args.svg {
         match diagram::svg(&checked) {
@@ -109,11 +102,10 @@ fn judge(args: &CheckArgs) -> Result<Checked, Refused> {
 fn examine(args: &CheckArgs, source: impl BufRead, search: bool) -> Result<Checked, Refused> {
     let unreadable = |refusal: ReadError| refused(&args.file, &refusal);
     let mut reader = Reader::open(source, None).map_err(unreadable)?;
-    let guess = match args.model {
-        Some(_) => None,
-        None => Some(reader.guess_model().map_err(unreadable)?.ok_or_else(|| which_lock(&args.file))?),
+    let model = match args.model {
+        Some(model) => model,
+        None => reader.guess_model().map_err(unreadable)?.ok_or_else(|| which_lock(&args.file))?,
     };
-    let model = args.model.or(guess).unwrap_or(Model::Fenced);
     let rules = HistoryRules {
         lease: args.lease.unwrap_or(LeaseTerm::Unknown),
         clock_error: args.clock_error,
@@ -127,12 +119,11 @@ fn examine(args: &CheckArgs, source: impl BufRead, search: bool) -> Result<Check
         file: args.file.clone(),
         format: reader.format(),
         rules,
-        guessed: guess.is_some(),
+        guessed: args.model.is_none(),
         owners: reader.owners().clone(),
         keys: reader.keys().clone(),
         skipped: reader.skipped(),
         report,
-        searched: search,
     })
 }
 
@@ -148,8 +139,13 @@ fn source(file: &str) -> Result<Box<dyn BufRead>, Refused> {
 }
 
 fn refused(file: &str, refusal: &ReadError) -> Refused {
-    let file = if file == "-" { "standard input" } else { file };
+    let file = display_name(file);
     Refused::bad(format!("{file}:{}: {}", refusal.line, refusal.message), refusal.help.clone())
+}
+
+/// The name of the input in messages.
+fn display_name(file: &str) -> &str {
+    if file == "-" { "standard input" } else { file }
 }
 
 fn which_lock(file: &str) -> Refused {

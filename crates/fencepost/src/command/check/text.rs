@@ -40,7 +40,7 @@ pub(super) fn text(checked: &Checked, width: usize) -> String {
 
 fn head(checked: &Checked) -> String {
     let Checked { file, format, report, owners, keys, rules, skipped, .. } = checked;
-    let file = if file == "-" { "standard input" } else { file };
+    let file = super::display_name(file);
     let counted = |count: u64, noun: &str| format!("{count} {noun}{}", if count == 1 { "" } else { "s" });
     let mut facts = vec![
         format.word().to_owned(),
@@ -68,7 +68,7 @@ fn head(checked: &Checked) -> String {
         None => "lines in their true order".to_owned(),
         Some(error) => format!("clocks at most {error} apart"),
     };
-    let searched = if checked.searched { " · searched as a whole, because of unknown outcomes" } else { "" };
+    let searched = if rules.search { " · searched as a whole, because of unknown outcomes" } else { "" };
     format!(
         "{file} · {}\nmodel {}{model} · {lease} · {clocks}{searched}\n{}\n\n",
         facts.join(" · "),

@@ -73,20 +73,14 @@ pub(super) struct Page {
     paragraphs: Vec<String>,
     rows: Vec<(String, String)>,
     /// Further rows, in groups with a heading.
-    sections: Vec<(&'static str, Vec<(String, String)>)>,
+    sections: Vec<(&'static str, Vec<(&'static str, String)>)>,
     code: &'static [&'static str],
 }
 
 impl Page {
     pub fn new(name: impl Into<String>, family: Family, meaning: impl Into<String>) -> Page {
-        Page {
-            name: name.into(),
-            family,
-            paragraphs: vec![sentence(meaning.into())],
-            rows: Vec::new(),
-            sections: Vec::new(),
-            code: &[],
-        }
+        let paragraphs = vec![sentence(meaning.into())];
+        Page { name: name.into(), family, paragraphs, rows: Vec::new(), sections: Vec::new(), code: &[] }
     }
 
     /// Adds a paragraph, unless it is empty.
@@ -111,13 +105,12 @@ impl Page {
 
     /// Adds a group of rows with a heading, below all other rows. Empty groups are left out.
     #[must_use]
-    pub fn section<L: Into<String>>(
+    pub fn section(
         mut self,
         heading: &'static str,
-        rows: impl IntoIterator<Item = (L, String)>,
+        rows: impl IntoIterator<Item = (&'static str, String)>,
     ) -> Page {
-        let rows: Vec<(String, String)> =
-            rows.into_iter().map(|(label, value)| (label.into(), value)).collect();
+        let rows = Vec::from_iter(rows);
         if !rows.is_empty() {
             self.sections.push((heading, rows));
         }

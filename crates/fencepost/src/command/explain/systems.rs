@@ -33,22 +33,17 @@ fn page(vocabulary: &Vocabulary, lock: &Descriptor) -> Page {
         "" => String::new(),
         what => format!("Left out of the model: {what}"),
     };
-    let page = Page::new(lock.name, Family::Lock, lock.about)
+    let roles: Vec<String> = lock.roles.iter().map(|(role, about)| format!("{role}: {about}")).collect();
+    let defects = lock.defects.iter().map(|spec| (spec.name, spec.about.to_owned()));
+    Page::new(lock.name, Family::Lock, lock.about)
         .paragraph(leaves_out)
         .row("where", "`lock` of [variant.NAME], and `locks`")
         .row("example", format!("lock = \"{}\"", lock.name))
         .row("offers", offers((lock.features)(&defaults)))
-        .row(
-            "roles",
-            lock.roles.iter().map(|(role, about)| format!("{role}: {about}")).collect::<Vec<_>>().join("; "),
-        );
-    let settings = lock.settings.iter().map(|spec| (spec.name, with_default(spec)));
-    page.section("Promises, with default settings", promises(&claims(vocabulary, lock)))
-        .section("Settings", settings)
-        .section(
-            "Bugs that `defects` switches on",
-            lock.defects.iter().map(|spec| (spec.name, spec.about.to_owned())),
-        )
+        .row("roles", roles.join("; "))
+        .section("Promises, with default settings", promises(&claims(vocabulary, lock)))
+        .section("Settings", lock.settings.iter().map(|spec| (spec.name, with_default(spec))))
+        .section("Bugs that `defects` switches on", defects)
 }
 
 /// Describes a setting, with its default.
@@ -88,27 +83,24 @@ fn offers(features: Features) -> String {
 
 /// Returns a help page for each lock setting. Locks for which a setting means the same share one page.
 fn settings(vocabulary: &Vocabulary) -> Vec<Page> {
-    let mut pages: Vec<(&str, &str, Vec<&str>, Page)> = Vec::new();
+    let mut groups: Vec<(&SettingSpec, Vec<&str>)> = Vec::new();
     for lock in &vocabulary.systems {
         for spec in lock.settings {
-            if let Some((.., locks, _)) =
-                pages.iter_mut().find(|(name, about, ..)| (*name, *about) == (spec.name, spec.about))
-            {
-                locks.push(lock.name);
-                continue;
+            match groups.iter_mut().find(|(known, _)| (known.name, known.about) == (spec.name, spec.about)) {
+                Some((_, locks)) => locks.push(lock.name),
+                None => groups.push((spec, vec![lock.name])),
             }
-            let default = (spec.default)();
-            let page = Page::new(spec.name, Family::Setting, spec.about)
-                .row("takes", spec.kind.to_string())
-                .row("default", default.to_string())
-                .row("example", format!("settings = {{ {} = {} }}", spec.name, default.to_toml()));
-            pages.push((spec.name, spec.about, vec![lock.name], page));
         }
     }
-    pages
-        .into_iter()
-        .map(|(.., locks, page)| page.row("where", format!("locks: {}", locks.join(", "))))
-        .collect()
+    let page = |(spec, locks): (&SettingSpec, Vec<&str>)| {
+        let default = (spec.default)();
+        Page::new(spec.name, Family::Setting, spec.about)
+            .row("takes", spec.kind.to_string())
+            .row("default", default.to_string())
+            .row("example", format!("settings = {{ {} = {} }}", spec.name, default.to_toml()))
+            .row("where", format!("locks: {}", locks.join(", ")))
+    };
+    groups.into_iter().map(page).collect()
 }
 
 /// The claims of a lock with default settings, the default workload, and its default gate.
@@ -123,10 +115,7 @@ fn claims(vocabulary: &Vocabulary, lock: &Descriptor) -> Vec<Claim> {
 
 /// Lists the assumptions of a claim.
 fn describe(claim: &Claim) -> String {
-    let alternative = |bounds: &Alternative| {
-        let bounds: Vec<String> = bounds.iter().map(assumed).collect();
-        bounds.join(", ")
-    };
+    let alternative = |bounds: &Alternative| bounds.iter().map(assumed).collect::<Vec<_>>().join(", ");
     let alternatives: Vec<String> = claim.alternatives.iter().map(alternative).collect();
     format!("if: {}", alternatives.join("; or if: "))
 }

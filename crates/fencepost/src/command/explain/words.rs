@@ -73,20 +73,16 @@ fn gates(vocabulary: &Vocabulary) -> Vec<Page> {
     let page = |(gate, name, about): &(Gate, &'static str, &'static str)| {
         let outside =
             if gate.fits_provider() { "; `provider`: what the outside provider checks" } else { "" };
-        let page = Page::new(*name, Family::Gate, *about)
+        let needs = match gate.needs_tokens() {
+            true => format!("a lock that hands out tokens: {}", systems::with_tokens(vocabulary)),
+            false => "no tokens".to_owned(),
+        };
+        Page::new(*name, Family::Gate, *about)
             .row("where", format!("`gate` of [variant.NAME]: what the resource checks{outside}"))
             .row("example", format!("gate = \"{name}\""))
-            .code(sql::of(*gate));
-        let page = match gate.needs_tokens() {
-            true => page
-                .row("needs", format!("a lock that hands out tokens: {}", systems::with_tokens(vocabulary))),
-            false => page.row("needs", "no tokens"),
-        };
-        if gate.is_flawed() {
-            page.row("flawed", "on purpose, to see that the mistake is found")
-        } else {
-            page
-        }
+            .row("needs", needs)
+            .row("flawed", if gate.is_flawed() { "on purpose, to see that the mistake is found" } else { "" })
+            .code(sql::of(*gate))
     };
     Gate::ALL.iter().map(page).collect()
 }

@@ -4,7 +4,7 @@ mod object_store;
 
 use super::outcome::{RequestedReports, ResultsToReport};
 use crate::args::{MergeArgs, MergeFormat};
-use crate::output::{Output, print_stderr};
+use crate::output::{print, print_stderr};
 use crate::supervisor::WorkStart;
 use fencepost_explore::store::{merge as merge_parts, open_parts};
 use fencepost_explore::{Exit, Refused, Summary};
@@ -31,15 +31,14 @@ pub(crate) fn merge(args: &MergeArgs) -> Result<Exit, Refused> {
     let finished = run.head.finished.as_ref().expect("a merged run is finished");
     let mut summary = Summary::of_stored(&whole.rows);
     summary.take_end(finished);
-    let mut output = Output::stdout();
-    output.print(&stored::merged(&whole.rows, &finished.not_repeated, &summary, parts.len() as u64));
-    let outcome = ResultsToReport {
-        rows: &whole.rows,
-        not_repeated: &finished.not_repeated,
+    let (rows, not_repeated) = (&whole.rows, &finished.not_repeated);
+    print(&stored::merged(rows, not_repeated, &summary, parts.len() as u64));
+    let exit = wishes.tell(&ResultsToReport {
+        rows,
+        not_repeated,
         summary: &summary,
         command: run.head.asked.command(),
-    };
-    let exit = wishes.tell(&outcome, &mut output)?;
+    })?;
     print_stderr(&format!("Stored   {}\n", run.dir.display()));
     Ok(summary.exit.worst(exit))
 }

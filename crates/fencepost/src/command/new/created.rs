@@ -1,9 +1,8 @@
 //! Tracks the files that `fencepost new` has written, so that it can list them.
 
-use super::{unwritable, write};
+use super::write;
 use fencepost_explore::Refused;
 use fencepost_report::width::{TEXT, wrapped};
-use std::io::{Error, ErrorKind};
 use std::path::Path;
 
 #[derive(Default)]
@@ -13,11 +12,6 @@ pub(super) struct Created {
 }
 
 impl Created {
-    /// Fails if the file exists. Call this before writing anything.
-    pub fn check_free(&self, path: &Path) -> Result<(), Refused> {
-        if path.exists() { Err(unwritable(path, &Error::from(ErrorKind::AlreadyExists))) } else { Ok(()) }
-    }
-
     /// Writes a new file. Fails if there is one already.
     pub fn write(&mut self, path: &Path, text: &str) -> Result<(), Refused> {
         write(path, text)?;

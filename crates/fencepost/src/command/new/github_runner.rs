@@ -1,6 +1,6 @@
 //! Installs fencepost on a GitHub Actions runner, without a Rust toolchain.
 
-use super::{Created, bad, unwritable};
+use super::{Created, unwritable};
 use fencepost_explore::Refused;
 use fencepost_explore::store::quoted;
 use flate2::Compression;
@@ -42,7 +42,10 @@ fn embed(path: &Path, created: &mut Created) -> Result<(), Refused> {
     if !cfg!(all(target_os = "linux", target_arch = "x86_64")) {
         let (system, machine) = (std::env::consts::OS, std::env::consts::ARCH);
         let message = format!("a runner cannot run this program, which is built for {system} on {machine}");
-        return Err(bad(message, "type `--binary URL`, with the address of a release for Linux on x86_64"));
+        return Err(Refused::bad(
+            message,
+            "type `--binary URL`, with the address of a release for Linux on x86_64",
+        ));
     }
     compress(path).map_err(|error| {
         // Do not leave a partly written file behind.

@@ -1,9 +1,8 @@
 //! `fencepost new lock NAME`: creates a project with a lock, its tests, and a command line that
 //! includes it.
 
-use super::{bad, unwritable, write};
+use super::{check_free, unwritable, write};
 use fencepost_explore::{Catalogue, Refused};
-use std::ffi::OsStr;
 use std::fs;
 use std::path::{Component, Path, PathBuf};
 
@@ -30,15 +29,12 @@ pub(super) fn new(
 ) -> Result<String, Refused> {
     check_name(catalogue, name)?;
     let folder = out.map_or(PathBuf::from(name), Path::to_owned);
-    if folder.exists() {
-        let error = std::io::Error::from(std::io::ErrorKind::AlreadyExists);
-        return Err(unwritable(&folder, &error));
-    }
+    check_free(&folder)?;
     let checkout = match checkout {
         Some(named) if is_checkout(named) => Some(named.to_owned()),
         Some(named) => {
             let message = format!("`{}` is no checkout of fencepost", named.display());
-            return Err(bad(message, "name the folder that has `crates/fencepost` in it"));
+            return Err(Refused::bad(message, "name the folder that has `crates/fencepost` in it"));
         }
         None => checkout_around(),
     };
@@ -72,13 +68,13 @@ fn check_name(catalogue: &Catalogue, name: &str) -> Result<(), Refused> {
     if !is_name || !name.starts_with(|letter: char| letter.is_ascii_lowercase()) {
         let help =
             "names have 1 to 32 small letters, digits and `-`, begin with a letter and do not end in `-`";
-        return Err(bad(format!("{name:?} is no name for a lock of yours"), help));
+        return Err(Refused::bad(format!("{name:?} is no name for a lock of yours"), help));
     }
     let is_taken = catalogue.system(name).is_some() || catalogue.presets().iter().any(|it| it.name == name);
     if is_taken || is_taken_by_rust(name) || name.starts_with("fencepost") {
         let whose =
             if is_taken { "a lock or preset that ships has it" } else { "Rust, or fencepost, has it" };
-        return Err(bad(format!("`{name}` is taken: {whose}"), "take another name, such as `mine`"));
+        return Err(Refused::bad(format!("`{name}` is taken: {whose}"), "take another name, such as `mine`"));
     }
     Ok(())
 }
@@ -134,7 +130,7 @@ fn from_to(here: &Path, there: &Path) -> PathBuf {
     }
     let up = from.map(|_| Component::ParentDir.as_os_str());
     let way: PathBuf = up.chain(to.map(Component::as_os_str)).collect();
-    if way.as_os_str().is_empty() { PathBuf::from(OsStr::new(".")) } else { way }
+    if way.as_os_str().is_empty() { PathBuf::from(".") } else { way }
 }
 
 #[cfg(test)]
@@ -191,7 +187,8 @@ mod tests {
 
     #[test]
     fn a_project_is_written_once_and_never_over_something() {
-        let place = std::env::temp_dir().join(format!("fencepost-project-{}", std::process::id()));
+        let folder = tempfile::tempdir().unwrap();
+        let place = folder.path().join("mine");
         let catalogue = crate::catalogue();
         let text = new(&catalogue, "mine", Some(&place), None).expect("a new folder");
         assert!(text.contains("-- compare"), "{text}");
@@ -202,6 +199,5 @@ mod tests {
         assert!(refused.to_string().contains("nothing is overwritten"), "{refused}");
         let nowhere = new(&catalogue, "mine", Some(&place.join("x")), Some(&place)).expect_err("no checkout");
         assert!(nowhere.to_string().contains("is no checkout of fencepost"), "{nowhere}");
-        fs::remove_dir_all(&place).expect("it was made here");
     }
 }

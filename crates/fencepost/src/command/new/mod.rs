@@ -24,7 +24,7 @@ pub(crate) fn new(catalogue: &Catalogue, args: &NewArgs) -> Result<String, Refus
     let (out, binary) = (args.out.as_deref(), args.binary.as_deref());
     match words.as_slice() {
         ["lock", name] => lock::new(catalogue, name, out, args.checkout.as_deref()),
-        ["lock"] => Err(bad("the lock has no name", "type one: `fencepost new lock mine`")),
+        ["lock"] => Err(Refused::bad("the lock has no name", "type one: `fencepost new lock mine`")),
         ["workflow", kind @ ..] => workflow::new(kind.first().copied(), out, binary, &args.words),
         ["sweep", scheduler @ ..] => {
             sweep::new(scheduler.first().copied(), out, binary, args.parts, &args.words)
@@ -34,10 +34,8 @@ pub(crate) fn new(catalogue: &Catalogue, args: &NewArgs) -> Result<String, Refus
         ["scenario", name] | [name] => scenario::new(name, out),
         words => {
             let message = format!("nothing is called `{}` that could be new", words.join(" "));
-            Err(bad(
-                message,
-                "type `fencepost new NAME` for a scenario, `fencepost new lock NAME` for a lock",
-            ))
+            let help = "type `fencepost new NAME` for a scenario, `fencepost new lock NAME` for a lock";
+            Err(Refused::bad(message, help))
         }
     }
 }
@@ -53,14 +51,10 @@ fn check_options(args: &NewArgs) -> Result<(), Refused> {
     ] {
         if is_given && !kinds.contains(&kind) {
             let help = format!("leave it out; it belongs to `fencepost new {}`", kinds.join("|"));
-            return Err(bad(format!("{option} has no effect here"), help));
+            return Err(Refused::bad(format!("{option} has no effect here"), help));
         }
     }
     Ok(())
-}
-
-fn bad(message: impl Into<String>, help: impl Into<String>) -> Refused {
-    Refused::bad(message, help)
 }
 
 fn unwritable(path: &Path, error: &std::io::Error) -> Refused {
@@ -69,6 +63,11 @@ fn unwritable(path: &Path, error: &std::io::Error) -> Refused {
         _ => "name another place with `--out`",
     };
     Refused::unwritable(path, error, help)
+}
+
+/// Fails if the file or folder exists. Call this before writing anything.
+fn check_free(path: &Path) -> Result<(), Refused> {
+    if path.exists() { Err(unwritable(path, &ErrorKind::AlreadyExists.into())) } else { Ok(()) }
 }
 
 /// Writes a new file. Fails if there is one already.

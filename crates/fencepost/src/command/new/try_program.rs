@@ -38,13 +38,9 @@ mod tests {
         let typed = ["sh", "-c", r#"echo "it's" \ here"#].map(str::to_owned);
         let options: Options = toml::from_str(&text(&typed)).expect("it is right");
         assert_eq!(options.program, typed);
-        let all: String = TEMPLATE
-            .lines()
-            .map(|line| {
-                let is_option = line.starts_with("# ") && line.contains(" = ");
-                format!("{}\n", if is_option { &line[2..] } else { line })
-            })
-            .collect();
+        let uncommented =
+            |line: &'static str| line.strip_prefix("# ").filter(|rest| rest.contains(" = ")).unwrap_or(line);
+        let all = TEMPLATE.lines().map(uncommented).collect::<Vec<_>>().join("\n");
         let options: Options = toml::from_str(&all).unwrap_or_else(|error| panic!("{error}\n{all}"));
         assert!(options.before.is_some() && options.after.is_some() && !options.lock.is_empty());
         assert!(options.inside.is_some() && options.effect.is_some() && options.preset.is_some());

@@ -61,10 +61,8 @@ pub(super) fn write_page(
             if stop.is_raised() || next_duration(seconds) > LONGEST_RUN {
                 break;
             }
-            progress.at(
-                (all.len() * CROWDS.len() + points.len()) as u64,
-                (chosen.variants.len() * CROWDS.len()) as u64,
-            );
+            let done = all.len() * CROWDS.len() + points.len();
+            progress.at(done as u64, (chosen.variants.len() * CROWDS.len()) as u64);
             let watch = Stopwatch::start();
             points.push((count, measure_crowd(catalogue, &chosen.scenario, name, count, runtime)?));
             seconds = [seconds[1], watch.elapsed().as_secs_f64()];

@@ -12,16 +12,13 @@ use std::path::Path;
 
 /// Updates the files, prints a note for each result that is not accepted, and judges again.
 pub(super) fn accept_all(catalogue: &Catalogue, rows: &mut [StoredRow], weaker: bool) -> Result<(), Refused> {
-    let mut ids: Vec<String> = rows.iter().map(|row| row.head.scenario.clone()).collect();
-    ids.dedup();
-    for id in ids {
-        let mut of_it: Vec<&mut StoredRow> = rows.iter_mut().filter(|row| row.head.scenario == id).collect();
-        let changes: Vec<ExpectationChange> = of_it.iter().flat_map(|row| changes(row, weaker)).collect();
+    for rows in rows.chunk_by_mut(|one, next| one.head.scenario == next.head.scenario) {
+        let changes: Vec<ExpectationChange> = rows.iter().flat_map(|row| changes(row, weaker)).collect();
         if changes.is_empty() {
             continue;
         }
-        let path = of_it[0].of.path.clone();
-        write(catalogue, &id, &path, of_it[0].of.digest, &changes)?;
+        let path = rows[0].of.path.clone();
+        write(catalogue, &rows[0], &changes)?;
         for change in &changes {
             let word = match change.expected {
                 NewExpectation::Broken => "breaks",
@@ -30,7 +27,7 @@ pub(super) fn accept_all(catalogue: &Catalogue, rows: &mut [StoredRow], weaker: 
             };
             print_stderr(&format!("Accepted {path}: {} {word} {}\n", change.variant, change.property));
         }
-        of_it.iter_mut().for_each(|row| row.accept(&changes));
+        rows.iter_mut().for_each(|row| row.accept(&changes));
     }
     Ok(())
 }
@@ -72,14 +69,8 @@ fn accepted(row: &StoredRow, property: &StoredProperty, weaker: bool) -> Option<
 }
 
 /// Writes changes into a scenario file. Fails if the file has changed since it was run.
-fn write(
-    catalogue: &Catalogue,
-    id: &str,
-    path: &str,
-    digest: u64,
-    changes: &[ExpectationChange],
-) -> Result<(), Refused> {
-    let bad = |message: String, help: &str| Refused::bad(message, help);
+fn write(catalogue: &Catalogue, row: &StoredRow, changes: &[ExpectationChange]) -> Result<(), Refused> {
+    let (id, path, digest) = (&row.head.scenario, &row.of.path, row.of.digest);
     let text = std::fs::read_to_string(path).map_err(|error| {
         let help = "only scenario files can be changed, not built-in scenarios";
         Refused::unreadable(path, error, help)
@@ -87,18 +78,18 @@ fn write(
     let vocabulary = catalogue.vocabulary();
     let is_what_was_run = parse(id, path, &text, &vocabulary).is_ok_and(|scenario| scenario.digest == digest);
     if !is_what_was_run {
-        return Err(bad(format!("`{path}` was changed during the run"), "run it again"));
+        return Err(Refused::bad(format!("`{path}` was changed during the run"), "run it again"));
     }
     let changed = accept(&text, changes);
-    let changed = changed.map_err(|error| bad(format!("`{path}`: {error}"), "edit `[expect]` by hand"))?;
-    let parsed = parse(id, path, &changed, &vocabulary);
-    let expect = parsed?.expect;
+    let changed =
+        changed.map_err(|error| Refused::bad(format!("`{path}`: {error}"), "edit `[expect]` by hand"))?;
+    let expect = parse(id, path, &changed, &vocabulary)?.expect;
     let is_in = |change: &ExpectationChange| {
         let property = change.property.as_str();
         expect.may_violate(&change.variant, property) == (change.expected != NewExpectation::Held)
     };
     if !changes.iter().all(is_in) {
-        return Err(bad(format!("`[expect]` of `{path}` cannot be changed"), "edit it by hand"));
+        return Err(Refused::bad(format!("`[expect]` of `{path}` cannot be changed"), "edit it by hand"));
     }
     save(Path::new(path), &changed)
 }

@@ -9,7 +9,7 @@ use super::outcome::{RequestedReports, ResultsToReport};
 use super::{Outcome, select};
 use crate::args::{RunArgs, RunFormat, runtime};
 use crate::config::with_profile;
-use crate::output::{Output, print_stderr};
+use crate::output::{is_stdout_closed, print, print_data, print_stderr};
 use crate::progress::Progress;
 use crate::scheduler::PartitionArg;
 use crate::supervisor::Supervision;
@@ -42,10 +42,10 @@ struct SweepResults {
 
 fn prepare(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervision) -> Result<Work, Refused> {
     let args = with_profile(args)?;
-    let runtime = runtime(args.runtime)?;
+    let runtime = runtime(args.execution.runtime)?;
     let mut selection = select(catalogue, &args.request())?;
     selection.fatal_runs = supervision.lost();
-    let RunArgs { seeds, jobs, .. } = args;
+    let (seeds, jobs) = (args.seeds, args.execution.jobs);
     let partition = args.partition.map(PartitionArg::resolve).transpose()?;
     let mut options =
         SweepOptions { seeds, partition, jobs, runtime, watch: None, measure: args.monitoring.is_wanted() };
@@ -67,35 +67,23 @@ impl Work {
             return Ok(Exit::AsExpected);
         }
         let store = storage::open(&self.args, &self.head, &supervision.began())?;
-        let mut output = Output::stdout();
-        let swept = self.sweep(catalogue, &stop, store.as_ref(), &mut output);
+        let swept = self.sweep(catalogue, &stop, store.as_ref());
         if let Some(store) = &store {
             storage::close(&self.args, store, &swept.summary, &swept.not_repeated)?;
         }
         if self.options.measure {
             self.args.monitoring.write(&contention::monitored(&self.selection, &swept.rows))?;
         }
-        let exit = self.after(catalogue, swept, &mut output)?;
+        let exit = self.after(catalogue, swept)?;
         // Skip the `--contention` page if a lock has hung or crashed the process, because the page's runs are
         // not supervised.
         let page = self.args.contention.as_ref().filter(|_| self.selection.fatal_runs.is_empty());
         let Some(path) = page else { return Ok(exit) };
-        Ok(exit.worst(contention::write_page(
-            catalogue,
-            &self.selection.scenarios[0],
-            self.options.runtime,
-            &stop,
-            path,
-        )?))
+        let scenario = &self.selection.scenarios[0];
+        Ok(exit.worst(contention::write_page(catalogue, scenario, self.options.runtime, &stop, path)?))
     }
 
-    fn sweep(
-        &self,
-        catalogue: &Catalogue,
-        stop: &StopFlag,
-        store: Option<&Store>,
-        output: &mut Output,
-    ) -> SweepResults {
+    fn sweep(&self, catalogue: &Catalogue, stop: &StopFlag, store: Option<&Store>) -> SweepResults {
         let mut table = SweepReport::new(detail(&self.args)).with_titles(&self.selection);
         let (mut rows, mut not_repeated, mut taken) = (Vec::new(), Vec::new(), TimeTaken::default());
         let progress = Progress::start(!self.args.quiet);
@@ -115,9 +103,9 @@ impl Work {
             let text =
                 if is_data { json::line(event).unwrap_or_default() } else { table.handle_event(event) };
             if !text.is_empty() {
-                progress.aside(|| if is_data { output.print_data(&text) } else { output.print(&text) });
+                progress.aside(|| if is_data { print_data(&text) } else { print(&text) });
             }
-            if output.is_closed() {
+            if is_stdout_closed() {
                 stop.raise();
             }
         });
@@ -137,12 +125,7 @@ impl Work {
     }
 
     /// Updates expectations and writes reports, once all results are known.
-    fn after(
-        &self,
-        catalogue: &Catalogue,
-        swept: SweepResults,
-        output: &mut Output,
-    ) -> Result<Exit, Refused> {
+    fn after(&self, catalogue: &Catalogue, swept: SweepResults) -> Result<Exit, Refused> {
         let SweepResults { rows, not_repeated, summary } = swept;
         if !self.wants_rows() {
             return Ok(summary.exit);
@@ -159,7 +142,7 @@ impl Work {
         let command = self.head.asked.command();
         let outcome =
             ResultsToReport { rows: &rows, not_repeated: &not_repeated, summary: &summary, command };
-        Ok(exit.worst(self.wishes.tell(&outcome, output)?))
+        Ok(exit.worst(self.wishes.tell(&outcome)?))
     }
 }
 

@@ -7,7 +7,7 @@ use crate::supervisor::WorkStart;
 use fencepost_explore::store::{Head, MeasurementScope, REPORTS, Store, folder_name, point_latest};
 use fencepost_explore::{NotRepeated, Refused, Summary};
 use fencepost_report::StoredTextRenderer;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 /// If this environment variable is `never`, runs are stored only on request.
 const WISH: &str = "FENCEPOST_STORE";
@@ -26,9 +26,8 @@ pub(super) fn open(args: &RunArgs, head: &Head, began: &WorkStart) -> Result<Opt
     if let Some(dir) = &args.out {
         return create(dir).map(Some);
     }
-    let name = folder_name(&began.at(), &args.what);
-    let (name, dir) = free(&name, &began.token());
-    let store = create(&dir)?;
+    let name = unused_name(&folder_name(&began.at(), &args.what), &began.token());
+    let store = create(&Path::new(REPORTS).join(&name))?;
     point_latest(Path::new(REPORTS), &name)?;
     Ok(Some(store))
 }
@@ -42,20 +41,15 @@ fn is_wanted(args: &RunArgs) -> bool {
     !args.no_store && (is_asked_for || (is_project() && !is_forbidden()))
 }
 
-/// Returns a name and folder for the run. If another run has taken the name, because it began in
-/// the same second, a number is added.
-fn free(name: &str, token: &str) -> (String, PathBuf) {
-    let names = (1..MOST).map(|number| match number {
-        1 => name.to_owned(),
-        number => format!("{name}-{number}"),
-    });
+/// Returns a folder name for the run. If another run has taken `name`, because it began in the same second,
+/// a number is added.
+fn unused_name(name: &str, token: &str) -> String {
+    let mut names = [name.to_owned()].into_iter().chain((2..MOST).map(|number| format!("{name}-{number}")));
     let is_free = |name: &String| {
         let dir = Path::new(REPORTS).join(name);
         !dir.exists() || Store::is_begun_by(&dir, token)
     };
-    let name = names.into_iter().find(is_free).unwrap_or_else(|| name.to_owned());
-    let dir = Path::new(REPORTS).join(&name);
-    (name, dir)
+    names.find(is_free).unwrap_or_else(|| name.to_owned())
 }
 
 /// Finishes writing the run's results, and prints their folder.

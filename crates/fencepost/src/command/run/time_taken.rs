@@ -54,15 +54,15 @@ fn roughly(seconds: f64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::args::{Cli, Command};
-    use clap::Parser;
+    use crate::args::run_args;
 
     fn describe(typed: &[&str], taken: &TimeTaken) -> String {
-        let words = ["fencepost", "run", "classics"].iter().chain(typed);
-        let Command::Run(args) = Cli::try_parse_from(words).expect("it can be typed").command else {
-            panic!("this is no run");
-        };
-        taken.describe(&args, 2, &Summary { runs: 500, ..Summary::default() }, Duration::from_secs(10))
+        taken.describe(
+            &run_args(typed),
+            2,
+            &Summary { runs: 500, ..Summary::default() },
+            Duration::from_secs(10),
+        )
     }
 
     #[test]

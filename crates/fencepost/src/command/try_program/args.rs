@@ -222,13 +222,8 @@ impl TryArgs {
     /// Completes these options with those from the file.
     pub fn with_file(&self) -> Result<TryArgs, Refused> {
         let Some(path) = &self.file else { return Ok(self.clone()) };
-        let text = std::fs::read_to_string(path).map_err(|error| {
-            Refused::unreadable(
-                path,
-                error,
-                "a program of yours comes after `--`: `fencepost try -- python worker.py`",
-            )
-        })?;
+        let help = "a program of yours comes after `--`: `fencepost try -- python worker.py`";
+        let text = std::fs::read_to_string(path).map_err(|error| Refused::unreadable(path, error, help))?;
         let file: Options = toml::from_str(&text).map_err(|error| wrong(path, &error))?;
         let own = self.options.clone();
         let options = Options {

@@ -10,9 +10,9 @@ mod setting;
 pub(super) use args::Options;
 pub(crate) use args::TryArgs;
 
-use crate::output::{Output, print_stderr};
+use crate::output::{print, print_data, print_stderr};
 use crate::output_file::{check_writable, save_and_say};
-use crate::progress_line::ProgressLine;
+use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use args::TryFormat;
@@ -25,7 +25,7 @@ use fencepost_try::obstacle::obstacle;
 use fencepost_try::report::Results;
 use fencepost_try::search::{FaultFreeRun, FaultRun};
 use fencepost_try::tolerance::FaultTolerance;
-pub(super) use setting::{Setting, bad};
+pub(super) use setting::Setting;
 use std::path::Path;
 use std::time::Duration;
 
@@ -55,7 +55,6 @@ struct Trying<'a> {
     stop: &'a StopFlag,
     watch: Stopwatch,
     line: ProgressLine,
-    output: Output,
     /// The finding whose story was printed during the search.
     shown: Option<Found>,
     /// Contention metrics summed over all runs with faults. Collected only on request.
@@ -82,18 +81,8 @@ impl<'a> Trying<'a> {
         if let Some((message, help)) = obstacle(&calm, program) {
             return Err(Refused::Bad { message, help });
         }
-        let output = Output::stdout();
-        let mut trying = Trying {
-            catalogue,
-            setting,
-            calm: &calm,
-            stop,
-            watch,
-            line,
-            output,
-            shown: None,
-            contention: ContentionMetrics::default(),
-        };
+        let (calm, contention) = (&calm, ContentionMetrics::default());
+        let mut trying = Trying { catalogue, setting, calm, stop, watch, line, shown: None, contention };
         match setting.args.planned() {
             Some(faults) if !faults.is_empty() => trying.once(&faults),
             _ if calm.judged.is_harmed() => trying.show_broken_without_fault(),
@@ -147,27 +136,27 @@ impl<'a> Trying<'a> {
         let result = results.program(None, true);
         let shown = result.findings.first().unwrap_or(&story);
         if self.is_for_people() {
-            self.output.print(&report::finding_text(shown));
+            print(&report::finding_text(shown));
         }
         let tolerance = self.tolerance(&mut results)?;
         let program = results.program(tolerance, true);
         if self.is_for_people() {
-            self.output.print(&report::summary(&program, Some(shown), self.setting.args.verbose));
+            print(&report::summary(&program, Some(shown), self.setting.args.verbose));
         }
         self.write(&program)
     }
 
     /// Reports a program that does damage without any fault. Injecting faults would only hide the cause.
-    fn show_broken_without_fault(&mut self) -> Result<Exit, Refused> {
+    fn show_broken_without_fault(&self) -> Result<Exit, Refused> {
         let program = self.results().program(None, true);
         if self.is_for_people() {
             let shown = program.findings.first();
-            self.output.print(&report::setup_text(&program));
-            self.output.print(&shown.map(report::finding_text).unwrap_or_default());
+            print(&report::setup_text(&program));
+            print(&shown.map(report::finding_text).unwrap_or_default());
             let why = "No fault was needed for this, so none was tried. If the data were wrong before the run, reset \
                        them with `--before COMMAND`.";
-            self.output.print(&format!("\n{}", report::margin_note("Why", why)));
-            self.output.print(&report::summary(&program, shown, self.setting.args.verbose));
+            print(&format!("\n{}", report::margin_note("Why", why)));
+            print(&report::summary(&program, shown, self.setting.args.verbose));
         }
         self.write(&program)
     }
@@ -189,13 +178,11 @@ impl<'a> Trying<'a> {
             } else {
                 report::setup_text(&results.program(None, true))
             };
-            self.output.print(&setup);
+            print(&setup);
         }
         if search.real_time {
-            print_stderr(&format!(
-                "In real time, a try takes up to {} s.\n",
-                self.time_of_a_try().as_secs() + 1
-            ));
+            let seconds = self.time_of_a_try().as_secs() + 1;
+            print_stderr(&format!("In real time, a try takes up to {seconds} s.\n"));
         }
         let plan: Vec<_> = plan.into_iter().map(|planned| vec![planned]).collect();
         let (done, pairs) = self.try_all(&plan, &mut results)?;
@@ -212,9 +199,9 @@ impl<'a> Trying<'a> {
         let program = results.program(tolerance, is_complete);
         if is_for_people && is_example && program.is_harmed() {
             let cure = example::try_cure(self)?;
-            self.output.print(&example::summary(&program, cure));
+            print(&example::summary(&program, cure));
         } else if is_for_people {
-            self.output.print(&report::summary(&program, self.shown.as_ref(), self.setting.args.verbose));
+            print(&report::summary(&program, self.shown.as_ref(), self.setting.args.verbose));
             print_stderr(&format!("{:.1} s\n", self.watch.elapsed().as_secs_f64()));
         }
         self.write(&program)
@@ -248,17 +235,14 @@ impl<'a> Trying<'a> {
                 if let Some(found) = results.add(attempt).filter(|_| self.shown.is_none()) {
                     self.line.end();
                     if self.is_for_people() {
-                        self.output.print(&report::finding_text(&found));
+                        print(&report::finding_text(&found));
                     }
                     self.shown = Some(found);
                 }
             }
             let left = setting.budget.saturating_sub(self.watch.elapsed());
-            self.line.show(&format!(
-                "{done} of {} faults tried, {harmed} did damage, {} s left",
-                plan.len(),
-                left.as_secs()
-            ));
+            let (all, seconds) = (plan.len(), left.as_secs());
+            self.line.show(&format!("{done} of {all} faults tried, {harmed} did damage, {seconds} s left"));
             if left <= self.time_of_a_try() || ends_at_finding && self.shown.is_some() {
                 over.raise();
             }
@@ -292,17 +276,17 @@ impl<'a> Trying<'a> {
     }
 
     /// Writes the requested files and returns the exit code.
-    fn write(&mut self, program: &Program) -> Result<Exit, Refused> {
+    fn write(&self, program: &Program) -> Result<Exit, Refused> {
         let args = &self.setting.args;
         match args.format {
             TryFormat::Pretty => {}
             TryFormat::Json => {
                 let text = serde_json::to_string_pretty(program).expect("plain data can be written as JSON");
-                self.output.print_data(&format!("{text}\n"));
+                print_data(&format!("{text}\n"));
             }
             TryFormat::Github => {
                 let file = args.file.as_deref().and_then(Path::to_str);
-                self.output.print_data(&report::annotations(program, file));
+                print_data(&report::annotations(program, file));
             }
         }
         args.html.iter().try_for_each(|path| save_and_say("Wrote  ", path, &report::page(program)))?;

@@ -1,7 +1,6 @@
 //! Chooses the servers of a test from its options.
 
 use super::args::{Options, Server};
-use super::setting::bad;
 use fencepost_explore::Refused;
 use fencepost_try::database::DatabaseRoute;
 use fencepost_try::setup::Setup;
@@ -40,19 +39,22 @@ fn check(setup: &Setup, options: &Options) -> Result<(), Refused> {
     let mut ports = setup.ports();
     ports.sort_unstable();
     if let Some(pair) = ports.windows(2).find(|pair| pair[0] == pair[1]) {
-        return Err(bad(&format!("two servers would be behind port {}", pair[0]), "give each its own port"));
+        return Err(Refused::bad(
+            format!("two servers would be behind port {}", pair[0]),
+            "give each its own port",
+        ));
     }
     if setup.uses_model && setup.replication.is_some() {
-        return Err(bad("the model of Redis has no replica", "leave out `--server model`"));
+        return Err(Refused::bad("the model of Redis has no replica", "leave out `--server model`"));
     }
     if options.real_time && (ports.len() > 1 || options.replica) {
         let help = "leave out the other servers; the program connects to its database by itself";
-        return Err(bad("in real time, a test has a single Redis server", help));
+        return Err(Refused::bad("in real time, a test has a single Redis server", help));
     }
     for (kind, _) in setup.servers.iter().filter(|(kind, _)| *kind != ServerKind::Redis || !setup.uses_model)
     {
         kind.installed()
-            .map_err(|error| bad(&format!("{} is not installed", kind.name()), &error.to_string()))?;
+            .map_err(|error| Refused::bad(format!("{} is not installed", kind.name()), error.to_string()))?;
     }
     Ok(())
 }
@@ -77,7 +79,7 @@ pub(super) fn describe(setup: &Setup) -> String {
 fn sentinel(text: &str) -> Result<Replication, Refused> {
     let (port, name) = text.split_once('=').unwrap_or((text, "mymaster"));
     let port = port.parse().ok().filter(|_| !name.is_empty() && !name.contains(char::is_whitespace));
-    let wrong = || bad(&format!("`{text}` names no sentinel"), "type `--sentinel 26379=mymaster`");
+    let wrong = || Refused::bad(format!("`{text}` names no sentinel"), "type `--sentinel 26379=mymaster`");
     Ok(Replication::Sentinel { port: port.ok_or_else(wrong)?, name: name.to_owned() })
 }
 
@@ -85,7 +87,10 @@ fn sentinel(text: &str) -> Result<Replication, Refused> {
 /// program logs in with its own user and password.
 fn database(text: &str) -> Result<DatabaseRoute, Refused> {
     let wrong = || {
-        bad(&format!("`{text}` names no database"), "type `--postgres 5432=postgres://localhost:5433/test`")
+        Refused::bad(
+            format!("`{text}` names no database"),
+            "type `--postgres 5432=postgres://localhost:5433/test`",
+        )
     };
     let (port, url) = text.split_once('=').ok_or_else(wrong)?;
     let rest = url.split_once("://").map_or(url, |(_, rest)| rest);

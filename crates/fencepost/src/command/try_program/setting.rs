@@ -11,7 +11,6 @@ use fencepost_try::output_lines::LinePatterns;
 use fencepost_try::places::FaultType;
 use fencepost_try::search::FaultSearch;
 use fencepost_try::setup::{Setup, USUAL_LIMIT};
-
 use std::io;
 use std::path::Path;
 use std::time::Duration;
@@ -162,36 +161,36 @@ impl Setting {
         match error.kind() {
             // The error contains the name of the program.
             io::ErrorKind::NotFound => {
-                bad(&format!("there is no program `{error}`"), &missing_program(&error.to_string()))
+                Refused::bad(format!("there is no program `{error}`"), missing_program(&error.to_string()))
             }
-            io::ErrorKind::AddrInUse => bad(
-                &error.to_string(),
+            io::ErrorKind::AddrInUse => Refused::bad(
+                error.to_string(),
                 "stop it for the test, or let the program use another port and name that with `--redis PORT`",
             ),
-            io::ErrorKind::Unsupported => bad(
+            io::ErrorKind::Unsupported => Refused::bad(
                 "virtual time needs Linux on x86-64",
                 "type `fencepost try --real-time`, which is slower and works on every Unix",
             ),
             // Only the tracer's errors carry an OS error code.
-            io::ErrorKind::PermissionDenied if error.raw_os_error().is_some() => bad(
+            io::ErrorKind::PermissionDenied if error.raw_os_error().is_some() => Refused::bad(
                 "this machine does not allow `fencepost` to trace programs",
                 "type `fencepost try --real-time`, which is slower; or allow ptrace: `docker run --cap-add SYS_PTRACE`",
             ),
             io::ErrorKind::PermissionDenied => {
-                bad(&format!("`{error}` is not executable"), &missing_program(&error.to_string()))
+                Refused::bad(format!("`{error}` is not executable"), missing_program(&error.to_string()))
             }
-            _ => bad(&format!("the run broke down: {error}"), "type `fencepost try --help`"),
+            _ => Refused::bad(format!("the run broke down: {error}"), "type `fencepost try --help`"),
         }
     }
 }
 
 fn check_permits(setup: &Setup) -> Result<(), Refused> {
     match setup.permits {
-        Some(permits) if !(1..setup.copies.len()).contains(&permits) => Err(bad(
+        Some(permits) if !(1..setup.copies.len()).contains(&permits) => Err(Refused::bad(
             "`--permits` has to be at least 1, and less than the number of copies",
             "start more with `--copies N`",
         )),
-        Some(_) if !setup.lines.has_inside() || !setup.lines.has_outside() => Err(bad(
+        Some(_) if !setup.lines.has_inside() || !setup.lines.has_outside() => Err(Refused::bad(
             "the holders of a semaphore are known only by what the program prints",
             "name the first and the last line of the work with `--inside REGEX` and `--outside REGEX`",
         )),
@@ -202,7 +201,10 @@ fn check_permits(setup: &Setup) -> Result<(), Refused> {
 fn use_case(name: &str) -> Result<UseCase, Refused> {
     UseCase::of(name).ok_or_else(|| {
         let names: Vec<&str> = UseCase::ALL.iter().map(|(_, name, _)| *name).collect();
-        bad(&format!("`--workload` cannot be `{name}`"), &format!("choose one of: {}", names.join(", ")))
+        Refused::bad(
+            format!("`--workload` cannot be `{name}`"),
+            format!("choose one of: {}", names.join(", ")),
+        )
     })
 }
 
@@ -211,25 +213,21 @@ fn copies(args: &TryArgs) -> Result<Vec<ProgramCommand>, Refused> {
     let program = if args.program.is_empty() { &own } else { &args.program };
     let programs: Vec<&[String]> = program.split(|word| word == SEPARATOR).collect();
     if programs.iter().any(|program| program.is_empty()) {
-        return Err(bad("there is no program", "type `fencepost try -- python worker.py`"));
+        return Err(Refused::bad("there is no program", "type `fencepost try -- python worker.py`"));
     }
-    let copies: Vec<_> = match (
-        programs.as_slice(),
-        args.options.copies.unwrap_or(args.options.permits.unwrap_or(1).saturating_add(1).max(2)),
-    ) {
+    let count = args.options.copies.unwrap_or(args.options.permits.unwrap_or(1).saturating_add(1).max(2));
+    let copies: Vec<_> = match (programs.as_slice(), count) {
         ([only], copies @ 2..=MOST_COPIES) => vec![ProgramCommand::new(only); copies],
         ([_], _) => {
-            return Err(bad(
-                &format!("a test needs 2 to {MOST_COPIES} copies of the program"),
-                "type `--copies 2`",
-            ));
+            let message = format!("a test needs 2 to {MOST_COPIES} copies of the program");
+            return Err(Refused::bad(message, "type `--copies 2`"));
         }
         (different, _) => different.iter().map(|program| ProgramCommand::new(program)).collect(),
     };
     if let Some(planned) = args.planned().into_iter().flatten().find(|it| it.place.copy >= copies.len()) {
         let message =
             format!("there is no place {}, because only {} copies run", planned.place, copies.len());
-        return Err(bad(&message, "start more with `--copies N`"));
+        return Err(Refused::bad(message, "start more with `--copies N`"));
     }
     Ok(copies)
 }
@@ -239,13 +237,14 @@ fn fault_kinds(args: &TryArgs, setup: &Setup) -> Result<Vec<FaultType>, Refused>
     let impossible = |kind: FaultType| match kind {
         // Clock steps and slow work need virtual time: in real time all programs share one clock, and single
         // threads cannot be stopped.
-        FaultType::Clock | FaultType::SlowWork if args.options.real_time => Some(bad(
+        FaultType::Clock | FaultType::SlowWork if args.options.real_time => Some(Refused::bad(
             "clocks and single threads cannot be controlled in real time",
             "leave out `--real-time`, or the faults `clock` and `slow-work`",
         )),
-        FaultType::Failover if setup.replication.is_none() => {
-            Some(bad("a failover needs a replica", "add `--replica`, or `--sentinel 26379=mymaster`"))
-        }
+        FaultType::Failover if setup.replication.is_none() => Some(Refused::bad(
+            "a failover needs a replica",
+            "add `--replica`, or `--sentinel 26379=mymaster`",
+        )),
         _ => None,
     };
     let kinds: Vec<FaultType> = args.options.faults.iter().copied().map(KindWord::kind).collect();
@@ -262,8 +261,8 @@ fn fault_kinds(args: &TryArgs, setup: &Setup) -> Result<Vec<FaultType>, Refused>
 fn line_patterns(options: &Options) -> Result<LinePatterns, Refused> {
     LinePatterns::new(options.inside.as_deref(), options.outside.as_deref(), options.effect.as_deref())
         .map_err(|(name, why)| {
-            bad(
-                &format!("`--{name}` is no regular expression: {}", why.trim_start_matches("error: ")),
+            Refused::bad(
+                format!("`--{name}` is no regular expression: {}", why.trim_start_matches("error: ")),
                 "write a backslash before a character that stands for itself, such as `\\(`",
             )
         })
@@ -302,10 +301,6 @@ fn own_worker(options: &Options) -> Vec<String> {
         words.extend(["--lease", "2s", "--redis", &port].map(str::to_owned));
     }
     words
-}
-
-pub(crate) fn bad(message: &str, help: &str) -> Refused {
-    Refused::bad(message, help)
 }
 
 fn shell(text: &str) -> ProgramCommand {

@@ -1,7 +1,7 @@
 //! `fencepost new sweep`: writes a file that splits a run between the machines of a scheduler.
 
 use super::github_runner::install_step;
-use super::{Created, bad};
+use super::{Created, check_free};
 use crate::args::{Cli, Command};
 use clap::Parser;
 use fencepost_explore::store::quoted;
@@ -26,7 +26,7 @@ pub(super) fn new(
 ) -> Result<String, Refused> {
     let parts = parts.unwrap_or(PARTS);
     let is_valid: Result<Partition, String> = format!("1/{parts}").parse();
-    is_valid.map_err(|_| bad(format!("{parts} is no number of parts"), "type `--parts 8`"))?;
+    is_valid.map_err(|_| Refused::bad(format!("{parts} is no number of parts"), "type `--parts 8`"))?;
     let arguments = arguments(run)?;
     let mut created = Created::default();
     let (file, template, next) = match scheduler {
@@ -44,13 +44,13 @@ pub(super) fn new(
         other => {
             let help = format!("type `fencepost new sweep {}`", SCHEDULERS.join("|"));
             return Err(match other {
-                None => bad("the sweep needs a scheduler", help),
+                None => Refused::bad("the sweep needs a scheduler", help),
                 Some(other) => Refused::no_such("scheduler", other, SCHEDULERS, &help),
             });
         }
     };
     let path = out.map_or(PathBuf::from(file), Path::to_owned);
-    created.check_free(&path)?;
+    check_free(&path)?;
     let install = match scheduler {
         Some("github") => install_step(binary, &mut created)?,
         _ => String::new(),
@@ -82,7 +82,7 @@ fn arguments(run: &[String]) -> Result<String, Refused> {
     };
     match mistake {
         None => Ok(words.iter().map(|word| quoted(word)).collect::<Vec<_>>().join(" ")),
-        Some(mistake) => Err(bad(
+        Some(mistake) => Err(Refused::bad(
             mistake,
             "after `--` come the arguments of `fencepost run`: `-- comparison --seeds 10000`",
         )),

@@ -1,6 +1,6 @@
 //! Clones fencepost on the CI runner, if the user's package has a path dependency on it.
 
-use super::super::{Created, bad, lock};
+use super::super::{Created, lock};
 use fencepost_explore::Refused;
 use fencepost_explore::store::quoted;
 use std::fs;
@@ -17,12 +17,9 @@ pub(super) fn step(created: &mut Created) -> Result<String, Refused> {
         (output.status.success() && !text.is_empty()).then_some(text)
     };
     let folder = quoted(&checkout.to_string_lossy());
-    let commit = git(&["rev-parse", "HEAD"]).ok_or_else(|| {
-        bad(
-            format!("{folder} is no Git repository"),
-            "clone fencepost there, or depend on it with `git = URL`",
-        )
-    })?;
+    let help = "clone fencepost there, or depend on it with `git = URL`";
+    let commit = git(&["rev-parse", "HEAD"])
+        .ok_or_else(|| Refused::bad(format!("{folder} is no Git repository"), help))?;
     let url = git(&["remote", "get-url", "origin"]).or_else(|| {
         let local = fs::canonicalize(&checkout).ok()?.to_string_lossy().into_owned();
         created.note(format!(
@@ -46,10 +43,11 @@ fn checkout(manifest: &Path) -> Result<Option<PathBuf>, Refused> {
     let text = fs::read_to_string(manifest).map_err(|_| {
         let help =
             "`fencepost new lock mine` writes a project to start from; type this command in its folder";
-        bad("there is no Cargo.toml here", help)
+        Refused::bad("there is no Cargo.toml here", help)
     })?;
-    let manifest: toml::Table = toml::from_str(&text)
-        .map_err(|error| bad(format!("Cargo.toml cannot be read: {}", error.message()), "mend it first"))?;
+    let manifest: toml::Table = toml::from_str(&text).map_err(|error| {
+        Refused::bad(format!("Cargo.toml cannot be read: {}", error.message()), "mend it first")
+    })?;
     let path =
         manifest.get("dependencies").and_then(|all| all.get("fencepost")).and_then(|it| it.get("path"));
     let path = path.and_then(toml::Value::as_str).map(Path::new);

@@ -3,7 +3,7 @@
 mod fencepost_checkout;
 
 use super::github_runner::install_step;
-use super::{Created, advice, bad, try_program};
+use super::{Created, advice, check_free, try_program};
 use fencepost_explore::Refused;
 use std::path::{Path, PathBuf};
 
@@ -20,10 +20,13 @@ pub(super) fn new(
     let kind = kind.unwrap_or(KINDS[0]);
     let path = out.map_or(PathBuf::from(format!(".github/workflows/fencepost-{kind}.yml")), Path::to_owned);
     if kind != "try" && !program.is_empty() {
-        return Err(bad("only `new workflow try` takes a program", "leave out what comes after `--`"));
+        return Err(Refused::bad(
+            "only `new workflow try` takes a program",
+            "leave out what comes after `--`",
+        ));
     }
     let mut created = Created::default();
-    created.check_free(&path)?;
+    check_free(&path)?;
     let next = match kind {
         "advice" => {
             let text =
@@ -36,7 +39,7 @@ pub(super) fn new(
             if program.is_empty() && !Path::new(try_program::FILE).exists() {
                 let help =
                     "type it as you start it by hand: `fencepost new workflow try -- python worker.py`";
-                return Err(bad("the workflow needs a program to test", help));
+                return Err(Refused::bad("the workflow needs a program to test", help));
             }
             let text = include_str!("try.yml").replace("{{install}}\n", &install_step(binary, &mut created)?);
             created.write(&path, &text)?;
