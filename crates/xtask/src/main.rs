@@ -92,7 +92,9 @@ fn main() -> ExitCode {
         Chore::Slurm { runs, binary } => slurm::run(&root, runs, binary),
         Chore::Dist { profile } => dist::run(&root, &profile).into(),
     };
-    if let (TaskOutcome::Failed(why), false) = (&outcome, outcome.note().is_empty()) {
+    if let TaskOutcome::Failed(why) = &outcome
+        && !why.is_empty()
+    {
         eprintln!("error: {why}");
     }
     outcome.exit_code()

@@ -70,9 +70,7 @@ mod tests {
 
     #[test]
     fn the_worst_decides() {
-        let worst = [TaskOutcome::failed(), TaskOutcome::Passed, TaskOutcome::NotRun(String::new())]
-            .into_iter()
-            .max();
-        assert_eq!(worst, Some(TaskOutcome::failed()));
+        let outcomes = [TaskOutcome::failed(), TaskOutcome::Passed, TaskOutcome::NotRun(String::new())];
+        assert_eq!(outcomes.into_iter().max(), Some(TaskOutcome::failed()));
     }
 }

@@ -84,10 +84,8 @@ fn stream_to(
 pub fn run(command: Command) -> io::Result<()> {
     let program = command.get_program().to_owned();
     let status = stream(command, |_| {})?;
-    status
-        .success()
-        .then_some(())
-        .ok_or_else(|| io::Error::other(format!("{} failed ({status})", program.display())))
+    let failed = || io::Error::other(format!("{} failed ({status})", program.display()));
+    status.success().then_some(()).ok_or_else(failed)
 }
 
 /// Runs a release build of fencepost with these arguments, in the root of the checkout.

@@ -1,12 +1,15 @@
 //! Collects the licences of the crates in the programs of a release.
+//!
+//! `cargo-bundle-licenses` cannot replace this: it leaves out `NOTICE` files, which the Apache licence requires
+//! us to pass on, and it reads only the workspace in the current folder.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
-use std::fs;
+use std::fs::{self, DirEntry};
 use std::io;
 use std::path::PathBuf;
 
-use cargo_metadata::{DependencyKind, Metadata, MetadataCommand, Package, PackageId};
+use cargo_metadata::{DependencyKind, Metadata, MetadataCommand, NodeDep, Package, PackageId};
 
 /// Lists the name, version and licence of each crate in these programs that is not ours, followed by
 /// their licence texts. A text that several crates share appears once. A program is given by the
@@ -23,8 +26,7 @@ pub fn collect_licences(programs: &[(PathBuf, &str)]) -> io::Result<String> {
         let others = in_it(&metadata, program).into_iter().filter(|package| package.source.is_some());
         packages.extend(others.map(|one| (format!("{} {}", one.name, one.version), one.clone())));
     }
-    for package in packages.values() {
-        let name = format!("{} {}", package.name, package.version);
+    for (name, package) in &packages {
         let licence = package.license.as_deref().unwrap_or("see its text below");
         let _ = writeln!(text, "{name}: {licence}");
         for licence in licences_of(package)? {
@@ -46,37 +48,32 @@ fn in_it<'m>(metadata: &'m Metadata, program: &str) -> Vec<&'m Package> {
     let mut seen: BTreeSet<&PackageId> = BTreeSet::new();
     while let Some(id) = ahead.pop() {
         let Some(node) = nodes.get(id).filter(|_| seen.insert(id)) else { continue };
-        let needed = node
-            .deps
-            .iter()
-            .filter(|dep| dep.dep_kinds.iter().any(|kind| kind.kind == DependencyKind::Normal));
-        ahead.extend(needed.map(|dep| &dep.pkg));
+        let is_normal = |dep: &&NodeDep| dep.dep_kinds.iter().any(|kind| kind.kind == DependencyKind::Normal);
+        ahead.extend(node.deps.iter().filter(is_normal).map(|dep| &dep.pkg));
     }
     metadata.packages.iter().filter(|one| seen.contains(&one.id)).collect()
 }
 
 fn licences_of(package: &Package) -> io::Result<Vec<String>> {
     let Some(folder) = package.manifest_path.parent() else { return Ok(Vec::new()) };
-    let mut names: Vec<_> =
-        fs::read_dir(folder)?.filter_map(Result::ok).map(|entry| entry.file_name()).collect();
-    names.sort_unstable();
-    let is_licence = |name: &String| {
-        let name = name.to_uppercase();
+    let is_licence = |entry: &DirEntry| {
+        let name = entry.file_name().to_string_lossy().to_uppercase();
         ["LICENSE", "LICENCE", "COPYING", "NOTICE", "COPYRIGHT"].iter().any(|word| name.starts_with(word))
     };
-    let names = names.into_iter().filter_map(|name| name.into_string().ok()).filter(is_licence);
-    let paths = names.map(|name| folder.join(name)).filter(|path| path.is_file());
-    paths.map(|path| Ok(String::from_utf8_lossy(&fs::read(path)?).replace('\r', ""))).collect()
+    let paths = fs::read_dir(folder)?.flatten().filter(is_licence).map(|entry| entry.path());
+    paths
+        .filter(|path| path.is_file())
+        .map(|path| Ok(String::from_utf8_lossy(&fs::read(path)?).replace('\r', "")))
+        .collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::path::Path;
 
     #[test]
     fn what_is_in_the_binary_is_named_and_what_is_not_is_not() {
-        let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+        let root = crate::root();
         let text =
             collect_licences(&[(root.join("Cargo.toml"), "fencepost")]).expect("cargo knows its crates");
         for inside in ["\nclap 4", "\nserde 1", "\nraft 0", "\nmadsim 0"] {

@@ -7,6 +7,7 @@
 mod archive;
 mod licences;
 
+use std::env::consts::{ARCH, EXE_SUFFIX, OS};
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -40,12 +41,7 @@ pub fn run(root: &Path, profile: &str) -> io::Result<()> {
     // Build `fencepost-copy` with a standard cargo profile, because `dist` is defined only in the main
     // workspace.
     let copier = build(root, &place, &COPIER, if profile == "dev" { profile } else { "release" })?;
-    let name = format!(
-        "fencepost-{}-{}-{}",
-        env!("CARGO_PKG_VERSION"),
-        std::env::consts::ARCH,
-        std::env::consts::OS
-    );
+    let name = format!("fencepost-{}-{ARCH}-{OS}", env!("CARGO_PKG_VERSION"));
     let stage = place.join(&name);
     stage_all(root, [&binary, &copier].map(PathBuf::as_path), &stage)
         .map_err(|error| io::Error::other(format!("{}: {error}", stage.display())))?;
@@ -68,7 +64,7 @@ fn build(root: &Path, place: &Path, program: &Program, profile: &str) -> io::Res
     build.env("CARGO_ENCODED_RUSTFLAGS", without_places(root, *runtime));
     process::run(build)?;
     let folder = folder.join(if profile == "dev" { "debug" } else { profile });
-    Ok(folder.join(format!("{name}{}", std::env::consts::EXE_SUFFIX)))
+    Ok(folder.join(format!("{name}{EXE_SUFFIX}")))
 }
 
 /// The compiler flags for the runtime, plus flags that strip local paths, which would otherwise appear in

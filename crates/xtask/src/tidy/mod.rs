@@ -35,10 +35,8 @@ pub fn run(root: &Path) -> TaskOutcome {
 }
 
 fn findings(tree: &FileTree) -> Vec<TidyFinding> {
-    let mut findings: Vec<TidyFinding> = [size::check, unfinished::check, pages::check, portable::check]
-        .iter()
-        .flat_map(|rule| rule(tree))
-        .collect();
+    let rules = [size::check, unfinished::check, pages::check, portable::check];
+    let mut findings: Vec<TidyFinding> = rules.iter().flat_map(|rule| rule(tree)).collect();
     findings.sort();
     findings
 }

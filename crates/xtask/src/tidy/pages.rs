@@ -108,11 +108,10 @@ fn speaks(tree: &FileTree, folder: &str) -> bool {
 }
 
 fn undescribed_systems(tree: &FileTree) -> impl Iterator<Item = TidyFinding> {
-    tree.folders().filter(|folder| is_system(folder) && !tree.has(&format!("{folder}/README.md"))).map(
-        |folder| {
-            TidyFinding::new(folder, 1, "the folder has no README.md", "say what is modelled and left out")
-        },
-    )
+    let folders =
+        tree.folders().filter(|folder| is_system(folder) && !tree.has(&format!("{folder}/README.md")));
+    let help = "say what is modelled and left out";
+    folders.map(move |folder| TidyFinding::new(folder, 1, "the folder has no README.md", help))
 }
 
 /// Whether this is `sims/<system>` or `sims/stores/<primitive>`, perhaps with `src` between.

@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io;
-use std::path::Path;
+use std::path::{MAIN_SEPARATOR, Path};
+use walkdir::WalkDir;
 
 use crate::programs;
 
@@ -41,7 +42,17 @@ impl FileTree {
     /// Reads the repository at `root`. Fails if a folder or file cannot be read.
     pub fn read(root: &Path) -> io::Result<FileTree> {
         let mut tree = FileTree { root: root.to_string_lossy().into_owned(), ..FileTree::default() };
-        tree.read_folder(root, "")?;
+        let relative = |path: &Path| {
+            path.strip_prefix(root).unwrap_or(path).to_string_lossy().replace(MAIN_SEPARATOR, "/")
+        };
+        for entry in
+            WalkDir::new(root).into_iter().filter_entry(|entry| !is_made_here(&relative(entry.path())))
+        {
+            let entry = entry?;
+            if entry.file_type().is_file() {
+                tree.add(relative(entry.path()), fs::read(entry.path())?);
+            }
+        }
         Ok(tree)
     }
 
@@ -52,26 +63,13 @@ impl FileTree {
         tree
     }
 
-    fn read_folder(&mut self, folder: &Path, prefix: &str) -> io::Result<()> {
-        for entry in fs::read_dir(folder)? {
-            let entry = entry?;
-            let path = format!("{prefix}{}", entry.file_name().to_string_lossy());
-            let kind = entry.file_type()?;
-            if is_made_here(&path) {
-                continue;
-            } else if kind.is_dir() {
-                self.read_folder(&entry.path(), &format!("{path}/"))?;
-            } else if kind.is_file() {
-                self.add(path, fs::read(entry.path())?);
-            }
-        }
-        Ok(())
-    }
-
     pub fn add(&mut self, path: String, bytes: Vec<u8>) {
         let above = path.match_indices('/').map(|(at, _)| path[..at].to_owned());
         self.folders.extend(above);
-        self.files.insert(path.clone(), SourceFile::new(path, bytes));
+        let size = bytes.len();
+        let text = String::from_utf8(bytes)
+            .map_err(|error| line_of(error.as_bytes(), error.utf8_error().valid_up_to()));
+        self.files.insert(path.clone(), SourceFile { path, bytes: size, text });
     }
 
     pub fn files(&self) -> impl Iterator<Item = &SourceFile> {
@@ -89,15 +87,6 @@ impl FileTree {
     /// Whether there is a file or folder at this path. The root is `""`.
     pub fn has(&self, path: &str) -> bool {
         path.is_empty() || self.files.contains_key(path) || self.folders.contains(path)
-    }
-}
-
-impl SourceFile {
-    fn new(path: String, bytes: Vec<u8>) -> SourceFile {
-        let size = bytes.len();
-        let text = String::from_utf8(bytes)
-            .map_err(|error| line_of(error.as_bytes(), error.utf8_error().valid_up_to()));
-        SourceFile { path, bytes: size, text }
     }
 }
 

@@ -13,19 +13,17 @@ const MARKS: [(&str, &str); 4] = [
 ];
 
 pub fn check(tree: &FileTree) -> Vec<TidyFinding> {
-    let in_file = |file| MARKS.iter().flat_map(move |(mark, help)| find(file, mark, help));
-    tree.files().flat_map(in_file).collect()
-}
-
-fn find<'a>(
-    file: &'a super::tree::SourceFile,
-    mark: &'static str,
-    help: &'static str,
-) -> impl Iterator<Item = TidyFinding> + 'a {
-    let text = file.text.as_deref().unwrap_or_default();
-    text.match_indices(mark).map(move |(at, _)| {
-        TidyFinding::new(&file.path, line_of(text, at), format!("`{mark}` has no place here"), help)
-    })
+    let mut findings = Vec::new();
+    for file in tree.files() {
+        let text = file.text.as_deref().unwrap_or_default();
+        for (mark, help) in MARKS {
+            let finding = |at| {
+                TidyFinding::new(&file.path, line_of(text, at), format!("`{mark}` has no place here"), help)
+            };
+            findings.extend(text.match_indices(mark).map(|(at, _)| finding(at)));
+        }
+    }
+    findings
 }
 
 #[cfg(test)]
